@@ -187,12 +187,12 @@ describe("shake on a coin", () => {
     }
   })
 
-  it("tracks the first missing run, and counts the other chunks", () => {
+  it("tracks the first missing run, and lets no later run stand in for it", () => {
     const scenario = tossing({ edge: 20 }, [fewHeads])
     const piece = (from: number, to: number): Chunk => ({ from, to, swept: sweep(scenario, { seed: 1 }, from, to) })
     const sum = new Aggregate({}, 0, 30)
     for (const each of [piece(0, 10), piece(20, 30)]) sum.add(each)
-    expect(sum).toMatchObject({ isComplete: false, next: 10, swept: { tally: { runs: 20 } } })
+    expect(sum).toMatchObject({ isComplete: false, next: 10, tally: { runs: 20 }, swept: { tally: { runs: 10 } } })
     sum.add(lostRun(10, "it is gone"))
     expect(sum).toMatchObject({ isComplete: true, swept: { tally: { runs: 10 }, findings: [{ run: 10, hung: true }] } })
   })

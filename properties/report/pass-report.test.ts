@@ -14,7 +14,10 @@ const held: PassedBatch = {
   seed: 7,
   verdict: "holds",
   runs: 400,
-  survivable: 123,
+  unchecked: { converges: { "nothing exercised it": 50, "the faults exceed what the design tolerates": 150 } },
+  calls: { started: 1000, succeeded: 999 },
+  unreturned: 1,
+  stalled: 0,
   exercised: Object.fromEntries(scenario.about.map((name) => [name, 200])),
   faultsFired: { crash: 31, isolate: 4, lie: 0 },
   design: { ack: "quorum" },
@@ -35,7 +38,10 @@ describe("the report of a pass", () => {
     for (const name of scenario.about) expect(lines).toContain(`    200 runs  ${name}`)
     const text = lines.join(" ").replace(/\s+/g, " ")
     expect(text).toContain("FAULTS crash 31, isolate 4 never injected: latency,")
-    expect(text).toContain("in 123 runs no check was skipped")
+    expect(text).toContain(
+      "200 runs converges not in 150: the faults exceed what the design tolerates not in 50: nothing exercised it",
+    )
+    expect(text).toContain("CALLS 999 of 1000 succeeded (99 %), and 1 never returned")
     expect(text).toContain("CLOSEST acknowledged-writes-survive: w3 was on 1 other disk when n1 crashed (1234 ms)")
   })
 

@@ -1,6 +1,7 @@
 /** Ready-made invariants for safety, liveness, availability and consistency, and the types for writing your own. */
 export {
   type Access,
+  type AtEndOptions,
   type AvailableOptions,
   agreement,
   atMostOnce,

@@ -5,6 +5,7 @@ wrapPlatform()
 
 export {
   defineNodeSystem,
+  type NodeOperation,
   type NodeSystemEvents,
   type NodeSystemSpec,
   type ProgramContext,

@@ -159,6 +159,7 @@ export const checkVariant = (
   const names = Object.keys(declared)
   const exercised = new Map<string, number>(names.map((name) => [name, 0]))
   const violations = new Map<string, ViolatingRun>()
+  const unfinished = new Set<string>()
   const isFlawed = Object.values(declared).some((each) => each === "violated" || each === "can-break")
   const minRuns = Object.fromEntries(names.map((name) => [name, minExercisedRuns(scenario, name, runs)]))
   const isTested = (name: string) => (exercised.get(name) ?? 0) >= (minRuns[name] ?? 0)
@@ -192,7 +193,8 @@ export const checkVariant = (
         const line = firstViolated(again)?.violation?.because ?? `${again.outcome}: ${again.defect}`
         return { cells: [], defect: { input, line } }
       }
-      for (const { name, verdict, exercised: times } of result.invariants) {
+      for (const { name, verdict, exercised: times, undecided } of result.invariants) {
+        if (undecided !== undefined) unfinished.add(name)
         if (verdict === "unknown" || violations.has(name)) continue
         if (times > 0) exercised.set(name, (exercised.get(name) ?? 0) + 1)
         if (verdict === "violated") violations.set(name, { run: done, input, exercised: exercised.get(name) ?? 0 })
@@ -220,7 +222,7 @@ export const checkVariant = (
         }
         const violation = violations.get(invariant)
         const times = exercised.get(invariant) ?? 0
-        const isPass = expected !== "undeclared" && isTested(invariant)
+        const isPass = expected !== "undeclared" && isTested(invariant) && !unfinished.has(invariant)
         const observed = violation !== undefined ? "violated" : isPass ? "holds" : "unknown"
         const input = violation && shorter(violation, invariant)
         return {

@@ -78,10 +78,11 @@ export class Aggregate {
     }
   }
 
-  /** The result that a single process would give. If runs are missing, it covers the others. */
+  /** The result that a single process would give. If runs are missing, a result without findings ends before the first of them: a run may be slow because it is broken, so later runs must not stand in for it. */
   get swept(): SweepResult {
     const { last } = this
-    const early = [...this.#early.values()].filter(({ from }) => from <= last).sort((a, b) => a.from - b.from)
+    const later = this.distinct.length === 0 ? [] : [...this.#early.values()]
+    const early = later.filter(({ from }) => from <= last).sort((a, b) => a.from - b.from)
     return {
       tally: early.map(({ swept }) => swept.tally).reduce(addTallies, this.#counted),
       findings: [...this.#findings, ...early.flatMap(({ swept }) => swept.findings)].filter(({ run }) => run <= last),

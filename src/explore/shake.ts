@@ -57,6 +57,7 @@ export interface ViolationFound {
  * kind.
  */
 export interface ShakeResult extends Tally {
+  /** It is `violated` if there is a `violation` or a `defect`. */
   readonly verdict: Verdict
   /** The kind of fault, if the search was exhaustive. */
   readonly every?: ExhaustiveKind
@@ -143,7 +144,7 @@ export const toShakeResult = (
 
 /**
  * Searches many runs of a scenario for a violation, synchronously and in this process, and shrinks what it finds.
- * Unlike `holds`, it returns a violation as data.
+ * Unlike `holds`, it returns a violation as data. For a system of plain Node programs, call it inside `setImmediate`, as for `run`.
  *
  * @example
  * const { verdict, violation } = shake(scenarioOf(system), { seed: 1, runs: 200 })

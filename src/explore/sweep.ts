@@ -38,6 +38,12 @@ export const Tally = Schema.Struct({
   survivable: Schema.Int,
   /** How many client calls were started in all runs, and how many of them succeeded. */
   calls: Schema.Struct({ started: Schema.Int, succeeded: Schema.Int }),
+  /** How many of those calls never returned. */
+  unreturned: Schema.Int,
+  /** The number of runs in which calls stopped succeeding after a fault, and did not succeed again. */
+  stalled: Schema.Int,
+  /** For each invariant and each reason, the number of runs that did not check the invariant for that reason. */
+  unchecked: Schema.Record(Schema.String, Counts),
   /** If no call succeeded: for each reason, the number of runs whose last call failed with it. */
   failures: Schema.optionalKey(Counts),
   /** For each check that could not finish, as `invariant: reason`, the number of runs in which that happened. */
@@ -91,6 +97,9 @@ export const emptyTally: Tally = {
   faultsFired: {},
   survivable: 0,
   calls: { started: 0, succeeded: 0 },
+  unreturned: 0,
+  stalled: 0,
+  unchecked: {},
   closest: {},
   steps: {},
 }
@@ -123,6 +132,12 @@ const nearestOf = (
   return nearest
 }
 
+const sumUnchecked = (left: Tally["unchecked"], right: Tally["unchecked"]): Tally["unchecked"] => {
+  const sum = { ...left }
+  for (const [name, reasons] of Object.entries(right)) sum[name] = sumCounts(sum[name] ?? {}, reasons)
+  return sum
+}
+
 export const addTallies = (left: Tally, right: Tally): Tally => {
   const planned = left.planned ?? right.planned
   const calls = sumCounts(left.calls, right.calls)
@@ -134,6 +149,9 @@ export const addTallies = (left: Tally, right: Tally): Tally => {
     faultsFired: sumCounts(left.faultsFired, right.faultsFired),
     survivable: left.survivable + right.survivable,
     calls,
+    unreturned: left.unreturned + right.unreturned,
+    stalled: left.stalled + right.stalled,
+    unchecked: sumUnchecked(left.unchecked, right.unchecked),
     ...(hasOnlyFailures && { failures: sumCounts(left.failures ?? {}, right.failures ?? {}) }),
     ...((left.undecided ?? right.undecided) && { undecided: sumCounts(left.undecided ?? {}, right.undecided ?? {}) }),
     closest: nearestOf(left.closest, right.closest),
@@ -180,6 +198,28 @@ export const rarelyChecked = (
     .filter((each) => each.runs < each.needs)
 
 /**
+ * Names a check of a batch that could not finish, as one clause; undefined if all finished. That happens most often in the very runs
+ * that are broken, so the other runs cannot make up for it.
+ */
+export const whyUndecided = ({ runs, undecided = {} }: Pick<Tally, "runs" | "undecided">): string | undefined => {
+  const [first] = Object.entries(undecided).sort(([a], [b]) => (a < b ? -1 : 1))
+  return first && `${first[1]} of ${runs} runs could not decide ${first[0]}`
+}
+
+/** The warning for a pass in which calls stopped succeeding, if the user's system has no invariant about that. */
+export const stallWarning = (
+  { parts }: Scenario,
+  { runs, stalled }: Pick<Tally, "runs" | "stalled">,
+): string | undefined => {
+  const system = Object.values(parts)
+    .map((part) => part.system)
+    .find(({ file, checksRecovery }) => file !== undefined && checksRecovery !== true)
+  if (stalled === 0 || system === undefined) return undefined
+  const invariant = system.needsPromises ? "`available`" : "`Invariant.available` with `recovers: true`"
+  return `In ${stalled} of ${runs} runs, calls stopped succeeding after a fault, and never succeeded again. To check that ${system.name} recovers, add the invariant ${invariant}.`
+}
+
+/**
  * Why a batch without a violation is not a pass, as one clause; undefined if it is a pass.
  */
 export const whyInconclusive = (
@@ -191,9 +231,8 @@ export const whyInconclusive = (
   const leaked = formatModuleState(scenario)
   if (leaked !== undefined) return leaked
   if (planned !== undefined && runs < planned) return `the search stopped after ${runs} of ${planned} runs`
-  // A checker gives up most often where no valid order exists, so the other runs cannot make up for this one.
-  const [undecided] = Object.entries(tally.undecided ?? {}).sort(([a], [b]) => (a < b ? -1 : 1))
-  if (undecided !== undefined) return `${undecided[1]} of ${runs} runs could not decide ${undecided[0]}`
+  const undecided = whyUndecided(tally)
+  if (undecided !== undefined) return undecided
   if (calls.started > 0 && calls.succeeded === 0) {
     const [commonest] = Object.entries(tally.failures ?? {}).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
     const example = commonest === undefined ? "" : `; a typical error is “${commonest[0]}”`
@@ -216,10 +255,13 @@ const tallyOf = (result: RunResult): Tally => {
   const exercised: Record<string, number> = {}
   const closest: Record<string, Margin> = {}
   const undecided: Record<string, number> = {}
+  const unchecked: Record<string, Record<string, number>> = {}
   for (const each of result.invariants) {
-    if (each.undecided !== undefined) undecided[`${inPart(each.part, each.name)}: ${each.undecided}`] = 1
-    if (each.closest !== undefined) closest[inPart(each.part, each.name)] = each.closest
-    exercised[inPart(each.part, each.name)] = each.exercised > 0 && each.verdict !== "unknown" ? 1 : 0
+    const name = inPart(each.part, each.name)
+    if (each.undecided !== undefined) undecided[`${name}: ${each.undecided}`] = 1
+    if (each.closest !== undefined) closest[name] = each.closest
+    exercised[name] = each.exercised > 0 && each.verdict !== "unknown" ? 1 : 0
+    if (exercised[name] === 0) unchecked[name] = { [each.undecided ?? each.skipped ?? "nothing exercised it"]: 1 }
   }
   return {
     runs: 1,
@@ -228,6 +270,9 @@ const tallyOf = (result: RunResult): Tally => {
     faultsFired: result.faultsFired,
     survivable: result.invariants.every(({ waits, verdict }) => verdict !== "unknown" || waits === undefined) ? 1 : 0,
     calls,
+    unreturned: result.unreturned,
+    stalled: result.hasStalled ? 1 : 0,
+    unchecked,
     ...(calls.succeeded === 0 && lastFailure !== undefined && { failures: { [lastFailure]: 1 } }),
     ...(Object.keys(undecided).length > 0 && { undecided }),
     closest,

@@ -4,7 +4,7 @@
  */
 
 import type { Margin, Verdict } from "#consistency"
-import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn } from "#explore"
+import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, stallWarning } from "#explore"
 import { asciiOnly, formatInstant, inPart, nameOfFault, type Scenario, usesTcp } from "#run"
 import { beside, listed, plural, printable } from "#text"
 import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
@@ -15,11 +15,14 @@ export interface PassedBatch {
   readonly seed: number
   readonly verdict: Exclude<Verdict, "violated">
   readonly runs: number
-  /**
-   * The number of runs in which no invariant was left undecided for a stated reason, such as faults that the design does
-   * not tolerate.
-   */
-  readonly survivable: number
+  /** For each invariant and each reason, the number of runs that did not check the invariant for that reason. */
+  readonly unchecked: Readonly<Record<string, Readonly<Record<string, number>>>>
+  /** How many client calls were started in all runs, and how many of them succeeded. */
+  readonly calls: { readonly started: number; readonly succeeded: number }
+  /** How many of those calls never returned. */
+  readonly unreturned: number
+  /** The number of runs in which calls stopped succeeding after a fault, and did not succeed again. */
+  readonly stalled: number
   /** Why the verdict is unknown. */
   readonly inconclusive?: string
   /** The number of runs that checked each invariant. */
@@ -41,6 +44,7 @@ export interface PassedBatch {
 
 const width = 80
 const left = 10
+const uncheckedIndent = 16
 const signs = { holds: "✔", unknown: "?" } as const
 
 /** Formats how close an invariant came to a violation. */
@@ -57,7 +61,7 @@ const fewRuns = 0.1
 
 /** The text of the VERDICT section. */
 const verdictOf = (batch: PassedBatch, invariant?: string): string => {
-  const { verdict, inconclusive, runs, survivable, exercised, every, after, planned = runs } = batch
+  const { verdict, inconclusive, runs, exercised, every, after, planned = runs } = batch
   if (runs < planned) return `no violation in ${runs} of ${planned} runs; the search stopped before the rest`
   if (verdict === "unknown") {
     return `no violation, but the result is inconclusive: ${inconclusive}`
@@ -72,7 +76,7 @@ const verdictOf = (batch: PassedBatch, invariant?: string): string => {
     (checked.length === Object.keys(exercised).length
       ? "every invariant"
       : "every invariant that the scenario is about")
-  return `no violation, and ${which} was checked; in ${plural(survivable, "run")} no check was skipped`
+  return `no violation, and ${which} was checked`
 }
 
 /** Names the invariants for which the pass is weak evidence. */
@@ -85,6 +89,16 @@ const cautionOf = ({ runs, exercised }: PassedBatch, names: readonly string[]): 
   ]
   return sentences.length === 0 ? undefined : sentences.join(" ")
 }
+
+/** The text of the CALLS section. The share is rounded down, so that 100 % means all calls. */
+const formatCalls = ({ calls: { started, succeeded }, unreturned }: PassedBatch): string =>
+  `${succeeded} of ${started} succeeded (${Math.floor((100 * succeeded) / started)} %)${unreturned === 0 ? "" : `, and ${unreturned} never returned`}`
+
+/** The lines that say in how many runs an invariant was not checked, and why. */
+const uncheckedLines = ({ unchecked }: PassedBatch, name: string): readonly string[] =>
+  Object.entries(unchecked[name] ?? {})
+    .sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
+    .flatMap(([why, runs]) => beside("", `not in ${runs}: ${why}`, width, uncheckedIndent))
 
 /** The text of the AIMED section: which types of events triggered faults, and which never did. */
 const targetedLines = ({ scenario, steps = {} }: PassedBatch): readonly string[] => {
@@ -130,13 +144,15 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
   const others = names.filter((name) => !shown.includes(name))
   const fewest = Math.min(...others.map((name) => exercised[name] ?? 0))
   const rare = every === undefined ? rarelyChecked(scenario, batch, requiredIn(scenario, batch)) : []
-  const evidence = shown.map((name) => {
+  const evidence = shown.flatMap((name) => {
     const needs = rare.find((each) => each.name === name)?.needs
-    return `${plural(exercised[name] ?? 0, "run").padStart(12)}  ${name}${needs === undefined ? "" : `   unknown: needs ${needs}`}`
+    const checked = `${plural(exercised[name] ?? 0, "run").padStart(12)}  ${name}${needs === undefined ? "" : `   unknown: needs ${needs}`}`
+    return [checked, ...uncheckedLines(batch, name)]
   })
   // A coverage goal (`sometimes`) is met by a single run.
   const invariants = shown.filter((name) => all.find((each) => each.name === name)?.kind !== "sometimes")
   const caution = verdict === "holds" ? cautionOf(batch, invariants) : undefined
+  const warning = stallWarning(scenario, batch)
   const hint = hintOf(batch)
   const fired = Object.entries(faultsFired)
     .filter(([, times]) => times > 0)
@@ -148,6 +164,7 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
     ...beside("", scenario.summary, width, 2),
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...section("VERDICT", verdictOf(batch, invariant)),
+    ...(warning === undefined ? [] : section("WARNING", warning)),
     ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(hint === undefined ? [] : section("HINT", hint)),
     ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),
@@ -158,6 +175,7 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
       ? []
       : [`${plural(fewest, "run").padStart(12)}  or more: ${plural(others.length, "other invariant")}`]),
     "",
+    ...(batch.calls.started === 0 ? [] : section("CALLS", formatCalls(batch))),
     ...(every === undefined
       ? section(
           "FAULTS",

@@ -21,8 +21,10 @@ export interface InvariantResult {
   readonly tested?: { readonly at: number; readonly entry: number }
   /** Why the verdict is unknown, or what an `eventually` invariant was still waiting for. */
   readonly waits?: string
-  /** Why the checker gave up, if it did. The run may then contain a violation that the checker did not see. */
+  /** Why the check could not finish, if so. The run may then contain a violation that was not seen, so no batch with it passes. */
   readonly undecided?: string
+  /** Why the check did not apply to the run, if so, as a clause that is the same for all such runs. */
+  readonly skipped?: string
   /** How close the run came to a violation, if the checker measures that. */
   readonly closest?: Margin
 }
@@ -57,7 +59,7 @@ export const firstViolated = ({ invariants }: RunResult): InvariantResult | unde
 /**
  * How a run ended.
  *
- * - `done`: all calls returned and no liveness invariant is waiting, or `stopAtViolation` ended it.
+ * - `done`: all calls returned or the final checks finished, and no liveness invariant is waiting, or `stopAtViolation` ended it.
  * - `horizon`: it reached the input's `until`.
  * - `quiescent`: it deadlocked, with no events left.
  * - `budget`: it exceeded the event limit.
@@ -91,6 +93,10 @@ export interface RunResult {
   readonly faultsFired: Readonly<Record<string, number>>
   /** How many of the input's operations the clients started, and how many of those succeeded. */
   readonly calls: { readonly started: number; readonly succeeded: number }
+  /** How many of those operations never returned. */
+  readonly unreturned: number
+  /** Whether calls stopped succeeding after a fault, and did not succeed again. This is a heuristic, and affects no verdict. */
+  readonly hasStalled: boolean
   /** The reason of the last operation that failed. */
   readonly lastFailure: string | undefined
   readonly metrics: readonly Metric[]

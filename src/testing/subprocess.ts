@@ -45,7 +45,9 @@ export const assertRemote = (scenario: Scenario, queue: string, options: Options
   // The URL contains a password, and other users can read a command line.
   const env = { ...process.env, SNOWGLOBE_QUEUE: queue }
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", env, maxBuffer: 2 ** 30 })
-  if (status === 0 || (status === 2 && unknown === "allow")) return
+  // `unknown: "allow"` excuses a rare check, but not one that could not finish.
+  const isUndecided = /could\s+not\s+decide/.test(stdout)
+  if (status === 0 || (status === 2 && unknown === "allow" && !isUndecided)) return
   const [last = ""] = stderr.trimEnd().split("\n").slice(-1)
   throw new Error(status === 1 || status === 2 ? stdout.trimEnd() : last)
 }

@@ -51,6 +51,15 @@ export class FaultInjector {
     this.#calmAt = calmAt
   }
 
+  /** How many faults have begun. */
+  get begun(): number {
+    return this.#begun
+  }
+
+  get hasActive(): boolean {
+    return this.#active.size > 0
+  }
+
   /** Schedules a fault at its start time. If that time has passed, the fault starts immediately. */
   inject(fault: Fault): void {
     const rank = this.#injected++

@@ -335,6 +335,10 @@ describe("a service that recovers", () => {
         starts.map(({ again }) => (again ? "it had to start" : false)),
         { within: "4 seconds" },
       ),
+      silent: recovers(
+        "It has no events.",
+        starts.filter(() => false).map(() => false as const),
+      ),
     },
   })
 
@@ -342,7 +346,8 @@ describe("a service that recovers", () => {
     const result = runScript(system, { calls: [[10, { _tag: "ask" }]], faults: "pause:site@100+600", calmAt: 800 })
     expect(verdictOf(result, "quiet")).toBe("holds")
     expect(result.virtualMicros).toBeGreaterThanOrEqual(1_800_000)
-    // No node starts after the faults stop, so there is no evidence of recovery.
-    expect(verdictOf(result, "recovers")).toBe("unknown")
+    // No node starts after the faults stop, so the earlier start must not count as a recovery.
+    expect(verdictOf(result, "recovers")).toBe("violated")
+    expect(verdictOf(result, "silent")).toBe("unknown")
   })
 })

@@ -7,6 +7,7 @@ import {
   type Input,
   type InvariantResult,
   inPart,
+  neverSucceeds,
   normalise,
   type RunOptions,
   type RunResult,
@@ -100,9 +101,10 @@ export class Reduction {
     return this.#violated.result.violation?.at ?? this.#smallest.until
   }
 
-  /** Whether the invariant is a liveness invariant. */
+  /** Whether the invariant is a liveness invariant, or a final check that fails by never succeeding. */
   get isEventual(): boolean {
-    return this.#violated.result.kind === "eventually"
+    const { kind, violation } = this.#violated.result
+    return kind === "eventually" || violation?.reason === neverSucceeds
   }
 
   /**

@@ -2,15 +2,11 @@
  * A client's session: builds its handlers once, executes calls, and classifies each outcome as `ok`, `refused` or
  * `unknown`.
  */
-import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
 import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
-import { type Outcome, ok, type Returned, refused, unknown } from "#consistency"
+import { type Outcome, ok, refused, unknown } from "#consistency"
 import { CurrentCause } from "#world"
-import { decodeOutcome } from "../invariants/events.ts"
-import type { FinalViolations, InvariantSpec } from "../invariants/invariant.ts"
 import type { RpcCodecs } from "../rpc/wire.ts"
 import { formatPlainData } from "../view/labels.ts"
 import { expectEffect, handlerOf } from "./errors.ts"
@@ -26,7 +22,7 @@ export interface Session {
   built: AnyHandlers | undefined
 }
 
-/** The retry interval for building a client and for final checks. */
+/** The retry interval for building a client. */
 const retrySchedule = Schedule.spaced("1 second")
 
 export const sessionOf = (
@@ -88,29 +84,3 @@ export const perform = (
     },
   )
 }
-
-/** A string error is a violation. Other errors, such as a lost connection, are retried for 1 minute. */
-const retrying = { while: (error: unknown) => typeof error !== "string", schedule: retrySchedule, times: 60 }
-
-/** Runs the `atEnd` checks and returns their violations. */
-export const checkAtEnd =
-  (invariants: readonly InvariantSpec[]) =>
-  (session: Session, history: readonly Returned[]): Effect.Effect<Outcome, never, Machine> =>
-    Effect.gen(function* () {
-      const built = session.built ?? (yield* session.build)
-      const client = Object.fromEntries(
-        Object.entries(built).map(([tag, handler]) => [tag, (payload: unknown) => handler(payload, "check")]),
-      )
-      const known = history.map(({ id, call, outcome }) => {
-        const { _tag: tag, ...payload } = call as { readonly _tag: string }
-        const { payload: read, success } = session.wires.get(tag) as RpcCodecs
-        return { id, call: { _tag: tag, ...(read.in(payload) as object) }, outcome: decodeOutcome(outcome, success) }
-      })
-      const violations: Record<string, string> = {}
-      for (const { description, atEnd } of invariants) {
-        if (atEnd === undefined) continue
-        const exit = yield* Effect.exit(Effect.retry(atEnd(client, known), retrying))
-        if (Exit.isFailure(exit)) violations[description] = formatPlainData(Cause.squash(exit.cause))
-      }
-      return ok(violations satisfies FinalViolations)
-    })

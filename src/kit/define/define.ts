@@ -16,9 +16,10 @@ import { combineLabels, formatterOf } from "../view/labels.ts"
 import { collectorOf } from "../view/metrics.ts"
 import { pictureOf } from "../view/view-model.ts"
 import { arbitraryOf, parametersIn, withSelectors } from "./arbitrary.ts"
-import { type AnyHandlers, checkAtEnd, perform, type Session, sessionOf } from "./client-session.ts"
+import { type AnyHandlers, perform, type Session, sessionOf } from "./client-session.ts"
 import { designsOf, parametersOf } from "./designs.ts"
 import { type Expect, expectIn, expectKnown } from "./errors.ts"
+import { finalCheckOf } from "./final-check.ts"
 import { isUnresolved, type References, resolverOf } from "./references.ts"
 import { type AnyAgent, type AnyNodes, NodeLayout, resolve } from "./roles.ts"
 import type { ChosenDesign, Designs, NodeProgram, SystemSpec, ValueOrFactory } from "./spec.ts"
@@ -236,7 +237,6 @@ export const defineSystem = <
   )
   const idsOf = (size: ParameterValues) => layout.nodes(size).map(({ id }) => id)
   const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : layout.idsOf(quorum, size))
-  const isChecked = Object.values(invariants).some(({ atEnd }) => atEnd !== undefined)
 
   const ownLabels = combineLabels([labels ?? []].flat())
   const system: System<ClientCall, Session> = {
@@ -270,7 +270,10 @@ export const defineSystem = <
     isAwaited: true,
     hasWork: spec.hasWork === true,
     usesTcp: spec.usesTcp === true,
-    ...(isChecked && { check: checkAtEnd(Object.values(invariants)) }),
+    finalChecks: Object.entries(invariants).flatMap(([invariant, each]) =>
+      each.atEnd === undefined ? [] : finalCheckOf(invariant, each.description, each.atEnd),
+    ),
+    checksRecovery: Object.values(invariants).some(({ atEnd }) => atEnd?.repeatsCalls === true),
     invariants: Object.entries(invariants).map(([invariant, each]) => ({ ...each, name: invariant })),
     tolerates: (size) => {
       const absent = quorum === undefined ? idsOf(size).length : Math.ceil(voters(size).length / 2) - 1

@@ -266,6 +266,31 @@ export interface CallResolver<Call> {
   resolve(call: Call): Call | undefined
 }
 
+/** What a run gives to a final check. */
+export interface FinalCheckContext {
+  /** The system's operations, in the order in which they ended. Those that have not returned are last, with an unknown outcome. */
+  readonly history: readonly Returned[]
+  readonly design: Design
+  readonly parameters: ParameterValues
+  /** Makes the call of an operation again on its client, as a new operation that all invariants see. */
+  readonly repeat: (id: string) => Effect.Effect<Returned>
+  /** Receives the error of each failed attempt. */
+  readonly onError: (error: string) => void
+}
+
+/** The part of an invariant that a client checks after the faults have stopped. */
+export interface FinalCheck<Session = unknown> {
+  /** The name of the invariant. */
+  readonly invariant: string
+  /** The longest time that it can take with all its retries, in milliseconds. */
+  readonly maxMillis: number
+  /**
+   * Returns the check, or undefined if this run needs none. Its outcome is `ok` if an attempt finished, with `{ [description]: because }`
+   * for a violation and `{}` otherwise. It is `refused` if every attempt failed, and `unknown` if the check itself is invalid.
+   */
+  readonly start: (session: Session, context: FinalCheckContext) => Effect.Effect<Outcome, never, Machine> | undefined
+}
+
 /** A runnable system. Create one with `defineSystem`. */
 export interface System<Call = unknown, Session = unknown> {
   readonly name: string
@@ -305,11 +330,12 @@ export interface System<Call = unknown, Session = unknown> {
   readonly hasWork?: boolean
   /** Whether nodes use TCP connections. If so, random runs also reset them. */
   readonly usesTcp?: boolean
-  /**
-   * The final check, which the first client runs on the history after the faults have stopped and all operations have
-   * completed.
-   */
-  readonly check?: (session: Session, history: readonly Returned[]) => Effect.Effect<Outcome, never, Machine>
+  /** The final checks, which the first client runs one after another once the faults have stopped. */
+  readonly finalChecks?: readonly FinalCheck<Session>[]
+  /** Whether an invariant requires that calls succeed again after the faults. */
+  readonly checksRecovery?: boolean
+  /** Whether the programs always await promises, as plain Node programs do. */
+  readonly needsPromises?: boolean
   readonly invariants: readonly Invariant[]
   readonly tolerates: (size: ParameterValues, design: Design) => Budget
   /** The sets of nodes that suffice for progress. A run picks one as its core, which is healed when the faults stop. */

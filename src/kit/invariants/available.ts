@@ -1,11 +1,20 @@
 /** Availability without faults: the invariant that fails when a system never responds, or rejects every call. */
 import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import type { Returned } from "#consistency"
+import type { Called, Returned } from "#consistency"
 import { type Fault, faultShape, Kind, messageDelayOf } from "#world"
 import { type At, type CompletedOperation, calls, returns, traceEntries } from "./events.ts"
-import { always, type InvariantSpec, type Watch } from "./invariant.ts"
+import {
+  always,
+  defaultAttemptMillis,
+  type FinalCheckSpec,
+  type InvariantSpec,
+  isCheck,
+  type Watch,
+} from "./invariant.ts"
 
 /** The options of `Invariant.available`. A plain number is a duration in milliseconds. */
 export interface AvailableOptions<R extends Rpc.Any> {
@@ -15,21 +24,58 @@ export interface AvailableOptions<R extends Rpc.Any> {
   readonly startup?: Duration.Input
   /** Whether a call may fail although nothing is wrong, for example because it withdraws more than an account has. */
   readonly mayFail?: (operation: CompletedOperation<R>, context: Pick<Watch, "design" | "parameters">) => boolean
+  /**
+   * Also requires that the system recovers. After the faults, and after `recovery` if that is set, the clients repeat the last 5 calls
+   * that failed or hang, as new operations. Each must succeed within the retries of `atEnd`. Default: false, and true for Node systems.
+   */
+  readonly recovers?: boolean
 }
+
+const maxRepeatedCalls = 5
+
+/** The final check of `recovers`. Clients start no operations after the faults, so only it can show a system that stays broken. */
+const repeatFailedCalls = <R extends Rpc.Any>(
+  recoveryMillis: number,
+  mayFail: NonNullable<AvailableOptions<R>["mayFail"]>,
+): FinalCheckSpec => ({
+  timeoutMillis: defaultAttemptMillis,
+  delayMillis: Number.isFinite(recoveryMillis) ? recoveryMillis : 0,
+  repeatsCalls: true,
+  plan: ({ history, repeat, design, parameters }) => {
+    const isFailure = (operation: Returned) =>
+      operation.outcome._tag !== "ok" && !mayFail(operation as CompletedOperation<R>, { design, parameters })
+    const failed = history
+      .filter(isFailure)
+      .filter(({ call }, nth, all) => !all.slice(nth + 1).some((later) => Equal.equals(later.call, call)))
+      .slice(-maxRepeatedCalls)
+    if (failed.length === 0) return undefined
+    return Effect.fnUntraced(function* () {
+      for (let next = failed[0]; next !== undefined; next = failed[0]) {
+        const again = yield* repeat(next.id)
+        if (again.outcome._tag !== "ok" && isFailure(again)) {
+          const { _tag: tag } = again.call as { readonly _tag: string }
+          return yield* Effect.fail({ reason: `the repeated ${tag} call fails: ${again.outcome.reason}` })
+        }
+        failed.shift()
+      }
+    })
+  },
+})
 
 /**
  * Every call succeeds unless a fault interferes. A safety invariant alone holds for a system that does nothing, so most
- * systems need this one too. It checks calls when they return; use `leadsTo` as well if clients have no deadline.
+ * systems need this one too. Set `recovers` to also detect calls that hang, and a system that stays broken after a fault.
  *
  * @example
- * const available = Invariant.available("Without faults, every call succeeds.", Register, { recovery: "2 seconds" })
+ * const available = Invariant.available("Without faults, every call succeeds.", Register, { recovers: true })
  */
 export const available = <R extends Rpc.Any>(
   description: string,
   group: RpcGroup.RpcGroup<R>,
-  { recovery = Duration.infinity, startup = 0, mayFail = () => false }: AvailableOptions<R> = {},
-): InvariantSpec =>
-  always(description, ({ on, check, design, parameters }) => {
+  { recovery = Duration.infinity, startup = 0, mayFail = () => false, recovers = false }: AvailableOptions<R> = {},
+): InvariantSpec => ({
+  ...(recovers && { atEnd: repeatFailedCalls(Duration.toMillis(recovery), mayFail) }),
+  ...always(description, ({ on, check, design, parameters }) => {
     const recoveryMillis = Duration.toMillis(recovery)
     const inForce = new Set<number>()
     let recoveredAt = Duration.toMillis(startup)
@@ -54,6 +100,21 @@ export const available = <R extends Rpc.Any>(
     on(calls(group), ({ id }, at) => {
       if (inForce.size === 0 && at.time >= recoveredAt) undisturbed.set(id, at)
     })
+    // A final check starts only when the calls in progress have had their time.
+    if (recovers) {
+      on(traceEntries(Kind.call), ({ value }, at) => {
+        const { id, call } = value as Called
+        const [began] = undisturbed.values()
+        if (!haveFaultsStopped || !isCheck(call) || began === undefined || undisturbed.has(id)) return
+        check(false, () => ({
+          because: `a call of ${began.node} never returns although no fault interferes`,
+          steps: [
+            [began, `${began.node} makes the call`],
+            [at, "the call has still not returned"],
+          ],
+        }))
+      })
+    }
     on(returns(group), (operation, at) => {
       const { id, call, outcome } = operation as Returned & { readonly call: { readonly _tag: string } }
       const began = undisturbed.get(id)
@@ -71,4 +132,5 @@ export const available = <R extends Rpc.Any>(
         }
       })
     })
-  })
+  }),
+})

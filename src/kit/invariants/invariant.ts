@@ -6,18 +6,10 @@ import * as Duration from "effect/Duration"
 import type * as Effect from "effect/Effect"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import type {
-  Checker,
-  CheckerContext,
-  Invariant,
-  InvariantKind,
-  Margin,
-  Proof,
-  Returned,
-  Violation,
-} from "#consistency"
+import type { Checker, CheckerContext, Invariant, InvariantKind, Margin, Proof, Violation } from "#consistency"
 import { type Entry, type Fault, faultShape, Kind, messageDelayOf } from "#world"
-import type { Machine } from "../define/system.ts"
+import { DefinitionError } from "../define/errors.ts"
+import type { FinalCheckContext, Machine } from "../define/system.ts"
 import type { Client } from "../rpc/client.ts"
 import {
   type At,
@@ -30,8 +22,8 @@ import {
 
 /** An invariant without a name. Its key in the system's `invariants` names it. */
 export interface InvariantSpec extends Omit<Invariant, "name"> {
-  /** The final check that a client runs after all operations have completed. */
-  readonly atEnd?: FinalCheck
+  /** The final check that a client runs after the faults have stopped. */
+  readonly atEnd?: FinalCheckSpec
   /** The conserved sum, which views display. */
   readonly sum?: Events<number>
 }
@@ -290,18 +282,39 @@ export const timeSinceFault = (
 
 // Final checks
 
-/** A check that a client runs after the faults have stopped and all operations have completed. */
-type FinalCheck = (
-  client: Readonly<Record<string, unknown>>,
-  history: readonly Returned[],
-) => Effect.Effect<unknown, unknown, Machine>
+/** One attempt of a final check. A failure with a string is a violation, and any other failure is retried. */
+type Attempt = (client: Readonly<Record<string, unknown>>) => Effect.Effect<unknown, unknown, Machine>
 
-/** The result of the final checks: the explanation of each violation, keyed by the invariant's description. */
-export type FinalViolations = Readonly<Record<string, string>>
+/** A check that a client runs after the faults have stopped. */
+export interface FinalCheckSpec {
+  /** Called once per run, with decoded operations. Returns undefined if the run needs no check. */
+  readonly plan: (context: FinalCheckContext) => Attempt | undefined
+  /** The time limit of one attempt, and the wait before the first one, in milliseconds. */
+  readonly timeoutMillis: number
+  readonly delayMillis?: number
+  /** Whether it requires that failed calls succeed when they are repeated. */
+  readonly repeatsCalls?: boolean
+}
+
+/** The failure of a final check whose result is neither a pass nor a violation. */
+export class Undecidable extends Error {}
+
+export const defaultAttemptMillis = 60_000
+const maxAttemptMillis = 3_600_000
+
+/** The options of `atEnd`. */
+export interface AtEndOptions {
+  /** How long one attempt may take, in simulated time. A plain number is in milliseconds. Default: 1 minute. */
+  readonly timeout?: Duration.Input
+}
 
 /**
- * An invariant that a client checks after the faults have stopped and all operations have completed. It is violated if
- * `check` fails with a string. Other failures, such as a lost connection, are retried for 1 minute.
+ * An invariant that a client checks after the faults have stopped and all operations have returned. It waits at most 30 s for them, and
+ * `history` has the others with an unknown outcome. It is violated if `check` fails with a string.
+ *
+ * After any other failure, such as a lost connection or the `timeout`, `check` is retried up to 60 times, 1 s apart, for at most 2 minutes.
+ * If it never succeeds, the invariant is violated with the last error. If the scenario's own `until` or `settleMillis` ends the run
+ * earlier, the verdict is unknown.
  *
  * @example
  * const isKept = atEnd(Register, "An acknowledged write leaves a value.", (client, history) =>
@@ -315,22 +328,24 @@ export const atEnd = <R extends Rpc.Any>(
   _group: RpcGroup.RpcGroup<R>,
   description: string,
   check: (client: Client<R>, history: readonly CompletedOperation<R>[]) => Effect.Effect<unknown, unknown, Machine>,
-): InvariantSpec => ({
-  ...always(
-    description,
-    (watch) =>
-      watch.on(traceEntries(Kind.return), ({ value }) => {
-        const { call, outcome } = value as Returned
-        if (!isCheck(call) || outcome._tag !== "ok") return
-        const because = (outcome.value as FinalViolations)[description]
-        watch.check(because === undefined, () => because ?? "")
-      }),
-    { assumes: [] },
-  ),
-  atEnd: check as unknown as FinalCheck,
-})
+  { timeout = defaultAttemptMillis }: AtEndOptions = {},
+): InvariantSpec => {
+  const timeoutMillis = Duration.toMillis(timeout)
+  if (!(timeoutMillis > 0 && timeoutMillis <= maxAttemptMillis))
+    throw new DefinitionError(`atEnd: the timeout of “${description}” must be more than 0 and at most 1 hour`)
+  return {
+    ...always(description, () => {}, { assumes: [] }),
+    atEnd: {
+      timeoutMillis,
+      plan:
+        ({ history }) =>
+        (client) =>
+          check(client as Client<R>, history as readonly CompletedOperation<R>[]),
+    },
+  }
+}
 
-/** Whether a call is the one that runs the final checks. */
+/** Whether a call runs a final check. */
 export const isCheck = (call: unknown): boolean => (call as { readonly _tag?: string } | null)?._tag === "check"
 
 interface Point<A> {

@@ -184,7 +184,7 @@ export const converges = (
 /**
  * Recovery: after the faults stop, the system runs without a problem for the duration `steady` (default: 2 s). An event
  * is the description of a problem, or false for a success. Events during the faults are ignored. Clients make no calls
- * after the faults stop, so use events that nodes produce on their own.
+ * after the faults stop, so use events that nodes produce on their own. If the events stop for good, it is violated.
  */
 export const recovers = (
   description: string,
@@ -209,6 +209,10 @@ export const recovers = (
       let last: At | undefined
       let wrong: Seen<string> | undefined
       const evidence = new Evidence<string>((value) => value)
+      let wasActive = false
+      on(events, () => {
+        wasActive = true
+      })
       on(calm, (_, at) => {
         over = at
         since = at.time
@@ -221,8 +225,8 @@ export const recovers = (
         since = at.time
       })
       return () => {
-        // If there are no events at all, the invariant was not exercised.
-        if (now() - since >= millis && (last === undefined || last.time > since)) return undefined
+        // If there are no events at all, the invariant was not exercised. If they only stop, the system has not recovered.
+        if (now() - since >= millis && (last === undefined ? !wasActive : last.time > since)) return undefined
         return wrong === undefined
           ? "there is too little activity to show a recovery"
           : { because: wrong.value, steps: [[over, "the faults have stopped"], ...evidence.steps] }

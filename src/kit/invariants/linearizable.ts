@@ -43,7 +43,12 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
           { id, call, outcome: unknown("it has not returned") } as unknown as CompletedOperation<R>,
           parameters,
         )
-        if (operation !== undefined) monitor.called(id, node, time, operation.input)
+        if (operation === undefined) return
+        // A model would ignore an operation that it does not know, and every history would pass.
+        const { _tag: tag } = Object(operation.input) as { readonly _tag?: string }
+        if (model.calls?.includes(`${tag}`) === false)
+          throw new Error(`the ${model.name} has no operation "${tag}"; translate it to ${model.calls.join(" or ")}`)
+        monitor.called(id, node, time, operation.input)
       })
       on(returns(group), (returned, at) => {
         const operation = read(returned, parameters)

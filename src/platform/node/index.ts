@@ -1,2 +1,8 @@
 /** Plain Node programs as nodes and clients. It is separate from the rest of the layer, because it loads a bundler. */
-export { defineNodeSystem, type NodeSystemEvents, type NodeSystemSpec, type ProgramContext } from "./define.ts"
+export {
+  defineNodeSystem,
+  type NodeOperation,
+  type NodeSystemEvents,
+  type NodeSystemSpec,
+  type ProgramContext,
+} from "./define.ts"

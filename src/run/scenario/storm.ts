@@ -24,7 +24,7 @@ export interface StormOptions {
   readonly operations: number
   /** The maximum number of faults. Default: 24. */
   readonly faults: number
-  /** The maximum length of the recovery phase, in milliseconds. Default: 26,000. */
+  /** The maximum length of the recovery phase, in milliseconds. Default: 26,000, or more if a `within` or a final check needs it. */
   readonly settleMillis: number
   /** The parameters that vary. The others keep the scenario's values. Default: `"all"`. */
   readonly parameters: "all" | readonly string[]
