@@ -35,7 +35,8 @@ describe("a Mermaid diagram", () => {
   it("escapes Mermaid syntax in names", async () => {
     const text = await save("words.mmd", ...hostile, ...load)
     expect(text).toContain("it received")
-    for (const line of text.split("\n").slice(1, -1))
+    // The last line is the comment with the checksum.
+    for (const line of text.split("\n").slice(1, -2))
       expect(line).toMatch(/^ {2}[^<>{}%;#"\p{Cc}]*((<br\/>|->>|#\d+;)[^<>{}%;#"\p{Cc}]*)*$/u)
   })
 
