@@ -38,7 +38,7 @@ const retried = Effect.fnUntraced(function* (
       if (Exit.isSuccess(ended.value)) return ok({})
       const { cause } = ended.value
       const error = Cause.squash(cause)
-      if (error instanceof Undecidable) return unknown(error.message)
+      if (error instanceof Undecidable) return unknown(error.reason)
       lastError = formatError(error)
       if (typeof error === "string" || !Cause.hasFails(cause)) return ok({ [description]: lastError })
     }

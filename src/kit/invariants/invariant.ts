@@ -2,6 +2,7 @@
  * The invariant API: `always`, `sometimes`, `eventually` and `atEnd`. An invariant is a description and a function that
  * watches the events of a run.
  */
+import * as Data from "effect/Data"
 import * as Duration from "effect/Duration"
 import type * as Effect from "effect/Effect"
 import type * as Rpc from "effect/rpc/Rpc"
@@ -297,7 +298,7 @@ export interface FinalCheckSpec {
 }
 
 /** The failure of a final check whose result is neither a pass nor a violation. */
-export class Undecidable extends Error {}
+export class Undecidable extends Data.TaggedError("Undecidable")<{ readonly reason: string }> {}
 
 export const defaultAttemptMillis = 60_000
 const maxAttemptMillis = 3_600_000
