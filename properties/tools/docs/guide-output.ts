@@ -15,8 +15,7 @@ export type Edit = readonly [from: string, to: string]
 
 const fenced = (text: string): string => `\`\`\`text\n${text}\n\`\`\``
 
-/** Runs the tutorial's test on an edited copy of its system. Returns the error message, or undefined if the test passes. */
-export const failureAfter = async (...edits: readonly Edit[]): Promise<string | undefined> => {
+const testEditedCopy = async (edits: readonly Edit[]): Promise<string | undefined> => {
   const edited = edits.reduce((code, [from, to]) => {
     if (!code.includes(from)) throw new Error(`The tutorial's system does not contain ${from}.`)
     return code.replace(from, to)
@@ -47,6 +46,16 @@ export const failureAfter = async (...edits: readonly Edit[]): Promise<string | 
   }
 }
 
+const failures = new Map<string, Promise<string | undefined>>()
+
+/** Runs the tutorial's test on an edited copy of its system, once. Returns the error message, or undefined if the test passes. */
+export const failureAfter = (...edits: readonly Edit[]): Promise<string | undefined> => {
+  const key = JSON.stringify(edits)
+  const message = failures.get(key) ?? testEditedCopy(edits)
+  failures.set(key, message)
+  return message
+}
+
 const failure = async (...edits: readonly Edit[]): Promise<string> => {
   const message = await failureAfter(...edits)
   if (message === undefined) throw new Error(`The tutorial's test passes after ${JSON.stringify(edits)}.`)
@@ -57,13 +66,13 @@ const failure = async (...edits: readonly Edit[]): Promise<string> => {
 export const fix: Edit = [", { sync: false }", ""]
 
 /**
- * Returns the error message after introducing a mistake into the tutorial's corrected system. A report is cut before its
- * first section.
+ * Returns the error message after introducing a mistake into the tutorial's corrected system. A report is cut after its
+ * section WHAT, which names the mistake.
  */
 const mistake =
   (...edits: readonly Edit[]) =>
   async (): Promise<string> => {
-    const [head = ""] = (await failure(fix, ...edits)).split(/\n(?= [A-Z]{3,} |fast-check)/)
+    const [head = ""] = (await failure(fix, ...edits)).split(/\n(?= (?!WHAT)[A-Z]{3,} |fast-check)/)
     return fenced(head.includes("\n") ? head : wrap(head, 120).join("\n"))
   }
 
