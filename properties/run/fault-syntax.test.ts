@@ -280,8 +280,8 @@ describe("closestName", () => {
   const names = ["replication/storm", "replication/lost-write", "ring/join"]
   it.each([
     ["replication/stom", "replication/storm"],
-    ["promise", "replication/lost-write"],
-    ["replication/p", "replication/lost-write"],
+    ["lost-write", "replication/lost-write"],
+    ["replication/l", "replication/lost-write"],
     ["Ring/Join", "ring/join"],
     ["rign/join", "ring/join"],
     ["zebra", undefined],
