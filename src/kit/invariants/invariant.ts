@@ -110,6 +110,8 @@ const violationOf = (explained: string | Explanation, evidence: readonly At[]): 
   }
 }
 
+type Handler = (entry: Entry, cursor: TraceCursor) => void
+
 /** The state of one invariant during a run. */
 class Watcher {
   readonly kinds: Kind[] = []
@@ -117,7 +119,9 @@ class Watcher {
   facts: readonly string[] | undefined = []
   readonly #kind: InvariantKind
   readonly #cursor: TraceCursor
-  readonly #handlers: ((entry: Entry, cursor: TraceCursor) => void)[][] = []
+  /** The handlers by the kind of entry. Facts are the most frequent kind, so their handlers are also listed by tag. */
+  readonly #handlers: Handler[][] = []
+  readonly #factHandlers = new Map<string, Handler[]>()
   #violation: Violation | undefined = undefined
   tests = 0
   nearest: Margin | undefined = undefined
@@ -154,6 +158,10 @@ class Watcher {
   #on<A>({ facts, kinds, to }: Events<A>, handle: (value: A, at: At) => void): void {
     if (kinds.includes(Kind.fact)) this.facts = facts && this.facts?.concat(facts)
     const see = to((value, cursor) => handle(value, cursor.at))
+    for (const tag of facts ?? []) {
+      const handlers = this.#factHandlers.get(tag) ?? []
+      if (!handlers.includes(see)) this.#factHandlers.set(tag, [...handlers, see])
+    }
     for (const kind of kinds) {
       this.#handlers[kind] ??= []
       this.#handlers[kind].push(see)
@@ -173,7 +181,11 @@ class Watcher {
 
   see(entry: Entry): Violation | undefined {
     this.#cursor.moveTo(entry)
-    for (const see of this.#handlers[entry.kind] ?? []) see(entry, this.#cursor)
+    const handlers =
+      entry.kind === Kind.fact && this.facts !== undefined
+        ? this.#factHandlers.get((entry.value as { readonly _tag: string })._tag)
+        : this.#handlers[entry.kind]
+    for (const see of handlers ?? []) see(entry, this.#cursor)
     const found = this.#violation
     this.#violation = undefined
     return found
