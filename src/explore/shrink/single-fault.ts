@@ -124,6 +124,8 @@ const maxTorn = 3
 /** A restart can do harm at any time, so it is tried this many times, at this interval in microseconds. */
 const restartAttempts = 100
 const restartInterval = 12_500
+/** Restarts are tried with at most this many kinds of calls, so that they leave some of the budget for other faults. */
+const maxRestartKinds = 3
 
 /** Keeps one starting input for each sequence of call kinds, because the others differ little. */
 const firstOfEachKind = (starts: readonly Start[]): readonly Start[] => {
@@ -175,5 +177,6 @@ export const findSingleFault = (reduction: Reduction): boolean => {
       ),
     )
   const kinds = firstOfEachKind(starts)
-  return kinds.some(tears) || kinds.some(bounces) || breaks("crash") || breaks("pause") || breaks("isolate")
+  const restarted = kinds.slice(0, maxRestartKinds)
+  return kinds.some(tears) || restarted.some(bounces) || breaks("crash") || breaks("pause") || breaks("isolate")
 }
