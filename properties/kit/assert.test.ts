@@ -13,7 +13,9 @@ const account = defineSystem({
   nodes: {
     server: {
       count: 1,
-      program: serve(Account, { withdraw: ({ cents }) => Effect.sync(() => assert(cents > 0, "an amount is positive")) }),
+      program: serve(Account, {
+        withdraw: ({ cents }) => Effect.sync(() => assert(cents > 0, "an amount is positive")),
+      }),
     },
   },
   calls: Account,

@@ -123,7 +123,7 @@ describe("the report of a pass", () => {
     const faultsFired = Object.fromEntries(Object.keys(faultKinds).map((kind) => [kind, 99_999]))
     const lines = formatPass({ ...held, runs: 1_000_000, faultsFired })
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80)
-    expect(lines.length).toBeLessThanOrEqual(60)
+    expect(lines.length).toBeLessThanOrEqual(12 + 3 * scenario.about.length)
     expect(formatPass(held, { ascii: true }).join("")).toMatch(/^[\x20-\x7e]*$/)
   })
 })

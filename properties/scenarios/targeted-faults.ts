@@ -35,13 +35,12 @@ export const targetedFaults: readonly TargetedFault[] = [
     breaks: "acknowledged-writes-survive",
   },
   {
-    mechanism:
-      "A node stores its vote on disk. A lost vote matters only once it has elected a primary, so the fault follows a reply to that primary.",
+    mechanism: "A node stores its vote on disk, so it cannot vote again in that epoch after a restart.",
     scenario: "replication/storm",
     every: "blackout",
     after: "sends AppendEntriesReply",
     without: ["vote", "in-memory"],
-    breaks: "one-primary-per-epoch",
+    breaks: "votes-are-binding",
   },
   {
     mechanism: "A node that has seen a newer epoch rejects the old primary (fencing).",

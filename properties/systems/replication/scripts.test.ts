@@ -37,20 +37,32 @@ const formatReply = (reply: Reply): string => {
       return "done"
     case "Rejected":
       return `rejected, because ${reply.reason}`
+    case "GaveUp":
+      return `outcome unknown, because ${reply.reason}`
     case "NotPrimary":
       return `not the primary${reply.hint && `, try ${reply.hint}`}`
     case "Busy":
-      return "rejected as busy"
+      return "busy"
     case "Behind":
       return "not up to date, try again"
     case "Expired":
-      return "rejected, because its session has expired"
+      return "outcome unknown, because its session has expired"
   }
 }
 
 const commands = (print: (line: string) => void): Commands => {
   let cluster = new Cluster(0, defaultDesign)
   let delayed: Envelope[] = []
+  /** The targets of the changes of members. The request ids are m1, m2 and so on. */
+  let changes: (readonly string[])[] = []
+  const change = (id: string, request: string) => {
+    const members = changes[Number(request.slice(1)) - 1] ?? []
+    cluster
+      .node(id)
+      .request({ _tag: "ChangeMembers", request, members, token: 0 }, (reply) =>
+        print(`members ${members.join(" ")}: ${formatReply(reply)}`),
+      )
+  }
   const deliver = (envelope: Envelope) => {
     print(`${envelope.from} -> ${envelope.to} ${formatMessage(envelope.message)}`)
     cluster.deliver(envelope)
@@ -65,6 +77,7 @@ const commands = (print: (line: string) => void): Commands => {
       const numbers = { apply: options.includes("slow") ? 1 : 0, snapshot: +snapshot, remembered: +remembered }
       cluster = new Cluster(Number(size), { ...defaultDesign, ...design }, print, numbers)
       delayed = []
+      changes = []
     },
     status: (...ids) => {
       for (const id of ids.length > 0 ? ids : cluster.ids) {
@@ -94,12 +107,9 @@ const commands = (print: (line: string) => void): Commands => {
             print(`cas ${expected} to ${value}: ${reply._tag === "Value" ? "fails, and " : ""}${formatReply(reply)}`),
         ),
     /** `members NODE MEMBER…` requests a change of members from a node. */
-    members: (id, ...members) =>
-      cluster
-        .node(id)
-        .request({ _tag: "ChangeMembers", members }, (reply) =>
-          print(`members ${members.join(" ")}: ${formatReply(reply)}`),
-        ),
+    members: (id, ...members) => change(id, `m${changes.push(members)}`),
+    /** `members-again NODE REQUEST` delivers a copy of an earlier request, such as m1. */
+    "members-again": change,
     /** `read NODE any|primary|confirmed|leased [TOKEN]` */
     read: (id, mode, token = "0") =>
       cluster
@@ -119,8 +129,6 @@ const commands = (print: (line: string) => void): Commands => {
       cluster.settle((envelope) => isAmong([id, ...voters], envelope) && envelope.message._tag.includes("Vote"))
     },
     heartbeat: (id) => cluster.node(id).fire("heart"),
-    /** A rebuilding node queries the epochs of the other nodes again. */
-    poll: (id) => cluster.node(id).fire("rebuild"),
     apply: (...ids) => {
       for (const id of ids) cluster.node(id).fire("applier")
     },
@@ -169,6 +177,10 @@ const commands = (print: (line: string) => void): Commands => {
     stall: (id) => {
       cluster.node(id).isStalled = true
     },
+    /** Writes of the node's epoch and vote do not complete until `sync`. */
+    "stall-vote": (id) => {
+      cluster.node(id).pendingVotes = []
+    },
     /** The node's next snapshot never reaches its disk. */
     "stall-snapshot": (id) => {
       cluster.node(id).isSnapshotStalled = true
@@ -180,8 +192,12 @@ const commands = (print: (line: string) => void): Commands => {
       )
     },
     sync: (id) => {
-      cluster.node(id).isStalled = false
-      cluster.node(id).sync()
+      const node = cluster.node(id)
+      const { pendingVotes = [] } = node
+      node.isStalled = false
+      node.pendingVotes = undefined
+      for (const complete of pendingVotes) complete()
+      node.sync()
     },
   }
 }

@@ -36,8 +36,8 @@ export const timing = {
   missedHeartbeats: 5,
   /** The maximum number of entries in one message. */
   batch: 64,
-  /** The key-value store recognizes the retry of a write for this many entries. */
-  remembered: 1000,
+  /** The key-value store recognizes the retry of a write for this many snapshot intervals. */
+  remembered: 2,
   /** The delay before a failed disk operation is retried. */
   diskRetry: 50,
   /** A client's timeout for one request. */
@@ -59,17 +59,23 @@ export const majorityOf = (nodes: number): number => Math.floor(nodes / 2) + 1
 
 const configurationPrefix = "members="
 
-/** The request id of the entry that makes these nodes the members (extensions/membership.ts). */
-export const configurationRequest = (members: readonly string[]): string =>
-  configurationPrefix + members.toSorted().join("+")
+/** The request id of the entry with which a client's request makes these nodes the members (extensions/membership.ts). */
+export const configurationRequest = (members: readonly string[], request: string): string =>
+  `${configurationPrefix}${members.toSorted().join("+")}/${request}`
 
-/** The members that a configuration entry names in its request id, such as "members=n1+n2+n4". Other entries name none. */
+/** The members that a configuration entry names in its request id, such as "members=n1+n2+n4/o7". Other entries name none. */
 export const membersIn = (request: string): readonly string[] | undefined =>
-  request.startsWith(configurationPrefix) ? request.slice(configurationPrefix.length).split("+") : undefined
+  request.startsWith(configurationPrefix)
+    ? request.slice(configurationPrefix.length).split("/")[0]?.split("+")
+    : undefined
+
+/** The id of the client's request that an entry belongs to. */
+export const clientRequestIn = (request: string): string =>
+  request.startsWith(configurationPrefix) ? request.slice(request.indexOf("/") + 1) : request
 
 /**
  * Makes the nodes take a snapshot every 2, 3 or 8 entries in 60 % of a storm's inputs. A storm writes too few entries to
- * reach the default interval, and a uniform draw would rarely be small enough.
+ * reach the default interval, and a uniform draw would rarely be small enough. Requests then expire early too.
  */
 export const withFrequentSnapshots = <Input extends { readonly seed: number; readonly size: object }>(
   input: Input,

@@ -6,7 +6,15 @@ import { checkQuorum, preVote } from "./extensions/pre-vote.ts"
 import { cutFirst, withoutRequests } from "./extensions/snapshots.ts"
 import * as variants from "./variants.ts"
 
-const staleByDesign = { linearizable: "Reads from followers are allowed to be stale." } as const
+// Some invariants check a mechanism, and not its result. They apply only to the designs that have this mechanism.
+const withoutLease = { "promises-are-kept": "The design has no leases." } as const
+const withoutConfirmation = { ...withoutLease, "reads-have-a-quorum": "A read needs no quorum." } as const
+const withoutDurableQuorum = {
+  "commits-survive-any-election": "The design does not keep a committed entry on the disks of a majority.",
+} as const
+const withoutElections = "A node promotes itself, without votes."
+
+const staleByDesign = { ...withoutConfirmation, linearizable: "Reads from followers are allowed to be stale." } as const
 
 export const designs = {
   ack: {
@@ -25,21 +33,25 @@ export const designs = {
         description: "The primary acknowledges a write once 2 nodes have stored it, whatever the cluster size.",
         variant: variants.twoCopies,
         breaks: ["acknowledged-writes-survive"],
+        unspecified: withoutDurableQuorum,
       },
       local: {
         description: "The primary acknowledges a write once it is on its own disk (asynchronous replication).",
         variant: variants.asynchronous,
         breaks: ["acknowledged-writes-survive", "every-successor-is-complete"],
+        unspecified: withoutDurableQuorum,
       },
       memory: {
         description: "The primary acknowledges from memory, before the write is on any disk.",
         variant: variants.inMemory,
         breaks: ["acknowledged-writes-survive"],
+        unspecified: withoutDurableQuorum,
       },
       "unsynced-primary": {
         description: "The primary counts itself in the quorum before it has synced the write.",
         variant: variants.unsyncedPrimary,
         breaks: ["acknowledged-writes-survive"],
+        unspecified: withoutDurableQuorum,
       },
     },
   },
@@ -52,7 +64,7 @@ export const designs = {
         description: "Any entry commits once a quorum stores it, even an entry of an earlier epoch.",
         variant: variants.commitAnyEpoch,
         // This takes 4 precisely timed elections. Random faults rarely produce them, but targeted faults do.
-        breaks: ["acknowledged-writes-survive"],
+        breaks: ["acknowledged-writes-survive", "commits-survive-any-election"],
       },
     },
   },
@@ -62,12 +74,14 @@ export const designs = {
       session: {
         description: "Any node that has caught up with the client's session token serves the read.",
         unspecified: {
+          ...withoutConfirmation,
           linearizable: "A session token covers the client's own calls, not the writes of other clients.",
         },
       },
       confirmed: {
         description: "The primary serves a read after a quorum confirms that it is still the primary.",
         variant: variants.readConfirmed,
+        unspecified: withoutLease,
       },
       lease: {
         description:
@@ -77,12 +91,13 @@ export const designs = {
       "wall-clock-lease": {
         description: "The primary times its read lease by the wall clock, which can jump back.",
         variant: [variants.readLeased, variants.wallClockLease],
-        breaks: ["read-your-writes", "monotonic-reads", "linearizable"],
+        breaks: ["read-your-writes", "monotonic-reads", "linearizable", "reads-have-a-quorum"],
       },
       primary: {
         description: "Any node that believes it is the primary serves reads.",
         variant: variants.readFromPrimary,
         breaks: ["read-your-writes", "monotonic-reads", "linearizable"],
+        unspecified: withoutConfirmation,
       },
       any: {
         description: "Any node serves reads, however far it lags behind.",
@@ -112,6 +127,7 @@ export const designs = {
         description: "The most up-to-date reachable node promotes itself, without a quorum.",
         variant: variants.promoteWithoutQuorum,
         breaks: ["one-primary-per-epoch", "acknowledged-writes-survive"],
+        unspecified: { "votes-are-binding": withoutElections, "commits-survive-any-election": withoutElections },
       },
     },
   },
@@ -175,7 +191,7 @@ export const designs = {
       "in-memory": {
         description: "A node keeps its vote in memory, so it can vote twice in an epoch after a restart.",
         variant: variants.volatileVote,
-        breaks: ["one-primary-per-epoch"],
+        breaks: ["one-primary-per-epoch", "votes-are-binding"],
       },
     },
   },
@@ -241,6 +257,7 @@ export const designs = {
         description: "A node deletes entries from its log first, and then writes their snapshot.",
         variant: cutFirst,
         breaks: ["recovers-the-durable-prefix"],
+        unspecified: withoutDurableQuorum,
       },
     },
   },

@@ -34,26 +34,10 @@ export const keyValueStore = (log: ReplicatedLog, design: ReplicationDesign): Ap
   }
 
   const compareAndSet = new (compareAndSetClass(design))(log, current)
-  const submit = (message: Write): Effect.Effect<Reply> =>
-    message.expected === undefined
-      ? log.write(message.request, message.key, message.value)
-      : Effect.gen(() => compareAndSet.submit(message))
-
-  /** A client takes `Busy` to mean that its write has no effect, so a duplicate of the message must be rejected too. */
-  const rejected = new Set<string>()
   const write = (message: Write): Effect.Effect<Reply> =>
-    rejected.has(message.request) && !message.afterBusy
-      ? Effect.succeed({ _tag: "Busy" })
-      : Effect.map(submit(message), (reply) => {
-          if (reply._tag === "Busy") rejected.add(message.request)
-          return reply
-        })
-
-  /** A delayed copy of a write must not be applied again after the log has forgotten its request. */
-  const writeUnlessExpired = (message: Write): Effect.Effect<Reply> =>
-    log.isPrimary() && message.token < log.forgotten()
-      ? Effect.succeed({ _tag: "Expired", applied: log.applied() })
-      : write(message)
+    message.expected === undefined
+      ? log.write(message.request, message.key, message.value, message.token)
+      : Effect.gen(() => compareAndSet.submit(message))
 
   return {
     remembered: timing.remembered,
@@ -77,8 +61,8 @@ export const keyValueStore = (log: ReplicatedLog, design: ReplicationDesign): Ap
     },
     serve: (message) => {
       if (!isRequest(message)) return Effect.void
-      if (message._tag === "ChangeMembers") return log.changeMembers(message.members)
-      return message._tag === "Read" ? read(message) : writeUnlessExpired(message)
+      if (message._tag === "ChangeMembers") return log.changeMembers(message)
+      return message._tag === "Read" ? read(message) : write(message)
     },
   }
 }

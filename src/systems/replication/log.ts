@@ -4,7 +4,7 @@
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
-import type { LogEntry } from "#kit"
+import { assert, type LogEntry } from "#kit"
 import { type Cause, withCause } from "#world"
 import { type Host, retryDisk } from "./host.ts"
 
@@ -51,7 +51,9 @@ export class RaftLog {
   }
 
   at(lsn: number): LogEntry {
-    return this.entries[lsn - 1 - this.offset] as LogEntry
+    const entry = this.entries[lsn - 1 - this.offset]
+    assert(entry !== undefined, "the entry is in the log, and is not compacted")
+    return entry
   }
 
   epochAt(lsn: number): number {
@@ -83,6 +85,7 @@ export class RaftLog {
 
   append(entry: LogEntry): void {
     const { lsn, epoch, author, request } = entry
+    assert(lsn === this.last + 1, "a log has no gaps")
     this.#push(entry)
     this.host.record({ _tag: "Appended", lsn, epoch, author, request })
     this.enqueue({ append: entry, cause: this.host.cause() })
@@ -90,6 +93,7 @@ export class RaftLog {
 
   /** Deletes every entry after `lsn`. */
   truncate(lsn: number): void {
+    assert(this.offset <= lsn && lsn <= this.last, "a truncation is within the entries that are not compacted")
     for (const { request } of this.entries.splice(lsn - this.offset)) this.lsnByRequest.delete(request)
     this.synced = Math.min(this.synced, lsn)
     this.#truncatedTo = Math.min(this.#truncatedTo, lsn)

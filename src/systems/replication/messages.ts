@@ -18,8 +18,6 @@ export const Write = Schema.TaggedStruct("Write", {
   token: Lsn,
   /** Makes the write a compare-and-set. If the key has another value, the reply is that `Value`. */
   expected: Schema.optionalKey(Schema.NullOr(Schema.String)),
-  /** Marks a deliberate retry after `Busy`, so that the primary can distinguish it from a duplicate of the rejected message. */
-  afterBusy: Schema.optionalKey(Schema.Literal(true)),
 })
 const Written = Schema.TaggedStruct("Written", { epoch: Epoch, lsn: Lsn })
 
@@ -38,20 +36,27 @@ const Value = Schema.TaggedStruct("Value", {
   lsn: Lsn,
 })
 
-/** An operator's request to make these nodes the members (extensions/membership.ts). */
-const ChangeMembers = Schema.TaggedStruct("ChangeMembers", { members: Schema.Array(Schema.String) })
-/** The position of the configuration's entry. The LSN is 0 if the members have never changed. */
+/** An operator's request to make these nodes the members (extensions/membership.ts). `request` and `token` are as in `Write`. */
+const ChangeMembers = Schema.TaggedStruct("ChangeMembers", {
+  request: Schema.String,
+  members: Schema.Array(Schema.String),
+  token: Lsn,
+})
+/** The position of the configuration's entry. */
 const MembersChanged = Schema.TaggedStruct("MembersChanged", { epoch: Epoch, lsn: Lsn })
+/** The request is invalid, so every node rejects every copy of it. */
 const Rejected = Schema.TaggedStruct("Rejected", { reason: Schema.String })
+/** This primary does not continue the change. Some steps may be done, and another copy of the request may do the rest. */
+const GaveUp = Schema.TaggedStruct("GaveUp", { reason: Schema.String })
 
 /** A redirect. `hint` names the primary, or is "" if the node does not know it. */
 export const NotPrimary = Schema.TaggedStruct("NotPrimary", { hint: Schema.String })
-/** Backpressure: the write is rejected because too many entries are waiting to be applied. */
+/** Backpressure: too many entries are waiting to be applied. Another copy of the write may still be accepted. */
 const Busy = Schema.TaggedStruct("Busy", {})
 /** The node is not up to date enough to serve the read. */
 const Behind = Schema.TaggedStruct("Behind", { applied: Lsn })
 
-/** The write's token is older than the table of requests, so the primary cannot tell whether the write is a retry. */
+/** The request's token is older than the table of requests, so the primary cannot recognize a retry. */
 const Expired = Schema.TaggedStruct("Expired", { applied: Lsn })
 
 // Between nodes
@@ -68,7 +73,7 @@ export const AppendEntries = Schema.TaggedStruct("AppendEntries", {
   last: Lsn,
   /** The primary's latest round of heartbeats (extensions/reads.ts). */
   round: Schema.Int,
-  /** Echoes the follower's nonce (extensions/rebuild.ts). */
+  /** Echoes a rebuilding follower's nonce once its barrier is committed (extensions/rebuild.ts). */
   nonce: Schema.Int,
   /** Whether the follower must reply even if the message has no new entries. */
   heartbeat: Schema.Boolean,
@@ -124,15 +129,13 @@ export const isSnapshot = Schema.is(Snapshot)
 export const InstallSnapshot = Schema.TaggedStruct("InstallSnapshot", { epoch: Epoch, snapshot: Snapshot })
 export type InstallSnapshot = typeof InstallSnapshot.Type
 
-/** A query that is not part of Raft. A rebuilding node sends it, and so does a node with `promote=latest`. */
+/** A query that is not part of Raft. A node with `promote=latest` sends it. */
 const GetStatus = Schema.TaggedStruct("GetStatus", {})
 export const Status = Schema.TaggedStruct("Status", {
   epoch: Epoch,
   last: Lsn,
   primary: Schema.Boolean,
   rebuilding: Schema.Boolean,
-  /** The last configuration in the node's log, if there is one. */
-  members: Schema.optionalKey(Schema.Array(Schema.String)),
 })
 
 const requests = [Write, Read, ChangeMembers] as const
@@ -146,13 +149,14 @@ const peerMessages = [
   InstallSnapshot,
   GetStatus,
 ] as const
-const replies = [Written, Value, MembersChanged, Rejected, NotPrimary, Busy, Behind, Expired] as const
+const replies = [Written, Value, MembersChanged, Rejected, GaveUp, NotPrimary, Busy, Behind, Expired] as const
 export type Request = (typeof requests)[number]["Type"]
 export type Reply = (typeof replies)[number]["Type"]
 export type PeerMessage = (typeof peerMessages)[number]["Type"]
 export type RaftMessage = Exclude<PeerMessage, typeof GetStatus.Type>
-export type WriteResult = typeof Written.Type | NotPrimary | typeof Busy.Type
-export type ChangeResult = typeof MembersChanged.Type | typeof Rejected.Type | NotPrimary
+export type WriteResult = typeof Written.Type | NotPrimary | typeof Busy.Type | typeof Expired.Type
+export type ChangeResult =
+  typeof MembersChanged.Type | typeof Rejected.Type | typeof GaveUp.Type | typeof Expired.Type | NotPrimary
 
 export const isRequest = isOneOf(...requests)
 export const isReply = isOneOf(...replies)
@@ -167,6 +171,7 @@ export type Vote = typeof Vote.Type
 export type PreVote = typeof PreVote.Type
 export type PreVoteReply = typeof PreVoteReply.Type
 export type Write = typeof Write.Type
+export type ChangeMembers = typeof ChangeMembers.Type
 export type NotPrimary = typeof NotPrimary.Type
 export type Read = typeof Read.Type
 export type Value = typeof Value.Type
@@ -203,7 +208,7 @@ export const AllCalls = Calls.add(
   Rpc.make("change-members", {
     payload: { learners: Schema.Array(intBelow("nodes")).check(Schema.isMaxLength(2)) },
     // The configuration's entry is reported like a write, so the invariants check that it survives too.
-    success: Schema.Struct({ wrote: Schema.optionalKey(Version), request: Schema.String }),
+    success: Schema.Struct({ wrote: Version, request: Schema.String }),
   }),
 )
 

@@ -9,7 +9,7 @@ import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Random from "effect/Random"
 import * as Semaphore from "effect/Semaphore"
-import type { LogEntry } from "#kit"
+import { assert, type LogEntry } from "#kit"
 import { majorityOf, timing } from "./config.ts"
 import type { HardState } from "./hard-state.ts"
 import { type Fibers, type Host, Waiters } from "./host.ts"
@@ -119,6 +119,7 @@ export class Raft {
       const isFirstVote = epoch === this.epoch && this.votedFor === "" && votedFor !== ""
       if (!isLater && !isFirstVote) return Effect.void
       return Effect.map(this.persist(epoch, votedFor), () => {
+        assert(epoch >= this.epoch, "the lock keeps the epoch from advancing during the disk write")
         if (isLater) this.becomeFollower("")
         this.setEpoch(epoch, votedFor)
         this.waiters.wake()
@@ -146,6 +147,7 @@ export class Raft {
 
   /** A primary gives up its role within its epoch. Only extensions do so. */
   stepDown(): void {
+    assert(this.role === "primary", "only a primary steps down")
     this.becomeFollower("")
     this.host.record({ _tag: "SteppedDown", epoch: this.epoch })
     this.waiters.wake()
@@ -153,6 +155,7 @@ export class Raft {
 
   /** Raises the commit index, and applies the newly committed entries. */
   commitTo(lsn: number): void {
+    assert(lsn <= this.log.last, "a node commits only entries that it has")
     this.commit = Math.max(this.commit, lsn)
     this.applyCommitted()
   }
@@ -217,8 +220,8 @@ export class Raft {
     const { id, others } = this.host
     const epoch = this.epoch + 1
     return Effect.map(this.enterEpoch(epoch, id), () => {
-      // While it waited for the disk, this node may have voted for another candidate, or entered a later epoch.
-      if (this.epoch !== epoch || this.votedFor !== id) return
+      // Messages were handled while the vote was being stored, so the conditions are checked again.
+      if (this.epoch !== epoch || this.votedFor !== id || !this.mayCampaign()) return
       this.role = "candidate"
       this.primary = ""
       this.votes.clear()
@@ -232,7 +235,7 @@ export class Raft {
   onRequestVote(request: RequestVote, from: string): Effect.Effect<void> {
     const votes = this.mayVote(request, from)
     return Effect.map(this.enterEpoch(request.epoch, votes ? from : ""), () => {
-      // The log may have grown while the vote was being stored, so the conditions are checked again.
+      // Here too, the conditions are checked again. For example, the log may have grown.
       const granted = votes && this.epoch === request.epoch && this.votedFor === from && this.mayVote(request, from)
       if (granted) this.contacted = true
       this.host.send(from, { _tag: "Vote", epoch: this.epoch, granted })
@@ -256,6 +259,7 @@ export class Raft {
   }
 
   countVote(voter: string): void {
+    assert(this.votedFor === this.host.id, "a candidate has voted for itself")
     if (this.isMajority(this.votes.add(voter))) this.becomePrimary()
   }
 
@@ -297,6 +301,7 @@ export class Raft {
   }
 
   appendCommand(request: string, key: string, value: string): number {
+    assert(this.role === "primary", "only a primary creates entries")
     const lsn = this.log.last + 1
     this.log.append({ lsn, epoch: this.epoch, author: this.host.id, request, key, value })
     return lsn
@@ -343,23 +348,33 @@ export class Raft {
   }
 
   entriesAfter(lsn: number): LogEntry[] {
+    assert(lsn >= this.log.offset, "the entries to send are not compacted")
     return this.log.slice(lsn, lsn + timing.batch)
   }
 
   onAppendEntriesReply(reply: AppendEntriesReply, from: string): void {
     const progress = this.progress.get(from)
     if (this.role !== "primary" || progress === undefined) return
-    // A reply from an earlier epoch describes a log that may have been truncated since.
+    if (this.mayCount(reply)) this.countReply(from, progress, reply)
     const hasMore = reply.epoch === this.epoch && this.updateProgress(from, progress, reply)
     this.advanceCommit()
     if (hasMore) this.host.send(from, this.appendEntries(from, progress, false))
+  }
+
+  /** Whether a reply counts towards a quorum. One from an earlier epoch describes a log that may have been truncated since. */
+  mayCount(reply: AppendEntriesReply): boolean {
+    return reply.epoch === this.epoch
+  }
+
+  /** Notes what a follower has acknowledged. Every quorum of replies, also in an extension, gets its data only here. */
+  countReply(_peer: string, progress: Progress, reply: AppendEntriesReply): void {
+    if (reply.success) progress.match = Math.max(progress.match, reply.lsn)
   }
 
   /** Advances after a success, and backs up after a rejection. Returns whether there are entries to send now. */
   updateProgress(_peer: string, progress: Progress, reply: AppendEntriesReply): boolean {
     const next = reply.lsn + 1
     if (reply.success) {
-      progress.match = Math.max(progress.match, reply.lsn)
       progress.next = progress.probing ? next : Math.max(progress.next, next)
       progress.probing = false
       return progress.next <= this.log.last
@@ -373,6 +388,7 @@ export class Raft {
 
   /** Commits what can be committed, responds to the waiting clients, and sends the new commit index to the followers. */
   advanceCommit(): void {
+    assert(this.role === "primary", "only a primary decides what is committed")
     const lsn = this.committable()
     const isNew = lsn > this.commit
     if (isNew) this.commitTo(lsn)

@@ -543,7 +543,27 @@ const sometimesTwoKeys = (input: Input): Input =>
         ),
       }
 
-const replicationStorm: Scenario = { ...oneKey, inputs: oneKey.inputs.map(sometimesTwoKeys).map(withFrequentSnapshots) }
+/**
+ * A lagging node shows only to a client that has just used a faster one. So in another quarter of the random runs, a client
+ * follows each of its calls on a key with a read from the next node in turn.
+ */
+const sometimesRoaming = (input: Input): Input =>
+  input.seed % 4 !== 1
+    ? input
+    : {
+        ...input,
+        operations: input.operations.flatMap((each, nth) => {
+          const { key, replica = nth } = each.call as { readonly key?: number; readonly replica?: number }
+          if (key === undefined) return [each]
+          const call = { _tag: "read", key, replica: (replica + 1) % (input.size.nodes ?? 3) }
+          return [each, { ...each, id: `${each.id}b`, call }]
+        }),
+      }
+
+const replicationStorm: Scenario = {
+  ...oneKey,
+  inputs: oneKey.inputs.map(sometimesTwoKeys).map(sometimesRoaming).map(withFrequentSnapshots),
+}
 
 export const scenarios: readonly Scenario[] = [
   lostWrite,

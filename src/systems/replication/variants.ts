@@ -6,6 +6,7 @@ import { type Route, Session } from "./client.ts"
 import { timing } from "./config.ts"
 import { FlowControl } from "./extensions/flow-control.ts"
 import { leaseOn } from "./extensions/lease.ts"
+import { monotonicMillis } from "./host.ts"
 import type { AppendEntries } from "./messages.ts"
 import { Raft } from "./raft.ts"
 
@@ -139,7 +140,8 @@ export const promoteWithoutQuorum = variant(
         const { id } = this.host
         return Effect.flatMap(this.host.statuses(), (others) => {
           const own = this.log.last
-          if (others.some(({ primary, last, from }) => primary || last > own || (last === own && from < id)))
+          const rivals = others.filter(({ rebuilding }) => !rebuilding)
+          if (rivals.some(({ primary, last, from }) => primary || last > own || (last === own && from < id)))
             return Effect.void
           const epoch = Math.max(this.epoch, ...others.map((other) => other.epoch)) + 1
           return Effect.map(this.enterEpoch(epoch, id), () => {
@@ -243,7 +245,7 @@ export const readLeased = variant(
 )
 
 /** `read=lease`: the lease is timed by the monotonic clock, which never jumps. */
-export const monotonicLease = leaseOn((clock) => Number(clock.monotonicTimeNanosUnsafe()) / 1e6)
+export const monotonicLease = leaseOn(monotonicMillis)
 
 /** `read=wall-clock-lease`: the lease is timed by the wall clock. If that is set back, an expired lease looks valid. */
 export const wallClockLease = leaseOn((clock) => clock.currentTimeMillisUnsafe())

@@ -3,6 +3,7 @@
  * their epochs, for the consistency check, and the LSN of each client request, so that a retry is recognized. Raft can
  * therefore call `epochAt` and `find` without knowing about compaction.
  */
+import { assert } from "#kit"
 import { RaftLog } from "../log.ts"
 import type { Snapshot } from "../messages.ts"
 
@@ -36,6 +37,7 @@ export class CompactedLog extends RaftLog {
 
   /** Deletes the entries up to an LSN from memory. */
   dropUpTo(lsn: number): void {
+    assert(this.offset <= lsn && lsn <= this.last, "compaction moves forward, within the log")
     this.#epochs = this.epochsUpTo(lsn)
     this.entries.splice(0, lsn - this.offset)
     this.offset = lsn

@@ -11,10 +11,11 @@ import type { ReadPermit } from "./reads.ts"
 
 /** What this file needs from the replicated log. `ReplicatedLog` in replica.ts describes each part. */
 interface Log {
-  readonly write: (request: string, key: string, value: string) => Effect.Effect<WriteResult>
+  readonly write: (request: string, key: string, value: string, token: number) => Effect.Effect<WriteResult>
   readonly caughtUp: Effect.Effect<boolean>
   readonly confirmed: Effect.Effect<ReadPermit>
   readonly primaryHint: () => string
+  readonly applied: () => number
   readonly forgotten: () => number
 }
 
@@ -51,11 +52,13 @@ export class CompareAndSet {
   }
 
   /** The primary's part. It responds with `Written`, or with the value that it found in place of the expected one. */
-  *submit({ request, key, value, expected }: Write): Effect.gen.Return<Reply> {
-    const result = yield* this.log.write(request, commandKey, JSON.stringify({ key, value, expected }))
+  *submit({ request, key, value, expected, token }: Write): Effect.gen.Return<Reply> {
+    const result = yield* this.log.write(request, commandKey, JSON.stringify({ key, value, expected }), token)
     if (result._tag !== "Written") return result
     // The entry is committed, but its outcome is known only once it is applied.
     if (!(yield* this.log.caughtUp)) return { _tag: "NotPrimary", hint: this.log.primaryHint() }
+    // Many entries can commit at once, and a snapshot among them may have dropped the outcome.
+    if (result.lsn <= this.log.forgotten()) return { _tag: "Expired", applied: this.log.applied() }
     return this.#mismatches.get(request)?.found ?? result
   }
 
@@ -79,11 +82,11 @@ export const compareOnArrival = variant(
   CompareAndSet,
   (Base) =>
     class extends Base {
-      override *submit({ request, key, value, expected }: Write): Effect.gen.Return<Reply> {
+      override *submit({ request, key, value, expected, token }: Write): Effect.gen.Return<Reply> {
         if ((yield* this.log.confirmed) !== true) return { _tag: "NotPrimary", hint: this.log.primaryHint() }
         const current = this.lookUp(key)
         const isRetry = current.value === value
-        return current.value === expected || isRetry ? yield* this.log.write(request, key, value) : current
+        return current.value === expected || isRetry ? yield* this.log.write(request, key, value, token) : current
       }
     },
 )

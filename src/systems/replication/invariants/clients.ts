@@ -16,8 +16,8 @@ import {
   successes,
   type Watch,
 } from "#kit"
-import { timedOut } from "../client.ts"
-import { timing } from "../config.ts"
+import { expired, timedOut } from "../client.ts"
+import { snapshotParameter, timing } from "../config.ts"
 import { Appended, Applied, lastRecovered, Recovered, Reset, SnapshotInstalled, Truncated } from "../facts.ts"
 import { AllCalls, Calls, isReply, keyName } from "../messages.ts"
 import { explainedEntries } from "./observed-logs.ts"
@@ -177,7 +177,11 @@ export const availableUnlessSlow = available(
   {
     // Nodes that apply slowly reject writes (backpressure), and may not reach a session's token before its read times out.
     // A change of members may be invalid, or be replaced by a later one. With lag, its steps can exceed the deadline.
-    mayFail: ({ call, outcome }, { parameters: { apply = 0, lag = 0 } }) =>
-      call._tag === "change-members" ? (outcome._tag !== "ok" && outcome.reason !== timedOut) || lag > 0 : apply > 0,
+    // With frequent snapshots, the table of requests is so short that a session expires between two of its calls.
+    mayFail: ({ call, outcome }, { parameters: { apply = 0, lag = 0, snapshot = snapshotParameter.default } }) => {
+      const reason = outcome._tag === "ok" ? "" : outcome.reason
+      if (reason === expired) return snapshot < snapshotParameter.default
+      return call._tag === "change-members" ? reason !== timedOut || lag > 0 : apply > 0
+    },
   },
 )

@@ -113,8 +113,7 @@ const divergence = (one: Link, other: Link): readonly [Link, Link] => {
   return [left, right]
 }
 
-const formatLink = (link: Link): string =>
-  `${formatEntry(link)} (${link.request === "" ? "the start of the epoch" : link.request})`
+const formatLink = (link: Link): string => `${formatEntry(link)} (${link.request === "" ? "a no-op" : link.request})`
 
 const explainMismatch = (known: Link, link: Link): Explanation => {
   const position = formatEntry(link)

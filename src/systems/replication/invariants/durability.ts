@@ -9,6 +9,7 @@ import {
   faults,
   type InvariantSpec,
   type Step,
+  sends,
   sometimes,
   starts,
   successes,
@@ -24,15 +25,17 @@ import {
   type EntryId,
   Followed,
   isSameEntry,
+  Rebuilt,
   Recovered,
   SnapshotInstalled,
+  SnapshotSaved,
   Synced,
   Truncated,
 } from "../facts.ts"
-import { Calls } from "../messages.ts"
+import { Calls, isPeerMessage } from "../messages.ts"
 import { formatNames } from "./consensus.ts"
 import { AcknowledgedWrites, logChanges, type ObservedLog, ObservedLogs, type Placed } from "./observed-logs.ts"
-import { observeQuorums, observeVoters, supportersOf } from "./quorums.ts"
+import { isAtLeast, observeLostDisks, observeQuorums, observeVoters, supportersOf } from "./quorums.ts"
 
 /** The log position and the request id of each acknowledged write. The request id defaults to the id of the call. */
 const acknowledgements = traceEntries(Kind.return).map(({ value }) => {
@@ -232,6 +235,81 @@ export const everySuccessorIsComplete = always(
           ],
         }))
       }
+    })
+  },
+)
+
+/** The newest entry that a primary has announced as committed. */
+interface Commit {
+  readonly entry: Placed
+  readonly at: At
+}
+
+/**
+ * This is why a committed entry survives. It is checked at each commit, and whenever a disk loses entries, so it needs no
+ * crash and no election to fail.
+ */
+export const commitsSurviveAnyElection = always(
+  "Even if all nodes lost power now, no majority could elect a node that lacks a committed entry.",
+  ({ on, check, parameters: { nodes = 1 } }) => {
+    const quorumOf = observeQuorums(on, nodes)
+    const lostDisks = observeLostDisks(on)
+    const logs = new ObservedLogs()
+    /** The LSN of each node's snapshot on disk. */
+    const saved = new Map<string, number>()
+    /** The nodes that have cut their WAL beyond that snapshot, so that their disk has no usable log. */
+    const cut = new Set<string>()
+    let latest: Commit | undefined
+
+    const onDisk = (node: string) => logs.of(node).positionOf(cut.has(node) ? 0 : logs.syncedOn(node))
+    const checkCandidates = (at: At, what: string): void => {
+      if (latest === undefined) return
+      const { entry, at: committed } = latest
+      const voters = logs.nodes.filter((node) => !lostDisks.has(node))
+      for (const node of voters) {
+        const log = logs.of(node)
+        const isInLog = isSameEntry(log.entry(entry.lsn), entry)
+        if (isInLog && onDisk(node).lsn >= entry.lsn) continue
+        const end = isInLog ? onDisk(node) : log.end
+        const supporters = quorumOf(node).among(voters.filter((voter) => isAtLeast(end, onDisk(voter))))
+        if (supporters.length < quorumOf(node).majority) continue
+        check(false, () => ({
+          because: `${formatNames(supporters)} could elect ${node}, whose disk lacks the committed ${formatEntry(entry)}`,
+          reason: "",
+          steps: [
+            [committed, `${committed.node} has committed ${formatEntry(entry)}`],
+            [at === committed ? undefined : at, `${at.node} ${what}`],
+          ],
+        }))
+      }
+      check(true)
+    }
+
+    on(logChanges, (fact, { node }) => logs.update(node, fact))
+    on(facts(Synced), (fact, { node }) => logs.update(node, fact))
+    on(sends, ({ message }, at) => {
+      if (!isPeerMessage(message) || message._tag !== "AppendEntries") return
+      const lsn = message.commit
+      const id = lsn > (latest?.entry.lsn ?? 0) ? logs.of(at.node).entry(lsn) : undefined
+      if (id === undefined) return
+      latest = { entry: { epoch: id.epoch, request: id.request, lsn }, at }
+      checkCandidates(at, "")
+    })
+    on(facts(Truncated), ({ lsn }, at) => checkCandidates(at, `deletes its entries after ${lsn}`))
+    on(facts(Rebuilt), (_, at) => checkCandidates(at, "is rebuilt, and may vote again"))
+    on(facts(Recovered), ({ snapshot }, at) => {
+      saved.set(at.node, snapshot?.lsn ?? 0)
+      cut.delete(at.node)
+      checkCandidates(at, "restarts")
+    })
+    on(facts(SnapshotSaved), ({ lsn }, { node }) => {
+      saved.set(node, lsn)
+      cut.delete(node)
+    })
+    on(facts(Compacted), ({ lsn }, at) => {
+      if (lsn <= (saved.get(at.node) ?? 0)) return
+      cut.add(at.node)
+      checkCandidates(at, `cuts its log up to entry ${lsn}, without a snapshot on disk`)
     })
   },
 )

@@ -151,8 +151,8 @@ export const isolatedPrimaryStepsDown = always(
     on(faults, ({ kind }, { node }) => void (kind === "pause" && overdue.delete(node)))
     on(deliveries, ({ from, message }, at) => {
       const primary = primaries.get(at.node)
-      if (isPeerMessage(message) && message._tag === "AppendEntriesReply" && message.epoch === primary?.epoch)
-        primary.replies.set(from, at)
+      if (!isPeerMessage(message) || message._tag !== "AppendEntriesReply" || message.rebuilding) return
+      if (message.epoch === primary?.epoch) primary.replies.set(from, at)
     })
     on(sends, ({ message }, at) => {
       const primary = primaries.get(at.node)

@@ -67,6 +67,15 @@ export class ObservedLog {
     return lsn > this.#folded ? this.#own[lsn - 1 - this.#folded] : this.#summary.entry(lsn)
   }
 
+  /** The position of the last entry. */
+  get end(): Version {
+    return this.positionOf(this.length)
+  }
+
+  positionOf(lsn: number): Version {
+    return { epoch: this.entry(lsn)?.epoch ?? 0, lsn }
+  }
+
   /** All entries. It takes time for each one, so call it only for an explanation. */
   entries(): readonly EntryId[] {
     return Array.from({ length: this.length }, (_, index) => this.entry(index + 1) as EntryId)
@@ -139,7 +148,7 @@ export class ObservedLogs {
     else if (fact._tag === "Synced") this.#synced.set(node, fact.lsn)
     else if (fact._tag === "Truncated") {
       log.truncate(fact.lsn)
-      this.#synced.set(node, Math.min(this.#syncedOn(node), fact.lsn))
+      this.#synced.set(node, Math.min(this.syncedOn(node), fact.lsn))
     } else if (fact._tag === "SnapshotTaken") {
       log.fold(fact.lsn)
       this.#snapshots.set(snapshotKey(fact), log.copy(fact.lsn))
@@ -174,17 +183,23 @@ export class ObservedLogs {
     return log
   }
 
+  /** The nodes that have started. */
+  get nodes(): readonly string[] {
+    return [...this.#logs.keys()].sort()
+  }
+
   /** The nodes that have a write in their log. */
   holders(write: Placed): readonly string[] {
-    return [...this.#logs.keys()].filter((node) => this.of(node).hasAt(write)).sort()
+    return this.nodes.filter((node) => this.of(node).hasAt(write))
   }
 
   /** The nodes that have a write on disk. */
   holdersOnDisk(write: Placed): readonly string[] {
-    return this.holders(write).filter((node) => write.lsn <= this.#syncedOn(node))
+    return this.holders(write).filter((node) => write.lsn <= this.syncedOn(node))
   }
 
-  #syncedOn(node: string): number {
+  /** The last entry that a node has on disk. */
+  syncedOn(node: string): number {
     return this.#synced.get(node) ?? 0
   }
 }

@@ -1,16 +1,8 @@
 /** The quorums of a cluster whose members can change, as invariants and views derive them from the log of each node. */
-import { exits, facts, type Watch } from "#kit"
+import { isBefore, type Version } from "#consistency"
+import { type At, exits, facts, faults, type Watch } from "#kit"
 import { majorityOf, membersIn } from "../config.ts"
-import {
-  Appended,
-  Rebuilt,
-  Recovered,
-  type SnapshotId,
-  SnapshotInstalled,
-  SnapshotTaken,
-  snapshotKey,
-  Truncated,
-} from "../facts.ts"
+import { Rebuilt, Recovered, type SnapshotId, snapshotKey } from "../facts.ts"
 import { logChanges, type ObservedLogs } from "./observed-logs.ts"
 
 /** The nodes that vote according to one log. */
@@ -39,27 +31,31 @@ export class Quorum {
   }
 }
 
+/** Returns a live map of the nodes that have lost data and are not rebuilt yet, with the event that showed the loss. */
+export const observeLostDisks = (on: Watch["on"]): ReadonlyMap<string, At> => {
+  const lost = new Map<string, At>()
+  on(faults, ({ kind }, at) => void (kind === "wipe" && lost.set(at.node, at)))
+  on(facts(Recovered), ({ tail }, at) => void (tail === "damaged" && lost.set(at.node, at)))
+  on(facts(Rebuilt), (_, { node }) => void lost.delete(node))
+  return lost
+}
+
 /** Keeps `logs` up to date, and returns the live set of the nodes that may vote: they are running, and are not being rebuilt. */
 export const observeVoters = (on: Watch["on"], logs: ObservedLogs): ReadonlySet<string> => {
+  const lostDisks = observeLostDisks(on)
   const voters = new Set<string>()
   on(exits, (_, { node }) => void voters.delete(node))
-  on(logChanges, (fact, { node }) => {
-    logs.update(node, fact)
-    if (fact._tag === "Recovered") voters.add(node)
-    // A rebuild starts with a truncation of the whole log.
-    if (fact._tag === "Truncated" && fact.lsn === 0) voters.delete(node)
-  })
-  on(facts(Rebuilt), (_, { node }) => void voters.add(node))
+  on(logChanges, (fact, { node }) => logs.update(node, fact))
+  on(facts(Recovered, Rebuilt), (_, { node }) => void (lostDisks.has(node) || voters.add(node)))
   return voters
 }
 
+/** Whether one log is at least as up to date as another, given the positions of their last entries. */
+export const isAtLeast = (one: Version, other: Version): boolean => !isBefore(one, other)
+
 /** Those of the voters that the election restriction lets vote for a candidate. */
 export const supportersOf = (candidate: string, voters: Iterable<string>, logs: ObservedLogs): readonly string[] =>
-  [...voters].filter((voter) => {
-    const [own, theirs] = [logs.of(candidate), logs.of(voter)]
-    const [epoch, other] = [own.entry(own.length)?.epoch ?? 0, theirs.entry(theirs.length)?.epoch ?? 0]
-    return epoch > other || (epoch === other && own.length >= theirs.length)
-  })
+  [...voters].filter((voter) => isAtLeast(logs.of(candidate).end, logs.of(voter).end))
 
 /**
  * Returns a function that gives the quorum of a node, which the last configuration entry in its log defines. Call this
@@ -77,13 +73,16 @@ export const observeQuorums = (on: Watch["on"], nodes: number): ((node: string) 
     const members = membersIn(request)
     if (members !== undefined) configurations.get(node)?.push(new Quorum(members, lsn, nodes))
   }
-  on(facts(Appended), ({ lsn, request }, { node }) => add(node, lsn, request))
-  on(facts(Truncated), ({ lsn }, { node }) => void configurations.set(node, upTo(node, lsn)))
-  on(facts(Recovered), ({ snapshot, entries }, { node }) => {
-    load(node, snapshot)
-    for (const [nth, { request }] of entries.entries()) add(node, (snapshot?.lsn ?? 0) + nth + 1, request)
+  on(logChanges, (fact, { node }) => {
+    if (fact._tag === "Appended") add(node, fact.lsn, fact.request)
+    else if (fact._tag === "Truncated") configurations.set(node, upTo(node, fact.lsn))
+    else if (fact._tag === "SnapshotTaken") inSnapshots.set(snapshotKey(fact), upTo(node, fact.lsn))
+    else if (fact._tag === "SnapshotInstalled") load(node, fact)
+    else {
+      const { snapshot, entries } = fact
+      load(node, snapshot)
+      for (const [nth, { request }] of entries.entries()) add(node, (snapshot?.lsn ?? 0) + nth + 1, request)
+    }
   })
-  on(facts(SnapshotTaken), (fact, { node }) => void inSnapshots.set(snapshotKey(fact), upTo(node, fact.lsn)))
-  on(facts(SnapshotInstalled), (fact, { node }) => load(node, fact))
   return (node) => configurations.get(node)?.at(-1) ?? initial
 }

@@ -51,6 +51,8 @@ const formatClientMessage = (message: Request | Reply): string => {
       return "members changed"
     case "Rejected":
       return `rejected: ${message.reason}`
+    case "GaveUp":
+      return `gave up: ${message.reason}`
     case "Written":
       return `saved as ${formatEntry(message)}`
     case "Read":
@@ -98,7 +100,7 @@ const formatPeerMessage = (message: PeerMessage | Status): string => {
 const formatFact = (fact: Fact): string => {
   switch (fact._tag) {
     case "Appended":
-      return `appends ${formatEntry(fact)}${fact.request === "" ? " (starts the epoch)" : ` for ${fact.request}`}`
+      return `appends ${formatEntry(fact)}${fact.request === "" ? " (no-op)" : ` for ${fact.request}`}`
     case "Synced":
       return `has entries up to ${fact.lsn} on disk`
     case "Truncated":

@@ -1,0 +1,66 @@
+/** Runs in which the correct designs once violated a safety invariant. Each needs too many particular faults for a storm. */
+import { expect, test } from "vitest"
+import { defineScenario, run, type ScriptCall } from "#run"
+import { replication } from "../../../src/systems/replication/index.ts"
+
+const write = (at: number, client: number): ScriptCall => ({ at, client, call: { _tag: "write", key: 0 } })
+const read = (at: number, client: number): ScriptCall => ({ at, client, call: { _tag: "read", key: 0, replica: 0 } })
+
+interface Regression {
+  readonly title: string
+  /** The invariants that the run violated. */
+  readonly about: readonly string[]
+  readonly design?: { readonly read: "confirmed" | "lease" }
+  readonly parameters?: Readonly<Record<string, number>>
+  readonly seed?: number
+  readonly calls: readonly ScriptCall[]
+  readonly faults: string
+}
+
+const regressions: readonly Regression[] = [
+  ...(["confirmed", "lease"] as const).map((mode) => ({
+    title: `a node that has lost its disk does not confirm a deposed primary (read=${mode})`,
+    about: ["reads-have-a-quorum", "linearizable"],
+    design: { read: mode },
+    calls: [write(100, 1), write(1500, 1), read(2800, 2)],
+    faults: "partition:n1|n3@500+3000,partition:n1|n2@500+1800,wipe:n2@2300+50,partition:n2|n3@2300+1200",
+  })),
+  {
+    title: "a node that renews a lease while it stores its own vote is not elected during that lease",
+    about: ["promises-are-kept", "linearizable"],
+    design: { read: "lease" },
+    calls: [write(100, 1), write(1620, 1), read(2090, 2)],
+    faults:
+      "cut:n1->n2@500+1000,stall:n2@500+1500,cut:n1->n3@1730+1500," +
+      "cut:n2->n1@2000+1000,cut:n3->n1@2000+1000,cut:c1->n1@1000+2000",
+  },
+  {
+    title: "a vote that a node has lost with its disk elects no primary that lacks a later write",
+    about: ["votes-are-binding", "acknowledged-writes-survive"],
+    parameters: { nodes: 5, election: 1000 },
+    calls: [write(100, 1), write(3800, 1)],
+    faults:
+      "partition:n5|n1+n3@500+5500,clog:n5->n4@500+3400,cut:n2->n1@500+2500," +
+      "wipe:n2@3000+10,partition:n2|n5@3000+3000,partition:n4|n1@3750+2250",
+  },
+  {
+    title: "a busy response is not final, because a restarted primary accepts a duplicate of the write",
+    about: ["responses-are-final", "reads-return-written-values"],
+    parameters: { apply: 100 },
+    seed: 2,
+    calls: [...[100, 110, 120, 130, 140, 150, 160].map((at) => write(at, 2)), write(250, 1), read(3900, 2)],
+    faults:
+      "duplicate:c1->n1=100%@240+20,latency:c1->n1=exponential/1000ms@240+20," +
+      "bounce:n1@700,pause:n2@700+600,pause:n3@700+600",
+  },
+]
+
+test.for(regressions)("$title", ({ about, design = {}, parameters = {}, seed = 1, calls, faults }) => {
+  const script = { calls, faults, calmAt: 6000, until: 20_000 }
+  const scenario = defineScenario({ system: replication, design, parameters, script })
+  const { invariants, outcome } = run(scenario, scenario.script(seed))
+  const named = (verdict: string) => invariants.filter((each) => each.verdict === verdict).map(({ name }) => name)
+  expect(named("violated")).toEqual([])
+  expect(named("holds")).toEqual(expect.arrayContaining([...about]))
+  expect(outcome).toBe("done")
+})

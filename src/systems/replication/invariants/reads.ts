@@ -1,0 +1,124 @@
+/** The invariants behind linearizable reads. They fail long before an election and a write make a read stale. */
+import { type At, always, facts, sends, traceEntries, type Watch } from "#kit"
+import { Kind, MessageKind } from "#world"
+import { maxDrift, membersIn, parameters as ranges } from "../config.ts"
+import { Appended, Elected } from "../facts.ts"
+import { isPeerMessage, isReply, isRequest } from "../messages.ts"
+import { formatNames } from "./consensus.ts"
+import { explainedEntries } from "./observed-logs.ts"
+import { observeLostDisks, observeQuorums, type Quorum } from "./quorums.ts"
+import { votes } from "./votes.ts"
+
+/** A follower has accepted the primary of `epoch` at some time between `since` and `at`. */
+interface Support {
+  readonly epoch: number
+  /** When the primary began the round of heartbeats that the follower acknowledges. */
+  readonly since: At
+  readonly at: At
+}
+
+/** Calls `handle` when a node with an intact disk acknowledges a round. */
+const onSupport = (on: Watch["on"], handle: (support: Support) => void): void => {
+  const lostDisks = observeLostDisks(on)
+  const rounds = new Map<string, At>()
+  on(sends, ({ message }, at) => {
+    if (!isPeerMessage(message) || !("round" in message)) return
+    const { epoch } = message
+    const round = `${epoch} ${message.round}`
+    const since = rounds.get(round)
+    if (message._tag === "AppendEntries" && since === undefined) rounds.set(round, at)
+    if (rounds.size > explainedEntries) rounds.delete(rounds.keys().next().value ?? "")
+    if (message._tag === "AppendEntriesReply" && message.success && since !== undefined && !lostDisks.has(at.node))
+      handle({ epoch, since, at })
+  })
+}
+
+/** How long a promise lasts on the fastest clock, in ms. */
+const shortestPromise = ({ election = ranges.election.default }: Watch["parameters"]) => election / (1 + maxDrift)
+
+/** The time by which clocks that count whole microseconds may differ, in ms. */
+const rounding = 0.01
+
+/** The follower's half of a lease. It also holds across a restart and a disk loss. */
+export const promisesAreKept = always(
+  "A node that has renewed a primary's lease votes for no candidate, not even for itself, until that lease has ended.",
+  ({ on, check, parameters }) => {
+    const promises = new Map<string, Support>()
+    onSupport(on, (support) => {
+      const { node } = support.at
+      if (support.since.entry > (promises.get(node)?.since.entry ?? -1)) promises.set(node, support)
+    })
+    on(votes, ({ epoch, candidate }, at) => {
+      const promise = promises.get(at.node)
+      if (promise === undefined || epoch <= promise.epoch) return
+      const { node } = at
+      const primary = promise.since.node
+      const age = at.time - promise.since.time
+      check(age + rounding >= shortestPromise(parameters), () => ({
+        because: `${node} votes in epoch ${epoch}, only ${Math.round(age)} ms into a lease that it has granted to ${primary}`,
+        steps: [
+          [promise.since, `${primary} requests a lease in epoch ${promise.epoch}`],
+          [promise.at, `${node} grants the lease`],
+          [at, `${node} votes for ${candidate} in epoch ${epoch}`],
+        ],
+      }))
+    })
+  },
+)
+
+interface PendingRead {
+  readonly arrived: At
+  readonly isLeased: boolean
+  /** The configurations that the node has used since the read arrived. */
+  readonly quorums: Quorum[]
+}
+
+/** The primary's half of ReadIndex and of a lease. */
+export const readsHaveAQuorum = always(
+  "A primary serves a read only if a majority with intact disks has confirmed it since, or has promised not to vote.",
+  ({ on, check, parameters }) => {
+    const quorumOf = observeQuorums(on, parameters.nodes ?? 1)
+    /** For each primary, when the latest round began that each follower has acknowledged. */
+    const primaries = new Map<string, { readonly epoch: number; readonly followers: Map<string, At> }>()
+    /** The reads by the index of their delivery, which is the cause of the response. */
+    const pending = new Map<number, PendingRead>()
+
+    on(facts(Elected), ({ epoch }, { node }) => void primaries.set(node, { epoch, followers: new Map() }))
+    onSupport(on, ({ epoch, since, at: { node } }) => {
+      const primary = primaries.get(since.node)
+      if (primary?.epoch === epoch && since.entry > (primary.followers.get(node)?.entry ?? -1))
+        primary.followers.set(node, since)
+    })
+    on(facts(Appended), ({ request }, { node }) => {
+      if (membersIn(request) === undefined) return
+      for (const { arrived, quorums } of pending.values()) if (arrived.node === node) quorums.push(quorumOf(node))
+    })
+    on(traceEntries(Kind.deliver), ({ value }, arrived) => {
+      if (!isRequest(value) || value._tag !== "Read") return
+      pending.set(arrived.entry, { arrived, isLeased: value.mode === "leased", quorums: [quorumOf(arrived.node)] })
+    })
+    on(traceEntries(Kind.send), ({ cause, detail, value }, at) => {
+      const read = detail === MessageKind.answer ? pending.get(cause) : undefined
+      if (read === undefined) return
+      pending.delete(cause)
+      if (!isReply(value) || value._tag !== "Value") return
+      const { node } = at
+      const { arrived, isLeased, quorums } = read
+      const covers = ({ entry, time }: At) =>
+        entry > arrived.entry || (isLeased && arrived.time - time < shortestPromise(parameters) + rounding)
+      const followers = [...(primaries.get(node)?.followers ?? [])].filter(([, since]) => covers(since))
+      const supporters = [node, ...followers.map(([follower]) => follower)]
+      check(
+        quorums.some((quorum) => quorum.isMetBy(supporters)),
+        () => ({
+          because: `${node} serves a read with the support of only ${formatNames(supporters)}, so another primary may exist`,
+          reason: "",
+          steps: [
+            [arrived, `${node} receives a read`],
+            [at, `${node} serves the read without a majority`],
+          ],
+        }),
+      )
+    })
+  },
+)
