@@ -1,5 +1,6 @@
 /** The scenarios of the `replication` system. */
 import { defineScenario, every, type Input, type Scenario, type ScriptCall } from "#run"
+import { faultShape } from "#world"
 import * as cards from "./cards/index.ts"
 import { withFrequentSnapshots } from "./config.ts"
 import { replication } from "./index.ts"
@@ -560,9 +561,46 @@ const sometimesRoaming = (input: Input): Input =>
         }),
       }
 
+/** A duplicate normally arrives right after its original. In a third quarter, a copy of a request can be much later. */
+const sometimesLateCopies = (input: Input): Input => {
+  if (input.seed % 4 !== 2) return input
+  const faults = [...new Set(input.operations.map(({ client }) => client))].flatMap((client): Input["faults"] => {
+    const link = { target: `${client}->*`, at: 0, for: input.calmAt }
+    return [
+      { ...link, id: `${client}d`, kind: "duplicate", value: 1000 },
+      { ...link, id: `${client}l`, kind: "latency", mode: "exponential", value: 150_000 },
+    ]
+  })
+  return { ...input, faults: [...input.faults, ...faults] }
+}
+
+/**
+ * A lost disk is most dangerous while the nodes disagree about the epoch. So in the last quarter, a node loses its disk in the
+ * middle of a partition. That replaces any other damage, because the system tolerates only one damaged disk.
+ */
+const sometimesLostDisk = (input: Input): Input => {
+  const split = input.faults.find((fault) => ["partition", "isolate"].includes(fault.kind) && (fault.for ?? 0) > 1e6)
+  const at = (split?.at ?? input.calmAt) + (split?.for ?? 0) / 2
+  if (input.seed % 4 !== 3 || at >= input.calmAt) return input
+  const core = Array.from({ length: input.size.nodes ?? 3 }, (_, nth) => `n${nth + 1}`)
+  const wipe = {
+    id: "wipe",
+    kind: "wipe",
+    target: core[(input.seed >>> 2) % core.length] ?? "",
+    at,
+    for: 10_000,
+  } as const
+  return { ...input, core, faults: [...input.faults.filter(({ kind }) => faultShape(kind).class !== "damage"), wipe] }
+}
+
 const replicationStorm: Scenario = {
   ...oneKey,
-  inputs: oneKey.inputs.map(sometimesTwoKeys).map(sometimesRoaming).map(withFrequentSnapshots),
+  inputs: oneKey.inputs
+    .map(sometimesTwoKeys)
+    .map(sometimesRoaming)
+    .map(sometimesLateCopies)
+    .map(sometimesLostDisk)
+    .map(withFrequentSnapshots),
 }
 
 export const scenarios: readonly Scenario[] = [

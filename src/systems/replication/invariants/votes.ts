@@ -1,7 +1,7 @@
 /** The invariant of votes: a node cannot take one back, not even by losing its disk. */
 import type { Version } from "#consistency"
 import { type At, always, facts, sends } from "#kit"
-import { Rebuilt } from "../facts.ts"
+import { Rebuilt, Recovered } from "../facts.ts"
 import { isPeerMessage } from "../messages.ts"
 import { formatNames } from "./consensus.ts"
 import { logChanges, ObservedLogs } from "./observed-logs.ts"
@@ -15,9 +15,17 @@ export const votes = sends.map(({ to, message }, { node }) => {
   return { epoch: message.epoch, candidate: node, end: { epoch: message.lastEpoch, lsn: message.lastLsn } }
 })
 
+/** A request for votes: where the candidate's log ends, and whose votes it needs. */
+interface Campaign {
+  readonly epoch: number
+  readonly end: Version
+  readonly quorum: Quorum
+  readonly at: At
+}
+
 /**
- * A node that has lost its disk cannot know its votes. So by the time it is rebuilt, each of them must be harmless: either
- * the node follows a primary of that epoch or a later one, or the candidate can no longer win.
+ * No node can know how a lost disk has voted. So by the time it is rebuilt, every vote that it could have cast must be harmless:
+ * either the node follows a primary of that epoch or a later one, or the candidate can no longer win.
  */
 export const votesAreBinding = always(
   "A node votes once per epoch. After a disk loss, it takes part again only when no forgotten vote can elect a primary.",
@@ -27,13 +35,17 @@ export const votesAreBinding = always(
     const logs = new ObservedLogs()
     /** The votes of each node, by epoch. */
     const cast = new Map<string, Map<number, { readonly candidate: string; readonly at: At }>>()
-    /** What the voters know of a candidate, and how many it needs, by epoch and candidate. */
-    const campaigns = new Map<string, { readonly end: Version; readonly quorum: Quorum }>()
+    const campaigns = new Map<string, Campaign>()
+    /** The nodes that are being rebuilt: when each restarted, and where its log ended before that. */
+    const losses = new Map<string, { readonly at: At; readonly end: Version }>()
 
+    on(facts(Recovered), (_, at) => {
+      if (lostDisks.has(at.node) && !losses.has(at.node)) losses.set(at.node, { at, end: logs.of(at.node).end })
+    })
     on(logChanges, (fact, { node }) => logs.update(node, fact))
     on(votes, ({ epoch, candidate, end }, at) => {
       const { node } = at
-      if (end !== undefined) campaigns.set(`${epoch} ${node}`, { end, quorum: quorumOf(node) })
+      if (end !== undefined) campaigns.set(`${epoch} ${node}`, { epoch, end, quorum: quorumOf(node), at })
       const own = cast.get(node) ?? new Map()
       const first = own.get(epoch) ?? { candidate, at }
       cast.set(node, own.set(epoch, first))
@@ -49,22 +61,29 @@ export const votesAreBinding = always(
     })
     on(facts(Rebuilt), (_, at) => {
       const { node } = at
-      const current = logs.of(node).end.epoch
-      for (const [epoch, vote] of cast.get(node) ?? []) {
-        const campaign = campaigns.get(`${epoch} ${vote.candidate}`)
-        if (epoch <= current || campaign === undefined) continue
-        const { end, quorum } = campaign
+      const [loss, own, current] = [losses.get(node), cast.get(node), logs.of(node).end.epoch]
+      if (loss === undefined) return
+      losses.delete(node)
+      for (const { epoch, end, quorum, at: began } of campaigns.values()) {
+        if (epoch <= current || began.entry > loss.at.entry) continue
+        const candidate = began.node
+        const vote = own?.get(epoch)?.candidate === candidate ? own?.get(epoch) : undefined
+        if (vote === undefined && !isAtLeast(end, loss.end)) continue
         const voters = quorum.among(logs.nodes.filter((each) => each === node || isAtLeast(end, logs.of(each).end)))
         check(!quorum.isMetBy(voters), () => ({
-          because: `${node} is rebuilt in epoch ${current}, but with its forgotten vote, ${formatNames(voters)} can still elect ${vote.candidate} in epoch ${epoch}`,
+          because:
+            `${node} is rebuilt in epoch ${current}, but it ${vote ? "has" : "may have"} voted for ${candidate} ` +
+            `in epoch ${epoch}, and ${formatNames(voters)} can still elect ${candidate}`,
           reason: "a forgotten vote can count",
           steps: [
-            [vote.at, `${node} votes for ${vote.candidate} in epoch ${epoch}`],
+            [began, `${candidate} requests votes in epoch ${epoch}`],
+            [vote?.at, `${node} votes for ${candidate}`],
+            [loss.at, `${node} restarts without its votes`],
             [at, `${node} counts towards quorums in epoch ${current} again`],
           ],
         }))
-        cast.get(node)?.delete(epoch)
       }
+      for (const epoch of own?.keys() ?? []) if (epoch > current) own?.delete(epoch)
     })
   },
 )
