@@ -35,6 +35,7 @@ export const designs = {
         variant: [variants.ackOnDelivery, variants.noConsumerAck],
         breaks: ["acknowledged-messages-are-processed"],
         unspecified: {
+          "acks-follow-effects": "A message is done before it is processed.",
           "redelivery-under-load": "At-most-once delivery never redelivers a message.",
           "dead-letter-after-last-attempt": "A message is done once it is delivered, so it is never dead-lettered.",
         },

@@ -6,7 +6,7 @@
  * failover, the cost is a second delivery.
  */
 import type * as Effect from "effect/Effect"
-import type { recorder } from "#kit"
+import { assert, type recorder } from "#kit"
 import {
   Enqueued,
   type Message,
@@ -185,11 +185,13 @@ export class Queue {
   // Transitions that every broker makes when it applies a command
 
   add(id: string, due: number, now: number): void {
+    assert(!this.#states.has(id), "the topic adds each message id once")
     this.pending.set(id, { attempt: 1, due })
     this.#move(id, due > now ? "delayed" : "ready")
   }
 
   retry(id: string, attempt: number, due: number): void {
+    assert(this.pending.get(id)?.attempt === attempt - 1, "only a pending message is retried, with its next attempt")
     this.pending.set(id, { attempt, due })
     this.#move(id, "delayed")
   }
@@ -205,6 +207,7 @@ export class Queue {
   lease(consumer: string, expiresAt: number): string | undefined {
     const [id] = this.ready
     if (id === undefined) return undefined
+    assert(this.pending.has(id) && !this.leases.has(id), "a ready message is unfinished, and no consumer holds it")
     this.#move(id, "leased")
     this.leases.set(id, { consumer, expiresAt, isExpiring: false })
     return id
@@ -233,8 +236,8 @@ export class Queue {
     })
   }
 
-  /** Fills an empty queue. */
   restore(messages: readonly SavedMessage[]): void {
+    assert(this.#states.size === 0, "a snapshot is loaded into an empty queue")
     for (const { id, state, attempt, due } of messages) {
       if (attempt > 0) this.pending.set(id, { attempt, due })
       this.#enter(id, state)

@@ -13,12 +13,14 @@ import {
   requests,
   responses,
   returns,
+  type Step,
   sometimes,
   successes,
   timeSinceFault,
   traceEntries,
   type Watch,
 } from "#kit"
+import { leadership } from "#systems/replication"
 import { faultShape, Kind } from "#world"
 import { timing } from "../broker.ts"
 import { FanOut } from "../extensions/fan-out.ts"
@@ -123,6 +125,22 @@ export const deliveryInvariants = {
         }
         return undefined
       }
+    },
+  ),
+  "acks-follow-effects": always(
+    "A broker marks a message as done only after its effect is on the database's disk.",
+    ({ on, check, design }) => {
+      const durable = new Set<string>()
+      // With one queue for all groups, the effect of any group settles a message.
+      const nameOf = (group: string, id: string) => (design.fanout === "one-queue" ? id : `${group}/${id}`)
+      on(effects, ({ group, key }) => void durable.add(nameOf(group, key.slice(group.length + 1))))
+      on(facts(StateChanged), ({ id, group, to }, { node }) => {
+        if (to !== "done") return
+        check(
+          durable.has(nameOf(group, id)),
+          () => `${node} marks ${id} as done for ${group}, but its effect is not on disk`,
+        )
+      })
     },
   ),
   "effects-happen-once": always(
@@ -289,6 +307,24 @@ const noEarlyDelivery = always(
   },
 )
 
+const leasesAreExclusive = always(
+  "A leader delivers each attempt of a message once. Only a failover gives the same attempt to a second worker.",
+  ({ on, check }) => {
+    /** The deliveries of each broker since its last change of role. */
+    const leases = new Map<string, Map<string, Step>>()
+    on(leadership, (_, { node }) => void leases.set(node, new Map()))
+    on(delivered, ({ worker, group, attempt, message: { id } }, at) => {
+      const name = `attempt ${attempt} of ${id} for ${group}`
+      const first = leases.get(at.node)?.get(name)
+      leases.get(at.node)?.set(name, [at, `${worker} receives ${name}`])
+      check(first === undefined, () => ({
+        because: `${at.node} delivers ${name} again, although that attempt has not failed`,
+        steps: first ? [first, [at, `${worker} receives ${name}`]] : [],
+      }))
+    })
+  },
+)
+
 /** For how many milliseconds a request that was sent during a fault can still make an attempt fail. */
 export const faultGracePeriod = 1000
 
@@ -354,6 +390,7 @@ const workersGetResponses = eventually(
 /** The rules for single deliveries and attempts. */
 export const attemptInvariants = {
   "messages-arrive-intact": messagesArriveIntact,
+  "leases-are-exclusive": leasesAreExclusive,
   "no-early-delivery": noEarlyDelivery,
   "dead-letter-after-last-attempt": deadLetterAfterLastAttempt,
   "workers-get-responses": workersGetResponses,
