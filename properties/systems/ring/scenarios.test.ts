@@ -2,6 +2,7 @@
 /** The sharding scenarios: their metrics respond to their parameters. */
 import { describe, expect, it } from "vitest"
 import type { Input, RunResult } from "#run"
+import { firstViolated } from "#run"
 import { placementOf } from "../../../src/systems/ring/cluster.ts"
 import { everyKey } from "../../../src/systems/ring/config.ts"
 import { fourTo } from "../../../src/systems/ring/scenarios.ts"
@@ -188,7 +189,9 @@ describe("a scenario with a flawed design", () => {
     expect(violated(play(name, { design: Object.fromEntries(correct) }))).toEqual([])
   })
 
-  it("for transfers also passes with a saga", () => {
-    expect(violated(play("transfer", { design: { transfer: "saga" } }))).toEqual([])
+  it("for transfers keeps the total with a saga, but a refund leaves an account above its limit", () => {
+    const result = play("transfer", { design: { transfer: "saga" } })
+    expect(violated(result)).toEqual(["transfers-are-isolated"])
+    expect(firstViolated(result)?.violation?.because).toMatch(/to 170, but .* can leave it at 220$/)
   })
 })

@@ -43,7 +43,7 @@ export interface CardSpec {
   readonly text: (problem: Recording, fix: Recording, context: Pick<ViewContext, "subjects">) => CardText
   /** One paper or book, such as "Garcia-Molina and Salem, Sagas (1987)". */
   readonly read: string
-  /** The fix to show if there are several, such as `"transfer=saga"`. It must pass, and its values must be declared correct. */
+  /** The fix to show if there are several, such as `"hot=single-flight"`. It must pass, and its values must be declared correct. */
   readonly prefer?: string
   /**
    * For a scenario that holds: the parameters or design values that the right side changes, such as `"ttl=10000"`. Without it, both

@@ -4,6 +4,9 @@ import type { Parameters } from "./config.ts"
 import { saga } from "./extensions/saga.ts"
 import * as variants from "./variants.ts"
 
+const servedByOthers = { "recipients-have-served-versions": "A shard also serves keys that it does not own." }
+const ignoresVersions = "A recipient does not compare versions."
+
 export const designs = {
   placement: {
     description: "How are keys assigned to shards?",
@@ -40,6 +43,7 @@ export const designs = {
         description: "A shard serves every request, even one routed by a stale cached map.",
         variant: [variants.noFencing, variants.unfencedScans, variants.noRefresh],
         breaks: ["acknowledged-writes-are-read", "resharding-settles", "keys-are-linearizable"],
+        unspecified: servedByOthers,
       },
     },
   },
@@ -52,11 +56,16 @@ export const designs = {
         description: "The shard map switches first, and the data moves afterwards.",
         variant: variants.flipFirst,
         breaks: ["acknowledged-writes-are-read", "reads-are-monotonic", "keys-are-linearizable"],
+        unspecified: {
+          "one-owner-at-a-time": "All shards switch in one step, in any order.",
+          "recipients-have-served-versions": "The copy begins after the cutover.",
+        },
       },
       unversioned: {
         description: "Copies and dual writes have no versions, so a late copy can overwrite a newer write.",
         variant: variants.unversioned,
         breaks: ["only-owners-store-keys"],
+        unspecified: { "versions-never-go-back": ignoresVersions, "recipients-have-served-versions": ignoresVersions },
       },
       offline: {
         description: "Keys are unavailable while they move, and their requests wait.",
@@ -67,6 +76,7 @@ export const designs = {
         description: "Writes made during the copy stay on the old shard when the map switches.",
         variant: variants.noDualWrites,
         breaks: ["acknowledged-writes-are-read", "keys-are-linearizable"],
+        unspecified: { "recipients-have-served-versions": "A donor does not wait for the recipient." },
       },
     },
   },
@@ -79,6 +89,7 @@ export const designs = {
           "Each router keeps its own list of celebrity keys, and sends requests for those keys to a dedicated shard.",
         variant: [variants.celebrityList, variants.trustingDedicatedShard],
         breaks: ["acknowledged-writes-are-read", "one-owner-per-epoch", "keys-are-linearizable"],
+        unspecified: servedByOthers,
       },
     },
   },
@@ -100,8 +111,10 @@ export const designs = {
     values: {
       "two-phase": "Two-phase commit prepares both shards, logs the decision, and then commits on both.",
       saga: {
-        description: "A saga debits one account and credits the other. It refunds the debit if the credit fails.",
+        description:
+          "A saga debits one account, credits the other, and refunds the debit if the credit fails. Other transfers see each step.",
         variant: saga,
+        breaks: ["transfers-are-isolated"],
       },
       naive: {
         description: "The application makes 2 separate updates, with no transaction.",

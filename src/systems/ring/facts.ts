@@ -22,6 +22,7 @@ export const Served = Schema.TaggedStruct("Served", {
   key: Schema.String,
   epoch: Schema.Int,
   wrote: Schema.Boolean,
+  version: Version,
   format: Schema.Int,
 })
 /** An overloaded shard has rejected a request. */

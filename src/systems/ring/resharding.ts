@@ -12,7 +12,7 @@
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import { isBefore } from "#consistency"
-import { Refused } from "#kit"
+import { assert, Refused } from "#kit"
 import type { Host } from "./cluster.ts"
 import { allShards, copyBatchSize, forwardAttempts, timing } from "./config.ts"
 import { Adopted, Dropped, Moved, Published, Served, Stored } from "./facts.ts"
@@ -94,6 +94,7 @@ export class Coordinator {
   }
 
   reshardTo(layout: Layout): true {
+    assert(this.step === "settled" && this.map.phase === "open", "the previous change has finished")
     this.map = { ...this.map, other: layout, phase: "announced" }
     this.advance()
     return true
@@ -269,7 +270,7 @@ export class Shard {
       yield* this.admit(this.check(key, epoch))
       const { version = unwritten, format = this.format, content = null } = this.rows.get(key) ?? {}
       yield* this.forward(key, epoch)
-      this.host.record(Served, { key, epoch, wrote: false, format })
+      this.host.record(Served, { key, epoch, wrote: false, version, format })
       return { version, format, content }
     })
   }
@@ -284,7 +285,7 @@ export class Shard {
       if (result === undefined) return yield* Effect.andThen(this.admit(this.check(key, epoch)), retryLater)
       if (typeof result === "string") return yield* new Refused({ reason: result })
       yield* this.forward(key, epoch)
-      this.host.record(Served, { key, epoch, wrote: true, format: this.format })
+      this.host.record(Served, { key, epoch, wrote: true, version: result, format: this.format })
       return result
     })
   }
@@ -319,6 +320,7 @@ export class Shard {
   }
 
   switchTo(map: ShardMap): void {
+    assert(isNewer(map, this.map), "a shard never returns to an older map")
     if (map.epoch > this.map.epoch) this.#results.clear()
     this.#sent.clear()
     this.map = map
@@ -403,6 +405,7 @@ export class Shard {
 
   /** Makes one attempt to send rows. Returns whether the recipient has stored them durably. */
   #send(to: string, rows: readonly KeyedRow[], by: "copy" | "dual-write"): Reply<boolean> {
+    assert(to !== this.host.name, "a donor is not its own recipient")
     const { epoch } = this.map
     return Effect.map(Effect.isSuccess(this.host.cluster.shard(to).receive({ epoch, rows })), (isStored) => {
       if (!isStored) return false

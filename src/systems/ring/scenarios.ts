@@ -1,5 +1,5 @@
 /** The scenarios of the `ring` system. */
-import { defineScenario, every, type Input, type Scenario, type Script, type ScriptCall } from "#run"
+import { defineScenario, every, type Input, type Operation, type Scenario, type Script, type ScriptCall } from "#run"
 import { withFrequentSnapshots } from "#systems/replication"
 import * as cards from "./cards/index.ts"
 import { ring } from "./index.ts"
@@ -7,6 +7,12 @@ import { ring } from "./index.ts"
 const put = (at: number, client: number, key: number): ScriptCall => ({ at, client, call: { _tag: "put", key } })
 
 const get = (at: number, client: number, key: number): ScriptCall => ({ at, client, call: { _tag: "get", key } })
+
+const transferOf = (at: number, client: number, from: number, to: number, amount: number): ScriptCall => ({
+  at,
+  client,
+  call: { _tag: "transfer", from, to, amount },
+})
 
 /** An operator's request to reshard. The operator is an ordinary client. */
 const resize = (at: number, client: number, shards: number): ScriptCall => ({
@@ -221,6 +227,10 @@ const transfer = defineScenario({
         }),
         300,
       ),
+      // Account 4 pays into the full account, and is paid at the same time. A saga's refund then exceeds the limit of account 4.
+      transferOf(1600, 1, 2, 4, 60),
+      transferOf(1900, 1, 4, 0, 50),
+      transferOf(1910, 2, 5, 4, 60),
     ],
     faults: "crash:s1@700+300",
     calmAt: 3000,
@@ -528,6 +538,10 @@ const ringStorm = defineScenario({
       resize(900, 3, 4),
       resize(1900, 3, 5),
       { at: 2500, client: 3, call: { _tag: "route", key: 0, apart: true } },
+      // Account 4 is paid while its own transfer to the full account is being rolled back.
+      transferOf(2950, 3, 1, 4, 60),
+      transferOf(3150, 1, 4, 0, 50),
+      transferOf(3160, 2, 2, 4, 60),
       // Posts are due in every feed 1 s after the last fault.
       every(20, 2, (at, nth) => ({ at, client: 3, call: { _tag: "feed", reader: 2 + nth } }), 3320),
     ],
@@ -538,6 +552,26 @@ const ringStorm = defineScenario({
   },
   storm: stormOptions,
 })
+
+/** About the duration of a resharding without faults, in microseconds. */
+const reshardingTime = 250_000
+
+/**
+ * Independent calls rarely use a key just while it moves. In a third of the random runs, all gets and puts therefore go to one key,
+ * and start while that key moves to the dedicated shard.
+ */
+const withHotKey = (input: Input): Input => {
+  const { seed, calmAt, operations } = input
+  const callOf = ({ call }: Operation) => call as { readonly _tag: string; readonly key: number }
+  const accesses = operations.filter((each) => ["get", "put"].includes(callOf(each)._tag))
+  if (seed % 3 !== 0 || accesses[0] === undefined) return input
+  const { key } = callOf(accesses[0])
+  const start = accesses[0].at % (calmAt - reshardingTime)
+  const move = { id: "move", client: "c1", at: start + reshardingTime / 10, call: { _tag: "route", key, apart: true } }
+  const toHotKey = (each: Operation) =>
+    accesses.includes(each) ? { ...each, call: { ...callOf(each), key }, at: start + (each.at % reshardingTime) } : each
+  return { ...input, operations: [move, ...operations.map(toHotKey)] }
+}
 
 export const scenarios: readonly Scenario[] = [
   joinUnderLoad,
@@ -555,5 +589,5 @@ export const scenarios: readonly Scenario[] = [
   scatterGather,
   offlineReshard,
   readSkew,
-  { ...ringStorm, inputs: ringStorm.inputs.map(withFrequentSnapshots) },
+  { ...ringStorm, inputs: ringStorm.inputs.map(withFrequentSnapshots).map(withHotKey) },
 ]

@@ -18,14 +18,17 @@ const missingMoney = facts(Stored).mapAccum(
   },
 )
 
+const refusedCredits = responses(ShardRpcs, "update").filter(
+  ({ isOk, request: { change } }) => !isOk && change._tag === "add" && change.amount > 0,
+)
+
 export const transfer: CardSpec = {
   concept: "Atomicity across shards",
   hook: "half a transfer",
-  headings: ["Two separate updates", "A saga with a compensating step"],
-  prefer: "transfer=saga",
+  headings: ["Two separate updates", "Two-phase commit"],
   views: (run, { isFix, problem }) => {
     const refusal = problem.first(responses(ShardRpcs, "update").filter(({ isOk }) => !isOk))
-    // A saga continues after its client has the response, so the diagram shows an interval and not an operation.
+    // Two-phase commit continues after its client has the response, so the diagram shows an interval and not an operation.
     const from = problem.first(calls(Store).filter(({ id }) => id === refusal.operation)).at
     const payer = problem.first(facts(Stored).filter((_, { operation }) => operation === refusal.operation)).node
     return [
@@ -44,9 +47,11 @@ export const transfer: CardSpec = {
           .map(({ content }) => {
             if (content._tag !== "account")
               return content._tag === "transfer" && content.stage === "begun" ? "logs the transfer" : undefined
-            return content.balance < initialBalance
-              ? mark(`balance = ${content.balance}`, "plain", 1)
-              : mark(`refund: balance = ${content.balance}`, "ok")
+            const [reserved] = Object.values(content.pending)
+            if (reserved !== undefined) return `reserves ${-reserved.amount}`
+            return isFix
+              ? mark(`released: balance = ${content.balance}`, "ok")
+              : mark(`balance = ${content.balance}`, "plain", 1)
           })
           .filter((_, { node }) => node === payer),
         responses(ShardRpcs, "update").map(({ isOk }) => (isOk ? undefined : mark("refused", "warn", 2))),
@@ -63,13 +68,13 @@ export const transfer: CardSpec = {
     steps: [
       "The debit commits on the payer's shard.",
       "The credit is refused: the account is full.",
-      prose`No step undoes the debit, in ${problem.metric("refused")} transfers.`,
+      prose`No step undoes the debit, in ${problem.events(refusedCredits).length} transfers.`,
     ],
     why: "Each shard commits alone. No transaction covers both updates.",
-    fix: prose`Log the transfer first, and refund the debit if the credit fails (a saga). The total ends at ${initialBalance * fix.parameter("people") - fix.last(missingMoney).value}.`,
+    fix: prose`Reserve on both accounts, then commit or abort. The total ends at ${initialBalance * fix.parameter("people") - fix.last(missingMoney).value}. A saga only refunds, without isolation.`,
     price: prose`A transfer takes ${fix.metric("transfer p50")} ms instead of ${problem.metric("transfer p50")} ms (p50).`,
   }),
-  read: "Garcia-Molina and Salem, Sagas (1987)",
+  read: "Gray and Reuter, Transaction Processing (1993)",
 }
 
 /** The first audit with a wrong total, and the transfer that it sees half of: the last one to commit before the audit ends. */
