@@ -68,4 +68,4 @@ export const HintsFile = table("/hints", Hint, Schema.String)
 /** The summary of the tombstones that a node has collected. */
 export const HorizonFile = durable<VersionVector>("/horizon", VersionVector, {})
 /** The counters of other nodes that the next horizon will include. */
-export const Synced = memory<string, number>("synced")
+export const Synced = memory<string, number, number>("synced")
