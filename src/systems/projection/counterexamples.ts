@@ -39,6 +39,8 @@ export const counterexamples: Counterexamples = {
       "sg1.VZNNi8IwEIb_SpirEZLSdtWTC4InEVTYBfGQJtO1kDQhJhTxz0uyuxgvc5gv5n2G9wz14biJ1134XFpSum20c489ehwlzpUYfzTegJZc_8lVi4YtSJUCbxkjPEH8aDK-KL_6veFu207ihbIu2QmVlDlxNziGTMl5q6IMWSlGb9NzGYUuDlrlBhl9uusOK_g-HaGQqkWHGsoVJYchXJUX03v9QiFbNsnBNWfLalazdH1OEMeJq4jVwpG_oRtQRh8grTFDgBV0sU-c1K-p-oYJZ-DyBA8DaF",
     "positions-never-go-back":
       "sg1.VZPNCsIwDMdfJeRqB7F-HHaaiC8g7CDiYR-dDLY1tCsq4rtLOsWZQ0jIIck_-Z1xJ5ab_f12gjltbH0rAvlkECqSq01K-SA1l_Yrnl552BLBkggVWnH_AhW1jM_FozfDGFdgZ-tQTbEJzk5XL0Pb1dOlg3PCN6Z4yI_4m1p6mkwTLTakIqCss3VMUWGsAi-BNdiuYPj08ahIPbGyfd-OmGIZmkbAxNflDQ1YUC",
+    "queries-honor-the-token":
+      "sg1.VZNBC4MwDIX_Ssi5Ba12yk67DXbcbQwP6io6q6naboz9-VF1oIdcXkhCPt674_vaPj-XJg_ON9imbXBqbNTEa-pp5LZW3FKremRbtH944hAFAcyVApevwYskBZBMPcEYynjLS-eF0suqhyvt_g9N1O57GcPVY_6gOoWJiIR0EzKcBTAhGAGkcwPr2IQsYF8sqesai0csXFX5IC7ON0kyYvYDOjDC",
     "queries-match-the-log":
       "sg1.XZPBagMhEIZfRebaXdAlyaY5lVIoPSU0CUkpPbju2BW0WlcTQl4-aFJqe5mDIzP83_C9w-R1_RTVVtLnN1La9h3RKxxrw4MY6jBgre0nVCXYH3RN21JKWC6zVEbCZu0884tiJ5eGuZfHFf9l-Qce71M0x08Gv0LG5Lztowg5KkZv03VpBV1Uus8fRPQ-yQ8L2G_WUGTVvEMN5YiiOQ72-G_VQeHxBiWLmzLhA6P3zd2ETiG_eiSOEdcQq7kjt8kjVLQ6g7DGqAAL6KKUyfSrWnJKuTPwcQENy91",
     "read-your-writes":
