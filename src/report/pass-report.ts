@@ -35,6 +35,8 @@ export interface PassedBatch {
   readonly closest?: Readonly<Record<string, Margin>>
   /** How many faults each type of event triggered, such as `sends Vote granted=true`. */
   readonly steps?: Readonly<Record<string, number>>
+  /** The stored functions that wrote, each with its number of runs. */
+  readonly atomicFunctions?: Readonly<Record<string, number>>
   /** The kind of fault, if the search was exhaustive. */
   readonly every?: ExhaustiveKind
   /** If set, the exhaustive search injected faults only after steps whose description contains this text. */
@@ -100,6 +102,10 @@ const uncheckedLines = ({ unchecked }: PassedBatch, name: string): readonly stri
     .sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
     .flatMap(([why, runs]) => beside("", `not in ${runs}: ${why}`, width, uncheckedIndent))
 
+/** Says which stored functions the search could not interleave. */
+const formatAtomicFunctions = (names: readonly string[]): string =>
+  `Races inside PL/pgSQL were not tested: each call of ${listed(names.toSorted())} ran as one step.`
+
 /** The text of the AIMED section: which types of events triggered faults, and which never did. */
 const targetedLines = ({ scenario, steps = {} }: PassedBatch): readonly string[] => {
   // Over TCP, the types of events are those of segments, which say nothing about the program.
@@ -164,6 +170,7 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
     ...beside("", scenario.summary, width, 2),
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...section("VERDICT", verdictOf(batch, invariant)),
+    ...(batch.atomicFunctions ? section("", formatAtomicFunctions(Object.keys(batch.atomicFunctions))) : []),
     ...(warning === undefined ? [] : section("WARNING", warning)),
     ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(hint === undefined ? [] : section("HINT", hint)),

@@ -99,6 +99,8 @@ export interface RunResult {
   readonly hasStalled: boolean
   /** The reason of the last operation that failed. */
   readonly lastFailure: string | undefined
+  /** The stored functions of a real server that wrote, if any. Each call ran as one step, so races inside them were not tested. */
+  readonly atomicFunctions?: readonly string[]
   readonly metrics: readonly Metric[]
   readonly trace: Trace
   /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). */

@@ -156,6 +156,7 @@ export const shakeJson = (
     ...(result.inconclusive === undefined ? {} : { inconclusive: result.inconclusive }),
     faultsFired: result.faultsFired,
     steps: result.steps,
+    ...(result.atomicFunctions && { atomicFunctions: result.atomicFunctions }),
     ...(result.every && { every: result.every, after: result.after, planned: result.planned }),
     ...(result.defect === undefined ? {} : { defect: result.defect.line }),
     ...(violations[0] === undefined ? {} : { violation: violations[0], violations }),

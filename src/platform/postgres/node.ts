@@ -4,7 +4,7 @@ import { type Events, expectIn, facts, SqlStatement } from "#kit"
 import { outsideSandbox } from "#world"
 import { ServerNode } from "../node/server-node.ts"
 import { Connections } from "../tcp.ts"
-import { Lockstep } from "./lockstep.ts"
+import { Lockstep, writingFunctionsOf } from "./lockstep.ts"
 import { Template } from "./server.ts"
 import { accept } from "./session.ts"
 
@@ -68,6 +68,7 @@ export const postgres = (options: PostgresOptions = {}): ServerNode => {
       const suspect = templates.get(key)?.suspect
       return suspect && `\`${suspect}\` in SQL is the likely cause, because its result depends on the real machine`
     },
+    atomicFunctions: writingFunctionsOf,
     role: {
       crashes,
       program: Effect.fnUntraced(function* ({ id }) {

@@ -5,6 +5,7 @@
 import fs from "node:fs"
 import { epochMillis } from "#world"
 import { Backend, SqlError } from "./backend.ts"
+import { writingFunctionsIn } from "./function-log.ts"
 import { encodeStep, gateClass, nondeterminismIn, overrides, rewrite, type Step } from "./overrides.ts"
 import { poll, postgresError, Supervisor, signal } from "./supervisor.ts"
 
@@ -21,6 +22,7 @@ export class Server {
   readonly #stepFile: number
   /** The gate at which the next `pg_sleep` waits. */
   #gate = 0
+  #writingFunctions: readonly string[] = []
 
   /** Waits until the server that the supervisor has started under this name accepts connections. */
   constructor(name: string) {
@@ -36,7 +38,8 @@ export class Server {
     fs.fchmodSync(this.#stepFile, 0o644)
     open.add(this)
     this.setTime({ transactionStart: epochMillis * 1000, statementStart: epochMillis * 1000, now: epochMillis * 1000 })
-    this.#control = this.#open({ user: superuser, options: "-c default_transaction_isolation=read\\ committed" })
+    const options = "-c default_transaction_isolation=read\\ committed -c log_planner_stats=off"
+    this.#control = this.#open({ user: superuser, options })
   }
 
   #path(file: string): string {
@@ -118,6 +121,17 @@ export class Server {
       if (error instanceof SqlError && error.fields.C === lockNotAvailable) return undefined
       throw error
     }
+  }
+
+  /** The PL/pgSQL functions that have executed a writing statement. They remain known after the server has stopped. */
+  writingFunctions(): readonly string[] {
+    if (!open.has(this)) return this.#writingFunctions
+    const log = fs.readFileSync(this.#supervisor.path(`${this.#name}.log`), "utf8")
+    this.#writingFunctions = writingFunctionsIn(log, (name) => {
+      const definitions = `select coalesce(prosqlbody::text, prosrc) from pg_proc where proname = $name$${name}$name$`
+      return this.query(definitions)
+    })
+    return this.#writingFunctions
   }
 
   /** Has the effects of crash recovery: sequences skip the values that were logged in advance, and unlogged tables become empty. */

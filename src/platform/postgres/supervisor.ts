@@ -100,7 +100,8 @@ const maxFolderBytes = 52
 /** The folder for temporary files, or /tmp if the server cannot use that one. */
 const temporaryFolder = (): string => {
   const folder = [resolve(tmpdir()), "/tmp"]
-    .filter((each) => Buffer.byteLength(each) <= maxFolderBytes)
+    // The server reads the folder of its socket as a list with commas.
+    .filter((each) => Buffer.byteLength(each) <= maxFolderBytes && !each.includes(","))
     .find((each) => spawnSync("/bin/sh", ["-c", 'cd "$0" && test -w .', each], asServer).status === 0)
   if (folder !== undefined) return folder
   throw postgresError(`cannot write to ${tmpdir()}${asWhom}; set TMPDIR to a writable folder with a short path`)
