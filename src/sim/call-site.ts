@@ -1,10 +1,24 @@
 /** Finds the call site in the user's code in a stack trace, skipping the frames of Snowglobe, Node and libraries. */
 import { SingleShotGen } from "effect/Utils"
 
-const ownFolder = decodeURI(new URL("..", import.meta.url).href).replace("file://", "")
+/** The path in a location of a stack trace. Only a URL is decoded, because a path may contain `%`. tsx adds a query to its URLs. */
+export const decodeLocation = (location: string): string =>
+  location.startsWith("file://")
+    ? location
+        .replace(/^file:\/\/(?:\/(?=[A-Z]:))?|[?#].*?(?=(?::\d+){0,2}$)/gi, "")
+        .replace(/(?:%[\da-f]{2})+/gi, decodeURIComponent)
+    : location
 
-/** Matches the location at the end of a stack frame, with or without a function name. */
-const locations = /(?:\(|\bat )((?:file:\/\/)?[^\s()]+:\d+:\d+)\)?$/gm
+const ownFolder = decodeLocation(new URL("..", import.meta.url).href)
+
+/** An absolute path may contain any character, also a line break, so only the next frame limits it. */
+const absolutePath = String.raw`(?:file:\/\/|[A-Za-z]:)?[\\/](?:(?!\n\s+at )[^])*?`
+
+/** Matches the location at the end of a stack frame, with or without a function name. For `eval`, it matches that of the call. */
+const locations = new RegExp(
+  String.raw`(?:\(|\bat (?:async )?)((?:${absolutePath}|[^\s()]+):\d+:\d+)(?=\)?(?: \{)?$|\), <anonymous>)`,
+  "gm",
+)
 
 /** Frames below this one belong to the caller of the run, such as a test, and not to a simulated program. */
 const sandboxFrame = "Sandbox.enter"
@@ -27,12 +41,13 @@ const fileOf = (site: string): string => site.replace(/:\d+:\d+$/, "")
 
 /** The location in the source. It is undefined for generated code that has no source. */
 const original = (site: string): string | undefined => {
-  const [, file = "", line, column] = /^(.*):(\d+):(\d+)$/.exec(site) ?? []
+  const [, file = "", line, column] = /^(.*):(\d+):(\d+)$/s.exec(site) ?? []
   const lookup = sourceMaps.get(file)
   return lookup === undefined ? site : lookup(Number(line), Number(column))
 }
 
-const onHost = (site: string): string => site.replace(fileOf(site), (path) => programFiles.get(path) ?? path)
+/** Replaces the path under which a program sees a file by that on the host. */
+export const onHost = (site: string): string => site.replace(fileOf(site), (path) => programFiles.get(path) ?? path)
 
 const isUserCode = (site: string): boolean =>
   !site.startsWith(ownFolder) && !site.startsWith("node:") && !site.includes("/node_modules/")
@@ -42,13 +57,13 @@ const isUserCode = (site: string): boolean =>
  * program's sources, and omits the frames of Snowglobe and of the caller of the run, which differ between hosts.
  */
 export const portableStack = (stack: string): string => {
-  const lines = stack.split("\n")
+  const lines = stack.split(/\n(?=\s+at )/)
   const boundary = lines.findIndex((line) => line.includes(sandboxFrame))
   return (boundary < 0 ? lines : lines.slice(0, boundary))
     .flatMap((line) => {
       const [[, encoded] = []] = /^\s+at /.test(line) ? line.matchAll(locations) : []
       if (encoded === undefined) return line
-      const site = original(decodeURI(encoded).replace("file://", ""))
+      const site = original(decodeLocation(encoded))
       const isKept =
         site !== undefined && (programFiles.has(fileOf(site)) || site.startsWith("node:") || isUserCode(site))
       return isKept ? line.replace(encoded, () => site) : []
@@ -56,19 +71,34 @@ export const portableStack = (stack: string): string => {
     .join("\n")
 }
 
-/** The first location in user code in a stack trace, as `file:line:column`. It is empty if there is none. */
-export const callSiteIn = (trace: string): string => {
+/** The locations in a stack trace that belong to simulated code, as `file:line:column` in the sources. */
+const sitesIn = (trace: string): readonly string[] => {
   const [inside = ""] = trace.split(sandboxFrame, 1)
-  for (const [, encoded = ""] of inside.matchAll(locations)) {
-    const site = original(decodeURI(encoded).replace("file://", ""))
-    if (site !== undefined && isUserCode(onHost(site))) return onHost(site)
-  }
-  return ""
+  return [...inside.matchAll(locations)].flatMap(([, encoded = ""]) => original(decodeLocation(encoded)) ?? [])
+}
+
+/** The first location in user code in a stack trace, as `file:line:column`. It is empty if there is none. */
+export const callSiteIn = (trace: string): string => sitesIn(trace).map(onHost).find(isUserCode) ?? ""
+
+/** The line in user code that led to the running code, or else that in a package of a plain Node program. It is empty if there is none. */
+export const callSiteHere = (): string => {
+  const stack = withStackTraces(() => String(new Error().stack))
+  return callSiteIn(stack) || onHost(sitesIn(stack).find((site) => programFiles.has(fileOf(site))) ?? "")
 }
 
 /** The file of the nearest caller in user code, or undefined if only libraries are on the stack. */
 export const callingFile = (): string | undefined =>
   fileOf(callSiteIn(withStackTraces(() => new Error().stack ?? ""))) || undefined
+
+/** The file that has called `called`, even in a package. It is undefined if that code has no file, as in a REPL. */
+export const callerOf = (called: (...args: never[]) => unknown): string | undefined =>
+  withStackTraces(() => {
+    const here = { stack: "" }
+    Error.captureStackTrace(here, called)
+    const [[, site = ""] = []] = String(here.stack).matchAll(locations)
+    const file = fileOf(decodeLocation(site))
+    return /^(?:[A-Z]:)?[\\/]/i.test(file) ? file : undefined
+  })
 
 /** The maximum number of stack samples. */
 const maxSamples = 100

@@ -3,8 +3,11 @@
 export {
   addProgramFile,
   addSourceMap,
+  callerOf,
   callingFile,
+  callSiteHere,
   callSiteIn,
+  decodeLocation,
   sampleCallSite,
   withCallSite,
   withoutStack,
@@ -37,7 +40,7 @@ export {
 } from "./sandbox/patch-node.ts"
 export { canRetryWithPromises, outsidePromises } from "./sandbox/promises.ts"
 
-export { formatLogValue, runningRuntime } from "./sandbox/virtual-globals.ts"
+export { formatLogValue, random, runningRuntime } from "./sandbox/virtual-globals.ts"
 export { Process, type Strategy, strategies, withCausePerFiber } from "./scheduler.ts"
 export { type Outcome, Simulation } from "./simulation.ts"
 export { type Callback, Timeline, Timer } from "./timeline.ts"

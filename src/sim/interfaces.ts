@@ -18,6 +18,14 @@ export interface NodeRuntime {
   handles(error: unknown, promise?: Promise<unknown>): boolean
 }
 
+/** Gives each process of a plain Node program its own version of the objects that all nodes share. */
+export interface Isolation {
+  /** Called before code of a process runs. `runtime` is undefined for other programs. */
+  switchTo(runtime: NodeRuntime | undefined): void
+  /** Called before the host continues. */
+  leave(): void
+}
+
 /** A process of a node, which owns tasks and timers. */
 export interface Owner {
   /** The index of the process's node. */
@@ -43,6 +51,7 @@ export interface Kernel {
   ambientCause: Cause
   /** Whether a program has awaited a promise. */
   awaitsPromises: boolean
+  readonly isolation: Isolation | undefined
   readonly uncaught: (error: unknown, promise?: Promise<unknown>) => void
   /** Called when a program reaches outside the sandbox. */
   readonly escaped: () => void

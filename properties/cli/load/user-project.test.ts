@@ -1,14 +1,14 @@
 // @module-tag slow
 /** The built command loads a user's project without extra configuration, and reports the source line of any load error. */
 import { execFile } from "node:child_process"
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { dirname, join } from "node:path"
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
+import { awkwardFolder, writeFiles } from "../../support/folders.ts"
 
 const root = fileURLToPath(new URL("../../..", import.meta.url))
-const folder = mkdtempSync(join(tmpdir(), "snowglobe-folder-"))
+const folder = awkwardFolder("project #1 100%")
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 mkdirSync(join(folder, "node_modules"))
 symlinkSync(root, join(folder, "node_modules/snowglobe"))
@@ -18,12 +18,7 @@ for (const name of ["effect", "fast-check"])
 writeFileSync(join(folder, "package.json"), '{ "name": "mine", "type": "commonjs" }')
 writeFileSync(join(folder, "register.ts"), readFileSync(join(root, "demos/register.ts")))
 
-const write = (files: Readonly<Record<string, string>>): void => {
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true })
-    writeFileSync(join(folder, name), text)
-  }
-}
+const write = (files: Readonly<Record<string, string>>): void => writeFiles(folder, files)
 
 const node = (...args: readonly string[]) =>
   new Promise<{ readonly code: number; readonly out: string; readonly err: string }>((resolve) => {
@@ -116,7 +111,18 @@ describe("a user's project", () => {
     lines[read] = 'read: () => Effect.sync(() => fetch("http://localhost/") && Mode.Real),'
     write({ "escaping.ts": lines.join("\n") })
     const { err } = await snowglobe("shake", "register/storm", "--load", "escaping.ts", "--jobs", "2", "--seed", "1")
-    expect(err).toContain(`escaping.ts:${read + 1}:31`)
+    expect(err).toContain(`${folder}/escaping.ts:${read + 1}:31`)
+  })
+
+  it("finds the programs of a Node system beside its file, and not in the working folder", async () => {
+    write({
+      "server.ts": 'throw new Error("the wrong file")',
+      "my app/server.ts": '\nthrow new Error("the right file")',
+      "my app/system.ts": `import { defineNodeSystem } from "snowglobe/node"
+        export const app = defineNodeSystem({ name: "app", description: "An app.", nodes: { server: "./server.ts" }, invariants: () => ({}) })`,
+    })
+    const { out } = await snowglobe("run", "app/storm", "--load", "my app/system.ts", "--json")
+    expect(out).toContain(`the right file at ${folder}/my app/server.ts:2:7`)
   })
 
   it("is refused if it imports another copy of Effect than the command", async () => {
@@ -143,5 +149,6 @@ describe("a user's project", () => {
       code: 3,
       err: expect.stringMatching(RegExp(`^snowglobe: .*wrong\\.ts:${line}(?::\\d+)?\\n$`)),
     })
+    expect(err).toContain(` at ${folder}/wrong.ts:`)
   })
 })

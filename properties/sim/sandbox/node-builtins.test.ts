@@ -14,7 +14,9 @@ import { DatabaseSync } from "node:sqlite"
 import { setTimeout as later, setImmediate as soon } from "node:timers"
 import { promisify } from "node:util"
 import { getHeapStatistics } from "node:v8"
+import { runInNewContext } from "node:vm"
 import { Worker } from "node:worker_threads"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Kind, Simulation, withStackTraces, wrapPlatform } from "#sim"
 import { eventBudget } from "../test-node.ts"
@@ -162,5 +164,106 @@ describe("Node's built-in API", () => {
     expect([env.SNOWGLOBE_TEST, "SNOWGLOBE_TEST" in process.env]).toEqual(["here", true])
     delete process.env.SNOWGLOBE_TEST
     expect(Object.keys(process.env)).not.toContain("SNOWGLOBE_TEST")
+  })
+})
+
+describe("the randomized operations of node:crypto", () => {
+  const { constants, generateKeyPairSync } = nodeCrypto
+  const rsa = [1024, 1025].map((modulusLength) => generateKeyPairSync("rsa", { modulusLength }))
+  const curves = ["prime256v1", "secp256k1", "secp384r1", "secp521r1"]
+  const ec = curves.map((namedCurve) => generateKeyPairSync("ec", { namedCurve }))
+  const hashes = fc.constantFrom("sha1", "sha256", "sha384")
+
+  /** Checks that the seed determines the result of a call, and returns that result. */
+  const seeded = <A>(call: () => A, seed = 1): A => {
+    const { result, refused } = inside(call, seed)
+    expect(refused).toBeUndefined()
+    expect(inside(call, seed).result).toEqual(result)
+    expect(inside(call, seed + 1).result).not.toEqual(result)
+    return result as A
+  }
+
+  it("sign with the seed, and OpenSSL accepts the signatures", () => {
+    const schemes = fc.oneof(
+      fc.tuple(fc.constantFrom(...ec), fc.record({ dsaEncoding: fc.constantFrom("der", "ieee-p1363") })),
+      fc.tuple(
+        fc.constantFrom(...rsa),
+        fc.record({ padding: fc.constant(constants.RSA_PKCS1_PSS_PADDING), saltLength: fc.constantFrom(-2, -1, 8) }),
+      ),
+    )
+    return fc.assert(
+      fc.property(
+        schemes,
+        hashes,
+        fc.uint8Array(),
+        fc.boolean(),
+        fc.nat(),
+        ([keys, options], hash, data, isStream, seed) => {
+          const key = { key: keys.privateKey, ...options }
+          const sign = () =>
+            isStream ? nodeCrypto.createSign(hash).update(data).sign(key) : nodeCrypto.sign(hash, data, key)
+          expect(nodeCrypto.verify(hash, data, { key: keys.publicKey, ...options }, seeded(sign, seed))).toBe(true)
+        },
+      ),
+      { numRuns: 40 },
+    )
+  })
+
+  it("encrypt with the seed, and OpenSSL decrypts the result", () =>
+    fc.assert(
+      fc.property(
+        fc.constantFrom(...rsa),
+        hashes,
+        fc.uint8Array({ maxLength: 30 }),
+        fc.boolean(),
+        (keys, oaepHash, data, isOaep) => {
+          const options = { oaepHash, padding: isOaep ? constants.RSA_PKCS1_OAEP_PADDING : constants.RSA_PKCS1_PADDING }
+          const encrypted = seeded(() => nodeCrypto.publicEncrypt({ key: keys.publicKey, ...options }, data))
+          // Some builds of Node refuse to remove the older padding.
+          const padding = isOaep ? options.padding : constants.RSA_NO_PADDING
+          const decrypted = nodeCrypto
+            .privateDecrypt({ key: keys.privateKey, oaepHash, padding }, encrypted)
+            .toString("hex")
+          expect(decrypted).toMatch(
+            new RegExp(`^${isOaep ? "" : "0002((?!00)..)+00"}${Buffer.from(data).toString("hex")}$`),
+          )
+        },
+      ),
+      { numRuns: 20 },
+    ))
+
+  it.each<readonly [string, () => unknown]>([
+    ["getRandomValues", () => nodeCrypto.getRandomValues(new Uint8Array(8))],
+    ["pseudoRandomBytes", () => nodeCrypto.pseudoRandomBytes(8)],
+    ["ECDH", () => curves.map((curve) => nodeCrypto.createECDH(curve).generateKeys("hex", "compressed"))],
+    [
+      "DiffieHellman",
+      () => nodeCrypto.createDiffieHellman(nodeCrypto.getDiffieHellman("modp1").getPrime()).generateKeys(),
+    ],
+    ["a new context of node:vm", () => runInNewContext("[Math.random(), Date.now(), +new Date()].join()")],
+  ])("use the seed: %s", (_, call) => void seeded(call))
+
+  it("call back in simulated time", () => {
+    const [{ privateKey }] = ec as [(typeof ec)[number]]
+    const lengths: number[] = []
+    const key = { key: privateKey, dsaEncoding: "ieee-p1363" } as const
+    inside(() => nodeCrypto.sign("sha256", Buffer.of(1), key, (_, signature) => lengths.push(signature.length)))
+    expect(lengths).toEqual([64])
+  })
+
+  const rare = generateKeyPairSync("ec", { namedCurve: "brainpoolP256r1" }).privateKey
+  it.each<readonly [string, () => unknown]>([
+    ["sign of node:crypto with a key of the type brainpoolP256r1", () => nodeCrypto.sign("sha256", Buffer.of(1), rare)],
+    [
+      "export of a KeyObject with a cipher",
+      () => rare.export({ type: "pkcs8", format: "pem", cipher: "aes-128-cbc", passphrase: "a" }),
+    ],
+    ["createDiffieHellman of node:crypto with the length of a prime", () => nodeCrypto.createDiffieHellman(512)],
+    ["generateKeys of a DiffieHellmanGroup", () => nodeCrypto.getDiffieHellman("modp1").generateKeys()],
+  ])("are otherwise refused by name: %s", (global, call) => {
+    expect(inside(() => withStackTraces(call)).refused).toMatchObject({
+      global,
+      site: expect.stringContaining("node-builtins.test.ts:"),
+    })
   })
 })

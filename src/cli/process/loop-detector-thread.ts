@@ -5,6 +5,7 @@
 import { closeSync, writeSync } from "node:fs"
 import { type Debugger, Session } from "node:inspector"
 import { SourceMap, type SourceMapping } from "node:module"
+import { fileURLToPath } from "node:url"
 import { workerData } from "node:worker_threads"
 import { printable } from "#text"
 
@@ -85,7 +86,8 @@ class Inspection {
   }
 
   #placeOf(frame: Debugger.CallFrame): string {
-    const file = decodeURI(this.#urlOf(frame)).replace("file://", "")
+    const url = this.#urlOf(frame)
+    const file = url.startsWith("file:") ? fileURLToPath(url) : url
     return `${file}:${originOf(frame.location, this.#scripts.get(frame.location.scriptId)?.sourceMapURL)}`
   }
 

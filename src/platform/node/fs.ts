@@ -2,12 +2,14 @@
  * `node:fs` and `node:fs/promises`: the synchronous, callback, promise and stream forms of the functions in file-calls.ts.
  * The sandbox refuses the functions that are missing here, such as `watch` and `symlink`.
  */
+
 import { EventEmitter } from "node:events"
 import fs from "node:fs"
 import { posix } from "node:path"
 import { createInterface } from "node:readline"
 import { Readable } from "node:stream"
 import { promisify } from "node:util"
+import { random } from "#world"
 import { invalid, optionsOf, pathOf, throwIfAborted } from "./file-arguments.ts"
 import { type FileCall, fileCalls } from "./file-calls.ts"
 import { callbackIn, type OperatingSystem } from "./os.ts"
@@ -35,7 +37,7 @@ const handleMethods = [
 const takesDescriptor = (name: string): boolean => name in transfers || name === "close" || name.startsWith("f")
 
 /** The time that Node's thread pool takes for a system call, in microseconds: usually about 50, and sometimes up to 3000. */
-const poolMicros = (): number => Math.round(20 + 60 * Math.random() + 3000 * Math.random() ** 12)
+const poolMicros = (): number => Math.round(20 + 60 * random() + 3000 * random() ** 12)
 
 /** `realpath` of `node:fs` removes `..` from a path before it looks at the disk, unlike its `native` variant. */
 const normalizing = (native: (...args: unknown[]) => unknown) =>

@@ -1,4 +1,4 @@
-/** Plain Node programs as nodes and clients. It is separate from the rest of the layer, because it loads a bundler. */
+/** Plain Node programs as nodes and clients. It is separate from the rest of the layer, because it loads a compiler. */
 export {
   defineNodeSystem,
   type NodeOperation,

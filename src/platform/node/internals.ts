@@ -1,6 +1,6 @@
 /** The undocumented parts of Node that plain Node programs need, and the check that this version of Node has them. */
 import http from "node:http"
-import { compile, processScope, type Script } from "./bundle.ts"
+import { compile, processScope, type Script } from "./compiler.ts"
 import { connectionTracker } from "./http.ts"
 
 interface Internals {

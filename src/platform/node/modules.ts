@@ -1,121 +1,36 @@
 /**
- * The module loader of plain Node programs. A file is resolved and compiled once, and evaluated again in each process that loads it.
+ * The module loader of one process, and its `node:module`. Each file is evaluated at most once, however the process reaches it.
  *
- * CommonJS files are loaded one by one, as in Node, so a computed or optional `require` works. ES modules and TypeScript are bundled.
+ * `require` takes the same steps as in Node, so packages that replace one of them, such as `Module.prototype.require`, work too.
  */
-import { readFileSync, realpathSync } from "node:fs"
-import { createRequire, isBuiltin } from "node:module"
-import { dirname, posix } from "node:path"
-import { addProgramFile, outsideSandbox, refuse } from "#world"
-import { type Bundle, bundle, compile, processScope, type Script, startBundler } from "./bundle.ts"
-import { dynamicImport, hostPath, isCommonJs, programPath, projectRoot } from "./source-files.ts"
-
-export type Exports = Record<string | symbol, unknown>
-
-const commonJsScope = [...processScope, "require", "module", "exports", "__filename", "__dirname", "__load"] as const
-type CommonJs = Script<(typeof commonJsScope)[number]>
-
-type Compiled = { readonly commonJs: CommonJs } | { readonly bundle: Bundle }
+import RealModule, { isBuiltin, type RegisterHooksOptions } from "node:module"
+import { posix } from "node:path"
+import { callSiteHere, refuse } from "#world"
+import type { processScope } from "./compiler.ts"
+import { EsModules, type Exports, Graph, type Target } from "./es-modules.ts"
+import { builtInTarget, LoaderHooks, targetOf, urlOf } from "./loader-hooks.ts"
+import { type Code, type ModuleScope, Project } from "./project.ts"
+import { programPath } from "./source-files.ts"
 
 export interface MainModule {
   readonly project: Project
   readonly path: string
-  readonly compiled: Compiled
 }
 
-const notFound = (specifier: string, code = "MODULE_NOT_FOUND"): Error =>
-  Object.assign(new Error(`Cannot find module '${specifier}'`), { code })
-
-/** The files of one project, which all processes and runs share. Its methods take and return the paths that programs see. */
-export class Project {
-  static readonly #all = new Map<string, Project>()
-  readonly root: string
-  readonly #resolved = new Map<string, string | undefined>()
-  /** The compiled form of each file, or its error. */
-  readonly #compiled = new Map<string, Compiled | string>()
-
-  private constructor(root: string) {
-    this.root = root
+/** Compiles a program and its static imports, from its path on the host. Returns the first error as one line if that fails. */
+export const mainModule = (folder: string, file: string): MainModule | string => {
+  const project = Project.around(folder)
+  const path = project.resolve(programPath(project.root, file), "/app/", "require")
+  if (path === undefined) return `there is no module ${file}`
+  try {
+    const graph = new Graph(new LoaderHooks(project))
+    graph.link(graph.instanceOf({ path, suffix: "" }))
+    return { project, path }
+  } catch (error) {
+    const { message, site } = error as Error & { readonly site?: string }
+    if (site === undefined) throw error
+    return message.slice(0, -site.length) + project.onHost(site)
   }
-
-  /** The project that contains a folder of the host. */
-  static around(folder: string): Project {
-    const root = projectRoot(realpathSync(folder))
-    const project = Project.#all.get(root) ?? new Project(root)
-    Project.#all.set(root, project)
-    return project
-  }
-
-  /** Compiles the main module of a program, from its path on the host. Returns the first error as one line if that fails. */
-  main(file: string): MainModule | string {
-    startBundler()
-    const path = this.resolve(programPath(this.root, file), "/app/")
-    if (path === undefined) return `there is no module ${file}`
-    try {
-      const compiled = this.#compile(path, false)
-      return typeof compiled === "string" ? compiled : { project: this, path, compiled }
-    } catch (error) {
-      if (!(error instanceof SyntaxError)) throw error
-      // The stack of a syntax error in CommonJS starts with its path and line.
-      return `${error.message} at ${this.#onHost(path)}${/^.*(:\d+)\n/.exec(error.stack ?? "")?.[1] ?? ""}`
-    }
-  }
-
-  /** Resolves a specifier as `require` does in the module `parent`. */
-  resolve(specifier: string, parent: string): string | undefined {
-    const key = `${parent}\0${specifier}`
-    if (!this.#resolved.has(key))
-      this.#resolved.set(
-        key,
-        outsideSandbox(() => {
-          try {
-            const file = createRequire(this.#onHost(parent)).resolve(this.#onHost(specifier))
-            return programPath(this.root, file)
-          } catch {
-            return undefined
-          }
-        }),
-      )
-    return this.#resolved.get(key)
-  }
-
-  /** The compiled form of a file, or of a package that the module `parent` imports. */
-  compiled(path: string, parent = path): Compiled {
-    const compiled = this.#compiled.get(path) ?? outsideSandbox(() => this.#compile(path, true, parent))
-    this.#compiled.set(path, compiled)
-    if (typeof compiled !== "string") return compiled
-    throw compiled.startsWith("Could not resolve") ? notFound(path, "ERR_MODULE_NOT_FOUND") : new SyntaxError(compiled)
-  }
-
-  #onHost(path: string): string {
-    return hostPath(this.root, path) ?? path
-  }
-
-  #compile(path: string, isLate: boolean, parent = path): Compiled | string {
-    const file = this.#onHost(path)
-    if (!path.startsWith("/") || !isCommonJs(file)) {
-      const made = bundle({ entry: file, folder: dirname(this.#onHost(parent)), root: this.root, isLate })
-      return typeof made === "string" ? made : { bundle: made }
-    }
-    addProgramFile(path, file)
-    const source = readFileSync(file, "utf8").replace(/^\uFEFF/, "")
-    const code = path.endsWith(".json")
-      ? `module.exports = JSON.parse(${JSON.stringify(source)})`
-      : source.replace(dynamicImport, "__load")
-    return { commonJs: compile(code, path, commonJsScope) }
-  }
-}
-
-interface Module {
-  readonly id: string
-  readonly filename: string
-  readonly path: string
-  readonly paths: string[]
-  readonly children: Module[]
-  readonly parent: Module | null
-  loaded: boolean
-  exports: unknown
-  require?: unknown
 }
 
 /** What modules get from their process. */
@@ -123,126 +38,271 @@ export interface ModuleHost {
   readonly scope: Readonly<Record<(typeof processScope)[number], unknown>>
   /** Loads one of Node's own modules. */
   readonly require: (specifier: string) => unknown
+  /** Called before the code of a file runs. */
+  readonly onEvaluate: (code: Code) => void
 }
 
-const pathOf = (url: string | URL): string =>
-  String(url).startsWith("file:") ? decodeURIComponent(new URL(url).pathname) : String(url)
+const { _nodeModulePaths: packageFoldersOf } = RealModule as unknown as {
+  readonly _nodeModulePaths: (folder: string) => string[]
+}
 
-/** The exports of ES modules. */
-const namespaces = new WeakSet<object>()
+const ignored = () => {}
 
-/** A module's exports as `import()` returns them. */
-const namespaceOf = (exports: unknown): unknown =>
-  namespaces.has(Object(exports)) ? exports : { ...Object(exports), default: exports }
+/** The other exports of `node:module`. Those that are not listed would change the host's loader, so they are refused. */
+const otherExports = {
+  ...Object.fromEntries(
+    Object.entries(RealModule).map(([name, value]) => [
+      name,
+      typeof value !== "function" ||
+      ["isBuiltin", "SourceMap", "findSourceMap", "getSourceMapsSupport", "stripTypeScriptTypes"].includes(name)
+        ? value
+        : () => refuse(`${name} of node:module`),
+    ]),
+  ),
+  _nodeModulePaths: packageFoldersOf,
+  wrap: RealModule.wrap,
+  enableCompileCache: () => ({ status: RealModule.constants.compileCacheStatus.DISABLED }),
+  flushCompileCache: ignored,
+  getCompileCacheDir: ignored,
+  setSourceMapsSupport: ignored,
+}
 
-/** The module instances of one process. */
+interface ResolveOptions {
+  readonly paths?: readonly string[]
+}
+
+/** Creates the class of `node:module` for one process. */
+const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loader: Modules) => {
+  class Module {
+    static Module = Module
+    static globalPaths = []
+    static _pathCache = Object.create(null)
+    /** The modules by path, which is also `require.cache`. */
+    static _cache: Record<string, Module | undefined> = Object.create(null)
+    static _extensions: Record<string, (module: Module, filename: string) => void> = {
+      ".js": (module, path) => module._compile(hooks.load({ path, suffix: "" }).source, path),
+      ".json": (module, path) => {
+        module.exports = JSON.parse(hooks.load({ path, suffix: "" }).source)
+      },
+      ".node": (_, path) =>
+        refuse(`the native addon ${path}`, "use a package that is written in JavaScript or WebAssembly"),
+    }
+    static main: Module | undefined
+
+    id: string
+    path: string
+    exports: unknown = {}
+    filename: string | null = null
+    loaded = false
+    children: Module[] = []
+    paths: string[] = []
+    parent: Module | null
+
+    constructor(id = "", parent: Module | null = null) {
+      this.id = id
+      this.path = posix.dirname(id)
+      this.parent = parent
+      parent?.children?.push(this)
+    }
+
+    /** A module that has a `require`, but is not evaluated as CommonJS. */
+    static at(filename: string): Module {
+      return Object.assign(new Module(filename), { filename, paths: packageFoldersOf(posix.dirname(`${filename}.`)) })
+    }
+
+    static _resolveFilename(request: string, parent?: Module | null, _isMain?: boolean, options?: ResolveOptions) {
+      if (isBuiltin(request)) return request
+      const from = options?.paths?.map((folder) => `${posix.resolve(folder)}/`) ?? [parent?.filename ?? "/app/"]
+      const find = (specifier: string) => from.map((each) => project.resolve(specifier, each, "require")).find(Boolean)
+      // A program may have added folders and extensions.
+      const others = () => [
+        ...(/^[./]/.test(request) ? [] : (parent?.paths ?? [])).map((folder) => posix.join(folder, request)),
+        ...Object.keys(Module._extensions).map((extension) => request + extension),
+      ]
+      const path = find(request) ?? others().map(find).find(Boolean)
+      if (path !== undefined) return path
+      throw Object.assign(new Error(`Cannot find module '${request}'`), {
+        code: "MODULE_NOT_FOUND",
+        requireStack: from,
+      })
+    }
+
+    static _load(request: string, parent?: Module | null, isMain = false): unknown {
+      const from = { path: parent?.filename ?? "/app/", suffix: "" }
+      const { path } = hooks.resolveWith(request, from, "require", (specifier) => {
+        const filename = Module._resolveFilename(
+          specifier.startsWith("file:") ? targetOf(specifier).path : specifier,
+          parent,
+          isMain,
+        )
+        return isBuiltin(filename) ? builtInTarget(filename) : { path: filename, suffix: "" }
+      })
+      return isBuiltin(path) ? host.require(path) : Module.evaluate(path, parent, isMain)
+    }
+
+    /** Loads a file whose path is resolved. */
+    static evaluate(path: string, parent?: Module | null, isMain = false): unknown {
+      const cached = Module._cache[path]
+      if (cached !== undefined) return cached.exports
+      const module = new Module(path, parent)
+      if (isMain) Module.main = module
+      Module._cache[path] = module
+      try {
+        module.load(path)
+      } catch (error) {
+        delete Module._cache[path]
+        throw error
+      }
+      return module.exports
+    }
+
+    static createRequire = (url: string | URL) => requireOf(Module.at(targetOf(url).path))
+    static registerHooks = (given: RegisterHooksOptions) => hooks.register(given)
+    static syncBuiltinESMExports = () => loader.syncBuiltIns()
+
+    /** Its hooks would run on another thread. They affect only later imports, so a program without any can continue. */
+    static register = (): void => {
+      const site = callSiteHere()
+      hooks.onImport = () =>
+        refuse(
+          "register of node:module",
+          "its hooks are not simulated, so use registerHooks, or turn that feature off in the test",
+          site,
+        )
+    }
+
+    require(specifier: string): unknown {
+      return Module._load(specifier, this, false)
+    }
+
+    load(filename: string): void {
+      this.filename = filename
+      this.paths = packageFoldersOf(posix.dirname(filename))
+      const { _extensions: extensions } = Module
+      ;(extensions[posix.extname(filename)] ?? extensions[".js"])?.(this, filename)
+      this.loaded = true
+    }
+
+    _compile(source: string, filename: string): void {
+      const compiled = project.compiled(filename, source)
+      if (compiled.outline === undefined) {
+        host.onEvaluate(compiled)
+        const scope = loader.scopeOf({ path: filename, suffix: "" }, requireOf(this))
+        compiled.script({ ...scope, module: this, exports: this.exports })
+        return
+      }
+      const namespace = loader.esModules.require(compiled, (exports) => {
+        this.exports = exports
+      })
+      if ("module.exports" in namespace) this.exports = namespace["module.exports"]
+    }
+  }
+
+  const requireOf = (module: Module) => {
+    const resolve = (specifier: string, options?: ResolveOptions) =>
+      Module._resolveFilename(specifier, module, false, options)
+    return Object.assign((specifier: string) => module.require(specifier), {
+      resolve: Object.assign(resolve, { paths: (specifier: string) => (isBuiltin(specifier) ? null : module.paths) }),
+      cache: Module._cache,
+      extensions: Module._extensions,
+      main: Module.main,
+    })
+  }
+
+  // Named imports see only enumerable properties.
+  for (const name of ["_load", "_resolveFilename"]) Object.defineProperty(Module, name, { enumerable: true })
+  return Object.assign(Module, { ...otherExports, ...Module })
+}
+
+/** Copies the exports of CommonJS to a namespace. They are `live` for code that is meant to be compiled to CommonJS itself. */
+const fillNamespace = (namespace: Exports, exports: Exports, isLive: boolean): Exports => {
+  const hasDefault = isLive && Boolean(exports?.__esModule)
+  for (const name of Object(exports) === exports ? Object.getOwnPropertyNames(exports) : []) {
+    const { enumerable = false, ...own } = Object.getOwnPropertyDescriptor(exports, name) ?? {}
+    // Some getters load a module or print a warning.
+    const copy = isLive || !("value" in own) ? { get: () => exports[name] } : { value: own.value }
+    Object.defineProperty(namespace, name, { ...copy, enumerable, configurable: true })
+  }
+  return hasDefault
+    ? namespace
+    : Object.defineProperty(namespace, "default", { value: exports, enumerable: true, configurable: true })
+}
+
 export class Modules {
-  readonly #project: Project
+  readonly esModules: EsModules
+  /** The exports of `node:module`. */
+  readonly Module: ReturnType<typeof moduleClass>
   readonly #host: ModuleHost
-  /** The modules by path, which is also `require.cache`. */
-  readonly #cache: Record<string, Module | undefined> = Object.create(null)
-  /** The evaluation of each bundle, which may have a top-level `await`. */
-  readonly #evaluations = new Map<string, unknown>()
-  #main: Module | undefined
+  readonly #hooks: LoaderHooks
+  /** The namespaces of CommonJS and of Node's own modules. */
+  readonly #namespaces = new Map<string, Exports>()
 
   constructor(project: Project, host: ModuleHost) {
-    this.#project = project
     this.#host = host
+    this.#hooks = new LoaderHooks(project)
+    this.Module = moduleClass(project, host, this.#hooks, this)
+    this.esModules = new EsModules(this.#hooks, {
+      scopeOf: (target) => ({ ...this.scopeOf(target), __meta: this.#metaOf(target) }),
+      foreign: (target, isTranspiled) => this.#namespaceOf(target, isTranspiled),
+      onEvaluate: host.onEvaluate,
+    })
   }
 
   /** Evaluates the main module, and returns its default export. */
-  async run({ path, compiled }: MainModule): Promise<unknown> {
-    this.#main = this.#add(path, null)
-    this.#evaluate(this.#main, compiled)
-    await this.#evaluations.get(path)
-    const { exports } = this.#main
+  async run(path: string): Promise<unknown> {
+    const target = { path, suffix: "" }
+    const isEsModule = this.#hooks.esModule(target) !== undefined
+    if (isEsModule) this.Module.main = this.Module.at(path)
+    const exports = isEsModule ? await this.esModules.import(target) : this.Module.evaluate(path, null, true)
     return Object(exports).default ?? exports
   }
 
-  /** The `require` function of a module. */
-  requireFor(url: string | URL): (specifier: string) => unknown {
-    const parent = pathOf(url)
-    const resolve = (specifier: string): string => {
-      const path = isBuiltin(specifier) ? specifier : this.#project.resolve(specifier, parent)
-      if (path === undefined) throw notFound(specifier)
-      return path
-    }
-    const require = (specifier: string) =>
-      isBuiltin(specifier) ? this.#host.require(specifier) : this.#load(resolve(specifier), parent)
-    return Object.assign(require, { resolve, cache: this.#cache, main: this.#main, extensions: {} })
-  }
-
-  #add(path: string, parent: Module | null): Module {
-    const module = { id: path, filename: path, path: posix.dirname(path), paths: [], children: [], parent }
-    const added = { ...module, loaded: false, exports: {} }
-    this.#cache[path] = added
-    return added
-  }
-
-  #load(path: string, parent: string): unknown {
-    const cached = this.#cache[path]
-    if (cached !== undefined) return cached.exports
-    if (path.endsWith(".node"))
-      refuse(`the native addon ${path}`, "use a package that is written in JavaScript or WebAssembly")
-    const compiled = this.#project.compiled(path, parent)
-    const module = this.#add(path, this.#cache[parent] ?? this.#main ?? null)
-    try {
-      this.#evaluate(module, compiled)
-    } catch (error) {
-      delete this.#cache[path]
-      throw error
-    }
-    return module.exports
-  }
-
-  #evaluate(module: Module, compiled: Compiled): void {
-    const { filename } = module
-    const require = this.requireFor(filename)
-    const { scope } = this.#host
-    module.require = require
-    if ("bundle" in compiled)
-      this.#evaluations.set(filename, compiled.bundle({ ...scope, require, __loader: this.#loaderFor(module) }))
-    else {
-      const __load = (specifier: string | URL) => this.#import(specifier, filename)
-      const { exports, path: __dirname } = module
-      compiled.commonJs({ ...scope, require, module, exports, __filename: filename, __dirname, __load })
-    }
-    module.loaded = true
-  }
-
   /** Implements `import(specifier)` in the module `parent`. */
-  async #import(url: string | URL, parent: string): Promise<unknown> {
+  async import(specifier: string | URL, parent: Target): Promise<unknown> {
     // The caller continues before the module is evaluated.
     await undefined
-    const specifier = pathOf(url)
-    if (isBuiltin(specifier)) return namespaceOf(this.#host.require(specifier))
-    // The bundler resolves a package that has only ES modules.
-    const path = this.#project.resolve(specifier, parent) ?? (/^[./]/.test(specifier) ? undefined : specifier)
-    if (path === undefined) throw notFound(specifier, "ERR_MODULE_NOT_FOUND")
-    this.#load(path, parent)
-    await this.#evaluations.get(path)
-    return namespaceOf(this.#cache[path]?.exports)
+    return this.esModules.import(this.#hooks.resolve(String(specifier), parent))
   }
 
-  /** The object through which a bundle reaches its process. bundle-thread.ts generates the calls. */
-  #loaderFor(entry: Module) {
-    const define = (module: Module, namespace: object) => {
-      namespaces.add(namespace)
-      // Compiled CommonJS checks this flag before it uses `default` as the default export.
-      module.exports = Object.defineProperty(namespace, "__esModule", { value: true })
-    }
+  scopeOf(target: Target, require: unknown = this.Module.createRequire(target.path)): ModuleScope {
     return {
-      export: (namespace: object) => define(entry, namespace),
-      register: (path: string, namespace: object) => define(this.#cache[path] ?? this.#add(path, entry), namespace),
-      load: (path: string) => this.#load(path, entry.filename),
-      import: (specifier: string | URL, parent: string) => this.#import(specifier, parent),
-      metaOf: (path: string) => ({
-        url: `file://${encodeURI(path)}`,
-        filename: path,
-        dirname: posix.dirname(path),
-        main: path === this.#main?.filename,
-        resolve: (specifier: string) => `file://${encodeURI(this.#project.resolve(specifier, path) ?? specifier)}`,
-      }),
+      ...this.#host.scope,
+      require,
+      __filename: target.path,
+      __dirname: posix.dirname(target.path),
+      __load: (specifier: string | URL) => this.import(specifier, target),
     }
+  }
+
+  /** Updates the named imports of Node's own modules, after a program has replaced some of their functions. */
+  syncBuiltIns(): void {
+    for (const [path, namespace] of this.#namespaces)
+      if (isBuiltin(path)) fillNamespace(namespace, this.#host.require(path) as Exports, false)
+  }
+
+  #metaOf(target: Target): object {
+    return {
+      url: urlOf(target),
+      filename: target.path,
+      dirname: posix.dirname(target.path),
+      main: target.path === this.Module.main?.filename,
+      // A path resolves even if there is no such file.
+      resolve: (specifier: string) =>
+        /^\.{0,2}\//.test(specifier)
+          ? new URL(specifier, urlOf(target)).href
+          : urlOf(this.#hooks.resolve(specifier, target)),
+    }
+  }
+
+  #namespaceOf({ path }: Target, isTranspiled: boolean): Exports {
+    const isOwn = isBuiltin(path)
+    const key = isTranspiled && !isOwn ? `transpiled ${path}` : path
+    const known = this.#namespaces.get(key)
+    if (known !== undefined) return known
+    const exports = (isOwn ? this.#host.require(path) : this.Module.evaluate(path, this.Module.main)) as Exports
+    const namespace = fillNamespace(Object.create(Object.getPrototypeOf(exports ?? {})), exports, key !== path)
+    // A cycle sees exports that are not complete yet.
+    if (this.Module._cache[path]?.loaded !== false) this.#namespaces.set(key, namespace)
+    return namespace
   }
 }

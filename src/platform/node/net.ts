@@ -5,7 +5,7 @@ import { Duplex } from "node:stream"
 import * as Cause from "effect/Cause"
 import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
-import { outsideSandbox, refuse } from "#world"
+import { outsideSandbox, random, refuse } from "#world"
 import { type Connection, networkError } from "../tcp.ts"
 import { callable, callbackIn, currentOs, inheritable } from "./os.ts"
 
@@ -158,7 +158,7 @@ export class Socket extends inheritable(Duplex) {
     this.#isReading = true
     const read = () => this.#connection === connection && this.#scope.runInAsyncScope(this.#readFrom, this, connection)
     // The read happens in a later turn of the event loop, so it joins all segments that have arrived by then.
-    this.#os.call(connection.readable, () => (Math.random() < busyProbability ? setTimeout(read, 1) : read()))
+    this.#os.call(connection.readable, () => (random() < busyProbability ? setTimeout(read, 1) : read()))
   }
 
   #readFrom(connection: Connection): void {
@@ -169,8 +169,8 @@ export class Socket extends inheritable(Duplex) {
     }
     const buffer = typeof onread?.buffer === "function" ? onread.buffer() : onread?.buffer
     const available = Math.min(connection.available, buffer?.length ?? maxRead)
-    const isSplit = available > 1 && Math.random() < splitProbability
-    const taken = connection.take(isSplit ? 1 + Math.floor(Math.random() * (available - 1)) : available)
+    const isSplit = available > 1 && random() < splitProbability
+    const taken = connection.take(isSplit ? 1 + Math.floor(random() * (available - 1)) : available)
     this.#idleTimer?.refresh()
     if (taken instanceof Uint8Array) {
       this.bytesRead += taken.length

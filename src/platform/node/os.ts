@@ -25,6 +25,7 @@ export class OperatingSystem {
   readonly connections: Connections
   readonly deployment: Deployment
   readonly disk: FileOperations
+  readonly incarnation: Process
   /** One function for each open socket or port. They are called when the process exits, but not when the machine crashes. */
   readonly closers = new Set<() => void>()
   /** The process that this object serves. Each process of a node has its own `OperatingSystem`. */
@@ -32,13 +33,12 @@ export class OperatingSystem {
   /** What precedes the file operations of this process in the trace: its pid, if the node has several processes. */
   label = ""
   readonly #services: Context.Context<Machine>
-  readonly #incarnation: Process
   readonly #state = new Map<unknown, unknown>()
 
   constructor(services: Context.Context<Machine>, connections: Connections, deployment: Deployment) {
     this.deployment = deployment
     this.#services = services
-    this.#incarnation = Context.get(services, Scheduler.Scheduler) as Process
+    this.incarnation = Context.get(services, Scheduler.Scheduler) as Process
     this.connections = connections
     this.network = Context.get(services, Network)
     this.disk = operationsOf(Context.get(services, FileSystem.FileSystem))
@@ -46,15 +46,16 @@ export class OperatingSystem {
 
   /** Makes this process the running one of its node. The ticks and promises that follow the current task belong to it too. */
   activate(): void {
-    this.#incarnation.runtime = this.runtime
+    this.incarnation.runtime = this.runtime
+    this.incarnation.simulation.isolation?.switchTo(this.runtime)
   }
 
   /** Queues a task for this process. Use it in callbacks of the network and the disk, which all processes of a node share. */
   dispatch(task: () => void): void {
-    const running = this.#incarnation.runtime
-    this.activate()
+    const running = this.incarnation.runtime
+    this.incarnation.runtime = this.runtime
     setImmediate(task)
-    this.#incarnation.runtime = running
+    this.incarnation.runtime = running
   }
 
   /** Starts an effect under the cause of the running code. */

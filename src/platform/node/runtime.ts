@@ -4,18 +4,21 @@
  * The sandbox already simulates time, timers and randomness. A function that is not replaced here is still wrapped by the sandbox,
  * which refuses it if it would reach the host.
  */
-import { AsyncResource } from "node:async_hooks"
+import { AsyncResource, createHook, type HookCallbacks } from "node:async_hooks"
 import { EventEmitter } from "node:events"
-import { createRequire } from "node:module"
+import { isBuiltin } from "node:module"
 import { constants } from "node:os"
 import { Writable } from "node:stream"
 import { parseEnv } from "node:util"
-import { makeGlobalPerProcess, makeStacksPortable, type NodeRuntime, outsideSandbox, refuse } from "#world"
+import { makeGlobalPerProcess, makeStacksPortable, type NodeRuntime, refuse, runningRuntime } from "#world"
+import { BuiltIns } from "./built-ins.ts"
+import { processScope } from "./compiler.ts"
 import { simulatedDgram, simulatedDns, simulatedDnsPromises } from "./dgram.ts"
+import type { Exports } from "./es-modules.ts"
 import { simulatedFs } from "./fs.ts"
 import { simulatedHttp } from "./http.ts"
 import { undiciScript } from "./internals.ts"
-import { type Exports, type MainModule, Modules } from "./modules.ts"
+import { type MainModule, Modules } from "./modules.ts"
 import { simulatedNet } from "./net.ts"
 import { callbackIn, type OperatingSystem, systemError } from "./os.ts"
 import { simulatedSqlite } from "./sqlite/module.ts"
@@ -33,8 +36,11 @@ const undiciGlobals = [
   "CloseEvent",
 ]
 for (const name of undiciGlobals) makeGlobalPerProcess(name)
+// Code that `new Function` compiles has no module scope, and some packages use it to hide `import()` from compilers.
+makeGlobalPerProcess("__load")
 
-const hostRequire = createRequire(import.meta.url)
+/** The globals that the simulator itself needs while a process runs. A program that replaces one sees that only on `globalThis`. */
+const keptGlobals: readonly string[] = [...processScope, "setImmediate"]
 
 /** The exports that each simulated module replaces. */
 const replacements: Readonly<Record<string, (runtime: Runtime) => object>> = {
@@ -46,9 +52,26 @@ const replacements: Readonly<Record<string, (runtime: Runtime) => object>> = {
   fs: ({ os, require }) => ({ ...os.state(simulatedFs).module, promises: require("node:fs/promises") }),
   "fs/promises": ({ os }) => os.state(simulatedFs).promises,
   sqlite: () => simulatedSqlite,
-  module: ({ createRequire }) => ({ createRequire }),
+  async_hooks: (runtime) => ({ createHook: (callbacks: HookCallbacks) => hookOf(runtime, callbacks) }),
   // undici marks its objects with this function, which starts no thread.
   worker_threads: () => ({ markAsUncloneable: () => {} }),
+}
+
+/** The simulated modules whose classes all processes share. */
+const sharedClasses = ["net", "http", "dgram", "sqlite"]
+
+/** An async hook that sees only its own process, and ends with the run. */
+const hookOf = (runtime: Runtime, callbacks: HookCallbacks) => {
+  const own = (name: keyof HookCallbacks) =>
+    callbacks[name] &&
+    ((...args: unknown[]) => {
+      if (runningRuntime() === runtime) Reflect.apply(callbacks[name] as () => void, hook, args)
+    })
+  // The garbage collector decides when `destroy` is called, and its timing depends on the host.
+  const names = ["init", "before", "after", "promiseResolve"] as const
+  const hook = createHook(Object.fromEntries(names.map((name) => [name, own(name)])))
+  runtime.os.incarnation.simulation.disposers.push(() => hook.disable())
+  return hook
 }
 
 /** The parts of the WebAssembly API that are replaced. TypeScript declares the API only together with the DOM. */
@@ -138,7 +161,8 @@ export class Runtime implements NodeRuntime {
   readonly #ownGlobals: Exports = {}
   readonly #globals: Exports
   readonly #replaced = new Map<string, Exports>()
-  readonly #builtIns = new Map<string, unknown>()
+  readonly #loaded = new Map<string, unknown>()
+  readonly #builtIns: BuiltIns
   #modules: Modules | undefined
   #undici: Exports | undefined
 
@@ -170,12 +194,15 @@ export class Runtime implements NodeRuntime {
       exitCode: undefined,
       exit: (code?: number) => this.#exit(Number(code ?? (this.#process as NodeJS.Process).exitCode ?? 0)),
       kill: (target: number, signal?: string | number) => this.#kill(processes.get(Number(target)), signal),
+      getBuiltinModule: (name: string) => (isBuiltin(name) ? this.require(name) : undefined),
+      setSourceMapsEnabled: () => {},
       dlopen: () => refuse("a native addon", "use a package that is written in JavaScript or WebAssembly"),
     }
     this.#process = Object.create(process, Object.getOwnPropertyDescriptors(this.#ownProcess))
-    this.#builtIns.set("process", this.#process)
     this.#globals = this.#createGlobals()
+    this.#loaded.set("process", this.#process).set("console", this.#ownGlobals.console)
     makeStacksPortable()
+    this.#builtIns = BuiltIns.add(this, os.incarnation, undiciGlobals)
   }
 
   /** A `globalThis` that keeps what the program stores in it. Libraries keep their singletons under symbols, so it hides the host's. */
@@ -193,11 +220,15 @@ export class Runtime implements NodeRuntime {
       has: (_, name) => (isOwn(name) ? name in own : Reflect.get(globalThis, name) !== undefined),
       defineProperty: (_, name, descriptor) => {
         // Other modules may refer to the new global by its bare name.
-        if (typeof name === "string" && /^[\w$]+$/.test(name) && !(name in globalThis)) makeGlobalPerProcess(name)
+        if (typeof name === "string" && /^[\w$]+$/.test(name) && !(name in globalThis))
+          this.#builtIns.asHost(() => makeGlobalPerProcess(name))
+        if (typeof name === "string" && "value" in descriptor && !keptGlobals.includes(name))
+          this.#builtIns.replaceGlobal(name, descriptor.value)
         return Reflect.defineProperty(own, name, descriptor)
       },
     })
-    return Object.assign(globals, { globalThis: globals, global: globals })
+    Object.assign(own, { globalThis: globals, global: globals })
+    return globals
   }
 
   get #scope() {
@@ -232,25 +263,33 @@ export class Runtime implements NodeRuntime {
   /** Loads one of Node's own modules. */
   readonly require = (specifier: string): unknown => {
     const name = specifier.replace(/^node:/, "")
-    if (!this.#builtIns.has(name)) this.#builtIns.set(name, this.#load(name))
-    return this.#builtIns.get(name)
+    if (!this.#loaded.has(name)) this.#loaded.set(name, this.#load(name))
+    return this.#loaded.get(name)
   }
 
-  readonly createRequire = (url: string | URL): unknown =>
-    this.#modules?.requireFor(url) ?? refuse("createRequire in a function", "make the program a module")
-
   #load(name: string): unknown {
-    const real = outsideSandbox(() => hostRequire(`node:${name}`) as object)
+    if (name === "module")
+      return this.#modules?.Module ?? refuse("node:module in a function", "make the program a module")
     const replaced = this.#replacedIn(name)
-    // A copy lets packages patch the module without affecting other processes.
+    const real = this.#builtIns.load(name, sharedClasses.includes(name) ? replaced : undefined)
     return replaced === undefined ? real : { ...real, ...replaced }
   }
 
   /** Evaluates the program's main module, and returns its default export. */
-  run(main: MainModule): Promise<unknown> {
-    ;(this.#ownProcess.argv as string[]).push(main.path)
-    this.#modules = new Modules(main.project, { scope: this.#scope, require: this.require })
-    return this.#modules.run(main)
+  run({ project, path }: MainModule): Promise<unknown> {
+    ;(this.#ownProcess.argv as string[]).push(path)
+    const onEvaluate = this.#builtIns.onEvaluate.bind(this.#builtIns)
+    const modules = new Modules(project, { scope: this.#scope, require: this.require, onEvaluate })
+    this.#modules = modules
+    this.#loaded.delete("module")
+    this.setGlobal("__load", (specifier: string) => modules.import(specifier, { path, suffix: "" }))
+    return modules.run(path)
+  }
+
+  /** Calls a program that is a function. */
+  call<Context>(program: (context: Context) => unknown, context: Context): unknown {
+    this.#builtIns.onEvaluate({ function: program })
+    return program(context)
   }
 
   bind(task: () => void): () => void {

@@ -1,4 +1,4 @@
-/** How the files of a program on the host are named and classified. The bundler's thread imports this file, so it imports only Node. */
+/** How the files of a program on the host are named and classified. The compiler's thread imports this file, so it imports only Node. */
 import { existsSync, readFileSync } from "node:fs"
 import { dirname, extname, join, posix, relative, sep } from "node:path"
 import { compileFunction } from "node:vm"
@@ -16,6 +16,12 @@ export const projectRoot = (folder: string): string =>
 /** The folder of the package that contains `folder`, in which `npm run` starts its scripts. */
 export const packageRoot = (folder: string): string => nearest(folder, "package.json") ?? folder
 
+/** The nearest tsconfig.json above a file. */
+export const tsconfigOf = (file: string): string | undefined => {
+  const folder = nearest(dirname(file), "tsconfig.json")
+  return folder && join(folder, "tsconfig.json")
+}
+
 /** The path under which a program sees a file. The project is at `/app`, because its real path would make traces depend on the host. */
 export const programPath = (root: string, file: string): string => {
   const names = relative(root, file).split(sep)
@@ -30,24 +36,47 @@ export const hostPath = (root: string, path: string): string | undefined => {
 
 export const isInPackage = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file)
 
-/** Whether Node loads a file as CommonJS or JSON. All other files are ES modules or TypeScript, which the bundler compiles. */
-export const isCommonJs = (file: string): boolean => {
+interface Manifest {
+  readonly type?: unknown
+  readonly sideEffects?: unknown
+}
+
+const manifests = new Map<string, Manifest>()
+
+/** The nearest package.json above a file. */
+export const manifestOf = (file: string): Manifest => {
+  const [folder, parent] = [dirname(file), dirname(dirname(file))]
+  const read = (path: string): Manifest =>
+    existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : parent === folder ? {} : manifestOf(folder)
+  const manifest = manifests.get(folder) ?? read(join(folder, "package.json"))
+  manifests.set(folder, manifest)
+  return manifest
+}
+
+/** Whether Node loads a file as CommonJS. All other files are ES modules or TypeScript, which esbuild compiles. */
+export const isCommonJs = (file: string, source: string): boolean => {
   const extension = extname(file)
   if (extension !== ".js") return !/^\.(?:mjs|jsx|[cm]?tsx?)$/.test(extension)
-  const folder = nearest(dirname(file), "package.json")
-  if (folder !== undefined && JSON.parse(readFileSync(join(folder, "package.json"), "utf8")).type === "module")
-    return false
+  if (manifestOf(file).type === "module") return false
   try {
-    compileFunction(readFileSync(file, "utf8"))
+    compileFunction(source)
     return true
   } catch {
-    // The file has `import` or `export`, or a syntax error, which the bundler reports.
+    // The file has `import` or `export`, or a syntax error, which esbuild reports.
     return false
   }
 }
 
+/** Matches an assignment to a property of a named object, or of its prototype. */
+const assignment = /\.(?<=([\w$]+(?:\.prototype)?)\.)([\w$]+) *(?:\?\?|\|\|)?=(?![=>])/g
+
+/** The properties that code assigns to by name, such as `Date.now` or `Socket.prototype.connect`. */
+export const assignmentsIn = (code: string): readonly string[] => [
+  ...new Set(Array.from(code.matchAll(assignment), ([, object, key]) => `${object}.${key}`)),
+]
+
 /** Matches a name in code, also after `...`, but not a property, a longer name or the start of a string. */
-export const identifier = (pattern: string): RegExp => new RegExp(`(?<![\\w$#"'\`])(?<![^.]\\.)${pattern}`, "g")
+const identifier = (pattern: string): RegExp => new RegExp(`(?<![\\w$#"'\`])(?<![^.]\\.)${pattern}`, "g")
 
 /** Matches the keyword of an `import(…)` expression, but not a method of that name. */
 export const dynamicImport = identifier(String.raw`import(?=\s*\((?![^()]*\)\s*\{))`)

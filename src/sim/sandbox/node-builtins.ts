@@ -6,8 +6,8 @@ import { runningRuntime } from "./virtual-globals.ts"
 
 /** The state of the active sandbox that the replacement functions use. */
 export interface SandboxState {
-  /** Records the use of a forbidden API with a hint on what to use instead, and throws. */
-  readonly refuse: (name: string, instead: string) => never
+  /** Records the use of a forbidden API with a hint on what to use instead, and throws. `site` defaults to the running code. */
+  readonly refuse: (name: string, instead: string, site?: string) => never
   /** The host name of the running node. */
   readonly hostname: () => string
   /** The environment variables. There are none except those that nodes set. */
@@ -21,6 +21,8 @@ export type StackSettings = Pick<ErrorConstructor, "stackTraceLimit" | "prepareS
 export type AnyFunction = (...args: readonly never[]) => unknown
 /** A replacement for a function. It receives the real function and the arguments of the call. */
 export type Replacement = (real: AnyFunction, args: readonly unknown[], sandbox: SandboxState) => unknown
+/** A replacement for a method. It also receives the object. */
+export type MethodReplacement = (self: never, ...call: Parameters<Replacement>) => unknown
 type Virtuals = Readonly<Record<string, Replacement>>
 
 // Forbidden APIs
@@ -128,6 +130,8 @@ const fill = (into: Uint8Array<ArrayBuffer>, from = 0, size = into.byteLength - 
   return into
 }
 
+const randomBytes = standalone((size: number) => Buffer.from(crypto.getRandomValues(new Uint8Array(size))))
+
 /** Nanoseconds since the start. */
 export const nanos = (): bigint => BigInt(Math.round(performance.now() * 1000)) * 1000n
 
@@ -232,7 +236,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
   fs: { write: writingTo, writeSync: writingTo },
   crypto: {
     randomUUID: standalone(() => crypto.randomUUID()),
-    randomBytes: standalone((size: number) => Buffer.from(crypto.getRandomValues(new Uint8Array(size)))),
+    ...Object.fromEntries(["randomBytes", "pseudoRandomBytes", "prng", "rng"].map((name) => [name, randomBytes])),
     randomFill: standalone(fill),
     randomFillSync: standalone(fill),
     randomInt: standalone(randomInteger),
@@ -313,6 +317,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     }),
     getHeapCodeStatistics: statistics(),
     ...constants({ getHeapSpaceStatistics: [] }),
+    ...each(["setFlagsFromString"], "remove the call: all nodes share one real engine", "v8."),
     ...each(["getHeapSnapshot", "writeHeapSnapshot"], "remove the call: all nodes share one real heap", "v8."),
   },
 }

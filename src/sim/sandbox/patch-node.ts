@@ -16,6 +16,7 @@ import {
   globals,
   ioClasses,
   ioMethods,
+  type MethodReplacement,
   memoryUsage,
   modules,
   nanos,
@@ -32,6 +33,7 @@ import {
   timing,
   writing,
 } from "./node-builtins.ts"
+import { cryptoFunctions, cryptoMethods, exportKey } from "./seeded-crypto.ts"
 import {
   compressionStream,
   compressionStreams,
@@ -40,7 +42,7 @@ import {
   threadPoolModules,
   viaSynchronous,
 } from "./thread-pool.ts"
-import { runningRuntime } from "./virtual-globals.ts"
+import { fill, random, runningRuntime, uuid, VirtualDate } from "./virtual-globals.ts"
 
 type Owner = Record<string, unknown>
 
@@ -73,6 +75,16 @@ const wrap = (owner: Owner, name: string, virtual: Replacement, needed = false):
   const enumerable = Object.getOwnPropertyDescriptor(owner, name)?.enumerable ?? false
   const value = new Proxy(real, { apply, construct })
   Object.defineProperty(owner, name, { value, configurable: true, enumerable, writable: true })
+}
+
+/** Like `wrap`, for a method whose replacement needs its object. */
+const wrapMethod = (prototype: Owner | undefined, name: string, virtual: MethodReplacement): void => {
+  const real = prototype?.[name] as AnyFunction | undefined
+  if (prototype === undefined || real === undefined) return
+  prototype[name] = new Proxy(real, {
+    apply: (_, self, args) =>
+      sandbox === undefined ? Reflect.apply(real, self, args) : virtual(self as never, real.bind(self), args, sandbox),
+  })
 }
 
 /** Uses the simulated function of a plain Node program if it has one, and `otherwise` in all other cases. */
@@ -127,8 +139,36 @@ const withoutWarning = <A>(load: () => A): A => {
   }
 }
 
+const prototypeOf = (made: unknown): Owner | undefined => Object(made).prototype
+
+const wrapCrypto = (module: Owner): void => {
+  for (const [made, methods] of Object.entries(cryptoMethods))
+    for (const [name, virtual] of Object.entries(methods)) wrapMethod(prototypeOf(module[made]), name, virtual)
+  for (const [name, virtual] of Object.entries(cryptoFunctions)) wrap(module, name, virtual)
+  // Node does not export the class of private keys, so this finds it through an Ed25519 key of zeros.
+  const { createPrivateKey } = module as Partial<Record<string, (key: object) => object>>
+  const key = createPrivateKey?.({ key: { kty: "OKP", crv: "Ed25519", d: "A".repeat(43), x: "" }, format: "jwk" })
+  wrapMethod(key && Object.getPrototypeOf(key), "export", exportKey)
+}
+
+/** Gives each context of `node:vm`, which has its own `Math` and `Date`, the seeded random numbers and the simulated clock. */
+const wrapContexts = ({ Script, runInContext }: Owner): void => {
+  const seeded = new WeakSet<object>()
+  wrapMethod(prototypeOf(Script), "runInContext", (_, real, args) => {
+    const context = args[0] as object
+    if (!seeded.has(context)) {
+      seeded.add(context)
+      const source = "(random, date) => { Math.random = random; if (!Object.keys(this).includes('Date')) Date = date }"
+      Reflect.apply(runInContext as AnyFunction, undefined, [source, context])(random, VirtualDate)
+    }
+    return real(...(args as never[]))
+  })
+}
+
 const wrapModules = (): void => {
   const load = createRequire(import.meta.url) as (name: string) => Owner
+  wrapCrypto(load("node:crypto"))
+  wrapContexts(load("node:vm"))
   for (const [name, instead] of Object.entries(forbiddenModules)) {
     const module = withoutWarning(() => load(`node:${name}`))
     const refusal = name.endsWith("/promises") ? refusingAsync : refusing
@@ -181,6 +221,9 @@ const wrapGlobals = (): void => {
   wrap(owner(process.stdout), "write", writing("log"))
   wrap(owner(process.stderr), "write", writing("error"))
   wrap(owner(AbortSignal), "timeout", abortAfter)
+  // `getRandomValues` of node:crypto calls the method of the prototype.
+  wrapMethod(prototypeOf(Crypto), "getRandomValues", (_, _real, [array]) => fill(array as Uint8Array))
+  wrapMethod(prototypeOf(Crypto), "randomUUID", uuid)
   // Browsers omit `SubtleCrypto` on pages served over plain HTTP.
   const ciphers = globalThis.SubtleCrypto?.prototype ?? {}
   for (const name of Object.keys(ciphers).filter((name) => name !== "constructor"))
@@ -296,8 +339,8 @@ export const outsideSandbox = <A>(call: () => A): A => {
 }
 
 /** Ends the running simulation because a program uses something that is not simulated, and throws. `instead` is a hint. */
-export const refuse = (name: string, instead = plainNodeHint): never => {
-  sandbox?.refuse(name, instead)
+export const refuse = (name: string, instead = plainNodeHint, site?: string): never => {
+  sandbox?.refuse(name, instead, site)
   throw new Error(`${name} cannot be used here`)
 }
 

@@ -6,7 +6,7 @@
  * because a step is one synchronous call.
  */
 
-import { callSiteIn, withStackTraces } from "../call-site.ts"
+import { callSiteHere, callSiteIn, onHost } from "../call-site.ts"
 import type { Kernel } from "../interfaces.ts"
 import type { SandboxState } from "./node-builtins.ts"
 import { setActiveSandbox } from "./patch-node.ts"
@@ -35,14 +35,6 @@ export interface Escape {
   /** The index of the trace entry that caused the call, or -1. */
   readonly entry: number
 }
-
-/** The line in user code that called a function, directly or through a library. It is empty if that line has left the stack. */
-const callSite = (called: SandboxState["refuse"]): string =>
-  withStackTraces(() => {
-    const here = { stack: "" }
-    Error.captureStackTrace(here, called)
-    return callSiteIn(here.stack)
-  })
 
 type Globals = Record<string, unknown>
 
@@ -86,8 +78,8 @@ export class Sandbox {
 
   constructor(simulation: Kernel) {
     this.#simulation = simulation
-    const refuse = (name: string, instead: string): never => {
-      this.#escaped(name, instead, callSite(refuse))
+    const refuse = (name: string, instead: string, site = callSiteHere()): never => {
+      this.escaped(name, instead, site)
       throw new Error(`${name} cannot be used in a simulation`)
     }
     this.#state = {
@@ -96,16 +88,16 @@ export class Sandbox {
       env: {},
     }
     this.#promises = new Promises(simulation, {
-      refuse: (...refused) => this.#escaped(...refused),
+      refuse: (...refused) => this.escaped(...refused),
       install: () => this.#install(),
     })
   }
 
   /** Records an escape, and ends the run. */
-  #escaped(global: string, instead: string, site: string): void {
+  escaped(global: string, instead: string, site: string, node = this.#simulation.runningNode()): void {
     const simulation = this.#simulation
     const { parent: entry } = simulation.runningCause()
-    this.escapes.push({ global, node: simulation.runningNode(), site, instead, entry })
+    this.escapes.push({ global, node, site: onHost(site), instead, entry })
     simulation.escaped()
     simulation.halt()
   }
@@ -122,6 +114,7 @@ export class Sandbox {
       try {
         this.#promises.leave()
       } finally {
+        this.#simulation.isolation?.leave()
         remove()
       }
       if (this.escapes.length > 0) this.#promises.disown()
@@ -153,7 +146,7 @@ export class Sandbox {
 
   /** The first of these locations that is in the user's source, after source maps. The loop detector calls it through the debugger. */
   callSiteAmong(locations: readonly string[]): string {
-    return callSiteIn(locations.map((location) => `at ${encodeURI(location)}`).join("\n"))
+    return callSiteIn(locations.map((location) => `    at ${location}`).join("\n"))
   }
 
   get firstEscape(): Escape | undefined {

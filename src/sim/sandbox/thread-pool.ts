@@ -73,13 +73,13 @@ export const compressionStream =
 const hashName = (algorithm: unknown): string =>
   String((algorithm as { readonly name?: string }).name ?? algorithm).replace("-", "")
 
-const asBytes = (data: unknown): Uint8Array =>
+export const asBytes = (data: unknown): Uint8Array =>
   ArrayBuffer.isView(data)
     ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
     : new Uint8Array(data as ArrayBuffer)
 
 /** Loaded on first use, because browsers have no such module. */
-const nodeCrypto = () => process.getBuiltinModule("node:crypto")
+export const nodeCrypto = () => process.getBuiltinModule("node:crypto")
 
 const hmac = (method: string, [, key, ...rest]: readonly unknown[], refuse: (name: string) => never): Buffer => {
   const { name, hash } = (key as webcrypto.CryptoKey).algorithm as { readonly name: string; readonly hash?: unknown }

@@ -41,11 +41,21 @@ const clock = () => last.runningProcess()?.clock
 const monotonicMicros = () => clock()?.elapsed(last.now) ?? last.now
 const nowMillis = () => epochMillis + Math.floor((monotonicMicros() + (clock()?.offset ?? 0)) / 1000)
 
+/** The simulated functions of `Date`. A program that replaces one of them does not change the host's. */
+const dateStatics = Object.defineProperties(
+  { now: nowMillis, parse: parseDate },
+  { now: { enumerable: false }, parse: { enumerable: false } },
+)
+const RealDate = Date
+const ownerOf = (key: string | symbol): object => (key === "now" || key === "parse" ? dateStatics : RealDate)
+
 export const VirtualDate = new Proxy(Date, {
   construct: (target, args: unknown[], newTarget) =>
     Reflect.construct(target, [args.length === 0 ? nowMillis() : dateValue(args)], newTarget) as Date,
   apply: (target) => new target(nowMillis()).toString(),
-  get: (target, key) => (key === "now" ? nowMillis : key === "parse" ? parseDate : Reflect.get(target, key)),
+  get: (_, key) => Reflect.get(ownerOf(key), key),
+  getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(ownerOf(key), key),
+  defineProperty: (_, key, descriptor) => Reflect.defineProperty(ownerOf(key), key, descriptor),
 })
 
 export const performanceNow = () => monotonicMicros() / 1000

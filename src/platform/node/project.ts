@@ -1,0 +1,169 @@
+/** The modules of one project. A file is resolved and compiled once, for all processes and runs. */
+import { readFileSync, realpathSync, statSync } from "node:fs"
+import { createRequire, SourceMap } from "node:module"
+import { dirname, posix, resolve } from "node:path"
+import { fileURLToPath, pathToFileURL } from "node:url"
+import { addProgramFile, addSourceMap, outsideSandbox } from "#world"
+import { compile, compiler, processScope, type Script } from "./compiler.ts"
+import type { Outline } from "./compiler-thread.ts"
+import {
+  assignmentsIn,
+  dynamicImport,
+  hostPath,
+  isCommonJs,
+  isInPackage,
+  manifestOf,
+  programPath,
+  projectRoot,
+} from "./source-files.ts"
+
+// TypeScript that compiles to CommonJS uses `require` and `__dirname` beside `import`.
+const moduleScope = [...processScope, "require", "__filename", "__dirname", "__load"] as const
+const commonJsScope = [...moduleScope, "module", "exports"] as const
+const esScope = [...moduleScope, "__meta", "__link"] as const
+
+export type ModuleScope = Readonly<Record<(typeof moduleScope)[number], unknown>>
+
+/** The code of a file, as the tracker of built-in objects needs it. */
+export interface Code {
+  readonly path: string
+  readonly code: string
+  /** The properties that it assigns to by name, such as `Date.now`. */
+  readonly assigned: readonly string[]
+}
+
+interface CommonJs extends Code {
+  readonly outline?: undefined
+  readonly script: Script<(typeof commonJsScope)[number]>
+}
+
+export interface EsModule extends Code {
+  readonly outline: Outline
+  readonly script: Script<(typeof esScope)[number]>
+  /** Whether its package declares `sideEffects: false`. */
+  readonly isPure: boolean
+  /** Whether it is meant to run as CommonJS, where `__esModule` marks the modules that have a default export. */
+  readonly isTranspiled: boolean
+}
+
+export type Compiled = CommonJs | EsModule
+
+/** An error in a program's source. `site` is its path, with a line and a column if they are known. */
+export const sourceError = (Type: ErrorConstructor, text: string, site: string, code?: string): Error =>
+  Object.assign(new Type(`${text} at ${site}`), { site }, code && { code })
+
+const remember = <Key, Value>(known: Map<Key, Value>, key: Key, compute: () => Value): Value => {
+  if (!known.has(key)) known.set(key, outsideSandbox(compute))
+  return known.get(key) as Value
+}
+
+const attempt = <A>(call: () => A): A | undefined => {
+  try {
+    return call()
+  } catch {
+    return undefined
+  }
+}
+
+let scripts = 0
+
+/** Its methods take and return the paths that programs see. */
+export class Project {
+  static readonly #all = new Map<string, Project>()
+  readonly root: string
+  readonly #resolved = new Map<string, string | undefined>()
+  readonly #sources = new Map<string, string>()
+  /** The compiled forms of each file, by source, because a loader hook may change that. A function throws the error of a source. */
+  readonly #compiled = new Map<string, Map<string, Compiled | (() => never)>>()
+
+  private constructor(root: string) {
+    this.root = root
+    compiler()
+  }
+
+  /** The project that contains a folder of the host. */
+  static around(folder: string): Project {
+    const root = projectRoot(realpathSync(folder))
+    return remember(Project.#all, root, () => new Project(root))
+  }
+
+  onHost(path: string): string {
+    return hostPath(this.root, path) ?? path
+  }
+
+  /** Resolves a specifier as `require` or `import` does in the module `parent`. TypeScript's rules apply too, except in CommonJS. */
+  resolve(specifier: string, parent: string, how: "require" | "import"): string | undefined {
+    const isPlain = how === "require" && !/\.[cm]?tsx?$/.test(parent)
+    return remember(this.#resolved, `${how} ${isPlain} ${posix.dirname(`${parent}.`)}\0${specifier}`, () => {
+      const [request, from] = [this.onHost(specifier), this.onHost(parent)]
+      const folder = dirname(`${from}.`)
+      const asNode = () => {
+        if (how === "require") return createRequire(from).resolve(request)
+        const file = resolve(folder, request)
+        return /^[./]/.test(specifier) && statSync(file).isFile() ? realpathSync(file) : undefined
+      }
+      const asTypeScript = () => {
+        const response = compiler()("resolve", request, folder, how === "import" ? "import-statement" : "require-call")
+        return "value" in response ? response.value : undefined
+      }
+      const file = attempt(asNode) ?? (isPlain ? undefined : asTypeScript())
+      return file && programPath(this.root, file)
+    })
+  }
+
+  source(path: string): string {
+    return remember(this.#sources, path, () => readFileSync(this.onHost(path), "utf8").replace(/^\uFEFF/, ""))
+  }
+
+  /** Compiles a module, or throws its syntax error. `isModule` says that it is an ES module, whatever its name. */
+  compiled(path: string, source = this.source(path), isModule = false): Compiled {
+    const bySource = remember(this.#compiled, path, () => new Map<string, Compiled | (() => never)>())
+    const compiled = remember(bySource, source, () => this.#compile(path, source, isModule))
+    return typeof compiled === "function" ? compiled() : compiled
+  }
+
+  #compile(path: string, source: string, isModule: boolean): Compiled | (() => never) {
+    const file = this.onHost(path)
+    const failing = (text: string, position: string) => () => {
+      throw sourceError(SyntaxError, text, `${path}${position}`)
+    }
+    addProgramFile(path, file)
+    if (!isModule && isCommonJs(file, source)) {
+      const code = source.replace(dynamicImport, "__load")
+      try {
+        return { path, code, assigned: assignmentsIn(code), script: compile(code, path, commonJsScope) }
+      } catch (error) {
+        // The stack of a syntax error starts with its path and line.
+        const { message, stack = "" } = error as Error
+        return failing(message, /^:\d+/.exec(stack.slice(path.length))?.[0] ?? "")
+      }
+    }
+    const response = compiler()("compile", file, source)
+    if ("failure" in response) return failing(response.failure.text, response.failure.position)
+    const { code, map, outline, assigned } = response.value
+    const filename = this.#addScript(file, map)
+    if (outline === undefined) return { path, code, assigned, script: compile(code, filename, commonJsScope) }
+    const { type, sideEffects } = manifestOf(file)
+    const isPure = isInPackage(file) && (sideEffects === false || String(sideEffects) === "")
+    const isTranspiled = type !== "module" && !/\.m[jt]s$/.test(file)
+    return { path, code, assigned, outline, isPure, isTranspiled, script: compile(code, filename, esScope) }
+  }
+
+  /** Returns a name for the script that was generated from `file`, under which stack traces find its source map. */
+  #addScript(file: string, text: string): string {
+    const filename = `/compiled-${++scripts}.js`
+    let map: SourceMap | undefined
+    addSourceMap(filename, (line, column) => {
+      map ??= new SourceMap(JSON.parse(text))
+      // The generated code has one more line at its start.
+      const entry = map.findEntry(line - 2, column - 1)
+      if (!("originalSource" in entry) || entry.generatedLine !== line - 2) return undefined
+      const { originalSource: url, originalLine, originalColumn } = entry
+      const source = (url !== "source" && attempt(() => fileURLToPath(new URL(url, pathToFileURL(file))))) || file
+      const path = programPath(this.root, source)
+      addProgramFile(path, source)
+      return `${path}:${originalLine + 1}:${originalColumn + 1}`
+    })
+    return filename
+  }
+}
