@@ -6,7 +6,6 @@ import {
   existsSync,
   globSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
@@ -14,14 +13,15 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs"
-import { tmpdir } from "node:os"
 import { delimiter, dirname, join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { awkwardFolder } from "../support/folders.ts"
 import { isThorough } from "../thorough/scale.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), "snowglobe-install-")))
+// Vite cannot load files from a path with `#` or `%`, so only the tests of the command use those.
+const scratch = awkwardFolder("install")
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 const timeout = 900_000
