@@ -1,5 +1,6 @@
 /** Runs before every test file: it fixes fast-check's seed, and measures the CPU time of the file and of each test. */
 import { existsSync, readFileSync } from "node:fs"
+import { setTimeout } from "node:timers/promises"
 import * as fc from "fast-check"
 import { afterAll, beforeEach } from "vitest"
 import { seed } from "../thorough/scale.ts"
@@ -34,6 +35,8 @@ beforeEach(({ task }) => {
 // The file has not been imported yet, so its time includes loading.
 const fileStart = cpuSeconds()
 // biome-ignore lint/correctness/noEmptyPattern: vitest reads the names of fixtures from this pattern
-afterAll(({}, file) => {
+afterAll(async ({}, file) => {
+  // A child process counts only after it has exited, and a worker that was just killed needs a moment for that.
+  for (let turn = 0; turn < 20 && process.getActiveResourcesInfo().includes("ProcessWrap"); turn++) await setTimeout(10)
   file.meta.cpuSeconds = cpuSeconds() - fileStart
 })
