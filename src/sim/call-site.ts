@@ -37,6 +37,9 @@ export const addSourceMap = (file: string, lookup: SourceLookup): void => void s
 /** Makes call sites in a program's `path` refer to `file` on the host. */
 export const addProgramFile = (path: string, file: string): void => void programFiles.set(path, file)
 
+/** The number of files that plain Node programs have loaded in this process. */
+export const countProgramFiles = (): number => programFiles.size
+
 const fileOf = (site: string): string => site.replace(/:\d+:\d+$/, "")
 
 /** The location in the source. It is undefined for generated code that has no source. */

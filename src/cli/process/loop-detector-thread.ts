@@ -25,9 +25,10 @@ let inspections = 0
 
 /**
  * Returns a debugger expression that identifies the current run and event. It tags each `World` with a number on first inspection, so that the
- * same event number in two runs does not look like a loop.
+ * same event number in two runs does not look like a loop. One event may compile hundreds of modules, and each of them counts as progress.
  */
-const eventOfRun = (): string => `(this.firstLook ??= ${++inspections}) + ":" + this.simulation.events`
+const eventOfRun = (): string =>
+  `[this.firstLook ??= ${++inspections}, this.simulation.events, this.simulation.sandbox.compiledFiles].join()`
 
 /** The line and column in the user's source, from 1. The debugger counts from 0, in the code that tsx has compiled. */
 const originOf = ({ lineNumber, columnNumber = 0 }: Debugger.Location, sourceMapUrl = ""): string => {

@@ -6,7 +6,7 @@
  * because a step is one synchronous call.
  */
 
-import { callSiteHere, callSiteIn, onHost } from "../call-site.ts"
+import { callSiteHere, callSiteIn, countProgramFiles, onHost } from "../call-site.ts"
 import type { Kernel } from "../interfaces.ts"
 import type { SandboxState } from "./node-builtins.ts"
 import { setActiveSandbox } from "./patch-node.ts"
@@ -147,6 +147,11 @@ export class Sandbox {
   /** The first of these locations that is in the user's source, after source maps. The loop detector calls it through the debugger. */
   callSiteAmong(locations: readonly string[]): string {
     return callSiteIn(locations.map((location) => `    at ${location}`).join("\n"))
+  }
+
+  /** The number of files that have been compiled for plain Node programs. The loop detector reads it through the debugger. */
+  get compiledFiles(): number {
+    return countProgramFiles()
   }
 
   get firstEscape(): Escape | undefined {
