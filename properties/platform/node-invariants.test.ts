@@ -4,7 +4,8 @@ import { createServer } from "node:http"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { register } from "#consistency"
-import { shake } from "#explore"
+import { shake, warningsOf } from "#explore"
+import { always } from "#kit"
 import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
 import { run, scenarioOf } from "#run"
 import { outsidePromises } from "#sim"
@@ -25,7 +26,8 @@ const systemOf = (flaw: Flaw, invariants: Invariants) =>
     name: "cell",
     description: "A server keeps a number in memory.",
     nodes: {
-      server: () => {
+      server: ({ record }) => {
+        record("started")
         const active = existsSync("/tmp/pid") ? flaw : "none"
         const file = openSync("/tmp/pid", "w")
         fsyncSync(file)
@@ -93,6 +95,50 @@ describe("atEnd", () => {
       { id: "b", name: "read", input: null, outcome: "unknown", reason: "status 500" },
     ])
   })
+})
+
+describe("a pass warns", () => {
+  const warningsFor = async (invariants: Invariants) => {
+    const scenario = scenarioOf(systemOf("none", invariants))
+    return warningsOf(scenario, await outsidePromises(() => shake(scenario, { seed: 1, runs: 1 })))
+  }
+
+  it("if a final check passes only because its first attempt has removed the evidence", async () => {
+    const drains = async () => {
+      const before = await send("")
+      await send("0")
+      if (before !== 0) throw new Error(`${before} is left over`)
+    }
+    expect(await warningsFor(({ atEnd }) => ({ empty: atEnd("It is empty.", drains) }))).toEqual([
+      expect.stringContaining("passed when it was retried (empty: N is left over)"),
+    ])
+    expect(await warningsFor(({ atEnd }) => ({ works: atEnd("It works.", async () => {}) }))).toEqual([])
+  })
+
+  it("if an invariant reads a fact that no program records", async () => {
+    const reading =
+      (name: string): Invariants =>
+      ({ facts }) => ({ starts: always("It starts.", ({ on, check }) => on(facts(name), () => check(true))) })
+    expect(await warningsFor(reading("startet"))).toEqual([expect.stringContaining('the fact "startet"')])
+    expect(await warningsFor(reading("started"))).toEqual([])
+  })
+})
+
+it("a response keeps the values that JSON lacks", async () => {
+  const seen: unknown[] = []
+  const system = defineNodeSystem({
+    name: "lossy",
+    description: "A client returns values that JSON cannot express.",
+    nodes: { server: () => {} },
+    calls: { get: fc.constant(null) },
+    client: () => ({ get: async () => [Number.NaN, -1 / 0, 7n, new Set([1]), new Map([["a", 1]])] }),
+    invariants: ({ successes }) => ({
+      sees: always("It sees them.", ({ on }) => on(successes("get"), ({ response }) => void seen.push(response))),
+    }),
+  })
+  const scenario = scenarioOf(system)
+  await outsidePromises(() => run(scenario, scenario.script(1)))
+  expect(seen[0]).toEqual(["NaN", "-Infinity", "7", [1], [["a", 1]]])
 })
 
 describe("available", () => {

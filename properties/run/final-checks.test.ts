@@ -132,6 +132,15 @@ describe("a final check", () => {
     expect(reasonsOf(result)).toEqual(['{"_tag":"unknown","reason":"it has not returned"}'])
   })
 
+  it.each([["the value is lost"], [false], [true], [new Error("lost")]])(
+    "is undecided if it succeeds with %o",
+    (value) => {
+      const returns = atEnd(Ping, "It returns a value.", () => Effect.succeed(value))
+      const { verdict, invariants } = afterRestart(systemOf({ millis: 0 }, { returns }))
+      expect([verdict, invariants[0]?.undecided]).toEqual(["unknown", expect.stringContaining("use Effect.fail")])
+    },
+  )
+
   it("is undecided without a client", () => {
     const { verdict, invariants } = afterRestart(systemOf({ millis: 0 }, { works }, 0))
     expect([verdict, invariants[0]?.undecided]).toEqual(["unknown", expect.stringContaining("needs a client")])

@@ -42,6 +42,10 @@ export const Tally = Schema.Struct({
   unreturned: Schema.Int,
   /** The number of runs in which calls stopped succeeding after a fault, and did not succeed again. */
   stalled: Schema.Int,
+  /** For each final check and error, the number of runs in which the check passed only when it was retried. */
+  retriedChecks: Counts,
+  /** For each fact that an invariant reads by name, the number of runs that did not record it. */
+  unrecordedFacts: Counts,
   /** For each invariant and each reason, the number of runs that did not check the invariant for that reason. */
   unchecked: Schema.Record(Schema.String, Counts),
   /** If no call succeeded: for each reason, the number of runs whose last call failed with it. */
@@ -101,6 +105,8 @@ export const emptyTally: Tally = {
   calls: { started: 0, succeeded: 0 },
   unreturned: 0,
   stalled: 0,
+  retriedChecks: {},
+  unrecordedFacts: {},
   unchecked: {},
   closest: {},
   steps: {},
@@ -153,6 +159,8 @@ export const addTallies = (left: Tally, right: Tally): Tally => {
     calls,
     unreturned: left.unreturned + right.unreturned,
     stalled: left.stalled + right.stalled,
+    retriedChecks: sumCounts(left.retriedChecks, right.retriedChecks),
+    unrecordedFacts: sumCounts(left.unrecordedFacts, right.unrecordedFacts),
     unchecked: sumUnchecked(left.unchecked, right.unchecked),
     ...(hasOnlyFailures && { failures: sumCounts(left.failures ?? {}, right.failures ?? {}) }),
     ...((left.undecided ?? right.undecided) && { undecided: sumCounts(left.undecided ?? {}, right.undecided ?? {}) }),
@@ -212,16 +220,31 @@ export const whyUndecided = ({ runs, undecided = {} }: Pick<Tally, "runs" | "und
 }
 
 /** The warning for a pass in which calls stopped succeeding, if the user's system has no invariant about that. */
-export const stallWarning = (
-  { parts }: Scenario,
-  { runs, stalled }: Pick<Tally, "runs" | "stalled">,
-): string | undefined => {
+const stallWarning = ({ parts }: Scenario, { runs, stalled }: Pick<Tally, "runs" | "stalled">): string | undefined => {
   const system = Object.values(parts)
     .map((part) => part.system)
     .find(({ file, checksRecovery }) => file !== undefined && checksRecovery !== true)
   if (stalled === 0 || system === undefined) return undefined
   const invariant = system.needsPromises ? "`available`" : "`Invariant.available` with `recovers: true`"
   return `In ${stalled} of ${runs} runs, calls stopped succeeding after a fault, and never succeeded again. To check that ${system.name} recovers, add the invariant ${invariant}.`
+}
+
+/** The signs that a pass may be wrong, each as a paragraph. */
+export const warningsOf = (
+  scenario: Scenario,
+  tally: Pick<Tally, "runs" | "stalled" | "retriedChecks" | "unrecordedFacts">,
+): readonly string[] => {
+  const { runs, retriedChecks, unrecordedFacts } = tally
+  const [retried] = Object.entries(retriedChecks).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
+  const unrecorded = Object.keys(unrecordedFacts).filter((name) => unrecordedFacts[name] === runs)
+  return [
+    stallWarning(scenario, tally),
+    retried &&
+      `In ${retried[1]} of ${runs} runs, a final check failed and then passed when it was retried (${retried[0]}). If that error is a violation, report it with a sentence instead of throwing it.`,
+    ...unrecorded
+      .sort()
+      .map((name) => `An invariant reads the fact "${name}", but no program recorded it. Check its spelling.`),
+  ].filter((each) => each !== undefined)
 }
 
 /**
@@ -255,6 +278,9 @@ export const whyInconclusive = (
   return `too few runs checked ${rare.map(({ name, runs, needs }) => `${name} (${runs} of the ${needs} needed)`).join(", ")}`
 }
 
+/** The first line of an error, without the numbers that differ between runs. */
+const summarise = (error: string): string => (error.split("\n")[0] ?? "").replace(/\b\d+\b/g, "N").slice(0, 120)
+
 const tallyOf = (result: RunResult): Tally => {
   const { calls, lastFailure } = result
   const exercised: Record<string, number> = {}
@@ -277,6 +303,8 @@ const tallyOf = (result: RunResult): Tally => {
     calls,
     unreturned: result.unreturned,
     stalled: result.hasStalled ? 1 : 0,
+    retriedChecks: Object.fromEntries(result.retriedChecks.map((each) => [summarise(each), 1])),
+    unrecordedFacts: Object.fromEntries(result.unrecordedFacts.map((name) => [name, 1])),
     unchecked,
     ...(calls.succeeded === 0 && lastFailure !== undefined && { failures: { [lastFailure]: 1 } }),
     ...(Object.keys(undecided).length > 0 && { undecided }),

@@ -4,7 +4,7 @@
  */
 
 import type { Margin, Verdict } from "#consistency"
-import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, stallWarning } from "#explore"
+import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, warningsOf } from "#explore"
 import { asciiOnly, formatInstant, inPart, nameOfFault, type Scenario, usesTcp } from "#run"
 import { beside, listed, plural, printable } from "#text"
 import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
@@ -23,6 +23,9 @@ export interface PassedBatch {
   readonly unreturned: number
   /** The number of runs in which calls stopped succeeding after a fault, and did not succeed again. */
   readonly stalled: number
+  /** The number of runs for each final check that passed only on a retry, and for each fact that was read and not recorded. */
+  readonly retriedChecks?: Readonly<Record<string, number>>
+  readonly unrecordedFacts?: Readonly<Record<string, number>>
   /** Why the verdict is unknown. */
   readonly inconclusive?: string
   /** The number of runs that checked each invariant. */
@@ -158,7 +161,6 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
   // A coverage goal (`sometimes`) is met by a single run.
   const invariants = shown.filter((name) => all.find((each) => each.name === name)?.kind !== "sometimes")
   const caution = verdict === "holds" ? cautionOf(batch, invariants) : undefined
-  const warning = stallWarning(scenario, batch)
   const hint = hintOf(batch)
   const fired = Object.entries(faultsFired)
     .filter(([, times]) => times > 0)
@@ -171,7 +173,9 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...section("VERDICT", verdictOf(batch, invariant)),
     ...(batch.atomicFunctions ? section("", formatAtomicFunctions(Object.keys(batch.atomicFunctions))) : []),
-    ...(warning === undefined ? [] : section("WARNING", warning)),
+    ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, ...batch }).flatMap((each) =>
+      section("WARNING", each),
+    ),
     ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(hint === undefined ? [] : section("HINT", hint)),
     ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),

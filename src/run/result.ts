@@ -101,6 +101,10 @@ export interface RunResult {
   readonly lastFailure: string | undefined
   /** The stored functions of a real server that wrote, if any. Each call ran as one step, so races inside them were not tested. */
   readonly atomicFunctions?: readonly string[]
+  /** Each final check that passed only when it was retried, as `invariant: error`. */
+  readonly retriedChecks: readonly string[]
+  /** The names of the facts that the invariants of plain Node programs read, and that no program recorded. */
+  readonly unrecordedFacts: readonly string[]
   readonly metrics: readonly Metric[]
   readonly trace: Trace
   /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). */

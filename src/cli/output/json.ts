@@ -153,6 +153,8 @@ export const shakeJson = (
     calls: result.calls,
     unreturned: result.unreturned,
     stalled: result.stalled,
+    retriedChecks: result.retriedChecks,
+    unrecordedFacts: result.unrecordedFacts,
     ...(result.inconclusive === undefined ? {} : { inconclusive: result.inconclusive }),
     faultsFired: result.faultsFired,
     steps: result.steps,

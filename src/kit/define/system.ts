@@ -286,6 +286,8 @@ export interface FinalCheck<Session = unknown> {
   readonly invariant: string
   /** The longest time that it can take with all its retries, in milliseconds. */
   readonly maxMillis: number
+  /** Whether retries are its purpose. Otherwise a pass mentions them, because the failed attempt may have seen a violation. */
+  readonly expectsRetries: boolean
   /**
    * Returns the check, or undefined if this run needs none. Its outcome is `ok` if an attempt finished, with `{ [description]: because }`
    * for a violation and `{}` otherwise. It is `refused` if every attempt failed, and `unknown` if the check itself is invalid.
@@ -338,6 +340,8 @@ export interface System<Call = unknown, Session = unknown> {
   readonly checksRecovery?: boolean
   /** Whether the programs always await promises, as plain Node programs do. */
   readonly needsPromises?: boolean
+  /** For a system whose facts are named by plain strings: starts to collect the names that invariants read and no program records. */
+  readonly collectUnrecorded?: () => { readonly see: (entry: Entry) => void; readonly names: () => readonly string[] }
   readonly invariants: readonly Invariant[]
   readonly tolerates: (size: ParameterValues, design: Design) => Budget
   /** The sets of nodes that suffice for progress. A run picks one as its core, which is healed when the faults stop. */

@@ -4,7 +4,7 @@
  */
 import * as Data from "effect/Data"
 import * as Duration from "effect/Duration"
-import type * as Effect from "effect/Effect"
+import * as Effect from "effect/Effect"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Checker, CheckerContext, Invariant, InvariantKind, Margin, Proof, Violation } from "#consistency"
@@ -105,6 +105,17 @@ const violationOf = (explained: string | Explanation, evidence: readonly At[]): 
   }
 }
 
+/**
+ * Throws if a value stands for work that has not been done. Invariants are synchronous, so that work would never run, or would
+ * run too late, and its checks would be lost. `what` names the value.
+ */
+const refuseDeferred = (value: unknown, what: string): void => {
+  if (typeof value !== "object" || value === null) return
+  const isGenerator = /Generator$/.test((value as { readonly [Symbol.toStringTag]?: string })[Symbol.toStringTag] ?? "")
+  const kind = "then" in value ? "a promise" : Effect.isEffect(value) ? "an Effect" : isGenerator && "a generator"
+  if (kind) throw new TypeError(`${what} is ${kind}, but invariants are synchronous; use a plain function, or atEnd`)
+}
+
 /** The state of one invariant during a run. */
 class Watcher {
   readonly kinds: Kind[] = []
@@ -144,7 +155,7 @@ class Watcher {
 
   #on<A>({ facts, kinds, to }: Events<A>, handle: (value: A, at: At) => void): void {
     if (kinds.includes(Kind.fact)) this.facts = facts && this.facts?.concat(facts)
-    const see = to((value, cursor) => handle(value, cursor.at))
+    const see = to((value, cursor) => refuseDeferred(handle(value, cursor.at), "the result of a handler of `on`"))
     for (const kind of kinds) {
       this.#handlers[kind] ??= []
       this.#handlers[kind].push(see)
@@ -157,6 +168,8 @@ class Watcher {
     explain: () => string | Explanation = () => "it does not hold",
     evidence: readonly At[],
   ): void {
+    refuseDeferred(holds, "the condition of `check`")
+    if (typeof holds === "function") throw new TypeError("the condition of `check` is a function; pass its result")
     if (this.#kind === "sometimes" && !holds) return
     this.tests++
     if (!holds) this.#violation ??= violationOf(explain(), [...evidence, this.#cursor.at])
@@ -180,6 +193,9 @@ const makeChecker =
     // `eventually` has no `check`, so each event in `about` counts as exercising it.
     if (about !== undefined) given.on(about, () => void watcher.tests++)
     const watching = watch(given)
+    refuseDeferred(watching, "the result of its function")
+    if (kind === "eventually" && typeof watching !== "function")
+      throw new TypeError("`eventually` must return a function that describes what is still missing")
     const missing = kind === "eventually" ? (watching as Missing) : undefined
     return {
       kinds: watcher.kinds,
@@ -191,7 +207,12 @@ const makeChecker =
       ...(missing && {
         waits: () => {
           const what = missing()
-          return typeof what === "object" ? what.because : what
+          refuseDeferred(what, "the description of what is missing")
+          const because = typeof what === "object" ? what?.because : what
+          if (what === undefined || what === null || typeof because === "string") return because
+          throw new TypeError(
+            "`eventually` must describe what is missing with a sentence, or with undefined if nothing is",
+          )
         },
         pending: (): Proof => {
           const { because: _, ...proof } = violationOf(missing() ?? "", [])
@@ -311,7 +332,8 @@ export interface AtEndOptions {
 
 /**
  * An invariant that a client checks after the faults have stopped and all operations have returned. It waits at most 30 s for them, and
- * `history` has the others with an unknown outcome. It is violated if `check` fails with a string.
+ * `history` has the others with an unknown outcome. It is violated if `check` fails with a string. If `check` succeeds with a string, a
+ * boolean or an error, which could mean either verdict, the verdict is unknown.
  *
  * After any other failure, such as a lost connection or the `timeout`, `check` is retried up to 60 times, 1 s apart, for at most 2 minutes.
  * If it never succeeds, the invariant is violated with the last error. If the scenario's own `until` or `settleMillis` ends the run

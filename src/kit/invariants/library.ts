@@ -155,9 +155,13 @@ export const leadsTo = <Name extends string | number>(
     options,
   )
 
+/** The id of a node is its role, followed by a number if the role has several nodes. */
+const roleOf = (node: string): string => node.replace(/\d+$/, "")
+
 /**
  * Convergence: after the faults stop, all healed nodes reach the same state. Each event is the current state of its
- * node.
+ * node. A replica that has emitted no state differs from one that has. The replicas are the nodes with the same role as one that
+ * has emitted a state, or all nodes if that leaves only one.
  */
 export const converges = (
   description: string,
@@ -173,9 +177,14 @@ export const converges = (
       return () => {
         const all = [...shown]
         const other = all.find(([, { value }]) => value !== all[0]?.[1].value)
-        if (other === undefined) return undefined
+        const roles = new Set([...shown.keys()].map(roleOf))
+        const replicas = core.filter((node) => roles.has(roleOf(node)))
+        const silent = (replicas.length === 1 ? core : replicas).find((node) => !shown.has(node))
+        if (other === undefined && silent === undefined) return undefined
         const steps: Explanation["steps"] = all.map(([node, { value, at }]) => [at, `${node} shows ${value}`])
-        return { because: `${all[0]?.[0]} and ${other[0]} differ`, steps }
+        const difference =
+          other === undefined ? `has a state, and ${silent} has never shown one` : `and ${other[0]} differ`
+        return { because: `${all[0]?.[0]} ${difference}`, steps }
       }
     },
     options,
