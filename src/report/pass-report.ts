@@ -4,7 +4,7 @@
  */
 
 import type { Margin, Verdict } from "#consistency"
-import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, stallWarning } from "#explore"
+import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, warningsOf } from "#explore"
 import { asciiOnly, formatInstant, inPart, nameOfFault, type Scenario, usesTcp } from "#run"
 import { beside, listed, plural, printable } from "#text"
 import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
@@ -23,6 +23,9 @@ export interface PassedBatch {
   readonly unreturned: number
   /** The number of runs in which calls stopped succeeding after a fault, and did not succeed again. */
   readonly stalled: number
+  /** The number of runs for each final check that passed only on a retry, and for each fact that was read and not recorded. */
+  readonly retriedChecks?: Readonly<Record<string, number>>
+  readonly unrecordedFacts?: Readonly<Record<string, number>>
   /** Why the verdict is unknown. */
   readonly inconclusive?: string
   /** The number of runs that checked each invariant. */
@@ -35,6 +38,8 @@ export interface PassedBatch {
   readonly closest?: Readonly<Record<string, Margin>>
   /** How many faults each type of event triggered, such as `sends Vote granted=true`. */
   readonly steps?: Readonly<Record<string, number>>
+  /** The stored functions that wrote, each with its number of runs. */
+  readonly atomicFunctions?: Readonly<Record<string, number>>
   /** The kind of fault, if the search was exhaustive. */
   readonly every?: ExhaustiveKind
   /** If set, the exhaustive search injected faults only after steps whose description contains this text. */
@@ -100,6 +105,10 @@ const uncheckedLines = ({ unchecked }: PassedBatch, name: string): readonly stri
     .sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
     .flatMap(([why, runs]) => beside("", `not in ${runs}: ${why}`, width, uncheckedIndent))
 
+/** Says which stored functions the search could not interleave. */
+const formatAtomicFunctions = (names: readonly string[]): string =>
+  `Races inside PL/pgSQL were not tested: each call of ${listed(names.toSorted())} ran as one step.`
+
 /** The text of the AIMED section: which types of events triggered faults, and which never did. */
 const targetedLines = ({ scenario, steps = {} }: PassedBatch): readonly string[] => {
   // Over TCP, the types of events are those of segments, which say nothing about the program.
@@ -152,7 +161,6 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
   // A coverage goal (`sometimes`) is met by a single run.
   const invariants = shown.filter((name) => all.find((each) => each.name === name)?.kind !== "sometimes")
   const caution = verdict === "holds" ? cautionOf(batch, invariants) : undefined
-  const warning = stallWarning(scenario, batch)
   const hint = hintOf(batch)
   const fired = Object.entries(faultsFired)
     .filter(([, times]) => times > 0)
@@ -164,7 +172,10 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
     ...beside("", scenario.summary, width, 2),
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...section("VERDICT", verdictOf(batch, invariant)),
-    ...(warning === undefined ? [] : section("WARNING", warning)),
+    ...(batch.atomicFunctions ? section("", formatAtomicFunctions(Object.keys(batch.atomicFunctions))) : []),
+    ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, ...batch }).flatMap((each) =>
+      section("WARNING", each),
+    ),
     ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(hint === undefined ? [] : section("HINT", hint)),
     ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),

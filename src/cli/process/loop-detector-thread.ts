@@ -5,6 +5,7 @@
 import { closeSync, writeSync } from "node:fs"
 import { type Debugger, Session } from "node:inspector"
 import { SourceMap, type SourceMapping } from "node:module"
+import { fileURLToPath } from "node:url"
 import { workerData } from "node:worker_threads"
 import { printable } from "#text"
 
@@ -24,9 +25,10 @@ let inspections = 0
 
 /**
  * Returns a debugger expression that identifies the current run and event. It tags each `World` with a number on first inspection, so that the
- * same event number in two runs does not look like a loop.
+ * same event number in two runs does not look like a loop. One event may compile hundreds of modules, and each of them counts as progress.
  */
-const eventOfRun = (): string => `(this.firstLook ??= ${++inspections}) + ":" + this.simulation.events`
+const eventOfRun = (): string =>
+  `[this.firstLook ??= ${++inspections}, this.simulation.events, this.simulation.sandbox.compiledFiles].join()`
 
 /** The line and column in the user's source, from 1. The debugger counts from 0, in the code that tsx has compiled. */
 const originOf = ({ lineNumber, columnNumber = 0 }: Debugger.Location, sourceMapUrl = ""): string => {
@@ -85,7 +87,8 @@ class Inspection {
   }
 
   #placeOf(frame: Debugger.CallFrame): string {
-    const file = decodeURI(this.#urlOf(frame)).replace("file://", "")
+    const url = this.#urlOf(frame)
+    const file = url.startsWith("file:") ? fileURLToPath(url) : url
     return `${file}:${originOf(frame.location, this.#scripts.get(frame.location.scriptId)?.sourceMapURL)}`
   }
 
