@@ -1,5 +1,6 @@
 // @module-tag slow
 /** Effect's own Node layers run unmodified on the simulated modules, and give the same results as in real Node. */
+import { Fiber } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
@@ -22,6 +23,8 @@ it.each(names)("%s", async (input) => {
   const scenario = defineScenario({ system, name: "layers/script", script })
   const { defect, trace } = await outsidePromises(() => run(scenario, scenario.script(1)))
   expect(defect).toBeUndefined()
+  // Both copies of Effect keep their running fiber in a global. A leftover fiber would change the random draws of later runs.
+  expect(Fiber.getCurrent()).toBeUndefined()
   const returned = [...trace].find(({ kind }) => kind === Kind.return)?.value
   expect(returned).toHaveProperty("outcome", { _tag: "ok", value: await client().call(input) })
 })

@@ -358,7 +358,8 @@ export class BuiltIns {
   /** Replaces one of the host's globals for the running process, so that code which uses its bare name sees the new value. */
   replaceGlobal(name: string, value: unknown): void {
     const snapshot = shared.get(globalThis) as Snapshot
-    if (this.#current === undefined || snapshot.descriptorOf(name)?.writable !== true) return
+    // Other keys have no bare name. The host keeps state under some of them, such as the running fiber of Effect.
+    if (this.#current === undefined || !isName(name) || snapshot.descriptorOf(name)?.writable !== true) return
     this.#current.watch(snapshot, name)
     defineProperty(globalThis, name, { value })
   }
