@@ -2,9 +2,12 @@
  * A small UI for tests that need a real process. It shows its size, the keys pressed and a frame count, and certain keys make it fail
  * in different ways.
  */
+import { ownProcess } from "../../../src/cli/process/ownership.ts"
 import type { Canvas } from "../../../src/ui/terminal/canvas.ts"
 
 process.env.NODE_ENV = "production" // React reads this when it is loaded.
+// As in the command, this passes uncaught errors on to the UI.
+ownProcess({ isWorker: false })
 
 // Node cannot run TSX sources, so import the build output.
 const built = new URL("../../../dist/ui/app.js", import.meta.url).href
