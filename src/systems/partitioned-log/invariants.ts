@@ -10,6 +10,7 @@ import {
   calls,
   eventually,
   facts,
+  faults,
   merge,
   returns,
   type Step,
@@ -61,6 +62,11 @@ const acknowledgedWritesSurvive = always(
           write.losses.push([at, `${at.node} truncates its log at offset ${offset}, which deletes ${write.id}`])
     })
     const logs = observeLogs(on)
+    on(faults, ({ kind, target }, at) => {
+      if (kind !== "wipe") return
+      for (const { id, partition, offset, losses } of acknowledged)
+        if (logs.of(target, partition)[offset] === id) losses.push([at, `${target} loses its disk, and ${id} with it`])
+    })
 
     const checkSuccessor = (write: Acknowledged, { partition, epoch, at, log }: Election) => {
       if (partition !== write.partition || epoch <= write.epoch) return
