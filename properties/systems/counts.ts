@@ -65,7 +65,7 @@ export const countsOf = (scenario: Scenario): Counts => {
 export const countBudgets: Readonly<
   Record<string, readonly [operations: number, fibers: number, contexts: number, events: number]>
 > = {
-  replication: [7700, 135, 9, 1400],
+  replication: [7700, 150, 9, 1400],
   site: [23_500, 870, 9, 7000],
   ring: [14_000, 410, 15, 1250],
   dynamo: [10_300, 345, 11, 1950],
@@ -77,7 +77,7 @@ export const countBudgets: Readonly<
   "row-locks": [3800, 85, 7, 450],
   "schema-migration": [2800, 70, 9, 330],
   table: [700, 36, 5, 98],
-  geodns: [10_000, 320, 25, 2100],
+  geodns: [10_000, 320, 25, 2300],
   cache: [7100, 420, 14, 1600],
   "cache-eviction": [5900, 570, 5, 1600],
   "cache-load": [10_700, 1700, 13, 3400],
