@@ -151,7 +151,7 @@ describe("run", () => {
     expect(json.virtualMillis).toBeGreaterThan(30_000)
   })
 
-  it("applies every --design flag", async () => {
+  it("applies every --design flag", { tags: "thorough" }, async () => {
     const { json } = await runCliJson("run", storm, "--design", "ack=local", "--design", "read=any")
     expect(json.design).toMatchObject({ ack: "local", read: "any" })
   })
@@ -311,7 +311,7 @@ describe("the built binary", () => {
   })
 
   // These 2 tests spin until the loop detector has checked 3 times, so they wait together.
-  it.concurrent("prints the source line of an infinite loop, and exits", { tags: "slow" }, async () => {
+  it.concurrent("prints the source line of an infinite loop, and exits", { tags: ["slow", "thorough"] }, async () => {
     const file = fileURLToPath(new URL("../fixtures/stuck.ts", import.meta.url))
     const lines = readFileSync(file, "utf8").split("\n")
     const line = lines.findIndex((each) => each.includes("for (; forEver")) + 1

@@ -58,7 +58,9 @@ describe("the terminal UI", () => {
     expect(screen.text().replaceAll("\n", "")).toContain(token)
   })
 
-  it("runs programs that await promises: up to --at, after a manual fault, and to the end", async () => {
+  it("runs programs that await promises: up to --at, after a manual fault, and to the end", {
+    tags: "thorough",
+  }, async () => {
     const entering = scenarioOf(turnstile)
     const encoded = encodeToken(entering.script(1), "", entering) ?? ""
     using screen = open(["replay", encoded, "--load", "properties/fixtures/turnstile.ts", "--tui", "--at", "300ms"])
@@ -70,7 +72,7 @@ describe("the terminal UI", () => {
     expect(screen.text()).toContain("turnstile/storm, seed 1, 2.000 s: holds")
   })
 
-  it("falls back to text in a dumb terminal, in CI and with a screen reader", async () => {
+  it("falls back to text in a dumb terminal, in CI and with a screen reader", { tags: "thorough" }, async () => {
     for (const env of [{ TERM: "dumb" }, { CI: "1" }, { INK_SCREEN_READER: "1" }]) {
       using screen = open([], { env })
       const { code, mainScreen } = await screen.ended

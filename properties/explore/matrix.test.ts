@@ -43,7 +43,7 @@ describe("the matrix", () => {
   })
 
   it("disagrees on an undeclared violation, and on a declared violation that is not found", {
-    tags: "slow",
+    tags: ["slow", "thorough"],
   }, () => {
     const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
     expect(cellsOf(boast)).toMatchObject([{ observed: "violated", agrees: false }])
@@ -140,7 +140,7 @@ describe("the matrix", () => {
     expect(cellsOf(correct, 2, withoutCalls)).toMatchObject([{ observed: "unknown", runs: 30, agrees: false }])
   })
 
-  it("gives the same result with any number of processes", { tags: "slow" }, async () => {
+  it("gives the same result with any number of processes", { tags: ["slow", "thorough"] }, async () => {
     const load = new URL("../../demos/register.ts", import.meta.url).pathname
     const args = ["matrix", "register", "--load", load, "--runs", "40"]
     const outputs = [await runCliInlineJson(...args, "--jobs", "1"), await runCliJson(...args, "--jobs", "2")]

@@ -312,7 +312,7 @@ describe("shake on a log with asynchronous replication", () => {
     expect(input.design).toEqual({ ack: "local" })
   })
 
-  it("finds the same counterexample with the same seed", { tags: "slow" }, () => {
+  it("finds the same counterexample with the same seed", { tags: ["slow", "thorough"] }, () => {
     expect(comparable(shake(scenario, options))).toEqual(comparable(found))
   })
 

@@ -137,7 +137,9 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
-  it("offers the faults of a node that is tapped, and ends the new run with its card", async () => {
+  it("offers the faults of a node that is tapped, and ends the new run with its card", {
+    tags: "thorough",
+  }, async () => {
     const page = await open("replication/lost-write")
     const first = await finishedRun(page)
     await page.resize(390, 844)
@@ -184,44 +186,48 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
   const classroom = new LessonRunner(scenarios)
   const taught = isThorough ? lessons : lessons.filter(({ name }) => name === "read-your-writes")
 
-  it.each(taught)("runs the lesson $title by keyboard, with reduced motion", async (lesson: Lesson) => {
-    const { questions, challenge, repairs } = lesson
-    const file = join(folder, "lesson.html")
-    expect(await runCli("lesson", lesson.name, "--save", file)).toMatchObject({ code: 0 })
-    expect(readFileSync(file, "utf8").length).toBeLessThan(400_000)
-    const page = await browser.open(file, true)
-    await untilLessonShows(page, "1 PREDICT")
-    await page.until(`document.body.classList.contains("alive")`)
-    await finishedRun(page)
-    await untilLessonShows(page, Object.values(lesson.concepts)[0] ?? "")
-    await expectFit(page, ["#keys", "#cluster svg"])
-    await press(page, " ")
-    await untilLessonShows(page, questions[0]?.prompt ?? "")
-    await expectFit(page, ["#options", "#cluster svg"])
-    expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
-    await press(page, `${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
-    await untilLessonShows(page, "Not in this run. The answer is: ")
-    if (classroom.run(lesson, {}).verdict === "violated") {
-      await page.until(showsCard)
-      await expectFit(page, ["#text"], ["#card .view"])
-      // The fix is the subject of a later step.
-      expect(await page.evaluate(`document.querySelectorAll(".side").length`)).toBe(1)
-    }
-    expect(await accessibilityViolations(page)).toEqual([])
-    await press(page, "y")
-    await untilLessonShows(page, "This is that run.")
-    expect(page.problems()).toEqual([])
-    if (!isThorough) return
-    await press(page, " ")
-    await press(page, isPuzzle(challenge) ? challenge.par : "hhh")
-    await untilLessonShows(page, "✔ reached")
-    await press(page, " ")
-    await untilLessonShows(page, "4 REPAIR IT")
-    const correct = letterOf(repairs.findIndex((repair) => classroom.isCorrect(lesson, repair)))
-    await press(page, correct)
-    await untilLessonShows(page, `✔ ${correct} `)
-    await press(page, " ")
-    await untilLessonShows(page, `--repair ${correct}`)
-    expect(page.problems()).toEqual([])
-  })
+  it.each(taught)(
+    "runs the lesson $title by keyboard, with reduced motion",
+    { tags: "thorough" },
+    async (lesson: Lesson) => {
+      const { questions, challenge, repairs } = lesson
+      const file = join(folder, "lesson.html")
+      expect(await runCli("lesson", lesson.name, "--save", file)).toMatchObject({ code: 0 })
+      expect(readFileSync(file, "utf8").length).toBeLessThan(400_000)
+      const page = await browser.open(file, true)
+      await untilLessonShows(page, "1 PREDICT")
+      await page.until(`document.body.classList.contains("alive")`)
+      await finishedRun(page)
+      await untilLessonShows(page, Object.values(lesson.concepts)[0] ?? "")
+      await expectFit(page, ["#keys", "#cluster svg"])
+      await press(page, " ")
+      await untilLessonShows(page, questions[0]?.prompt ?? "")
+      await expectFit(page, ["#options", "#cluster svg"])
+      expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
+      await press(page, `${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
+      await untilLessonShows(page, "Not in this run. The answer is: ")
+      if (classroom.run(lesson, {}).verdict === "violated") {
+        await page.until(showsCard)
+        await expectFit(page, ["#text"], ["#card .view"])
+        // The fix is the subject of a later step.
+        expect(await page.evaluate(`document.querySelectorAll(".side").length`)).toBe(1)
+      }
+      expect(await accessibilityViolations(page)).toEqual([])
+      await press(page, "y")
+      await untilLessonShows(page, "This is that run.")
+      expect(page.problems()).toEqual([])
+      if (!isThorough) return
+      await press(page, " ")
+      await press(page, isPuzzle(challenge) ? challenge.par : "hhh")
+      await untilLessonShows(page, "✔ reached")
+      await press(page, " ")
+      await untilLessonShows(page, "4 REPAIR IT")
+      const correct = letterOf(repairs.findIndex((repair) => classroom.isCorrect(lesson, repair)))
+      await press(page, correct)
+      await untilLessonShows(page, `✔ ${correct} `)
+      await press(page, " ")
+      await untilLessonShows(page, `--repair ${correct}`)
+      expect(page.problems()).toEqual([])
+    },
+  )
 })

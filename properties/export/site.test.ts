@@ -75,9 +75,13 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     expect(page.problems()).toEqual([])
   }
 
-  it.each(["index.html", "demos/guide/faults.html"])("shows %s on a laptop and a phone", async (path) => {
-    await expectUsable(await open(path))
-  })
+  it.each(["index.html", "demos/guide/faults.html"])(
+    "shows %s on a laptop and a phone",
+    { tags: "thorough" },
+    async (path) => {
+      await expectUsable(await open(path))
+    },
+  )
 
   it("shows the navigation, the question, the picture and the controls of a lesson together", {
     tags: "thorough",

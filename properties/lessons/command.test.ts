@@ -165,7 +165,7 @@ describe("with a screen reader", () => {
       },
     )
 
-  it("rejects invalid input, saves the progress, and resumes from it", { tags: "slow" }, async () => {
+  it("rejects invalid input, saves the progress, and resumes from it", { tags: ["slow", "thorough"] }, async () => {
     {
       using terminal = open()
       await terminal.until("Which lesson? (Enter starts 1)")

@@ -16,8 +16,9 @@ const passingOf = (lesson: Lesson, runner = new LessonRunner(scenarios)): readon
   return known
 }
 
-/** These lessons take as long as all the others together. */
-const isExpensive = ({ name }: Lesson): boolean => ["cold-cache", "health-checks", "wal-archiving"].includes(name)
+/** These lessons take longer than all the others together. */
+const isExpensive = ({ name }: Lesson): boolean =>
+  ["cold-cache", "health-checks", "pool-exhaustion", "retry-storm", "wal-archiving"].includes(name)
 
 for (const lesson of lessons)
   it(`${lesson.name} is proved`, { tags: isExpensive(lesson) ? "thorough" : [] }, () => {

@@ -17,8 +17,9 @@ import { breaks, holds } from "#testing"
 import { bank } from "../../demos/services/bank/simulation.ts"
 import { isThorough, runs } from "../thorough/scale.ts"
 
-it("is found to charge a customer twice when a client retries", () =>
-  breaks(bank, { design: { retries: "blind" }, invariant: "charged-once", seed: 1, numRuns: 100 }))
+it("is found to charge a customer twice when a client retries", { tags: "thorough" }, () =>
+  breaks(bank, { design: { retries: "blind" }, invariant: "charged-once", seed: 1, numRuns: 100 }),
+)
 
 const pausedBank = defineScenario({
   system: bank,
@@ -70,7 +71,7 @@ const freePort = async (): Promise<number> => {
   return port
 }
 
-it("runs for real, and an acknowledged transfer survives SIGKILL", async () => {
+it("runs for real, and an acknowledged transfer survives SIGKILL", { tags: "thorough" }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-bank-"))
   const main = fileURLToPath(new URL("../../demos/services/bank/main.ts", import.meta.url))
   const port = await freePort()

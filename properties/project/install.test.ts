@@ -187,7 +187,7 @@ describe.concurrent("an install", { timeout }, () => {
       await expectToWork(folder)
     })
 
-    it(`with ${inEmpty} works in an empty folder`, async () => {
+    it(`with ${inEmpty} works in an empty folder`, { tags: "thorough" }, async () => {
       const folder = project(`empty-${versions}`, { type: "commonjs" })
       await run(
         folder,

@@ -10,7 +10,7 @@ import { invoices } from "../../demos/guide/tutorial/final/invoices.ts"
 import { failureAfter, fix, pagesWithOutput, withOutput } from "../tools/docs/guide-output.ts"
 import { read } from "../tools/docs/sections.ts"
 
-it.each(pagesWithOutput)("%s shows the output that `npm run readme` generates", async (page) => {
+it.each(pagesWithOutput)("%s shows the output that `npm run readme` generates", { tags: "thorough" }, async (page) => {
   expect(await withOutput(page)).toBe(read(page))
 })
 

@@ -17,21 +17,18 @@ it("every scenario has a card, except the storms and the game", () => {
   expect(without.map(({ name }) => name)).toEqual(["site/growing-up"])
 })
 
-/** These cards take longer than all the others together, so only `npm run thorough` computes them. */
+/** Only `npm run thorough` computes these cards and those of the long scenarios, which take longer than all the others together. */
 const expensiveCards = [
-  "backup/missing-segment",
   "cache/cold-restart",
   "cache/lost-node",
   "cache/revoked-permission",
   "cache/scan-pollution",
-  "fleet/autoscaler-overshoot",
-  "fleet/backlog",
-  "fleet/bad-release",
-  "fleet/self-healing-outage",
   "geodns/cascading-failure",
   "geodns/drill",
   "geodns/flapping",
   "queue/uploads",
+  "web/retry-storm",
+  "web/slow-query",
 ]
 
 const affordable = scenarios.filter(({ name }) => isThorough || !isLong(name))
@@ -44,7 +41,7 @@ const searched = sample(
 )
 
 describe.each(scenarios.map((each) => [each.name, each] as const))("%s", { tags: "slow" }, (name, scenario) => {
-  const isCardExpensive = expensiveCards.includes(name)
+  const isCardExpensive = isLong(name) || expensiveCards.includes(name)
   const isTraced = scenario.card !== undefined && (isThorough || !isCardExpensive)
   let shared: { readonly scripted: RunResult; readonly rerunner: Rerunner } | undefined
   const runs = () => {

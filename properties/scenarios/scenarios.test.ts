@@ -161,7 +161,9 @@ describe("staleness", () => {
 })
 
 describe("backlog", () => {
-  it("grows by the difference between the write rate and the apply rate, if that is positive", () => {
+  it("grows by the difference between the write rate and the apply rate, if that is positive", {
+    tags: "thorough",
+  }, () => {
     const [millisPerWrite, writes] = [20, 200]
     for (const apply of [5, 10, 30, 40, 80]) {
       const backlog = metricOf(runWith("backlog", { size: { apply } }), "longest backlog")

@@ -7,7 +7,7 @@ import { checkVariant, replayCounterexample, scriptsOfVariant, shake, variantsOf
 import { declarationOf, spellDesign, violatedBy } from "#kit"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
-import { isLong, isThorough, runs, sample } from "../thorough/scale.ts"
+import { isLong, isMain, isThorough, runs, sample } from "../thorough/scale.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"
 import { withoutStacks } from "./play.ts"
 
@@ -22,9 +22,7 @@ const systems = scenarios.flatMap((storm) => {
 describe.each(systems)("$name", ({ system, storm }) => {
   const [, ...others] = variantsOf(system)
 
-  it("satisfies every invariant in random runs with many faults", {
-    tags: system.name === "replication" ? [] : "slow",
-  }, () => {
+  it("satisfies every invariant in random runs with many faults", { tags: "slow" }, () => {
     const { violations, defect, faultsFired } = shake(storm, { seed: 1, runs: runs(isLong(storm.name) ? 5 : 15) })
     expect([violations, defect]).toEqual([[], undefined])
     const families = new Set(Object.keys(faultsFired).map((kind) => faultShape(kind as FaultKind).family))
@@ -60,9 +58,9 @@ describe.each(systems)("$name", ({ system, storm }) => {
     expect(stale, `to replace these tokens, run: npm run counterexamples -- ${system.name}`).toEqual([])
   })
 
-  it.each(sample(others, isLong(storm.name) ? 40 : 14))(
+  it.each(sample(others, 40))(
     "finds the declared violations and no further one with $design",
-    { tags: "slow" },
+    { tags: isMain(storm.name) ? "slow" : ["slow", "thorough"] },
     (variant) => {
       // A flawed design gets up to 300 runs, because its search stops at the violation. A correct design uses all of
       // its runs, so it gets fewer.

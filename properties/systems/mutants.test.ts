@@ -1,6 +1,7 @@
 /** The mutants of `npm run flaws` still apply to the sources, and `shake` reports each blatant one as a violation. */
 import { describe, expect, it } from "vitest"
 import { systems } from "#scenarios"
+import { sample } from "../thorough/scale.ts"
 import { blatantRuns, mutatedSource, search, searchFor } from "../tools/flaws/mutant.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"
 
@@ -20,7 +21,7 @@ describe.each(systems)("the mutants of $name", ({ name, invariants }) => {
 
 // One test, because one child process for all mutants is several times faster than one for each system.
 it("every blatant mutant violates an invariant of its system", { tags: "slow", timeout: 600_000 }, async () => {
-  const blatant = systems.flatMap((system) =>
+  const blatant = sample(systems, 5).flatMap((system) =>
     mutantsOf(system.name)
       .filter(({ kind }) => kind === "blatant")
       .map((mutant) => ({ system, mutant })),

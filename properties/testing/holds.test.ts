@@ -64,7 +64,7 @@ describe("holds", () => {
     await expect(holds(register, { design: { write: "nowhere" } })).rejects.toThrow(/nowhere/)
   })
 
-  it("waits for asynchronous plugins, and rejects with their errors", { tags: "slow" }, async () => {
+  it("waits for asynchronous plugins, and rejects with their errors", { tags: ["slow", "thorough"] }, async () => {
     const beforeAll = () => new Promise<void>((resolve) => setTimeout(resolve))
     const { message } = await rejection({
       seed: 1,
@@ -88,7 +88,9 @@ describe("holds", () => {
     })
   })
 
-  it("finds the same counterexample with the same seed, and with the printed path", { tags: "slow" }, async () => {
+  it("finds the same counterexample with the same seed, and with the printed path", {
+    tags: ["slow", "thorough"],
+  }, async () => {
     const first = await reportOfSeed5()
     expect(untimed((await rejection({ seed: 5, design: written })).message)).toBe(untimed(first))
     const again = (await rejection({ seed: 5, design: written, path: pathIn(first), endOnFailure: true })).message
@@ -144,7 +146,7 @@ describe("holds", () => {
         runs = numRuns
       },
     })
-    await rejection({ seed: 99, design: written, corpus, plugins: [count] })
+    await rejection({ seed: 99, design: written, corpus, plugins: [count], endOnFailure: true })
     expect(runs).toBe(1)
     await holds(register, { seed: 2, numRuns: 30, corpus })
   })

@@ -7,6 +7,7 @@
 import type { ChildProcess } from "node:child_process"
 import { randomInt } from "node:crypto"
 import { subscribe } from "node:diagnostics_channel"
+import { readFileSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
@@ -38,10 +39,16 @@ const millisPerFile = positionals.length > 0 ? budget : ((workers - 1) * budget)
 process.env.SNOWGLOBE_THOROUGH = JSON.stringify({ seed, lastStart: Date.now() + budget - reserve, millisPerFile })
 const { isPriority, shuffled } = await import("./scale.ts")
 
+/** Files with tests that run nowhere else come before the rest, which the time may not reach. */
+const rank = ({ moduleId }: TestSpecification): number => {
+  if (isPriority(moduleId)) return 0
+  return /"thorough"|\bsample\(/.test(readFileSync(moduleId, "utf8")) ? 1 : 2
+}
+
 class PriorityFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const all = shuffled(files.toSorted((a, b) => a.moduleId.localeCompare(b.moduleId)))
-    return all.toSorted((a, b) => Number(isPriority(b.moduleId)) - Number(isPriority(a.moduleId)))
+    return all.toSorted((a, b) => rank(a) - rank(b))
   }
 }
 

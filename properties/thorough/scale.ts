@@ -31,6 +31,9 @@ export const runs = (baseline: number): number => (isThorough ? 10 * baseline : 
 /** Whether a scenario simulates minutes or days, which makes its runs expensive. */
 export const isLong = (name: string): boolean => /^(backup|fleet|monitoring|site)\//.test(name)
 
+/** Whether a scenario belongs to one of the six main systems, which CI checks more closely than the others. */
+export const isMain = (name: string): boolean => /^(replication|ring|dynamo|queue|projection|geodns)\//.test(name)
+
 /** The elements in an order that depends on the seed. */
 export const shuffled = <A>(all: readonly A[]): readonly A[] =>
   drawValues(fc.shuffledSubarray([...all], { minLength: all.length }), { seed, numRuns: 1 })[0] ?? []

@@ -80,7 +80,7 @@ it("a lesson resumes at the saved step, and restarts if it was finished", () => 
 
 describe("the picture of a lesson", () => {
   it("is the aligned logs at first, then the problem without its fix, and at last the whole card", {
-    tags: "slow",
+    tags: ["slow", "thorough"],
   }, () => {
     const lesson = named("async-replication")
     const learner = learnerOf(lesson, [80, 24])

@@ -4,8 +4,9 @@ import { inPart, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { Controller } from "../../src/ui/controls/controller.ts"
 import { Session } from "../../src/ui/session/session.ts"
+import { isThorough } from "../thorough/scale.ts"
 import { frameOf } from "../tools/headless.ts"
-import { finishCard } from "./scenes.ts"
+import { finishCard, lasts } from "./scenes.ts"
 
 /** The time limit for the outcome, in wall milliseconds. */
 const timeoutMillis = 60_000
@@ -17,7 +18,8 @@ const frame = 33
  */
 export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => {
   const { name, opening, expects, about } = scenario
-  const session = new Session(scenario)
+  // A session generates all its calls when it opens, so a short one opens faster.
+  const session = new Session(scenario, isThorough ? {} : { lasts })
   const controller = new Controller({ session, scenarios })
   const { mode, question, violations } = controller.scene()
   expect([mode, violations]).toEqual(["paused", []])

@@ -6,7 +6,7 @@ import type { Controller } from "../../src/ui/controls/controller.ts"
 import { deepEqual, memoized } from "../../src/ui/deep-equal.ts"
 import { paintScreen } from "../../src/ui/screen.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
-import { runs } from "../thorough/scale.ts"
+import { runs, sample } from "../thorough/scale.ts"
 import { finishRerun, press, scenes, startScenario, wait } from "./scenes.ts"
 
 const sizes = [
@@ -51,7 +51,7 @@ const names = [
 ]
 
 describe("a frame painted with a warm cache", () => {
-  it.each(names)("equals one painted with a cold cache, in %s", async (name) => {
+  it.each(sample(names, 3))("equals one painted with a cold cache, in %s", async (name) => {
     const action = fc.oneof(fc.constantFrom(...keys), fc.integer({ min: 10, max: 400 }))
     const actions = fc.array(action, { minLength: 5, maxLength: 15 })
     await fc.assert(

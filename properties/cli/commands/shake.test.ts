@@ -114,7 +114,7 @@ describe("shake", () => {
     )
   })
 
-  it("reports each violated invariant with --keep-going", async () => {
+  it("reports each violated invariant with --keep-going", { tags: "thorough" }, async () => {
     const args = ["shake", storm, "--design", "promote=latest", "--keep-going", "--runs", "60", ...oneJob]
     const { json, code } = await runCliInlineJson(...args)
     expect(code).toBe(1)

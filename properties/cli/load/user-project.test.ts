@@ -6,6 +6,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { awkwardFolder, writeFiles } from "../../support/folders.ts"
+import { sample } from "../../thorough/scale.ts"
 
 const root = fileURLToPath(new URL("../../..", import.meta.url))
 const folder = awkwardFolder("project #1 100%")
@@ -49,7 +50,7 @@ describe("Bun", () => {
 })
 
 describe("a user's project", () => {
-  it("needs only the setup in the README", async () => {
+  it("needs only the setup in the README", { tags: "thorough" }, async () => {
     const found = await snowglobe(
       "shake",
       "register/storm",
@@ -105,7 +106,9 @@ describe("a user's project", () => {
     })
   })
 
-  it("gets the source line of a call that the sandbox refuses, also from a worker process", async () => {
+  it("gets the source line of a call that the sandbox refuses, also from a worker process", {
+    tags: "thorough",
+  }, async () => {
     const lines = ["enum Mode {", "  Real,", "}", ...readFileSync(join(folder, "register.ts"), "utf8").split("\n")]
     const read = lines.findIndex((line) => line.includes("read: () =>"))
     lines[read] = 'read: () => Effect.sync(() => fetch("http://localhost/") && Mode.Real),'
@@ -133,16 +136,21 @@ describe("a user's project", () => {
     })
   })
 
-  it.each([
-    [
-      "an error thrown in a library",
-      'import { Schema } from "effect"\n\nexport const a = Schema.Struct({ a: undefined as never })',
-      3,
-    ],
-    ["a syntax error", "export const a = 1\nconst b = (1))", 2],
-    ["a duplicate declaration", "export const a = 1\n\nconst a = 2", 3],
-    ["a missing export", 'enum A {}\n\nimport { nothing } from "snowglobe"\nexport const a = nothing', 3],
-  ])("gets the source line of a load error: %s", async (_, text, line) => {
+  it.each(
+    sample(
+      [
+        [
+          "an error thrown in a library",
+          'import { Schema } from "effect"\n\nexport const a = Schema.Struct({ a: undefined as never })',
+          3,
+        ],
+        ["a syntax error", "export const a = 1\nconst b = (1))", 2],
+        ["a duplicate declaration", "export const a = 1\n\nconst a = 2", 3],
+        ["a missing export", 'enum A {}\n\nimport { nothing } from "snowglobe"\nexport const a = nothing', 3],
+      ] as const,
+      2,
+    ),
+  )("gets the source line of a load error: %s", async (_, text, line) => {
     writeFileSync(join(folder, "wrong.ts"), text)
     const { code, err } = await snowglobe("list", "--load", "wrong.ts")
     expect({ code, err }).toEqual({

@@ -116,14 +116,14 @@ describe("shrinking", () => {
     expect(turned("all")).toEqual({ nodes: 1, clients: 1 })
   })
 
-  it("preserves the length of the recovery phase", () => {
+  it("preserves the length of the recovery phase", { tags: "thorough" }, () => {
     const many = stormy("crash:server@700+200", 100, 1500)
     const { input } = shrunk(register, many)
     expect(input.until - input.calmAt).toBe(many.until - many.calmAt)
     expect(input.calmAt).toBeLessThan(many.calmAt)
   })
 
-  it("replaces a loss rate by the messages that it hit, and removes the unneeded ones", () => {
+  it("replaces a loss rate by the messages that it hit, and removes the unneeded ones", { tags: "thorough" }, () => {
     const lossy = (seed: number): Input => ({
       ...storm.script(seed),
       design: { ack: "local" },
@@ -163,7 +163,7 @@ describe("shrinking", () => {
     expect(firstViolated(run(register, some.input))?.name).toBe("linearizable")
   })
 
-  it("is deterministic", () => {
+  it("is deterministic", { tags: "thorough" }, () => {
     const many = stormy("crash:server@700+200,isolate:server@2s+200,latency:*->*=9ms@0", 100, 300, 500, 1500)
     expect(shrunk(register, many)).toEqual(shrunk(register, many))
   })

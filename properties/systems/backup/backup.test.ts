@@ -6,7 +6,7 @@ import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
 const { named: scenario, play } = playing("backup")
 withoutStacks()
 
-describe("a missing log segment", () => {
+describe("a missing log segment", { tags: "thorough" }, () => {
   it("leaves a gap that no restore crosses, up to the next base backup", () => {
     const result = play("missing-segment")
     expect(violated(result)).toEqual(scenario("missing-segment").about)
@@ -35,7 +35,7 @@ describe("a nightly backup", () => {
     expect(figure(result, "concurrent base backups")).toBe(1)
   })
 
-  it("of more than a day overlaps with the next one, and each takes longer than the last", () => {
+  it("of more than a day overlaps with the next one, and each takes longer than the last", { tags: "thorough" }, () => {
     expect(violated(play("overlapping-dumps"))).toEqual(["one-backup-at-a-time"])
     expect(overlapFor(23)).toEqual([1, 23])
     expect(overlapFor(25)).toEqual([4, 80])

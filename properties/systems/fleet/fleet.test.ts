@@ -29,7 +29,9 @@ describe("a release", () => {
     expect(errors(play("no-headroom", { design: { surge: "one-extra" } }))).toBe(0)
   })
 
-  it("that is faulty fails 50 % of all requests, but fewer than 500 requests with a canary", () => {
+  it("that is faulty fails 50 % of all requests, but fewer than 500 requests with a canary", {
+    tags: "thorough",
+  }, () => {
     const result = play("bad-release")
     expect(violated(result)).toEqual([...scenario("bad-release").about, "users-get-a-good-release"])
     expect(errors(result)).toBeGreaterThan(30_000)
@@ -61,7 +63,7 @@ describe("an autoscaler", () => {
   })
 })
 
-describe("a health checker", () => {
+describe("a health checker", { tags: "thorough" }, () => {
   const outage = (heal: string) => play("self-healing-outage", { design: { heal } })
   const replaced = (result: ReturnType<typeof play>) => figure(result, "unhealthy servers replaced")
 

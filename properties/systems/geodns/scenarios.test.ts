@@ -43,7 +43,7 @@ const calls = (call: Input["operations"][number]["call"], millis: number, times:
 const flawed = scenarios.filter(({ name, expects }) => name.startsWith("geodns/") && expects === "violated")
 
 describe.each(flawed.map((scenario) => [scenario.name.slice(7), scenario] as const))("%s", (name, scenario) => {
-  it("violates its target invariants, and none with the correct design", () => {
+  it("violates its target invariants, and none with the correct design", { tags: "thorough" }, () => {
     for (const seed of [1, 2]) {
       for (const each of scenario.about) expect(violated(runScript(name, {}, seed)), `seed ${seed}`).toContain(each)
     }
@@ -55,7 +55,7 @@ describe.each(flawed.map((scenario) => [scenario.name.slice(7), scenario] as con
   })
 })
 
-describe("a region failure", () => {
+describe("a region failure", { tags: "thorough" }, () => {
   /** Fails a region just after a probe, once all users have arrived. Times are in seconds. */
   const lose = (region: string, size: Input["size"], ttl = 60, design: Input["design"] = {}) => {
     const at = 2 * ttl

@@ -6,6 +6,7 @@ import { run } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { Kind } from "#sim"
 import type { ServerRow } from "../../../src/systems/monitoring/collector.ts"
+import { sample } from "../../thorough/scale.ts"
 import { faults, withoutStacks } from "../play.ts"
 
 withoutStacks()
@@ -45,16 +46,21 @@ const suspect = (now: readonly ServerRow[], baseline: readonly ServerRow[]): str
   return now.toSorted((a, b) => urgency[b.health] - urgency[a.health] || slowdown(b) - slowdown(a))[0]?.server
 }
 
-it.each([
-  ["web/retry-storm", "slow-cpu:db=3x@10s+10s"],
-  ["web/retry-storm", "pause:server@10s+60s"],
-  ["balancer/dead-server", "slow-cpu:server2=20x@5s+60s"],
-  ["cache/stampede", "crash:cache1@5s+60s"],
-  ["shop/end-to-end", "slow:orders.db=50x@3s+60s"],
-  ["shop/end-to-end", "slow:events.store=50x@3s+60s"],
-  ["shop/end-to-end", "pause:names.resolver3@3s+60s"],
-  ["shop/end-to-end", "crash:cdn.origin1@3s+60s"],
-])("the dashboard of %s, compared with a fault-free run, identifies the target of %s", (name, fault) => {
+it.each(
+  sample(
+    [
+      ["web/retry-storm", "slow-cpu:db=3x@10s+10s"],
+      ["web/retry-storm", "pause:server@10s+60s"],
+      ["balancer/dead-server", "slow-cpu:server2=20x@5s+60s"],
+      ["cache/stampede", "crash:cache1@5s+60s"],
+      ["shop/end-to-end", "slow:orders.db=50x@3s+60s"],
+      ["shop/end-to-end", "slow:events.store=50x@3s+60s"],
+      ["shop/end-to-end", "pause:names.resolver3@3s+60s"],
+      ["shop/end-to-end", "crash:cdn.origin1@3s+60s"],
+    ] as const,
+    4,
+  ),
+)("the dashboard of %s, compared with a fault-free run, identifies the target of %s", (name, fault) => {
   const target = /:([^=@]+)/.exec(fault)?.[1]
   const baseline = baselines.get(name) ?? dashboardsOf(name, "")
   baselines.set(name, baseline)

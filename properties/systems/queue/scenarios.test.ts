@@ -25,7 +25,7 @@ const publish = { _tag: "publish", poison: false, delay: 0 }
 const flawed = scenarios.filter(({ name, expects }) => name.startsWith("queue/") && expects === "violated")
 
 describe.each(flawed.map((scenario) => [scenario.name.slice(6), scenario] as const))("%s", (name, scenario) => {
-  it("violates its target invariants, and none with the correct design", () => {
+  it("violates its target invariants, and none with the correct design", { tags: "thorough" }, () => {
     for (const seed of [1, 2]) {
       for (const each of scenario.about) expect(violated(runScript(name, {}, seed)), `seed ${seed}`).toContain(each)
       const designs = Object.values(scenario.parts).flatMap(({ design, system }) =>

@@ -69,7 +69,7 @@ const points = (baseline: Input): readonly Point[] => {
   })
 }
 
-describe("a crash of any node at any point", () => {
+describe("a crash of any node at any point", { tags: "thorough" }, () => {
   const transfer = { _tag: "transfer", from: 0, to: 1, amount: 10 }
   it.each([
     ["a reshard", 60, inputOf(30, [{ _tag: "resize", shards: 3 }, transfer])],

@@ -8,7 +8,7 @@ import { everyKey } from "../../../src/systems/ring/config.ts"
 import { fourTo } from "../../../src/systems/ring/scenarios.ts"
 import { faults, figure, named, play, violated } from "./play.ts"
 
-describe("resharding from 4 shards", () => {
+describe("resharding from 4 shards", { tags: "thorough" }, () => {
   const moved = (shards: number, part: string) =>
     figure(play("four-to-eight", {}, fourTo(shards)), `${part}: 4 to ${shards}: keys moved`)
 
@@ -122,7 +122,9 @@ describe("a hot key", () => {
     expect(share({ operations: withPopularity(0), size: { keys: 4 } })).toBeGreaterThan(none + 5)
   })
 
-  it("overloads its shard with any number of shards or a dedicated one, but not with request coalescing", () => {
+  it("overloads its shard with any number of shards or a dedicated one, but not with request coalescing", {
+    tags: "thorough",
+  }, () => {
     const overloads = (more: Partial<Input>) => violated(play("hot-key", more)).includes("load-is-within-capacity")
     // On a dedicated shard, the overload is at most 20 %, which takes longer to show.
     const longer = { _tag: "crowd", people: 4800, hot: 15, millis: 1200 }

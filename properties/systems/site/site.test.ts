@@ -22,7 +22,7 @@ const runDay = (nth: number, design: Readonly<Record<string, string>>, faultText
   })
 
 describe("the fully scaled site", () => {
-  it("survives all 12 days without read replicas", () => {
+  it("survives all 12 days without read replicas", { tags: "thorough" }, () => {
     expect(violated(play("growing-up", { design: scaled }))).toEqual([])
   })
 })
@@ -45,7 +45,7 @@ describe("a site that lacks one scaling technique", () => {
     [8, "cache", "queries-are-fast"],
     [9, "pooler", "databases-accept-connections"],
     [10, "shards", "disks-keep-up-with-orders"],
-  ])("fails on day %i without %s", (nth, technique, invariant) => {
+  ])("fails on day %i without %s", { tags: "thorough" }, (nth, technique, invariant) => {
     // The techniques for later days are absent too.
     const later = Object.fromEntries(
       Object.keys(scaled)

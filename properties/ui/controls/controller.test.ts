@@ -15,6 +15,7 @@ import type { Overlay, Scene } from "../../../src/ui/scene.ts"
 import { paintScreen } from "../../../src/ui/screen.ts"
 import { Session } from "../../../src/ui/session/session.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
+import { runs } from "../../thorough/scale.ts"
 import { lasts } from "../scenes.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
@@ -115,7 +116,7 @@ describe("time", () => {
     expect(slowest()).toBe(1)
   })
 
-  it("fast-forwards only while more scripted events are coming", { tags: "slow" }, () => {
+  it("fast-forwards only while more scripted events are coming", { tags: ["slow", "thorough"] }, () => {
     const speedAfter = (name: string, millis: number) => {
       const controller = controllerOf(name, { isConstantSpeed: false })
       wait(controller, millis)
@@ -684,7 +685,7 @@ describe("random keys", () => {
         again.advance(session.head)
         expect(again.trace.digest).toBe(session.run.trace.digest)
       }),
-      { numRuns: 15 },
+      { numRuns: runs(4) },
     )
   })
 })

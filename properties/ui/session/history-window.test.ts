@@ -10,7 +10,7 @@ import { scenarios } from "#scenarios"
 import { chunkRows } from "#sim"
 import { TraceList } from "../../../src/ui/controls/trace-list.ts"
 import { Session, type SessionOptions } from "../../../src/ui/session/session.ts"
-import { runs } from "../../thorough/scale.ts"
+import { runs, sample } from "../../thorough/scale.ts"
 import { lasts } from "../scenes.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
@@ -94,39 +94,42 @@ const seen = (session: Session, entry: number, instant: number) => {
 /** A rerun that was started before the user injected a fault lacks that fault, and must not be reused. */
 const injectedLater = [seek(100), live, inject("crash", "n1"), advance, advance, advance, seek(550)]
 
-it.each(["replication/lost-write", "replication/failover"])("%s looks the same with a minimal window", async (name) => {
-  await fc.assert(
-    fc.property(
-      fc.nat({ max: 100 }),
-      fc.array(fc.record({ press, passes: fc.nat({ max: 2_000_000 }), entry: share, instant: share }), {
-        minLength: 4,
-        maxLength: 8,
-      }),
-      (seed, script) => {
-        const [bounded, whole] = [nothing, everything].map((window) => {
-          const options: SessionOptions = { seed, lasts, window }
-          const session = new Session(scenario(name), options)
-          for (let times = 0; times < 3; times++) advance(session)
-          return session
-        }) as [Session, Session]
-        expect(bounded.snapshots.from.index).toBeGreaterThan(8000)
-        for (const { press, passes, entry, instant } of script) {
-          for (const session of [bounded, whole]) {
-            press(session)
-            settle(session)
-            session.pass(passes, Number.POSITIVE_INFINITY)
-            settle(session)
+it.each(sample(["replication/lost-write", "replication/failover"] as const, 2))(
+  "%s looks the same with a minimal window",
+  async (name) => {
+    await fc.assert(
+      fc.property(
+        fc.nat({ max: 100 }),
+        fc.array(fc.record({ press, passes: fc.nat({ max: 2_000_000 }), entry: share, instant: share }), {
+          minLength: 4,
+          maxLength: 8,
+        }),
+        (seed, script) => {
+          const [bounded, whole] = [nothing, everything].map((window) => {
+            const options: SessionOptions = { seed, lasts, window }
+            const session = new Session(scenario(name), options)
+            for (let times = 0; times < 3; times++) advance(session)
+            return session
+          }) as [Session, Session]
+          expect(bounded.snapshots.from.index).toBeGreaterThan(8000)
+          for (const { press, passes, entry, instant } of script) {
+            for (const session of [bounded, whole]) {
+              press(session)
+              settle(session)
+              session.pass(passes, Number.POSITIVE_INFINITY)
+              settle(session)
+            }
+            expect(seen(bounded, entry, instant)).toEqual(seen(whole, entry, instant))
           }
-          expect(seen(bounded, entry, instant)).toEqual(seen(whole, entry, instant))
-        }
+        },
+      ),
+      {
+        numRuns: runs(3),
+        examples: [[0, injectedLater.map((press) => ({ press, passes: 0, entry: 900, instant: 900 }))]],
       },
-    ),
-    {
-      numRuns: runs(3),
-      examples: [[0, injectedLater.map((press) => ({ press, passes: 0, entry: 900, instant: 900 }))]],
-    },
-  )
-})
+    )
+  },
+)
 
 it("a session keeps at least its window, and little more", () => {
   const session = new Session(scenario("replication/failover"), { lasts, window: { micros: 15_000_000, entries: 0 } })

@@ -7,7 +7,7 @@ import { Session } from "../../../src/ui/session/session.ts"
 import { sample } from "../../thorough/scale.ts"
 import { lasts } from "../scenes.ts"
 
-it.each(sample(scenarios, 4).map((scenario) => [scenario.name, scenario] as const))("%s", (_, scenario) => {
+it.each(sample(scenarios, 12).map((scenario) => [scenario.name, scenario] as const))("%s", (_, scenario) => {
   const session = new Session(scenario, { lasts })
   for (let slices = 0; slices < 40; slices++) {
     session.playing = true
