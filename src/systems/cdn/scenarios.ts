@@ -215,7 +215,8 @@ const cdnStorm = defineScenario({
       every(300, 12, (at) => request(at, "tokyo", "page"), 2100),
       every(300, 12, (at) => request(at, "tokyo2", "page"), 2200),
       every(700, 5, (at, nth) => request(at, nth % 2 === 0 ? "tokyo" : "london", "account"), 2000),
-      every(1, 2, (at) => request(at, "losAngeles", "images", { count: 2, connections: 2, from: "edge" }), 2000),
+      // An open session repeats periodic calls for an hour, so these two are single calls.
+      ...[2000, 2001].map((at) => request(at, "losAngeles", "images", { count: 2, connections: 2, from: "edge" })),
     ],
     // The background traffic is checked only between its startup, which takes 2 s, and the first fault.
     faults:
