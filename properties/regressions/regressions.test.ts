@@ -67,7 +67,7 @@ test.for(Object.entries(found))("%s", ([, [invariant, token]]) => {
   expect(invariants.find(({ name }) => name === invariant)?.verdict).toBe("holds")
 })
 
-/** Runs in which the effect of a fault outlasts its end, or from which the system cannot recover. The invariant must not apply. */
+/** False alarms: a fault or its aftermath takes these runs outside of what the invariant promises. */
 const excused = {
   "a call that waits behind a sync that a slow disk began": [
     "available",
@@ -76,6 +76,10 @@ const excused = {
   "a write that waits behind a slow sync for longer than the recovery time": [
     "available",
     "sg1.XVPRCsIwDPyV0Ff3kFTXDkFwH-CDvg0RSdfOicVJB-r-XtoNmRK4g4SQ48gdha_y_WF36yWWME8bP_nqp6jVXLfu65TUSiugBIhAhJisogLLRlXnuPBv0CXwPX7ow_Pgwq-8vu6Cm8-yqbWmqDWlzJpNod9bQlzk6Zw1MJkASR2NJEdawssZiiDBO7YumI6DFRmmEs2qz5tBnD4iyot",
+  ],
+  "a drop in cache hits after the network has duplicated the requests of a scan": [
+    "scans-do-not-flush-the-cache",
+    "sg1.i1bSLcnOCvQLyc3KdVRAzm3FyYl5xbop-bp5-SW6aTmlxRm6JRmpusmJyRkgs8C0bmpZZjJKKBqZmxsYKBiCCTMDAwUDBVMwaQiiDItByNTIAByyLvnpznlpYTme2VHORWEF4YYGQWUWRo6lOWlmJpkRwaCUAQ12eJgbYYZ8UlF-eXGqEpJv81JTQUGVXpRfWoAaDphqMUVA3savgrD5sTpKiPIIlL1sjQ1UHQxgoaakYwCGSjmGSrEAESek",
   ],
   "a write that is sent while the store restarts": [
     "migration-does-not-block-writes",

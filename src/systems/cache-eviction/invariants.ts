@@ -8,12 +8,13 @@ import {
   facts,
   faults,
   merge,
+  responses,
   returns,
   starts,
   stored,
   successes,
 } from "#kit"
-import { keysOf, Occupancy, originValue, Pinned, Site } from "./nodes.ts"
+import { Cache, keysOf, Occupancy, originValue, Pinned, Site } from "./nodes.ts"
 
 export const invariants = {
   "size-stays-within-capacity": bounded(
@@ -58,6 +59,15 @@ export const invariants = {
       on(calls(Site, "scan"), (_, at) => {
         scanned = at
         scans++
+      })
+      // A duplicate or a retry of a batch scans its keys a second time.
+      const servedBatches = new Set<string>()
+      on(responses(Cache, "get"), ({ from, request: { keys } }) => {
+        const isOfScan = from === scanned?.node && keys.every((key, nth) => key === (keys[0] ?? 0) + nth)
+        if (!isOfScan) return
+        const batch = `${scanned?.operation} ${keys[0]}`
+        if (servedBatches.has(batch)) scans++
+        servedBatches.add(batch)
       })
       on(calls(Site, "browse"), ({ id }) => void baselines.set(id, before))
       on(successes(Site, "browse"), ({ id, response: { hits } }, at) => {
