@@ -17,7 +17,7 @@ import { delimiter, dirname, join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { awkwardFolder } from "../support/folders.ts"
-import { isThorough } from "../thorough/scale.ts"
+import { isThorough } from "../support/thorough/scale.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 // Vite cannot load files from a path with `#` or `%`, so only the tests of the command use those.

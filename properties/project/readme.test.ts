@@ -12,7 +12,7 @@ import { outsidePromises } from "#sim"
 import { faultKinds } from "#world"
 import { oneNode } from "../../demos/register.ts"
 import { deposits } from "../../demos/services/deposits/system.ts"
-import { runCli } from "../cli/run-cli.ts"
+import { runCli } from "../commands/cli/run-cli.ts"
 import { publicModules } from "../tools/docs/api.ts"
 import { pages, pageUrl, read, regenerated } from "../tools/docs/sections.ts"
 

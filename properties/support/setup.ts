@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { setTimeout } from "node:timers/promises"
 import * as fc from "fast-check"
 import { afterAll, beforeEach } from "vitest"
-import { seed } from "../thorough/scale.ts"
+import { seed } from "./thorough/scale.ts"
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), seed })
 

@@ -2,7 +2,7 @@
 /** Performance budgets on counts, which are the same on every machine. A system that exceeds one has become slower. */
 import { describe, expect, it } from "vitest"
 import { scenarios } from "#scenarios"
-import { isLong, isThorough } from "../thorough/scale.ts"
+import { isLong, isThorough } from "../support/thorough/scale.ts"
 import { countBudgets, countsOf } from "./counts.ts"
 
 const storms = scenarios.filter(({ name }) => name.endsWith("/storm"))

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { drawValues, type Input, type RunResult, run, type Scenario } from "#run"
 import type { Entry } from "#world"
-import { sample } from "../thorough/scale.ts"
+import { sample } from "../support/thorough/scale.ts"
 import { violated } from "./play.ts"
 
 /** A time just after an event, and the node that crashes then. */

@@ -7,7 +7,7 @@ import { checkVariant, replayCounterexample, scriptsOfVariant, shake, variantsOf
 import { declarationOf, spellDesign, violatedBy } from "#kit"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
-import { isLong, isMain, isThorough, runs, sample } from "../thorough/scale.ts"
+import { isLong, isMain, isThorough, runs, sample } from "../support/thorough/scale.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"
 import { withoutStacks } from "./play.ts"
 

@@ -4,7 +4,7 @@ import type { System } from "#kit"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import type { Fault } from "#world"
-import { isThorough } from "../thorough/scale.ts"
+import { isThorough } from "../support/thorough/scale.ts"
 
 /** Returns functions that look up and run a system's scenarios by the part of their name after the slash. */
 export const playing = (system: string) => {

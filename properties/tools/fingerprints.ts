@@ -4,7 +4,7 @@
  * A fingerprint is one line with 4 tab-separated columns: the run, the digest of its trace, its verdict, and a hash of its metrics.
  * The hash covers only verdicts and numbers, so descriptions, messages and the names of metrics can change freely.
  *
- * `npm run fingerprints` rewrites properties/scenarios/fingerprints.tsv. With `--print` it prints the lines instead, and with
+ * `npm run fingerprints` rewrites properties/systems/scenarios/fingerprints.tsv. With `--print` it prints the lines instead, and with
  * `--print --storms` only those of the storm scenarios and their designs.
  */
 import { createHash } from "node:crypto"
@@ -14,7 +14,7 @@ import { type Input, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { inBatch } from "#sim"
 
-export const fingerprintFile = new URL("../scenarios/fingerprints.tsv", import.meta.url)
+export const fingerprintFile = new URL("../systems/scenarios/fingerprints.tsv", import.meta.url)
 
 /** The last 3 columns of a fingerprint. */
 export const columnsOf = ({ digest, verdict, invariants, metrics, events, virtualMicros }: RunResult): string => {

@@ -5,7 +5,7 @@ import { inputOfBatch, inputOfRun } from "#explore"
 import { cardOf } from "#report"
 import { type Input, resolve, run, validateInput, withParameters } from "#run"
 import { Reduction } from "../../../src/explore/shrink/reduction.ts"
-import { runCliInline } from "../../cli/run-cli.ts"
+import { runCliInline } from "../../commands/cli/run-cli.ts"
 import { figure, playing, violated } from "../play.ts"
 
 const { named, play } = playing("dynamo")

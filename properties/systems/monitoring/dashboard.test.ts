@@ -6,7 +6,7 @@ import { run } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { Kind } from "#sim"
 import type { ServerRow } from "../../../src/systems/monitoring/collector.ts"
-import { sample } from "../../thorough/scale.ts"
+import { sample } from "../../support/thorough/scale.ts"
 import { faults, withoutStacks } from "../play.ts"
 
 withoutStacks()

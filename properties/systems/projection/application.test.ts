@@ -9,7 +9,7 @@ import { projection } from "#systems/projection"
 import { CallTimeout, type Network } from "#world"
 import { type Append, Conflict, type Loaded } from "../../../src/systems/projection/messages.ts"
 import { initialState } from "../../../src/systems/projection/payments.ts"
-import { onMachine } from "../../fixtures/machine.ts"
+import { onMachine } from "../../support/fixtures/machine.ts"
 
 /** The store's responses, one per request: the loaded state, a position, an error, or no response. */
 type Script = readonly (Loaded | number | object | "timeout")[]

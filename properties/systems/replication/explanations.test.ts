@@ -5,7 +5,7 @@ import { run } from "#run"
 import { type Entry, Kind } from "#sim"
 import { readsOwnWrites } from "../../../src/systems/replication/invariants/clients.ts"
 import { ObservedLogs } from "../../../src/systems/replication/invariants/observed-logs.ts"
-import { flawedDesigns, scenarioOf, smallestOf } from "../../report/findings.ts"
+import { flawedDesigns, scenarioOf, smallestOf } from "../../commands/report/findings.ts"
 
 const broken = flawedDesigns.map((design) => {
   const { result, invariant } = smallestOf(design)

@@ -3,7 +3,7 @@ import { expect, test } from "vitest"
 import { type Input, run } from "#run"
 import { scenarios } from "#scenarios"
 import type { Fault } from "#world"
-import { runs } from "../../thorough/scale.ts"
+import { runs } from "../../support/thorough/scale.ts"
 
 const named = (name: string) => {
   const scenario = scenarios.find((each) => each.name === `replication/${name}`)

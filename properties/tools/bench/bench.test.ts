@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { topics } from "#scenarios"
-import { isThorough } from "../../thorough/scale.ts"
+import { isThorough } from "../../support/thorough/scale.ts"
 import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./baselines.ts"
 import { groups, runLimits } from "./groups.ts"
 import {

@@ -3,7 +3,7 @@
 import { expect, it } from "vitest"
 import { LessonRunner } from "#lessons"
 import { scenarios } from "#scenarios"
-import { sample } from "../../thorough/scale.ts"
+import { sample } from "../../support/thorough/scale.ts"
 import { articles } from "./articles.ts"
 import type { Claim, Experiment } from "./claim.ts"
 

@@ -3,7 +3,7 @@ import { exampleOf, loadSource } from "#explain"
 import { type Declaration, type Design, type System, spellDesign, violatedBy } from "#kit"
 import type { Scenario } from "#run"
 import { scenarios, systems } from "#scenarios"
-import { targetedFaults } from "../../scenarios/targeted-faults.ts"
+import { targetedFaults } from "../../systems/scenarios/targeted-faults.ts"
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ")
 

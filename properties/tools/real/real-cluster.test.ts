@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
-import { isThorough } from "../../thorough/scale.ts"
+import { isThorough } from "../../support/thorough/scale.ts"
 
 const script = fileURLToPath(new URL("./index.ts", import.meta.url))
 const runCluster = (seconds: number, ...more: readonly string[]) => {

@@ -5,7 +5,7 @@
  *
  * This is the only module that uses private fields of Effect's fibers and exits. The public hooks are not enough: a Supervisor
  * does not see `addObserver` (which `FiberSet` and `RpcServer` use), a join after the fiber has ended, or the exit with which a
- * fiber is resumed. properties/kit/define/failures.test.ts fails if the fields change.
+ * fiber is resumed. properties/simulator/kit/define/failures.test.ts fails if the fields change.
  */
 import * as EffectCause from "effect/Cause"
 import * as Context from "effect/Context"

@@ -1,0 +1,233 @@
+// @module-tag slow
+/** Tests of exporting a run as a Mermaid diagram, an SVG image and an HTML page. The page tests are skipped without Chromium. */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
+import { scenarios } from "#scenarios"
+import { isThorough } from "../../support/thorough/scale.ts"
+import { runCli, runCliJson } from "../cli/run-cli.ts"
+import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { accessibilityViolations, expectFit, press, untilLessonShows } from "./page-checks.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-exports-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const crashed = ["replication/lost-write", "--faults", "crash:n1@1700ms"]
+const hostile = ["words/storm", "--design", "tone=rude"]
+const load = ["--load", fileURLToPath(new URL("../../support/fixtures/hostile-names.ts", import.meta.url))]
+
+const save = async (name: string, ...run: readonly string[]): Promise<string> => {
+  const file = join(folder, name)
+  await runCli("run", ...run, "--save", file)
+  return readFileSync(file, "utf8")
+}
+
+describe("a Mermaid diagram", () => {
+  it("shows the messages and the violation in order", async () => {
+    const text = await save("lost-write.mmd", ...crashed)
+    expect(text).toMatch(/as c1 \(client\).*->>.*w10.*crash.*✗ violates.*is lost/s)
+    expect(text.length).toBeLessThan(2000)
+  })
+
+  it("escapes Mermaid syntax in names", async () => {
+    const text = await save("words.mmd", ...hostile, ...load)
+    expect(text).toContain("it received")
+    // The last line is the comment with the checksum.
+    for (const line of text.split("\n").slice(1, -2))
+      expect(line).toMatch(/^ {2}[^<>{}%;#"\p{Cc}]*((<br\/>|->>|#\d+;)[^<>{}%;#"\p{Cc}]*)*$/u)
+  })
+
+  it("is refused for a run without a violation", async () => {
+    const file = join(folder, "whole.mmd")
+    const { code, err } = await runCli("run", "replication/lost-write", "--save", file)
+    expect({ code, err }).toEqual({
+      code: 3,
+      err: [expect.stringContaining("': a diagram needs a violation")],
+    })
+  })
+})
+
+describe("an SVG image", () => {
+  it.each([
+    ["of a violation", crashed, "Acknowledge after 1 disk"],
+    ["of a scenario that holds", ["replication/failover"], "<title>Leader election"],
+    ["with hostile names", [...hostile, ...load], "&lt;/script&gt;&lt;/title&gt;"],
+  ])("%s shows the card, and is small", async (_, run, text) => {
+    const svg = await save("card.svg", ...run)
+    expect(svg).toContain(text)
+    expect(svg).not.toMatch(/<script|<img|[^\P{Cc}\n]/u)
+    expect(svg.length).toBeLessThan(100_000)
+  })
+
+  it("is refused for a run without a card", async () => {
+    const { code, err } = await runCli("run", "replication/lost-write", "--save", join(folder, "held.svg"))
+    expect({ code, err }).toEqual({ code: 3, err: [expect.stringContaining("an image needs a violation")] })
+  })
+})
+
+describe("the headline of a page without a card", () => {
+  it("is the verdict, followed by the scenario's summary with one full stop", async () => {
+    expect(await save("held.html", "replication/lost-write")).toMatch(
+      /<h1>No violation: .*loses acknowledged writes\. </,
+    )
+  })
+})
+
+/** Waits until the page has finished a run with a digest other than `before`, and returns that digest and the replay command. */
+const finishedRun = async (page: Page, before = "") => {
+  const replay = `document.getElementById("replay")`
+  await page.until(`(${replay}.dataset.digest ?? "") !== "" && ${replay}.dataset.digest !== "${before}"`)
+  return {
+    digest: String(await page.evaluate(`${replay}.dataset.digest`)),
+    line: String(await page.evaluate(`${replay}.textContent`)),
+  }
+}
+
+const byId = (id: string): string => `document.getElementById("${id}")`
+
+const showsCard = `${byId("screen")}.dataset.pane === "card"`
+
+/** The digest that a replay command gives on the command line. */
+const digestOf = async (line: string): Promise<string> => {
+  const [, , ...text] = line.split(" ")
+  return (await runCliJson(...text)).json.digest
+}
+
+describe.skipIf(chromium === undefined)("a page in Chromium", () => {
+  let browser: Browser
+  beforeAll(async () => {
+    browser = await openBrowser()
+  })
+  afterAll(() => browser[Symbol.asyncDispose]())
+
+  const open = async (...run: readonly string[]): Promise<Page> => {
+    const html = await save("run.html", ...run)
+    const { parts = {} } = scenarios.find(({ name }) => name === run[0]) ?? {}
+    expect(html.length).toBeLessThan(Object.keys(parts).length > 1 ? 520_000 : 440_000)
+    return browser.open(join(folder, "run.html"), true)
+  }
+
+  it("has the same digest as the command line, also after the user changes the design and the faults", async () => {
+    const page = await open(...crashed)
+    const first = await finishedRun(page)
+    expect(await digestOf(first.line)).toBe(first.digest)
+    await expectFit(page, ["#card .view", "#open-faults"], ["#card"])
+    expect(await accessibilityViolations(page)).toEqual([])
+    await page.tap(byId("open-designs"))
+    await page.tap(`document.querySelector("[data-value=quorum]")`)
+    const other = await finishedRun(page, first.digest)
+    expect(other.line).toContain("--design ack=quorum")
+    expect(await digestOf(other.line)).toBe(other.digest)
+    expect(await page.evaluate(`document.querySelector("h1").textContent`)).toContain("No violation")
+    await expectFit(page, ["#cluster svg", "#verdict", "#open-faults", "#undo"])
+
+    const write = (faults: string) =>
+      page.evaluate(
+        `document.getElementById("faults").value = "${faults}"; document.getElementById("written").requestSubmit()`,
+      )
+    await write("crash:n9@1s")
+    expect(await page.evaluate(`document.getElementById("wrong").textContent`)).toContain("unknown node 'n9'")
+    await write("isolate:n2@834+264")
+    const written = await finishedRun(page, other.digest)
+    expect(written.line).toContain("isolate:n2@834ms+264ms")
+    expect(await digestOf(written.line)).toBe(written.digest)
+    expect(page.problems()).toEqual([])
+  })
+
+  it("offers the faults of a node that is tapped, and ends the new run with its card", {
+    tags: "thorough",
+  }, async () => {
+    const page = await open("replication/lost-write")
+    const first = await finishedRun(page)
+    await page.resize(390, 844)
+    await page.evaluate(`${byId("at")}.value = ${byId("at")}.max / 2; ${byId("at")}.dispatchEvent(new Event("input"))`)
+    const tapNode = (name: string) =>
+      page.tap(`[...document.querySelectorAll("#cluster text")].find((text) => text.textContent.trim() === "${name}")`)
+    const offered = `[${byId("target")}.value, ...[...document.querySelectorAll("dialog[open] [data-fault]")].map((each) => each.dataset.fault)]`
+    await tapNode("c1")
+    expect(await page.evaluate(offered)).toEqual(["c1", "isolate"])
+    await page.tap(`document.querySelector("dialog[open] button")`)
+    await tapNode("n1")
+    expect(await page.evaluate(offered)).toEqual(expect.arrayContaining(["n1", "crash", "pause", "isolate"]))
+    expect(await accessibilityViolations(page)).toEqual([])
+    await page.tap(`document.querySelector("[data-fault=crash]")`)
+    expect((await finishedRun(page, first.digest)).line).toContain("crash:n1@")
+    await page.until(showsCard)
+    expect(await page.evaluate(`${byId("card")}.innerText`)).toMatch(/crashes.*ack=quorum/s)
+    expect(page.problems()).toEqual([])
+  })
+
+  it("escapes hostile names", async () => {
+    const page = await open(...hostile, ...load)
+    await finishedRun(page)
+    expect(await page.evaluate("document.title")).toContain(" · words/storm")
+    expect(await page.evaluate(`document.querySelectorAll("img").length`)).toBe(0)
+    expect(await accessibilityViolations(page)).toEqual([])
+    expect(page.problems()).toEqual([])
+  })
+
+  it.runIf(isThorough).each(scenarios.map(({ name }) => name))(
+    "of %s has the command line's digest, also after a crash",
+    async (name) => {
+      const page = await open(name)
+      const first = await finishedRun(page)
+      expect(first.digest).toBe((await runCliJson("run", name)).json.digest)
+      await expectFit(page, [":is(#card .view, #cluster svg)"])
+      await press(page, "x")
+      const { digest, line } = await finishedRun(page, first.digest)
+      if (line.startsWith("npx")) expect(await digestOf(line)).toBe(digest)
+      expect(page.problems()).toEqual([])
+    },
+  )
+
+  const classroom = new LessonRunner(scenarios)
+  const taught = isThorough ? lessons : lessons.filter(({ name }) => name === "read-your-writes")
+
+  it.each(taught)(
+    "runs the lesson $title by keyboard, with reduced motion",
+    { tags: "thorough" },
+    async (lesson: Lesson) => {
+      const { questions, challenge, repairs } = lesson
+      const file = join(folder, "lesson.html")
+      expect(await runCli("lesson", lesson.name, "--save", file)).toMatchObject({ code: 0 })
+      expect(readFileSync(file, "utf8").length).toBeLessThan(400_000)
+      const page = await browser.open(file, true)
+      await untilLessonShows(page, "1 PREDICT")
+      await page.until(`document.body.classList.contains("alive")`)
+      await finishedRun(page)
+      await untilLessonShows(page, Object.values(lesson.concepts)[0] ?? "")
+      await expectFit(page, ["#keys", "#cluster svg"])
+      await press(page, " ")
+      await untilLessonShows(page, questions[0]?.prompt ?? "")
+      await expectFit(page, ["#options", "#cluster svg"])
+      expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
+      await press(page, `${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
+      await untilLessonShows(page, "Not in this run. The answer is: ")
+      if (classroom.run(lesson, {}).verdict === "violated") {
+        await page.until(showsCard)
+        await expectFit(page, ["#text"], ["#card .view"])
+        // The fix is the subject of a later step.
+        expect(await page.evaluate(`document.querySelectorAll(".side").length`)).toBe(1)
+      }
+      expect(await accessibilityViolations(page)).toEqual([])
+      await press(page, "y")
+      await untilLessonShows(page, "This is that run.")
+      expect(page.problems()).toEqual([])
+      if (!isThorough) return
+      await press(page, " ")
+      await press(page, isPuzzle(challenge) ? challenge.par : "hhh")
+      await untilLessonShows(page, "✔ reached")
+      await press(page, " ")
+      await untilLessonShows(page, "4 REPAIR IT")
+      const correct = letterOf(repairs.findIndex((repair) => classroom.isCorrect(lesson, repair)))
+      await press(page, correct)
+      await untilLessonShows(page, `✔ ${correct} `)
+      await press(page, " ")
+      await untilLessonShows(page, `--repair ${correct}`)
+      expect(page.problems()).toEqual([])
+    },
+  )
+})

@@ -1,0 +1,88 @@
+// @module-tag slow
+/**
+ * An end-to-end test of the full shop in a real terminal. It traces an order through every system, cuts a link on its path to violate
+ * an invariant, switches to a design that holds, and replays the violation from the printed token.
+ */
+import { execFile } from "node:child_process"
+import { promisify } from "node:util"
+import { expect, it } from "vitest"
+import { openPty } from "../../tools/pty.ts"
+
+const bin = new URL("../../../src/bin/snowglobe", import.meta.url).pathname
+const shown = "confirmed-orders-are-shown"
+const keys = {
+  up: "\u001b[A",
+  right: "\u001b[C",
+  left: "\u001b[D",
+  shiftDown: "\u001b[1;2B",
+  down: "\u001b[B",
+  escape: "\u001b",
+  enter: "\r",
+}
+
+it("a user traces an order, cuts a link on its path, and switches to a design that holds", {
+  tags: "thorough",
+  timeout: 240_000,
+}, async () => {
+  const command = [process.execPath, bin, "run", "shop/end-to-end", "--tui", "--design", "page=other-session"]
+  using screen = openPty(command, { columns: 120, rows: 40 })
+  /** Presses a key until the screen matches, up to a limit. */
+  const pressUntil = async (key: string, expected: RegExp, maxPresses = 100) => {
+    for (let times = 0; times < maxPresses && !expected.test(screen.text()); times++) {
+      const before = screen.bytes()
+      screen.press(key)
+      await screen.until(() => screen.bytes() > before, 1000).catch(() => {})
+    }
+    expect(screen.text()).toMatch(expected)
+  }
+
+  // Filter first: on a busy machine, the entry could scroll out of view between two frames.
+  screen.press("w2/placed in ap")
+  await screen.until("filter: placed in ap")
+  screen.press(`${keys.enter} `)
+  await screen.until(() => /o\d+: placed in ap/.test(screen.text()), 60_000)
+  screen.press(" ")
+  await screen.until("PAUSED")
+  await pressUntil(keys.up, /▸.*: placed in/)
+  screen.press("e")
+  await screen.until("events caused by o")
+  for (const stage of ["names", "store", "orders", "events"]) {
+    await pressUntil(keys.down, new RegExp(`(c|web)\\d→${stage}\\.proxy\\d`))
+  }
+  screen.press("q")
+  await screen.until(() => !screen.text().includes("events caused by o"))
+
+  // Cut the link from the event store to the projection.
+  screen.press("1")
+  await pressUntil(keys.left, /▸ c\d/)
+  await pressUntil(keys.up, /▸ us-east/)
+  await pressUntil(keys.right, /▸ store/)
+  screen.press(keys.shiftDown)
+  screen.press("f")
+  await screen.until("faults for events.store→events.p1")
+  screen.press("u")
+  await screen.until("cut events.store→events.p1")
+  screen.press(" ")
+  await screen.until(`✗ ${shown}`, 60_000)
+  await screen.until("confirmation page without", 20_000)
+
+  // Rewind to the cause, then switch the design.
+  screen.press("{{")
+  await screen.until("PAST")
+  screen.press("d")
+  await screen.until("page=same-session")
+  screen.press("/same-session")
+  await screen.until("▸ page=same-session")
+  screen.press(keys.enter)
+  await screen.until("page=same-session ✔", 60_000)
+  expect(screen.text()).toContain("page=other-session ✗ at")
+
+  screen.press("q")
+  expect((await screen.ended).code).toBe(0)
+  const token = /npx snowglobe replay (sg1\.\S+?)(?:\s|$)/.exec(screen.text().replaceAll("\n", ""))?.[1] ?? ""
+  const replay = promisify(execFile)(process.execPath, [bin, "replay", token, "--json"])
+  const failed = (await replay.catch((error: unknown) => error)) as { readonly code: number; readonly stdout: string }
+  expect(failed.code).toBe(1)
+  const { invariants } = JSON.parse(failed.stdout)
+  expect(invariants.find(({ name }: { readonly name: string }) => name === shown).verdict).toBe("violated")
+})

@@ -1,0 +1,88 @@
+// @module-tag slow
+/**
+ * Tests of a new user's first minute: one key violates an invariant, the UI shows the cause, another design survives the same fault,
+ * and the printed token reproduces the violation.
+ */
+import { execFile } from "node:child_process"
+import { promisify } from "node:util"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import type { Scenario } from "#run"
+import { scenarios } from "#scenarios"
+import { Session } from "../../../src/ui/session/session.ts"
+import { runs } from "../../support/thorough/scale.ts"
+import { openPty } from "../../tools/pty.ts"
+import { lasts } from "./scenes.ts"
+
+const bin = new URL("../../../src/bin/snowglobe", import.meta.url).pathname
+const invariant = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
+const survives = "acknowledged-writes-survive"
+
+const keys = { left: "\u001b[D", enter: "\r" }
+
+/** Runs until the session pauses by itself, for at most `seconds` of virtual time. */
+const passUntilStopped = (session: Session, seconds: number) => {
+  const until = session.head + seconds * 1_000_000
+  while (session.playing && session.head < until) session.pass(until - session.head)
+}
+
+describe("x on the primary", () => {
+  it("violates the invariant within 10 s whenever it is pressed, but not with ack=quorum", async () => {
+    await fc.assert(
+      fc.property(fc.integer({ min: 1_900_000, max: 40_000_000 }), (at) => {
+        const session = new Session(invariant, { lasts })
+        while (session.head < at) session.pass(at - session.head)
+        expect(session.view.nodes.find(({ picture }) => picture?.isLeader)?.id).toBe("n1")
+        session.inject({ kind: "crash", target: "n1" })
+        passUntilStopped(session, 10)
+        // A client may see the loss a moment earlier, but the session pauses for the invariant that the scenario is about.
+        expect(session.takeNewViolation()?.name).toBe(survives)
+        expect(session.mode).toBe("paused")
+        session.redesign({ ack: "quorum" })
+        while (session.mode === "working") session.pass(0)
+        expect(session.violations).toEqual([])
+        passUntilStopped(session, 10)
+        expect(session.designRuns.map(({ design, verdict }) => [design.ack, verdict])).toEqual([
+          ["local", "violated"],
+          ["quorum", "holds"],
+        ])
+      }),
+      { numRuns: runs(3), examples: [[1_900_000]] },
+    )
+  })
+})
+
+describe("the first minute", () => {
+  it("leads from a running cluster to a replay token, in a real terminal", async () => {
+    using screen = openPty([process.execPath, bin], { columns: 120, rows: 40 })
+    await screen.until("Press x. Can a crash lose saved writes?")
+    expect(screen.text()).toMatch(/Acknowledged writes: \d+\./)
+    screen.press("x")
+    await screen.until("Asynchronous replication", 30_000)
+    expect(screen.text()).toMatch(/loses \d+ of \d+ acknowledged writes/)
+    // Rewind to the cause, which the trace shows.
+    screen.press("{{{2")
+    await screen.until("PAST")
+    await screen.until("crash n1 begins")
+    screen.press("d")
+    await screen.until("The same input passes with it.")
+    screen.press(keys.enter)
+    await screen.until("ack=quorum promote=fenced ✔", 20_000)
+    expect(screen.text()).toContain("promote=latest ✗")
+    screen.press("q")
+    const left = await screen.ended
+    expect(left).toEqual({ code: 0, mainScreen: true, cursor: true, bracketedPaste: false, mouse: false, sane: true })
+    const printed = screen.text().replaceAll("\n", "")
+    const broken = /violated at (\d+\.\d+) s/.exec(printed)?.[1]
+    const token = /npx snowglobe replay (sg1\.\S{20,200}?)(?:\s|$)/.exec(printed)?.[1] ?? ""
+
+    const replay = promisify(execFile)(process.execPath, [bin, "replay", token, "--json"])
+    const failed = (await replay.catch((error: unknown) => error)) as { readonly code: number; readonly stdout: string }
+    expect(failed.code).toBe(1)
+    const { invariants, changed } = JSON.parse(failed.stdout)
+    expect(changed).toBe(false)
+    const again = invariants.find(({ name }: { readonly name: string }) => name === survives)
+    expect(again.verdict).toBe("violated")
+    expect((again.violation.atMillis / 1000).toFixed(3)).toBe(broken)
+  })
+})

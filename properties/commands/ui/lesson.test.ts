@@ -1,0 +1,109 @@
+/** Tests of lessons in the terminal UI: their views and cards, scoring the learner's faults, saving progress, and resuming. */
+import { describe, expect, it } from "vitest"
+import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"
+import { scenarios } from "#scenarios"
+import { Guide } from "../../../src/ui/lesson/guide.ts"
+import { paintGuide } from "../../../src/ui/lesson/paint.ts"
+import { Canvas } from "../../../src/ui/terminal/canvas.ts"
+
+const runner = new LessonRunner(scenarios)
+
+const named = (name: string): Lesson =>
+  lessons.find((each) => each.name === name) ?? expect.fail(`There is no lesson ${name}.`)
+
+/** Creates a scripted learner at a terminal of the given size. Time advances only while the learner waits. */
+const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], before: LessonProgress = noProgress) => {
+  let notes = before
+  const keep = (now: LessonProgress) => {
+    notes = now
+  }
+  const number = lessons.indexOf(lesson) + 1
+  const share = ({ answers }: LessonProgress) => `lesson ${number} --answers ${answers}`
+  const guide = new Guide({ lesson, number, runner, scenarios, notes, keep, share, now: () => 0 })
+  const screen = () => {
+    const canvas = new Canvas(columns, rows)
+    paintGuide(canvas, guide)
+    return canvas.toString()
+  }
+  return {
+    guide,
+    screen,
+    notes: () => notes,
+    press: (...keys: readonly string[]) => {
+      for (const key of keys) guide.press(key)
+    },
+    /** Advances until the lesson's text contains a match. */
+    until: (label: string | RegExp) => {
+      const isThere = () => guide.scene().lines.some(({ lead = "", text }) => `${lead} ${text}`.search(label) >= 0)
+      for (let tenths = 0; !isThere(); tenths++) {
+        expect(tenths, `${label} is not on\n${screen()}`).toBeLessThan(900)
+        guide.frame(100)
+        guide.work()
+      }
+      return screen()
+    },
+  }
+}
+
+describe("the challenge", () => {
+  const lesson = named("split-brain")
+
+  it("counts the learner's faults and their duration, and saves the best solution", { tags: "slow" }, () => {
+    const learner = learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
+    while (learner.guide.scene().scene.view.at < 100_000) learner.guide.frame(100)
+    learner.press("i")
+    learner.until(/^You 1 fault, \d+ ms$/)
+    expect(learner.until("✔ reached")).toContain("Best")
+    learner.press("enter")
+    expect(learner.notes()).toMatchObject({
+      next: "repair it",
+      solution: expect.stringMatching(/^isolate:n1@\d+ms\+\d+ms$/),
+    })
+  })
+
+  it("can be reset, and saves no solution for a failed attempt", () => {
+    const learner = learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
+    learner.guide.frame(500)
+    learner.press("x", "x")
+    learner.until("✗ not reached")
+    learner.press("u")
+    learner.until("nothing yet")
+    expect(learner.notes().solution).toBeUndefined()
+  })
+})
+
+it("a lesson resumes at the saved step, and restarts if it was finished", () => {
+  const lesson = named("quorums")
+  expect(learnerOf(lesson, [80, 24], { ...noProgress, next: "verify" }).screen()).toContain("4 REPAIR IT")
+  expect(learnerOf(lesson, [80, 24], { ...noProgress, isOver: true }).screen()).toContain("1 PREDICT")
+})
+
+describe("the picture of a lesson", () => {
+  it("is the aligned logs at first, then the problem without its fix, and at last the whole card", {
+    tags: ["slow", "thorough"],
+  }, () => {
+    const lesson = named("async-replication")
+    const learner = learnerOf(lesson, [80, 24])
+    learner.press("space")
+    expect(learner.screen()).toMatch(/n1 leader +w12 +w13 +w14 +w15 +w16 +w17\n+ n2 follower +w12 +w13 +w14\n/)
+    learner.press("a")
+    learner.until("Not in this run")
+    learner.guide.frame(100)
+    expect(learner.screen()).toContain("The failover discards w15, w16, w17.")
+    expect(learner.screen()).not.toContain("quorum")
+    const last = learnerOf(lesson, [120, 40], { ...noProgress, next: "summary" })
+    last.guide.frame(100)
+    expect(last.screen()).toMatch(/loses 3 of 17 .*ack=local.*ack=quorum/s)
+    last.press("space")
+    expect(last.screen()).toMatch(/In practice.*Read.*Code.*To share/s)
+  })
+
+  it.each([
+    ["virtual-nodes", /before the change.*s1 ■+ 55 %/s],
+    ["retry-storm", /requests per second, including retries.*normal capacity/s],
+  ])("is the scenario's ring or chart in lesson %s", { tags: "slow" }, (name, picture) => {
+    const learner = learnerOf(named(name), [80, 24])
+    learner.press("space")
+    expect(learner.screen()).toMatch(picture)
+  })
+})

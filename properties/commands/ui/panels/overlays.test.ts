@@ -1,0 +1,146 @@
+/** Tests of painting overlays: menus, pages, toasts and the progress bar. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { paintMenu, paintPage, paintProgress, paintToast } from "../../../../src/ui/panels/overlays.ts"
+import type { MenuItem } from "../../../../src/ui/scene.ts"
+import { Canvas, type Rect } from "../../../../src/ui/terminal/canvas.ts"
+import { rowsOf, tokenOfText } from "./paint.ts"
+
+const room: Rect = { x: 0, y: 2, width: 80, height: 21 }
+
+const item = (nth: number, more: Partial<MenuItem> = {}): MenuItem => ({
+  key: "abcdefghijklmnopqrstuvwxyz"[nth % 26] as string,
+  label: `fault${nth}`,
+  description: `does thing ${nth}`,
+  note: `n1=${nth}%`,
+  ...more,
+})
+
+const menuOf = (items: readonly MenuItem[], chosen: number, within = room): Canvas => {
+  const canvas = new Canvas(80, 24)
+  paintMenu(canvas, { _tag: "menu", title: "faults for n1", items, chosen, hint: "enter inject · esc close" }, within)
+  return canvas
+}
+
+describe("a menu", () => {
+  it("shows each item's key, label, description and note", () => {
+    const canvas = menuOf([item(0), item(1), item(2)], 1)
+    expect(canvas.toString()).toMatch(/╭ faults for n1 ─+╮/)
+    expect(canvas.toString()).toMatch(/│ {3}a fault0 {2}does thing 0 {2}n1=0% │/)
+    expect(canvas.toString()).toMatch(/│ ▸ b fault1 {2}does thing 1 {2}n1=1% │/)
+    expect(canvas.toString()).toContain("enter inject · esc close")
+    expect(tokenOfText(canvas, "a fault0")).toBe("mark")
+    expect([tokenOfText(canvas, "fault0"), tokenOfText(canvas, "fault1")]).toEqual(["strong", "focus"])
+  })
+
+  it("keeps the selected item visible, and shows its position in a long list", async () => {
+    await fc.assert(
+      fc.property(
+        fc.integer({ min: 1, max: 60 }),
+        fc.nat(),
+        fc.integer({ min: 7, max: 21 }),
+        (count, which, height) => {
+          const items = Array.from({ length: count }, (_, nth) => item(nth))
+          const chosen = which % count
+          const frame = menuOf(items, chosen, { ...room, height }).toString()
+          expect(frame).toMatch(new RegExp(`▸ . fault${chosen} `))
+          expect(frame.includes(` ${chosen + 1}/${count} `)).toBe(count > height - 5)
+          expect(frame.match(/fault\d/g)?.length).toBe(Math.min(count, height - 5))
+        },
+      ),
+    )
+  })
+
+  it("truncates the description before the label or the note", () => {
+    const frame = menuOf([item(0, { description: "x ".repeat(80), note: "unsound" })], 0).toString()
+    expect(frame).toMatch(/▸ a fault0 {2}(x )+x?… {2}unsound │/)
+  })
+
+  it("repeats the selected item's truncated description below the list", () => {
+    const text = "every word of it can be read ".repeat(4).trim()
+    const rows = rowsOf(menuOf([item(0, { description: text }), item(1)], 0))
+    expect(rows.map((row) => row.replace(/[│▸…]/g, "").trim()).join(" ")).toContain(text)
+  })
+
+  it("expands over margins that are too narrow to be useful", () => {
+    const width = (columns: number) =>
+      (rowsOf(menuOf([{ label: "x", description: "y".repeat(columns - 11) }], 0))[11] ?? "").trim().length
+    expect([60, 73, 74, 79].map(width)).toEqual([60, 73, 80, 80])
+  })
+
+  it("omits empty key and note columns", () => {
+    const bare = { label: "plain", description: "does it" }
+    expect(menuOf([bare], 0).toString()).toMatch(/│ ▸ plain {2}does it/)
+  })
+})
+
+describe("a page", () => {
+  const lines = Array.from({ length: 40 }, (_, nth) => `line ${nth}`)
+  const pageOf = (scroll: number, of = lines): string => {
+    const canvas = new Canvas(80, 24)
+    paintPage(canvas, { _tag: "page", title: "keys", lines: of, scroll, hint: "any key closes" }, room)
+    return canvas.toString()
+  }
+
+  it("scrolls, but not beyond its end", () => {
+    expect(pageOf(0).match(/line \d+/g)).toEqual(lines.slice(0, 17))
+    expect(pageOf(5).match(/line \d+/g)).toEqual(lines.slice(5, 22))
+    expect(pageOf(39).match(/line \d+/g)).toEqual(lines.slice(23))
+    expect(pageOf(5)).toContain(" 22/40 ")
+  })
+
+  it("shrinks to fit its contents", () => {
+    const rows = pageOf(0, ["short"])
+      .split("\n")
+      .filter((row) => row !== "")
+    expect(rows).toHaveLength(5)
+    expect(rows[0]?.trim()).toMatch(/^╭ keys ─{10}╮$/)
+    expect(pageOf(0, ["short"])).not.toMatch(/\d\/\d/)
+  })
+})
+
+describe("a toast", () => {
+  const toastOf = (text: string, tone: "ok" | "warn" | "bad"): Canvas => {
+    const canvas = new Canvas(80, 24)
+    paintToast(canvas, { text, tone }, room)
+    return canvas
+  }
+
+  it("appears in the bottom right corner, with a sign for its tone", () => {
+    const rows = rowsOf(toastOf("n1 restarts", "ok"))
+    expect(rows.slice(20, 23)).toEqual([
+      expect.stringMatching(/^ {62}╭─{15}╮$/),
+      expect.stringMatching(/^ {62}│ ✔ n1 restarts │$/),
+      expect.stringMatching(/^ {62}╰─{15}╯$/),
+    ])
+    const signs = (["ok", "warn", "bad"] as const).map((tone) => rowsOf(toastOf("x", tone))[21]?.trim()[2])
+    expect(new Set(signs).size).toBe(3)
+  })
+
+  it("wraps long text without truncating it", () => {
+    const text = Array.from({ length: 30 }, (_, nth) => `word${nth}`).join(" ")
+    const canvas = toastOf(text, "warn")
+    const shown = rowsOf(canvas).map((row) => /│ [^ ]? +(.*?) +│$/.exec(row)?.[1] ?? "")
+    expect(shown.join(" ").trim()).toBe(text)
+    for (const row of rowsOf(canvas)) expect(row.length).toBeLessThan(80)
+  })
+})
+
+describe("progress", () => {
+  it("shows the percentage and the reason", () => {
+    const canvas = new Canvas(80, 24)
+    paintProgress(canvas, { share: 0.5, why: "the same faults under another design" }, room)
+    expect(canvas.toString()).toContain("the same faults under another design")
+    const bar = rowsOf(canvas).find((row) => row.includes("50 %")) ?? ""
+    const full = [...bar].filter((glyph) => glyph === "━").length
+    const empty = [...bar].filter((glyph) => glyph === "─").length
+    expect(full).toBeGreaterThan(10)
+    expect(Math.abs(full - empty)).toBeLessThanOrEqual(1)
+  })
+
+  it("never exceeds 100 %", () => {
+    const canvas = new Canvas(80, 24)
+    paintProgress(canvas, { share: 1.2, why: "" }, room)
+    expect(canvas.toString()).toContain(" 100 % ")
+  })
+})

@@ -1,0 +1,38 @@
+/** Builds hand-written histories for tests. */
+import { below, draw } from "#sim"
+import { type History, ok, type Recorded, refused, unknown } from "../../../../src/consistency/history.ts"
+import type { CasRegisterInput } from "../../../../src/consistency/linearizable/models/register.ts"
+
+/** One operation as a tuple. Without `returnedAt`, its outcome is unknown. */
+export type OperationSpec<Input> = readonly [
+  who: string,
+  input: Input,
+  calledAt: number,
+  returnedAt?: number | "refused",
+  answer?: unknown,
+]
+
+export const buildHistory = <Input>(operations: readonly OperationSpec<Input>[]): History<Input> =>
+  operations
+    .map(([process, input, calledAt, returnedAt, answer = null], nth): Recorded<Input> => {
+      const common = { id: `${process}${nth}`, process, calledAt, input }
+      if (returnedAt === undefined)
+        return { ...common, returnedAt: Number.POSITIVE_INFINITY, outcome: unknown("timed out") }
+      return returnedAt === "refused"
+        ? { ...common, returnedAt: calledAt + 1, outcome: refused("busy") }
+        : { ...common, returnedAt, outcome: ok(answer) }
+    })
+    .sort((a, b) => a.calledAt - b.calledAt)
+
+export const times = <Input>(count: number, one: (i: number) => OperationSpec<Input>): OperationSpec<Input>[] =>
+  Array.from({ length: count }, (_, i) => one(i))
+
+/** A history that is hard to decide: 40 concurrent cas operations among 8 values. */
+export const hardCasHistory = (key: string): readonly OperationSpec<CasRegisterInput>[] =>
+  times(40, (i) => [
+    `p${i}`,
+    { _tag: "cas", key, expected: below(draw(1, 1, i), 8), value: below(draw(1, 2, i), 8) },
+    0,
+    100 + i,
+    true,
+  ])

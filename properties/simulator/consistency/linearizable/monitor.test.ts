@@ -1,0 +1,172 @@
+/** Tests that the online monitor agrees with a batch check of the history after every return. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { type History, ok, type Recorded, unknown } from "../../../../src/consistency/history.ts"
+import { checkLinearizable, type NotLinearizable } from "../../../../src/consistency/linearizable/check.ts"
+import type { Model } from "../../../../src/consistency/linearizable/model.ts"
+import {
+  type CasRegisterInput,
+  casRegister,
+  type RegisterInput,
+  register,
+} from "../../../../src/consistency/linearizable/models/register.ts"
+import { LinearizabilityMonitor } from "../../../../src/consistency/linearizable/monitor.ts"
+import { sample } from "../../../support/thorough/scale.ts"
+import { buildHistory, hardCasHistory, type OperationSpec, times } from "./build-history.ts"
+import { cases } from "./cases.ts"
+import * as toys from "./random-histories.ts"
+
+interface Event {
+  readonly at: number
+  readonly operation: Recorded
+  readonly isReturn: boolean
+}
+
+/** The calls and returns in time order. At equal times, calls come first or last. */
+const eventsOf = (history: History, callsFirst: boolean): readonly Event[] => {
+  const rank = ({ operation, isReturn }: Event): number => {
+    if (!isReturn) return 1
+    return callsFirst || operation.calledAt === operation.returnedAt ? 2 : 0
+  }
+  return history
+    .flatMap((operation): Event[] => [
+      { at: operation.calledAt, operation, isReturn: false },
+      { at: operation.returnedAt, operation, isReturn: true },
+    ])
+    .filter(({ at }) => at < Number.POSITIVE_INFINITY)
+    .sort((a, b) => a.at - b.at || rank(a) - rank(b))
+}
+
+const stillOpen = { returnedAt: Number.POSITIVE_INFINITY, outcome: unknown("still open") }
+
+/** Feeds a history to a monitor, and compares each result with a check of the prefix. Returns the violated keys. */
+const follow = (model: Model, history: History, callsFirst = true): readonly string[] => {
+  const monitor = new LinearizabilityMonitor(model, expect.unreachable)
+  const soFar = new Map<string, Recorded>()
+  const violated = new Map<string, NotLinearizable>()
+  for (const { at, operation, isReturn } of eventsOf(history, callsFirst)) {
+    const { id, process, input, outcome } = operation
+    soFar.set(id, isReturn ? operation : { ...operation, ...stillOpen })
+    if (!isReturn) {
+      monitor.called(id, process, at, input)
+      continue
+    }
+    const reported = monitor.returned(id, at, outcome)
+    const key = model.keyOf?.(input) ?? ""
+    if (violated.has(key)) {
+      expect(reported).toBeUndefined()
+      continue
+    }
+    const prefix = [...soFar.values()].filter((other) => (model.keyOf?.(other.input) ?? "") === key)
+    const { verdict } = checkLinearizable(model, prefix)
+    expect(reported?.verdict ?? "holds").toBe(verdict)
+    if (reported === undefined) continue
+    const checked = checkLinearizable(model, prefix) as NotLinearizable
+    expect(reported).toEqual(checked)
+    violated.set(key, reported)
+    // The evidence shows the operations as they were at this time.
+    for (const each of reported.evidence) expect(each).toEqual(soFar.get(each.id))
+  }
+  return [...violated.keys()]
+}
+
+describe("the monitor agrees with a check of the prefix at every return", () => {
+  it.each(cases)("for $name", { tags: "slow" }, async ({ toy, shape }) => {
+    const seen = { holds: 0, violated: 0 }
+    await fc.assert(
+      fc.property(toys.histories(toy, shape), fc.boolean(), (history, callsFirst) => {
+        seen[follow(toy.model, history, callsFirst).length === 0 ? "holds" : "violated"]++
+      }),
+      { numRuns: 300 },
+    )
+    expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(30)
+  })
+
+  const long = { operations: 150, minOperations: 100, processes: 5, lies: 60 }
+  it.each(
+    sample(
+      [
+        { name: "a register", toy: toys.registers, shape: long },
+        { name: "a cas-register", toy: toys.casRegisters, shape: long },
+        {
+          name: "a register that is slow",
+          toy: toys.registers,
+          shape: { ...long, processes: 12, takes: 40, lies: 20 },
+        },
+      ] as const,
+      3,
+    ),
+  )("for a long history of $name", async ({ toy, shape }) => {
+    let explained = 0
+    await fc.assert(
+      fc.property(toys.histories(toy as toys.Toy, shape), (history) => {
+        if (follow(toy.model as Model, history).length === 0) explained++
+      }),
+      { numRuns: 40 },
+    )
+    expect(explained).toBeGreaterThan(0)
+  })
+
+  it("for a write that was read long before it returned", () => {
+    const reads = times<RegisterInput>(40, (i) => ["r", { _tag: "read" }, 10 * i + 1, 10 * i + 2, 1])
+    const after: readonly OperationSpec<RegisterInput>[] = [
+      ["v", { _tag: "write", value: 2 }, 500, 501],
+      ["r", { _tag: "read" }, 600, 601, 1],
+    ]
+    const write: OperationSpec<RegisterInput> = ["w", { _tag: "write", value: 1 }, 0, 550]
+    expect(follow(register(0) as Model, buildHistory([write, ...reads]))).toEqual([])
+    expect(follow(register(0) as Model, buildHistory([write, ...reads, ...after]))).toEqual([""])
+  })
+
+  it("for several keys, each checked separately", async () => {
+    const one = toys.histories(toys.casRegisters, { operations: 14, minOperations: 7, processes: 4, lies: 2 })
+    let several = 0
+    await fc.assert(
+      fc.property(fc.array(one, { minLength: 2, maxLength: 4 }), (histories) => {
+        const all = histories.flatMap((history, nth) =>
+          history.map((each) => ({ ...each, id: `${nth}${each.id}`, input: { ...each.input, key: `k${nth}` } })),
+        )
+        if (follow(toys.casRegisters.model as Model, all).length > 1) several++
+      }),
+      { numRuns: 200 },
+    )
+    expect(several).toBeGreaterThan(10)
+  })
+})
+
+describe("a monitor", () => {
+  it("does not change reported evidence when an open operation in it returns", () => {
+    const monitor = new LinearizabilityMonitor<unknown, RegisterInput, unknown>(
+      register(0) as Model<unknown, RegisterInput>,
+      expect.unreachable,
+    )
+    monitor.called("w", "a", 0, { _tag: "write", value: 1 })
+    monitor.called("r1", "b", 1, { _tag: "read" })
+    expect(monitor.returned("r1", 2, ok(1))).toBeUndefined()
+    monitor.called("r2", "b", 3, { _tag: "read" })
+    const violation = monitor.returned("r2", 4, ok(0))
+    const before = structuredClone(violation)
+    expect(violation?.anomaly).toBe("stale read")
+    expect(monitor.returned("w", 5, ok(null))).toBeUndefined()
+    expect(violation).toEqual(before)
+  })
+
+  it("gives up on a key that exhausts the budget, and keeps checking the others", () => {
+    const reasons: string[] = []
+    const monitor = new LinearizabilityMonitor(casRegister(0), (reason) => reasons.push(reason), { budget: 1000 })
+    const history = buildHistory<CasRegisterInput>([
+      ...hardCasHistory("x"),
+      ["r", { _tag: "read", key: "y" }, 200, 201, 7],
+    ])
+    const reported = eventsOf(history, true).map(({ at, operation: { id, process, input, outcome }, isReturn }) =>
+      isReturn ? monitor.returned(id, at, outcome) : monitor.called(id, process, at, input as CasRegisterInput),
+    )
+    expect(reasons).toEqual([expect.stringContaining("exhausted its budget")])
+    expect(reported.filter((each) => each !== undefined)).toMatchObject([{ key: "y", anomaly: "thin-air read" }])
+  })
+
+  it("throws on a return without a call", () => {
+    const monitor = new LinearizabilityMonitor(register(), expect.unreachable)
+    expect(() => monitor.returned("r", 1, ok(0))).toThrow(new RangeError("r returned, but was not open"))
+  })
+})

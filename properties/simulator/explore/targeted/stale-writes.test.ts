@@ -1,0 +1,47 @@
+// @module-tag slow
+/** Tests the strategy that lands a paused node's write inside another node's transaction. */
+import { expect, it } from "vitest"
+import { executeBatchRun, targetedRun } from "#explore"
+import { always } from "#kit"
+import { defineNodeSystem } from "#platform/node"
+import { postgres } from "#platform/postgres"
+import { defineScenario, run } from "#run"
+import { outsidePromises } from "#sim"
+import { findPostgres } from "../../../../src/platform/postgres/supervisor.ts"
+
+const lease = defineScenario({
+  system: defineNodeSystem({
+    name: "lease",
+    description: "Two workers compete for a lease.",
+    nodes: {
+      db: postgres({
+        setup:
+          "CREATE TABLE lease AS SELECT '' AS owner, 'epoch'::timestamptz AS ends; CREATE TABLE log (id serial, token int)",
+        watch: {
+          stale: "SELECT late.id FROM log late JOIN log newer ON newer.id < late.id AND newer.token > late.token",
+        },
+      }),
+      worker: { count: 2, program: "../../../support/fixtures/postgres/lease.ts" },
+    },
+    invariants: ({ facts }) => ({
+      fenced: always("The tokens in the log never decrease.", ({ on, check }) =>
+        on(facts("stale"), (rows) => check((rows as readonly unknown[]).length === 0)),
+      ),
+    }),
+  }),
+  storm: { millis: 8000, settleMillis: 1000 },
+})
+
+it.skipIf(findPostgres() === undefined)("finds a write that an uncommitted takeover does not fence off", () =>
+  outsidePromises(() => {
+    // Like `shake`, this runs the script first, because the first run of a process only finds out that promises are needed.
+    run(lease, lease.script(1))
+    // Targeted runs 2, 6, 10 and so on use the strategy.
+    const isFound = Array.from({ length: 20 }, (_, nth) => 4 * nth + 2).some((nth) => {
+      const next = targetedRun(lease, (input) => input, 1, nth)
+      expect(next.how).toBe("late writes from paused nodes")
+      return executeBatchRun(lease, next).verdict === "violated"
+    })
+    expect(isFound).toBe(true)
+  }),
+)

@@ -1,0 +1,63 @@
+// @module-tag slow
+/** The demos in demos/services/postgres: each stored counterexample violates its flawed design and no fix, and runs repeat exactly. */
+import { fileURLToPath } from "node:url"
+import * as Result from "effect/Result"
+import { describe, expect, it } from "vitest"
+import { inputOfRun } from "#explore"
+import type { Design } from "#kit"
+import { type Input, readSaved, run } from "#run"
+import { outsidePromises } from "#sim"
+import { listAppend } from "../../../../demos/services/postgres/list-append/system.ts"
+import { lostUpdate } from "../../../../demos/services/postgres/lost-update/system.ts"
+import { outbox } from "../../../../demos/services/postgres/outbox/system.ts"
+import { writeSkew } from "../../../../demos/services/postgres/write-skew/system.ts"
+import { raceTwoOperations } from "../../../../src/explore/shrink/operations.ts"
+import { Reduction } from "../../../../src/explore/shrink/reduction.ts"
+import { findPostgres } from "../../../../src/platform/postgres/supervisor.ts"
+import { sample } from "../../../support/thorough/scale.ts"
+
+const stored = (name: string): Input => {
+  const file = new URL(`../../../../demos/services/postgres/counterexamples/${name}.json`, import.meta.url)
+  return Result.getOrThrow(readSaved(fileURLToPath(file))).input
+}
+
+describe.skipIf(findPostgres() === undefined)("the Postgres demos", () => {
+  it.each([
+    ["lost-update", lostUpdate, "unique", [{ counter: "for-update" }, { counter: "repeatable-read" }]],
+    ["write-skew", writeSkew, "covered", [{ isolation: "serializable" }]],
+    ["outbox", outbox, "published", [{ progress: "delete" }]],
+    ["list-append-autocommit", listAppend, "read-committed", [{ isolation: "read-committed" }]],
+    ["list-append-read-committed", listAppend, "snapshot-isolation", [{ isolation: "repeatable-read" }]],
+    ["list-append-repeatable-read", listAppend, "serializable", [{ isolation: "serializable" }]],
+  ])("have a counterexample %s that passes with each fix", async (name, scenario, invariant, fixes) => {
+    const input = stored(name)
+    const verdictWith = (design: Design) =>
+      run(scenario, { ...input, design }).invariants.find(({ name }) => name === invariant)?.verdict
+    expect(input.operations.length).toBeLessThanOrEqual(3)
+    expect(await outsidePromises(() => [input.design, ...fixes].map(verdictWith))).toEqual([
+      "violated",
+      ...fixes.map(() => "holds"),
+    ])
+  })
+
+  it("shrink to the two calls that race, without the call that opened a connection", async () => {
+    const input = stored("list-append-autocommit")
+    const { smallest } = await outsidePromises(() => {
+      const reduction = new Reduction(listAppend, input, "read-committed", { maxCandidates: 10, onTry: () => {} })
+      raceTwoOperations(reduction)
+      return reduction
+    })
+    expect([input.operations.length, smallest.operations.length]).toEqual([3, 2])
+  })
+
+  it.each(sample([lostUpdate, writeSkew, outbox, listAppend], 2))(
+    "give 5 random inputs of $name the same digests in opposite orders",
+    async (scenario) => {
+      const inputs = [1, 2, 3, 4, 5].map((nth) => inputOfRun(scenario, 1, nth))
+      const digestsOf = (all: readonly Input[]) => outsidePromises(() => all.map((each) => run(scenario, each).digest))
+      const digests = await digestsOf(inputs)
+      expect(new Set(digests).size).toBe(inputs.length)
+      expect(await digestsOf(inputs.toReversed())).toEqual(digests.toReversed())
+    },
+  )
+})

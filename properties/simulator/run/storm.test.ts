@@ -1,0 +1,298 @@
+/**
+ * Tests the arbitrary for random inputs: generated and shrunk inputs are valid, stay within the fault budget, and keep
+ * their ids and seed.
+ */
+import { isDeepStrictEqual } from "node:util"
+import * as Schema from "effect/Schema"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import {
+  defaultStormOptions,
+  drawValues,
+  faultsOverBudget,
+  Input,
+  normalise,
+  resolve,
+  type Scenario,
+  storm,
+  targetsOf,
+  validateDesignAndSize,
+  withinBudget,
+} from "#run"
+import { scenarios } from "#scenarios"
+import { hashText, strategies } from "#sim"
+import { endOf, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#world"
+import { checkFault } from "../../../src/run/input/fault-syntax.ts"
+import { checked } from "../../support/checked.ts"
+
+const [correct] = scenarios.filter(({ name }) => name === "replication/storm") as [Scenario]
+const [part] = Object.values(correct.parts) as [Scenario["parts"][string]]
+const drawn = drawValues(correct.inputs, { seed: 5, numRuns: 400 })
+const decode = Schema.decodeUnknownSync(Input)
+const isCall = Schema.is(part.system.call)
+
+const classesBeyond = (input: Input): ReadonlySet<string> =>
+  new Set(resolve(correct, input).flatMap((each) => [...faultsOverBudget(each, input.faults, input.calmAt).keys()]))
+
+const ids = (all: readonly { readonly id: string }[]) => all.map(({ id }) => id)
+
+/** Asserts that a generated or shrunk input is valid. */
+const expectRunnable = (input: Input): void => {
+  const plain: unknown = JSON.parse(JSON.stringify(input))
+  expect(isDeepStrictEqual(decode(plain), plain)).toBe(true)
+  expect(validateDesignAndSize(correct, input)).toBeUndefined()
+  const targets = targetsOf(correct, input)
+  expect(input.faults.filter((fault) => checkFault(fault, targets) !== undefined || fault.at >= input.calmAt)).toEqual(
+    [],
+  )
+  expect(input.operations.filter(({ client, call }) => !targets.clients.includes(client) || !isCall(call))).toEqual([])
+  const named = [...ids(input.operations), ...ids(input.faults)]
+  expect(new Set(named).size).toBe(named.length)
+  const cores = part.system.cores({ ...input.size })
+  expect(cores.some((core) => core.every((node) => input.core.includes(node)))).toBe(true)
+  const beyond = classesBeyond(input)
+  expect(beyond).not.toContain("damage")
+  expect(beyond).not.toContain("time")
+}
+
+/** The candidates that fast-check tries while shrinking under a predicate, starting with the generated input. */
+const shrunk = async (
+  inputs: fc.Arbitrary<Input>,
+  seed: number,
+  passes: (input: Input) => boolean,
+  max = 100,
+): Promise<Input[]> => {
+  const tried: Input[] = []
+  await checked(
+    fc.property(inputs, (input) => {
+      tried.push(input)
+      return tried.length > max || (tried.length > 1 && passes(input))
+    }),
+    { seed, numRuns: 1 },
+  )
+  return tried
+}
+
+/** Predicates that steer shrinking: always fail, fail while enough operations or faults remain, and fail at random. */
+const walks: readonly ((input: Input) => boolean)[] = [
+  () => false,
+  ({ operations }) => operations.length < 5,
+  ({ faults }) => faults.length < 2,
+  (input) => (hashText(JSON.stringify(input)) & 1) === 0,
+]
+
+describe("a storm", () => {
+  it("generates valid inputs", () => {
+    for (const input of drawn.slice(0, 200)) expectRunnable(input)
+  })
+
+  it("generates valid inputs for every scenario", { tags: ["slow", "thorough"] }, () => {
+    for (const scenario of scenarios) {
+      for (const input of drawValues(scenario.inputs, { seed: 6, numRuns: 12 })) {
+        expect(decode(input)).toEqual(input)
+        expect(validateDesignAndSize(scenario, input)).toBeUndefined()
+        expect(input.scenario).toBe(scenario.name)
+      }
+    }
+  })
+
+  it("generates every family, every strategy, and every kind except single-message faults and untolerated damage", () => {
+    const damages = Object.values(part.system.tolerates({ nodes: 3 }, {}).damages).flat()
+    const kinds = (Object.keys(faultKinds) as FaultKind[]).filter(
+      (kind) =>
+        !targetsOneMessage(kind) &&
+        kind !== "slow-cpu" &&
+        kind !== "reset" &&
+        (faultShape(kind).class !== "damage" || damages.includes(kind)),
+    )
+    const faults = drawn.flatMap((input) => input.faults)
+    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(kinds))
+    expect(new Set(faults.map(({ kind }) => faultShape(kind).family)).size).toBe(5)
+    expect(new Set(drawn.map(({ strategy }) => strategy))).toEqual(new Set(strategies))
+    expect(faults.length / drawn.length).toBeGreaterThan(4)
+  })
+
+  it("uses both modes: inputs with many faults fall on both sides of the budget", () => {
+    const dense = drawn.filter(({ faults }) => faults.length >= 6)
+    const survivable = dense.filter((input) => classesBeyond(input).size === 0).length
+    expect(survivable / dense.length).toBeGreaterThan(0.15)
+    expect(survivable / dense.length).toBeLessThan(0.85)
+  })
+
+  it("within the budget never makes more nodes unavailable than the design tolerates", () => {
+    const taken = new Set<FaultKind>(["crash", "bounce", "pause", "isolate", "stop", "wipe", "stall", "full", "power"])
+    let hit = 0
+    for (const input of drawn) {
+      if (classesBeyond(input).size > 0) continue
+      const [{ nodes, parameters: size, system, design }] = resolve(correct, input) as [
+        ReturnType<typeof resolve>[number],
+      ]
+      const away = (fault: Fault, at: number) =>
+        taken.has(fault.kind) && fault.at <= at && at <= endOf(fault, input.calmAt)
+          ? nodes.filter(({ id, region }) => id === fault.target || region === fault.target).map(({ id }) => id)
+          : []
+      for (const { at } of input.faults) {
+        const gone = new Set(input.faults.flatMap((fault) => away(fault, at)))
+        hit = Math.max(hit, gone.size)
+        expect(gone.size).toBeLessThanOrEqual(system.tolerates(size, design).absent)
+      }
+    }
+    expect(hit).toBe(2)
+  })
+
+  it("generates slow-cpu faults for systems with CPU work", () => {
+    const parts = { "": { ...part, system: { ...part.system, hasWork: true } } }
+    const faults = drawValues(storm({ name: correct.name, parts }), { seed: 9, numRuns: 100 }).flatMap(
+      (input) => input.faults,
+    )
+    const factors = faults.flatMap(({ kind, value }) => (kind === "slow-cpu" ? [value ?? 0] : []))
+    expect(factors.length).toBeGreaterThan(5)
+    expect(Math.min(...factors)).toBeGreaterThanOrEqual(2)
+  })
+})
+
+describe("the fault budget", () => {
+  /** A system with an unlimited budget, so that its inputs are unfiltered. */
+  const wild = { ...part, system: { ...part.system, tolerates: () => boundless } }
+  const boundless = { absent: 99, damaged: 99, damages: Object.keys(faultKinds) as FaultKind[], drift: 1e9, jump: 1e12 }
+  const excessive = drawValues(storm({ name: correct.name, parts: { "": wild } }), { seed: 8, numRuns: 60 })
+
+  it("drops exactly the faults that exceed it", () => {
+    let dropped = 0
+    for (const input of excessive) {
+      for (const mode of ["survivable", "any-outage"] as const) {
+        const faults = withinBudget(resolve(correct, input), input, mode)
+        const beyond = classesBeyond({ ...input, faults })
+        expect([...beyond].filter((each) => mode === "survivable" || each !== "absence")).toEqual([])
+        expect(input.faults.filter((fault) => faults.includes(fault))).toEqual(faults)
+        expect(withinBudget(resolve(correct, input), { ...input, faults }, mode)).toEqual(faults)
+        dropped += input.faults.length - faults.length
+        if (classesBeyond(input).size === 0) expect(faults).toEqual(input.faults)
+      }
+    }
+    expect(dropped).toBeGreaterThan(100)
+  })
+})
+
+describe("disk damage", () => {
+  it("hits at most one node per run, and only nodes that others can rebuild", () => {
+    const damaged = new Map<string, Set<string>>()
+    for (const name of ["ring/storm", "ring/lost-disk", "queue/storm"]) {
+      const scenario = scenarios.find((each) => each.name === name) as Scenario
+      const hit = new Set<string>()
+      damaged.set(name, hit)
+      for (const { faults } of drawValues(scenario.inputs, { seed: 9, numRuns: 200 })) {
+        const hurt = new Set(
+          faults.flatMap(({ kind, target }) => (faultShape(kind).class === "damage" ? [target] : [])),
+        )
+        expect(hurt.size).toBeLessThanOrEqual(1)
+        for (const node of hurt) hit.add(node)
+      }
+    }
+    const [keepers, brokers] = [
+      ["m1", "m2", "m3"],
+      ["b1", "b2", "b3"],
+    ]
+    const members = ["s1", "s2", "s3"].flatMap((shard) => ["a", "b", "c"].map((each) => `${shard}${each}`))
+    expect([...damaged.values()].map((nodes) => [...nodes].sort())).toEqual([
+      keepers,
+      [...keepers, ...members],
+      brokers,
+    ])
+  })
+})
+
+describe("normalise", () => {
+  it("is idempotent, and drops operations and faults with unknown targets", async () => {
+    const sizes = fc.record({ nodes: fc.constantFrom(3, 4, 5), clients: fc.integer({ min: 1, max: 4 }) })
+    let dropped = 0
+    await fc.assert(
+      fc.property(fc.constantFrom(...drawn), sizes, fc.integer({ min: 1, max: 4_000_000 }), (input, size, calmAt) => {
+        const twice = [...input.operations, ...input.operations.slice(0, 2)]
+        const messy = {
+          ...input,
+          operations: twice,
+          size: { ...input.size, ...size },
+          calmAt,
+          core: input.core.slice(1),
+        }
+        const once = normalise(correct, messy)
+        expect(normalise(correct, once)).toEqual(once)
+        dropped += messy.faults.length - once.faults.length
+        const targets = targetsOf(correct, once)
+        for (const fault of once.faults) expect(checkFault(fault, targets)).toBeUndefined()
+        for (const { client, at } of once.operations) {
+          expect(targets.clients).toContain(client)
+          expect(at).toBeLessThanOrEqual(calmAt)
+        }
+        expect(new Set(ids(once.operations)).size).toBe(once.operations.length)
+        expect(part.system.cores(once.size).some((core) => core.every((node) => once.core.includes(node)))).toBe(true)
+      }),
+    )
+    expect(dropped).toBeGreaterThan(0)
+  })
+
+  it("does not change a generated input", () => {
+    for (const input of drawn.slice(0, 100)) expect(normalise(correct, input)).toEqual(input)
+  })
+})
+
+describe("an input that fast-check has shrunk", () => {
+  it("is valid and keeps its seed", { tags: "slow" }, async () => {
+    let smaller = 0
+    for (const [nth, walk] of walks.entries()) {
+      for (const seed of [nth, nth + 100]) {
+        const [root, ...candidates] = await shrunk(correct.inputs, seed, walk)
+        expect(candidates.length).toBeGreaterThan(4)
+        for (const candidate of candidates) {
+          expectRunnable(candidate)
+          expect(candidate.seed).toBe(root?.seed)
+          if (JSON.stringify(candidate).length < JSON.stringify(root).length) smaller++
+        }
+      }
+    }
+    expect(smaller).toBeGreaterThan(200)
+  })
+
+  it("has no new ids: an id is dropped or kept, never changed", async () => {
+    // Fixed parameters and an unlimited budget ensure that no filtered fault or operation reappears.
+    const tolerant = () => ({ absent: 99, damaged: 99, damages: kinds, drift: 1e9, jump: 1e12 })
+    const kinds = Object.keys(faultKinds) as FaultKind[]
+    const parts = { "": { ...part, system: { ...part.system, tolerates: tolerant } } }
+    const inputs = storm(
+      { name: correct.name, parts },
+      { ...defaultStormOptions, operations: 4, faults: 12, parameters: [] },
+    )
+    const walk = ({ faults }: Input) => faults.length === 0
+    let changed = 0
+    let hit = 0
+    for (const seed of [21, 22, 23, 24, 25, 26]) {
+      const [root, ...candidates] = (await shrunk(inputs, seed, walk)) as [Input, ...Input[]]
+      hit += root.faults.length
+      const before = new Map<string, Input["operations"][number] | Fault>(
+        [...root.operations, ...root.faults].map((each) => [each.id, each]),
+      )
+      for (const { operations, faults } of candidates) {
+        expect(ids([...operations, ...faults]).filter((each) => !before.has(each))).toEqual([])
+        const other = ({ id, kind, target }: Fault) => {
+          const same = before.get(id) as Fault
+          return same.kind !== kind || same.target !== target
+        }
+        expect(faults.filter(other)).toEqual([])
+        changed += [...operations, ...faults].filter(({ id, at }) => at < (before.get(id)?.at ?? 0)).length
+      }
+    }
+    expect(changed).toBeGreaterThan(0)
+    expect(hit).toBeGreaterThan(5)
+  })
+
+  it("is almost empty if every input fails", async () => {
+    const smallest = (await shrunk(correct.inputs, 3, () => false, 500)).at(-1)
+    expect(smallest).toMatchObject({
+      operations: [],
+      faults: [],
+      strategy: "fifo",
+      size: { nodes: 3, clients: 1 },
+    })
+  })
+})

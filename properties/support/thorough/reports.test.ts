@@ -1,0 +1,23 @@
+/** The report of every scenario fits on one page. */
+import { describe, expect, it } from "vitest"
+import { formatReport, formatRun, reportOf } from "#report"
+import { firstViolated, inPart, run } from "#run"
+import { scenarios } from "#scenarios"
+import { effectiveWidth } from "../../commands/report/line-width.ts"
+import { isThorough } from "./scale.ts"
+
+describe.runIf(isThorough)("thoroughly", () => {
+  it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
+    "the report of %s fits on one page",
+    (_, scenario) => {
+      const input = scenario.script(1)
+      const result = run(scenario, input)
+      expect(formatRun(result).length).toBeGreaterThan(5)
+      const broken = firstViolated(result)
+      if (broken === undefined) return
+      const page = formatReport(reportOf({ scenario, input, result, invariant: inPart(broken.part, broken.name) }))
+      expect(page.length).toBeLessThanOrEqual(60)
+      expect(effectiveWidth(page)).toBeLessThanOrEqual(80)
+    },
+  )
+})

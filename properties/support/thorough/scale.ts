@@ -1,0 +1,43 @@
+/**
+ * Scales the tests for `npm run thorough`, which passes its settings from thorough/main.ts in an environment variable.
+ */
+import * as fc from "fast-check"
+import { drawValues } from "../../../src/run/scenario/define.ts"
+
+interface Settings {
+  readonly seed: number
+  /** No test starts after this time, in milliseconds since the Unix epoch. */
+  readonly lastStart: number
+  /** A file starts no more tests after it has run for this many milliseconds. */
+  readonly millisPerFile: number
+}
+
+const given = process.env.SNOWGLOBE_THOROUGH
+export const isThorough = given !== undefined
+
+const unlimited = { seed: 1, lastStart: Number.POSITIVE_INFINITY, millisPerFile: Number.POSITIVE_INFINITY }
+const settings: Settings = given === undefined ? unlimited : JSON.parse(given)
+/** The fast and the slow tests always use seed 1, so a new failure in them comes from a change to the code. */
+export const { seed, millisPerFile } = settings
+
+export const millisLeft = (): number => settings.lastStart - Date.now()
+
+/** The test files that start first in a thorough test, and are never skipped. */
+export const isPriority = (file: string): boolean => /(thorough\/systems|project\/install)\.test\.ts$/.test(file)
+
+/** The number of runs of a property: 10 times as many in a thorough test. */
+export const runs = (baseline: number): number => (isThorough ? 10 * baseline : baseline)
+
+/** Whether a scenario simulates minutes or days, which makes its runs expensive. */
+export const isLong = (name: string): boolean => /^(backup|fleet|monitoring|site)\//.test(name)
+
+/** Whether a scenario belongs to one of the six main systems, which CI checks more closely than the others. */
+export const isMain = (name: string): boolean => /^(replication|ring|dynamo|queue|projection|geodns)\//.test(name)
+
+/** The elements in an order that depends on the seed. */
+export const shuffled = <A>(all: readonly A[]): readonly A[] =>
+  drawValues(fc.shuffledSubarray([...all], { minLength: all.length }), { seed, numRuns: 1 })[0] ?? []
+
+/** One case in `every`, starting with the first. A thorough test gets all cases. */
+export const sample = <A>(all: readonly A[], every: number): readonly A[] =>
+  isThorough ? all : all.filter((_, nth) => nth % every === 0)

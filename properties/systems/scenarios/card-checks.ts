@@ -1,0 +1,112 @@
+/** Checks the card of a scenario against independent reruns. */
+import { expect } from "vitest"
+import { isCorrect, parseDesign } from "#kit"
+import { type Card, type Input, inPart, parseFaults, run, type Scenario, type View } from "#run"
+import { cardInSteps, pinsOf } from "../../../src/report/card/card.ts"
+import { neededFaults } from "../../../src/report/card/cause.ts"
+import { choicesOf, withChange } from "../../../src/report/card/fix.ts"
+import { finish, type Rerunner } from "../../../src/report/card/rerunner.ts"
+import { Canvas } from "../../../src/ui/terminal/canvas.ts"
+import { paintCard } from "../../../src/ui/views/card.ts"
+
+const verdictsOnly = { keep: "nothing", digest: false, metrics: false } as const
+
+/** The script, with the faults that the card adds. */
+const inputOf = (scenario: Scenario): Input => {
+  const script = scenario.script(1)
+  const added = scenario.card?.faults === undefined ? undefined : parseFaults(scenario.card.faults)
+  if (added?._tag === "Failure") throw new Error(added.failure)
+  return added === undefined ? script : { ...script, faults: [...script.faults, ...added.success] }
+}
+
+const isEmpty = (view: View): boolean => {
+  switch (view.kind) {
+    case "chart":
+      return !(view.max > 0) || view.layers.every(({ values }) => values.length === 0)
+    case "lanes":
+      return view.lanes.every(({ spans }) => spans.length === 0)
+    case "logs":
+      return view.rows.every(({ entries }) => entries.length === 0)
+    case "sequence":
+      return view.rows.every(({ from }) => from === undefined)
+    case "ring":
+      return view.points.length === 0
+    case "map":
+      return view.places.length === 0
+  }
+}
+
+const scaleOf = (view: View) => ({
+  kind: view.kind,
+  ...("from" in view && { from: view.from, to: view.to }),
+  ...(view.kind === "chart" && { every: view.every, max: view.max }),
+})
+
+/** The strings and numbers of a card that come from a failed lookup or calculation. */
+const brokenValuesOf = (value: unknown): readonly unknown[] => {
+  if (typeof value === "number") return Number.isFinite(value) ? [] : [value]
+  if (typeof value === "string") return /\b(NaN|undefined|Infinity|null)\b|\[object /.test(value) ? [value] : []
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(brokenValuesOf) : []
+}
+
+const expectWellFormed = (card: Card): void => {
+  const { problem, fix = expect.fail("The card has no right side.") } = card
+  expect(card.question, "the scenario needs an opening question, and a fix that passes").not.toBe("")
+  // The name of a scenario is not computed, and may contain "null".
+  expect(brokenValuesOf({ ...card, scenario: "" })).toEqual([])
+  expect([card.answer, ...[...problem.lines, ...fix.lines].map(({ text }) => text)]).not.toContain("")
+  const steps = problem.lines.flatMap(({ step }) => step ?? [])
+  expect([[1], [1, 2], [1, 2, 3]]).toContainEqual(steps)
+  expect(new Set(problem.views.flatMap(pinsOf).flatMap((step) => step ?? []))).toEqual(new Set(steps))
+  expect([1, 2]).toContain(problem.views.length)
+  expect([...problem.views, ...fix.views].filter(isEmpty)).toEqual([])
+  expect(fix.views.map(scaleOf)).toEqual(problem.views.map(scaleOf))
+}
+
+const expectNothingCut = (card: Card): void => {
+  const cut = {
+    "80×24, left": paintCard(Canvas.withColours(80, 24, "none"), card, "problem"),
+    "80×24, right": paintCard(Canvas.withColours(80, 24, "none"), card, "fix"),
+    "120×40": paintCard(Canvas.withColours(120, 40, "none"), card),
+  }
+  expect(Object.entries(cut).filter(([, texts]) => texts.length > 0)).toEqual([])
+}
+
+const expectFixPasses = (scenario: Scenario, input: Input, setting: string): void => {
+  const change = parseDesign(setting)
+  expect(run(scenario, withChange(scenario, input, change), verdictsOnly).verdict).toBe("holds")
+  const flawed = choicesOf(scenario, input).filter(({ name, values }) => {
+    const declaration = values[change[name] ?? ""]
+    return declaration !== undefined && !isCorrect(declaration)
+  })
+  expect(flawed.map(({ name }) => name)).toEqual([])
+}
+
+/** Views see only the faults that `neededFaults` keeps. The violation must disappear without any one of them. */
+const expectFaultsAreNeeded = (rerunner: Rerunner, input: Input, invariant: string): void => {
+  const { scenario } = rerunner
+  const { kept, isMinimal } = finish(neededFaults(rerunner, input, invariant))
+  expect(isMinimal).toBe(true)
+  for (const fault of kept) {
+    const without = { ...input, faults: kept.filter((each) => each !== fault) }
+    expect(run(scenario, without, { ...verdictsOnly, only: invariant }).verdict).not.toBe("violated")
+  }
+}
+
+/** Computes the card of the rerunner's scenario, and checks that it is complete, and has a true cause and a correct fix. */
+export const expectTrueCard = (rerunner: Rerunner): void => {
+  const { scenario } = rerunner
+  const input = inputOf(scenario)
+  // The card reuses the rerunner's runs. The checks of its fix and its cause make their own.
+  const result = finish(rerunner.traced(input)) ?? expect.fail("The run did not finish.")
+  const card = finish(cardInSteps(result, { isStrict: true }, rerunner)) ?? expect.fail("There is no card.")
+  expectWellFormed(card)
+  expectNothingCut(card)
+  if (scenario.expects === "holds") return
+  const violated = result.invariants
+    .filter(({ part, name, verdict }) => verdict === "violated" && scenario.about.includes(inPart(part, name)))
+    .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))
+  const { part, name } = violated[0] ?? expect.fail("The script does not violate what the scenario is about.")
+  expectFixPasses(scenario, input, card.fix?.setting ?? "")
+  expectFaultsAreNeeded(rerunner, input, inPart(part, name))
+}
