@@ -9,7 +9,7 @@ import { type Input, type RunResult, run, type Scenario } from "#run"
 import { inBatch, withStackTraces } from "#sim"
 import { type BatchOptions, inputOfBatch, runOfBatch } from "./batch.ts"
 import { NotViolated } from "./shrink/reduction.ts"
-import { type Counterexample, shrink } from "./shrink/shrink.ts"
+import { type Counterexample, type ShrinkOptions, shrink } from "./shrink/shrink.ts"
 import {
   distinct,
   type SweepFinding,
@@ -89,13 +89,13 @@ export const shrinkFound = (
   scenario: Scenario,
   options: BatchOptions,
   { run: nth, invariant, reason }: ViolationFinding,
-  onTry: () => void = () => {},
+  observers: Pick<ShrinkOptions, "onTry" | "onStep"> = {},
 ): ViolationFound => {
   return inBatch(() => {
     const { input: drawnFrom, how } = runOfBatch(scenario, options, nth)
     const found = { invariant, reason, run: nth, input: drawnFrom, drawnFrom, how, shrinks: 0, tried: 0 }
     try {
-      const { input, steps, tried, otherwise } = shrink(scenario, drawnFrom, invariant, { onTry })
+      const { input, steps, tried, otherwise } = shrink(scenario, drawnFrom, invariant, observers)
       return { ...found, input, shrinks: steps, tried, ...(otherwise && { otherwise }) }
     } catch (error) {
       // The run does not repeat. The caller reports that when it replays the input.
@@ -160,7 +160,7 @@ export const shake = (scenario: Scenario, options: ShakeOptions): ShakeResult =>
   onProgress?.({ runs: tally.runs, shrinks: 0 })
   let shrinks = 0
   const violations = toShrink(findings).map((each) =>
-    shrinkFound(scenario, options, each, () => onProgress?.({ runs: tally.runs, shrinks: ++shrinks })),
+    shrinkFound(scenario, options, each, { onTry: () => onProgress?.({ runs: tally.runs, shrinks: ++shrinks }) }),
   )
   return toShakeResult(scenario, options, tally, findings, violations)
 }

@@ -60,7 +60,8 @@ const execute = (
   }
   const { found } = task
   alive(found.run)
-  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, () => throttledAlive(found.run)) }
+  const onTry = () => throttledAlive(found.run)
+  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, { onTry }) }
 }
 
 /** Loads a worker's files, and returns the function that executes its tasks. That function calls `alive` for each heartbeat. */

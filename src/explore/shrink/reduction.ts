@@ -28,10 +28,20 @@ interface Violated {
   readonly reason: string
 }
 
+/** An input that shrinking has accepted. It violates the invariant for the same reason as the original input. */
+export interface ShrinkStep {
+  readonly input: Input
+  /** The explanation of its violation, and the time of that violation in microseconds. */
+  readonly because: string
+  readonly violatedAt: number
+}
+
 export interface ShrinkBudget {
   /** The maximum number of candidates to run. */
   readonly maxCandidates: number
   readonly onTry: () => void
+  /** Called with the original input, and then with each step. The last step is the result, unless the reason may change. */
+  readonly onStep?: ((step: ShrinkStep) => void) | undefined
 }
 
 /** The input to shrink does not violate the invariant. */
@@ -48,7 +58,7 @@ export class Reduction {
   tried = 0
   /** The reason of the original violation, and the smallest input so far with that reason. */
   readonly #reason: string
-  #smallestWithSameReason: Input
+  #lastStep: ShrinkStep
   readonly #isStrict: boolean
   #smallest: Input
   #violated: Violated
@@ -56,23 +66,24 @@ export class Reduction {
   #maxCandidates: number
   readonly #seen = new Set<string>()
   readonly #onTry: () => void
+  #onStep: ShrinkBudget["onStep"]
 
   /** Throws unless `input` violates the invariant. If `isStrict`, candidates must violate it for the same reason. */
   constructor(
     scenario: Scenario,
     input: Input,
     invariant: string,
-    { maxCandidates, onTry }: ShrinkBudget,
+    { maxCandidates, onTry, onStep }: ShrinkBudget,
     isStrict = false,
   ) {
     this.scenario = scenario
     this.invariant = invariant
     this.parameters = new Set(variedIn(scenario, inputOfRun(scenario, 0, 1)))
     this.#smallest = input
-    this.#smallestWithSameReason = input
     this.#isStrict = isStrict
     this.#maxCandidates = maxCandidates
     this.#onTry = onTry
+    this.#onStep = onStep
     const result = this.#run(input, {})
     const violated = this.#violationIn(result)
     if (violated === undefined) throw new NotViolated(`The input does not break ${invariant}.`)
@@ -80,11 +91,12 @@ export class Reduction {
     this.#reason = violated.reason
     this.#events = result.events
     this.#seen.add(JSON.stringify(input))
+    this.#lastStep = this.#reportStep()
   }
 
   /** The smallest input so far that violates the invariant for the original reason. */
   get smallestWithSameReason(): Input {
-    return this.#smallestWithSameReason
+    return this.#lastStep.input
   }
 
   /** The explanation of the violation in the smallest input. */
@@ -124,11 +136,11 @@ export class Reduction {
     const result = this.#run(input, { budget: Math.max(minEventBudget, this.#events * eventBudgetFactor) })
     const violated = this.#violationIn(result)
     if (violated === undefined || (this.#isStrict && violated.reason !== this.#reason)) return false
-    if (violated.reason === this.#reason) this.#smallestWithSameReason = input
     this.#smallest = input
     this.#violated = violated
     this.#events = result.events
     this.steps++
+    if (violated.reason === this.#reason) this.#lastStep = this.#reportStep()
     return true
   }
 
@@ -154,9 +166,24 @@ export class Reduction {
     }
   }
 
+  /** Runs a search that passes through larger inputs, and reports only where it ends. */
+  asOneStep(search: () => void): void {
+    const onStep = this.#onStep
+    this.#onStep = undefined
+    search()
+    this.#onStep = onStep
+    onStep?.(this.#lastStep)
+  }
+
   /** Whether the budget allows another candidate. */
   get hasBudget(): boolean {
     return this.tried < this.#maxCandidates
+  }
+
+  #reportStep(): ShrinkStep {
+    const step = { input: this.#smallest, because: this.because, violatedAt: this.violatedAt }
+    this.#onStep?.(step)
+    return step
   }
 
   #run(input: Input, options: RunOptions): RunResult {

@@ -90,10 +90,12 @@ const linesOf = ({ faults, operations }: Input): number => faults.length + opera
 const retryOperationsFirst = (reduction: Reduction, input: Input): void => {
   const first = reduction.smallest
   if (linesOf(first) <= fewLines || first.faults.length === input.faults.length || !reduction.hasBudget) return
-  reduction.tryCandidate(input, "whatever it takes")
-  runToFixpoint(reduction, [truncateAtViolation, useActualCallTimes, (each) => removeUnneeded(each, "operations")])
-  runToFixpoint(reduction, removalPasses)
-  if (linesOf(reduction.smallest) >= linesOf(first)) reduction.tryCandidate(first, "whatever it takes")
+  reduction.asOneStep(() => {
+    reduction.tryCandidate(input, "whatever it takes")
+    runToFixpoint(reduction, [truncateAtViolation, useActualCallTimes, (each) => removeUnneeded(each, "operations")])
+    runToFixpoint(reduction, removalPasses)
+    if (linesOf(reduction.smallest) >= linesOf(first)) reduction.tryCandidate(first, "whatever it takes")
+  })
 }
 
 /** Applies all passes within a budget of `max` candidates. */
@@ -117,8 +119,8 @@ const reduce = (reduction: Reduction, max: number, input: Input): void => {
  * const { input } = shrink(scenarioOf(system), failingInput, "linearizable")
  */
 export const shrink = (scenario: Scenario, input: Input, invariant: string, options: ShrinkOptions = {}): Shrunk => {
-  const { maxCandidates = defaultMaxCandidates, onTry = () => {}, anyReason = false } = options
-  const budget = { maxCandidates, onTry }
+  const { maxCandidates = defaultMaxCandidates, onTry = () => {}, onStep, anyReason = false } = options
+  const budget = { maxCandidates, onTry, onStep }
   const first = new Reduction(scenario, input, invariant, budget)
   reduce(first, maxCandidates, input)
   const { smallest, because, steps, tried } = first

@@ -20,8 +20,8 @@ import { scenarios } from "#scenarios"
 import { oneNode } from "../../../../demos/register.ts"
 import { alignLateMessages, mergeDelays } from "../../../../src/explore/shrink/delays.ts"
 import { replaceRatesWithMessages } from "../../../../src/explore/shrink/faults.ts"
-import { Reduction } from "../../../../src/explore/shrink/reduction.ts"
-import { shrink } from "../../../../src/explore/shrink/shrink.ts"
+import { Reduction, type ShrinkStep } from "../../../../src/explore/shrink/reduction.ts"
+import { type ShrinkOptions, shrink } from "../../../../src/explore/shrink/shrink.ts"
 import { roundTimes } from "../../../../src/explore/shrink/times.ts"
 
 const register = scenarioOf(oneNode)
@@ -35,7 +35,7 @@ const faultsOf = (text: string): Input["faults"] => {
 }
 
 /** Shrinks an input for the first invariant that it violates. */
-const shrunk = (scenario: Scenario, input: Input, more: { readonly maxCandidates?: number } = {}) => {
+const shrunk = (scenario: Scenario, input: Input, more: ShrinkOptions = {}) => {
   const broken = firstViolated(run(scenario, input))
   if (broken === undefined) throw new Error("Nothing is broken.")
   return shrink(scenario, input, inPart(broken.part, broken.name), more)
@@ -71,6 +71,15 @@ describe("shrinking", () => {
     expect(["crash", "bounce"]).toContain(input.faults[0]?.kind)
     expect(steps).toBeGreaterThan(0)
     expect(tried).toBeGreaterThanOrEqual(steps)
+  })
+
+  it("reports its steps, from the original input to the result, and each of them fails as reported", () => {
+    const many = stormy("crash:server@700+200,isolate:server@2s+200", 100, 300, 500, 1500, 1700)
+    const steps: ShrinkStep[] = []
+    const { input } = shrunk(register, many, { onStep: (step) => steps.push(step) })
+    expect([steps[0]?.input, steps.at(-1)?.input]).toEqual([many, input])
+    for (const { input, because, violatedAt } of steps)
+      expect(firstViolated(run(register, input))?.violation).toMatchObject({ because, at: violatedAt })
   })
 
   it("keeps ids and the seed, which key the random draws", () => {
