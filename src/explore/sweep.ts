@@ -3,12 +3,13 @@
  * order and in several processes, and their results add up to the same total.
  */
 import * as Schema from "effect/Schema"
-import type { Margin } from "#consistency"
+import type { Margin, Verdict } from "#consistency"
 import { DefinitionError } from "#kit"
 import {
   builtInInvariants,
   endedWithoutVerdict,
   firstViolated,
+  type Input,
   type InvariantResult,
   inPart,
   type RunOptions,
@@ -360,11 +361,31 @@ export const checkOneRun = (
   return { tally: tallyOf(result), findings: first === undefined ? [] : [found(first)] }
 }
 
+/** A finished run of a batch. */
+export interface CheckedRun {
+  readonly run: number
+  readonly input: Input
+  /** Where the run's faults came from, such as "random faults". */
+  readonly how: string
+  readonly verdict: Verdict | "error"
+  /** For each invariant, 1 if the run checked it, and otherwise 0. */
+  readonly exercised: Tally["exercised"]
+  /** The invariant that was violated first, if any. */
+  readonly violated?: string
+}
+
+const outcomeOf = ({ tally: { exercised, verdicts }, findings: [finding] }: SweepResult) =>
+  finding?._tag === "violation"
+    ? ({ exercised, verdict: "violated", violated: finding.invariant } as const)
+    : ({ exercised, verdict: finding ? "error" : verdicts.holds > 0 ? "holds" : "unknown" } as const)
+
 export interface SweepOptions extends BatchOptions {
   /** Continues after a finding. */
   readonly keepGoing?: boolean
   /** Called before each run. Returning false skips the remaining runs. */
   readonly onRun?: (run: number, so: Tally) => boolean
+  /** Called after each run. */
+  readonly onChecked?: ((run: CheckedRun) => void) | undefined
 }
 
 /**
@@ -372,7 +393,7 @@ export interface SweepOptions extends BatchOptions {
  * set.
  */
 export const sweep = (scenario: Scenario, options: SweepOptions, from: number, to: number): SweepResult => {
-  const { keepGoing = false, onRun } = options
+  const { keepGoing = false, onRun, onChecked } = options
   const findings: SweepFinding[] = []
   let tally = emptyTally
   inBatch(() => {
@@ -386,6 +407,7 @@ export const sweep = (scenario: Scenario, options: SweepOptions, from: number, t
       const one = checkOneRun(scenario, next, nth, options.invariant)
       tally = addTallies(tally, { ...one.tally, steps: Object.fromEntries(triggers) })
       findings.push(...one.findings)
+      onChecked?.({ run: nth, input: next.input, how: next.how, ...outcomeOf(one) })
     }
   })
   return { tally, findings }

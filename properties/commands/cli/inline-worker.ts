@@ -22,7 +22,9 @@ export const startInlineWorker = (setup: WorkerSetup, listener: Listener): Worke
     setImmediate(deliver, structuredClone(message))
     return true
   }
-  const executor = loading.then(() => taskExecutor(structuredClone(setup), (run) => respond({ _tag: "alive", run })))
+  const executor = loading.then(() =>
+    taskExecutor(structuredClone(setup), (run, event) => respond({ _tag: "alive", run, event })),
+  )
   loading = executor.catch((error: unknown) => lose(String(error)))
   const worker: Worker = {
     task: undefined,

@@ -21,6 +21,7 @@ import {
   type Batch,
   type FromWorker,
   type Listener,
+  type SearchEvent,
   type Task,
   type Worker,
   WorkerProcess,
@@ -113,9 +114,9 @@ const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }
     return Effect.ensuring(finished, Effect.sync(stop))
   })
 
-/** Runs a pool until it finishes or a signal arrives. Succeeds with true after a signal. */
-const untilInterrupted = (pool: Effect.Effect<void>): Effect.Effect<boolean> =>
-  Effect.raceFirst(Effect.as(pool, false), Effect.as(awaitSignal, true))
+/** Runs a pool until it finishes, a signal arrives or `stop` completes. Succeeds with false if the pool has finished. */
+const untilInterrupted = (pool: Effect.Effect<void>, stop: Effect.Effect<void> = Effect.never) =>
+  Effect.raceFirst(Effect.as(pool, false), Effect.as(Effect.raceFirst(awaitSignal, stop), true))
 
 export interface Progress {
   readonly tally: Tally
@@ -141,6 +142,8 @@ export interface PoolShakeOptions {
   /** How long a run may take before its process is killed, in real milliseconds. */
   readonly watchdogMillis: number
   readonly onProgress: (progress: Progress) => void
+  /** The terminal UI that shows the search. It receives runs in any order, and `stop` interrupts the search as a signal does. */
+  readonly viewer?: { readonly onEvent: (event: SearchEvent) => void; readonly stop: Effect.Effect<void> }
 }
 
 /** The result of a search, and whether a signal interrupted it. */
@@ -220,6 +223,7 @@ class ShakeScheduler implements Scheduler {
   onMessage(task: Task, message: FromWorker): void {
     if (message._tag === "shrunk") this.#violations.push(message.violation)
     else if (message._tag === "repeated") this.isRepeatable = message.isSame
+    else if (message._tag === "alive" && message.event !== undefined) this.#options.viewer?.onEvent(message.event)
     else if (message._tag === "alive" && task._tag === "shrink") {
       this.#shrinks++
       this.#reportProgress()
@@ -272,10 +276,11 @@ export const shakeInPool = Effect.fnUntraced(function* (
   scenario: Scenario,
   options: PoolShakeOptions,
 ): Effect.fn.Return<ShakeOutcome> {
-  const { load, batch, watchdogMillis } = options
+  const { load, batch, watchdogMillis, viewer } = options
   const scheduler = new ShakeScheduler(scenario, options)
   const isInterrupted = yield* untilInterrupted(
-    runPool(scheduler, { setup: { load, batch }, initialWorkers: 1, watchdogMillis }),
+    runPool(scheduler, { setup: { load, batch, isWatched: viewer !== undefined }, initialWorkers: 1, watchdogMillis }),
+    viewer?.stop,
   )
   return { result: scheduler.result(), isInterrupted, isRepeatable: scheduler.isRepeatable }
 })

@@ -1,10 +1,19 @@
 /** Executes the tasks of a worker. */
 import * as Result from "effect/Result"
-import { checkVariant, determinismCheck, inputOfBatch, scriptsOfVariant, shrinkFound, sweep } from "#explore"
+import {
+  type CheckedRun,
+  checkVariant,
+  determinismCheck,
+  inputOfBatch,
+  type ShrinkStep,
+  scriptsOfVariant,
+  shrinkFound,
+  sweep,
+} from "#explore"
 import { DefinitionError } from "#kit"
 import { run, type Scenario, withParameters } from "#run"
 import { loadScenarios } from "../load/catalogue.ts"
-import type { Batch, FromWorker, Task, WorkerSetup } from "./worker-process.ts"
+import type { Batch, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"
 
 /** The minimum time between throttled heartbeats, in milliseconds. A heartbeat for each shrink candidate would cost more than running it. */
 const heartbeatMillis = 20
@@ -12,14 +21,15 @@ const heartbeatMillis = 20
 /** For each batch, checks that the scripted run gives the same trace as it did before the worker ran anything else. */
 const repeats = new WeakMap<Batch, () => boolean>()
 
+type Heartbeat = (run: number, event?: SearchEvent) => boolean
+
 /** Executes a task and returns the response. */
 const execute = (
   task: Task,
   scenarios: readonly Scenario[],
   named: (name: string | undefined) => Scenario,
-  batch: Batch | undefined,
-  isLoaded: boolean,
-  alive: (run: number) => boolean,
+  { batch, load, isWatched }: WorkerSetup,
+  alive: Heartbeat,
 ): FromWorker => {
   let sentAt = performance.now()
   const throttledAlive = (run: number): void => {
@@ -54,21 +64,22 @@ const execute = (
   if (task._tag === "repeat") return { _tag: "repeated", isSame: repeats.get(batch as Batch)?.() ?? true }
   if (task._tag === "sweep") {
     alive(task.from)
-    if (isLoaded && !repeats.has(batch as Batch))
+    if (load.length > 0 && !repeats.has(batch as Batch))
       repeats.set(batch as Batch, determinismCheck(scenario, inputOfBatch(scenario, batch as Batch, 0)))
-    return { _tag: "swept", swept: sweep(scenario, { ...(batch as Batch), onRun: alive }, task.from, task.to) }
+    const onChecked = isWatched ? (checked: CheckedRun) => alive(checked.run, { checked }) : undefined
+    const options = { ...(batch as Batch), onRun: (run: number) => alive(run), onChecked }
+    return { _tag: "swept", swept: sweep(scenario, options, task.from, task.to) }
   }
   const { found } = task
   alive(found.run)
   const onTry = () => throttledAlive(found.run)
-  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, { onTry }) }
+  const onStep = (step: ShrinkStep) => alive(found.run, { step })
+  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, { onTry, onStep }) }
 }
 
 /** Loads a worker's files, and returns the function that executes its tasks. That function calls `alive` for each heartbeat. */
-export const taskExecutor = async (
-  { load, batch }: WorkerSetup,
-  alive: (run: number) => boolean,
-): Promise<(task: Task) => FromWorker> => {
+export const taskExecutor = async (setup: WorkerSetup, alive: Heartbeat): Promise<(task: Task) => FromWorker> => {
+  const { load, batch } = setup
   const scenarios = await loadScenarios(load)
   const original = (name: string | undefined): Scenario => {
     const scenario = scenarios.find((each) => each.name === name)
@@ -81,7 +92,7 @@ export const taskExecutor = async (
     batchScenario && name === batchScenario.name ? batchScenario : original(name)
   return (task) => {
     try {
-      return execute(task, scenarios, named, batch, load.length > 0, alive)
+      return execute(task, scenarios, named, setup, alive)
     } catch (error) {
       if (!(error instanceof DefinitionError)) throw error
       return { _tag: "mistaken", line: error.message }
