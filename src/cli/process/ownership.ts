@@ -101,8 +101,9 @@ export const ownProcess = ({ isWorker }: { readonly isWorker: boolean }): void =
     }
   })
   for (const stream of [process.stdout, process.stderr]) {
-    // After the reader has left, as `head` does, the exit code is still the verdict.
-    stream.on("error", (error: NodeJS.ErrnoException) => error.code === "EPIPE" || exitAfterBug(error))
+    // After the reader has left, as `head` does, or the terminal has hung up, the exit code is still the verdict.
+    const isGone = (code?: string) => code === "EPIPE" || (code === "EIO" && stream.isTTY)
+    stream.on("error", (error: NodeJS.ErrnoException) => isGone(error.code) || exitAfterBug(error))
   }
 }
 
