@@ -58,10 +58,10 @@ const shakeRuns = (name: string, runs: number): Workload => {
  */
 export const runLimits: Readonly<Record<string, number>> = {
   "replication/storm": 420_000,
-  "ring/storm": 800_000,
+  "ring/storm": 980_000,
   "dynamo/storm": 500_000,
-  "queue/storm": 850_000,
-  "projection/storm": 820_000,
+  "queue/storm": 700_000,
+  "projection/storm": 610_000,
   "geodns/storm": 1_000_000,
 }
 
@@ -83,18 +83,18 @@ const systems: Group = async (effort) => {
 export const groups: Readonly<Record<string, Group>> = {
   timers: kernelAgainst("a wake-up", sleepersOnKernel, [
     [rawHeap, 21],
-    [sleepersOnBareEffect, 1.5],
-    [sleepersOnTestClock, 0.16],
+    [sleepersOnBareEffect, 1.7],
+    [sleepersOnTestClock, 0.2],
   ]),
   messages: kernelAgainst("a delivery", ringOnKernel, [
-    [rawHeap, 47],
-    [ringOnBareEffect, 4.2],
-    [ringOnTestClock, 0.04],
+    [rawHeap, 53],
+    [ringOnBareEffect, 5.5],
+    [ringOnTestClock, 0.09],
   ]),
   calls: kernelAgainst("a call with a timeout", callsOnKernel, [
-    [rawHeap, 110],
-    [callsOnBareEffect, 3.9],
-    [callsOnTestClock, 0.045],
+    [rawHeap, 127],
+    [callsOnBareEffect, 4.3],
+    [callsOnTestClock, 0.083],
   ]),
   systems,
 }
