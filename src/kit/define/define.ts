@@ -152,6 +152,7 @@ const fields: Readonly<Record<keyof SystemSpec<string, Designs, string, Rpc.Any>
   weights: "optional",
   hasWork: "optional",
   usesTcp: "optional",
+  board: "optional",
   state: "optional",
   leads: "optional",
   turningPoints: "optional",
@@ -204,6 +205,7 @@ export const defineSystem = <
   const expect = expectIn(name ?? "defineSystem")
   expectFields(spec, expect)
   expect(kebabCase.test(name), "the name must be in kebab case, such as my-counter")
+  expect(typeof (spec.board ?? expect) === "function", "board must be a function that returns { draw }")
   expectKnown(expect, "disk", spec.disk ?? "posix", diskModels)
   const invariants: Readonly<Record<string, InvariantSpec>> = spec.invariants
   const names = Object.keys(invariants)
@@ -299,6 +301,7 @@ export const defineSystem = <
       counters: spec.counters ?? {},
       map: spec.map,
     }),
+    board: spec.board,
     format: formatterOf(ownLabels),
     mayHaveLeader: quorum !== undefined || [...wires.values()].some(redirects),
     ...(turningPoints && { isTurningPoint: factMatcher(turningPoints) }),

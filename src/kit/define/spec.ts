@@ -9,6 +9,7 @@ import type { DiskModel, FaultKind } from "#world"
 import type { Events } from "../invariants/events.ts"
 import type { InvariantSpec } from "../invariants/invariant.ts"
 import type { Neighbours } from "../rpc/neighbour.ts"
+import type { BoardSpec } from "../view/board.ts"
 import type { Labels } from "../view/labels.ts"
 import type { ComputedMetrics, MetricsByName } from "../view/metrics.ts"
 import type { StateViews } from "../view/state.ts"
@@ -236,6 +237,11 @@ export interface SystemSpec<Parameters extends string, D extends Designs, Roles 
   readonly hasWork?: boolean
   /** Whether nodes use simulated TCP connections. If so, random runs also reset them. `defineNodeSystem` sets it. */
   readonly usesTcp?: boolean
+  /**
+   * The live picture of the system: a function that subscribes to events like an invariant, and returns `{ draw }`. `draw` describes the
+   * present moment as a tally and columns of boxes. Default: a column for each role, with each node's `state`, and a tally of calls.
+   */
+  readonly board?: BoardSpec
   /** Views of node state that the storage helpers do not report automatically. */
   readonly state?: StateViews
   /**

@@ -11,6 +11,7 @@ import type { Arbitrary } from "fast-check"
 import type { Invariant, Outcome, Returned } from "#consistency"
 import type { DiskModel, Entry, Facts, FaultKind, Network, Processor } from "#world"
 import type { Neighbours } from "../rpc/neighbour.ts"
+import type { BoardSpec } from "../view/board.ts"
 import type { Shape } from "../view/state.ts"
 
 /** The services that every node and client can use. */
@@ -352,6 +353,8 @@ export interface System<Call = unknown, Session = unknown> {
   }) => MetricsCollector
   /** The view model for the terminal UI, with each node's state and the leader. */
   readonly picture?: (context: PictureContext) => Picture
+  /** The live picture of the system, if it has one of its own. */
+  readonly board?: BoardSpec | undefined
   /** Formats a message, call, fact or response (an `ok` outcome, with its call) as a short label. */
   readonly format: (value: unknown, call?: unknown, size?: ParameterValues) => string
   /** Whether a fact gets its own line in the summary of a run. If undefined, no fact does. */

@@ -12,6 +12,7 @@ import * as replicas from "./invariants/replicas.ts"
 import { coveredWritesArePresent, dotsAreUnique, siblingsAreConcurrent } from "./invariants/versions.ts"
 import { Calls, NodeRpcs } from "./messages.ts"
 import { nodeProgram } from "./node.ts"
+import { board } from "./view/board.ts"
 import { allLabels } from "./view/labels.ts"
 import { state } from "./view/state.ts"
 
@@ -51,6 +52,7 @@ export const dynamo = defineSystem({
     "members-agree": membersAgree,
     available: callsSucceed,
   },
+  board,
   state,
   labels: allLabels,
   counters: { "Acknowledged writes": successes(Calls, "put", "delete"), Reads: successes(Calls, "get") },

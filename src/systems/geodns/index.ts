@@ -15,6 +15,7 @@ import { orderInvariants } from "./invariants/orders.ts"
 import { availability, trafficInvariants } from "./invariants/traffic.ts"
 import { type DocumentKind, Site } from "./messages.ts"
 import { nameServer, provider, region } from "./nodes.ts"
+import { board } from "./view/board.ts"
 import { formatDocument, geodnsLabels } from "./view/labels.ts"
 import { GeodnsMap } from "./view/map.ts"
 import { metrics } from "./view/metrics.ts"
@@ -72,6 +73,7 @@ export const geodns = defineSystem({
     },
   },
   invariants: { ...trafficInvariants, ...dnsInvariants, ...orderInvariants, ...documentInvariants, ...availability },
+  board,
   leads: leadership,
   state: {
     documents: keyValueList(facts(Updated).map(({ key, value }) => ({ [key]: formatDocument(value) }))),

@@ -1,5 +1,5 @@
 /** What the invariants observe: the writes that clients send, and the values on each disk. */
-import { type At, facts, merge, stored, successes, type Watch } from "#kit"
+import { type At, facts, kept, merge, type Observer, stored, successes } from "#kit"
 import { Writing } from "../facts.ts"
 import { Calls, HintsFile, RowsFile } from "../messages.ts"
 import { emptyRow, type Row, valuesOf } from "../versions.ts"
@@ -25,22 +25,25 @@ export const formatWrite = ({ key, value }: Pick<Write, "key" | "value">): strin
 
 /** The history of all writes. Create it before other subscriptions, so that it sees each event first. */
 export class Writes {
-  readonly byValue = new Map<number, Write>()
+  readonly byValue: Map<number, Write>
   /** The acknowledged values that are not obsolete. */
-  readonly #current = new Set<Write>()
+  readonly #current: Set<Write>
 
-  constructor({ on }: Pick<Watch, "on">) {
-    const byOperation = new Map<string, Write>()
+  constructor(observer: Observer) {
+    const { on } = observer
+    this.byValue = kept(observer, new Map())
+    this.#current = kept(observer, new Set())
+    /** The write of each client's current operation. */
+    const byClient = kept(observer, new Map<string, Write>())
     on(facts(Writing), ({ key, value, replaces: values }, sent) => {
       const replaces = values.flatMap((each) => this.byValue.get(each) ?? [])
       const write: Write = { key, value, sent, replaces, replacedBy: [] }
       for (const earlier of replaces) earlier.replacedBy.push(write)
       if (value !== null) this.byValue.set(value, write)
-      byOperation.set(sent.operation, write)
+      byClient.set(sent.node, write)
     })
-    on(successes(Calls, "put", "delete"), ({ id }, at) => {
-      const write = byOperation.get(id) as Write
-      byOperation.delete(id)
+    on(successes(Calls, "put", "delete"), (_, at) => {
+      const write = byClient.get(at.node) as Write
       write.acknowledged = at
       if (write.value !== null && write.obsoletedBy === undefined) this.#current.add(write)
       this.#obsolete(write.replaces, write)
@@ -79,9 +82,9 @@ export const copies = merge(
 )
 
 /** Returns the latest copies on all disks, by key and then by place. */
-export const watchDisks = ({ on }: Pick<Watch, "on">): ReadonlyMap<string, ReadonlyMap<string, Copy>> => {
-  const disks = new Map<string, Map<string, Copy>>()
-  on(copies, (copy, { node }) => {
+export const watchDisks = (observer: Observer): ReadonlyMap<string, ReadonlyMap<string, Copy>> => {
+  const disks = kept(observer, new Map<string, Map<string, Copy>>())
+  observer.on(copies, (copy, { node }) => {
     disks.set(copy.key, (disks.get(copy.key) ?? new Map<string, Copy>()).set(`${node} ${copy.owner}`, copy))
   })
   return disks

@@ -23,52 +23,53 @@ interface Payment {
   name?: string
 }
 
+/** A board copies this class, so it has no `#private` fields. */
 export class Tables {
-  readonly #users = new Map<string, string>()
-  readonly #payments = new Map<string, Payment>()
-  readonly #parked = new Map<string, string>()
+  private readonly users = new Map<string, string>()
+  private readonly payments = new Map<string, Payment>()
+  private readonly parked = new Map<string, string>()
 
   /** Applies the next event, and returns the rows of the view that it affects. */
   apply(event: Event): Changes {
     const { position, stream, at, body } = event
     if (body._tag === "named") {
-      this.#users.set(stream, body.name)
-      const theirs = [...this.#payments.keys()].filter((payment) => payerOf(payment) === stream)
-      return this.#rows([stream, ...theirs.filter((payment) => this.#payments.get(payment)?.name === undefined)])
+      this.users.set(stream, body.name)
+      const theirs = [...this.payments.keys()].filter((payment) => payerOf(payment) === stream)
+      return this.rows([stream, ...theirs.filter((payment) => this.payments.get(payment)?.name === undefined)])
     }
     if (!isPayment(stream)) return {}
     if (body._tag === "added" && body.version === 2 && body.currency !== "EUR") {
-      this.#parked.set(`parked/${position}`, body.currency)
-      return this.#rows([`parked/${position}`])
+      this.parked.set(`parked/${position}`, body.currency)
+      return this.rows([`parked/${position}`])
     }
-    const payment = this.#payments.get(stream) ?? { amounts: [], receipt: position, gone: 0, paid: undefined, at }
-    this.#payments.set(stream, payment)
+    const payment = this.payments.get(stream) ?? { amounts: [], receipt: position, gone: 0, paid: undefined, at }
+    this.payments.set(stream, payment)
     payment.at = at
     if (body._tag === "added") payment.amounts.push(centsOf(event))
     if (body._tag === "settled") payment.paid = (payment.paid ?? 0) + costOf(payment)
     if (body._tag === "voided") payment.gone++
     if ("name" in body && body.name !== undefined) payment.name = body.name
-    return this.#rows(body._tag === "added" || body._tag === "settled" ? [stream, payerOf(stream)] : [stream])
+    return this.rows(body._tag === "added" || body._tag === "settled" ? [stream, payerOf(stream)] : [stream])
   }
 
-  #rows(keys: readonly string[]): Changes {
+  private rows(keys: readonly string[]): Changes {
     return Object.fromEntries(keys.map((key) => [key, this.row(key)]))
   }
 
   /** A row of the view, joined from the tables. */
   row(key: string): Row {
-    const why = this.#parked.get(key)
+    const why = this.parked.get(key)
     if (why !== undefined) return { _tag: "parked", why }
-    const payment = this.#payments.get(key)
+    const payment = this.payments.get(key)
     if (payment === undefined) {
-      const theirs = [...this.#payments].filter(([id]) => payerOf(id) === key).map(([, each]) => each)
+      const theirs = [...this.payments].filter(([id]) => payerOf(id) === key).map(([, each]) => each)
       const spent = theirs.reduce((sum, { paid = 0 }) => sum + paid, 0)
       const items = theirs.reduce((sum, { amounts }) => sum + amounts.length, 0)
-      return { _tag: "user", name: this.#users.get(key) ?? key, items, spent }
+      return { _tag: "user", name: this.users.get(key) ?? key, items, spent }
     }
     const { gone, paid, at, receipt } = payment
     const user = payerOf(key)
-    const name = payment.name ?? this.#users.get(user) ?? user
+    const name = payment.name ?? this.users.get(user) ?? user
     const items = payment.amounts.length
     return {
       _tag: "payment",

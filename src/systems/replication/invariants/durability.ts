@@ -1,5 +1,5 @@
 /** The invariants of durability: acknowledged writes survive failovers, and synced entries survive restarts. */
-import { formatEntry, type Returned, type Version } from "#consistency"
+import { formatEntry } from "#consistency"
 import {
   type At,
   always,
@@ -17,9 +17,7 @@ import {
   unreadable,
 } from "#kit"
 import { Kind } from "#world"
-import { membersIn } from "../config.ts"
 import {
-  Appended,
   Compacted,
   Elected,
   type EntryId,
@@ -35,15 +33,8 @@ import {
 import { Calls, isPeerMessage } from "../messages.ts"
 import { formatNames } from "./consensus.ts"
 import { AcknowledgedWrites, logChanges, type ObservedLog, ObservedLogs, type Placed } from "./observed-logs.ts"
+import { acknowledgements, observePrimaries, type Primary } from "./primaries.ts"
 import { isAtLeast, observeLostDisks, observeQuorums, observeVoters, supportersOf } from "./quorums.ts"
-
-/** The log position and the request id of each acknowledged write. The request id defaults to the id of the call. */
-const acknowledgements = traceEntries(Kind.return).map(({ value }) => {
-  const { id, outcome } = value as Returned
-  if (outcome._tag !== "ok") return undefined
-  const { wrote, request = id } = outcome.value as { readonly wrote?: Version; readonly request?: string }
-  return wrote && { request, epoch: wrote.epoch, lsn: wrote.lsn }
-})
 
 /** How a write was acknowledged, and what has happened to it since. */
 interface Acknowledgement {
@@ -55,13 +46,6 @@ interface Acknowledgement {
   readonly majority: number
   /** The steps in which nodes have lost the write since then. */
   readonly losses: Step[]
-}
-
-/** A primary that a majority of its members has followed. A node that only claims the role has not overwritten anything yet. */
-interface Primary {
-  readonly epoch: number
-  readonly elected: At
-  readonly accepted: At
 }
 
 const formatHolders = ({ holders, isOnDisk, majority }: Acknowledgement): string => {
@@ -79,11 +63,7 @@ export const acknowledgedWritesSurviveOn = (nodes: number | undefined, descripti
     const quorumOf = observeQuorums(on, nodes ?? parameters.nodes ?? 1)
     const logs = new ObservedLogs()
     const writes = new AcknowledgedWrites<Acknowledgement>(on, logs)
-    const elections = new Map<string, At>()
-    const followers = new Map<string, Set<string>>()
     const down = new Set<string>()
-    let primary: Primary | undefined
-    let latestEpoch = 0
 
     const formatSurvivors = (write: Placed): string => {
       const [first, ...more] = logs.holders(write)
@@ -134,7 +114,7 @@ export const acknowledgedWritesSurviveOn = (nodes: number | undefined, descripti
         losses: [],
       }
       writes.recent.push(write)
-      const current = primary
+      const current = primary()
       if (current === undefined || epoch > current.epoch) return
       const { node } = current.elected
       if (!logs.of(node).has(write)) return check(false, () => explainLoss(write, current))
@@ -144,20 +124,11 @@ export const acknowledgedWritesSurviveOn = (nodes: number | undefined, descripti
       }))
     })
 
-    on(facts(Elected), ({ epoch }, at) => void elections.set(`${epoch} ${at.node}`, at))
-    // A primary can also reach a majority because it changes the members.
-    on(facts(Followed, Appended), (fact, at) => {
-      const { epoch } = fact
-      const node = fact._tag === "Followed" ? fact.primary : fact.author
-      if (epoch <= latestEpoch || (fact._tag === "Appended" && (node !== at.node || !membersIn(fact.request)))) return
-      const leadership = `${epoch} ${node}`
-      const following = (followers.get(leadership) ?? new Set([node])).add(at.node)
-      followers.set(leadership, following)
-      const elected = elections.get(leadership)
-      if (!quorumOf(node).isMetBy(following) || elected === undefined) return
-      const successor = { epoch, elected, accepted: at }
-      primary = successor
-      latestEpoch = epoch
+    const primary = observePrimaries({ on }, quorumOf, (successor) => {
+      const {
+        epoch,
+        elected: { node },
+      } = successor
       for (const write of writes) {
         if (write.epoch > epoch) continue
         const survives = logs.of(node).has(write)
@@ -178,11 +149,7 @@ export const acknowledgedWritesSurviveOn = (nodes: number | undefined, descripti
     on(faults, ({ kind }, { node }) => {
       if (kind === "wipe") logs.wipe(node)
     })
-    on(starts, (_, { node }) => {
-      down.delete(node)
-      // A restarted node is no longer the primary. The writes are checked again at the next election.
-      if (node === primary?.elected.node) primary = undefined
-    })
+    on(starts, (_, { node }) => void down.delete(node))
     on(exits, ({ crashed }, { node }) => {
       down.add(node)
       if (!crashed) return

@@ -4,6 +4,8 @@
  * An observed log always starts at LSN 1: a snapshot stands for the entries that its author had when it took it. So an
  * invariant can still check a write that the nodes have compacted. To keep its own memory small, it folds such entries
  * into one summary that all logs share, which takes 8 bytes for each entry and loses nothing.
+ *
+ * A board copies these classes, so they have no `#private` fields.
  */
 import type { Version } from "#consistency"
 import { facts, type Watch } from "#kit"
@@ -33,38 +35,38 @@ export type Placed = Version & EntryId
 class Summary {
   readonly requests: string[] = []
   /** Each epoch with the LSN of its first entry. */
-  readonly #epochs: Version[] = []
+  private readonly epochs: Version[] = []
 
   entry(lsn: number): EntryId | undefined {
     const request = this.requests[lsn - 1]
-    const epoch = this.#epochs.findLast((first) => first.lsn <= lsn)?.epoch ?? 0
+    const epoch = this.epochs.findLast((first) => first.lsn <= lsn)?.epoch ?? 0
     return request === undefined ? undefined : { epoch, request }
   }
 
   push({ epoch, request }: EntryId): void {
     const lsn = this.requests.push(request)
-    if (epoch !== this.#epochs.at(-1)?.epoch) this.#epochs.push({ epoch, lsn })
+    if (epoch !== this.epochs.at(-1)?.epoch) this.epochs.push({ epoch, lsn })
   }
 }
 
-/** One log: the first `#folded` entries of the summary, and then entries of its own. */
+/** One log: the first `folded` entries of the summary, and then entries of its own. */
 export class ObservedLog {
-  readonly #summary: Summary
-  #folded: number
-  readonly #own: EntryId[]
+  private readonly summary: Summary
+  private folded: number
+  private readonly own: EntryId[]
 
   constructor(summary: Summary, folded = 0, own: EntryId[] = []) {
-    this.#summary = summary
-    this.#folded = folded
-    this.#own = own
+    this.summary = summary
+    this.folded = folded
+    this.own = own
   }
 
   get length(): number {
-    return this.#folded + this.#own.length
+    return this.folded + this.own.length
   }
 
   entry(lsn: number): EntryId | undefined {
-    return lsn > this.#folded ? this.#own[lsn - 1 - this.#folded] : this.#summary.entry(lsn)
+    return lsn > this.folded ? this.own[lsn - 1 - this.folded] : this.summary.entry(lsn)
   }
 
   /** The position of the last entry. */
@@ -93,76 +95,76 @@ export class ObservedLog {
 
   /** The LSN of a request's first entry, or 0. It searches the whole log. */
   lsnOf(request: string): number {
-    const folded = this.#summary.requests.indexOf(request) + 1
-    if (folded > 0 && folded <= this.#folded) return folded
-    const index = this.#own.findIndex((entry) => entry.request === request)
-    return index < 0 ? 0 : this.#folded + index + 1
+    const folded = this.summary.requests.indexOf(request) + 1
+    if (folded > 0 && folded <= this.folded) return folded
+    const index = this.own.findIndex((entry) => entry.request === request)
+    return index < 0 ? 0 : this.folded + index + 1
   }
 
   /** The length of the prefix that two logs have in common. */
   commonLength(other: ObservedLog): number {
     const end = Math.min(this.length, other.length)
-    let lsn = Math.min(this.#folded, other.#folded)
+    let lsn = Math.min(this.folded, other.folded)
     while (lsn < end && isSameEntry(this.entry(lsn + 1), other.entry(lsn + 1))) lsn++
     return lsn
   }
 
   copy(upTo = this.length): ObservedLog {
-    const folded = Math.min(this.#folded, upTo)
-    return new ObservedLog(this.#summary, folded, this.#own.slice(0, upTo - folded))
+    const folded = Math.min(this.folded, upTo)
+    return new ObservedLog(this.summary, folded, this.own.slice(0, upTo - folded))
   }
 
   append(entry: EntryId): void {
-    this.#own.push(entry)
+    this.own.push(entry)
   }
 
   truncate(lsn: number): void {
-    this.#folded = Math.min(this.#folded, lsn)
-    this.#own.splice(lsn - this.#folded)
+    this.folded = Math.min(this.folded, lsn)
+    this.own.splice(lsn - this.folded)
   }
 
   /** Moves the entries up to an LSN into the summary. It stops at an entry that contradicts the summary. */
   fold(upTo: number): void {
-    const before = this.#folded
-    for (const entry of this.#own) {
-      if (this.#folded >= upTo) break
-      const known = this.#summary.entry(this.#folded + 1)
-      if (known === undefined) this.#summary.push(entry)
+    const before = this.folded
+    for (const entry of this.own) {
+      if (this.folded >= upTo) break
+      const known = this.summary.entry(this.folded + 1)
+      if (known === undefined) this.summary.push(entry)
       else if (!isSameEntry(known, entry)) break
-      this.#folded++
+      this.folded++
     }
-    this.#own.splice(0, this.#folded - before)
+    this.own.splice(0, this.folded - before)
   }
 }
 
 /** The log of every node, and how much of it is on disk. Pass it each of the `logChanges`, and `Synced` if disks matter. */
 export class ObservedLogs {
   readonly summary = new Summary()
-  readonly #logs = new Map<string, ObservedLog>()
-  readonly #synced = new Map<string, number>()
-  readonly #snapshots = new Map<string, ObservedLog>()
+  private readonly logs = new Map<string, ObservedLog>()
+  private readonly synced = new Map<string, number>()
+  private readonly snapshots = new Map<string, ObservedLog>()
 
   update(node: string, fact: Fact): void {
     const log = this.of(node)
     if (fact._tag === "Appended") log.append(fact)
-    else if (fact._tag === "Synced") this.#synced.set(node, fact.lsn)
+    else if (fact._tag === "Synced") this.synced.set(node, fact.lsn)
     else if (fact._tag === "Truncated") {
       log.truncate(fact.lsn)
-      this.#synced.set(node, Math.min(this.syncedOn(node), fact.lsn))
+      this.synced.set(node, Math.min(this.syncedOn(node), fact.lsn))
     } else if (fact._tag === "SnapshotTaken") {
       log.fold(fact.lsn)
-      this.#snapshots.set(snapshotKey(fact), log.copy(fact.lsn))
-    } else if (fact._tag === "SnapshotInstalled") this.#logs.set(node, this.inSnapshot(fact))
+      this.snapshots.set(snapshotKey(fact), log.copy(fact.lsn))
+    } else if (fact._tag === "SnapshotInstalled") this.logs.set(node, this.inSnapshot(fact))
     else if (fact._tag === "Recovered") {
       const recovered = this.recoveredIn(fact)
-      this.#logs.set(node, recovered)
-      this.#synced.set(node, recovered.length)
+      this.logs.set(node, recovered)
+      this.synced.set(node, recovered.length)
     }
   }
 
   /** The entries that a snapshot replaces. There are none if no node has taken such a snapshot. */
   inSnapshot(snapshot: SnapshotId | undefined): ObservedLog {
-    return (snapshot && this.#snapshots.get(snapshotKey(snapshot))?.copy()) ?? new ObservedLog(this.summary)
+    return (snapshot && this.snapshots.get(snapshotKey(snapshot))?.copy()) ?? new ObservedLog(this.summary)
   }
 
   /** The log that a node has after a recovery. */
@@ -174,18 +176,18 @@ export class ObservedLogs {
 
   /** Notes that a node has lost its disk. */
   wipe(node: string): void {
-    this.#synced.set(node, 0)
+    this.synced.set(node, 0)
   }
 
   of(node: string): ObservedLog {
-    const log = this.#logs.get(node) ?? new ObservedLog(this.summary)
-    if (log.length === 0) this.#logs.set(node, log)
+    const log = this.logs.get(node) ?? new ObservedLog(this.summary)
+    if (log.length === 0) this.logs.set(node, log)
     return log
   }
 
   /** The nodes that have started. */
   get nodes(): readonly string[] {
-    return [...this.#logs.keys()].sort()
+    return [...this.logs.keys()].sort()
   }
 
   /** The nodes that have a write in their log. */
@@ -200,7 +202,7 @@ export class ObservedLogs {
 
   /** The last entry that a node has on disk. */
   syncedOn(node: string): number {
-    return this.#synced.get(node) ?? 0
+    return this.synced.get(node) ?? 0
   }
 }
 

@@ -1,6 +1,6 @@
 /** The quorums of a cluster whose members can change, as invariants and views derive them from the log of each node. */
 import { isBefore, type Version } from "#consistency"
-import { type At, exits, facts, faults, type Watch } from "#kit"
+import { type At, type BoardWatch, exits, facts, faults, type Watch } from "#kit"
 import { majorityOf, membersIn } from "../config.ts"
 import { Rebuilt, Recovered, type SnapshotId, snapshotKey } from "../facts.ts"
 import { logChanges, type ObservedLogs } from "./observed-logs.ts"
@@ -61,11 +61,15 @@ export const supportersOf = (candidate: string, voters: Iterable<string>, logs: 
  * Returns a function that gives the quorum of a node, which the last configuration entry in its log defines. Call this
  * before the invariant registers its own handlers, so that they see the effect of the current fact.
  */
-export const observeQuorums = (on: Watch["on"], nodes: number): ((node: string) => Quorum) => {
+export const observeQuorums = (
+  on: Watch["on"],
+  nodes: number,
+  keep: BoardWatch["keep"] = (state) => state,
+): ((node: string) => Quorum) => {
   const initial = new Quorum(undefined, 0, nodes)
   /** The configurations in the log of each node, and in the entries that each snapshot replaces. */
-  const configurations = new Map<string, Quorum[]>()
-  const inSnapshots: typeof configurations = new Map()
+  const configurations = keep(new Map<string, Quorum[]>())
+  const inSnapshots = keep(new Map<string, Quorum[]>())
   const upTo = (node: string, last: number) => configurations.get(node)?.filter(({ lsn }) => lsn <= last) ?? []
   const load = (node: string, snapshot: SnapshotId | undefined) =>
     void configurations.set(node, [...((snapshot && inSnapshots.get(snapshotKey(snapshot))) ?? [])])

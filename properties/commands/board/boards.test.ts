@@ -1,0 +1,141 @@
+/** The boards of every scenario, under generated faults and designs. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { Boards, layOut } from "#board"
+import { declarationOf, isCorrect } from "#kit"
+import { drawValues, type Input, inPart, normalise, type Run, resolve, type Scenario } from "#run"
+import { scenarios } from "#scenarios"
+import { isMain, isThorough, runs, sample, seed } from "../../support/thorough/scale.ts"
+import { faults, withoutStacks } from "../../systems/play.ts"
+import { defectsOf, fold, runUpTo, sizes, violationBefore } from "./frames.ts"
+
+withoutStacks()
+
+/** One choice of one part is set to any of its values. */
+const designsOf = ({ parts }: Scenario): fc.Arbitrary<Input["design"]> =>
+  fc.constantFrom(
+    {},
+    ...Object.entries(parts).flatMap(([part, { system }]) =>
+      Object.entries(system.designs).flatMap(([choice, { values }]) =>
+        Object.keys(values).map((value) => ({ [inPart(part, choice)]: value })),
+      ),
+    ),
+  )
+
+/** The script with what a speaker does: one server fails, and another is partitioned from the rest. Both begin before `early` µs. */
+const improvised = (scenario: Scenario, early: number): fc.Arbitrary<Input> => {
+  const script = scenario.script(1)
+  const servers = resolve(scenario, script).flatMap(({ nodes }) => nodes.map(({ id }) => id))
+  const [server, time] = [fc.constantFrom(...servers), fc.integer({ min: 1, max: Math.ceil(early / 1000) })]
+  const kind = fc.constantFrom("crash", "pause", "isolate", "stop")
+  return fc
+    .tuple(kind, server, server, time, time, time, designsOf(scenario))
+    .map(([kind, one, other, first, second, length, design]) => {
+      const rest = servers.filter((id) => id !== other).join("+")
+      const cut = rest === "" ? `isolate:${other}` : `partition:${other}|${rest}`
+      const added = faults(`${kind}:${one}@${first}+${length},${cut}@${second}+${length}`).map((fault) => ({
+        ...fault,
+        id: `by-hand-${fault.id}`,
+      }))
+      return normalise(scenario, { ...script, design, faults: [...script.faults, ...added] })
+    })
+}
+
+/** The labels of the terms that count a broken promise. */
+const broken = /^(lost|wrong|missed by a group|done twice|not on their owner|skipped)$/
+
+const expectSoundFrames = (run: Run, frames: number): void => {
+  const { length } = run.trace
+  const isSound =
+    run.result().verdict === "holds" &&
+    run.parts.every(({ system, design }) => isCorrect(declarationOf(system, design)))
+  const boards = Boards.of(run)
+  const places = new Map<string, string>()
+  let [index, snapshot] = [0, boards.copy()]
+  for (let nth = 1; nth <= frames; nth++) {
+    const next = Math.floor((nth * length) / frames)
+    // A rewind continues from a copy, while the original has moved on.
+    fold(boards, run, index, next)
+    const rewound = fold(snapshot, run, index, next)
+    index = next
+    const selected = boards.order[(7 * nth) % boards.order.length]
+    const options = { selected, violation: violationBefore(run, index) }
+    const where = `at ${run.trace.entry(index - 1).at} µs`
+    for (const [width, height] of sizes) {
+      const layout = layOut(boards, width, height, options)
+      expect(defectsOf(layout, width, height), `${where}, ${width} wide`).toEqual([])
+      expect(JSON.stringify(layOut(rewound, width, height, options)), where).toBe(JSON.stringify(layout))
+      expect(
+        layout.targets.map(({ node }) => node),
+        where,
+      ).toSatisfy((nodes: string[]) => nodes.length > 0)
+      const boxes = layout.marks
+        .flatMap((mark) => (mark.kind === "frame" ? [mark.x, mark.y, mark.width, mark.height] : []))
+        .join()
+      const key = `${run.nodeInfos.find(({ id }) => id === selected)?.part} ${width}`
+      expect(boxes, `the boxes ${where}`).toBe(places.get(key) ?? boxes)
+      places.set(key, boxes)
+      const bar = layout.marks.find((mark) => mark.kind === "tally")
+      const colours = bar && "shares" in bar ? bar.shares.flatMap(([share, colour]) => (share > 0 ? colour : [])) : []
+      expect(colours, `the tally ${where}`).not.toEqual([])
+      if (options.violation !== undefined) expect(colours, `the tally ${where}`).toContain("bad")
+    }
+    const counted = boards.parts.flatMap(({ board }) => board.tally.terms).filter(({ count }) => count !== 0)
+    expect(
+      counted.filter(({ count }) => count < 0),
+      where,
+    ).toEqual([])
+    if (isSound)
+      expect(
+        counted.filter(({ label }) => broken.test([label].flat()[0] ?? "")),
+        where,
+      ).toEqual([])
+    snapshot = boards.copy()
+  }
+}
+
+const check = (
+  scenario: Scenario,
+  inputs: fc.Arbitrary<Input>,
+  numRuns: number,
+  maxEntries: number,
+  frames: number,
+) => {
+  for (const input of drawValues(inputs, { seed, numRuns })) {
+    const { design, size, faults } = input
+    try {
+      expectSoundFrames(runUpTo(scenario, input, maxEntries), frames)
+    } catch (cause) {
+      throw new Error(`${(cause as Error).message}\nin ${JSON.stringify({ seed: input.seed, design, size, faults })}`, {
+        cause,
+      })
+    }
+  }
+}
+
+describe("frames have no overlap, cut word, moving box, empty tally or false alarm, and survive a rewind", {
+  tags: "slow",
+}, () => {
+  const storms = scenarios.filter(({ name }) => isMain(name) && name.endsWith("/storm"))
+  it.for(storms)("in random runs of $name", (scenario) => {
+    // Half of the runs have the correct design, so that they hold.
+    const designs = fc.oneof(fc.constant({}), designsOf(scenario))
+    const inputs = fc.tuple(scenario.inputs, designs).map(([input, design]) => ({ ...input, design }))
+    check(scenario, inputs, runs(2), 20_000, isThorough ? 30 : 6)
+  })
+
+  const others = scenarios.filter((scenario) => !storms.includes(scenario))
+  const composed = others.filter(({ parts }) => Object.keys(parts).length > 1)
+  it.for([...new Set([...sample(others, 9), ...composed])])("in $name, with a failure and a partition", (scenario) => {
+    // CI draws only the start of a run, so the faults must come early.
+    const maxEntries = isThorough ? 40_000 : 2000
+    const early = runUpTo(scenario, scenario.script(1), maxEntries / 2).now
+    check(
+      scenario,
+      improvised(scenario, Math.min(early, scenario.script(1).calmAt / 2)),
+      isThorough ? 2 : 1,
+      maxEntries,
+      isThorough ? 12 : 3,
+    )
+  })
+})

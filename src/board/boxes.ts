@@ -1,0 +1,232 @@
+/** The layout of a column: its boxes with their rows, or its dial. */
+import type { Box, Cell, Colour, Dial, Row, Span, Text } from "#kit"
+import type { Cluster } from "./cluster.ts"
+import { formFor, type Rect, type Sheet, widthOf } from "./marks.ts"
+
+/** What the boxes of a board are drawn with. `selected` is the name of a member. */
+export interface Scene {
+  readonly sheet: Sheet
+  readonly cluster: Cluster
+  readonly selected: string | undefined
+}
+
+const nodesOf = ({ id, nodes }: Box, { members }: Cluster): readonly string[] => nodes ?? (members.has(id) ? [id] : [])
+
+const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
+const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "FROZEN" ? "‖" : "!")
+const badgeOf = (trouble: string, count = ""): Span => [
+  [` ${count}${trouble} `, `${count}${trouble}`, `${count}${signOf(trouble)}`],
+  colourOf(trouble),
+  "chip",
+]
+
+/** The forms of a label on a border: the longest and the shortest between spaces, and the shortest without them. */
+const formsOf = (text: Text = ""): Text => {
+  const [long = "", short = long] = [text].flat()
+  return long === "" ? "" : [` ${long} `, ` ${short} `, short]
+}
+
+const target = ({ sheet, cluster }: Scene, name: string | undefined, rect: Rect): void => {
+  const node = cluster.members.get(name ?? "")?.id
+  if (node !== undefined) sheet.targets.push({ ...rect, node })
+}
+
+const drawCells = (scene: Scene, { cells: given = [], order }: Row, { x, y, width, height }: Rect): void => {
+  const { sheet, cluster, selected } = scene
+  const cells = given.map((cell): Cell => {
+    const trouble = cell.node === undefined ? undefined : cluster.troubleOf(cell.node)
+    if (cell.node === undefined) return cell
+    return {
+      ...cell,
+      glyph: `${cell.glyph}${trouble ? signOf(trouble) : " "}`,
+      ...(trouble && { colour: colourOf(trouble) }),
+    }
+  })
+  const size = (order === "log" ? cells.slice(-60) : cells).reduce((most, { glyph }) => Math.max(most, glyph.length), 1)
+  const isSpaced = size > 1 ? cells[0]?.node === undefined : cells.length <= Math.ceil(width / 2) * height
+  const step = isSpaced ? size + 1 : size
+  const across = Math.floor((width + step - size) / step)
+  const room = across * height
+  // A log scrolls by whole lines, so that its cells stay in place until a line is full.
+  const stride = height > 1 ? across : 1
+  const first = order === "log" && room > 0 ? Math.max(0, Math.ceil((cells.length - room) / stride) * stride) : 0
+  const isOver = cells.length - first > room
+  const fit = isOver ? Math.max(0, room - Math.ceil((String(cells.length).length + 2) / step)) : room
+  for (const [nth, { glyph, colour, node }] of cells.slice(first, first + fit).entries()) {
+    const offset = (nth % across) * step
+    const at = { x: order === "right" ? x + width - size - offset : x + offset, y: y + Math.floor(nth / across) }
+    sheet.write(
+      at.x,
+      at.y,
+      [node !== undefined && node === selected ? [glyph.trim(), "mark", "chip"] : [glyph, colour]],
+      0,
+      size,
+    )
+    target(scene, node, { ...at, width: size, height: 1 })
+  }
+  const more: Span[] = [[[`+${cells.length - fit}`, "+"], "dim"]]
+  if (isOver) sheet.line(x, y + height - 1, width, order === "right" ? more : [], order === "right" ? [] : more)
+}
+
+const drawList = (scene: Scene, { list: all = [], isUncounted }: Row, rect: Rect): void => {
+  const { x, width, height } = rect
+  const rows = all.filter(({ drop = 0 }, nth) => drop === 0 || nth < height)
+  const fit = rows.length > height && height > 2 && !isUncounted ? height - 1 : height
+  const isFirst = ({ isPinned, node }: Row) => isPinned === true || (node !== undefined && node === scene.selected)
+  const chosen = new Set([...rows.filter(isFirst), ...rows.filter((row) => !isFirst(row))].slice(0, fit))
+  let [y, spare] = [rect.y, Math.max(0, height - rows.length)]
+  for (const row of rows.filter((each) => chosen.has(each))) {
+    const extra = Math.min(spare, (row.lines ?? 1) - 1)
+    drawRow(scene, row, { x, y, width, height: 1 + extra })
+    spare -= extra
+    y += 1 + extra
+  }
+  if (fit < height) scene.sheet.line(x, y, width, [[[`+${rows.length - fit} more`, `+${rows.length - fit}`], "dim"]])
+}
+
+const drawRow = (scene: Scene, row: Row, rect: Rect): void => {
+  const { sheet, cluster, selected } = scene
+  const { x, y, width, height } = rect
+  const { node, meter, levels, list } = row
+  const trouble = node === undefined ? undefined : cluster.troubleOf(node)
+  const left: readonly Span[] = node !== undefined && node === selected ? [[node, "mark", "chip"]] : (row.left ?? [])
+  const right = trouble === undefined ? (row.right ?? []) : [badgeOf(trouble)]
+  const form = formFor([...left, ...right], width - 5) ?? formFor([...left, ...right], width - 2)
+  target(scene, node, rect)
+  if (row.cells !== undefined) drawCells(scene, row, rect)
+  else if (list !== undefined) drawList(scene, row, rect)
+  else if (levels !== undefined) {
+    const stride = Math.ceil(levels.length / width)
+    for (const [nth, share] of levels.filter((_, index) => index % stride === 0).entries())
+      sheet.marks.push({ kind: "level", x: x + nth, y, width: 1, height, share })
+  } else if (meter !== undefined && form !== undefined) {
+    const [before, after] = [widthOf(left, form), widthOf(right, form)]
+    sheet.write(x, y, left, form)
+    sheet.marks.push({ kind: "meter", x: x + before, y, width: width - before - after, height: 1, shares: meter })
+    sheet.write(x + width - after, y, right, form)
+  } else sheet.line(x, y, width, left, right)
+}
+
+/** Draws a box with those of its rows that fit, each with its height. A box of one line has no border. */
+const drawBox = (scene: Scene, box: Box, rect: Rect, rows: readonly (readonly [Row, number])[]): void => {
+  const { sheet, cluster, selected = "" } = scene
+  const { x, y, width, height } = rect
+  const nodes = nodesOf(box, cluster)
+  const troubles = nodes.flatMap((node) => cluster.troubleOf(node) ?? [])
+  const worst = troubles.includes("DOWN") ? "DOWN" : troubles[0]
+  const affected = troubles.filter((each) => each === worst).length
+  /** The trouble of all its nodes. */
+  const trouble = affected === nodes.length ? worst : undefined
+  const isLeader = box.note !== undefined && nodes.length === 1 && nodes.every(cluster.isLeader)
+  const isSelected = nodes.includes(selected)
+  const names = [isSelected && nodes.length > 1 ? selected : (box.title ?? box.id)].flat()
+  const ink = trouble === "DOWN" ? "bad" : (box.colour ?? (isLeader ? "leader" : "strong"))
+  const title: Span[] = [
+    [isSelected ? (height > 1 ? [" ▸", "▸"] : "▸") : "", "mark", "bold"],
+    [height > 1 ? formsOf(names) : names, ink, "bold"],
+  ]
+  const note: Span = isLeader ? [formsOf(box.note), "leader", "bold"] : [formsOf(box.note), "dim"]
+  const badge = worst === undefined ? [] : [badgeOf(worst, trouble === undefined ? `${affected} ` : "")]
+  // Only the shortest form of a badge is not a word.
+  const fits = (spans: readonly Span[]) =>
+    widthOf([...title, ...spans], spans.some((each) => each !== note) ? 1 : 2) < width - 2
+  target(scene, nodes[0], rect)
+  if (height === 1) {
+    const right = badge.length > 0 ? badge : widthOf([...title, note]) < width ? [note] : []
+    const shares = box.rows.find(({ meter }) => meter !== undefined)?.meter
+    const indent = Math.max(5, widthOf(title, 0) + 1)
+    const spare = width - indent - Math.max(6, widthOf(right, 0))
+    sheet.line(x, y, width, title, right)
+    if (shares && spare > 2) sheet.marks.push({ kind: "meter", x: x + indent, y, width: spare, height, shares })
+    return
+  }
+  const colour = trouble !== undefined ? colourOf(trouble) : isLeader ? "leader" : "border"
+  const line = trouble === "CUT OFF" ? "wall" : isLeader || trouble === "DOWN" ? "thick" : "thin"
+  sheet.marks.push({ kind: "frame", ...rect, colour, line })
+  // A badge that does not fit beside the title moves to the lower border, so that it stays a word.
+  const corner = (badge.length === 0 || isLeader ? [[note, ...badge], badge, [note]] : [badge, [note]]).find(fits) ?? []
+  sheet.line(x + 1, y, width - 2, title, corner)
+  if (badge.some((each) => !corner.includes(each))) sheet.line(x + 1, y + height - 1, width - 2, [], badge)
+  const pad = width >= 24 ? 2 : 1
+  let top = y + 1
+  sheet.isDimmed = trouble === "DOWN"
+  for (const [row, lines] of rows) {
+    drawRow(scene, row, { x: x + pad, y: top, width: width - 2 * pad, height: lines })
+    top += lines
+  }
+  sheet.isDimmed = false
+}
+
+/** The ways to shrink a column, in order: the highest `drop` that is still shown, and the most lines that a row gets. */
+const shrinking = [
+  ...[3, 2].map((drop) => [drop, 99] as const),
+  ...Array.from({ length: 24 }, (_, nth) => [1, 24 - nth] as const),
+  [0, 1] as const,
+]
+
+/** Draws boxes from top to bottom, and returns the rectangle of each box and of each of its nodes. */
+export const drawBoxes = (scene: Scene, boxes: readonly Box[], area: Rect): ReadonlyMap<string, Rect> => {
+  const { sheet, cluster, selected = "" } = scene
+  const rowsAt = ([most, maxLines]: readonly [number, number]) =>
+    boxes.map(({ rows }) =>
+      rows.filter(({ drop = 0 }) => drop <= most).map((row) => [row, Math.min(row.lines ?? 1, maxLines)] as const),
+    )
+  const heightOf = (rows: readonly (readonly [Row, number])[] = []) =>
+    rows.reduce((sum, [, lines]) => sum + lines, rows.length === 0 ? 1 : 2)
+  const needs = (all: ReturnType<typeof rowsAt>) => all.reduce((sum, rows) => sum + heightOf(rows), 0)
+  const level = shrinking.find((each) => needs(rowsAt(each)) <= area.height)
+  const rows = level === undefined ? boxes.map(() => []) : rowsAt(level)
+  const free = Math.max(0, area.height - needs(rows))
+  const gap = Math.min(2, Math.floor(free / Math.max(1, boxes.length - 1)))
+  const shown = boxes.length > area.height ? boxes.slice(0, area.height - 1) : [...boxes]
+  // The last place goes to a hidden box that is selected or in trouble.
+  const hidden = boxes.slice(shown.length)
+  const isTroubled = (box: Box) => nodesOf(box, cluster).some((node) => cluster.troubleOf(node) !== undefined)
+  const urgent = hidden.find((box) => nodesOf(box, cluster).includes(selected)) ?? hidden.find(isTroubled)
+  if (urgent !== undefined) shown.splice(-1, 1, urgent)
+  const places = new Map<string, Rect>()
+  let y = area.y + Math.floor((free - gap * (boxes.length - 1)) / 2)
+  for (const [nth, box] of shown.entries()) {
+    const rect = { ...area, y, height: heightOf(rows[nth]) }
+    for (const id of [...nodesOf(box, cluster), box.id]) places.set(id, rect)
+    drawBox(scene, box, rect, rows[nth] ?? [])
+    y += rect.height + gap
+  }
+  if (hidden.length > 0) sheet.line(area.x, y, area.width, [[`+${hidden.length} more`, "dim"]])
+  return places
+}
+
+export const drawDial = (sheet: Sheet, { items, centre, legend }: Dial, area: Rect): void => {
+  const hasLegend = area.height > 20
+  if (hasLegend) sheet.centre(area.x, area.y + area.height - 1, area.width, legend)
+  // Lengths are in cell widths. The marks need 2 cells on each side of the ring, and 1 above and below it.
+  const height = Math.min(area.height - Number(hasLegend) - 2, Math.floor((area.width - 4) / 2))
+  if (height < 4) return
+  const [radius, thickness] = [height, height > 18 ? 3 : 2]
+  const x = area.x + Math.floor(area.width / 2) - radius
+  const y = area.y + Math.floor((area.height - Number(hasLegend) - height) / 2)
+  sheet.marks.push({ kind: "ring", x, y, width: 2 * radius, height, thickness, segments: items })
+  const hole = radius - thickness
+  const hasLabels = hole > 15
+  const taken = new Set<string>()
+  const put = (nth: number, distance: number, span: Span, width: number) => {
+    const angle = ((nth + 0.5) / items.length) * 2 * Math.PI
+    const left = Math.floor(x + radius + distance * Math.sin(angle) - (width - 1) / 2)
+    const top = Math.floor(y + (radius - distance * Math.cos(angle)) / 2)
+    const cells = Array.from({ length: width }, (_, offset) => `${left + offset} ${top}`)
+    if (cells.some((cell) => taken.has(cell))) return
+    for (const cell of cells) taken.add(cell)
+    sheet.write(left, top, [span])
+  }
+  for (const [nth, { mark, label, colour }] of items.entries()) {
+    if (mark !== undefined) put(nth, radius + 1.7, [mark.glyph, mark.colour], 1)
+    if (label && hasLabels) put(nth, hole - 3, [label, colour === "badFill" ? "bad" : colour, "bold"], label.length)
+  }
+  const lines = centre.slice(0, Math.max(1, Math.floor(hole * 0.6)))
+  for (const [nth, spans] of lines.entries()) {
+    const row = y + Math.round((height - lines.length) / 2) + nth
+    const fromMiddle = Math.abs(2 * (row - y) + 1 - radius) + 1
+    const half = Math.floor(Math.sqrt(Math.max(0, (hole - (hasLabels ? 5.5 : 0)) ** 2 - fromMiddle ** 2)))
+    sheet.centre(x + radius - half, row, 2 * half, spans)
+  }
+}

@@ -1,0 +1,213 @@
+/** What the boards of all systems share: the health of nodes, faults, leaders, calls, recent messages and captions. */
+import type { Returned } from "#consistency"
+import { type ClusterState, type Colour, type Flow, isAnswered, type Picture, type Span, type Tally } from "#kit"
+import { describeFault, type NodeInfo, nameOfFault } from "#run"
+import { type Entry, Kind, reasons } from "#sim"
+import { listed } from "#text"
+import { type Fault, faultShape, groupsOf, linkEnds } from "#world"
+
+/** A sentence about a notable event, at a time in microseconds. */
+export interface Caption {
+  readonly at: number
+  readonly text: string
+  readonly colour: Colour
+}
+
+/** A recent message, sent at a time in microseconds. */
+export interface Sent extends Flow {
+  readonly from: string
+  readonly to: string
+  readonly at: number
+  fate?: "delivered" | "dropped"
+}
+
+/** A node of a part. `name` is its id without the part. */
+export interface Member extends NodeInfo {
+  readonly name: string
+  readonly index: number
+}
+
+const maxCaptions = 8
+const maxMessages = 300
+/** A call that has taken longer than this many microseconds is shown as waiting. */
+const slowCall = 150_000
+
+/** The faults that the entries of their nodes describe better. */
+const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
+const cutsOff = ["partition", "isolate", "sever"]
+
+export const initialState = () => ({
+  health: new Map<string, "up" | "down" | "frozen">(),
+  /** The active faults, by the index of their entry. */
+  faults: new Map<number, Fault>(),
+  /** By client: the start of the pending call, and whether the last call succeeded. */
+  clients: new Map<string, { succeeded: number; since?: number | undefined; isOk?: boolean }>(),
+  calls: { started: 0, succeeded: 0, failed: 0, areRequests: false },
+  /** By message number, oldest first. */
+  sent: new Map<number, Sent>(),
+  captions: [] as Caption[],
+  calmEntry: Number.NaN,
+  micros: 0,
+})
+
+export class Cluster implements ClusterState {
+  readonly members: ReadonlyMap<string, Member>
+  readonly state: ReturnType<typeof initialState>
+  readonly picture: Picture | undefined
+
+  constructor(members: ReadonlyMap<string, Member>, state: Cluster["state"], picture: Picture | undefined) {
+    this.members = members
+    this.state = state
+    this.picture = picture
+  }
+
+  get now(): number {
+    return this.state.micros / 1000
+  }
+
+  readonly nodes = (role: string): readonly string[] =>
+    [...this.members.values()].flatMap((each) => ((each.client ? "client" : each.role) === role ? each.name : []))
+
+  readonly isUp = (node: string): boolean =>
+    this.state.health.get(node) === "up" || this.members.get(node)?.client === true
+
+  readonly isLeader = (node: string): boolean => this.picture?.termOf(this.members.get(node)?.index ?? -1) !== undefined
+
+  readonly isCut = (from: string, to: string): boolean => {
+    const [a, b] = [this.members.get(from), this.members.get(to)]
+    if (a === undefined || b === undefined || a === b) return false
+    return [...this.state.faults.values()].some(({ kind, target }) => {
+      if (kind === "isolate") return target === a.id || target === b.id
+      if (kind === "sever") return (a.region === target) !== (b.region === target)
+      if (kind === "cut") return linkEnds(target)?.every((end, nth) => end === "*" || end === [a, b][nth]?.id)
+      const sides = [a, b].map(({ id }) => groupsOf(target)?.findIndex((group) => group.includes(id)) ?? -1)
+      return kind === "partition" && !sides.includes(-1) && sides[0] !== sides[1]
+    })
+  }
+
+  readonly client = (id: string): { readonly succeeded: number; readonly status: Span } => {
+    const { succeeded = 0, since = this.state.micros, isOk } = this.state.clients.get(id) ?? {}
+    const waited = this.state.micros - since
+    if (waited > slowCall) return { succeeded, status: [[`waits ${(waited / 1e6).toFixed(1)} s`, "waits"], "warn"] }
+    if (isOk === undefined) return { succeeded, status: ["idle", "dim"] }
+    return { succeeded, status: isOk ? ["✔ ok", "ok"] : [["✗ failed", "✗"], "bad"] }
+  }
+
+  /** The nodes that a fault isolates, or that are on the smaller side of its partition. */
+  #cutOffBy({ kind, target }: Fault): readonly string[] {
+    if (kind === "partition") return groupsOf(target)?.toSorted((a, b) => a.length - b.length)[0] ?? []
+    if (kind === "sever") return [...this.members.values()].flatMap(({ id, region }) => (region === target ? id : []))
+    return kind === "isolate" ? [target] : []
+  }
+
+  /** What is wrong with a node, in capitals: DOWN, FROZEN, CUT OFF or the name of another fault. */
+  troubleOf(node: string): string | undefined {
+    const health = this.state.health.get(node)
+    if (health === "down" || health === "frozen") return health.toUpperCase()
+    const { id = "", region } = this.members.get(node) ?? {}
+    const faults = [...this.state.faults.values()]
+    if (faults.some((fault) => this.#cutOffBy(fault).includes(id))) return "CUT OFF"
+    const other = faults.find(({ kind, target }) =>
+      kind === "degrade" ? target === region : (linkEnds(target)?.find((end) => end !== "*") ?? target) === id,
+    )
+    return other && nameOfFault(other.kind).toUpperCase()
+  }
+
+  /** The tallies that any system has. A board falls back on them while its own counts nothing. */
+  get tallies(): readonly [calls: Tally, servers: Tally] {
+    const { started, succeeded, failed, areRequests } = this.state.calls
+    const servers = [...this.members.values()].filter(({ client }) => !client)
+    const down = servers.filter(({ name }) => this.state.health.get(name) === "down").length
+    const calls: Tally["terms"] = [
+      { count: succeeded, label: "succeeded", colour: "ok" },
+      { count: started - succeeded - failed, label: "waiting", colour: "accent" },
+      { count: failed, label: "failed", colour: "bad" },
+    ]
+    const health: Tally["terms"] = [
+      { count: servers.length - down, label: "up", colour: "ok" },
+      { count: down, label: "down", colour: "bad" },
+    ]
+    return [
+      { of: areRequests ? "requests" : started === 1 ? "call" : "calls", terms: calls },
+      { of: servers.length === 1 ? "server" : "servers", terms: health },
+    ]
+  }
+
+  readonly say = (text: string, colour: Colour = "plain"): void => {
+    const { captions, micros: at } = this.state
+    if (captions.at(-1)?.text === text) return
+    captions.push(Object.freeze({ at, text, colour }))
+    if (captions.length > maxCaptions) captions.shift()
+  }
+
+  /** Remembers a message until it is older than `memory` microseconds. */
+  send(number: number, message: Sent, memory: number): void {
+    const { sent } = this.state
+    sent.set(number, message)
+    for (const [old, { at }] of sent) {
+      if (at >= message.at - memory && sent.size <= maxMessages) break
+      sent.delete(old)
+    }
+  }
+
+  /** Applies an entry. `member` is undefined if the entry belongs to no node of this part. */
+  see(entry: Entry, member: Member | undefined): void {
+    const { kind, n, index, cause, detail, value } = entry
+    const { faults, sent } = this.state
+    if (kind === Kind.deliver || kind === Kind.drop) {
+      const message = sent.get(n)
+      if (message) message.fate = kind === Kind.drop && reasons[detail] !== "answer too late" ? "dropped" : "delivered"
+    } else if (kind === Kind.fault) {
+      const fault = value as Fault
+      if (!faultShape(fault.kind).instant) faults.set(index, fault)
+      const nodes = this.#cutOffBy(fault)
+      if (nodes.length > 0)
+        this.say(`A partition cuts off ${fault.kind === "sever" ? fault.target : listed(nodes)}.`, "warn")
+      else if (!describedByNodes.includes(fault.kind)) this.say(`Fault: ${describeFault(fault)}.`, "warn")
+    } else if (kind === Kind.heal) {
+      const fault = value as Fault
+      faults.delete(cause)
+      if (cutsOff.includes(fault.kind)) this.say("The partition heals.", "ok")
+      else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
+        this.say(`The fault ends: ${describeFault(fault)}.`, "ok")
+    } else if (kind === Kind.calm) this.state.calmEntry = index
+    if (member === undefined) return
+    this.#seeCall(entry, member.name)
+    if (!member.client) this.#seeHealth(entry, member)
+    this.picture?.see(entry)
+  }
+
+  #seeHealth({ kind, cause }: Entry, { id, name }: Member): void {
+    const { health, calmEntry } = this.state
+    if (kind === Kind.boot || kind === Kind.resume) {
+      if (health.has(name)) this.say(kind === Kind.boot ? `${id} restarts.` : `${id} runs again.`, "ok")
+      health.set(name, "up")
+    } else if (kind === Kind.crash || kind === Kind.stopped) {
+      const what =
+        cause === calmEntry ? "is shut down for the rest of the run" : kind === Kind.crash ? "crashes" : "stops"
+      this.say(`${id} ${what}.`, "bad")
+      health.set(name, "down")
+    } else if (kind === Kind.pause) {
+      this.say(`${id} freezes.`, "warn")
+      health.set(name, "frozen")
+    }
+  }
+
+  #seeCall({ kind, at, value }: Entry, name: string): void {
+    const { calls, clients } = this.state
+    if (kind === Kind.call) {
+      calls.started++
+      clients.set(name, { succeeded: 0, ...clients.get(name), since: at })
+    } else if (kind === Kind.return) {
+      const isOk = (value as Returned).outcome._tag === "ok"
+      calls[isOk ? "succeeded" : "failed"]++
+      clients.set(name, { succeeded: (clients.get(name)?.succeeded ?? 0) + Number(isOk), isOk })
+    } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {
+      // A group of simulated users records its results as facts.
+      calls.areRequests = true
+      calls.started += value.first + value.again
+      calls.succeeded += value.inTime
+      calls.failed += value.first + value.again - value.inTime
+    }
+  }
+}

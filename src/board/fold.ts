@@ -1,0 +1,176 @@
+/** The fold of a trace into boards. It reads nothing but entries, so a board is the same after any rewind. */
+import {
+  type Board,
+  type BoardWatch,
+  type Colour,
+  isTcpUpkeep,
+  type LiveBoard,
+  listen,
+  type Picture,
+  type Tally,
+} from "#kit"
+import type { NodeInfo, ResolvedPart, Run } from "#run"
+import { type Entry, Kind } from "#sim"
+import { MessageKind } from "#world"
+import { clone } from "./clone.ts"
+import { type Caption, Cluster, initialState, type Member } from "./cluster.ts"
+import { defaultBoard, type Survey, surveyOf } from "./default.ts"
+
+/** A wire stays drawn for this many crossings after its last message. */
+export const crossingsRemembered = 4
+
+export const totalOf = ({ terms }: Tally): number => terms.reduce((sum, { count }) => sum + count, 0)
+
+/** What the copies of a part's fold share. */
+interface Setting {
+  readonly part: ResolvedPart
+  readonly members: ReadonlyMap<string, Member>
+  /** The name of each node of the run, by index. A node of another part has a name that no member has. */
+  readonly names: readonly string[]
+  readonly survey: () => Survey
+}
+
+/** The state of a part's fold: the objects that were passed to `keep`, in order, and the view model. */
+interface Saved {
+  readonly kept: readonly object[]
+  readonly picture: Picture | undefined
+}
+
+/** The board of one part of a scenario. */
+export class PartBoard {
+  readonly cluster: Cluster
+  /** Whether the system has no board of its own for these parameters. */
+  readonly isDefault: boolean
+  readonly #setting: Setting
+  readonly #kept: object[] = []
+  readonly #listeners: ((entry: Entry) => void)[][] = []
+  readonly #live: LiveBoard
+  #drawn: Board | undefined
+
+  constructor(setting: Setting, saved?: Saved) {
+    const { part, members, names, survey } = setting
+    const { system, parameters, design } = part
+    const name = (node: number) => names[node] ?? ""
+    const keep = <State extends object>(initial: State): State => {
+      const state = (saved?.kept[this.#kept.length] ?? initial) as State
+      this.#kept.push(state)
+      return state
+    }
+    const on: BoardWatch["on"] = (events, handle) => {
+      const see = listen(events, name, handle)
+      for (const kind of events.kinds) this.#listeners[kind] = [...(this.#listeners[kind] ?? []), see]
+    }
+    const isClient = (node: number) => members.get(name(node))?.client === true
+    const picture = saved?.picture ?? system.picture?.({ name, isClient, parameters })
+    const cluster = new Cluster(members, keep(initialState()), picture)
+    const watch = { on, keep, say: cluster.say, cluster, parameters, design }
+    const own = system.board?.(watch)
+    this.#setting = setting
+    this.cluster = cluster
+    this.isDefault = own === undefined
+    this.#live = own ?? defaultBoard(watch, cluster, system, survey())
+  }
+
+  /** The name of the part. It is empty if the scenario has only one. */
+  get name(): string {
+    return this.#setting.part.as
+  }
+
+  /** How long a message takes to cross the board, in simulated microseconds. */
+  get crossing(): number {
+    return (this.#live.crossing ?? 100) * 1000
+  }
+
+  copy(): PartBoard {
+    return new PartBoard(this.#setting, { kept: clone(this.#kept), picture: this.cluster.picture?.copy() })
+  }
+
+  reach(at: number): void {
+    if (at !== this.cluster.state.micros) this.#drawn = undefined
+    this.cluster.state.micros = at
+  }
+
+  see(entry: Entry): void {
+    const { kind, node, peer, at, n, value, detail } = entry
+    const { members, names } = this.#setting
+    const member = members.get(names[node] ?? "")
+    this.reach(at)
+    this.#drawn = undefined
+    this.cluster.see(entry, member)
+    if (member === undefined && node >= 0) return
+    for (const see of this.#listeners[kind] ?? []) see(entry)
+    if (kind !== Kind.send || member === undefined) return
+    const [from, to] = [member.name, names[peer] ?? ""]
+    const { flow } = this.#live
+    const isRequest = detail !== MessageKind.answer && !isTcpUpkeep(value)
+    const drawn = flow === undefined ? isRequest && {} : flow(value ?? {}, from, to)
+    if (drawn) this.cluster.send(n, { from, to, ...drawn, at }, crossingsRemembered * this.crossing)
+  }
+
+  /** The board at the latest time. Its tally is never empty. */
+  get board(): Board {
+    if (this.#drawn !== undefined) return this.#drawn
+    const board = this.#live.draw()
+    const tally = [board.tally, ...this.cluster.tallies].find((each) => totalOf(each) > 0) ?? board.tally
+    this.#drawn = { ...board, tally }
+    return this.#drawn
+  }
+}
+
+/** The boards of a run, one for each part. Pass it every entry of the trace. Copies serve as snapshots. */
+export class Boards {
+  readonly parts: readonly PartBoard[]
+
+  private constructor(parts: readonly PartBoard[]) {
+    this.parts = parts
+  }
+
+  /** The boards before the first entry of a run. */
+  static of(run: Pick<Run, "scenario" | "input" | "parts" | "nodeInfos">): Boards {
+    const boardOf = (part: ResolvedPart) => {
+      const nameOf = ({ id, part: as }: NodeInfo) => (as !== part.as ? `/${id}` : as ? id.slice(as.length + 1) : id)
+      const all = run.nodeInfos.map((node, index) => ({ ...node, index, name: nameOf(node) }))
+      const members = new Map(all.flatMap((each) => (each.part === part.as ? [[each.name, each] as const] : [])))
+      const { scenario, input } = run
+      let survey: Survey | undefined
+      const names = all.map(({ name }) => name)
+      return new PartBoard({ part, members, names, survey: () => (survey ??= surveyOf(scenario, input)) })
+    }
+    return new Boards(run.parts.map(boardOf))
+  }
+
+  see(entry: Entry): void {
+    for (const part of this.parts) part.see(entry)
+  }
+
+  /** Advances the time to `at` microseconds without an entry, which moves the messages. */
+  reach(at: number): void {
+    for (const part of this.parts) part.reach(at)
+  }
+
+  copy(): Boards {
+    return new Boards(this.parts.map((part) => part.copy()))
+  }
+
+  /** The most recent captions of all parts, oldest first. */
+  get captions(): readonly Caption[] {
+    const all = this.parts.flatMap(({ cluster }) => cluster.state.captions)
+    const unique = new Map(all.map((caption) => [`${caption.at} ${caption.text}`, caption]))
+    return [...unique.values()].sort((a, b) => a.at - b.at)
+  }
+
+  /** The colour of the worst term that any tally counts, for a time line. */
+  get health(): "ok" | "warn" | "bad" {
+    const counts = (colour: Colour) =>
+      this.parts.some(({ board }) => board.tally.terms.some((term) => term.count > 0 && term.colour === colour))
+    return counts("bad") ? "bad" : counts("warn") ? "warn" : "ok"
+  }
+
+  /** The ids of all nodes and clients in reading order, for moving a selection. */
+  get order(): readonly string[] {
+    return this.parts.flatMap(({ board, cluster: { members } }) => {
+      const drawn = board.columns.flatMap(({ boxes = [] }) => boxes.flatMap(({ id, nodes = [id] }) => nodes))
+      return [...new Set([...drawn, ...members.keys()])].flatMap((name) => members.get(name)?.id ?? [])
+    })
+  }
+}

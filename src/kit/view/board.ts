@@ -1,0 +1,189 @@
+/**
+ * The model of a board: the live picture of a system. A board is plain data without positions or sizes, so the same board is drawn
+ * in a terminal and in a page.
+ */
+import type { At, Events } from "../invariants/events.ts"
+
+/** A colour by its meaning. `bad` is failing now, `warn` is late or at risk, and a `hue` identifies something in every column. */
+export type Colour =
+  | ("plain" | "strong" | "dim" | "faint" | "border" | "mark")
+  | ("accent" | "leader" | "ok" | "warn" | "bad" | "badFill" | "info")
+  | `hue${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8}`
+
+/** A text, or its alternatives from the longest to the shortest. The layout takes the first that fits. */
+export type Text = string | readonly string[]
+/** A part of a line. A `chip` has the colour as its background. */
+export type Span = readonly [text: Text, colour?: Colour, look?: "bold" | "chip"]
+/** A fraction from 0 to 1, with its colour. */
+export type Share = readonly [share: number, colour: Colour]
+
+/** One item, such as a key or a message. */
+export interface Cell {
+  /** One character, or a short label such as `●w13`. */
+  readonly glyph: string
+  readonly colour: Colour
+  /** The node that the item stands for, which can then be selected and shows its faults. */
+  readonly node?: string
+}
+
+/** A row of a box. It is one of: `cells`, `levels`, a `list`, or a line of text with an optional `meter`. `{}` is a blank line. */
+export interface Row {
+  readonly left?: readonly Span[]
+  readonly right?: readonly Span[]
+  /** A bar between `left` and `right`. */
+  readonly meter?: readonly Share[]
+  /** The node that the line stands for, in a box of several nodes. */
+  readonly node?: string
+  /** Items that wrap over `lines`. Those that do not fit become a count, such as "+62". */
+  readonly cells?: readonly Cell[]
+  /** `right` starts at the right edge, like a queue. `log` scrolls to the end, so that the cells of equally long logs line up. */
+  readonly order?: "right" | "log"
+  /** Upright bars. */
+  readonly levels?: readonly Share[]
+  /** Any number of rows within `lines`. Those that do not fit become a count. */
+  readonly list?: readonly Row[]
+  /** Whether the `list` omits that count, because it is a window on something longer. */
+  readonly isUncounted?: boolean
+  /** Whether the row of a `list` is shown in preference to the others. */
+  readonly isPinned?: boolean
+  /** The height of `cells`, `levels` or a `list`, if there is room. Default: 1. */
+  readonly lines?: number
+  /** If a column is too tall, the rows with the highest number (up to 3) go first. Default: 0. */
+  readonly drop?: number
+}
+
+/** A box. It stays in its place as long as the `lines` and `drop` of the rows in its column do not change. */
+export interface Box {
+  /** The id of its node, or a name for a group or a bin. */
+  readonly id: string
+  /** The nodes that it stands for. Default: the node with its id, if there is one. */
+  readonly nodes?: readonly string[]
+  /** Default: the id. */
+  readonly title?: Text
+  /** A label in the upper right corner, such as a role or a count. With it, the box of a leader also gets a thick border. */
+  readonly note?: Text
+  readonly colour?: Colour
+  readonly rows: readonly Row[]
+}
+
+/** Items in a circle, clockwise from the top. */
+export interface Dial {
+  /** `glyph` replaces the colour where there is none. `mark` is drawn outside the circle, and `label` inside. */
+  readonly items: readonly (Cell & { readonly mark?: Cell | undefined; readonly label?: string | undefined })[]
+  readonly centre: readonly (readonly Span[])[]
+  readonly legend: readonly Span[]
+}
+
+export interface Column {
+  readonly title: Text
+  /** The width, relative to the other columns. Default: 1. */
+  readonly weight?: number
+  readonly boxes?: readonly Box[]
+  readonly dial?: Dial
+}
+
+export interface Term {
+  readonly count: number
+  readonly label: Text
+  readonly colour: Colour
+  /** Whether the term is omitted while its count is 0. */
+  readonly isOptional?: boolean
+  /** The invariants whose violation a count above 0 explains. The caption explains any other violation. */
+  readonly explains?: readonly string[]
+}
+
+/** The promise of a system as an equation, such as "15 acknowledged = 12 safe + 3 lost". The total is the sum of the terms. */
+export interface Tally {
+  readonly of: Text
+  readonly terms: readonly Term[]
+}
+
+/** The picture of a system at one moment. */
+export interface Board {
+  readonly tally: Tally
+  /** At most 4 columns fit in 80 characters. */
+  readonly columns: readonly Column[]
+  /** The links that are drawn even when they are idle, between the ids of nodes or boxes. */
+  readonly links?: readonly (readonly [from: string, to: string])[]
+  /** `labelled` leaves room for the labels of messages. `any` also draws messages that skip a column, or stay in the last one. */
+  readonly wires?: "labelled" | "any"
+}
+
+/** How a message is drawn. */
+export interface Flow {
+  readonly colour?: Colour
+  /** A few characters that move in place of a dot. */
+  readonly label?: string
+  /** Whether only the dot has the colour, and not the wire. */
+  readonly isQuiet?: boolean
+}
+
+/** What a board knows about every system, at the latest entry. Times are in milliseconds. */
+export interface ClusterState {
+  readonly now: number
+  /** The ids of the nodes of a role. Clients have the role `client`. */
+  readonly nodes: (role: string) => readonly string[]
+  /** Whether a node is running, which means that it is neither down nor frozen. */
+  readonly isUp: (node: string) => boolean
+  /** Whether the system's `leads` has made the node a leader. */
+  readonly isLeader: (node: string) => boolean
+  /** Whether a fault stops all messages from one node to another. */
+  readonly isCut: (from: string, to: string) => boolean
+  /** How many calls of a client have succeeded, and how it is doing now, such as "waits 1.2 s". */
+  readonly client: (id: string) => { readonly succeeded: number; readonly status: Span }
+}
+
+/** The API with which a board observes a run. */
+export interface BoardWatch {
+  /** Calls `handle` for each event, in trace order. */
+  readonly on: <A>(events: Events<A>, handle: (value: A, at: At) => void) => void
+  readonly parameters: Readonly<Record<string, number>>
+  readonly design: Readonly<Record<string, string>>
+  /**
+   * Registers the board's state, and returns it. A rewind calls the board's function again, and `keep` then returns a copy of the
+   * earlier state. So keep all state in such objects, without functions and `#private` fields, and avoid `mapAccum`.
+   */
+  readonly keep: <State extends object>(initial: State) => State
+  /** Makes a sentence the caption. */
+  readonly say: (sentence: string, colour?: Colour) => void
+  readonly cluster: ClusterState
+}
+
+/** What the function of a board returns. */
+export interface LiveBoard {
+  /** Describes the present moment. It must not change the state. */
+  readonly draw: () => Board
+  /** Chooses the messages that are drawn, by returning a `Flow`. Default: every request. */
+  readonly flow?: (message: { readonly _tag?: string }, from: string, to: string) => Flow | undefined
+  /** How long a message takes to cross the board, in simulated milliseconds. Real latencies are too short to see. Default: 100. */
+  readonly crossing?: number
+}
+
+/** A board, as a function that subscribes to events. It returns undefined if the default board suits the parameters better. */
+export type BoardSpec = (watch: BoardWatch) => LiveBoard | undefined
+
+/** What a fold needs that both an invariant and a board use. Only a board has to keep its state. */
+export type Observer = Pick<BoardWatch, "on"> & Partial<Pick<BoardWatch, "keep">>
+export const kept = <State extends object>({ keep }: Observer, initial: State): State => keep?.(initial) ?? initial
+
+/** One of 8 colours that are easy to tell apart, cyclically. */
+export const hueOf = (nth: number): Colour => `hue${([1, 3, 2, 4, 6, 5, 7, 8] as const)[nth % 8] ?? 1}`
+
+export const repeated = (count: number, glyph: string, colour: Colour): readonly Cell[] =>
+  Array.from({ length: count }, () => ({ glyph, colour }))
+
+/** A count with its noun, as in `1 key` and `2 keys`. */
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`
+
+/** The value of a key, which is set to `initial` first if there is none. */
+export const entryOf = <Key, Value>(map: Map<Key, Value>, key: Key, initial: NoInfer<Value>): Value => {
+  if (!map.has(key)) map.set(key, initial)
+  return map.get(key) as Value
+}
+
+/** One box for all clients, with a line for each. */
+export const clientsBox = (cluster: ClusterState): Box => {
+  const nodes = cluster.nodes("client")
+  const list = nodes.map((node): Row => ({ node, left: [[node]], right: [cluster.client(node).status] }))
+  return { id: "clients", nodes, rows: [{ list, lines: Math.min(8, nodes.length) }] }
+}

@@ -1,0 +1,200 @@
+/** The board of GeoDNS follows a DNS record: name servers decide, resolvers cache, users follow, and regions serve. */
+import {
+  type BoardSpec,
+  type Box,
+  type Cell,
+  counted,
+  entryOf,
+  exits,
+  facts,
+  hueOf,
+  type Row,
+  requests,
+  type Share,
+  sends,
+  traceEntries,
+} from "#kit"
+import { Kind } from "#world"
+import { parametersOf } from "../config.ts"
+import { capacityOf } from "../extensions/admission-control.ts"
+import { Admission, StatusChanged, Visited } from "../facts.ts"
+import { cityOf } from "../geography.ts"
+import { type Answer, NameServerRpcs, ResolverRpcs, timedOut } from "../messages.ts"
+
+const labelOf = (region: string) => [region, region.replace("southeast", "se")]
+
+/** A caption is not repeated within this many milliseconds. */
+const captionInterval = 20_000
+
+export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) => {
+  const parameters = parametersOf(given)
+  // Without users, a run is about documents or orders, which the default board shows.
+  if (parameters.users === 0) return undefined
+  const { failures, pace, ttl } = parameters
+  const [regions, resolvers, cities] = [cluster.nodes("region"), cluster.nodes("resolver"), cluster.nodes("users")]
+  const [nameServers, probers] = [cluster.nodes("nameserver"), cluster.nodes("prober")]
+  const hue = (region: string) => (regions.includes(region) ? hueOf(regions.indexOf(region)) : "bad")
+  const loadWindow = 2 * pace
+  /** By name server: the regions that it has marked as down, and for each region and prober the failed probes in a row. */
+  const opinions = keep(
+    new Map<string, { readonly down: Set<string>; readonly misses: Record<string, Record<string, number>> }>(),
+  )
+  const opinionOf = (id: string) => entryOf(opinions, id, { down: new Set<string>(), misses: {} })
+  /** By resolver: the subnet of each query that it has not responded to, by entry, and its cached records, by subnet. */
+  const queries = keep(new Map<string, Map<number, string>>())
+  const caches = keep(new Map<string, Map<string, { readonly region: string; readonly until: number }>>())
+  /** By subnet: the region of the user's latest request, and the outcome of the latest one that has ended. */
+  const users = keep(new Map<string, Pick<Visited, "region" | "outcome">>())
+  const arrivals = keep(new Map<string, number[]>())
+  const said = keep(new Map<string, number>())
+  const sayOnce: typeof say = (sentence, colour) => {
+    if (cluster.now - (said.get(sentence) ?? Number.NEGATIVE_INFINITY) > captionInterval) say(sentence, colour)
+    said.set(sentence, cluster.now)
+  }
+
+  on(exits, (_, { node }) => {
+    for (const memory of [opinions, queries, caches]) memory.delete(node)
+  })
+  on(requests(NameServerRpcs, "report"), ({ request: { city, roundTrips } }, { node }) => {
+    const { misses } = opinionOf(node)
+    for (const [region, time] of Object.entries(roundTrips))
+      misses[region] = { ...misses[region], [city]: time === timedOut ? (misses[region]?.[city] ?? 0) + 1 : 0 }
+  })
+  on(facts(StatusChanged), ({ region, status }, { node }) => {
+    opinionOf(node).down[status === "down" ? "add" : "delete"](region)
+    if (status === "down") sayOnce(`DNS marks ${region} as down. Cached records stay until their TTL ends.`, "warn")
+    else sayOnce(`DNS marks ${region} as healthy again.`, "ok")
+  })
+  on(
+    requests(ResolverRpcs),
+    ({ request }, { node, entry }) => void entryOf(queries, node, new Map()).set(entry, request.subnet),
+  )
+  on(traceEntries(Kind.send), ({ cause, value }, { node, time }) => {
+    const subnet = queries.get(node)?.get(cause)
+    const { region = "", ttl: left } = (value ?? {}) as Partial<Answer>
+    if (subnet === undefined || left === undefined) return
+    queries.get(node)?.delete(cause)
+    if (left > 0) entryOf(caches, node, new Map()).set(subnet, { region, until: time + left })
+  })
+  on(sends, ({ to, message }) => {
+    const { _tag, payload } = (message ?? {}) as {
+      readonly _tag?: string
+      readonly payload?: { readonly subnet: string }
+    }
+    const user = _tag === "visit" ? users.get(payload?.subnet ?? "") : undefined
+    if (user !== undefined && regions.includes(to)) Object.assign(user, { region: to })
+  })
+  on(facts(Visited), ({ subnet, region, outcome }) => void users.set(subnet, { region, outcome }))
+  on(facts(Admission), ({ decision }, { node, time }) => {
+    const times = entryOf(arrivals, node, [])
+    times.push(time)
+    while ((times[0] ?? time) < time - loadWindow) times.shift()
+    if (decision === "rejected") sayOnce(`${node} is over its capacity, and rejects requests.`, "warn")
+  })
+
+  const nameServerBox = (id: string): Box => {
+    const rows = regions.map((region): Row => {
+      const { down, misses } = opinions.get(id) ?? {}
+      // The prober that completes a majority decides.
+      const counts = Object.values(misses?.[region] ?? {}).sort((a, b) => b - a)
+      const missed = `${Math.min(failures, counts[Math.floor(probers.length / 2)] ?? 0)}/${failures}`
+      const left: Row["left"] = [[labelOf(region), hue(region)]]
+      if (down?.has(region)) return { left, right: [["down", "bad", "bold"]] }
+      return { left, right: [missed.startsWith("0") ? ["up", "ok"] : [[`${missed} missed`, missed], "warn", "bold"]] }
+    })
+    return { id, title: [id, id.replace("nameserver", "ns")], rows: [{ list: rows, lines: rows.length }] }
+  }
+  const resolverBox = (id: string): Box => {
+    const live = [...(caches.get(id)?.values() ?? [])]
+      .filter(({ until }) => until > cluster.now)
+      .sort((a, b) => a.until - b.until)
+    const isStale = ({ region }: (typeof live)[number]) => region === "" || !cluster.isUp(region)
+    const stale = live.filter(isStale)
+    const left = Math.ceil(((stale.at(-1)?.until ?? 0) - cluster.now) / 1000)
+    const levels = live.map(
+      (each): Share => [Math.min(1, (each.until - cluster.now) / ttl), isStale(each) ? "bad" : hue(each.region)],
+    )
+    const summary: Row["left"] =
+      stale.length > 0
+        ? [
+            [
+              [`${stale.length} stale, up to ${left} s`, `${stale.length} stale, ${left} s`, `${stale.length} stale`],
+              "bad",
+              "bold",
+            ],
+          ]
+        : [[[counted(live.length, "cached record"), `${live.length} cached`], "dim"]]
+    return { id, rows: [{ levels, lines: 2, drop: 1 }, { left: summary }] }
+  }
+  const regionBox = (id: string, nth: number): Box => {
+    const recent = arrivals.get(id)?.filter((time) => time > cluster.now - loadWindow).length ?? 0
+    const load = cluster.isUp(id) ? (recent * capacityOf(nth, parameters).serviceTime) / loadWindow : 0
+    const count = [...users.values()].filter(({ region }) => region === id).length
+    const colour = load > 1 ? "warn" : hue(id)
+    const rows: Row[] = [
+      {
+        left: [[["load ", ""], "dim"]],
+        meter: [[Math.min(1, load), colour]],
+        right: [[`${Math.round(100 * load)} %`.padStart(6), load > 1 ? "warn" : "dim"]],
+      },
+      { left: [[counted(count, "user"), !cluster.isUp(id) && count > 0 ? "bad" : "dim"]], drop: 1 },
+      { drop: 3 },
+    ]
+    return { id, title: labelOf(id), colour: hue(id), rows }
+  }
+
+  const draw = () => {
+    const states = [...users].map(([subnet, { region, outcome }]) => {
+      const city = cityOf(subnet)
+      const isDead = !cluster.isUp(region) || cluster.isCut(city, region)
+      const state = !cluster.isUp(city) ? "offline" : region === "" ? "unresolved" : isDead ? "misled" : outcome
+      const failed: Cell = state === "rejected" ? { glyph: "!", colour: "warn" } : { glyph: "✗", colour: "bad" }
+      return { city, state, cell: state === "served" ? { glyph: "●", colour: hue(region) } : failed }
+    })
+    const count = (state: (typeof states)[number]["state"]) => states.filter((user) => user.state === state).length
+    const cityBox = (id: string): Box => {
+      const own = states.filter(({ city }) => city === id)
+      const failing = own.filter(({ state }) => state !== "served").length
+      const summary: Row["left"] = [
+        failing > 0
+          ? [[`${failing} of ${own.length} fail`, `${failing} fail`], "bad", "bold"]
+          : [`${own.length} served`, "dim"],
+      ]
+      return { id, rows: [{ cells: own.map(({ cell }) => cell), lines: 2, drop: 1 }, { left: summary }] }
+    }
+    const cells = probers.map((node): Cell => ({ node, glyph: node.slice(-1), colour: "dim" }))
+    const deciders = [...nameServers.map(nameServerBox), { id: "probers", nodes: probers, rows: [{ cells }] }]
+    return {
+      tally: {
+        of: "users",
+        terms: [
+          { count: count("served"), label: "served", colour: "ok" },
+          { count: count("rejected"), label: "rejected", colour: "warn", isOptional: true },
+          { count: count("failed"), label: "timed out", colour: "bad", isOptional: true },
+          { count: count("offline"), label: "offline", colour: "info", isOptional: true },
+          { count: count("unresolved"), label: ["without an address", "no address"], colour: "bad", isOptional: true },
+          { count: count("misled"), label: ["sent to a dead region", "to a dead region", "misled"], colour: "bad" },
+        ],
+      },
+      links: resolvers.flatMap((id, nth) => [[nameServers[0] ?? "", id] as const, [id, cities[nth] ?? ""] as const]),
+      columns: [
+        { title: ["1 Name servers decide", "1 DNS decides"], weight: 24, boxes: deciders },
+        { title: ["2 Resolvers cache: TTL left", "2 Cache: TTL left"], weight: 25, boxes: resolvers.map(resolverBox) },
+        { title: "3 Users follow", weight: 23, boxes: cities.map(cityBox) },
+        { title: ["4 Regions serve", "4 Regions"], weight: 23, boxes: regions.map(regionBox) },
+      ],
+    } as const
+  }
+
+  return {
+    crossing: Math.max(250, pace / 2),
+    flow: (message, from, to) => {
+      const { region = "", ttl: left } = message as Partial<Answer>
+      if (message._tag === "visit") return { colour: hue(to) }
+      // A resolver also serves other cities. Only its own city's wire is drawn, which keeps the gutter readable.
+      const isLocal = nameServers.includes(from) || resolvers.indexOf(from) === cities.indexOf(to)
+      return left !== undefined && isLocal ? { colour: hue(region), isQuiet: true } : undefined
+    },
+    draw,
+  }
+}

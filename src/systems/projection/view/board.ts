@@ -1,0 +1,253 @@
+/** The board of the projections: clients, the event log, and each read model beside what the log says. */
+import {
+  type BoardSpec,
+  type Box,
+  clientsBox,
+  counted,
+  entryOf,
+  exits,
+  hueOf,
+  type Row,
+  type Span,
+  sentRequests,
+  type Tally,
+} from "#kit"
+import { everyFact, type Past } from "../facts.ts"
+import { centsOf, Tables } from "../invariants/model.ts"
+import { difference } from "../invariants/views.ts"
+import { Store } from "../messages.ts"
+import type { Event } from "../payments.ts"
+import type { Row as Summary } from "../summaries.ts"
+
+/** The number of the newest events that the log can show. */
+const shownEvents = 22
+/** A view that is this many events behind gets a caption. */
+const notableLag = 10
+
+const amountOf = (row: Summary | undefined): string =>
+  row === undefined ? "–" : row._tag === "parked" ? row.why : `${(row._tag === "user" ? row.spent : row.cents) / 100}`
+const nameOf = (key: string) => [
+  key.replace("/", " "),
+  key.replace("payment/", "pay ").replace("product/", "prod ").replace("/", " "),
+]
+const differs = (a: Summary | undefined, b: Summary | undefined): boolean =>
+  difference(a ? { row: a } : {}, b ? { row: b } : {}) !== undefined
+
+export const board: BoardSpec = ({ on, keep, say, cluster }) => {
+  const [projectors, sinks] = [cluster.nodes("projection"), cluster.nodes("sink")]
+  const emptyLog = () => ({
+    events: [] as Event[],
+    tables: new Tables(),
+    /** What the invariant's reference model gives for each row, after each event that changes it. */
+    versions: new Map<string, (readonly [position: number, row: Summary])[]>(),
+  })
+  const emptyView = () => ({ position: 0, rows: new Map<string, Summary>(), isRebuilding: false, isLate: false })
+  const log = keep(emptyLog())
+  const views = keep(new Map(projectors.map((id) => [id, emptyView()])))
+  /** The positions that the analytical store has saved, and the label of each product in the catalogue. */
+  const captured = keep(new Set<number>())
+  const products = keep(new Map<string, string>())
+  const rowAt = (key: string, at: number) => log.versions.get(key)?.findLast(([position]) => position <= at)?.[1]
+  const stateOf = ({ rows, position }: ReturnType<typeof emptyView>, key: string) => {
+    if (differs(rows.get(key), rowAt(key, position))) return "wrong"
+    return differs(rows.get(key), rowAt(key, log.events.length)) ? "behind" : "right"
+  }
+
+  const apply = (fact: Past): void => {
+    if (fact._tag === "Appended") {
+      log.events.push(Object.freeze({ ...fact.event }))
+      for (const [key, row] of Object.entries(log.tables.apply(fact.event)))
+        entryOf(log.versions, key, []).push(Object.freeze([fact.event.position, row] as const))
+    } else if (fact._tag === "Captured") captured.add(fact.sale.position)
+    else if (fact._tag === "ProductSaved")
+      products.set(fact.product, fact.state.withdrawn ? "withdrawn" : fact.state.label)
+    const view = "view" in fact ? views.get(fact.view) : undefined
+    if (view === undefined) return
+    if (fact._tag === "Switched" || fact._tag === "Lost" || (fact._tag === "Resumed" && fact.emptied)) {
+      view.rows.clear()
+      view.position = fact.position
+    } else if (fact._tag === "Applied") view.position = Math.max(view.position, fact.position)
+    const rows = fact._tag === "Applied" ? fact.changes : fact._tag === "Switched" ? fact.rows : {}
+    for (const [key, row] of Object.entries(rows)) view.rows.set(key, row)
+  }
+  on(everyFact, (fact, { node }) => {
+    const view = views.get(node)
+    if (fact._tag !== "Recovered") apply(fact)
+    else {
+      if (fact.part === "store") Object.assign(log, emptyLog())
+      if (fact.part === "sink") captured.clear()
+      if (fact.part === "catalogue") products.clear()
+      if (view !== undefined) Object.assign(view, emptyView(), { isLate: view.isLate })
+      fact.past.forEach(apply)
+    }
+    if (fact._tag === "Switched" && view !== undefined) {
+      view.isRebuilding = false
+      say(`${node} switches to its rebuilt view, at event ${fact.position}.`, "ok")
+    }
+    if (fact._tag === "Resumed" && fact.position > 0)
+      say(`${node} continues after its checkpoint, event ${fact.position}.`)
+    for (const [id, each] of views) {
+      const lag = log.events.length - each.position
+      if (each.isLate ? lag > 0 : lag < notableLag) continue
+      each.isLate = !each.isLate
+      if (each.isLate) say(`${id} is ${lag} events behind the log, so its rows are out of date.`, "warn")
+      else say(`${id} has caught up with the log.`, "ok")
+    }
+    const wrong =
+      view && fact._tag === "Applied" && Object.keys(fact.changes).find((key) => stateOf(view, key) === "wrong")
+    if (wrong)
+      say(`${node} applies event ${fact.position}, and its row of ${nameOf(wrong)[0]} contradicts the log.`, "bad")
+  })
+  // A projector reads without a subscription only while it rebuilds.
+  on(sentRequests(Store, "read"), ({ request: { live } }, { node }) => {
+    const view = views.get(node)
+    if (live || view === undefined || view.isRebuilding) return
+    view.isRebuilding = true
+    say(`${node} rebuilds its view from the start of the log.`)
+  })
+  on(exits, (_, { node }) => void Object.assign(views.get(node) ?? {}, { isRebuilding: false }))
+
+  const draw = () => {
+    const { length } = log.events
+    const newest = [...captured].reduce((most, position) => Math.max(most, position), 0)
+    const skipped =
+      sinks.length === 0 ? [] : log.events.filter(({ position }) => position < newest && !captured.has(position))
+    const readers = [
+      ...[...views].map(([id, { position }]) => ({ id, position })),
+      ...sinks.map((id) => ({ id, position: newest })),
+    ]
+    const hue = (id: string) => hueOf(readers.findIndex((each) => each.id === id))
+    const slowest = Math.min(length, ...readers.map(({ position }) => position))
+    const eventRow = (event: Event): Row => {
+      const { position, stream, body } = event
+      const colour = skipped.includes(event) ? "bad" : position > slowest ? "warn" : undefined
+      const what =
+        body._tag === "added"
+          ? [` adds ${centsOf(event) / 100}`, ` +${centsOf(event) / 100}`, ""]
+          : [` ${body._tag}`, ""]
+      const right = readers.flatMap(({ id, position: at }): Span[] =>
+        at === position ? [[`◂${id}`, hue(id), "chip"]] : [],
+      )
+      const left: Span[] = [
+        [`${position} `.padStart(4), colour ?? "dim"],
+        [nameOf(stream), colour ?? "plain"],
+        [what, colour ?? "dim"],
+      ]
+      return { left, right, isPinned: right.length > 0 || colour === "bad" }
+    }
+    const isShown = (event: Event) =>
+      event.position > length - shownEvents ||
+      skipped.includes(event) ||
+      readers.some(({ position }) => position === event.position)
+    const progress = (id: string, position: number): Row => {
+      const lag = Math.max(0, length - position)
+      return {
+        left: [
+          [["event ", ""], "dim"],
+          [`${position} `, hue(id), "bold"],
+        ],
+        meter: [
+          [(length - lag) / Math.max(1, length), hue(id)],
+          [lag / Math.max(1, length), "warn"],
+        ],
+        right: [lag === 0 ? [` of ${length}`, "dim"] : [` ${lag} behind`, "warn", "bold"]],
+      }
+    }
+    const counts = { right: 0, behind: 0, wrong: 0 }
+    const viewBoxes = [...views].map(([id, view]): Box => {
+      const keys = [...new Set([...log.versions.keys(), ...view.rows.keys()])].sort((a, b) =>
+        a.localeCompare(b, "en", { numeric: true }),
+      )
+      const list = keys.flatMap((key): Row[] => {
+        const state = stateOf(view, key)
+        counts[state]++
+        const [sign, colour] = ({ right: [" ✔", "ok"], behind: [" …", "warn"], wrong: [" ✗", "bad"] } as const)[state]
+        const should = amountOf(rowAt(key, length))
+        const right: Span[] = [
+          [amountOf(view.rows.get(key)), colour, "bold"],
+          [[should.padStart(10), should.padStart(5)]],
+          [sign, colour],
+        ]
+        return [{ left: [[nameOf(key)]], right, isPinned: state === "wrong" }]
+      })
+      const heading: Row = {
+        left: [[["total of", ""], "dim"]],
+        right: [[["view  log says  ", "view  log  "], "dim"]],
+        drop: 1,
+      }
+      return {
+        id,
+        colour: hue(id),
+        note: view.isRebuilding ? "rebuilding" : "projector",
+        rows: [progress(id, view.position), { drop: 3 }, heading, { list, lines: 8 }],
+      }
+    })
+    const gaps = skipped.map(({ position }) => ({ glyph: `✗${position}`, colour: "bad" }) as const)
+    const copies = sinks.map(
+      (id): Box => ({
+        id,
+        colour: hue(id),
+        note: "analytics",
+        rows: [
+          progress(id, newest),
+          {
+            left: [[counted(captured.size, "row")]],
+            right: [[`${gaps.length} skipped`, gaps.length > 0 ? "bad" : "dim"]],
+          },
+          { cells: gaps, lines: 2, drop: 2 },
+        ],
+      }),
+    )
+    const catalogues = cluster.nodes("catalogue").map((id): Box => {
+      const list = [...products].map(
+        ([product, label]): Row => ({ left: [[nameOf(product)]], right: [[label, "strong"]] }),
+      )
+      return { id, note: "catalogue", rows: [{ list, lines: 4 }] }
+    })
+    const ofRows: Tally = {
+      of: [`rows in ${counted(views.size, "view")}`, "rows"],
+      terms: [
+        { count: counts.right, label: "match the log", colour: "ok" },
+        { count: counts.behind, label: "behind", colour: length - slowest > 3 ? "warn" : "accent" },
+        { count: counts.wrong, label: "wrong", colour: "bad" },
+      ],
+    }
+    const waiting = Math.max(0, length - newest)
+    const ofEvents: Tally = {
+      of: "events",
+      terms: [
+        { count: length - waiting - gaps.length, label: `in ${sinks[0]}`, colour: "ok" },
+        { count: waiting, label: "waiting", colour: "accent" },
+        { count: gaps.length, label: "skipped", colour: "bad" },
+      ],
+    }
+    const list = log.events.filter(isShown).reverse().map(eventRow)
+    const store: Box = {
+      id: "store",
+      note: counted(length, "event"),
+      rows: [{ list, lines: shownEvents, isUncounted: true }],
+    }
+    const models = [...viewBoxes, ...copies, ...catalogues]
+    return {
+      tally: views.size === 0 && sinks.length > 0 ? ofEvents : ofRows,
+      links: [["clients", "store"] as const, ...models.map(({ id }) => ["store", id] as const)],
+      columns: [
+        { title: "Clients", weight: 18, boxes: [clientsBox(cluster)] },
+        { title: ["The event log, newest first", "Log, newest first"], weight: 36, boxes: [store] },
+        { title: ["Read models, built from the log", "Read models"], weight: 42, boxes: models },
+      ],
+    }
+  }
+
+  return {
+    flow: (message, from, to) => {
+      if (message._tag === "append") return {}
+      const { events = [] } = message as { readonly events?: readonly unknown[] }
+      const colour = hueOf(Math.max(0, [...projectors, ...sinks].indexOf(to)))
+      return from === "store" && (message._tag === "push" || events.length > 0) && !cluster.nodes("client").includes(to)
+        ? { colour }
+        : undefined
+    },
+    draw,
+  }
+}

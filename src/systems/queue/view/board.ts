@@ -1,0 +1,249 @@
+/** The board of the queue: producers, each broker's copy of the queue, the workers, and the outcome of every acknowledged message. */
+import {
+  type BoardSpec,
+  type Box,
+  type Cell,
+  calls,
+  counted,
+  entryOf,
+  exits,
+  facts,
+  merge,
+  repeated,
+  sentRequests,
+  starts,
+  stored,
+  successes,
+} from "#kit"
+import { observeLosses } from "#systems/replication"
+import { FanOut } from "../extensions/fan-out.ts"
+import {
+  AttemptFailed,
+  AttemptStarted,
+  BrokerApi,
+  Effects,
+  Enqueued,
+  type MessageState,
+  ProducerApi,
+  QueueRestored,
+  Rejected,
+  StateChanged,
+  TopicReset,
+} from "../messages.ts"
+
+/** What has happened to the message of one operation. */
+interface History {
+  /** Messages are numbered from 1, in the order of their publication. */
+  readonly number: number
+  /** The id of its log entry, once it is acknowledged. */
+  request?: string
+  wasEnqueued?: boolean
+  wasRejected?: boolean
+  failures: number
+  /** By consumer group: how often it has taken effect, and its final state on any broker. */
+  readonly effects: Record<string, number>
+  readonly ends: Record<string, MessageState>
+}
+
+type Fate = "done" | "running" | "waiting" | "dead" | "dropped" | "missed" | "twice" | "lost"
+
+const isPending = (state: MessageState): boolean => state === "ready" || state === "leased" || state === "delayed"
+
+export const board: BoardSpec = (watch) => {
+  const { on, keep, say, cluster, parameters, design } = watch
+  const [brokers, workers, producers] = [cluster.nodes("broker"), cluster.nodes("worker"), cluster.nodes("client")]
+  const { groups } = new FanOut(parameters.groups ?? 1)
+  const histories = keep(new Map<string, History>())
+  /** The operation of each message id that differs from it. */
+  const operations = keep(new Map<string, string>())
+  /** By broker: the pending messages of all its queues, oldest first. */
+  const queues = keep(new Map<string, Map<string, { readonly id: string; readonly state: MessageState }>>())
+  const jobs = keep(new Map<string, { readonly id: string; readonly attempt: number; readonly since: number }>())
+  const attempts = keep(new Map<string, { started: number; failed: number }>())
+  const journal = keep({ length: 0 })
+  const historyOf = (id: string): History =>
+    entryOf(histories, operations.get(id) ?? id, { number: histories.size + 1, failures: 0, effects: {}, ends: {} })
+  const { lost } = observeLosses(watch, brokers.length, (node, epoch) => {
+    const count = [...histories.values()].filter((history) => fateOf(history) === "lost").length
+    if (count > 0) say(`${node} becomes the leader, without ${counted(count, "acknowledged message")}.`, "bad")
+    else if (epoch > 1) say(`${node} becomes the leader. No acknowledged message is lost.`, "ok")
+  })
+
+  /** The invariants count a message as settled in a group by the same rule: it has an effect, is a dead letter, or was dropped. */
+  const fateOf = (history: History): Fate => {
+    const { request = "", effects, ends, wasRejected, wasEnqueued } = history
+    const [isShared, ended] = [design.fanout === "one-queue", Object.values(ends)]
+    const open = groups.filter((group) => !effects[group] && ends[group] !== "dead" && ends[group] !== "dropped")
+    if (Object.values(effects).some((count) => count > 1)) return "twice"
+    if (open.length === 0 && groups.every((group) => effects[group])) return "done"
+    if (open.length === 0) return ended.includes("dead") ? "dead" : "dropped"
+    for (const { id } of jobs.values()) if (histories.get(operations.get(id) ?? id) === history) return "running"
+    if (open.some((group) => ends[group] === "done" || (isShared && ended.length > 0)))
+      return open.length < groups.length ? "missed" : "lost"
+    return lost.has(request) || (wasRejected && !wasEnqueued) ? "lost" : "waiting"
+  }
+
+  const move = (broker: string, group: string, id: string, state: MessageState) => {
+    const queue = entryOf(queues, broker, new Map())
+    if (isPending(state)) queue.set(`${group} ${id}`, Object.freeze({ id, state }))
+    else queue.delete(`${group} ${id}`)
+  }
+  on(calls(ProducerApi), ({ id }) => void historyOf(id))
+  on(successes(ProducerApi), ({ id, response }) => void Object.assign(historyOf(id), { request: response.request }))
+  on(facts(Enqueued, Rejected), ({ _tag, id, op }) => {
+    if (id !== op) operations.set(id, op)
+    historyOf(id)[_tag === "Enqueued" ? "wasEnqueued" : "wasRejected"] = true
+  })
+  on(merge(starts, facts(TopicReset)), (_, { node }) => void queues.delete(node))
+  on(facts(QueueRestored), ({ group, messages }, { node }) => {
+    for (const { id, state } of messages) move(node, group, id, state)
+  })
+  on(facts(StateChanged), ({ id, group, to }, { node }) => {
+    const { number, ends, failures } = historyOf(id)
+    move(node, group, id, to)
+    if (to === "dead" && ends[group] === undefined)
+      say(`Message ${number} has failed ${counted(failures, "time")}, and becomes a dead letter.`, "info")
+    if (!isPending(to)) ends[group] ??= to
+  })
+  on(facts(AttemptStarted), ({ id, attempt }, { node, time }) => {
+    jobs.set(node, { id, attempt, since: time })
+    entryOf(attempts, node, { started: 0, failed: 0 }).started++
+  })
+  on(facts(AttemptFailed), ({ id, attempt }, { node }) => {
+    jobs.delete(node)
+    historyOf(id).failures++
+    entryOf(attempts, node, { started: 0, failed: 0 }).failed++
+    say(`${node} fails on message ${historyOf(id).number}, in attempt ${attempt}.`, "warn")
+  })
+  on(merge(exits, sentRequests(BrokerApi, "receive")), (_, { node }) => void jobs.delete(node))
+  on(stored(Effects), ({ key, value: { op, group } }) => {
+    // A restarted database reports its whole journal again.
+    if (key <= journal.length) return
+    journal.length = key
+    const { effects, number } = historyOf(op)
+    effects[group] = (effects[group] ?? 0) + 1
+    if (effects[group] === 2) say(`Message ${number} takes effect a second time.`, "bad")
+  })
+
+  const brokerBox = (id: string): Box => {
+    const isLeader = cluster.isLeader(id)
+    const pending = [...(queues.get(id)?.values() ?? [])]
+    const leased = pending.filter(({ state }) => state === "leased")
+    const cells = [...leased, ...pending.filter(({ state }) => state !== "leased")].map(({ id, state }): Cell => {
+      const { request = "", failures = 0 } = histories.get(operations.get(id) ?? id) ?? {}
+      if (lost.has(request)) return { glyph: "✗", colour: "bad" }
+      const colour = failures > 0 ? "warn" : !isLeader ? "dim" : state === "leased" ? "accent" : "strong"
+      return { glyph: failures > 0 ? "!" : state === "leased" ? "◆" : state === "delayed" ? "○" : "●", colour }
+    })
+    const waiting = `${pending.length - leased.length} waiting`
+    const count: Box["rows"][number] = isLeader
+      ? {
+          left: [[waiting, "strong", "bold"]],
+          right: [[[`${leased.length} with a worker`, `${leased.length} taken`], "accent"]],
+        }
+      : { left: [[waiting, "dim"]] }
+    return { id, note: isLeader ? "leader" : "follower", rows: [count, { cells, order: "right", lines: 5 }] }
+  }
+  const workerBox = (id: string): Box => {
+    const job = jobs.get(id)
+    const { started = 0, failed = 0 } = attempts.get(id) ?? {}
+    const number = job && histories.get(operations.get(job.id) ?? job.id)?.number
+    const progress = job === undefined ? 0 : Math.min(1, (cluster.now - job.since) / Math.max(1, parameters.work ?? 1))
+    const colour = job !== undefined && job.attempt > 1 ? "warn" : "accent"
+    return {
+      id,
+      note: job === undefined ? "idle" : "busy",
+      rows: [
+        { left: job ? [["◆ ", colour], [[`message ${number}`, `#${number}`]]] : [[["no message", "–"], "dim"]] },
+        { meter: [[progress, colour]], drop: 1 },
+        {
+          left: [[[`${started} taken`, `${started}`], "dim"]],
+          right: failed > 0 ? [[[`${failed} failed`, `${failed} ✗`], "warn"]] : [],
+          drop: 2,
+        },
+      ],
+    }
+  }
+
+  return {
+    flow: (message) => {
+      if (message._tag === "enqueue" || message._tag === "AppendEntries") return {}
+      if (message._tag === "write") return { colour: "ok" }
+      return typeof message === "object" && "attempt" in message ? { colour: "accent" } : undefined
+    },
+    draw: () => {
+      const counts: Partial<Record<Fate, number>> = {}
+      for (const history of histories.values()) {
+        const fate = history.request === undefined ? undefined : fateOf(history)
+        if (fate !== undefined) counts[fate] = (counts[fate] ?? 0) + 1
+      }
+      const { done = 0, running = 0, waiting = 0, dead = 0, dropped = 0, missed = 0, twice = 0, lost = 0 } = counts
+      const bin = (id: string, title: readonly string[], count: number, { glyph, colour }: Cell): Box => ({
+        id,
+        title,
+        note: `${count}`,
+        colour: count > 0 ? colour : "dim",
+        rows: [{ cells: repeated(count, glyph, colour), lines: 2 }],
+      })
+      const effects = [...repeated(twice, "2", "bad"), ...repeated(missed, "!", "bad"), ...repeated(done, "●", "ok")]
+      const outcomes: Box[] = [
+        { id: "db", note: [`${done} done`, `${done}`], rows: [{ cells: effects, lines: 6 }] },
+        bin("dead", ["dead letters", "dead"], dead, { glyph: "●", colour: "info" }),
+        bin("lost", ["lost"], lost, { glyph: "✗", colour: "bad" }),
+      ]
+      const clients = producers.map((id): Box => {
+        const { succeeded, status } = cluster.client(id)
+        return { id, rows: [{ left: [[[`${succeeded} acked`, `${succeeded}`]]], drop: 1 }, { left: [status] }] }
+      })
+      const leaders = brokers.filter(cluster.isLeader)
+      const processed = ["acknowledged-messages-are-processed", "every-group-gets-every-message"]
+      return {
+        tally: {
+          of: "published",
+          terms: [
+            { count: done, label: "done", colour: "ok" },
+            { count: running, label: ["in progress", "running"], colour: "accent" },
+            { count: waiting, label: "waiting", colour: "strong" },
+            {
+              count: dead,
+              label: [dead === 1 ? "dead letter" : "dead letters", "dead"],
+              colour: "info",
+              isOptional: true,
+            },
+            { count: dropped, label: "dropped", colour: "warn", isOptional: true },
+            {
+              count: missed,
+              label: ["missed by a group", "missed"],
+              colour: "bad",
+              isOptional: true,
+              explains: processed,
+            },
+            {
+              count: twice,
+              label: ["done twice", "twice"],
+              colour: "bad",
+              isOptional: true,
+              explains: ["effects-happen-once"],
+            },
+            { count: lost, label: "lost", colour: "bad", explains: ["acknowledged-writes-survive", ...processed] },
+          ],
+        },
+        links: [
+          ...workers.map((id) => [id, "db"] as const),
+          ...leaders.flatMap((leader) => workers.map((id) => [leader, id] as const)),
+          ...leaders.flatMap((leader) => producers.map((id) => [id, leader] as const)),
+        ],
+        columns: [
+          { title: "Producers", weight: 16, boxes: clients },
+          {
+            title: ["Brokers: each has a copy of the queue", "Brokers: the queue"],
+            weight: 38,
+            boxes: brokers.map(brokerBox),
+          },
+          { title: "Workers", weight: 21, boxes: workers.map(workerBox) },
+          { title: "Outcome", weight: 22, boxes: outcomes },
+        ],
+      }
+    },
+  }
+}

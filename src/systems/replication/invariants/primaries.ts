@@ -1,0 +1,58 @@
+/** What decides whether an acknowledged write is lost. The invariant and the boards share it. */
+import type { Returned, Version } from "#consistency"
+import { type At, facts, kept, type Observer, starts, traceEntries } from "#kit"
+import { Kind } from "#world"
+import { membersIn } from "../config.ts"
+import { Appended, Elected, Followed } from "../facts.ts"
+import type { Quorum } from "./quorums.ts"
+
+/** The log position and the request id of each acknowledged write. The request id defaults to the id of the call. */
+export const acknowledgements = traceEntries(Kind.return).map(({ value }) => {
+  const { id, outcome } = value as Returned
+  if (outcome._tag !== "ok") return undefined
+  const { wrote, request = id } = (outcome.value ?? {}) as { readonly wrote?: Version; readonly request?: string }
+  return wrote && { request, epoch: wrote.epoch, lsn: wrote.lsn }
+})
+
+/** A primary that a majority of its members has followed. A node that only claims the role has not overwritten anything yet. */
+export interface Primary {
+  readonly epoch: number
+  readonly elected: At
+  readonly accepted: At
+}
+
+/** Calls `onAccepted` for each new primary. Returns a function that gives the current one. */
+export const observePrimaries = (
+  observer: Observer,
+  quorumOf: (node: string) => Quorum,
+  onAccepted: (primary: Primary) => void,
+): (() => Primary | undefined) => {
+  const { on } = observer
+  const elections = kept(observer, new Map<string, At>())
+  const followers = kept(observer, new Map<string, Set<string>>())
+  const latest = kept(observer, { epoch: 0, primary: undefined as Primary | undefined })
+  on(facts(Elected), ({ epoch }, at) => void elections.set(`${epoch} ${at.node}`, at))
+  // A primary can also reach a majority because it changes the members.
+  on(facts(Followed, Appended), (fact, at) => {
+    const { epoch } = fact
+    // A board names the nodes without their part, and a fact names them with it.
+    const node = (fact._tag === "Followed" ? fact.primary : fact.author).replace(
+      /^.*\./,
+      /^.*\./.exec(at.node)?.[0] ?? "",
+    )
+    if (epoch <= latest.epoch || (fact._tag === "Appended" && (node !== at.node || !membersIn(fact.request)))) return
+    const leadership = `${epoch} ${node}`
+    const following = (followers.get(leadership) ?? new Set([node])).add(at.node)
+    followers.set(leadership, following)
+    const elected = elections.get(leadership)
+    if (!quorumOf(node).isMetBy(following) || elected === undefined) return
+    latest.epoch = epoch
+    latest.primary = { epoch, elected, accepted: at }
+    onAccepted(latest.primary)
+  })
+  // A restarted node is no longer the primary. The writes are checked again at the next election.
+  on(starts, (_, { node }) => {
+    if (node === latest.primary?.elected.node) latest.primary = undefined
+  })
+  return () => latest.primary
+}
