@@ -222,4 +222,6 @@ export interface ShowResult {
   readonly ended: ScreenResult
   readonly ending: SessionResult
   readonly frame: string | undefined
+  /** Whether the user has left the session to search its system for a violation. */
+  readonly startsSearch?: boolean
 }

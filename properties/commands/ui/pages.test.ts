@@ -22,7 +22,7 @@ const pageText = (controller: Controller): string => {
 
 describe("e", () => {
   it("describes a node and its faults", () => {
-    const about = pageText(press(startScenario("replication/lost-write"), "space", "s", "e"))
+    const about = pageText(press(startScenario("replication/lost-write"), "space", "f", "s", "e"))
     expect(about).toContain("n1: replica in east")
     expect(about).toContain("slow disk n1 ×20 since 1.900 s: disk I/O takes longer")
   })

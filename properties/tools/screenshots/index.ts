@@ -16,6 +16,7 @@ import { Guide } from "../../../src/ui/lesson/guide.ts"
 import { Presenter } from "../../../src/ui/lesson/presenter.ts"
 import { Session } from "../../../src/ui/session/session.ts"
 import { frameOf, growingFrameOf, lessonFrameOf } from "../headless.ts"
+import { recordSearch } from "./search.ts"
 
 /** The size that a talk is laid out for, plus 2 rows for the speaker's notes. */
 const talkSize = { columns: 80, rows: 24, spoken: 2 }
@@ -167,6 +168,7 @@ hold(2600)
 save("first-minute.svg", film)
 
 save("talk.svg", recordTalk())
+save("search.svg", recordSearch())
 
 // At this time, a third of the lost region's users have failed over, and the rest are still routed to it.
 const world = controllerAt("geodns/region-lost", 171_000_000)

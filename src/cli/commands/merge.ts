@@ -1,5 +1,4 @@
 /** `snowglobe merge FILE…` combines the shards of a search, and prints the same result as a single process would. */
-import { availableParallelism } from "node:os"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
@@ -11,13 +10,10 @@ import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
 import { printShakeOutcome } from "../output/shake-result.ts"
-import { shakeInPool } from "../pool/pool.ts"
+import { searchDefaults, shakeInPool } from "../pool/pool.ts"
 import { chunkOf, readShard, runRangeOf, type Shard } from "../pool/shard.ts"
 import { accept, find, refuse } from "../usage.ts"
 import { root } from "./root.ts"
-
-/** How long a shrink candidate may run before its worker is killed, in real milliseconds. */
-const watchdogMillis = 60_000
 
 const batchOf = ({ batch, runs, of }: Shard): string => JSON.stringify([batch, runs, of])
 
@@ -66,8 +62,7 @@ export const merge = Command.make(
         `missing shard ${listed(missing.map((nth) => `${nth}/${of}`))}; pass the file of every shard`,
       )
     }
-    const jobs = availableParallelism()
-    const outcome = yield* shakeInPool(scenario, { batch, load, sum, jobs, watchdogMillis, onProgress: () => {} })
+    const outcome = yield* shakeInPool(scenario, { ...searchDefaults, batch, load, sum, onProgress: () => {} })
     const isRepeatable = shards.every((each) => each.isRepeatable)
     const millis = performance.now() - startedAt
     yield* printShakeOutcome({ ...typed, scenario, batch, load, ascii, millis }, { ...outcome, isRepeatable })

@@ -2,6 +2,7 @@
  * The pool of worker processes, and its three uses: shaking a scenario, checking the rows of a matrix, and repeating a counterexample in a
  * fresh process. A run cannot be interrupted, but a process can be killed, so a watchdog kills any worker that stops reporting progress.
  */
+import { availableParallelism } from "node:os"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import {
@@ -118,6 +119,8 @@ const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }
 const untilInterrupted = (pool: Effect.Effect<void>, stop: Effect.Effect<void> = Effect.never) =>
   Effect.raceFirst(Effect.as(pool, false), Effect.as(Effect.raceFirst(awaitSignal, stop), true))
 
+export const maxJobs = 64
+
 export interface Progress {
   readonly tally: Tally
   /** How many of the tally's runs an earlier command completed. */
@@ -127,6 +130,9 @@ export interface Progress {
   /** The number of shrink candidates tried so far. It is 0 until shrinking starts. */
   readonly shrinks: number
 }
+
+/** The defaults of a search. A typical run takes a few milliseconds, and the longest take a few seconds. */
+export const searchDefaults = { runs: 1000, jobs: Math.min(availableParallelism(), maxJobs), watchdogMillis: 60_000 }
 
 export interface PoolShakeOptions {
   readonly batch: Batch

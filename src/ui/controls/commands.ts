@@ -58,6 +58,7 @@ export interface Commands {
   showCard(): void
   escape(): void
   copyReplayCommand(): void
+  search(): void
   quit(keep?: boolean): void
   /** Shows a toast. */
   showToast(text: string, tone?: "ok" | "warn" | "bad"): void

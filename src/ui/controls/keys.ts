@@ -206,7 +206,6 @@ export const bindings: readonly Binding[] = [
     act: (controller) => controller.faultActions.intercept(),
   },
   faultBinding("skew", "toggle clock skew on the selected node"),
-  faultBinding("slow", "toggle a slow disk on the selected node"),
   faultBinding("power", "toggle a power loss in the selected node's region"),
   faultBinding("sever", "toggle a partition of the selected node's region"),
   faultBinding("degrade", "toggle latency to and from the selected node's region"),
@@ -327,6 +326,13 @@ export const bindings: readonly Binding[] = [
     hint: "scenarios",
     description: "open another scenario",
     act: (controller) => controller.open("picker"),
+  },
+  {
+    group: "session",
+    keys: ["s"],
+    shown: "s",
+    description: "search this system and design for a violation",
+    act: (controller) => controller.search(),
   },
   {
     group: "session",

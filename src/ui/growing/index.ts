@@ -53,7 +53,7 @@ export const showGrowing = async (
     if (ended.by === "quit" && typeof player.exit === "object") {
       const { at: _, ...others } = options
       const shown = await show({ ...others, scenario: player.exit, session: {} })
-      if (shown.ended.by === "quit") continue
+      if (shown.ended.by === "quit" && !shown.startsSearch) continue
       return shown
     }
     return { ended, ending: { result: game.end(), designRuns: [], otherwise: {} }, frame: undefined }

@@ -285,7 +285,6 @@ describe("fault keys", () => {
     ["l", "latency:n2->*"],
     ["o", "loss:n2->*"],
     ["c", "skew:n2"],
-    ["s", "slow:n2"],
     ["g", "power:west"],
   ])("%s toggles its fault", (key, fault) => {
     const controller = controllerOf()
@@ -297,7 +296,7 @@ describe("fault keys", () => {
 
   it("heal all faults at once", () => {
     const controller = controllerOf()
-    press(controller, "i", "right", "x", "l", "s", "H")
+    press(controller, "i", "right", "x", "l", "H")
     expect(faultsOf(controller)).toEqual([])
     press(controller, "H")
     expect(controller.scene().toast?.text).toBe("no fault is active")

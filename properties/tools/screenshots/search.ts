@@ -1,0 +1,23 @@
+/** The recording of `shake --tui` in the guide: a search that fails after a few dozen runs, and the shrinking of that run. */
+import type { Frame } from "#export"
+import { findByName } from "#run"
+import { scenarios } from "#scenarios"
+import { playbackOf, searchFrameOf } from "../headless.ts"
+
+const frameMillis = 40
+const readingMillis = 6000
+
+export const recordSearch = (): readonly Frame[] => {
+  const storm = findByName(scenarios, "replication/storm")
+  if (storm === undefined) throw new Error("The catalogue has lost replication/storm.")
+  const playback = playbackOf(storm, { seed: 1, design: { ack: "two" } }, 1000)
+  if (!playback.isComplete) throw new Error("The search of ack=two has found no violation.")
+  const film: Frame[] = []
+  for (; !playback.isAtEnd; playback.frame(frameMillis)) {
+    const canvas = searchFrameOf(playback, 100, 30)
+    const last = film.at(-1)
+    if (last?.canvas.toString() !== canvas.toString()) film.push({ canvas, millis: frameMillis })
+    else film[film.length - 1] = { ...last, millis: last.millis + frameMillis }
+  }
+  return [...film, { canvas: searchFrameOf(playback, 100, 30), millis: readingMillis }]
+}

@@ -1,0 +1,65 @@
+/** Describes a step of shrinking by comparing two inputs. Shrinking preserves the ids of calls and faults. */
+import {
+  describeFault,
+  describeFaultWithTime,
+  formatDuration,
+  type Input,
+  type Operation,
+  resolve,
+  type Scenario,
+  textSanitizer,
+} from "#run"
+import { listed, plural } from "#text"
+import type { Fault } from "#world"
+import { deepEqual } from "../deep-equal.ts"
+
+/** The size of an input: `92 calls, 5 faults`. */
+export const formatSize = ({ operations, faults }: Input): string =>
+  `${plural(operations.length, "call")}, ${plural(faults.length, "fault")}`
+
+/** A call in the words of its system. */
+export const formatCall = (scenario: Scenario, input: Input, { client, call }: Operation): string => {
+  const part = resolve(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
+  return textSanitizer(input)(part?.system.format(call, undefined, part.parameters) ?? "")
+}
+
+/** The calls or faults of `list` that `other` does not have. */
+export const missingIn = <A extends { readonly id: string }>(other: readonly A[], list: readonly A[]): readonly A[] => {
+  const ids = new Set(other.map(({ id }) => id))
+  return list.filter(({ id }) => !ids.has(id))
+}
+
+/** Names a single item, and counts several. It is empty if there is none. */
+const mention = <A>(items: readonly A[], noun: string, describe: (item: A) => string): readonly string[] =>
+  items.length > 1 ? [`${items.length} ${noun}s`] : items.map((item) => `“${describe(item)}”`)
+
+/** What a step has changed, as a phrase such as `Without “crash n1”`. Of several changes, it names the most important ones. */
+export const describeStep = (scenario: Scenario, before: Input, after: Input): string => {
+  const call = (operation: Operation) => formatCall(scenario, after, operation)
+  const faults = (list: readonly Fault[]) => mention(list, "fault", describeFault)
+  const difference = (from: Input, to: Input) => [
+    ...faults(missingIn(to.faults, from.faults)),
+    ...mention(missingIn(to.operations, from.operations), "call", (each) => formatCall(scenario, from, each)),
+  ]
+  const [removed, added] = [difference(before, after), difference(after, before)]
+  const resized = Object.entries(after.size).flatMap(([name, n]) => (before.size[name] === n ? [] : `${name}=${n}`))
+  if (resized.length > 0) return `With ${listed(resized)}`
+  if (added.length > 0) return `With ${listed(added)}${removed.length > 0 ? ` instead of ${listed(removed)}` : ""}`
+  if (removed.length > 0) return `Without ${listed(removed).replace(/^\d/, "these $&")}`
+  const isNew = <A>(old: readonly A[], ignored: Partial<A> = {}) => {
+    return (item: A) => !old.some((each) => deepEqual({ ...each, ...ignored }, { ...item, ...ignored }))
+  }
+  const simpler = [
+    ...mention(after.faults.filter(isNew(before.faults, { at: 0 })), "fault", describeFaultWithTime),
+    ...mention(after.operations.filter(isNew(before.operations, { at: 0 })), "call", call),
+  ]
+  if (simpler.length > 0) return `With a simpler form of ${listed(simpler)}`
+  const moved = [
+    ...faults(after.faults.filter(isNew(before.faults))),
+    ...mention(after.operations.filter(isNew(before.operations)), "call", call),
+  ]
+  if (moved.length > 0) return `With ${listed(moved)} moved in time`
+  if (after.strategy !== before.strategy) return "With no preemption of fibers"
+  if (after.core.length > before.core.length) return "With all nodes healed in the recovery phase"
+  return `With faults until ${formatDuration(after.calmAt)} and a time limit of ${formatDuration(after.until)}`
+}

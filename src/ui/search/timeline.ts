@@ -1,0 +1,174 @@
+/** Paints an input as a timeline. Each node has a lane with its faults, and each client has a lane with its calls. */
+import { describeFault, formatDuration, type Input, nameOfFault, type ResolvedPart, resolve, type Scenario } from "#run"
+import { endOf, type Family, type Fault, faultShape, groupsOf, linkEnds } from "#world"
+import { type Canvas, columnsOf } from "../terminal/canvas.ts"
+import { glyphs } from "../terminal/glyphs.ts"
+import type { Token } from "../terminal/theme.ts"
+import { timeTicks } from "../views/time-axis.ts"
+import { formatCall, missingIn } from "./captions.ts"
+
+interface Timeline {
+  readonly scenario: Scenario
+  readonly input: Input
+  /** An earlier input. What `input` lacks of it is shown as removed. */
+  readonly fading: Input | undefined
+  /** In microseconds. */
+  readonly violatedAt: number | undefined
+}
+
+/** One lane, and the nodes or clients that share it. */
+interface Lane {
+  readonly name: string
+  readonly ids: readonly string[]
+}
+
+/** A call or a fault on a lane, from its first column to its last. The first of its `labels` that fits is shown. */
+interface Item {
+  readonly from: number
+  readonly to: number
+  readonly glyphs: readonly [first: string, rest: string]
+  readonly colour: Token
+  readonly labels: readonly string[]
+}
+
+const colours: Readonly<Record<Family, Token>> = {
+  node: "bad",
+  region: "bad",
+  network: "warn",
+  disk: "info",
+  clock: "hue5",
+}
+
+/** With more calls or faults than this, their full labels would hide the pattern. */
+const few = 8
+
+/** Where a fault is drawn: on its targets, on the smaller side of a partition, or on the sender. `*` is the whole cluster. */
+const placesOf = ({ kind, target }: Fault, nodes: ResolvedPart["nodes"]): readonly string[] => {
+  const { targetKind } = faultShape(kind)
+  if (targetKind === "region") {
+    const inRegion = nodes.filter(({ region }) => region === target).map(({ id }) => id)
+    return inRegion.length > 0 ? inRegion : ["*"]
+  }
+  if (targetKind === "groups") return groupsOf(target)?.toSorted((a, b) => a.length - b.length)[0] ?? []
+  const ends = linkEnds(target)
+  return ends === undefined ? target.split("+") : [ends.find((end) => end !== "*") ?? "*"]
+}
+
+/** At most `rows` lanes. If space is short, the clients share one lane, and then the nodes with the fewest faults do. */
+const lanesOf = (nodes: readonly string[], clients: readonly string[], faulty: readonly string[], rows: number) => {
+  const own = (id: string): Lane => ({ name: id === "*" ? "all" : id, ids: [id] })
+  const isCrowded = nodes.length + clients.length > rows && clients.length > 1
+  const callers = isCrowded ? [{ name: `${clients.length} clients`, ids: clients }] : clients.map(own)
+  const room = rows - callers.length
+  if (nodes.length <= room) return { servers: nodes.map(own), callers }
+  const faultsOn = (id: string) => (id === "*" ? faulty.length + 1 : faulty.filter((each) => each === id).length)
+  const rest = nodes.toSorted((a, b) => faultsOn(b) - faultsOn(a)).slice(room - 1)
+  const shown = nodes.filter((id) => !rest.includes(id)).map(own)
+  return { servers: [...shown, { name: `${rest.length} others`, ids: rest }], callers }
+}
+
+/** Paints a lane's items. Overlapping ones go to its further rows, or else on top of longer ones. A label never covers another item. */
+const paintItems = (canvas: Canvas, items: readonly Item[]): void => {
+  const owners = Array.from({ length: canvas.height }, () => new Array<Item | "text" | undefined>(canvas.width))
+  const isAll = (y: number, from: number, to: number, owner?: Item) =>
+    from >= 0 && to < canvas.width && Array.from(owners[y]?.slice(from, to + 1) ?? []).every((each) => each === owner)
+  const placed: (readonly [item: Item, y: number])[] = []
+  const reach = ({ from, to, labels: [label] }: Item) =>
+    label === undefined || to - from > columnsOf(label) + 3 ? to : to + columnsOf(label) + 2
+  for (const item of items.toSorted((a, b) => b.to - b.from - (a.to - a.from))) {
+    const { from, to, glyphs, colour, labels } = item
+    const clashes = owners.map(
+      (_, y) => placed.filter(([other, row]) => row === y && other.from <= reach(item) && from <= reach(other)).length,
+    )
+    const y = labels.length === 0 ? 0 : clashes.indexOf(Math.min(...clashes))
+    canvas.text(from, y, glyphs[0] + glyphs[1].repeat(to - from), colour)
+    owners[y]?.fill(item, from, to + 1)
+    placed.push([item, y])
+  }
+  const written = new Set<string>()
+  for (const [item, y] of placed) {
+    for (const text of item.labels.map((label) => ` ${label} `)) {
+      // A run may have dozens of late messages. One label for each lane is enough.
+      if (items.length > few && item.from === item.to && written.has(text)) break
+      const width = columnsOf(text)
+      const inside = Array.from({ length: Math.max(0, item.to - item.from - width) }, (_, nth) => item.from + 1 + nth)
+      const x =
+        inside.find((x) => isAll(y, x, x + width - 1, item)) ??
+        [item.to + 1, item.from - width].find((x) => isAll(y, x, x + width - 1))
+      if (x === undefined) continue
+      canvas.text(x, y, text, item.colour)
+      written.add(text)
+      owners[y]?.fill("text", x, x + width)
+      break
+    }
+  }
+}
+
+/** The last row of the canvas is the time axis. */
+export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input, violatedAt }: Timeline): void => {
+  const parts = [fading, input].flatMap((each) => resolve(scenario, each))
+  const nodes = parts.flatMap((part) => part.nodes)
+  const clients = parts.flatMap((part) => part.clients)
+  const calls = [...missingIn(input.operations, fading.operations), ...input.operations]
+  const faults = [...missingIn(input.faults, fading.faults), ...input.faults].map((fault) => {
+    const { calmAt } = input.faults.includes(fault) ? input : fading
+    const end = Math.max(fault.at, Math.min(calmAt, endOf(fault, calmAt)))
+    return { fault, end, ids: placesOf(fault, nodes) }
+  })
+  const faulty = faults.flatMap(({ ids }) => ids)
+  const callerIds = [...new Set(clients.map(({ id }) => id))]
+  const serverIds = [...new Set([...nodes.map(({ id }) => id), ...faulty])].filter((id) => !callerIds.includes(id))
+  const rows = canvas.height - 1
+  const { servers, callers } = lanesOf(serverIds, callerIds, faulty, rows)
+  const lanes = [...servers, ...callers]
+
+  const busyUntil = Math.max(0, ...calls.map(({ at }) => at), ...faults.map(({ end }) => end))
+  // A liveness violation comes long after the last fault. Showing that wait would squeeze the input into a few columns.
+  const isLate = violatedAt !== undefined && busyUntil > 0 && violatedAt > busyUntil * 8
+  const span = Math.max(1000, busyUntil, isLate ? busyUntil * 1.5 : (violatedAt ?? input.calmAt)) * 1.05
+  const left = Math.min(20, Math.max(4, ...lanes.map(({ name }) => columnsOf(name)))) + 1
+  const width = canvas.width - left
+  const columnOf = (at: number) => Math.min(width - 1, Math.floor((at / span) * width))
+
+  const itemsOn = ({ ids }: Lane): readonly Item[] => [
+    ...faults
+      .filter((each) => each.ids.some((id) => ids.includes(id)))
+      .map(({ fault, end }): Item => {
+        const labels = [...(faults.length > few ? [] : [describeFault(fault)]), nameOfFault(fault.kind)]
+        const item = { from: columnOf(fault.at), to: columnOf(end), labels }
+        return input.faults.includes(fault)
+          ? { ...item, glyphs: [glyphs.fault, glyphs.full], colour: colours[faultShape(fault.kind).family] }
+          : { ...item, glyphs: ["×", "╌"], colour: "dim" }
+      }),
+    ...calls
+      .filter(({ client }) => ids.includes(client))
+      .map((call): Item => {
+        const isKept = input.operations.includes(call)
+        const labels = calls.length > few ? [] : [formatCall(scenario, isKept ? input : fading, call)]
+        const [x, glyph] = [columnOf(call.at), isKept ? glyphs.alive : "×"]
+        return { from: x, to: x, glyphs: [glyph, ""], colour: isKept ? "accent" : "dim", labels }
+      }),
+  ]
+
+  const violation = violatedAt === undefined ? undefined : left + columnOf(violatedAt)
+  const callerHeight = Math.min(2, Math.floor(rows / lanes.length))
+  const serverHeight = Math.min(3, Math.floor((rows - callers.length * callerHeight) / servers.length))
+  let y = 0
+  for (const lane of lanes) {
+    const height = servers.includes(lane) ? serverHeight : callerHeight
+    canvas.text(0, y, lane.name, lane.name === lane.ids[0] ? "strong" : "dim", left - 1)
+    canvas.fill({ x: left, y, width, height: 1 }, canvas.isColourless ? glyphs.between : glyphs.empty, "faint")
+    if (violation !== undefined && !isLate) canvas.fill({ x: violation, y, width: 1, height: rows - y }, "│", "bad")
+    paintItems(canvas.within({ x: left, y, width, height }), itemsOn(lane))
+    y += height
+  }
+
+  const mark = violatedAt === undefined ? "" : ` ${formatDuration(violatedAt)} ${isLate ? "→ ✗" : "✗"} `
+  const markAt = Math.max(0, Math.min(canvas.width, (violation ?? canvas.width) + 2) - columnsOf(mark))
+  for (const { at, text } of timeTicks({ from: 0, to: span / 1e6 }, width / 12)) {
+    const [x, length] = [left + columnOf(at * 1e6) - 1, text.length + 2]
+    const isClear = x + length <= markAt || (x >= markAt + columnsOf(mark) && x + length <= canvas.width)
+    if (isClear) canvas.text(x, rows, ` ${text} `, "dim")
+  }
+  canvas.text(markAt, rows, mark, "bad")
+}
