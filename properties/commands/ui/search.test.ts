@@ -106,6 +106,13 @@ describe("the caption of a step", () => {
   ])("names the change %j", (change, caption) => {
     expect(describeStep(register, before, { ...before, ...change })).toBe(caption)
   })
+
+  it("names a call that refers to an earlier response by its request", () => {
+    const refund = { id: "r", client: "c1", at: 0, call: { _tag: "refund", "~earlier": [0] } }
+    expect(describeStep(register, { ...before, operations: [...before.operations, refund] }, before)).toBe(
+      "Without “refund”",
+    )
+  })
 })
 
 describe("a frame of a search", () => {

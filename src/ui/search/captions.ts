@@ -1,4 +1,5 @@
 /** Describes a step of shrinking by comparing two inputs. Shrinking preserves the ids of calls and faults. */
+import { isUnresolved } from "#kit"
 import {
   describeFault,
   describeFaultWithTime,
@@ -17,8 +18,9 @@ import { deepEqual } from "../deep-equal.ts"
 export const formatSize = ({ operations, faults }: Input): string =>
   `${plural(operations.length, "call")}, ${plural(faults.length, "fault")}`
 
-/** A call in the words of its system. */
+/** A call in the words of its system. If it refers to an earlier response, only a run knows its payload. */
 export const formatCall = (scenario: Scenario, input: Input, { client, call }: Operation): string => {
+  if (isUnresolved(call)) return textSanitizer(input)(call._tag)
   const part = resolve(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
   return textSanitizer(input)(part?.system.format(call, undefined, part.parameters) ?? "")
 }

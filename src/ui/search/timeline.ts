@@ -151,14 +151,17 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   ]
 
   const violation = violatedAt === undefined ? undefined : left + columnOf(violatedAt)
-  const callerHeight = Math.min(2, Math.floor(rows / lanes.length))
-  const serverHeight = Math.min(3, Math.floor((rows - callers.length * callerHeight) / servers.length))
-  let y = 0
+  const callerHeight = Math.min(3, Math.floor(rows / lanes.length))
+  const serverHeight = Math.min(4, Math.floor((rows - callers.length * callerHeight) / servers.length))
+  const used = servers.length * serverHeight + callers.length * callerHeight
+  let y = Math.ceil((rows - used) / 2)
+  const line = violation === undefined || isLate ? undefined : { x: violation, y: 0, width: 1, height: rows }
+  if (line !== undefined) canvas.fill(line, "│", "bad")
   for (const lane of lanes) {
     const height = servers.includes(lane) ? serverHeight : callerHeight
     canvas.text(0, y, lane.name, lane.name === lane.ids[0] ? "strong" : "dim", left - 1)
     canvas.fill({ x: left, y, width, height: 1 }, canvas.isColourless ? glyphs.between : glyphs.empty, "faint")
-    if (violation !== undefined && !isLate) canvas.fill({ x: violation, y, width: 1, height: rows - y }, "│", "bad")
+    if (line !== undefined) canvas.put(line.x, y, "│", "bad")
     paintItems(canvas.within({ x: left, y, width, height }), itemsOn(lane))
     y += height
   }
