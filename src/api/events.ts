@@ -19,4 +19,5 @@ export {
   successes,
   traceEntries,
 } from "#kit"
+export { collect } from "#run"
 export { type Entry, Kind } from "#world"

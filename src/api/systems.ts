@@ -6,4 +6,4 @@ import { wrapPlatform } from "#sim"
 wrapPlatform()
 
 export type { System } from "#kit"
-export { scenarios, systems } from "#scenarios"
+export { scenarioNamed, scenarios, systems } from "#scenarios"

@@ -195,6 +195,11 @@ export class Trace {
     return this.#length
   }
 
+  /** Whether entries are kept with their values. */
+  get keepsValues(): boolean {
+    return this.#keep === "everything"
+  }
+
   /** Appends an entry and returns its index. */
   append(
     at: number,

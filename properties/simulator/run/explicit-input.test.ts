@@ -170,7 +170,7 @@ describe("the library", () => {
     [{ faults: "bounce:server@2s" }, "bounce:server@2s outlasts calmAt"],
     [{ faults: "crash:sever@500" }, "unknown node 'sever'"],
     [{ until: 900 }, "before calmAt"],
-    [{ calls: [{ at: 6000, client: 1, call: { _tag: "read" } }] }, "the call at 6000 ms comes after until"],
+    [{ calls: [{ at: 2000, client: 1, call: { _tag: "read" } }] }, "the call at 2000 ms comes after calmAt"],
   ])("refuses a script with %j", (change, message) => {
     const scenario = defineScenario({ system: oneNode, script: { calls: [], calmAt: 1000, until: 5000, ...change } })
     expect(() => scenario.script(1)).toThrow(message)

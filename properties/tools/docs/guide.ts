@@ -4,19 +4,13 @@ import { fileURLToPath } from "node:url"
 import { inputOfBatch, shake } from "#explore"
 import { chapters, lessons } from "#lessons"
 import { formatReport, reportOf } from "#report"
-import { type Scenario, versions } from "#run"
-import { scenarios } from "#scenarios"
+import { versions } from "#run"
+import { scenarioNamed, scenarios } from "#scenarios"
 import { wrap } from "#text"
 import { helpLines } from "../../../src/ui/controls/keys.ts"
 import type { Article } from "../claims/claim.ts"
 
 const fenced = (language: string, lines: readonly string[]): string => [`\`\`\`${language}`, ...lines, "```"].join("\n")
-
-const scenarioNamed = (name: string): Scenario => {
-  const scenario = scenarios.find((each) => each.name === name)
-  if (scenario === undefined) throw new Error(`The guide uses the scenario ${name}, which does not exist.`)
-  return scenario
-}
 
 const example = { scenario: "replication/storm", choice: "ack", value: "local" }
 

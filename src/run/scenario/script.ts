@@ -40,9 +40,9 @@ export interface Script<Call = AnyCall> {
    * call }`.
    */
   readonly calls: readonly (ScriptCall<Call> | PeriodicCall<Call>)[]
-  /** The faults, in the syntax of `--faults`. They must end by `calmAt`. */
+  /** The faults, in the syntax of `--faults`. They must end by `calmAt`. An empty string means no faults. */
   readonly faults?: string
-  /** When the faults stop and the recovery phase begins. */
+  /** When the faults stop and the recovery phase begins. Clients start no call after that. */
   readonly calmAt: number
   /** The latest end of the run. */
   readonly until: number
@@ -96,9 +96,10 @@ const checkedFaults = <Call>(scenario: Pick<Scenario, "name" | "parts">, script:
   const invalid = (problem: string) => new DefinitionError(`${scenario.name}: the script is invalid: ${problem}`)
   const { calmAt, until } = script
   if (until < calmAt) throw invalid(`until is ${until} ms, which is before calmAt at ${calmAt} ms; raise until`)
-  const late = expand(script).find(({ at }) => at > until)
-  if (late !== undefined) throw invalid(`the call at ${late.at} ms comes after until at ${until} ms; raise until`)
-  if (script.faults === undefined) return []
+  const late = expand(script).find(({ at }) => at > calmAt)
+  if (late !== undefined)
+    throw invalid(`the call at ${late.at} ms comes after calmAt at ${calmAt} ms, when clients stop; raise calmAt`)
+  if (script.faults === undefined || script.faults === "") return []
   const faults = Result.getOrThrowWith(parseFaults(script.faults), invalid)
   const targets = targetsOf(scenario, { design: {}, size: {} })
   for (const fault of faults) {

@@ -1,0 +1,37 @@
+/** Tests `Events.collect`, with which a property reads a finished run. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { client, defineScenario, defineSystem, Events, facts, record, run, serve } from "snowglobe"
+import { expect, it } from "vitest"
+
+const Calls = RpcGroup.make(Rpc.make("double", { payload: { n: Schema.Int }, success: Schema.Int }))
+const Received = Schema.TaggedStruct("Received", { n: Schema.Int })
+
+const scenario = defineScenario({
+  system: defineSystem({
+    name: "doubler",
+    description: "A server doubles numbers.",
+    nodes: { server: serve(Calls, { double: ({ n }) => Effect.as(record(Received, { n }), 2 * n) }) },
+    calls: Calls,
+    client: client(Calls, "server"),
+    invariants: {},
+  }),
+  script: {
+    calls: [3, 1, 2].map((n) => ({ at: 100 * n, client: 1, call: { _tag: "double", n } })),
+    faults: "", // A generated list of faults may be empty.
+    calmAt: 500,
+    until: 1000,
+  },
+})
+
+it("returns the values of a stream in the order of the trace, with their nodes and operations", () => {
+  const result = run(scenario, scenario.script(1))
+  expect(Events.collect(Events.successes(Calls), result).map(({ response }) => response)).toEqual([2, 4, 6])
+  const received = facts(Received).map(({ n }, { node, operation }) => `${node} ${operation} ${n}`)
+  expect(Events.collect(received, result)).toEqual(["server d2 1", "server d3 2", "server d1 3"])
+})
+
+it.each(["rows", "nothing"] as const)("refuses a run with keep: %s, in place of finding no events", (keep) => {
+  const result = run(scenario, scenario.script(1), { keep })
+  expect(() => Events.collect(Events.successes(Calls), result)).toThrow('run with keep: "everything"')
+})
