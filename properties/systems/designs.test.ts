@@ -22,7 +22,8 @@ const systems = scenarios.flatMap((storm) => {
 describe.each(systems)("$name", ({ system, storm }) => {
   const [, ...others] = variantsOf(system)
 
-  it("satisfies every invariant in random runs with many faults", { tags: "slow" }, () => {
+  // The specification of a main system has this test.
+  it.skipIf(isMain(storm.name))("satisfies every invariant in random runs with many faults", { tags: "slow" }, () => {
     const { violations, defect, faultsFired } = shake(storm, { seed: 1, runs: runs(isLong(storm.name) ? 5 : 15) })
     expect([violations, defect]).toEqual([[], undefined])
     const families = new Set(Object.keys(faultsFired).map((kind) => faultShape(kind as FaultKind).family))

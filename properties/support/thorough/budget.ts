@@ -1,11 +1,12 @@
 /** A setup file of `npm run thorough`: it skips the tests for which the budget has no time left. */
 import { beforeEach } from "vitest"
-import { isPriority, millisLeft, millisPerFile } from "./scale.ts"
+import { isPriority, isSpecification, millisLeft, millisPerFile } from "./scale.ts"
 
 const start = performance.now()
 
 beforeEach(({ skip, task }) => {
   if (isPriority(task.file.filepath)) return
-  const isFileOverBudget = performance.now() - start > millisPerFile && !task.tags?.includes("thorough")
+  const hasFileLimit = !task.tags?.includes("thorough") && !isSpecification(task.file.filepath)
+  const isFileOverBudget = hasFileLimit && performance.now() - start > millisPerFile
   skip(millisLeft() < 0 || isFileOverBudget, "out of time")
 })

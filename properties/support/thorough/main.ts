@@ -5,7 +5,6 @@
  * remaining time goes to the tests of both tiers, in random order, with new seeds and 10 times as many runs.
  */
 import type { ChildProcess } from "node:child_process"
-import { randomInt } from "node:crypto"
 import { subscribe } from "node:diagnostics_channel"
 import { readFileSync } from "node:fs"
 import { availableParallelism } from "node:os"
@@ -14,6 +13,7 @@ import { parseArgs } from "node:util"
 import * as Result from "effect/Result"
 import { BaseSequencer, createVitest, type Reporter, type TestCase, type TestSpecification } from "vitest/node"
 import { parseTime } from "#run"
+import { parseSeed, validSeeds } from "./seed.ts"
 
 const usage = (problem: string): never => {
   console.error(`thorough: ${problem}. Usage: npm run thorough -- [--for 30m] [--seed N] [FILTER…]`)
@@ -27,21 +27,21 @@ const { values, positionals } = Result.getOrElse(parsed, (error) =>
 )
 const budget = (parseTime(values.for) ?? usage(`--for ${values.for} is not a duration`)) / 1000
 if (budget < 60_000) usage(`--for ${values.for} is too short; the minimum is 1m`)
-const seed = Number(values.seed ?? randomInt(2 ** 31))
-if (!Number.isInteger(seed) || seed < 0 || seed >= 2 ** 31)
-  usage(`--seed ${values.seed} is not an integer from 0 to 2147483647`)
+const seed = parseSeed(values.seed ?? "random") ?? usage(`--seed ${values.seed} is not ${validSeeds}`)
 
 /** No test starts in the last part of the budget, so that the running ones can finish. */
 const reserve = Math.min(budget / 4, 180_000)
 const workers = Math.max(2, availableParallelism())
 /** The time limit of one test file. Most files need less, so there is time for all of them. */
 const millisPerFile = positionals.length > 0 ? budget : ((workers - 1) * budget) / 150
-process.env.SNOWGLOBE_THOROUGH = JSON.stringify({ seed, lastStart: Date.now() + budget - reserve, millisPerFile })
-const { isPriority, shuffled } = await import("./scale.ts")
+process.env.SNOWGLOBE_THOROUGH = String(seed)
+process.env.SNOWGLOBE_TIME_BUDGET = JSON.stringify({ lastStart: Date.now() + budget - reserve, millisPerFile })
+const { isPriority, isSpecification, shuffled } = await import("./scale.ts")
 
-/** Files with tests that run nowhere else come before the rest, which the time may not reach. */
+/** The specifications, and files with tests that run nowhere else, come before the rest, which the time may not reach. */
 const rank = ({ moduleId }: TestSpecification): number => {
   if (isPriority(moduleId)) return 0
+  if (isSpecification(moduleId)) return 1
   return /"thorough"|\bsample\(/.test(readFileSync(moduleId, "utf8")) ? 1 : 2
 }
 

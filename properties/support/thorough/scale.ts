@@ -1,29 +1,36 @@
 /**
- * Scales the tests for `npm run thorough`, which passes its settings from thorough/main.ts in an environment variable.
+ * Scales the tests. `SNOWGLOBE_THOROUGH=SEED` gives them that seed and 10 times as many runs. `npm run thorough` sets this
+ * variable, and passes its time budget in another one.
  */
+import { resolve } from "node:path"
 import * as fc from "fast-check"
 import { drawValues } from "../../../src/run/scenario/define.ts"
 
-interface Settings {
-  readonly seed: number
+const { SNOWGLOBE_THOROUGH: givenSeed, SNOWGLOBE_TIME_BUDGET: givenBudget } = process.env
+
+export const isThorough = givenSeed !== undefined
+/** The fast and the slow tests always use seed 1, so a new failure in them comes from a change to the code. */
+export const seed = Number(givenSeed ?? 1)
+
+interface Budget {
   /** No test starts after this time, in milliseconds since the Unix epoch. */
   readonly lastStart: number
   /** A file starts no more tests after it has run for this many milliseconds. */
   readonly millisPerFile: number
 }
 
-const given = process.env.SNOWGLOBE_THOROUGH
-export const isThorough = given !== undefined
+export const hasBudget = givenBudget !== undefined
+const unlimited = { lastStart: Number.POSITIVE_INFINITY, millisPerFile: Number.POSITIVE_INFINITY }
+const budget: Budget = givenBudget === undefined ? unlimited : JSON.parse(givenBudget)
+export const { millisPerFile } = budget
 
-const unlimited = { seed: 1, lastStart: Number.POSITIVE_INFINITY, millisPerFile: Number.POSITIVE_INFINITY }
-const settings: Settings = given === undefined ? unlimited : JSON.parse(given)
-/** The fast and the slow tests always use seed 1, so a new failure in them comes from a change to the code. */
-export const { seed, millisPerFile } = settings
-
-export const millisLeft = (): number => settings.lastStart - Date.now()
+export const millisLeft = (): number => budget.lastStart - Date.now()
 
 /** The test files that start first in a thorough test, and are never skipped. */
 export const isPriority = (file: string): boolean => /(thorough\/systems|project\/install)\.test\.ts$/.test(file)
+
+/** Whether a test file is one of the specifications at the top of `properties`. */
+export const isSpecification = (file: string): boolean => resolve(file, "..") === resolve(import.meta.dirname, "../..")
 
 /** The number of runs of a property: 10 times as many in a thorough test. */
 export const runs = (baseline: number): number => (isThorough ? 10 * baseline : baseline)

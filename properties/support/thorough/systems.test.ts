@@ -15,7 +15,7 @@ import {
 } from "#explore"
 import { drawValues, type Scenario } from "#run"
 import { scenarios, systems } from "#scenarios"
-import { isThorough, millisLeft, seed, shuffled } from "./scale.ts"
+import { hasBudget, millisLeft, seed, shuffled } from "./scale.ts"
 
 /** A check yields the number of cases that it has just completed. It throws if it finds a bug. */
 type Check = Iterator<number>
@@ -86,7 +86,7 @@ function* designs(storm: Scenario | undefined, isOver: () => boolean): Check {
   }
 }
 
-describe.runIf(isThorough)("within its share of the time", { shuffle: false }, () => {
+describe.runIf(hasBudget)("within its share of the time", { shuffle: false }, () => {
   it.for(systems.map((system, nth) => ({ system, name: system.name, left: systems.length - nth })))(
     "$name behaves as declared",
     ({ system, name, left }, { task }) => {

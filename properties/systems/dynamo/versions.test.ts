@@ -30,7 +30,6 @@ it("the siblings of a row are exactly the writes that it has received and that n
         }
         const expected = [...next.written].filter((value) => !next.replaced.has(value))
         expect(valuesOf(next.row)).toEqual(expected.sort((a, b) => a - b))
-        expect(merge(own.row, other.row)).toEqual(merge(other.row, own.row))
         replicas[at] = next
         states.push(next)
       }

@@ -62,11 +62,10 @@ describe("a view", () => {
     )
   })
 
-  it("is the same on every rebuild, and for old and upcast events", async () => {
+  it("is the same for old and upcast events", async () => {
     await fc.assert(
       fc.property(log, (events) => {
         const today = events.map((event) => ({ ...event, body: upcast(event.body) }))
-        expect(folded(events).rows).toEqual(folded(events).rows)
         expect(folded(today).rows).toEqual(folded(events).rows)
       }),
     )

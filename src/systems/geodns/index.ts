@@ -22,6 +22,9 @@ import { metrics } from "./view/metrics.ts"
 
 export { earth, everyCity, everyRegion } from "./geography.ts"
 
+// Tests observe the calls of clients with this export.
+export { Site }
+
 /** Half of the random calls use a status, because any 2 concurrent changes to a register conflict. */
 const kind = fc.constantFrom<DocumentKind[]>("status", "status", "status", "profile", "cart", "likes")
 const document = ({ documents }: { readonly documents: number }) => ({

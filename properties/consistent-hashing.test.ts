@@ -1,0 +1,108 @@
+/**
+ * Consistent hashing: a key-value store spreads its keys over shards, and moves keys between them while clients use the
+ * store. README.md explains how to run, read and extend this specification.
+ */
+import * as fc from "fast-check"
+import { defineScenario, Events, holds, run, type Script } from "snowglobe"
+import { scenarioNamed } from "snowglobe/systems"
+import { describe, expect, test } from "vitest"
+import { type PlacementName, placementOf, ring, Store } from "../src/systems/ring/index.ts"
+
+// The placement of keys is a pure function, so these properties need no simulation.
+
+describe("a joining shard (a metamorphic relation)", () => {
+  const shards = fc.integer({ min: 1, max: 24 })
+  const keys = fc.array(fc.string(), { size: "max", maxLength: 200 })
+
+  // We do not know which shard should own a key. We do know how the owners before and after a join are related.
+  const takesKeysOnlyForItself = (placement: PlacementName) =>
+    fc.property(fc.record({ shards, keys }), ({ shards, keys }) => {
+      const before = placementOf(placement, shards)
+      const after = placementOf(placement, shards + 1)
+      const newShard = `s${shards + 1}`
+      for (const key of keys) expect([before.owner(key), newShard]).toContain(after.owner(key))
+    })
+
+  test.for(["ring", "bare-ring", "rendezvous", "jump", "doubling"] as const)(
+    "takes keys only for itself, with placement=%s",
+    (placement) => fc.assert(takesKeysOnlyForItself(placement)),
+  )
+
+  test("flawed: with hash modulo N, a join moves keys between the old shards", () =>
+    expect(fc.assert(takesKeysOnlyForItself("modulo"), { seed: 1 })).rejects.toThrow(
+      'Counterexample: [{"shards":2,"keys":["4"]}]',
+    ))
+})
+
+describe("balance (an invariant)", () => {
+  const keys = Array.from({ length: 4000 }, (_, nth) => `user${nth}`)
+
+  const isBalanced = (placement: PlacementName) =>
+    fc.property(fc.record({ shards: fc.integer({ min: 1, max: 12 }) }), ({ shards }) => {
+      const keysByShard = Map.groupBy(keys, (key) => placementOf(placement, shards).owner(key))
+      for (const owned of keysByShard.values()) expect(owned.length).toBeLessThan((1.5 * keys.length) / shards)
+    })
+
+  test("with 100 virtual nodes each, no shard owns 1.5× its fair share of the keys", () =>
+    fc.assert(isBalanced("ring")))
+
+  test("flawed: without virtual nodes, one shard owns too many keys", () =>
+    expect(fc.assert(isBalanced("bare-ring"), { seed: 1 })).rejects.toThrow('Counterexample: [{"shards":2}]'))
+})
+
+// The other properties run the whole store: 3 shards, 2 spare shards, 3 coordinators that keep the shard map, and clients.
+
+// A put stores its own id as the value, so every value is unique. Times are simulated milliseconds.
+const put = (at: number, key: number) => ({ at, client: 1, call: { _tag: "put", key } })
+const get = (at: number, key: number) => ({ at, client: 1, call: { _tag: "get", key } })
+const resize = (at: number, shards: number) => ({ at, client: 2, call: { _tag: "resize", shards } })
+
+const keys = [0, 1, 2, 3, 4, 5, 6, 7]
+
+const simulate = (calls: Script["calls"], faults: string, design = {}) => {
+  const script = { calls, faults, calmAt: 2500, until: 20_000 }
+  const scenario = defineScenario({ system: ring, design, parameters: { keys: keys.length, pace: 100 }, script })
+  return run(scenario, scenario.script(1))
+}
+
+const newShards = fc.constantFrom(1, 2, 4, 5)
+const time = fc.nat(12).map((step) => 50 * step)
+const crash = fc
+  .tuple(fc.constantFrom("s1", "s2", "s3", "s4", "m1"), time)
+  .map(([node, at]) => `crash:${node}@${at}+300`)
+
+describe("live resharding (an invariant)", () => {
+  const updates = fc.array(fc.constantFrom(...keys), { maxLength: 20, size: "max" })
+  const experiment = fc.record({ newShards, updates, pause: time, crash: fc.option(crash) })
+
+  const losesNoWrite = (design = {}) =>
+    fc.property(experiment, ({ newShards, updates, pause, crash }) => {
+      // All keys have a value at 300 ms, when they start to move. The client updates some, pauses, and reads all.
+      const calls = [
+        ...keys.map((key) => put(0, key)),
+        resize(300, newShards),
+        ...updates.map((key, nth) => put(300 + 20 * nth, key)),
+        ...keys.map((key) => get(300 + 20 * updates.length + pause, key)),
+      ]
+      const result = simulate(calls, crash ?? "", design)
+
+      const written = Events.collect(Events.successes(Store, "put"), result)
+      const read = Events.collect(Events.successes(Store, "get"), result)
+      const lastValues = keys.map((key) => written.findLast(({ call }) => call.key === key)?.id)
+      expect(read.map(({ response }) => response.text)).toEqual(lastValues)
+    })
+
+  test("every key keeps its latest value when shards join or leave, even if a node crashes", () =>
+    fc.assert(losesNoWrite()))
+
+  test("flawed: if the shard map switches before the keys move, a read finds no value", () =>
+    expect(fc.assert(losesNoWrite({ reshard: "flip-first" }), { seed: 1 })).rejects.toThrow(
+      'Counterexample: [{"newShards":1,"updates":[],"pause":0,"crash":null}]',
+    ))
+})
+
+describe("under random calls and faults of all kinds", () => {
+  // src/systems/ring/README.md lists the invariants. So few runs may not exercise each one, which we allow.
+  test("a key has one owner at a time, keys are linearizable, and every other invariant holds", () =>
+    holds(scenarioNamed("ring/storm"), { unknown: "allow" }))
+})

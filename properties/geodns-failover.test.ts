@@ -1,0 +1,115 @@
+/**
+ * GeoDNS failover: DNS sends each client to the nearest healthy region. All regions accept changes, and replicate them to
+ * each other. README.md explains how to run, read and extend this specification.
+ */
+import * as fc from "fast-check"
+import { defineScenario, Events, holds, run, type Script } from "snowglobe"
+import { scenarioNamed } from "snowglobe/systems"
+import { describe, expect, test } from "vitest"
+import { earth, geodns, Site } from "../src/systems/geodns/index.ts"
+
+const nearestRegion = { "new-york": "us-east", "los-angeles": "us-west", london: "eu-west", tokyo: "ap-southeast" }
+const cities = ["new-york", "los-angeles", "london", "tokyo"] as const
+type City = (typeof cities)[number]
+
+/** Runs 4 regions with their name servers and health checks, and one client in each city. Times are simulated milliseconds. */
+const simulate = (script: Omit<Script, "until">, design = {}, ttl = 60_000) => {
+  const scenario = defineScenario({
+    system: geodns,
+    design,
+    parameters: { clients: 4, users: 0, ttl },
+    topology: { earth, clients: cities }, // Latencies follow the distances on the globe.
+    script: { ...script, until: script.calmAt + 10_000 },
+  })
+  return run(scenario, scenario.script(1))
+}
+
+const callFrom = (city: City, at: number, call: { _tag: string; [field: string]: unknown }) => ({
+  at,
+  client: cities.indexOf(city) + 1,
+  call,
+})
+const visit = (city: City, at: number) => callFrom(city, at, { _tag: "visit" })
+
+/** The region that served each visit. A visit that failed is missing. */
+const servedBy = Events.successes(Site, "visit").map(({ response }) => response.region)
+
+const city = fc.constantFrom(...cities)
+
+describe("routing (an invariant)", () => {
+  const prober = fc.constantFrom("prober1", "prober2", "prober3", "prober4")
+
+  const staysInNearestRegion = (design = {}) =>
+    fc.property(fc.record({ city, prober }), ({ city, prober }) => {
+      // All regions are healthy, but the prober cannot reach the client's region, and reports it as down.
+      const faults = `cut:${prober}->${nearestRegion[city]}@0`
+      const result = simulate({ calls: [visit(city, 45_000)], faults, calmAt: 46_000 }, design)
+      expect(Events.collect(servedBy, result)).toEqual([nearestRegion[city]])
+    })
+
+  test("a client is served by its nearest region, even if one health check is wrong", () =>
+    fc.assert(staysInNearestRegion()))
+
+  test("flawed: a name server that trusts one prober fails over from a healthy region", () =>
+    expect(fc.assert(staysInNearestRegion({ health: "one-prober" }), { seed: 1 })).rejects.toThrow(
+      'Counterexample: [{"city":"new-york","prober":"prober1"}]',
+    ))
+})
+
+describe("failover (liveness)", () => {
+  /** 3 probes in a row must fail, at intervals of 10 s. */
+  const detectionTime = 41_000
+  const seconds = (min: number, max: number) => fc.integer({ min, max }).map((count) => 1000 * count)
+
+  const failsOverInTime = (design = {}) =>
+    fc.property(fc.record({ city, failsAt: seconds(1, 10), ttl: seconds(1, 60) }), ({ city, failsAt, ttl }) => {
+      // The client keeps visiting during the outage, so its cache gets the dead region's address as late as possible.
+      const deadline = failsAt + detectionTime + ttl
+      const earlier = { from: 0, millis: 5000, times: deadline / 5000, call: (at: number) => visit(city, at) }
+      const faults = `crash:${nearestRegion[city]}@${failsAt}`
+      const result = simulate({ calls: [earlier, visit(city, deadline)], faults, calmAt: deadline + 5000 }, design, ttl)
+
+      const afterDeadline = servedBy.filter((_, { time }) => time > deadline)
+      expect(Events.collect(afterDeadline, result)).not.toEqual([])
+    })
+
+  test("after its region fails, a client reaches another one within the detection time plus the TTL", () =>
+    fc.assert(failsOverInTime()))
+
+  test("flawed: a client that caches an address forever never leaves the dead region", () =>
+    expect(fc.assert(failsOverInTime({ stub: "forever" }), { seed: 1 })).rejects.toThrow(
+      'Counterexample: [{"city":"new-york","failsAt":1000,"ttl":1000}]',
+    ))
+})
+
+describe("changes in several regions (commutativity)", () => {
+  const likes = { what: "likes", nth: 0 }
+  const like = (city: City, at: number) => callFrom(city, at, { _tag: "change", ...likes, slot: 0, undo: false })
+  const look = (city: City, at: number) => callFrom(city, at, { _tag: "look", ...likes })
+  const counts = Events.successes(Site, "look").map(({ response }) => response.value.count)
+
+  // Each link gets its own delay, so the regions receive the likes in different orders.
+  const maxDelay = fc.nat(4).map((step) => 100 * step)
+
+  const countsEveryLike = (design = {}) =>
+    fc.property(fc.record({ likedIn: fc.array(city, { maxLength: 6 }), maxDelay }), ({ likedIn, maxDelay }) => {
+      const calls = [...likedIn.map((city) => like(city, 1000)), ...cities.map((city) => look(city, 8000))]
+      const faults = maxDelay === 0 ? "" : `latency:*->*=pair/${maxDelay}ms@0`
+      const result = simulate({ calls, faults, calmAt: 9000 }, design)
+      expect(Events.collect(counts, result)).toEqual(cities.map(() => likedIn.length))
+    })
+
+  test("all regions reach the same count of likes, in whatever order they receive them", () =>
+    fc.assert(countsEveryLike()))
+
+  test("flawed: with last-write-wins, a like overwrites a concurrent one from another region", () =>
+    expect(fc.assert(countsEveryLike({ merge: "hybrid-clock" }), { seed: 1 })).rejects.toThrow(
+      'Counterexample: [{"likedIn":["new-york","new-york","london"],"maxDelay":0}]',
+    ))
+})
+
+describe("under random calls and faults of all kinds", () => {
+  // src/systems/geodns/README.md lists the invariants. So few runs may not exercise each one, which we allow.
+  test("DNS omits dead regions, acknowledged changes are kept, and every other invariant holds", () =>
+    holds(scenarioNamed("geodns/storm"), { unknown: "allow" }))
+})
