@@ -1,8 +1,11 @@
 /**
- * Describes a system to reports and the terminal UI, through the `labels`, `metrics` and `state` fields of `defineSystem`, and a
- * scenario through the `card` field of `defineScenario`.
+ * Describes a system to reports and the terminal UI, through the `board`, `labels`, `metrics` and `state` fields of `defineSystem`,
+ * and a scenario through the `card` field of `defineScenario`.
  */
 export {
+  type Board,
+  type BoardSpec,
+  type Box,
   bars,
   cells,
   gauge,

@@ -1,5 +1,6 @@
 /** The layout of a column: its boxes with their rows, or its dial. */
 import type { Box, Cell, Colour, Dial, Row, Span, Text } from "#kit"
+import { wrap } from "#text"
 import type { Cluster } from "./cluster.ts"
 import { formFor, type Rect, type Sheet, widthOf } from "./marks.ts"
 
@@ -52,20 +53,24 @@ const drawCells = (scene: Scene, { cells: given = [], order }: Row, { x, y, widt
   const first = order === "log" && room > 0 ? Math.max(0, Math.ceil((cells.length - room) / stride) * stride) : 0
   const isOver = cells.length - first > room
   const fit = isOver ? Math.max(0, room - Math.ceil((String(cells.length).length + 2) / step)) : room
-  for (const [nth, { glyph, colour, node }] of cells.slice(first, first + fit).entries()) {
+  for (const [nth, { glyph, colour, node, isMarked }] of cells.slice(first, first + fit).entries()) {
     const offset = (nth % across) * step
     const at = { x: order === "right" ? x + width - size - offset : x + offset, y: y + Math.floor(nth / across) }
-    sheet.write(
-      at.x,
-      at.y,
-      [node !== undefined && node === selected ? [glyph.trim(), "mark", "chip"] : [glyph, colour]],
-      0,
-      size,
-    )
+    const isSelected = node !== undefined && node === selected
+    const span: Span =
+      isSelected || isMarked ? [glyph.trimEnd(), isSelected ? "mark" : colour, "chip"] : [glyph, colour]
+    sheet.write(at.x, at.y, [span], 0, size)
     target(scene, node, { ...at, width: size, height: 1 })
   }
   const more: Span[] = [[[`+${cells.length - fit}`, "+"], "dim"]]
   if (isOver) sheet.line(x, y + height - 1, width, order === "right" ? more : [], order === "right" ? [] : more)
+}
+
+/** The right part of a line of text, wrapped beside the left part. */
+const linesOf = ({ left = [], right = [] }: Row, width: number): readonly string[] => {
+  const [text] = right[0] ?? []
+  const room = width - widthOf(left, 0) - 2
+  return typeof text === "string" && right.length === 1 && room > 4 ? wrap(text, room) : [""]
 }
 
 const drawList = (scene: Scene, { list: all = [], isUncounted }: Row, rect: Rect): void => {
@@ -76,7 +81,7 @@ const drawList = (scene: Scene, { list: all = [], isUncounted }: Row, rect: Rect
   const chosen = new Set([...rows.filter(isFirst), ...rows.filter((row) => !isFirst(row))].slice(0, fit))
   let [y, spare] = [rect.y, Math.max(0, height - rows.length)]
   for (const row of rows.filter((each) => chosen.has(each))) {
-    const extra = Math.min(spare, (row.lines ?? 1) - 1)
+    const extra = Math.min(spare, (row.lines ?? 1) - 1, row.cells ? spare : linesOf(row, width).length - 1)
     drawRow(scene, row, { x, y, width, height: 1 + extra })
     spare -= extra
     y += 1 + extra
@@ -104,6 +109,11 @@ const drawRow = (scene: Scene, row: Row, rect: Rect): void => {
     sheet.write(x, y, left, form)
     sheet.marks.push({ kind: "meter", x: x + before, y, width: width - before - after, height: 1, shares: meter })
     sheet.write(x + width - after, y, right, form)
+  } else if (height > 1 && linesOf(row, width).length > 1) {
+    const [lines, indent] = [linesOf(row, width), widthOf(left, 0) + 2]
+    sheet.write(x, y, left)
+    for (const [nth, text] of [...lines.slice(0, height - 1), lines.slice(height - 1).join(" ")].entries())
+      sheet.line(x + indent, y + nth, width - indent, [[text, right[0]?.[1] ?? "plain"]])
   } else sheet.line(x, y, width, left, right)
 }
 
@@ -122,8 +132,8 @@ const drawBox = (scene: Scene, box: Box, rect: Rect, rows: readonly (readonly [R
   const names = [isSelected && nodes.length > 1 ? selected : (box.title ?? box.id)].flat()
   const ink = trouble === "DOWN" ? "bad" : (box.colour ?? (isLeader ? "leader" : "strong"))
   const title: Span[] = [
-    [isSelected ? (height > 1 ? [" ▸", "▸"] : "▸") : "", "mark", "bold"],
-    [height > 1 ? formsOf(names) : names, ink, "bold"],
+    [isSelected ? (height > 1 ? [" ▸", "▸"] : "▸") : "", "mark", height > 1 ? "bold" : "chip"],
+    height > 1 ? [formsOf(names), ink, "bold"] : isSelected ? [names, "mark", "chip"] : [names, ink, "bold"],
   ]
   const note: Span = isLeader ? [formsOf(box.note), "leader", "bold"] : [formsOf(box.note), "dim"]
   const badge = worst === undefined ? [] : [badgeOf(worst, trouble === undefined ? `${affected} ` : "")]

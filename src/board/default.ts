@@ -2,8 +2,10 @@
 import {
   type BoardWatch,
   type Box,
+  type Cell,
   type Column,
   clientsBox,
+  entryOf,
   isTcpUpkeep,
   type LiveBoard,
   type Row,
@@ -21,12 +23,16 @@ import type { Cluster, Member } from "./cluster.ts"
 export interface Survey {
   /** The distance of each role from the clients, in requests. A role is qualified by its part. */
   readonly depths: ReadonlyMap<string, number>
+  /** The roles whose nodes have reported any state. */
+  readonly stateful: ReadonlySet<string>
   /** The length of the workload, in milliseconds. */
   readonly duration: number
 }
 
 const surveyedEntries = 3000
 const maxColumns = 4
+/** In a column with more nodes than this, the nodes of a role without state share a box. */
+const maxBoxes = 4
 const surveys = new WeakMap<Scenario, { readonly key: string; readonly survey: Survey }>()
 
 const roleOf = ({ part, role, client }: Omit<Member, "name" | "index">) => inPart(part, client ? "client" : role)
@@ -41,7 +47,14 @@ export const surveyOf = (scenario: Scenario, input: Input): Survey => {
   const roles = run.nodeInfos.map(roleOf)
   /** For each role, the roles to which it has sent a request before it received one from them. */
   const callees = new Map(roles.map((role) => [role, new Set<string>()]))
-  for (const { kind, node, peer, detail } of run.trace) {
+  const context = { name: (node: number) => run.nodeInfos[node]?.id ?? "", isClient: () => false }
+  const pictures = new Map(
+    run.parts.map(({ as, system, parameters }) => [as, system.picture?.({ ...context, parameters })]),
+  )
+  const pictureOf = (node: number) => pictures.get(run.nodeInfos[node]?.part ?? "")
+  for (const entry of run.trace) {
+    const { kind, node, peer, detail } = entry
+    pictureOf(node)?.see(entry)
     const [from = "", to = ""] = [roles[node], roles[peer]]
     const isLocal = run.nodeInfos[node]?.part === run.nodeInfos[peer]?.part && from !== to
     if (kind === Kind.send && detail !== MessageKind.answer && isLocal && !callees.get(to)?.has(from))
@@ -54,7 +67,8 @@ export const surveyOf = (scenario: Scenario, input: Input): Survey => {
   // The iteration also visits the roles that it adds, so this is a breadth-first search.
   for (const [role, depth] of depths)
     for (const callee of callees.get(role) ?? []) if (!depths.has(callee)) depths.set(callee, depth + 1)
-  const survey = { depths, duration: scenario.script(input.seed).calmAt / 1000 }
+  const stateful = new Set(roles.filter((_, node) => pictureOf(node)?.node(node)?.holds?.length))
+  const survey = { depths, stateful, duration: scenario.script(input.seed).calmAt / 1000 }
   surveys.set(scenario, { key, survey })
   return survey
 }
@@ -64,6 +78,7 @@ const looks = {
   new: { glyph: "○", colour: "warn" },
   held: { glyph: "◆", colour: "accent" },
   wrong: { glyph: "✗", colour: "bad" },
+  stale: { glyph: "≠", colour: "bad" },
 } as const
 
 /** The widest label of a cell, in characters. A log with wider entries is drawn as a list. */
@@ -74,7 +89,7 @@ const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => b
   const recent = items.slice(-60)
   if (as === "pile") {
     const stale = items.filter(isStale).length
-    const cells = items.map((item) => (isStale(item) ? ({ glyph: "≠", colour: "bad" } as const) : looks[item.is]))
+    const cells = items.map((item) => looks[isStale(item) ? "stale" : item.is])
     const count: Row = { left: [[name]], right: [[`${items.length}`], [stale > 0 ? `, ${stale} stale` : "", "bad"]] }
     return [count, { cells, lines: 3 }]
   }
@@ -82,7 +97,8 @@ const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => b
     const cells = items.map(({ is, label }) => ({ ...looks[is], glyph: `${looks[is].glyph}${label}` }))
     return [{ cells, order: "log", lines: 4 }]
   }
-  return (as === "cells" ? items.toReversed() : items).map(({ key, label, is, share, holder }): Row => {
+  return (as === "cells" ? items.toReversed() : items).map((item): Row => {
+    const { key, label, is, share, holder } = item
     if (holder !== undefined)
       return { left: [[[`${key} waits for ${label}, held by ${holder}`, `${key} waits for ${holder}`], "warn"]] }
     if (share !== undefined)
@@ -91,9 +107,15 @@ const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => b
         meter: [[Math.min(1, share), share > 1 ? "bad" : "accent"]],
         right: [[` ${label}`]],
       }
-    const { glyph, colour } = looks[is]
-    const value: Row["right"] = [is === "kept" ? [label, "strong"] : [`${glyph} ${label}`, colour]]
-    return { left: [[as === "cells" ? [`${name} ${key}`, key] : key, "dim"]], right: value, isPinned: is === "wrong" }
+    const look = as === "list" && isStale(item) ? "stale" : is
+    const { glyph, colour } = looks[look]
+    const value: Row["right"] = [look === "kept" ? [label, "strong"] : [`${glyph} ${label}`, colour]]
+    return {
+      left: [[as === "cells" ? [`${name} ${key}`, key] : key, "dim"]],
+      right: value,
+      isPinned: colour === "bad",
+      lines: 3,
+    }
   })
 }
 
@@ -101,20 +123,23 @@ export const defaultBoard = (
   { on, keep, parameters }: BoardWatch,
   cluster: Cluster,
   system: Pick<System, "format">,
-  { depths, duration }: Survey,
+  { depths, stateful, duration }: Survey,
 ): LiveBoard => {
-  /** For each node, how many requests it has received, and the latest ones. */
-  const received = keep(new Map<string, { readonly count: number; readonly latest: readonly unknown[] }>())
-  on(traceEntries(Kind.deliver), ({ detail, value }, { node }) => {
-    if (detail === MessageKind.answer || isTcpUpkeep(value)) return
-    const { count = 0, latest = [] } = received.get(node) ?? {}
-    received.set(node, Object.freeze({ count: count + 1, latest: [value, ...latest.slice(0, 3)] }))
+  /** For each node: how many messages it has received and sent, and the latest requests that it has received. */
+  const traffic = keep(new Map<string, { received: number; sent: number; latest: readonly unknown[] }>())
+  on(traceEntries(Kind.deliver, Kind.send), ({ kind, detail, value }, { node }) => {
+    if (isTcpUpkeep(value)) return
+    const own = entryOf(traffic, node, { received: 0, sent: 0, latest: [] })
+    own[kind === Kind.send ? "sent" : "received"]++
+    if (kind === Kind.deliver && detail !== MessageKind.answer)
+      own.latest = Object.freeze([value, ...own.latest.slice(0, 7)])
   })
-  const sent = keep(new Map<string, number>())
-  on(
-    traceEntries(Kind.send),
-    ({ value }, { node }) => void sent.set(node, (sent.get(node) ?? 0) + Number(!isTcpUpkeep(value))),
-  )
+  const trafficRows = (id: string): readonly Row[] => {
+    const { received = 0, sent = 0, latest = [] } = traffic.get(id) ?? {}
+    const requests = new Set(latest.map((message) => system.format(message, undefined, parameters)))
+    const counts = [`${received} received, ${sent} sent`, `${received} in, ${sent} out`, `${sent} out`]
+    return [{ left: [[counts, "dim"]] }, ...[...requests].map((text): Row => ({ left: [[text]], drop: 1 }))]
+  }
   const servers = [...cluster.members.values()].filter(({ client }) => !client)
   const hasClients = cluster.nodes("client").length > 0
   const deepest = Math.max(1, ...servers.map((each) => depths.get(roleOf(each)) ?? 0))
@@ -123,36 +148,54 @@ export const defaultBoard = (
 
   const draw = () => {
     const models = new Map(servers.map(({ name, index }) => [name, cluster.picture?.node(index)]))
-    const newest = new Map<string, number>()
-    for (const { name, items } of [...models.values()].flatMap((model) => model?.holds ?? []))
-      for (const { key, version } of items)
-        if (version !== undefined) newest.set(`${name} ${key}`, Math.max(version, newest.get(`${name} ${key}`) ?? 0))
-    const boxOf = ({ name: id }: Member): Box => {
+    /** The newest value of each key on any node. */
+    const newest = new Map<string, ShownItem & { readonly role: string }>()
+    for (const { name, role } of servers)
+      for (const item of models
+        .get(name)
+        ?.holds?.flatMap(({ as, items }) => (as === "list" || as === "pile" ? items : [])) ?? []) {
+        const known = newest.get(item.key)
+        if (known === undefined || (item.version ?? item.since) > (known.version ?? known.since))
+          newest.set(item.key, { ...item, role })
+      }
+    const boxOf = (member: Member): Box => {
+      const id = member.name
       const { holds = [], role = "" } = models.get(id) ?? {}
-      const isStale = (name: string) => (item: ShownItem) =>
-        item.version !== undefined && item.version < (newest.get(`${name} ${item.key}`) ?? 0)
-      const state = holds.flatMap((each) => (each.items.length === 0 ? [] : rowsOf(each, isStale(each.name))))
+      // Without versions, only a copy in another role is compared, such as a cache's. The nodes of one role may rightly differ.
+      const isStale = (item: ShownItem) => {
+        const { version = 0, since, label, role } = newest.get(item.key) ?? { ...item, role: "" }
+        return item.version === undefined
+          ? role !== member.role && since > item.since && label !== item.label
+          : item.version < version
+      }
+      const state = holds.flatMap((each) => (each.items.length === 0 ? [] : rowsOf(each, isStale)))
+      const lines = stateful.has(roleOf(member)) || depths.get(roleOf(member)) !== 0 ? 7 : 2
       // A node that reports no state shows its traffic instead.
-      const { count = 0, latest = [] } = received.get(id) ?? {}
-      const traffic = (): readonly Row[] => [
-        {
-          left: [
-            [
-              [`${count} received, ${sent.get(id) ?? 0} sent`, `${count} in, ${sent.get(id) ?? 0} out`, `${count} in`],
-              "dim",
-            ],
-          ],
-        },
-        ...latest.map((message): Row => ({ left: [[system.format(message, undefined, parameters)]], drop: 1 })),
-      ]
-      return { id, note: role, rows: [{ list: state.length > 0 ? state : traffic(), lines: 7 }] }
+      return { id, note: role, rows: [{ list: state.length > 0 ? state : trafficRows(id), lines }] }
     }
-    const columns = stages.map((depth): Column => {
+    const groupOf = (role: string, members: readonly Member[]): Box => {
+      const nodes = members.map(({ name }) => name)
+      const cells = nodes.map((node): Cell => ({ node, glyph: node.replace(role, "") || node, colour: "dim" }))
+      return { id: role, nodes, rows: [{ cells, lines: Math.ceil(nodes.length / 4) }] }
+    }
+    const columns = stages.flatMap((depth): Column[] => {
       const own = byDepth.get(depth) ?? []
       const clients = depth === 0 && hasClients ? [clientsBox(cluster)] : []
-      const roles = [...clients.map(({ id }) => id), ...new Set(own.map(({ role }) => role))]
-      const weight = own.length > 0 ? 5 : stages.length > 2 ? 3 : 2
-      return { title: [roles.join(", "), `${roles[0]} …`, ""], weight, boxes: [...clients, ...own.map(boxOf)] }
+      const byRole = [...Map.groupBy(own, ({ role }) => role)]
+      const isCrowded = own.length + clients.length > maxBoxes && byRole.length + clients.length > 1
+      const isMinor = ([, members]: (typeof byRole)[number]) =>
+        isCrowded && members.length > 1 && !members.some((each) => stateful.has(roleOf(each)))
+      const columnOf = (roles: typeof byRole, first: readonly Box[]): Column => {
+        // A role such as `n` only names its nodes.
+        const names = [...first.map(({ id }) => id), ...roles.map(([role]) => (role.length > 1 ? role : "servers"))]
+        const boxes = roles.flatMap((each) => (isMinor(each) ? groupOf(...each) : each[1].map(boxOf)))
+        const weight = roles.every(isMinor) ? (stages.length > 2 ? 3 : 2) : 5
+        return { title: [names.join(", "), `${names[0]} …`, ""], weight, boxes: [...first, ...boxes] }
+      }
+      // If there is room for another column, the groups leave theirs to the nodes with state.
+      const [minor, major] = [byRole.filter(isMinor), byRole.filter((each) => !isMinor(each))]
+      const isSplit = depth > 0 && stages.length < 3 && minor.length > 0 && major.length > 0
+      return isSplit ? [columnOf(major, []), columnOf(minor, [])] : [columnOf(byRole, clients)]
     })
     return { tally: cluster.tallies[0], columns, wires: "any" } as const
   }

@@ -78,7 +78,6 @@ const cornersOf = ({ from, to }: Wire, { width, channel = 0 }: Gutters): readonl
   }
   const isForward = from.column < to.column
   const [x1, x2] = isForward ? [rightOf(a), b.x - 1] : [a.x - 1, rightOf(b)]
-  const inset = width > 7 ? 4 : 2
   const [y1, y2] = [middleOf(a), middleOf(b)]
   if (Math.abs(from.column - to.column) > 1) {
     const [down, up] = isForward ? [x1 + 2, x2 - 2] : [x1 - 2, x2 + 2]
@@ -87,7 +86,7 @@ const cornersOf = ({ from, to }: Wire, { width, channel = 0 }: Gutters): readonl
   const isLevel = Math.abs(y1 - y2) <= 1 && y2 > a.y && y2 < a.y + a.height - 1
   // A wire that bends leaves a tall box on a row of its own, so that it is not mistaken for a straight one.
   const exit = isLevel ? y2 : a.height > 4 || (a.height > 3 && y2 > y1) ? y1 + Math.sign(y2 - y1) : y1
-  return through(x1, exit, Math.max(x1, x2) - inset + Number(width <= 7), y2, x2)
+  return through(x1, exit, Math.max(x1, x2) - (width > 7 ? 3 : 1), y2, x2)
 }
 
 const cellsAlong = ([first = [0, 0], ...corners]: readonly Point[]): readonly Point[] => {

@@ -1,7 +1,7 @@
 /** Three nodes elect a leader for one term after another, as in Raft. demos/guide/writing-a-protocol.md explains this file. */
 import { Effect, Random, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
-import { client, defineSystem, facts, Invariant, Storage, serve } from "snowglobe"
+import { client, defineSystem, facts, Invariant, Storage, serve, type View } from "snowglobe"
 import { makeSteps } from "snowglobe/protocol"
 
 const Status = RpcGroup.make(Rpc.make("currentTerm", { success: Schema.Int }))
@@ -47,6 +47,32 @@ const voter = (peers: readonly string[], checksTerm: boolean) =>
     }),
   )
 
+const board: View.BoardSpec = ({ on, keep, say, cluster }) => {
+  const leaders = keep(new Map<number, readonly string[]>())
+  on(facts(Elected), ({ term }, { node }) => {
+    leaders.set(term, [...(leaders.get(term) ?? []), node])
+    say(`${node} is elected in term ${term}.`)
+  })
+  const draw = (): View.Board => {
+    const shared = [...leaders.values()].filter((nodes) => nodes.length > 1).length
+    const boxes = cluster.nodes("n").map((id): View.Box => {
+      const won = [...leaders].filter(([, nodes]) => nodes.includes(id))
+      const cells = won.map(([term, nodes]) => ({ glyph: `${term}`, colour: nodes.length > 1 ? "bad" : "ok" }) as const)
+      return { id, rows: [{ cells, lines: 3 }] }
+    })
+    const terms = [
+      { count: leaders.size - shared, label: "with one leader", colour: "ok" },
+      { count: shared, label: "with several", colour: "bad", explains: ["one-leader"] },
+    ] as const
+    return {
+      tally: { of: "terms", terms },
+      columns: [{ title: "The terms that each node has won", boxes }],
+      wires: "any",
+    }
+  }
+  return { draw }
+}
+
 export const election = defineSystem({
   name: "election",
   description: "Three nodes elect a leader for each term.",
@@ -80,4 +106,5 @@ export const election = defineSystem({
     ),
   },
   leads: facts(Elected).map(({ term }) => `term ${term}`),
+  board,
 })

@@ -71,8 +71,8 @@ export const defectsOf = ({ marks }: Layout, width: number, height: number): rea
   const covered = new Map<number, Mark>()
   const frames = marks.filter((mark) => mark.kind === "frame")
   for (const mark of marks) {
-    if (mark.kind === "text" && /\S…$|NaN|undefined|\[object/.test(mark.text))
-      defects.add(`${nameOf(mark)} is cut or broken`)
+    if ("text" in mark && /\S…$/.test(mark.text)) defects.add(`${nameOf(mark)} is cut`)
+    if ("text" in mark && /NaN|undefined|\[object/.test(mark.text)) defects.add(`${nameOf(mark)} is broken`)
     for (const [x, y] of cellsOf(mark)) {
       const below = covered.get(y * width + x)
       if (x < 0 || x >= width || y < 0 || y >= height) defects.add(`${nameOf(mark)} is outside`)

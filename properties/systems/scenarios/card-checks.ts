@@ -8,6 +8,7 @@ import { choicesOf, withChange } from "../../../src/report/card/fix.ts"
 import { finish, type Rerunner } from "../../../src/report/card/rerunner.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 import { paintCard } from "../../../src/ui/views/card.ts"
+import { expectTallyAgrees } from "../../commands/board/tally-checks.ts"
 
 const verdictsOnly = { keep: "nothing", digest: false, metrics: false } as const
 
@@ -102,6 +103,7 @@ export const expectTrueCard = (rerunner: Rerunner): void => {
   const card = finish(cardInSteps(result, { isStrict: true }, rerunner)) ?? expect.fail("There is no card.")
   expectWellFormed(card)
   expectNothingCut(card)
+  expectTallyAgrees(result, card)
   if (scenario.expects === "holds") return
   const violated = result.invariants
     .filter(({ part, name, verdict }) => verdict === "violated" && scenario.about.includes(inPart(part, name)))

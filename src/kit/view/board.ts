@@ -22,6 +22,8 @@ export interface Cell {
   /** One character, or a short label such as `●w13`. */
   readonly glyph: string
   readonly colour: Colour
+  /** Whether the colour is its background, so that it stands out. */
+  readonly isMarked?: boolean
   /** The node that the item stands for, which can then be selected and shows its faults. */
   readonly node?: string
 }
@@ -46,7 +48,7 @@ export interface Row {
   readonly isUncounted?: boolean
   /** Whether the row of a `list` is shown in preference to the others. */
   readonly isPinned?: boolean
-  /** The height of `cells`, `levels` or a `list`, if there is room. Default: 1. */
+  /** The height of `cells`, `levels`, a `list` or a long `right` part, if there is room. Default: 1. */
   readonly lines?: number
   /** If a column is too tall, the rows with the highest number (up to 3) go first. Default: 0. */
   readonly drop?: number

@@ -79,7 +79,8 @@ export const geodns = defineSystem({
   board,
   leads: leadership,
   state: {
-    documents: keyValueList(facts(Updated).map(({ key, value }) => ({ [key]: formatDocument(value) }))),
+    // The name differs from that of the file `documents`, whose records would be mixed in.
+    values: keyValueList(facts(Updated).map(({ key, value }) => ({ [key]: formatDocument(value) }))),
     orders: logState,
   },
   labels: geodnsLabels,

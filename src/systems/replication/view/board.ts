@@ -78,9 +78,9 @@ export const board: BoardSpec = (watch) => {
       const entry = log.entry(lsn)
       if (entry === undefined) return { glyph: "    ", colour: "faint" }
       const label = labelOf(entry).padEnd(3)
-      if (lost.has(entry.request)) return { glyph: `✗${label}`, colour: "bad" }
+      if (lost.has(entry.request)) return { glyph: `✗${label}`, colour: "bad", isMarked: true }
       if (lsn <= snapshot) return { glyph: `■${label}`, colour: "info" }
-      if (!isSafe({ ...entry, lsn })) return { glyph: `○${label}`, colour: "warn" }
+      if (!isSafe({ ...entry, lsn })) return { glyph: `○${label}`, colour: "warn", isMarked: entry.request !== "" }
       return { glyph: `●${label}`, colour: entry.request === "" ? "dim" : "ok" }
     })
     const isMember = quorumOf(id).members?.includes(id) ?? true

@@ -1,0 +1,117 @@
+/** What boards show in particular runs, and how a selection, a violation and a small or colourless screen change them. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { layOut, nodeAt } from "#board"
+import { type Input, Run, scenarioOf } from "#run"
+import { election } from "../../../demos/guide/tutorial/election.ts"
+import { clone } from "../../../src/board/clone.ts"
+import { runs, seed } from "../../support/thorough/scale.ts"
+import { faults, playing, withoutStacks } from "../../systems/play.ts"
+import { boardsAt, defectsOf, runUpTo, textOf } from "./frames.ts"
+
+withoutStacks()
+
+/** The boards of a scenario's script at a time in seconds. */
+const at = (name: string, seconds: number, more: Partial<Input> = {}) => {
+  const [system = "", rest = ""] = name.split("/")
+  const scenario = playing(system).named(rest)
+  const micros = Math.round(seconds * 1e6)
+  const run = new Run(scenario, { ...scenario.script(1), ...more }, { only: "", digest: false, metrics: false })
+  run.advance(micros)
+  run.stop()
+  return boardsAt(run, micros)
+}
+
+describe("the board of replication", () => {
+  const before = at("replication/lost-write", 1.9)
+
+  it("counts the writes that only the primary has, and labels those that move", () => {
+    expect(textOf(before, 80, 21)).toContain("15 acknowledged = 12 safe + 3 only on n1 + 0 lost")
+    expect(textOf(before, 80, 21)).toContain("○w13 ○w14 ○w15")
+    const labels = layOut(before, 80, 21).marks.flatMap((mark) => (mark.kind === "message" ? mark.text : []))
+    expect(labels).toEqual(expect.arrayContaining(["w12", "w15"]))
+  })
+
+  it("names the writes that a failover loses, and the state of each node in words", () => {
+    const text = textOf(
+      at("replication/lost-write", 3, { faults: faults("crash:n1@1900+3s,isolate:n3@2950+1s") }),
+      80,
+      21,
+    )
+    expect(text).toMatch(/\+ 3 lost/)
+    expect(text).toMatch(/without w13, w14, w15/)
+    expect(text).toMatch(/n1 .* DOWN/)
+    expect(text).toMatch(/n3 .* CUT OFF/)
+  })
+
+  it("does not look healthy during a violation that no term counts", () => {
+    const text = textOf(before, 80, 21, {
+      violation: { name: "linearizable", because: "c2 reads an old value", at: 0 },
+    })
+    expect(text).toMatch(/0 lost +✗ .*violated/)
+    expect(text).toContain("c2 reads an old value.")
+  })
+
+  it("finds each node under its name", () => {
+    const layout = layOut(before, 80, 21)
+    const titles = layout.marks.filter((mark) => mark.kind === "text").filter(({ text }) => /^ [nc]\d $/.test(text))
+    expect(titles.map(({ x, y }) => nodeAt(layout, x, y + 1))).toEqual(before.order)
+    expect(nodeAt(layout, 0, 0)).toBeUndefined()
+  })
+})
+
+describe("a scenario with two clusters", () => {
+  it("has both tallies, and the columns of the selected node", () => {
+    const boards = at("ring/four-to-eight", 0.4)
+    const text = textOf(boards, 80, 21, { selected: "modulo.s2" })
+    expect(text).toMatch(/modulo +\d+ keys = .*\n +ring +\d+ keys = /)
+    // Without colours, the ring has the digit of each owner.
+    expect(text).toMatch(/[1-4][1-4·]{5}/)
+    expect(textOf(boards, 80, 21, { selected: "ring.s2" })).toContain("vnodes")
+    expect(text).not.toContain("vnodes")
+  })
+})
+
+it("a system's own board replaces the default", () => {
+  const scenario = scenarioOf(election)
+  const run = runUpTo(scenario, { ...scenario.script(1), faults: [] }, 500)
+  expect(textOf(boardsAt(run, run.now), 80, 21)).toMatch(/(\d+) terms = \1 with one leader \+ 0 with several/)
+})
+
+it("no size makes marks overlap or leave the frame", () => {
+  const all = [
+    at("replication/lost-write", 1.9),
+    at("ring/join-under-load", 0.3),
+    at("queue/broker-crash", 0.6),
+    at("projection/rebuild-live", 1),
+    at("dynamo/storm", 1),
+    at("geodns/split-brain", 1),
+  ]
+  const property = fc.property(fc.constantFrom(...all), fc.nat(200), fc.nat(60), (boards, width, height) => {
+    const layout = layOut(boards, width, height, { selected: boards.order.at(-1), question: "What happens next?" })
+    // A screen below the supported size may have to cut a name.
+    expect(defectsOf(layout, width, height).filter((defect) => !defect.endsWith("is cut"))).toEqual([])
+  })
+  fc.assert(property, { seed, numRuns: runs(60) })
+})
+
+it("a copy of a board's state keeps classes and shared references, and shares nothing that can change", () => {
+  class Link {
+    next: Link | undefined
+  }
+  const first = new Link()
+  let last = first
+  for (let nth = 0; nth < 50_000; nth++) last = last.next = new Link()
+  const frozen = Object.freeze({})
+  const copy = clone({ first, byName: new Map([["first", first]]), all: new Set([first]), frozen })
+  expect([copy.first === first, copy.first.next === first.next, copy.first instanceof Link]).toEqual([
+    false,
+    false,
+    true,
+  ])
+  expect([copy.byName.get("first") === copy.first, copy.all.has(copy.first), copy.frozen === frozen]).toEqual([
+    true,
+    true,
+    true,
+  ])
+})
