@@ -44,7 +44,8 @@ const drawCells = (scene: Scene, { cells: given = [], order }: Row, { x, y, widt
     }
   })
   const size = (order === "log" ? cells.slice(-60) : cells).reduce((most, { glyph }) => Math.max(most, glyph.length), 1)
-  const isSpaced = size > 1 ? cells[0]?.node === undefined : cells.length <= Math.ceil(width / 2) * height
+  const isSpaced =
+    (size > 1 && cells[0]?.node === undefined) || cells.length <= Math.floor((width + 1) / (size + 1)) * height
   const step = isSpaced ? size + 1 : size
   const across = Math.floor((width + step - size) / step)
   const room = across * height

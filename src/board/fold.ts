@@ -166,11 +166,12 @@ export class Boards {
     return counts("bad") ? "bad" : counts("warn") ? "warn" : "ok"
   }
 
-  /** The ids of all nodes and clients in reading order, for moving a selection. */
+  /** The ids of all servers and of the drawn clients, in reading order, for moving a selection. */
   get order(): readonly string[] {
     return this.parts.flatMap(({ board, cluster: { members } }) => {
       const drawn = board.columns.flatMap(({ boxes = [] }) => boxes.flatMap(({ id, nodes = [id] }) => nodes))
-      return [...new Set([...drawn, ...members.keys()])].flatMap((name) => members.get(name)?.id ?? [])
+      const servers = [...members.values()].flatMap(({ name, client }) => (client ? [] : name))
+      return [...new Set([...drawn, ...servers])].flatMap((name) => members.get(name)?.id ?? [])
     })
   }
 }

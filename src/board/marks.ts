@@ -48,7 +48,8 @@ export const formFor = (spans: readonly Span[], room: number): number | undefine
 /** Shortens text by whole words. Only a word that starts its line and is wider than the line is cut, such as a long key. */
 export const shortened = (text: string, room: number, startsLine = true): string => {
   if (text.length <= room) return text
-  const end = text.lastIndexOf(" ", room - 2)
+  // JSON has no spaces, so it is also shortened between its fields.
+  const end = Math.max(text.lastIndexOf(" ", room - 2), text.lastIndexOf(',"', room - 2))
   if (room >= 2 && end > 0) return `${text.slice(0, end).trimEnd()} …`
   if (text[room] === " " && startsLine) return text.slice(0, room)
   return room < 1 ? "" : `${startsLine ? text.slice(0, room - 1) : ""}…`

@@ -1,7 +1,7 @@
 /** The boards of every scenario, under generated faults and designs. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Boards, layOut } from "#board"
+import { Boards, layOut, type Mark } from "#board"
 import { declarationOf, isCorrect } from "#kit"
 import { drawValues, type Input, inPart, normalise, type Run, resolve, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
@@ -65,10 +65,8 @@ const expectSoundFrames = (run: Run, frames: number): void => {
       const layout = layOut(boards, width, height, options)
       expect(defectsOf(layout, width, height), `${where}, ${width} wide`).toEqual([])
       expect(JSON.stringify(layOut(rewound, width, height, options)), where).toBe(JSON.stringify(layout))
-      expect(
-        layout.targets.map(({ node }) => node),
-        where,
-      ).toSatisfy((nodes: string[]) => nodes.length > 0)
+      const isSelection = (mark: Mark) => mark.kind === "text" && mark.colour === "mark" && mark.text.includes("▸")
+      expect(layout.marks.filter(isSelection), `the box of ${selected} ${where}`).toHaveLength(1)
       const boxes = layout.marks
         .flatMap((mark) => (mark.kind === "frame" ? [mark.x, mark.y, mark.width, mark.height] : []))
         .join()

@@ -193,7 +193,7 @@ export const board: BoardSpec = (watch) => {
       ]
       const clients = producers.map((id): Box => {
         const { succeeded, status } = cluster.client(id)
-        return { id, rows: [{ left: [[[`${succeeded} acked`, `${succeeded}`]]], drop: 1 }, { left: [status] }] }
+        return { id, rows: [{ left: [[[`${succeeded} acked`, `${succeeded} ✔`]]], drop: 1 }, { left: [status] }] }
       })
       const leaders = brokers.filter(cluster.isLeader)
       const processed = ["acknowledged-messages-are-processed", "every-group-gets-every-message"]

@@ -156,12 +156,17 @@ export const twoOfFive: CardSpec = {
   views: (run) => [logsAtFailover(run, "n2")],
   text: (problem, fix) => {
     const [{ election, lost }, nodes] = [failoverOf(problem), problem.parameter("nodes")]
+    // The old primary continues to acknowledge writes after the election.
+    const finalLog = logsAt(problem, problem.end).of(election.node)
+    const total = problem
+      .operations(Calls, "write")
+      .filter(({ id, outcome }) => outcome._tag === "ok" && finalLog.lsnOf(id) === 0).length
     return {
-      answer: prose`No: ${lost.length} acknowledged writes are lost.`,
+      answer: prose`No: ${total} acknowledged writes are lost.`,
       steps: [
         prose`n1 acknowledges ${lost.length} writes that only n2 copies.`,
         prose`The other ${nodes - 2} nodes elect ${election.node}, which has none.`,
-        "n1 and n2 later rejoin, and delete them.",
+        prose`n1 acknowledges ${total - lost.length} more, and later deletes all.`,
       ],
       why: prose`The 2 nodes that store a write and the ${majorityOf(nodes)} that elect a primary need not overlap.`,
       fix: prose`Wait for ${majorityOf(nodes)} of ${nodes} copies. Any two majorities share a node, so the new primary has every acknowledged write.`,

@@ -129,7 +129,10 @@ export const board: BoardSpec = (watch) => {
         )
       const clients = cluster.nodes("client").map((id): Box => {
         const { succeeded, status } = cluster.client(id)
-        return { id, rows: [{ left: [[[`${succeeded} calls`, `${succeeded}`], "dim"]], drop: 1 }, { left: [status] }] }
+        return {
+          id,
+          rows: [{ left: [[[`${succeeded} calls`, `${succeeded} ✔`], "dim"]], drop: 1 }, { left: [status] }],
+        }
       })
       const end = Math.max(...replicas.map((id) => logs.of(id).length))
       const fates = [
