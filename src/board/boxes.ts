@@ -2,7 +2,7 @@
 import type { Box, Cell, Colour, Dial, Row, Span, Text } from "#kit"
 import { wrap } from "#text"
 import type { Cluster } from "./cluster.ts"
-import { formFor, type Rect, type Sheet, widthOf } from "./marks.ts"
+import { formFor, type Rect, type Sheet, shortened, widthOf } from "./marks.ts"
 
 /** What the boxes of a board are drawn with. `selected` is the name of a member. */
 export interface Scene {
@@ -114,7 +114,9 @@ const drawRow = (scene: Scene, row: Row, rect: Rect): void => {
     const [lines, indent] = [linesOf(row, width), widthOf(left, 0) + 2]
     sheet.write(x, y, left)
     for (const [nth, text] of [...lines.slice(0, height - 1), lines.slice(height - 1).join(" ")].entries())
-      sheet.line(x + indent, y + nth, width - indent, [[text, right[0]?.[1] ?? "plain"]])
+      sheet.line(x + indent, y + nth, width - indent, [
+        [shortened(text, width - indent, false), right[0]?.[1] ?? "plain"],
+      ])
   } else sheet.line(x, y, width, left, right)
 }
 
@@ -155,7 +157,7 @@ const drawBox = (scene: Scene, box: Box, rect: Rect, rows: readonly (readonly [R
   const line = trouble === "CUT OFF" ? "wall" : isLeader || trouble === "DOWN" ? "thick" : "thin"
   sheet.marks.push({ kind: "frame", ...rect, colour, line })
   // A badge that does not fit beside the title moves to the lower border, so that it stays a word.
-  const corner = (badge.length === 0 || isLeader ? [[note, ...badge], badge, [note]] : [badge, [note]]).find(fits) ?? []
+  const corner = [[note, ...badge], badge, [note]].find(fits) ?? []
   sheet.line(x + 1, y, width - 2, title, corner)
   if (badge.some((each) => !corner.includes(each))) sheet.line(x + 1, y + height - 1, width - 2, [], badge)
   const pad = width >= 24 ? 2 : 1

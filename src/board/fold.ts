@@ -3,6 +3,7 @@ import {
   type Board,
   type BoardWatch,
   type Colour,
+  clone,
   isTcpUpkeep,
   type LiveBoard,
   listen,
@@ -12,7 +13,6 @@ import {
 import type { NodeInfo, ResolvedPart, Run } from "#run"
 import { type Entry, Kind } from "#sim"
 import { MessageKind } from "#world"
-import { clone } from "./clone.ts"
 import { type Caption, Cluster, initialState, type Member } from "./cluster.ts"
 import { defaultBoard, type Survey, surveyOf } from "./default.ts"
 
@@ -57,7 +57,7 @@ export class PartBoard {
       return state
     }
     const on: BoardWatch["on"] = (events, handle) => {
-      const see = listen(events, name, handle)
+      const see = listen(events, name, handle, undefined, keep)
       for (const kind of events.kinds) this.#listeners[kind] = [...(this.#listeners[kind] ?? []), see]
     }
     const isClient = (node: number) => members.get(name(node))?.client === true

@@ -44,6 +44,9 @@ const improvised = (scenario: Scenario, early: number): fc.Arbitrary<Input> => {
 /** The labels of the terms that count a broken promise. */
 const broken = /^(lost|wrong|missed by a group|done twice|not on their owner|skipped)$/
 
+/** The only red captions that a correct design may have. */
+const downfall = / (crashes|stops|is shut down .*)\.$/
+
 const expectSoundFrames = (run: Run, frames: number): void => {
   const { length } = run.trace
   const isSound =
@@ -88,6 +91,11 @@ const expectSoundFrames = (run: Run, frames: number): void => {
         counted.filter(({ label }) => broken.test([label].flat()[0] ?? "")),
         where,
       ).toEqual([])
+    if (isSound)
+      expect(
+        boards.captions.filter(({ text, colour }) => colour === "bad" && !downfall.test(text)),
+        where,
+      ).toEqual([])
     snapshot = boards.copy()
   }
 }
@@ -123,8 +131,9 @@ describe("frames have no overlap, cut word, moving box, empty tally or false ala
   })
 
   const others = scenarios.filter((scenario) => !storms.includes(scenario))
-  const composed = others.filter(({ parts }) => Object.keys(parts).length > 1)
-  it.for([...new Set([...sample(others, 9), ...composed])])("in $name, with a failure and a partition", (scenario) => {
+  // These have several parts, or a view that reads a stream with state.
+  const special = others.filter(({ name, parts }) => Object.keys(parts).length > 1 || name === "list/storm")
+  it.for([...new Set([...sample(others, 9), ...special])])("in $name, with a failure and a partition", (scenario) => {
     // CI draws only the start of a run, so the faults must come early.
     const maxEntries = isThorough ? 40_000 : 2000
     const early = runUpTo(scenario, scenario.script(1), maxEntries / 2).now

@@ -2,9 +2,9 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { layOut, nodeAt } from "#board"
+import { clone } from "#kit"
 import { type Input, Run, scenarioOf } from "#run"
 import { election } from "../../../demos/guide/tutorial/election.ts"
-import { clone } from "../../../src/board/clone.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, playing, withoutStacks } from "../../systems/play.ts"
 import { boardsAt, defectsOf, runUpTo, textOf } from "./frames.ts"
@@ -78,7 +78,7 @@ it("a system's own board replaces the default", () => {
   expect(textOf(boardsAt(run, run.now), 80, 21)).toMatch(/(\d+) terms = \1 with one leader \+ 0 with several/)
 })
 
-it("no size makes marks overlap or leave the frame", () => {
+it("no size makes marks overlap or leave the frame", async () => {
   const all = [
     at("replication/lost-write", 1.9),
     at("ring/join-under-load", 0.3),
@@ -92,7 +92,7 @@ it("no size makes marks overlap or leave the frame", () => {
     // A screen below the supported size may have to cut a name.
     expect(defectsOf(layout, width, height).filter((defect) => !defect.endsWith("is cut"))).toEqual([])
   })
-  fc.assert(property, { seed, numRuns: runs(60) })
+  await fc.assert(property, { seed, numRuns: runs(60) })
 })
 
 it("a copy of a board's state keeps classes and shared references, and shares nothing that can change", () => {

@@ -78,6 +78,7 @@ export const listen = <A>(
   name: (node: number) => string,
   emit: (value: A, at: At) => void,
   operationOf: (entry: number) => string = () => "",
+  keep?: Keep,
 ): ((entry: Entry) => void) => {
   const cursor = new TraceCursor({
     name,
@@ -86,7 +87,7 @@ export const listen = <A>(
     now: () => (cursor.entry as Entry).at,
     operation: () => operationOf((cursor.entry as Entry).index),
   })
-  const see = to((value, { at }) => emit(value, at))
+  const see = to((value, { at }) => emit(value, at), keep)
   return (entry) => {
     if (!kinds.includes(entry.kind)) return
     cursor.moveTo(entry)
@@ -95,6 +96,7 @@ export const listen = <A>(
 }
 
 type Emit<A> = (value: A, cursor: TraceCursor) => void
+type Keep = <State extends object>(initial: State) => State
 type EntryHandler = (entry: Entry, cursor: TraceCursor) => void
 
 /**
@@ -108,16 +110,16 @@ export interface Events<out A> {
   readonly kinds: readonly Kind[]
   /** The tags of the facts that the stream reads. If undefined, it may read any fact. */
   readonly facts?: readonly string[] | undefined
-  /** Subscribes a callback. Returns the handler that must be called with each entry of these `kinds`. */
-  readonly to: (emit: Emit<A>) => EntryHandler
+  /**
+   * Subscribes a callback. Returns the handler that must be called with each entry of these `kinds`. A stream with state passes
+   * that state to `keep`, so that a view can copy it.
+   */
+  readonly to: (emit: Emit<A>, keep?: Keep) => EntryHandler
   /** Transforms each value, and drops those that map to undefined. */
   readonly map: <B>(read: (value: A, at: At) => B | undefined) => Events<B>
   /** Keeps the values for which `keep` returns true. */
   readonly filter: (keep: (value: A, at: At) => boolean) => Events<A>
-  /**
-   * A stateful map from each value to zero or more values. Each subscriber has its own state. Do not use it in views:
-   * copying a view resets the state.
-   */
+  /** A stateful map from each value to zero or more values. Each subscriber has its own state. */
   readonly mapAccum: <S, B>(
     initial: () => S,
     read: (state: S, value: A, at: At) => readonly [state: S, values: readonly B[]],
@@ -132,32 +134,32 @@ export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: r
   map: (read) =>
     events(
       kinds,
-      (emit) =>
+      (emit, keep) =>
         to((value, cursor) => {
           const next = read(value, cursor.at)
           if (next !== undefined) emit(next, cursor)
-        }),
+        }, keep),
       facts,
     ),
-  filter: (keep) =>
+  filter: (isWanted) =>
     events(
       kinds,
-      (emit) =>
+      (emit, keep) =>
         to((value, cursor) => {
-          if (keep(value, cursor.at)) emit(value, cursor)
-        }),
+          if (isWanted(value, cursor.at)) emit(value, cursor)
+        }, keep),
       facts,
     ),
   mapAccum: (initial, read) =>
     events(
       kinds,
-      (emit) => {
-        let state = initial()
+      (emit, keep = (state) => state) => {
+        const own = keep({ state: initial() })
         return to((value, cursor) => {
-          const [next, values] = read(state, value, cursor.at)
-          state = next
+          const [next, values] = read(own.state, value, cursor.at)
+          own.state = next
           for (const each of values) emit(each, cursor)
-        })
+        }, keep)
       },
       facts,
     ),
@@ -174,8 +176,8 @@ export const merge = <const E extends readonly Events<unknown>[]>(
   const areNamed = ofFacts.length > 0 && ofFacts.every(({ facts }) => facts !== undefined)
   return events(
     [...new Set(all.flatMap(({ kinds }) => kinds))],
-    (emit) => {
-      const readers = all.map(({ kinds, to }) => ({ kinds, see: to(emit as Emit<unknown>) }))
+    (emit, keep) => {
+      const readers = all.map(({ kinds, to }) => ({ kinds, see: to(emit as Emit<unknown>, keep) }))
       return (entry, cursor) => {
         for (const { kinds, see } of readers) if (kinds.includes(entry.kind)) see(entry, cursor)
       }
@@ -404,13 +406,16 @@ export const responses = <R extends Rpc.Any, Tag extends R["_tag"]>(
   ...tags: readonly Tag[]
 ): Events<Responded<Extract<R, { readonly _tag: Tag }>>> => {
   const selected = new Map([...rpcCodecsOf(group)].filter(([tag]) => tags.includes(tag as Tag)))
-  return events([Kind.deliver, Kind.send], (emit) => {
+  return events([Kind.deliver, Kind.send], (emit, keep = (state) => state) => {
     /**
      * Pending requests by the index of their delivery entry, which is the cause of every message that the handler
      * sends.
      */
-    const open = new Map<number, { readonly message: RequestMessage; readonly peer: number; readonly arrived: At }>()
+    const own = keep({
+      open: new Map<number, { readonly message: RequestMessage; readonly peer: number; readonly arrived: At }>(),
+    })
     return ({ kind, index, cause, detail, peer, value }, cursor) => {
+      const { open } = own
       if (kind === Kind.deliver) {
         const message = value as RequestMessage
         if (detail === MessageKind.request && selected.has(message?._tag))

@@ -143,7 +143,7 @@ export interface BoardWatch {
   readonly design: Readonly<Record<string, string>>
   /**
    * Registers the board's state, and returns it. A rewind calls the board's function again, and `keep` then returns a copy of the
-   * earlier state. So keep all state in such objects, without functions and `#private` fields, and avoid `mapAccum`.
+   * earlier state. So keep all state in such objects, without functions and `#private` fields.
    */
   readonly keep: <State extends object>(initial: State) => State
   /** Makes a sentence the caption. */

@@ -5,6 +5,7 @@ import { Kind } from "#world"
 import type { MapModel, NodePicture, Picture, PictureContext, ShownItem, ShownState } from "../define/system.ts"
 import { type Events, TraceCursor } from "../invariants/events.ts"
 import { isFailed } from "../rpc/wire.ts"
+import { clone } from "./clone.ts"
 import { formatPlainData, type Labels } from "./labels.ts"
 import { type Change, isStateFact, type Shape, type StateFact, type StateView, type StateViews } from "./state.ts"
 
@@ -148,6 +149,8 @@ class StatePicture implements Picture {
     readonly kinds: readonly Kind[]
     readonly see: (entry: Entry, cursor: TraceCursor) => void
   }[]
+  /** The states of the streams that have one. */
+  readonly #streams: object[] = []
   /** The collections by node and name. */
   readonly #collections = new Map<number, Map<string, Collection>>()
   /** The label of each leader, by node. */
@@ -169,9 +172,13 @@ class StatePicture implements Picture {
       now: () => 0,
       operation: () => "",
     })
+    const keep = <State extends object>(state: State): State => {
+      this.#streams.push(state)
+      return state
+    }
     const reader = <A>({ kinds, to }: Events<A>, emit: (value: A, entry: Pick<Entry, "node" | "at">) => void) => ({
       kinds,
-      see: to((value, { entry }) => emit(value, entry ?? { node: -1, at: 0 })),
+      see: to((value, { entry }) => emit(value, entry ?? { node: -1, at: 0 }), keep),
     })
     this.#readers = [
       ...Object.entries(spec.views).flatMap(([name, { as, changes }]: [string, StateView]) =>
@@ -287,6 +294,7 @@ class StatePicture implements Picture {
     for (const [node, held] of this.#collections)
       copy.#collections.set(node, new Map([...held].map(([name, collection]) => [name, collection.copy()])))
     for (const [node, term] of this.#leaders) copy.#leaders.set(node, term)
+    for (const [nth, state] of clone(this.#streams).entries()) Object.assign(copy.#streams[nth] ?? {}, state)
     for (const [id, node] of this.#ids) copy.#ids.set(id, node)
     for (const node of this.#followers) copy.#followers.add(node)
     for (const [label, count] of this.#counts) copy.#counts.set(label, count)

@@ -10,11 +10,10 @@ import {
   hueOf,
   type Row,
   requests,
+  responses,
   type Share,
   sends,
-  traceEntries,
 } from "#kit"
-import { Kind } from "#world"
 import { parametersOf } from "../config.ts"
 import { capacityOf } from "../extensions/admission-control.ts"
 import { Admission, StatusChanged, Visited } from "../facts.ts"
@@ -40,8 +39,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
     new Map<string, { readonly down: Set<string>; readonly misses: Record<string, Record<string, number>> }>(),
   )
   const opinionOf = (id: string) => entryOf(opinions, id, { down: new Set<string>(), misses: {} })
-  /** By resolver: the subnet of each query that it has not responded to, by entry, and its cached records, by subnet. */
-  const queries = keep(new Map<string, Map<number, string>>())
+  /** By resolver: its cached records, by subnet. */
   const caches = keep(new Map<string, Map<string, { readonly region: string; readonly until: number }>>())
   /** By subnet: the region of the user's latest request, and the outcome of the latest one that has ended. */
   const users = keep(new Map<string, Pick<Visited, "region" | "outcome">>())
@@ -53,7 +51,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
   }
 
   on(exits, (_, { node }) => {
-    for (const memory of [opinions, queries, caches]) memory.delete(node)
+    for (const memory of [opinions, caches]) memory.delete(node)
   })
   on(requests(NameServerRpcs, "report"), ({ request: { city, roundTrips } }, { node }) => {
     const { misses } = opinionOf(node)
@@ -65,16 +63,10 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
     if (status === "down") sayOnce(`DNS marks ${region} as down. Cached records stay until their TTL ends.`, "warn")
     else sayOnce(`DNS marks ${region} as healthy again.`, "ok")
   })
-  on(
-    requests(ResolverRpcs),
-    ({ request }, { node, entry }) => void entryOf(queries, node, new Map()).set(entry, request.subnet),
-  )
-  on(traceEntries(Kind.send), ({ cause, value }, { node, time }) => {
-    const subnet = queries.get(node)?.get(cause)
-    const { region = "", ttl: left } = (value ?? {}) as Partial<Answer>
-    if (subnet === undefined || left === undefined) return
-    queries.get(node)?.delete(cause)
-    if (left > 0) entryOf(caches, node, new Map()).set(subnet, { region, until: time + left })
+  on(responses(ResolverRpcs, "resolve"), (each, { node, time }) => {
+    if (!each.isOk || each.response.ttl === 0) return
+    const record = { region: each.response.region, until: time + each.response.ttl }
+    entryOf(caches, node, new Map()).set(each.request.subnet, record)
   })
   on(sends, ({ to, message }) => {
     const { _tag, payload } = (message ?? {}) as {

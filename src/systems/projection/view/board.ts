@@ -16,7 +16,7 @@ import { everyFact, type Past } from "../facts.ts"
 import { centsOf, Tables } from "../invariants/model.ts"
 import { difference } from "../invariants/views.ts"
 import { Store } from "../messages.ts"
-import type { Event } from "../payments.ts"
+import { type Event, isPayment } from "../payments.ts"
 import type { Row as Summary } from "../summaries.ts"
 
 /** The number of the newest events that the log can show. */
@@ -30,6 +30,9 @@ const nameOf = (key: string) => [
   key.replace("/", " "),
   key.replace("payment/", "pay ").replace("product/", "prod ").replace("/", " "),
 ]
+const collator = new Intl.Collator("en", { numeric: true })
+/** Payments come first, because a small screen shows few rows. */
+const byKey = (a: string, b: string): number => Number(isPayment(b)) - Number(isPayment(a)) || collator.compare(a, b)
 const differs = (a: Summary | undefined, b: Summary | undefined): boolean =>
   difference(a ? { row: a } : {}, b ? { row: b } : {}) !== undefined
 
@@ -155,9 +158,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
     }
     const counts = { right: 0, behind: 0, wrong: 0 }
     const viewBoxes = [...views].map(([id, view]): Box => {
-      const keys = [...new Set([...log.versions.keys(), ...view.rows.keys()])].sort((a, b) =>
-        a.localeCompare(b, "en", { numeric: true }),
-      )
+      const keys = [...new Set([...log.versions.keys(), ...view.rows.keys()])].sort(byKey)
       const list = keys.flatMap((key): Row[] => {
         const state = stateOf(view, key)
         counts[state]++

@@ -1,5 +1,6 @@
 /** The board of the queue: producers, each broker's copy of the queue, the workers, and the outcome of every acknowledged message. */
 import {
+  appended,
   type BoardSpec,
   type Box,
   type Cell,
@@ -12,7 +13,6 @@ import {
   repeated,
   sentRequests,
   starts,
-  stored,
   successes,
 } from "#kit"
 import { observeLosses } from "#systems/replication"
@@ -60,11 +60,10 @@ export const board: BoardSpec = (watch) => {
   const queues = keep(new Map<string, Map<string, { readonly id: string; readonly state: MessageState }>>())
   const jobs = keep(new Map<string, { readonly id: string; readonly attempt: number; readonly since: number }>())
   const attempts = keep(new Map<string, { started: number; failed: number }>())
-  const journal = keep({ length: 0 })
   const historyOf = (id: string): History =>
     entryOf(histories, operations.get(id) ?? id, { number: histories.size + 1, failures: 0, effects: {}, ends: {} })
   const { lost } = observeLosses(watch, brokers.length, (node, epoch) => {
-    const count = [...histories.values()].filter((history) => fateOf(history) === "lost").length
+    const count = [...histories.values()].filter((each) => each.request !== undefined && fateOf(each) === "lost").length
     if (count > 0) say(`${node} becomes the leader, without ${counted(count, "acknowledged message")}.`, "bad")
     else if (epoch > 1) say(`${node} becomes the leader. No acknowledged message is lost.`, "ok")
   })
@@ -116,10 +115,7 @@ export const board: BoardSpec = (watch) => {
     say(`${node} fails on message ${historyOf(id).number}, in attempt ${attempt}.`, "warn")
   })
   on(merge(exits, sentRequests(BrokerApi, "receive")), (_, { node }) => void jobs.delete(node))
-  on(stored(Effects), ({ key, value: { op, group } }) => {
-    // A restarted database reports its whole journal again.
-    if (key <= journal.length) return
-    journal.length = key
+  on(appended(Effects), ({ op, group }) => {
     const { effects, number } = historyOf(op)
     effects[group] = (effects[group] ?? 0) + 1
     if (effects[group] === 2) say(`Message ${number} takes effect a second time.`, "bad")

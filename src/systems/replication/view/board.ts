@@ -41,6 +41,8 @@ const rangeOf = (labels: readonly string[]): string =>
 /** Only this many of the newest writes can count as at risk, and this many entries of a log can be drawn. */
 const [recentWrites, recentEntries] = [1000, 120]
 
+const maxBlanks = 8
+
 export const board: BoardSpec = (watch) => {
   const { on, keep, say, cluster } = watch
   const replicas = cluster.nodes("replica")
@@ -69,9 +71,11 @@ export const board: BoardSpec = (watch) => {
     const holders = logs.holdersOnDisk(write)
     return holders.some((node) => quorumOf(node).isMetBy(holders))
   }
-  const replicaBox = (id: string, end: number): Box => {
+  const replicaBox = (id: string, longest: number): Box => {
     const [log, snapshot] = [logs.of(id), compacted.get(id) ?? 0]
-    // All logs have the same number of cells, so that equal positions line up. The first cell is at a multiple of 60.
+    // Logs get the same number of cells, so that equal positions line up. A log that is far behind shows its own end instead of blanks.
+    const end = longest - log.length > maxBlanks ? log.length : longest
+    // The first cell is at a multiple of 60, so the lines of most widths keep their start.
     const first = Math.max(0, Math.floor((end - recentEntries) / 60) * 60)
     const cells = Array.from({ length: end - first }, (_, nth): Cell => {
       const lsn = first + nth + 1
@@ -90,7 +94,11 @@ export const board: BoardSpec = (watch) => {
       snapshot > 0 && `■ snapshot to ${snapshot}`,
       behind > 0 && role !== "primary" && `${behind} behind`,
     ].filter(Boolean)
-    return { id, note: [[role, ...details].join(", "), role], rows: [{ cells, order: "log", lines: 4 }] }
+    return {
+      id,
+      note: [[role, ...details].join(", "), behind > maxBlanks && role !== "primary" ? `${behind} behind` : role],
+      rows: [{ cells, order: "log", lines: 4 }],
+    }
   }
 
   return {
