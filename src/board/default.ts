@@ -84,7 +84,7 @@ const looks = {
 /** The widest label of a cell, in characters. A log with wider entries is drawn as a list. */
 const maxCellLabel = 7
 
-/** The rows of one of a node's collections. `isStale` tells whether another node has a newer version of an item. */
+/** The rows of one of a node's collections. `isStale` is true if another node has a newer version of an item. */
 const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => boolean): readonly Row[] => {
   const recent = items.slice(-60)
   if (as === "pile") {
