@@ -133,7 +133,7 @@ describe("frames have no overlap, cut word, moving box, empty tally or false ala
   const others = scenarios.filter((scenario) => !storms.includes(scenario))
   // These have several parts, or a view that reads a stream with state.
   const special = others.filter(({ name, parts }) => Object.keys(parts).length > 1 || name === "list/storm")
-  it.for([...new Set([...sample(others, 9), ...special])])("in $name, with a failure and a partition", (scenario) => {
+  it.for([...new Set([...sample(others, 18), ...special])])("in $name, with a failure and a partition", (scenario) => {
     // CI draws only the start of a run, so the faults must come early.
     const maxEntries = isThorough ? 40_000 : 2000
     const early = runUpTo(scenario, scenario.script(1), maxEntries / 2).now

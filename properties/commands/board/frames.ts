@@ -1,7 +1,7 @@
 /** Draws the boards of a run, and finds what is wrong with a frame. */
-import { Boards, type Layout, type LayoutOptions, layOut, type Mark } from "#board"
+import { Boards, type Layout, type LayoutOptions, type Mark } from "#board"
 import { type Input, inPart, Run, type Scenario } from "#run"
-import { paintMarks } from "../../../src/ui/board.ts"
+import { paintBoards } from "../../../src/ui/board.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 
 /** What is left for the board on screens of 80×24 and 120×40. */
@@ -41,7 +41,7 @@ export const violationBefore = ({ invariants }: Run, index: number): LayoutOptio
 
 export const textOf = (boards: Boards, width: number, height: number, options: LayoutOptions = {}): string => {
   const canvas = Canvas.withColours(width, height, "none")
-  paintMarks(canvas, layOut(boards, width, height, options).marks)
+  paintBoards(canvas, boards, options)
   return canvas.toString()
 }
 

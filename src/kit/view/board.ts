@@ -84,7 +84,7 @@ export interface Column {
   readonly dial?: Dial
 }
 
-export interface Term {
+interface Term {
   readonly count: number
   readonly label: Text
   readonly colour: Colour
