@@ -67,6 +67,9 @@ export const board: BoardSpec = (watch) => {
     }
   })
 
+  const nodes = cluster.nodes("replica")
+  const isInMinority = (id: string) => nodes.filter((other) => cluster.isCut(other, id)).length > nodes.length / 2
+
   const draw = () => {
     const used = keys.filter((key) => key === "x" || disks.has(key))
     const isBehind = (node: string, owner: string, key: string) =>
@@ -78,11 +81,7 @@ export const board: BoardSpec = (watch) => {
       hints().some(([holder, owner, of]) => owner === id && of === key && !isBehind(holder, owner, key)),
     )
     const offline = used.flatMap((key) =>
-      (owners.get(key) ?? []).filter(
-        (id) =>
-          !isBehind(id, id, key) &&
-          (!cluster.isUp(id) || listOf(key).every((other) => other === id || cluster.isCut(other, id))),
-      ),
+      (owners.get(key) ?? []).filter((id) => !isBehind(id, id, key) && (!cluster.isUp(id) || isInMinority(id))),
     )
     const nodeBox = (id: string, note: string): Box => {
       const own = used.flatMap((key): Row[] => {

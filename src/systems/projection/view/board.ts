@@ -24,8 +24,15 @@ const shownEvents = 22
 /** A view that is this many events behind gets a caption. */
 const notableLag = 10
 
-const amountOf = (row: Summary | undefined): string =>
-  row === undefined ? "–" : row._tag === "parked" ? row.why : `${(row._tag === "user" ? row.spent : row.cents) / 100}`
+type Fields = Readonly<Record<string, unknown>>
+/** A row shows its total. If that is right and another field is not, it shows that field. */
+const fieldOf = (row: Fields = {}, correct: Fields = row): string | undefined =>
+  row.cents === correct.cents ? Object.keys(row).find((field) => row[field] !== correct[field]) : undefined
+const shownOf = (row: Summary | undefined, field?: string): string => {
+  if (row === undefined) return "–"
+  if (field !== undefined && field !== "spent") return `${(row as Fields)[field]}`
+  return row._tag === "parked" ? row.why : `${(row._tag === "user" ? row.spent : row.cents) / 100}`
+}
 const nameOf = (key: string) => [
   key.replace("/", " "),
   key.replace("payment/", "pay ").replace("product/", "prod ").replace("/", " "),
@@ -163,17 +170,18 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
         const state = stateOf(view, key)
         counts[state]++
         const [sign, colour] = ({ right: [" ✔", "ok"], behind: [" …", "warn"], wrong: [" ✗", "bad"] } as const)[state]
-        const should = amountOf(rowAt(key, length))
+        const field = fieldOf(view.rows.get(key), rowAt(key, length))
+        const should = shownOf(rowAt(key, length), field)
         const right: Span[] = [
-          [amountOf(view.rows.get(key)), colour, "bold"],
-          [[should.padStart(10), should.padStart(5)]],
+          [shownOf(view.rows.get(key), field), colour, "bold"],
+          [` ${should}`.padStart(6)],
           [sign, colour],
         ]
-        return [{ left: [[nameOf(key)]], right, isPinned: state === "wrong" }]
+        return [{ left: [[nameOf(key)], [field ? ` ${field}` : "", "dim"]], right, isPinned: state === "wrong" }]
       })
       const heading: Row = {
         left: [[["total of", ""], "dim"]],
-        right: [[["view  log says  ", "view  log  "], "dim"]],
+        right: [["view   log  ", "dim"]],
         drop: 1,
       }
       return {
