@@ -12,6 +12,10 @@ import { scenarios } from "#scenarios"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
 const found = {
+  "a scan does not wait for unreachable coordinators after its deadline": [
+    "scans-end-in-time",
+    "sg1.TZNNa8MwDIb_inBvXQKSbMdLoSP3XfZxGmOMNMvWHJSaKL3txw-5dPRiMILH-NH7vrunl_D4-fo8rG8Kt23ToZ-1HueveprrdRIDFIdXYZw8IlA5kqvcqQ3TT1983aoxjrM3L5VQ6ihdEyPUccKqZEksdrxhbBMfmrBnRNEuBqpyv6yT7Won9Cu-S4j_AC630vFt_WBDH4NvznpHDacUznqhD2zTTWTkONL3noPR29S6ygmBMIgHJVAG9aABNFocde6zHk-r20VE-8IwFrVo9RGE7BcQJsj3kNsFMhFIQPfxBwWf1R",
+  ],
   "a node that never voted is not treated as having lost its disk": [
     "converges",
     "sg1.i1YyjS-uKivMSSkKDlWCG4wSMqBQMSlW0lECo-hYHSVYhBs5mBroIGUXEwNLbUMDHVBeyDN0MLYwwx67xtjiESn6dJRyQO420FFKzYHEoZKVkakBKM2CU623qWNmRG5euVNYcrpSLAA2mXb",
