@@ -65,6 +65,7 @@ export class Reduction {
   #events: number
   #maxCandidates: number
   readonly #seen = new Set<string>()
+  readonly #failedOn = new Map<unknown, Input>()
   readonly #onTry: () => void
   #onStep: ShrinkBudget["onStep"]
 
@@ -153,6 +154,14 @@ export class Reduction {
   exercises(input: Input): boolean {
     const { invariants } = this.#run(input, {})
     return invariants.some(({ part, name, exercised }) => inPart(part, name) === this.invariant && exercised > 0)
+  }
+
+  /** Applies a pass, unless that has already failed on the smallest input. Some passes replay the input before they try anything. */
+  apply(pass: (reduction: Reduction) => void): void {
+    const before = this.#smallest
+    if (this.#failedOn.get(pass) === before) return
+    pass(this)
+    if (this.hasBudget && this.#smallest === before) this.#failedOn.set(pass, before)
   }
 
   /** Limits one search to `max` candidates of the budget. */

@@ -74,7 +74,7 @@ const simplificationPasses: readonly Pass[] = [
 const runToFixpoint = (reduction: Reduction, passes: readonly Pass[]): void => {
   for (let before = -1; before !== reduction.steps; ) {
     before = reduction.steps
-    for (const pass of passes) pass(reduction)
+    for (const pass of passes) reduction.apply(pass)
   }
 }
 
