@@ -9,12 +9,13 @@ import type { Failure, Methods } from "./compiler-thread.ts"
 /** Evaluates a module with values for its variables. */
 export type Script<Name extends string> = (scope: Readonly<Record<Name, unknown>>) => unknown
 
+/** The wrapper shares the first line with the code, because debuggers disagree on how a line offset applies to a source map. */
+const wrapper = "return function () {"
+
 /** Compiles a function body that has the variables `names`. The body may declare the same names again. */
 export const compile = <Name extends string>(code: string, filename: string, names: readonly Name[]): Script<Name> => {
-  const outer = compileFunction(`return function () {\n${code.replace(/^#!/, "//")}\n}`, [...names], {
-    filename,
-    lineOffset: -1,
-  })
+  const options = { filename, columnOffset: -wrapper.length }
+  const outer = compileFunction(`${wrapper}${code.replace(/^#!/, "//")}\n}`, [...names], options)
   return (scope) => outer(...names.map((name) => scope[name])).call(Reflect.get(scope, "exports"))
 }
 

@@ -65,6 +65,20 @@ const attempt = <A>(call: () => A): A | undefined => {
   }
 }
 
+/** Appends a source map to the code of a user's file, so that a debugger finds the file's breakpoints. By default, no line has moved. */
+const forDebugger = (code: string, file: string, map?: string): string => {
+  if (isInPackage(file)) return code
+  const given = map === undefined ? undefined : (JSON.parse(map) as { sources: string[]; mappings: string })
+  const url = pathToFileURL(file)
+  const sources = (given?.sources ?? ["source"]).map(
+    (each) => (each === "source" ? url : (URL.parse(each, url.href) ?? url)).href,
+  )
+  // Generated code has one more line at its start.
+  const mappings = given === undefined ? `AAAA${";AACA".repeat(code.split("\n").length)}` : `;${given.mappings}`
+  const json = JSON.stringify({ version: 3, names: [], ...given, sources, mappings })
+  return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(json).toString("base64")}`
+}
+
 let scripts = 0
 
 /** Its methods take and return the paths that programs see. */
@@ -131,7 +145,12 @@ export class Project {
     if (!isModule && isCommonJs(file, source)) {
       const code = source.replace(dynamicImport, "__load")
       try {
-        return { path, code, assigned: assignmentsIn(code), script: compile(code, path, commonJsScope) }
+        return {
+          path,
+          code,
+          assigned: assignmentsIn(code),
+          script: compile(forDebugger(code, file), path, commonJsScope),
+        }
       } catch (error) {
         // The stack of a syntax error starts with its path and line.
         const { message, stack = "" } = error as Error
@@ -142,11 +161,12 @@ export class Project {
     if ("failure" in response) return failing(response.failure.text, response.failure.position)
     const { code, map, outline, assigned } = response.value
     const filename = this.#addScript(file, map)
-    if (outline === undefined) return { path, code, assigned, script: compile(code, filename, commonJsScope) }
+    const mapped = forDebugger(code, file, map)
+    if (outline === undefined) return { path, code, assigned, script: compile(mapped, filename, commonJsScope) }
     const { type, sideEffects } = manifestOf(file)
     const isPure = isInPackage(file) && (sideEffects === false || String(sideEffects) === "")
     const isTranspiled = type !== "module" && !/\.m[jt]s$/.test(file)
-    return { path, code, assigned, outline, isPure, isTranspiled, script: compile(code, filename, esScope) }
+    return { path, code, assigned, outline, isPure, isTranspiled, script: compile(mapped, filename, esScope) }
   }
 
   /** Returns a name for the script that was generated from `file`, under which stack traces find its source map. */
