@@ -10,7 +10,7 @@ import {
   type Picture,
   type Tally,
 } from "#kit"
-import type { NodeInfo, ResolvedPart, Run } from "#run"
+import { type NodeInfo, type ResolvedPart, type Run, withNamesOf } from "#run"
 import { type Entry, Kind } from "#sim"
 import { MessageKind } from "#world"
 import { type Caption, Cluster, initialState, type Member } from "./cluster.ts"
@@ -28,6 +28,7 @@ interface Setting {
   /** The name of each node of the run, by index. A node of another part has a name that no member has. */
   readonly names: readonly string[]
   readonly survey: () => Survey
+  readonly run: Pick<Run, "input">
 }
 
 /** The state of a part's fold: the objects that were passed to `keep`, in order, and the view model. */
@@ -112,7 +113,7 @@ export class PartBoard {
     if (this.#drawn !== undefined) return this.#drawn
     const board = this.#live.draw()
     const tally = [board.tally, ...this.cluster.tallies].find((each) => totalOf(each) > 0) ?? board.tally
-    this.#drawn = { ...board, tally }
+    this.#drawn = withNamesOf(this.#setting.run.input, { ...board, tally })
     return this.#drawn
   }
 }
@@ -134,7 +135,7 @@ export class Boards {
       const { scenario, input } = run
       let survey: Survey | undefined
       const names = all.map(({ name }) => name)
-      return new PartBoard({ part, members, names, survey: () => (survey ??= surveyOf(scenario, input)) })
+      return new PartBoard({ part, members, names, run, survey: () => (survey ??= surveyOf(scenario, input)) })
     }
     return new Boards(run.parts.map(boardOf))
   }

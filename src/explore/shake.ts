@@ -48,6 +48,8 @@ export interface ViolationFound {
   /** How many shrinking candidates were accepted, and how many were tried. */
   readonly shrinks: number
   readonly tried: number
+  /** Whether shrinking was stopped, so that the input may not be minimal. */
+  readonly isCutShort?: boolean
   /** A counterexample with a different reason, if shrinking found one. */
   readonly otherwise?: Counterexample
 }
@@ -122,6 +124,7 @@ export const toShakeResult = (
   }
   const breaks = findings.filter((each) => each._tag === "violation")
   const [first] = violations
+  let result: RunResult | undefined
   const only = options.invariant === undefined ? {} : { only: options.invariant }
   const inconclusive = findings.length > 0 ? undefined : whyInconclusive(scenario, tally, options.invariant)
   return {
@@ -136,7 +139,14 @@ export const toShakeResult = (
     ...(options.every && { every: options.every }),
     ...(options.after !== undefined && { after: options.after }),
     ...(first !== undefined && {
-      violation: { ...first, result: withStackTraces(() => run(scenario, first.input, only)) },
+      violation: {
+        ...first,
+        // The command line needs this run only for the terminal UI.
+        get result() {
+          result ??= withStackTraces(() => run(scenario, first.input, only))
+          return result
+        },
+      },
     }),
     ...(defect !== undefined && { defect }),
   }
@@ -162,5 +172,7 @@ export const shake = (scenario: Scenario, options: ShakeOptions): ShakeResult =>
   const violations = toShrink(findings).map((each) =>
     shrinkFound(scenario, options, each, { onTry: () => onProgress?.({ runs: tally.runs, shrinks: ++shrinks }) }),
   )
-  return toShakeResult(scenario, options, tally, findings, violations)
+  const { violation, ...rest } = toShakeResult(scenario, options, tally, findings, violations)
+  // The copy executes the violation's run now. Later, the caller may be inside a promise, where plain Node programs cannot run.
+  return { ...rest, ...(violation && { violation: { ...violation } }) }
 }

@@ -16,6 +16,8 @@ export interface Batch {
   readonly millis: number
   /** The number of shrinking steps. */
   readonly steps: number
+  /** Whether shrinking was stopped before it had finished. */
+  readonly isCutShort?: boolean
   /** The number of runs that violated the invariant, if the batch kept going. */
   readonly seenIn?: number
   /** The number of runs that checked each invariant. */

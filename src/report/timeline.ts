@@ -12,6 +12,7 @@ import {
   replayLine,
   resolve,
   textSanitizer,
+  withNamesOf,
 } from "#run"
 import { type Entry, Kind, reasons } from "#sim"
 import { few, padEnd, plural, printable, widthOf } from "#text"
@@ -165,9 +166,9 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     `${scenario.summary}`,
     ...(design.length > 0 ? [`design: ${design.join(" ")}`] : []),
     "",
-    ...(options.trace === true ? formatTrace : formatTimeline)(result, options.at),
+    ...withNamesOf(input, (options.trace === true ? formatTrace : formatTimeline)(result, options.at)),
     "",
-    ...invariantLines(result, options.reported).map(textSanitizer(input)),
+    ...withNamesOf(input, invariantLines(result, options.reported).map(textSanitizer(input))),
     "",
     ...result.metrics.map(({ name, value, unit }) => `  ${padEnd(name, 32)} ${value} ${unit}`.trimEnd()),
     "",

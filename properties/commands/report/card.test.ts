@@ -123,8 +123,17 @@ const memory = { storage: "memory" }
 describe("the cause", () => {
   it("is one of 2 faults that each suffice, and the others are not drawn", () => {
     const card = cardFor(scenarioWith(memory, `skew:server=+5ms@0,${crash},crash:server@600+100`))
-    expect(textOf(card, "Rerun")).toBe("Passes without “crash server”. Still fails without the other 2 faults.")
+    expect(textOf(card, "Rerun")).toBe(
+      "Also fails with “crash server at 300 ms for 100 ms” alone. Passes with no faults.",
+    )
     expect(card.problem.views).toMatchObject([{ bands: [{ from: 0.3, to: 0.4 }] }])
+  })
+
+  it("is shown in the given run if the needed faults alone would violate the invariant at another time", () => {
+    const calls = [...writeAndRead, call(500, "read")].toSorted((a, b) => a.at - b.at)
+    const card = cardFor(scenarioWith(memory, `crash:server@600+100,${crash}`, {}, calls))
+    expect(textOf(card, "Rerun")).toMatch(/^Also fails with “crash server at 600 ms for 100 ms” alone/)
+    expect(card.problem.views).toMatchObject([{ bands: [{ from: 0.3 }] }])
   })
 
   it("may be an operation that the checker's evidence lacks", () => {

@@ -112,7 +112,7 @@ describe("the nearest passing run", () => {
   })
 
   it("is reported with a command that compares the two runs", () => {
-    const report = reportOf(smallestOf("promote=latest"))
+    const report = reportOf(smallestOf("promote=latest"), { compare: true })
     const [here = "", there = ""] = report.nearest?.replay?.match(/sg1\S+/g) ?? []
     const runWith = (token: string) => {
       const decoded = decodeToken(token, scenarios)

@@ -1,17 +1,16 @@
 /** Tests the content of a violation's report, and that it fits on one page. */
 
 import { describe, expect, it } from "vitest"
-import { type Finding, formatReport, type Report, reportOf } from "#report"
-import { replayCommand, run } from "#run"
+import { type Finding, formatReport, formatRun, type Report, reportOf } from "#report"
+import { replayCommand, run, withOperationNames } from "#run"
 import { reasons } from "#sim"
 import { faultKinds } from "#world"
-import { withOperationNames } from "../../../src/report/analysis/operation-names.ts"
 import { type FlawedDesign, findingOf, flawedDesigns, scenarioOf, smallestOf, stormsOf } from "./findings.ts"
 import { effectiveWidth, isToPaste } from "./line-width.ts"
 import { lateLetters, lostLetter } from "./relay-system.ts"
 
 const small = new Map(flawedDesigns.map((design) => [design, smallestOf(design)]))
-const reports = new Map([...small].map(([design, finding]) => [design, reportOf(finding)]))
+const reports = new Map([...small].map(([design, finding]) => [design, reportOf(finding, { compare: true })]))
 const reportOn = (design: FlawedDesign): Report => reports.get(design) as Report
 const finding = (design: FlawedDesign): Finding => small.get(design) as Finding
 
@@ -42,7 +41,9 @@ describe("the report of the smallest counterexample", () => {
     const lines = formatReport(report)
     const { id } = report.workload[0] ?? expect.fail("The report lists no operation.")
     expect(section(lines, "WORKLOAD")).toMatch(/^WORKLOAD #1 c/)
-    expect([...lines, JSON.stringify(report.card)].join()).not.toMatch(new RegExp(`\\b${id}\\b`))
+    const timeline = formatRun(finding("ack=local").result, { trace: true })
+    expect(timeline.join()).toContain("#1: ")
+    expect([...lines, ...timeline, JSON.stringify(report.card)].join()).not.toMatch(new RegExp(`\\b${id}\\b`))
     expect(lines).toContain(`replay  ${report.replay}`)
   })
 
@@ -144,7 +145,7 @@ describe("a report", () => {
   it("of a batch shows how it was found, what shrinking removed, and what was never checked", () => {
     const lines = formatReport(reportOf({ ...lost, batch }))
     expect(section(lines, "FOUND")).toBe(
-      "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault; none can be removed. " +
+      "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault. " +
         "Removed 1 operation and 1 fault (not needed: crash). Seen in 37 of 400 runs",
     )
     const coverage = section(lines, "COVERAGE")
@@ -159,7 +160,7 @@ describe("a report", () => {
     const report = reportOf(findingOf(run(lost.scenario, { ...lost.input, faults })))
     const lines = formatReport(report)
     expect(report.faults.map(({ isNeeded }) => isNeeded)).toEqual([true, false])
-    expect(section(lines, "RERUN")).toContain("Still fails without “clock skew n1")
+    expect(section(lines, "RERUN")).toBe("RERUN Also fails with “isolate n3” alone. Passes with no faults.")
     expect(section(lines, "FAULTS")).not.toContain("skew")
   })
 
@@ -183,6 +184,10 @@ describe("a report", () => {
     },
   )
 
+  it("compares the run with others only on request", () => {
+    expect(formatReport(reportOf(lost)).join("\n")).not.toMatch(/DIFF|NEAREST|≠|does not happen/)
+  })
+
   it("of a single run has no batch statistics", () => {
     const report = reportOn("ack=local")
     expect(report.found).toBeUndefined()
@@ -190,7 +195,7 @@ describe("a report", () => {
   })
 
   it("is a pure function of the finding, and plain data", () => {
-    const again = reportOf({ ...lost, result: run(lost.scenario, lost.input) })
+    const again = reportOf({ ...lost, result: run(lost.scenario, lost.input) }, { compare: true })
     const report = reportOn("ack=local")
     expect(again).toEqual(report)
     expect(JSON.parse(JSON.stringify(report))).toEqual(report)
@@ -203,12 +208,14 @@ describe("a report", () => {
       ...lost.input,
       operations: [...lost.input.operations, { ...extra, id: "late", at: 3_990_000, client: "c1" } as never],
     }
-    const report = reportOf(findingOf(run(lost.scenario, needless)))
+    const report = reportOf(findingOf(run(lost.scenario, needless)), { compare: true })
     expect(report.minimal).toBe(false)
     expect(formatReport(report).join("\n")).not.toContain("each is needed")
     const scenario = scenarioOf("replication/lost-write")
     const crash = [{ id: "f1", kind: "crash" as const, target: "n1", at: 3_000_000 }]
-    expect(reportOf(findingOf(run(scenario, { ...scenario.script(1), faults: crash }))).minimal).toBeUndefined()
+    expect(
+      reportOf(findingOf(run(scenario, { ...scenario.script(1), faults: crash })), { compare: true }).minimal,
+    ).toBeUndefined()
   })
 
   it.each(["crash:n2@100+300", "cut:n1->n2@100+300", "isolate:n2@100+300", "stop:n2@100+300"])(

@@ -59,11 +59,7 @@ const scenarioEntry = async (scenario: Scenario): Promise<ScenarioEntry> => {
   const path = scenarioPath(name)
   const result = run(scenario, scenario.script(1))
   const invariant = invariantToExplain(result)
-  // The search for the nearest passing run would take a third of the build. The page's command prints it.
-  const report =
-    invariant === undefined
-      ? undefined
-      : reportOf({ scenario, input: result.input, result, invariant }, { withoutNearest: true })
+  const report = invariant === undefined ? undefined : reportOf({ scenario, input: result.input, result, invariant })
   const card = report?.card ?? cardOfPass(result)
   const broken = report && { invariant: report.invariant, report: formatReport(report) }
   const taught = lessons.filter((lesson) => lesson.scenario === name)

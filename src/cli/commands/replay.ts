@@ -23,7 +23,7 @@ import {
 import { isCutShort } from "#world"
 import * as flags from "../flags.ts"
 import { loadRecorded, withDesign } from "../input.ts"
-import { replayCpuLimit, runWithLimits } from "../limits.ts"
+import { isDebugged, replayCpuLimit, runWithLimits } from "../limits.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { printLines } from "../output/console.ts"
 import { checkOutputFlag } from "../output/files.ts"
@@ -43,12 +43,13 @@ export const replay = Command.make(
     at: flags.text("at", "TIME", "Show the run up to this simulated time, such as 2s"),
     design: flags.design,
     trace: flags.trace,
+    compare: flags.compare,
     ...flags.limits,
     save: flags.save,
     tui: flags.tui,
     json: flags.json,
   },
-  Effect.fnUntraced(function* ({ what, at, design, trace, save: file, tui, json, ...limits }) {
+  Effect.fnUntraced(function* ({ what, at, design, trace, compare, save: file, tui, json, ...limits }) {
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
     yield* checkOutputFlag(file, [what])
@@ -61,7 +62,7 @@ export const replay = Command.make(
         return yield* refuse(`--at ${formatTime(instant)} is after the end of the run at ${formatTime(input.until)}`)
       return yield* requireTui(
         scenario,
-        { json, trace, ...limits },
+        { json, trace, compare, ...limits },
         { scenarios, session: { input }, ascii, save: file, load, ...seen },
       )
     }
@@ -75,11 +76,12 @@ export const replay = Command.make(
     const sameDesign = design.length === 0
     const changed = sameDesign && digest !== recorded.digest && result.outcome !== "stopped"
     // `--at` shows only the beginning of the run, so it prints no report.
-    const report = instant === undefined ? buildReport(result, load, withTimeLimit, recorded.invariant) : undefined
+    const report =
+      instant === undefined ? buildReport(result, load, compare || json, withTimeLimit, recorded.invariant) : undefined
     yield* save(file, { result, report, load })
     // Reuse the report's determinism check if there is a report, instead of running the input again.
     const again = () => (report === undefined ? findDivergence(result) : report.build.parting)
-    const parting = changed ? withTimeLimit(result, () => ifTimeAllows(again)) : undefined
+    const parting = changed && !isDebugged() ? withTimeLimit(result, () => ifTimeAllows(again)) : undefined
     const otherVersions = describeVersionChange(recorded.versions)
     if (changed && parting === undefined) {
       const { node = nodeRelease } = input

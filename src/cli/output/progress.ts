@@ -1,6 +1,6 @@
 /** The status line that shows the progress of a long command on a terminal. */
 import { requiredIn } from "#explore"
-import { cut, printable } from "#text"
+import { cut, plural, printable } from "#text"
 import type { Progress } from "../pool/pool.ts"
 
 /** The minimum time between redraws, in real milliseconds. */
@@ -28,10 +28,12 @@ export const formatProgress = (
   progress: Progress,
   millis: number,
 ): string => {
-  const { tally, shrinks, resumedRuns = 0 } = progress
+  const { tally, shrinks, smallest, resumedRuns = 0 } = progress
   const of = runs ?? tally.planned
-  if (shrinks > 0)
-    return `violation found in ${tally.runs} runs; shrinking, at least ${shrinks} inputs tried, ${formatClock(millis)}`
+  if (smallest !== undefined) {
+    const size = `${plural(smallest.operations.length, "operation")}, ${plural(smallest.faults.length, "fault")}`
+    return `shrinking: ${size} · at least ${shrinks} inputs tried · ${formatClock(millis)} · Ctrl-C reports now`
+  }
   const required = requiredIn({ about }, tally)
   const untested = required.filter((name) => (tally.exercised[name] ?? 0) === 0)
   const [leastChecked] = [...required].sort((a, b) => (tally.exercised[a] ?? 0) - (tally.exercised[b] ?? 0))

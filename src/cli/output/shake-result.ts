@@ -1,5 +1,6 @@
 /** Prints the outcome of a search as reports or as JSON, and sets the exit code. `shake` and `merge` both use it. */
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
 import {
   formatLeakedState,
@@ -11,9 +12,18 @@ import {
 } from "#explore"
 import type { Design } from "#kit"
 import { formatPass, type Report, reportOf, withLoadFlagsInReport } from "#report"
-import { encodeToken, quote, type RunResult, run as runInput, type Scenario, tokenOfRun, withLoadFlags } from "#run"
+import {
+  encodeToken,
+  quote,
+  type RunResult,
+  run as runInput,
+  type Scenario,
+  textSanitizer,
+  tokenOfRun,
+  withLoadFlags,
+} from "#run"
 import { plural } from "#text"
-import { type ShakeOutcome, violatesInFreshProcess } from "../pool/pool.ts"
+import { type EarlyViolation, replayInFreshProcess, type ShakeOutcome } from "../pool/pool.ts"
 import type { Batch } from "../pool/worker-process.ts"
 import { nextMacrotask } from "../process/events.ts"
 import { exitWith, exitWithInternalError, exitWithRunError } from "../process/invocation.ts"
@@ -35,6 +45,15 @@ const formatTally = (
   if (verdict === "violated") return [`${scenario.name}, seed ${seed}: no verdict after ${runs} passing runs`]
   return formatPass({ ...tally, verdict, scenario, seed, design: designOf(scenario, design) }, { ascii })
 }
+
+/** Prints a violation to standard error as soon as it is found, because shrinking may take minutes. */
+export const noteViolation = ({ run, invariant, because, input, replay }: EarlyViolation, load: readonly string[]) =>
+  Effect.andThen(
+    note(`${run < 0 ? "a saved input" : `run ${run + 1}`} violates ${invariant}: ${textSanitizer(input)(because)}`),
+    note(
+      `shrinking; ${replay ? `to see the run now: ${withLoadFlags(replay, load)}` : "--shrink 0 --save FILE saves the run as it is"}`,
+    ),
+  )
 
 /** The replay of a counterexample, with its token and report. */
 interface Reproduction {
@@ -66,15 +85,22 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
 ) {
   const { scenario, batch, load, ascii, json, corpus, millis } = options
   const { seed, design = {}, invariant } = batch
+  // Only the user's systems need the check for leaked state. It runs while this process replays the same inputs.
+  const checks = yield* Effect.forkChild(
+    Effect.forEach(load.length === 0 ? [] : result.violations, (each) =>
+      replayInFreshProcess(scenario, each.input, each.invariant, load),
+    ),
+  )
   yield* nextMacrotask
   // Only the workers have seen the statements that may be the cause, so this process repeats their check.
   if (!isRepeatable) runInput(scenario, inputOfBatch(scenario, batch, 0), { keep: "nothing" })
   const only = invariant === undefined ? {} : { only: invariant }
-  const replays = result.violations.map((violation): Reproduction => {
-    const again = runInput(scenario, violation.input, only)
+  const results = result.violations.map((violation) => [violation, runInput(scenario, violation.input, only)] as const)
+  const fresh = yield* Effect.tap(Fiber.join(checks), nextMacrotask)
+  const replays = results.map(([violation, again], nth): Reproduction => {
     const token = tokenOfRun(again, violation.invariant)
     if (again.verdict !== "violated") return { violation, result: again, token, report: undefined }
-    const { run, shrinks, drawnFrom, how } = violation
+    const { run, shrinks, drawnFrom, how, isCutShort = false } = violation
     const { runs: count, exercised, faultsFired } = result
     const found = {
       seed,
@@ -82,6 +108,7 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
       runs: count,
       millis,
       steps: shrinks,
+      isCutShort,
       exercised,
       faultsFired,
       drawnFrom,
@@ -90,7 +117,9 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
       ...(violation.otherwise && { otherwise: violation.otherwise }),
     }
     const finding = { scenario, input: again.input, result: again, invariant: violation.invariant, batch: found }
-    return { violation, result: again, token, report: withLoadFlagsInReport(reportOf(finding), load) }
+    // A user who has stopped the shrinking does not want to wait for reruns either.
+    const report = reportOf(finding, { compare: json, alone: isCutShort, secondDigest: fresh[nth]?.digest })
+    return { violation, result: again, token, report: withLoadFlagsInReport(report, load) }
   })
   if (Option.isSome(options.save)) {
     const [first] = replays
@@ -103,11 +132,7 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
       if (!json) yield* note(`saved the counterexample to ${path}`)
     }
   }
-  // Replay each violation in a fresh process. If it disappears, state that leaked from earlier runs caused it. Only the
-  // user's systems need this check.
-  const leaked = yield* Effect.filter(load.length === 0 ? [] : replays, ({ result: again, violation }) =>
-    Effect.map(violatesInFreshProcess(scenario, again.input, violation.invariant, load), (breaks) => !breaks),
-  )
+  const leaked = replays.filter((_, nth) => fresh[nth]?.isBroken === false)
   const verdict = (isInterrupted || !isRepeatable) && result.verdict === "holds" ? "unknown" : result.verdict
   const final = {
     ...result,

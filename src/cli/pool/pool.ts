@@ -4,16 +4,19 @@
  */
 import { availableParallelism } from "node:os"
 import * as Context from "effect/Context"
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import {
   type Aggregate,
   lostRun,
   runOfBatch,
   type ShakeResult,
+  type ShrinkStep,
   type Tally,
   toShakeResult,
   toShrink,
   type VariantResult,
+  type ViolationFinding,
   type ViolationFound,
 } from "#explore"
 import type { Input, Scenario } from "#run"
@@ -129,10 +132,15 @@ export interface Progress {
   readonly findings: number
   /** The number of shrink candidates tried so far. It is 0 until shrinking starts. */
   readonly shrinks: number
+  /** The input that shrinking has accepted last. */
+  readonly smallest?: Input | undefined
 }
 
 /** The defaults of a search. A typical run takes a few milliseconds, and the longest take a few seconds. */
 export const searchDefaults = { runs: 1000, jobs: Math.min(availableParallelism(), maxJobs), watchdogMillis: 60_000 }
+
+/** A violation before it is shrunk. It has no `replay` command if its input is too long for a token. */
+export type EarlyViolation = ViolationFinding & ShrinkStep & { readonly replay: string | undefined }
 
 export interface PoolShakeOptions {
   readonly batch: Batch
@@ -145,6 +153,9 @@ export interface PoolShakeOptions {
   readonly jobs: number
   /** The time limit for the runs, without shrinking, in real milliseconds. */
   readonly timeMillis?: number
+  /** The time limit for shrinking, in real milliseconds. */
+  readonly shrinkMillis?: number
+  readonly onViolation?: (found: EarlyViolation) => void
   /** How long a run may take before its process is killed, in real milliseconds. */
   readonly watchdogMillis: number
   readonly onProgress: (progress: Progress) => void
@@ -179,6 +190,11 @@ class ShakeScheduler implements Scheduler {
   /** The remaining tasks of the second phase (shrinking, or the check for leaked state). Undefined during the first phase. */
   #followUps: Task[] | undefined = undefined
   #shrinks = 0
+  /** The inputs that shrinking has accepted so far, by run, starting with the original one. */
+  readonly #accepted = new Map<number, Input[]>()
+  #smallest: Input | undefined
+  /** Completes when shrinking starts. */
+  readonly shrinking = Deferred.makeUnsafe<void>()
   isRepeatable = true
 
   constructor(scenario: Scenario, options: PoolShakeOptions) {
@@ -217,11 +233,13 @@ class ShakeScheduler implements Scheduler {
    * system is checked for state that leaks between runs. The test suite checks the built-in systems for that.
    */
   startNextPhase(running: readonly Task[]): boolean {
-    const { sum, isShard, load } = this.#options
+    const { sum, isShard, load, shrinkMillis } = this.#options
     if (this.#followUps !== undefined) return false
     if (running.some((task) => task._tag === "sweep" && task.from < sum.last)) return false
     const { findings } = sum.swept
-    this.#followUps = isShard ? [] : toShrink(findings).map((found) => ({ _tag: "shrink", found }))
+    this.#followUps =
+      isShard || shrinkMillis === 0 ? [] : toShrink(findings).map((found) => ({ _tag: "shrink", found }))
+    if (this.#followUps.length > 0) Deferred.doneUnsafe(this.shrinking, Effect.void)
     if (findings.length === 0 && load.length > 0) this.#followUps.push({ _tag: "repeat" })
     return true
   }
@@ -229,7 +247,7 @@ class ShakeScheduler implements Scheduler {
   onMessage(task: Task, message: FromWorker): void {
     if (message._tag === "shrunk") this.#violations.push(message.violation)
     else if (message._tag === "repeated") this.isRepeatable = message.isSame
-    else if (message._tag === "alive" && message.event !== undefined) this.#options.viewer?.onEvent(message.event)
+    else if (message._tag === "alive" && message.event !== undefined) this.#onEvent(task, message.event)
     else if (message._tag === "alive" && task._tag === "shrink") {
       this.#shrinks++
       this.#reportProgress()
@@ -237,6 +255,17 @@ class ShakeScheduler implements Scheduler {
       this.#options.sum.add({ ...task, swept: message.swept })
       this.#reportProgress()
     }
+  }
+
+  #onEvent(task: Task, event: SearchEvent): void {
+    const { viewer, onViolation } = this.#options
+    viewer?.onEvent(event)
+    if (task._tag !== "shrink" || !("step" in event)) return
+    const accepted = this.#accepted.get(task.found.run) ?? []
+    if (accepted.length === 0 && viewer === undefined)
+      onViolation?.({ ...task.found, ...event.step, replay: event.replay })
+    this.#smallest = event.step.input
+    this.#accepted.set(task.found.run, [...accepted, event.step.input])
   }
 
   onLost(task: Task, lastRun: number, why: string): void {
@@ -248,29 +277,31 @@ class ShakeScheduler implements Scheduler {
       if (task.from < at) this.#requeued.push({ ...task, to: at })
       if (at + 1 < task.to) this.#requeued.push({ ...task, from: at + 1 })
     } else if (task._tag === "shrink") {
-      // A shrink candidate did not finish, so the original input is the counterexample.
-      this.#violations.push(this.#unshrunk(task.found))
+      // A shrink candidate did not finish, so the smallest input so far is the counterexample.
+      this.#violations.push(this.#partlyShrunk(task.found))
     }
   }
 
-  #unshrunk({ run, invariant, reason }: Pick<ViolationFound, "run" | "invariant" | "reason">): ViolationFound {
+  #partlyShrunk({ run, invariant, reason }: Pick<ViolationFound, "run" | "invariant" | "reason">): ViolationFound {
     const { input, how } = runOfBatch(this.#scenario, this.#options.batch, run)
-    return { invariant, reason, run, input, drawnFrom: input, how, shrinks: 0, tried: 0 }
+    const [, ...steps] = this.#accepted.get(run) ?? []
+    const shrunk = { input: steps.at(-1) ?? input, shrinks: steps.length, tried: this.#shrinks, isCutShort: true }
+    return { invariant, reason, run, drawnFrom: input, how, ...shrunk }
   }
 
   #reportProgress(): void {
     const { tally, distinct } = this.#options.sum
-    this.#options.onProgress({ tally, findings: distinct.length, shrinks: this.#shrinks })
+    this.#options.onProgress({ tally, findings: distinct.length, shrinks: this.#shrinks, smallest: this.#smallest })
   }
 
   /** The result so far, without the runs after the finding that ended the search. */
   result(): ShakeResult {
     const { tally, findings } = this.#options.sum.swept
-    // A signal can interrupt the shrinking. The violation was seen, so it is reported with its original input.
+    // A signal or the time limit can end the shrinking. The violation is then reported with the smallest input so far.
     const pending = (this.#options.isShard ? [] : toShrink(findings)).filter(({ run }) =>
       this.#violations.every((each) => each.run !== run),
     )
-    const violations = [...this.#violations, ...pending.map((each) => this.#unshrunk(each))].sort(
+    const violations = [...this.#violations, ...pending.map((each) => this.#partlyShrunk(each))].sort(
       (a, b) => a.run - b.run,
     )
     return toShakeResult(this.#scenario, this.#options.batch, tally, findings, violations)
@@ -282,12 +313,12 @@ export const shakeInPool = Effect.fnUntraced(function* (
   scenario: Scenario,
   options: PoolShakeOptions,
 ): Effect.fn.Return<ShakeOutcome> {
-  const { load, batch, watchdogMillis, viewer } = options
+  const { load, batch, watchdogMillis, viewer, shrinkMillis = Number.POSITIVE_INFINITY } = options
   const scheduler = new ShakeScheduler(scenario, options)
-  const isInterrupted = yield* untilInterrupted(
-    runPool(scheduler, { setup: { load, batch, isWatched: viewer !== undefined }, initialWorkers: 1, watchdogMillis }),
-    viewer?.stop,
-  )
+  const setup = { load, batch, isWatched: viewer !== undefined }
+  const timeIsUp = Effect.andThen(Deferred.await(scheduler.shrinking), Effect.sleep(shrinkMillis))
+  const pool = Effect.raceFirst(runPool(scheduler, { setup, initialWorkers: 1, watchdogMillis }), timeIsUp)
+  const isInterrupted = yield* untilInterrupted(pool, viewer?.stop)
   return { result: scheduler.result(), isInterrupted, isRepeatable: scheduler.isRepeatable }
 })
 
@@ -327,21 +358,21 @@ export const checkRowsInPool = Effect.fnUntraced(function* ({
   return { rows, isInterrupted }
 })
 
-/** Whether an input violates an invariant in a process that has run nothing else. If it does not, state has leaked between runs. */
-export const violatesInFreshProcess = Effect.fnUntraced(function* (
+/** Runs an input in a process that has run nothing else. If it does not violate the invariant there, state has leaked between runs. */
+export const replayInFreshProcess = Effect.fnUntraced(function* (
   { name: scenario }: Scenario,
   input: Input,
   invariant: string,
   load: readonly string[],
 ) {
   const pending: Task[] = [{ _tag: "replay", scenario, input, invariant }]
-  const results: boolean[] = []
+  const results: (FromWorker & { readonly _tag: "replayed" })[] = []
   const scheduler: Scheduler = {
     next: () => pending.shift(),
     onMessage: (_, message) => {
-      if (message._tag === "replayed") results.push(message.isBroken)
+      if (message._tag === "replayed") results.push(message)
     },
   }
   yield* runPool(scheduler, { setup: { load }, initialWorkers: 1, watchdogMillis: Number.POSITIVE_INFINITY })
-  return results.includes(true)
+  return results[0]
 })

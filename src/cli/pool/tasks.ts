@@ -11,7 +11,7 @@ import {
   sweep,
 } from "#explore"
 import { DefinitionError } from "#kit"
-import { run, type Scenario, withParameters } from "#run"
+import { inPart, replayCommand, run, type Scenario, withParameters } from "#run"
 import { loadScenarios } from "../load/catalogue.ts"
 import type { Batch, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"
 
@@ -57,8 +57,11 @@ const execute = (
   }
   if (task._tag === "replay") {
     const { input, invariant } = task
-    const { verdict } = run(named(task.scenario), input, { keep: "nothing", only: invariant, toleratedOnly: true })
-    return { _tag: "replayed", isBroken: verdict === "violated" }
+    const result = run(named(task.scenario), input, { keep: "nothing", metrics: false })
+    const isBroken = result.invariants.some(
+      ({ part, name, violation }) => violation && inPart(part, name) === invariant,
+    )
+    return { _tag: "replayed", isBroken, digest: result.digest }
   }
   const scenario = named(batch?.scenario)
   if (task._tag === "repeat") return { _tag: "repeated", isSame: repeats.get(batch as Batch)?.() ?? true }
@@ -73,7 +76,12 @@ const execute = (
   const { found } = task
   alive(found.run)
   const onTry = () => throttledAlive(found.run)
-  const onStep = (step: ShrinkStep) => alive(found.run, { step })
+  let steps = 0
+  const onStep = (step: ShrinkStep) => {
+    const isPrinted = steps++ === 0 && !isWatched
+    const first = isPrinted ? run(scenario, step.input, { keep: "nothing", metrics: false }) : undefined
+    alive(found.run, { step, replay: first && replayCommand(first, found.invariant) })
+  }
   return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, { onTry, onStep }) }
 }
 

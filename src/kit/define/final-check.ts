@@ -8,7 +8,7 @@ import { type Outcome, ok, refused, unknown } from "#consistency"
 import { decodeOutcome } from "../invariants/events.ts"
 import { type FinalCheckSpec, Undecidable } from "../invariants/invariant.ts"
 import type { RpcCodecs } from "../rpc/wire.ts"
-import { formatPlainData } from "../view/labels.ts"
+import { formatReason } from "../view/labels.ts"
 import type { Session } from "./client-session.ts"
 import type { FinalCheck, FinalCheckContext, Machine } from "./system.ts"
 
@@ -20,7 +20,7 @@ const retryWindowMillis = 120_000
 /** `Refused` and `Unknown` have a `reason`, and no message. */
 const formatError = (error: unknown): string => {
   const { reason } = Object(error) as { readonly reason?: unknown }
-  return typeof reason === "string" ? reason : formatPlainData(error)
+  return typeof reason === "string" ? reason : formatReason(error)
 }
 
 /** A check that returns a sentence or `false` may have meant a violation, so it must not pass. */

@@ -24,26 +24,48 @@ const formatStateFact = ({ name, of, things, durable }: StateFact, format: (valu
 const formatTag = (tag: string): string =>
   /^[A-Z][a-z]/.test(tag) ? tag.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase() : tag
 
-/** The default format of a message, call, response or fact: its tag and its fields. */
-export const formatPlainData = (value: unknown): string => {
+const isRecord = (value: unknown): value is object =>
+  typeof value === "object" &&
+  value !== null &&
+  !Array.isArray(value) &&
+  !(value instanceof Error) &&
+  !("_tag" in value)
+
+/** Formats a value inside another. A record without a tag keeps its keys, as in `{ r2: 1 }`. */
+const formatField = (value: unknown): string => {
+  if (!isRecord(value)) return formatPlainData(value)
+  const fields = Object.entries(value).map(([name, each]) => `${name}: ${formatField(each)}`)
+  return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`
+}
+
+const formatWith = (value: unknown, formatPart: (part: unknown) => string): string => {
   if (value === undefined) return "ok"
   if (value === null) return "nothing"
   if (value instanceof Error) return value.message === "" ? value.name : value.message
-  if (Array.isArray(value)) return value.length === 0 ? "nothing" : value.map(formatPlainData).join(" ")
+  if (Array.isArray(value)) return value.length === 0 ? "nothing" : value.map(formatPart).join(" ")
   if (typeof value !== "object") return Object.is(value, -0) ? "-0" : String(value)
   if (isSqlStatement(value)) return `${value.connection}: ${formatStatement(value.sql, value.result)}`
   const known = formatLoadFact(value) ?? formatHttpOrTcp(value, formatPlainData)
   if (known !== undefined) return known
   const { _tag: tag = "", ...rest } = value as Readonly<Record<string, unknown>> & { readonly _tag?: string }
   if (tag === "ok") return formatPlainData(rest.value)
-  const fields = Object.entries(rest)
-  // Field names are shown only if there are several fields.
+  // The fields of a request are in its payload.
+  const { payload = rest } = tag !== "" && Object.keys(rest).length === 1 ? rest : {}
+  const fields = isRecord(payload) ? Object.entries(payload) : [["payload", payload] as const]
+  // The tag names a single field.
   const held =
     fields.length < 2
-      ? fields.map(([, value]) => formatPlainData(value))
-      : [fields.map(([name, value]) => `${name} ${formatPlainData(value)}`).join(", ")]
+      ? fields.map(([, value]) => formatPart(value))
+      : [fields.map(([name, value]) => `${name} ${formatPart(value)}`).join(", ")]
   return [isFailed(value) ? "error:" : formatTag(tag), ...held].filter((each) => each !== "").join(" ")
 }
+
+/** The default format of a message, call, response or fact: its tag and its fields. */
+export const formatPlainData = (value: unknown): string =>
+  isRecord(value) && Object.keys(value).length < 2 ? formatField(value) : formatWith(value, formatField)
+
+/** Formats an error as the reason of a failed call. That is part of the trace, so a change of this format changes digests. */
+export const formatReason = (error: unknown): string => formatWith(error, formatReason)
 
 /**
  * Formats a message as a short label. Returns "" if it is not worth showing, and undefined if there is no label for it.

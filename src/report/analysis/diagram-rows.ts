@@ -1,16 +1,20 @@
 /**
  * Selects the rows of the space-time diagram from the causal past of a violation. In order of priority:
  *
- * - the proof, and the events that do not happen with the fix;
- * - the messages right before those, the faults, the changes of leader, and what each node stored of the values in question;
- * - earlier causes, crashes, lost messages and recent file operations;
+ * - the proof, the calls of a small counterexample, and the start and the first effect of each fault;
+ * - the clues, the events that do not happen with the fix, the changes of leader, and what each node stored of the values in question;
+ * - earlier causes, crashes, lost messages, SQL that changed rows, and recent file operations;
  * - the outcomes of calls.
+ *
+ * Repetition, polling and start-up get one row each.
  */
 import type { Called } from "#consistency"
-import { isSqlStatement } from "#kit"
+import { isSqlStatement, isUnevenRead } from "#kit"
 import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import { type Fault, targetsOneMessage } from "#world"
+import { type Clues, isOwnStop } from "./clues.ts"
+import { changesRows } from "./connections.ts"
 import { fileOperationsIn, messagesBefore, triggersOf, turningPointsIn, writesOf } from "./context.ts"
 import { FaultAttribution, longTransit } from "./fault-attribution.ts"
 import { type CausalPast, causalChainOf, proofOf, type ViolatedInvariant } from "./happened-before.ts"
@@ -37,8 +41,10 @@ export interface ReportRow {
   readonly fault?: number
   /** The number of similar rows that are omitted. */
   readonly more?: number
-  /** Set on the first event that does not happen with the fix. */
+  /** Set on the first event that does not happen with the fix, if the report compares the runs. */
   readonly differs?: true
+  /** Set on a request that took effect, and whose response never arrived. */
+  readonly isUnanswered?: true
   /** Whether the text continues on further lines if it does not fit, because its end matters. */
   readonly wraps?: true
   /** The priority, with 0 as the highest. Rows with the highest rank are omitted first. */
@@ -61,8 +67,17 @@ const refusals = new Set<string | undefined>(["receiver down", "no handler"] sat
 const fewFaults = 7
 const veryFewFaults = 3
 
+/** With at most this many operations, each call gets a row. */
+export const fewOperations = 8
+/** A start-up with at least this many messages gets a row that counts them. */
+const longStartUp = 20
+
 /** The rank of the rows without which a reader cannot follow the violation. */
 export const essentialRank = 1
+
+/** The rank of the SQL that no call caused and that changed nothing, and the number of its different statements that get a row. */
+const backgroundRank = 6
+const maxBackground = 6
 
 const drawnAs = new Map<number, RowKind>([
   [Kind.deliver, "arrives"],
@@ -94,6 +109,9 @@ export class RowSelector {
   readonly #attribution: FaultAttribution
   readonly #numbers: ReadonlyMap<string, number>
   readonly #decisive: readonly number[]
+  readonly #clues: Clues
+  /** The time of the first call or fault, in microseconds. */
+  readonly #start: number
 
   /** `numbers` maps fault ids to their numbers in the report. The `decisive` entries rank like the proof. */
   constructor(
@@ -102,7 +120,11 @@ export class RowSelector {
     past: CausalPast,
     numbers: ReadonlyMap<string, number>,
     decisive: readonly number[],
+    clues: Clues,
   ) {
+    const [first] = [...result.input.operations, ...result.input.faults].sort((a, b) => a.at - b.at)
+    this.#start = first?.at ?? 0
+    this.#clues = clues
     this.#decisive = decisive
     this.#result = result
     this.#violated = violated
@@ -114,13 +136,46 @@ export class RowSelector {
   /** The rows with the highest priority, in order of time, within the limits on rows and lanes. */
   choose(max: number, lanes: number): readonly ReportRow[] {
     const fits = this.#within(max, lanes)
-    const kept = this.#condensed(this.#once(this.#ranked()))
+    const kept = this.#withEffectsOfFaults(this.#condensed(this.#once(this.#ranked())))
       .sort((a, b) => a.rank - b.rank || b.entry.index - a.entry.index)
       .filter(fits)
       .sort((a, b) => a.entry.index - b.entry.index)
     const rows = [...kept, ...this.#ofSilent(kept).filter(fits)].map((chosen) => this.#row(chosen))
     const violated = this.#violationRow()
-    return [...this.#departures(kept), ...rows, violated].sort((a, b) => a.entry - b.entry || order(a) - order(b))
+    const all = [...this.#startUp(), ...this.#departures(kept), ...rows, violated]
+    return all.sort((a, b) => a.entry - b.entry || order(a) - order(b))
+  }
+
+  #startUp(): readonly ReportRow[] {
+    const { trace } = this.#result
+    const end = Math.min(trace.since(this.#start), this.#violated.violation.entry)
+    const sends = Array.from({ length: end }).filter((_, index) => trace.entry(index).kind === Kind.send).length
+    const text = `start-up: ${sends} messages`
+    return sends < longStartUp ? [] : [{ entry: 0, at: 0, drawn: "did", node: "", text, rank: 4 }]
+  }
+
+  /** Gives the highest priority to the start of each of a few faults, and to the most relevant message that it affected. */
+  #withEffectsOfFaults(all: RankedEntry[]): RankedEntry[] {
+    if (this.#past.faults.size > fewFaults) return all
+    const shown = new Set<string>()
+    const top = this.#past.faults.size > veryFewFaults ? essentialRank : 0
+    const promoted = all
+      .toSorted((a, b) => a.rank - b.rank || a.entry.index - b.entry.index)
+      .map((each) => {
+        const [{ id = "" } = {}] = each.entry.kind === Kind.heal ? [] : this.#attribution.behind(each.entry)
+        const effect = `${id} ${this.#nodesOf(each.entry).length}`
+        const isFirst = this.#past.faults.has(id) && !shown.has(effect)
+        shown.add(effect)
+        return isFirst ? { ...each, rank: Math.min(each.rank, top) } : each
+      })
+      .sort((a, b) => a.entry.index - b.entry.index)
+    // The lane of a node stays dotted until a row shows its return.
+    return promoted.map((each, nth) => {
+      const { kind, node } = each.entry
+      const isDown = ({ entry }: RankedEntry) => entry.node === node && absence.has(entry.kind)
+      const down = kind === Kind.boot ? promoted.slice(0, nth).findLast(isDown) : undefined
+      return { ...each, rank: Math.min(each.rank, down?.rank ?? each.rank) }
+    })
   }
 
   /** The node of an entry, or both ends of a message. */
@@ -178,29 +233,41 @@ export class RowSelector {
       ...turningPoints.essential,
       ...writesOf(trace, past, [...proof], named),
       ...late.flatMap(({ arrival, overtaker = arrival }) => [arrival.index, overtaker.index]),
-      ...unevenReadsBefore(trace, [...proof])
-        .slice(-1)
-        .map(({ index }) => index),
+      // A fault is a likelier cause than the size of a read.
+      ...(this.#past.faults.size > 0 ? [] : unevenReadsBefore(trace, [...proof]).slice(-1)).map(({ index }) => index),
     ])
+    const clues = new Map(
+      this.#clues.all.toSorted((a, b) => (b.rank ?? 1) - (a.rank ?? 1)).map((clue) => [clue.entry, clue]),
+    )
+    const { operations } = this.#result.input
+    const fewIds = operations.length <= fewOperations ? operations.map(({ id }) => id) : []
     const statements = past.map((index) => trace.entry(index)).filter(({ value }) => isSqlStatement(value))
     const databases = new Set(statements.map(({ node }) => node))
     const chosen: RankedEntry[] = []
     for (let index = 0; index <= last; index++) {
       const entry = trace.entry(index)
-      const isUndrawn = undrawn.has(entry.kind) && !files.recent.has(index) && !files.essential.includes(index)
-      if (isUndrawn || !(this.#past.has(index) || trail.has(index) || context.has(index))) continue
+      const isShown = clues.has(index) || files.recent.has(index) || files.essential.includes(index)
+      const isCall = entry.kind === Kind.call && entry.cause < 0 && fewIds.includes((entry.value as Called).id)
+      if (!isShown && undrawn.has(entry.kind)) continue
+      if (!(isShown || isCall || this.#past.has(index) || trail.has(index) || context.has(index))) continue
+      // A database records each statement with its result, so its messages need a row only if a fault has affected them.
+      const isSql = entry.kind === Kind.deliver && (databases.has(entry.node) || databases.has(entry.peer))
+      if (isSql && !proof.has(index) && !this.#isSingledOut(entry)) continue
       const isFromCall = fromCall.has(index)
       // It shows what each node has stored of the operations in question.
       const isRecordOfProof = entry.kind === Kind.fact && named.some(({ id }) => mentionsOperation(entry.value, id))
       const defaultRank = this.#rank(entry, isFromCall || isRecordOfProof, notable(entry))
       const isKey = proof.has(index) || this.#decisive.includes(index)
       const rankOf = (): number | undefined => {
-        if (isKey) return 0
+        if (isKey || isCall) return 0
+        if (index > this.#clues.loopStart && entry.kind !== Kind.fault) return undefined
+        if (isUnevenRead(entry.value) && !context.has(index)) return undefined
         if (isUpkeep(trace, entry) && !this.#isSingledOut(entry)) return undefined
-        if (isSqlStatement(entry.value)) return trail.has(entry.cause) || context.has(entry.cause) ? essentialRank : 3
-        // A database records each statement with its result, so its messages need a row only if a fault has affected them.
-        const isSql = entry.kind === Kind.deliver && (databases.has(entry.node) || databases.has(entry.peer))
-        if (isSql && !this.#isSingledOut(entry)) return undefined
+        if (isSqlStatement(entry.value)) {
+          if ((trail.has(entry.cause) && isFromCall) || context.has(entry.cause)) return essentialRank
+          if (entry.at < this.#start) return undefined
+          return changesRows(entry.value) ? 2 : isFromCall || trail.has(entry.cause) ? 3 : backgroundRank
+        }
         if (context.has(index) || this.#isSingledOut(entry)) return essentialRank
         if (turningPoints.old.has(index)) return undefined
         if (files.recent.has(index)) return 3
@@ -209,10 +276,13 @@ export class RowSelector {
         if (trail.has(index)) return entry.kind === Kind.deliver && !isFromCall ? 2 : essentialRank
         return isFromCall && awaited.has(index) ? 3 : defaultRank
       }
-      const rank = rankOf()
-      if (rank !== undefined && !this.#isBeginning(entry, rank)) chosen.push({ entry, rank })
+      const { rank: ofClue = essentialRank, more } = clues.get(index) ?? {}
+      const rank = clues.has(index) ? Math.min(ofClue, rankOf() ?? ofClue) : rankOf()
+      if (rank !== undefined && !this.#isBeginning(entry, rank)) chosen.push({ entry, rank, ...(more && { more }) })
     }
-    return chosen
+    const background = chosen.flatMap(({ entry, rank }) => (rank === backgroundRank ? this.#clues.shapeOf(entry) : []))
+    const shapes = [...new Set(background.reverse())].slice(0, maxBackground)
+    return chosen.filter(({ entry, rank }) => rank !== backgroundRank || shapes.includes(this.#clues.shapeOf(entry)))
   }
 
   /** Whether an entry shows the effect of a fault on a single message, and the run has few faults. */
@@ -335,24 +405,34 @@ export class RowSelector {
     return kind === Kind.sync && this.#attribution.behind(entry).length > 0 ? 2 : undefined
   }
 
-  /** Replaces repeated entries by a count. Essential entries are never condensed. */
+  /** Replaces repeated entries by a count. Essential ones must read the same for that, and others may differ in their numbers. */
   #condensed(all: readonly RankedEntry[]): RankedEntry[] {
     const { trace } = this.#result
     const format = entryFormatter(this.#result)
-    const alike = Map.groupBy(all, ({ entry, rank }) => {
-      const { kind, node, peer, detail, cause } = entry
-      if (rank <= essentialRank) return `${entry.index}`
-      // Drops are grouped by link, reason and rank, regardless of the message.
-      if (kind === Kind.drop) return `${kind} ${trace.entry(cause).node} ${trace.entry(cause).peer} ${detail} ${rank}`
-      return `${kind} ${node} ${peer} ${detail} ${format(entry)}`
-    })
+    const counted = new Set(all.flatMap(({ entry, more }) => (more === undefined ? [] : this.#clues.shapeOf(entry))))
+    const isCounted = ({ entry, rank }: RankedEntry) =>
+      counted.size > 0 && rank > essentialRank && counted.has(this.#clues.shapeOf(entry))
+    const alike = Map.groupBy(
+      all.filter((each) => !isCounted(each)),
+      ({ entry, rank, more }) => {
+        const { kind, node, peer, detail, cause } = entry
+        if (rank === 0 || more !== undefined) return `${entry.index}`
+        // Lost and held messages are grouped by link, reason and rank, regardless of the message.
+        if (rank > essentialRank && (kind === Kind.drop || kind === Kind.hold))
+          return `${kind} ${trace.entry(cause).node} ${trace.entry(cause).peer} ${detail} ${rank}`
+        const isPolling = rank > essentialRank && isSqlStatement(entry.value)
+        return isPolling ? this.#clues.shapeOf(entry) : `${kind} ${node} ${peer} ${format(entry)}`
+      },
+    )
     const kept: RankedEntry[] = []
     for (const group of alike.values()) {
       const [first, last] = [group[0], group.at(-1)]
       if (first === undefined || last === undefined) continue
       const isRefused = first.entry.kind === Kind.drop && refusals.has(reasons[first.entry.detail])
-      if (group.length <= (isRefused ? 1 : maxRepeats)) kept.push(...group)
-      else if (first.entry.kind === Kind.drop) kept.push({ ...first, more: group.length - 1 })
+      const isSql = isSqlStatement(first.entry.value)
+      const hasLast = !isSql && (first.entry.kind === Kind.deliver || first.entry.kind === Kind.fact)
+      if (group.length <= (isRefused ? 1 : isSql ? 2 : maxRepeats)) kept.push(...group)
+      else if (!hasLast) kept.push({ ...first, more: group.length - 1 })
       else kept.push({ ...first, more: group.length - 2 }, { ...last, rank: last.rank + 1 })
     }
     return kept
@@ -381,9 +461,9 @@ export class RowSelector {
       ...(kind === Kind.deliver &&
         behind[0] !== undefined && { reason: behind[0].kind === "twice" ? "duplicated" : "late" }),
       ...(fault !== undefined && { fault }),
-      ...(index === this.#decisive[0] && { differs: true }),
+      ...(this.#clues.unanswered.some((each) => each.index === index) && { isUnanswered: true }),
       ...(more !== undefined && { more }),
-      ...(isSqlStatement(entry.value) && { wraps: true }),
+      ...(isSqlStatement(entry.value) && more === undefined && { wraps: true }),
       rank,
     }
   }
@@ -396,6 +476,8 @@ export class RowSelector {
       const what = this.#id(entry.node) === "" ? describeFault(fault) : nameOfFault(fault.kind)
       return `${what} ${kind === Kind.fault ? "begins" : "ends"}`
     }
+    if (isOwnStop(this.#result.trace, entry)) return "stops with an error"
+    if (isSqlStatement(entry.value)) return format(entry).replace(/(?<= → .*) \w+=NULL\b/g, "")
     return format(kind === Kind.drop || kind === Kind.hold ? this.#result.trace.entry(cause) : entry)
   }
 
@@ -414,7 +496,8 @@ export class RowSelector {
       if (!fate.has(entry.kind)) return []
       const sent = trace.entry(entry.cause)
       const meanwhile = kept.some(({ entry: { index } }) => sent.index < index && index < entry.index)
-      if (entry.at - sent.at < longTransit || !meanwhile) return []
+      const isHeld = kept.some((other) => other.entry.kind === Kind.hold && other.entry.cause === sent.index)
+      if (entry.at - sent.at < longTransit || !meanwhile || isHeld) return []
       return [
         {
           entry: sent.index,

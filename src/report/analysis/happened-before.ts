@@ -188,7 +188,7 @@ export const pastOfViolation = (result: RunResult, violated: ViolatedInvariant):
 }
 
 /** The last delivery to an entry's node at the same time as the entry, or -1. */
-const deliveryBefore = (trace: Trace, index: number): number => {
+export const deliveryBefore = (trace: Trace, index: number): number => {
   const { node, at } = trace.entry(index)
   for (let before = index - 1; before >= 0; before--) {
     const entry = trace.entry(before)

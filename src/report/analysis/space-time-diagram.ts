@@ -6,14 +6,14 @@
  */
 
 import { formatDropReason, formatInstant } from "#run"
-import { cut, padEnd, widthOf, wrapHard, writeCells } from "#text"
+import { cut, cutMiddle, padEnd, widthOf, wrapHard, writeCells } from "#text"
 import type { ReportRow } from "./diagram-rows.ts"
 
 /** The columns for the time on the left, and for labels to the right of the last lane. */
 const left = 11
 const right = 19
 const minLaneWidth = 5
-const maxContinuations = 4
+const unanswered = "╳ took effect; response lost"
 
 /** The default width of a report, in columns. */
 export const defaultReportWidth = 80
@@ -78,25 +78,34 @@ class Diagram {
     return chars
   }
 
-  /** The lines of a row. A text that wraps continues on the side of its lane that has more room. */
+  /** The lines of a row. SQL takes up to 2 lines and its result 1, on the side of its lane that has more room. */
   lines(row: ReportRow): readonly string[] {
-    if (row.wraps === undefined) return [this.#line(row)]
     const at = this.at(row.node)
     const [after, before] = [this.#columns - at - 2, at - left - 1]
     const [whole, room] = [`${row.text}${more(row)}`, Math.max(after, before)]
-    // The result of a statement starts a new line.
-    const parts = widthOf(whole) <= room ? [whole] : whole.split(/ (?=→ )/)
-    const [first = "", ...rest] = parts.flatMap((part) => wrapHard(part, room))
-    const { more: _, ...once } = row
-    const continued = rest.slice(-maxContinuations).map((text) => {
+    const isWrapped = row.wraps === true && widthOf(whole) > room
+    const [sql = "", result] = row.text.split(/ (?=→ )/)
+    const [first = "", ...rest] = wrapHard(sql, room - widthOf(more(row)))
+    // The end of a statement has its conditions and locks.
+    const end =
+      rest.length > 1
+        ? [
+            `…${rest
+              .join(" ")
+              .replace(/.*…/, "")
+              .slice(1 - room)}`,
+          ]
+        : rest
+    const below = [
+      ...(isWrapped ? [...end, ...(result ? [cut(result, room)] : [])] : []),
+      ...(row.isUnanswered ? [unanswered] : []),
+    ]
+    const continued = below.map((text) => {
       const chars = this.#emptyLine()
       write(chars, after >= before ? at + 2 : at - widthOf(text) - 1, text)
       return chars.join("").trimEnd()
     })
-    return [
-      this.#line({ ...once, text: rest.length > maxContinuations ? `${first.slice(0, -1)}…` : first }),
-      ...continued,
-    ]
+    return [this.#line(isWrapped ? { ...row, text: first } : row), ...continued]
   }
 
   #line(row: ReportRow): string {
@@ -114,9 +123,9 @@ class Diagram {
     const label = `${row.text}${more(row)}`
     const [after, before] = [chars.length - at, at - left + 1]
     if (row.node === "" || widthOf(sign) + 1 + widthOf(label) <= after || after >= before) {
-      write(chars, at, cut(`${sign} ${label}`, after))
+      write(chars, at, cutMiddle(`${sign} ${label}`, after))
     } else {
-      const text = cut(label, before - 2)
+      const text = cutMiddle(label, before - 2)
       write(chars, at - widthOf(text) - 1, `${text} ${sign}`)
     }
   }
@@ -137,7 +146,7 @@ class Diagram {
     write(chars, start, on)
     if (!waits && row.fault !== undefined) chars[b] = circled(row.fault)
     const rest = `${on.trim().endsWith(row.text) ? "" : ` ${row.text}`}${more(row)}`
-    if (rest !== "") write(chars, Math.max(a, b) + 1, cut(rest, chars.length - Math.max(a, b) - 1))
+    if (rest !== "") write(chars, Math.max(a, b) + 1, cutMiddle(rest, chars.length - Math.max(a, b) - 1))
   }
 
   /** The longest label that fits on an arrow: the reason and the message, the reason alone, or nothing. */

@@ -1,5 +1,7 @@
 /** What reruns establish about a violation: its cause, its fix, and where the run with the fix differs. Cards and reports share it. */
+import { isUnevenRead } from "#kit"
 import { type CardSpec, type Input, inPart, type Operation, type RunResult } from "#run"
+import { Clues } from "../analysis/clues.ts"
 import { pastOfViolation, type ViolatedInvariant } from "../analysis/happened-before.ts"
 import { diff } from "../diff/diff.ts"
 import { type DiffRow, diffRowsOf, firstSignificantRow } from "../diff/rows.ts"
@@ -9,7 +11,10 @@ import { type Rerunner, read, type Steps, type Traced, violationsOf } from "./re
 
 export interface Analysis extends FixSearch {
   readonly violated: ViolatedInvariant
-  /** The run without the faults that it does not need, and the same run with the fix. */
+  readonly clues: Clues
+  /** The faults that the violation needs. It is absent if there were no reruns, or if those faults alone cause another violation. */
+  readonly needed?: Input["faults"]
+  /** The run with only the `needed` faults, and the same run with the fix. */
   readonly problem: Traced
   readonly fixed: Traced | undefined
   /** The operations that the violation is about, including its hidden `causes`. */
@@ -38,22 +43,27 @@ export function* analyse(
   spec?: CardSpec,
 ): Steps<Analysis | undefined> {
   const faults = yield* neededFaults(rerunner, input, invariant)
-  const reduced = { ...input, faults: faults.kept }
-  const result = yield* rerunner.traced(reduced)
+  const smaller = yield* rerunner.traced({ ...input, faults: faults.kept })
+  // The default card describes the run that the reader has seen, so it omits faults only if that leaves the violation as it is.
+  const given = spec === undefined ? yield* rerunner.traced(input) : smaller
+  const [one, other] = [given, smaller].map((each) => each && violationOf(each, invariant)?.violation)
+  const result = one?.because === other?.because && one?.at === other?.at ? smaller : given
   const violated = result && violationOf(result, invariant)
   if (result === undefined || violated === undefined) return undefined
   const problem = yield* read(result)
   const runWithFix = (changed: Input) => rerunner.traced(changed, spec === undefined ? 0 : result.virtualMicros)
   // A fix must survive all faults, not only the needed ones. If all are needed, that run is also the one to show.
   const runCandidate =
-    faults.kept.length === input.faults.length ? runWithFix : (changed: Input) => rerunner.checked(changed)
+    result.input.faults.length === input.faults.length ? runWithFix : (changed: Input) => rerunner.checked(changed)
   const { fix, others } = yield* findFix(rerunner, input, invariant, spec?.prefer, runCandidate)
-  const fixedResult = fix && (yield* runWithFix(withChange(rerunner.scenario, reduced, fix)))
+  const fixedResult = fix && (yield* runWithFix(withChange(rerunner.scenario, result.input, fix)))
   const named = subjectsOf(problem, violated)
   const causes = faults.kept.length > 0 ? [] : yield* hiddenCauses(rerunner, result.input, invariant, named)
   const calls = causes.map((cause) => formatCall(problem.result, cause))
   return {
     violated,
+    clues: new Clues(result, violated),
+    ...(result === smaller && { needed: faults.kept }),
     problem,
     fixed: fixedResult && (yield* read(fixedResult)),
     fix,
@@ -67,7 +77,18 @@ export function* analyse(
 /** What a run shows by itself, for a report that cannot rerun it. */
 export function* analyseAlone(result: RunResult, violated: ViolatedInvariant): Steps<Analysis> {
   const problem = yield* read(result)
-  return { violated, problem, fixed: undefined, fix: undefined, others: [], subjects: [], causes: [], rerun: undefined }
+  const clues = new Clues(result, violated)
+  return {
+    violated,
+    clues,
+    problem,
+    fixed: undefined,
+    fix: undefined,
+    others: [],
+    subjects: [],
+    causes: [],
+    rerun: undefined,
+  }
 }
 
 /** Longer traces are not compared, because that formats every entry. */
@@ -98,6 +119,7 @@ export const decisiveDifferences = ({ problem, fixed, violated, subjects }: Anal
       a.at >= since &&
       actions.has(a.kind) &&
       past.has(a.index) &&
+      !isUnevenRead(problem.result.trace.entry(a.index).value) &&
       (mark === "≠" || !withFix.has(labelOf(a))),
   )
   // The flaw may be an omission or a wrong order. Then any first difference is better than none.

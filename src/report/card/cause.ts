@@ -4,9 +4,16 @@
  */
 import type { Called } from "#consistency"
 import { removalCandidates } from "#explore"
-import { describeFault, type Input, type Operation, type RunResult, resolve, textSanitizer } from "#run"
+import {
+  describeFault,
+  describeFaultWithTime,
+  type Input,
+  type Operation,
+  type RunResult,
+  resolve,
+  textSanitizer,
+} from "#run"
 import { type Entry, Kind } from "#sim"
-import { listed } from "#text"
 import type { Fault } from "#world"
 import { proofOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
 import type { Rerunner, Steps, Traced } from "./rerunner.ts"
@@ -100,14 +107,20 @@ export const formatCause = (
   { kept, isMinimal }: Reduced<Fault>,
   calls: readonly string[],
 ): string => {
-  const name = (faults: readonly Fault[], many: string) =>
-    faults.length === 1 ? listed(faults.map(describeFault).map(quoted)) : `${many} ${faults.length} faults`
-  const removed = all.filter((fault) => !kept.includes(fault))
-  const unneeded =
-    removed.length === 0 ? [] : [`Still fails without ${name(removed, kept.length > 0 ? "the other" : "its")}.`]
+  const isAmbiguous = (fault: Fault) => all.filter((each) => describeFault(each) === describeFault(fault)).length > 1
+  const name = ([fault, ...others]: readonly Fault[], many: string) =>
+    fault !== undefined && others.length === 0
+      ? quoted((isAmbiguous(fault) ? describeFaultWithTime : describeFault)(fault))
+      : `${many} ${others.length + 1} faults`
   if (kept.length > 0 && !isMinimal) return `Fails with ${name(kept, "these")}. Fewer may suffice.`
-  if (kept.length > 1) return [`Passes if any one of the ${kept.length} faults is removed.`, ...unneeded].join(" ")
-  if (kept.length > 0) return [`Passes without ${name(kept, "the")}.`, ...unneeded].join(" ")
+  // A removed fault may suffice too, so the whole input need not pass without a kept one.
+  if (kept.length > 0 && kept.length < all.length)
+    return kept.length === 1
+      ? `Also fails with ${name(kept, "")} alone. Passes with no faults.`
+      : `Also fails with only ${kept.length} of the ${all.length} faults, and then passes if any one is removed.`
+  if (kept.length > 1) return `Passes if any one of the ${kept.length} faults is removed.`
+  if (kept.length > 0) return `Passes without ${name(kept, "the")}.`
+  const unneeded = all.length === 0 ? [] : [`Still fails without ${name(all, "its")}.`]
   const needed = calls.length === 0 ? [] : [`Passes without the call ${[...new Set(calls)].map(quoted).join(" or ")}.`]
   return [...(all.length === 0 ? ["Fails even with no crash or network fault."] : []), ...needed, ...unneeded].join(" ")
 }

@@ -15,11 +15,12 @@ import {
   textSanitizer,
   toSeconds,
   unmetConstraints,
+  withNamesOf,
 } from "#run"
 import { Kind } from "#sim"
+import { Clues } from "../analysis/clues.ts"
 import { type ReportRow, RowSelector } from "../analysis/diagram-rows.ts"
 import { pastOfViolation, proofOf, type ViolatedInvariant, withOmissionFaults } from "../analysis/happened-before.ts"
-import { operationNamesOf, withOperationNames } from "../analysis/operation-names.ts"
 import { tcpStepOf } from "../analysis/tcp-events.ts"
 import { type Analysis, decisiveDifferences } from "./analysis.ts"
 import { formatCall } from "./cause.ts"
@@ -47,20 +48,17 @@ const entriesOf = (run: Traced, operations: readonly Operation[], ...kinds: read
 
 /**
  * At most 3 steps: the hidden causes, what TCP did, and the checker's steps, or else its evidence. Of more, the first and the checker's last 2 are
- * kept. If there are fewer, the first `decisive` entry is a step too, provided that it is a change of state.
+ * kept. If there are fewer, the clues fill them up. A clue about one of the checker's steps continues its sentence.
  */
-const defaultSteps = (
-  { problem: run, violated, causes }: Analysis,
-  decisive: readonly number[],
-): readonly DefaultStep[] => {
+const defaultSteps = ({ problem: run, violated, causes, clues }: Analysis): readonly DefaultStep[] => {
   const { trace, world, input } = run.result
   const { steps = [], because, entry: last } = violated.violation
   const [format, sanitize] = [entryFormatter(run.result), textSanitizer(input)]
-  const describe = (entry: number, separator = ": ") => {
+  const describe = (entry: number) => {
     const event = trace.entry(entry)
     return entry === last
       ? because
-      : `${world.nodes[event.node]?.id ?? "the run"}${separator}${withoutId(run, entry, format(event))}`
+      : `${world.nodes[event.node]?.id ?? "the run"}: ${withoutId(run, entry, format(event))}`
   }
   const checked =
     steps.length > 0
@@ -74,17 +72,15 @@ const defaultSteps = (
   const past = pastOfViolation(run.result, violated)
   const before = Array.from({ length: last }, (_, index) => index).filter((index) => past.has(index))
   const ofTcp = [tcpStepOf(run.result, before, proofOf(violated)) ?? []].flat()
-  const flawed = decisive
-    .slice(0, called.length + ofTcp.length + checked.length < maxSteps ? 1 : 0)
-    .filter((entry) => entry < last && trace.entry(entry).kind === Kind.fact)
-    .map((entry) => ({ entry, what: `${describe(entry, " ")}. This does not happen with the fix` }))
-  const all = [
-    ...new Map(
-      [...flawed, ...called, ...ofTcp, ...checked].map(({ entry, what }) => [entry, sentence(sanitize(what))]),
-    ),
-  ]
-    .map(([entry, text]) => ({ entry, text }))
-    .sort((a, b) => a.entry - b.entry)
+  const given = new Map([...called, ...ofTcp, ...checked].map(({ entry, what }) => [entry, sentence(sanitize(what))]))
+  for (const { entry: shown, what } of clues.all) {
+    // A liveness violation is reported at the last entry, which may be the delivery of a message that is a step too.
+    const entry = shown === last && trace.entry(shown).kind === Kind.deliver ? trace.entry(shown).cause : shown
+    const isResponse = given.has(entry) && trace.entry(entry).kind === Kind.return
+    if (what === undefined || !(isResponse || (given.size < maxSteps && !given.has(entry)))) continue
+    given.set(entry, `${given.get(entry) ?? ""} ${sentence(what)}`.trim())
+  }
+  const all = [...given].map(([entry, text]) => ({ entry, text })).sort((a, b) => a.entry - b.entry)
   const isChecked = (step: DefaultStep) => Number(checked.some(({ entry }) => entry === step.entry))
   const kept = all
     .slice(1)
@@ -115,11 +111,12 @@ const rankedRows = (
   run: Traced,
   violated: ViolatedInvariant,
   subjects: readonly Operation[],
-  decisive: readonly number[] = [],
+  decisive: readonly number[],
+  clues: Clues,
 ): readonly ReportRow[] => {
   const { result } = run
   const past = withOmissionFaults(result, pastOfViolation(result, violated), violated.violation.entry, () => true)
-  const rows = new RowSelector(result, violated, past, new Map(), decisive).choose(maxRows, maxActors)
+  const rows = new RowSelector(result, violated, past, new Map(), decisive, clues).choose(maxRows, maxActors)
   // Key events before the first row of the proof or of a fault are only the cluster's startup.
   const start = rows.find(({ rank }) => rank < keyEventRank)?.entry ?? 0
   const isRelevant = ({ rank, entry }: ReportRow) =>
@@ -195,7 +192,7 @@ const defaultViews = (
   const evidence = [...violation.evidence, ...steps.map(({ entry }) => entry)]
   const left = draw(
     problem,
-    rankedRows(problem, { ...violated, violation: { ...violation, evidence } }, subjects, decisive),
+    rankedRows(problem, { ...violated, violation: { ...violation, evidence } }, subjects, decisive, analysis.clues),
     steps,
     actors,
   )
@@ -215,7 +212,8 @@ const defaultViews = (
     )
   const same = [...calls, ...mentions.slice(-maxRows / 2).map((event) => event.entry)]
   const standIn = { because: "", evidence: same, entry, at: trace.entry(entry).at }
-  const rows = rankedRows(fix, { ...violated, kind: "eventually", violation: standIn }, subjects)
+  const asViolated = { ...violated, kind: "eventually", violation: standIn } as const
+  const rows = rankedRows(fix, asViolated, subjects, [], new Clues(fix.result, { ...asViolated, kind: "always" }))
   const right = draw(
     fix,
     rows.filter(({ drawn }) => drawn !== "broken"),
@@ -234,7 +232,7 @@ export const defaultCard = (analysis: Analysis): Card => {
   const { scenario, input } = problem.result
   const invariant = inPart(violated.part, violated.name)
   const decisive = decisiveDifferences(analysis).flatMap(({ a }) => a?.index ?? [])
-  const steps = defaultSteps(analysis, decisive)
+  const steps = defaultSteps(analysis)
   const [left, right] = defaultViews(analysis, steps, decisive)
   const because = sentence(textSanitizer(input)(violated.violation.because))
   const choices = choicesOf(scenario, input)
@@ -281,5 +279,5 @@ export const defaultCard = (analysis: Analysis): Card => {
       lines: [{ label: "Fix", text: describe(fix, "rule") }, ...triedLines(others, fix)],
     },
   }
-  return withOperationNames(card, operationNamesOf(input))
+  return withNamesOf(input, card)
 }

@@ -41,6 +41,9 @@ interface DiskAction {
 export const fileOperationOf = ({ kind, value }: Entry): string | undefined =>
   kind === Kind.read || kind === Kind.write || kind === Kind.sync ? (value as DiskAction | undefined)?.text : undefined
 
+// biome-ignore lint/suspicious/noControlCharactersInRegex: a colour code starts with ESC
+const colourCodes = /\u001b\[[\d;]*m/g
+
 /** A Unix timestamp in milliseconds: 13 digits that are not part of a word or a decimal. */
 const timeOfDay = /(?<![\w.])\d{13}(?!\w|\.\d)/g
 
@@ -145,7 +148,7 @@ export const entryFormatter = (result: FormattableRun): ((entry: Entry) => strin
         return `disk error on ${path}: ${how}`
       }
       case Kind.log:
-        return sanitize((value as { readonly words: readonly string[] }).words.join(" "))
+        return sanitize((value as { readonly words: readonly string[] }).words.join(" ").replace(colourCodes, ""))
       case Kind.defect:
         return entry.detail === DefectKind.busy ? "is in an endless loop" : "crashes with an error"
     }

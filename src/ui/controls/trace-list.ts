@@ -3,7 +3,7 @@
  * the run. The list covers only entries that are still in memory, because recovering older ones needs a rerun.
  */
 import { isSqlStatement } from "#kit"
-import { entryFormatter, type FormattableRun, isNotable } from "#run"
+import { entryFormatter, type FormattableRun, isNotable, withNamesOf } from "#run"
 import { type Entry, Kind } from "#sim"
 import { formatLink } from "../panels/format.ts"
 import type { TraceRow } from "../scene.ts"
@@ -72,7 +72,8 @@ export class TraceList {
     this.#run = run
     this.#criteria = criteria
     this.#notable = isNotable(run)
-    this.#describe = entryFormatter(run)
+    const format = entryFormatter(run)
+    this.#describe = (entry) => withNamesOf(run.input, format(entry))
     this.#low = index
     this.#high = index
   }

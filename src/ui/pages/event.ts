@@ -1,6 +1,6 @@
 /** The detail page of an event: its description, its causes, and the trace of its operation. */
 import { operationName } from "#consistency"
-import { type FormattableRun, type OperationTrace, type TracedStep, traceOperation } from "#run"
+import { type FormattableRun, type OperationTrace, type TracedStep, traceOperation, withNamesOf } from "#run"
 import type { Entry } from "#sim"
 import { formatActor } from "../controls/trace-list.ts"
 import { formatMillis, formatSeconds } from "../panels/format.ts"
@@ -56,7 +56,7 @@ export const operationLines = (
       ? `${client} is still waiting for the response`
       : `${client} received the response after ${formatMillis(answer.at - call.at)} ms`
   return [
-    heading(`events caused by ${operationName(id)}: ${until}`),
+    heading(`events caused by ${withNamesOf(run.input, operationName(id))}: ${until}`),
     ...(answer === undefined ? others : chain).map((step) => line(step, "plain")),
     ...(answer === undefined || others.length === 0
       ? []

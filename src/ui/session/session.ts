@@ -20,6 +20,7 @@ import {
   type RunResult,
   run,
   type Scenario,
+  withNamesOf,
 } from "#run"
 import type { Entry, Fault } from "#world"
 import { deepEqual } from "../deep-equal.ts"
@@ -300,7 +301,10 @@ export class Session {
 
   /** The status of each invariant at the displayed position, in display order. */
   get invariantStatuses(): readonly InvariantStatus[] {
-    return statusesOf(this.#results, this.index, this.view.faultsStopped, this.scenario.about)
+    return withNamesOf(
+      this.#run.input,
+      statusesOf(this.#results, this.index, this.view.faultsStopped, this.scenario.about),
+    )
   }
 
   /** All violations up to the latest time, in order. */

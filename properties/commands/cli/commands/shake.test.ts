@@ -7,13 +7,14 @@ import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
 import { Aggregate, shake } from "#explore"
-import { decodeToken, scenarioOf } from "#run"
+import { decodeToken, run, scenarioOf } from "#run"
 import { scenarios } from "#scenarios"
 import { oneNode } from "../../../../demos/register.ts"
 import { formatProgress } from "../../../../src/cli/output/progress.ts"
-import { type Progress, shakeInPool } from "../../../../src/cli/pool/pool.ts"
+import { type Progress, StartWorker, shakeInPool } from "../../../../src/cli/pool/pool.ts"
 import { emptyTally } from "../../../../src/explore/sweep.ts"
 import { isThorough } from "../../../support/thorough/scale.ts"
+import { startInlineWorker } from "../inline-worker.ts"
 import { runCli, runCliInline, runCliInlineJson, runCliJson } from "../run-cli.ts"
 
 const register = scenarioOf(oneNode)
@@ -78,17 +79,33 @@ describe("shake", () => {
     expect(process.listenerCount("SIGTERM")).toBe(before)
   })
 
-  it("reports a violation whose shrinking a signal has interrupted", async () => {
+  it.each([
+    ["before it", ({ findings }: Progress) => findings > 0, 92],
+    ["half-way", ({ smallest }: Progress) => (smallest?.operations.length ?? 92) < 30, 29],
+  ])("reports the smallest input so far if a signal interrupts the shrinking %s", async (_, isTime, max) => {
     const scenario = scenarios.find(({ name }) => name === storm) ?? expect.fail()
     const batch = { scenario: storm, seed: 1, design: { ack: "local" }, keepGoing: false }
-    const onProgress = ({ findings }: Progress) => {
-      if (findings > 0) (process.listeners("SIGTERM").at(-1) as () => void)()
+    const before = process.listenerCount("SIGTERM")
+    const onProgress = (progress: Progress) => {
+      if (isTime(progress) && process.listenerCount("SIGTERM") > before)
+        process.listeners("SIGTERM").at(-1)?.("SIGTERM")
     }
     const options = { batch, load: [], sum: new Aggregate(batch, 0, 10), jobs: 1, watchdogMillis: 60_000, onProgress }
-    expect(await Effect.runPromise(shakeInPool(scenario, options))).toMatchObject({
-      isInterrupted: true,
-      result: { verdict: "violated", violations: [{ invariant: "acknowledged-writes-survive", shrinks: 0 }] },
-    })
+    const pool = Effect.provideService(shakeInPool(scenario, options), StartWorker, startInlineWorker)
+    const { isInterrupted, result } = await Effect.runPromise(pool)
+    const { input, isCutShort } = result.violations[0] ?? expect.fail("There is no violation.")
+    expect([isInterrupted, isCutShort]).toEqual([true, true])
+    expect(input.operations.length).toBeLessThanOrEqual(max)
+    expect(run(scenario, input).verdict).toBe("violated")
+  })
+
+  it("prints a violation with its replay command before it shrinks, or does not shrink with --shrink 0", async () => {
+    const args = ["shake", "register/storm", "--load", "demos/register.ts", "--design", "write=in-memory", ...oneJob]
+    const [shrunk, whole] = [await runCliInline(...args), await runCliInline(...args, "--shrink", "0")]
+    expect(shrunk.err[0]).toMatch(/^snowglobe: run \d+ violates [\w-]+: /)
+    expect(shrunk.err[1]).toContain(/^replay {2}(.*)/m.exec(whole.out)?.[1])
+    expect([shrunk.code, whole.code, whole.err]).toEqual([1, 1, []])
+    expect(whole.out.replace(/\s+/g, " ")).toContain("not shrunk: ")
   })
 
   it("kills a run that hangs, and reports it with its input", async () => {
@@ -245,8 +262,9 @@ describe("the progress line", () => {
     expect(formatProgress({ ...goal, about: ["a", "c"], millis: 90_000 }, progress, 60_000)).toBe(
       "120 of 1000 runs · 2/s · 0:30 left · no violation so far · not checked yet: c",
     )
-    expect(formatProgress(goal, { tally, findings: 1, shrinks: 7 }, 1000)).toContain(
-      "shrinking, at least 7 inputs tried",
+    const smallest = { ...(scenarios[0] ?? expect.fail()).script(1), operations: [], faults: [] }
+    expect(formatProgress(goal, { tally, findings: 1, shrinks: 7, smallest }, 1000)).toContain(
+      "shrinking: 0 operations, 0 faults · at least 7 inputs tried",
     )
   })
 })

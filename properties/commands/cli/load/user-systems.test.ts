@@ -74,8 +74,8 @@ describe("a loaded system", () => {
     const { code, out } = await runCli("run", "rumour/storm", "--faults", "cut:first->second@0+1s", ...load)
     expect(code).toBe(1)
     expect(out).toMatch(/^ FAULTS +① one-way cut first→second at 0 ms for 1 s/m)
-    expect(out).toMatch(/─ cut: tell \d+ ─+╳①/)
-    expect(squeezed(out)).toContain("NEAREST The run passes if fault ① is removed")
+    expect(out).toMatch(/cut: tell \d+ ?─+╳①/)
+    expect(squeezed(out)).toContain("RERUN Passes without")
   })
 
   it("gets a suggestion for a longer deadline after a timeout", async () => {

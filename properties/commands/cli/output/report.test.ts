@@ -37,6 +37,7 @@ describe("a run that violates an invariant", () => {
     expect(lines.at(-3)).toBe("replay  npx snowglobe run replication/lost-write --seed 1 --faults crash:n1@3s")
     expect(lines.at(-1)).toMatch(/^build {3}snowglobe \d+\.\d+\.\d+ /)
     expect(out).not.toContain("\u001b")
+    expect(out).not.toMatch(/ DIFF | NEAREST /)
   })
 
   it("has the same report in JSON, and in ASCII", async () => {
@@ -55,11 +56,11 @@ describe("a run that violates an invariant", () => {
 
   it("is reported by replay, but not with --at", async () => {
     const token = await tokenOf(...lost)
-    const again = await runCli("replay", token)
+    const again = await runCli("replay", token, "--compare")
     expect(again.code).toBe(1)
     expect(again.out).toContain(" NEAREST ")
     const early = await runCli("replay", token, "--at", "1s")
-    expect(early.out).not.toContain(" NEAREST ")
+    expect(early.out).not.toContain(" RULE ")
     expect(early.out).toContain("replay  npx snowglobe")
   })
 })
@@ -67,7 +68,7 @@ describe("a run that violates an invariant", () => {
 describe("a run without a violation", () => {
   it("has no report, in text or in JSON", async () => {
     const { out } = await runOnce(...kept)
-    expect(out).not.toContain(" NEAREST ")
+    expect(out).not.toContain(" RULE ")
     expect(out).toContain("closest to a violation")
     expect(JSON.parse((await runOnce(...kept, "--json")).out)).not.toHaveProperty("report")
   })

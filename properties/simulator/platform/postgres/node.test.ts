@@ -77,6 +77,25 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
     expect(report).not.toMatch(/opens a session|connects to port/)
   })
 
+  it("shows which connection is in a transaction and which awaits its lock, and a statement whose response was lost", async () => {
+    const reportAt = async (millis: number, faults = "") => {
+      const result = await simulate(probing(["transfer"], faults))
+      const entry = result.trace.since(millis * 1000) - 1
+      const violation = { because: "it is late", evidence: [entry], entry, at: millis * 1000 }
+      const invariants = result.invariants.map((each) => ({ ...each, violation }))
+      return reportOf({ ...result, result: { ...result, invariants }, invariant: "small" }, { alone: true })
+    }
+    expect((await reportAt(500)).connections).toEqual([
+      expect.stringMatching(
+        /^c1#1→db: in a transaction since .*; has 1 uncommitted write; holds a lock that blocks c1#2$/,
+      ),
+      expect.stringMatching(/^c1#2→db: awaits a lock of c1#1; awaits the response to “UPDATE items/),
+    ])
+    expect((await reportAt(1500)).connections).toEqual([])
+    const { rows } = (await reportAt(1500, "clog:db->c1@500+400,reset:c1->db@800")).diagram
+    expect(rows.filter(({ isUnanswered }) => isUnanswered).map(({ text }) => text)).toContain("c1#1: COMMIT")
+  })
+
   it.each([
     ["crash:db@300ms+100ms", 0],
     ["stop:db@300ms+100ms", 0],

@@ -1,0 +1,202 @@
+/** Tests that a report shows the cause in systems that give it no help: each test has one kind of cause, with generated details. */
+import { createServer as createHttpServer } from "node:http"
+import { connect, createServer } from "node:net"
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import {
+  always,
+  atMostOnce,
+  client,
+  defineSystem,
+  durable,
+  eventually,
+  formatPlainData,
+  notify,
+  type System,
+  serve,
+  successes,
+} from "#kit"
+import { defineNodeSystem } from "#platform/node"
+import { formatReport, invariantToExplain, reportOf } from "#report"
+import { defineScenario, run, type ScriptCall } from "#run"
+import { outsidePromises } from "#sim"
+import { runs } from "../../support/thorough/scale.ts"
+
+const call = (at: number, _tag: string, more = {}): ScriptCall => ({ at, client: 1, call: { _tag, ...more } })
+
+/** The report of a script, in wide lines. */
+const reportOfScript = (system: System, calls: readonly ScriptCall[], faults?: string) =>
+  outsidePromises(() => {
+    const script = { calls, ...(faults && { faults }), calmAt: 3000, until: 12_000 }
+    const scenario = defineScenario({ system, name: "test/script", script })
+    const result = run(scenario, scenario.script(1))
+    const invariant = invariantToExplain(result) ?? expect.fail("The run holds.")
+    const lines = formatReport(reportOf({ ...result, result, invariant }, { alone: true }), { width: 200 })
+    expect(lines.length).toBeLessThanOrEqual(60)
+    return lines.join("\n")
+  })
+
+const diagramOf = (report: string): string => report.slice(report.indexOf("t (ms)"), report.indexOf("● call "))
+
+describe("a wrong response", () => {
+  const Store = RpcGroup.make(
+    Rpc.make("write", { payload: { value: Schema.Int } }),
+    Rpc.make("read", { success: Schema.Int }),
+    Rpc.make("copy", { payload: { value: Schema.Int } }),
+    Rpc.make("beat"),
+  )
+  /** Each node passes its value on to the next one from a background loop, so the trace does not link that to the write. */
+  const relay = (next: string | undefined) =>
+    serve(
+      Store,
+      Effect.gen(function* () {
+        const saved = yield* durable("/value", Schema.Struct({ value: Schema.Int }), { value: 0 })
+        const pass = (to: string) =>
+          Effect.suspend(() =>
+            saved.value.value === 0 ? notify(Store, to).beat() : notify(Store, to).copy(saved.value),
+          )
+        if (next !== undefined) yield* Effect.forkScoped(Effect.forever(Effect.delay(pass(next), 50)))
+        const store = ({ value }: { readonly value: number }) =>
+          value === saved.value.value ? Effect.void : saved.set({ value })
+        return { write: store, copy: store, beat: () => Effect.void, read: () => Effect.sync(() => saved.value.value) }
+      }),
+    )
+  const chain = defineSystem({
+    name: "relay",
+    description: "A value is copied from a to b to c.",
+    nodes: { a: relay("b"), b: relay("c"), c: relay(undefined) },
+    calls: Store.omit("copy", "beat"),
+    client: () => ({ write: client(Store, "a").write, read: client(Store, "c").read }),
+    invariants: {
+      fresh: always("A read returns the last write.", ({ on, check }) => {
+        let last = 0
+        on(successes(Store, "write"), ({ call }) => {
+          last = call.value
+        })
+        on(successes(Store, "read"), ({ response }) => check(response === last, () => `a read returns ${response}`))
+      }),
+    },
+  })
+
+  it("is shown with the call, the messages and the writes that carried its value, and with the effect of the fault", () =>
+    fc.assert(
+      fc.asyncProperty(fc.integer({ min: 1, max: 999 }), fc.integer({ min: 1000, max: 2000 }), async (old, at) => {
+        const calls = [call(100, "write", { value: old }), call(at, "write", { value: old + 1 }), call(2500, "read")]
+        const report = await reportOfScript(chain, calls, "cut:b->c@900")
+        const path = [`●.*write ${old}`, "■", `copy ${old}`, "■", `copy ${old}`, "■", "╳①", `●.*write ${old + 1}`, "✗"]
+        expect(diagramOf(report)).toMatch(new RegExp(path.join(".*"), "s"))
+        expect(report).toMatch(new RegExp(`write ${old}” sent that value, and c responded after “copy ${old}” from b`))
+        expect(diagramOf(report).match(/╳/g)?.length, "the lost copies are folded").toBeLessThanOrEqual(2)
+      }),
+      { numRuns: runs(5) },
+    ))
+})
+
+describe("a request that took effect without a response", () => {
+  const payments = defineNodeSystem({
+    name: "payments",
+    description: "A client retries a payment.",
+    nodes: {
+      server: ({ record }) => {
+        createHttpServer((_, response) => {
+          record("charges")
+          console.error("\u001b[31mcard is slow\u001b[39m")
+          setTimeout(() => response.end(), 200)
+        }).listen(80)
+      },
+    },
+    calls: { pay: fc.constant(null) },
+    client: () => {
+      const post = () => fetch("http://server/pay", { method: "POST", signal: AbortSignal.timeout(500) })
+      return { pay: async () => void (await post().catch(post)) }
+    },
+    invariants: ({ facts }) => ({
+      once: always("A card is charged once.", ({ on, check }) => {
+        let count = 0
+        on(facts("charges"), () => check(++count === 1, () => "it is charged again"))
+      }),
+    }),
+  })
+
+  it.each(["reset:c1->server@200", "clog:server->c1@200+401"])(
+    "is marked, beside both duplicates: %s",
+    async (fault) => {
+      const report = await reportOfScript(payments, [call(100, "pay", { input: null })], fault)
+      expect(diagramOf(report)).toMatch(/POST \/pay.*took effect; response lost.*charges.*POST \/pay.*charges/s)
+      expect(report.match(/response lost/g)).toHaveLength(1)
+      expect(report).toContain("server handles “POST /pay”, but the response never reaches c1.")
+      expect(report).toMatch(/CONNECTIONS c1→server: awaits the response to “POST \/pay”/)
+      expect(report).toMatch(/STDERR +server at [\d.]+ ms: card is slow$/m)
+    },
+  )
+})
+
+describe("a liveness violation", () => {
+  const finishes = ({ facts }: { readonly facts: (name: string) => Parameters<typeof eventually>[1] }) => ({
+    done: eventually("The reader finishes.", facts("begins"), () => () => "it has not finished"),
+  })
+
+  it.each([
+    ["crash:feed@1s+100", "lost"],
+    ["reset:feed->reader=one-sided@1s", "lost"],
+  ])("shows the last events of the stuck node, and its half-open connection: %s", async (fault, how) => {
+    const system = defineNodeSystem({
+      name: "feed",
+      description: "A reader follows a feed, and never writes to it.",
+      nodes: {
+        feed: () => {
+          createServer((socket) => {
+            let count = 0
+            socket.on("error", () => {})
+            setInterval(() => socket.destroyed || socket.write(`item ${++count}`), 90)
+          }).listen(80)
+        },
+        reader: ({ record }) => {
+          record("begins")
+          setTimeout(() => connect(80, "feed").on("data", (data) => record("got", String(data))), 10)
+        },
+      },
+      invariants: finishes,
+    })
+    const report = await reportOfScript(system, [], fault)
+    expect(diagramOf(report).match(/got item \d+.*/g)).toEqual([expect.stringMatching(/^got item 10 ×\d+/)])
+    expect(report).toContain(`reader→feed: half-open, because feed ${how} the connection at 1000 ms, but reader keeps`)
+  })
+
+  it.each([1, 3])("shows the error of a crash loop once, after the last writes before it: %i nodes", async (count) => {
+    const program = ({ record }: { readonly record: (name: string) => void }) => {
+      const fs = process.getBuiltinModule("node:fs")
+      record("begins")
+      if (fs.existsSync("/tmp/pid")) throw new Error("already running")
+      fs.writeFileSync("/tmp/pid", "7")
+      throw new Error("the first start fails")
+    }
+    const nodes = { app: { program, count, restart: true } }
+    const system = defineNodeSystem({ name: "loop", description: "A stale file.", nodes, invariants: finishes })
+    const report = await reportOfScript(system, [])
+    expect(report.match(/already running/g)).toHaveLength(1)
+    expect(diagramOf(report).match(/stops with an error ×\d+/g)).toHaveLength(count)
+    expect(diagramOf(report)).toMatch(/create \/tmp\/pid.*stops with an error/s)
+  })
+})
+
+it("a report has no sections for connections and standard error if they would be empty", async () => {
+  const system = defineNodeSystem({
+    name: "quiet",
+    description: "A node logs to standard output.",
+    nodes: { app: ({ record }) => [console.log("hello"), record("id", 1), record("id", 1)] },
+    invariants: ({ facts }) => ({ unique: atMostOnce("Ids are unique.", facts("id").map(Number)) }),
+  })
+  expect(await reportOfScript(system, [])).not.toMatch(/CONNECTIONS|STDERR|DIFF|NEAREST/)
+})
+
+it("a value keeps its keys at any depth", () =>
+  fc.assert(
+    fc.property(fc.dictionary(fc.stringMatching(/^r\d$/), fc.nat(9), { maxKeys: 3 }), (seen) => {
+      const label = formatPlainData({ _tag: "gossip", payload: { seen, dots: [] } })
+      const fields = Object.entries(seen).map(([key, count]) => `${key}: ${count}`)
+      expect(label).toBe(`gossip seen ${fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`}, dots nothing`)
+    }),
+  ))

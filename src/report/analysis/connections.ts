@@ -1,0 +1,186 @@
+/**
+ * Reconstructs the state of TCP connections from the trace: transactions, locks, half-open ends, and requests that took effect although
+ * their response never arrived.
+ */
+import { isSqlStatement, isUnevenRead, type Segment } from "#kit"
+import { callOf, entryFormatter, formatInstant, type RunResult } from "#run"
+import { type Entry, Kind, type Trace } from "#sim"
+import { cutMiddle, plural } from "#text"
+import { MessageKind } from "#world"
+import { longTransit } from "./fault-attribution.ts"
+
+/** Each array has the client's side first. */
+export interface Connection {
+  readonly nodes: readonly [number, number]
+  /** The entry with which each side closed or lost the connection, and the last data that it sent and received. */
+  readonly ends: (Entry | undefined)[]
+  readonly sent: (Entry | undefined)[]
+  readonly received: (Entry | undefined)[]
+  /** The request that awaits its response, with its last delivery, and the entry that shows its effect. */
+  pending?: { readonly request: Entry; arrival?: Entry; effect?: Entry } | undefined
+  /** The database's name for it, such as `app#2`. It is empty until the first statement, and absent for other protocols. */
+  name?: string
+  /** The connections for whose locks its statement waits. */
+  blockers?: readonly string[] | undefined
+  transaction?: { readonly begin: Entry; writes: number } | undefined
+  advisoryLock?: Entry | undefined
+}
+
+/** Whether a fact is an SQL statement that changed rows. A write inside `WITH` has the result of a query. */
+export const changesRows = (value: unknown): boolean =>
+  isSqlStatement(value) &&
+  (/(^|; )(INSERT|UPDATE|DELETE|MERGE) [1-9]/.test(value.result) ||
+    (/^with\b.*\b(insert into|update \S+( \w+)? set|delete from)\b/i.test(value.sql) &&
+      /^[^A-Z].*=/.test(value.result)))
+
+/** Whether data starts a request of HTTP, Redis or Postgres. Other protocols do not respond to every message. */
+const isRequest = ({ value }: Entry, connection: Connection): boolean => {
+  const { body, messages: [{ head = "" } = {}] = [] } = value as Segment & { readonly _tag: "~bytes" }
+  if (head === "opens a session") connection.name = ""
+  if (connection.name !== undefined) return head !== "ends the session"
+  return /^[A-Z-]+ \/\S*$/.test(head) || /^\*\d+\r\n/.test(`${body}`)
+}
+
+const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: Segment): void => {
+  const { ends, sent, received, pending } = connection
+  const isSent = entry.kind === Kind.send
+  // A segment has the receiver's id, and the server's id ends with a prime.
+  const side = id.endsWith("'") === isSent ? 0 : 1
+  if (tag === "~reset" || (isSent && tag === "~end")) ends[side] ??= entry
+  if (tag !== "~bytes" || ends[side] !== undefined) return
+  ;(isSent ? sent : received)[side] = entry
+  if (side === 0 && !isSent) connection.pending = undefined
+  else if (side === 0 && isRequest(entry, connection)) connection.pending ??= { request: entry }
+  else if (side === 1 && !isSent && pending !== undefined) pending.arrival = entry
+}
+
+const onStatement = (connection: Connection, entry: Entry): void => {
+  if (!isSqlStatement(entry.value)) return
+  const { connection: name, sql, result } = entry.value
+  connection.name = name
+  connection.blockers = /^waits for (.*)/.exec(result)?.[1]?.split(", ")
+  if (connection.blockers !== undefined) return
+  const tags = result.split("; ").filter((tag) => /^(BEGIN|START TRANSACTION|COMMIT|ROLLBACK)$/.test(tag))
+  if (/^(commit|rollback)\b(?!.*\bto\b)/i.test(sql) || tags.includes("COMMIT")) connection.transaction = undefined
+  if (/^(BEGIN|START)/.test(tags.at(-1) ?? "")) connection.transaction ??= { begin: entry, writes: 0 }
+  if (connection.transaction !== undefined && changesRows(entry.value)) connection.transaction.writes++
+  if (/pg_advisory_unlock/i.test(sql)) connection.advisoryLock = undefined
+  else if (/pg_(try_)?advisory_lock/i.test(sql) && !/^ERROR|=('f'|false)/.test(result)) connection.advisoryLock = entry
+  const hasEffect =
+    changesRows(entry.value) || connection.advisoryLock === entry || /BEGIN|START|COMMIT/.test(`${tags}`)
+  if (connection.pending !== undefined && hasEffect) connection.pending.effect = entry
+}
+
+/** The entries by which a program acts on a request. */
+const isAction = ({ kind, value }: Entry): boolean =>
+  kind === Kind.write || kind === Kind.send || (kind === Kind.fact && !isUnevenRead(value))
+
+/** All connections that were opened up to the entry `last`, in their state at that entry. */
+export const connectionsAt = (trace: Trace, last: number): readonly Connection[] => {
+  const all = new Map<string, Connection>()
+  const segmentAt = (index: number) => (index < 0 ? {} : Object(trace.entry(index).value)) as Segment
+  const keyOf = ({ id }: Segment) => (typeof id === "string" ? id.replace("'", "") : "")
+  for (let index = 0; index <= last; index++) {
+    const entry = trace.entry(index)
+    const { kind, node, peer, cause, value } = entry
+    const segment = Object(value) as Segment
+    if (kind === Kind.send && segment._tag === "~open")
+      all.set(keyOf(segment), { nodes: [node, peer], ends: [], sent: [], received: [] })
+    if (all.size === 0) continue
+    const [own, causing] = [all.get(keyOf(segment)), all.get(keyOf(segmentAt(cause)))]
+    if (own !== undefined && (kind === Kind.send || kind === Kind.deliver)) onSegment(own, entry, segment)
+    if (causing !== undefined && isSqlStatement(value)) onStatement(causing, entry)
+    else if (causing?.pending?.arrival?.index === cause && causing.name === undefined && isAction(entry))
+      causing.pending.effect = causing.pending.arrival
+    // A probe has the response `false` if the peer no longer has the connection.
+    const probe = kind === Kind.deliver && value === false ? segmentAt(trace.entry(cause).cause) : undefined
+    const isLoss = kind === Kind.crash || kind === Kind.stopped || kind === Kind.reset
+    for (const { nodes, ends } of isLoss ? all.values() : probe ? [all.get(keyOf(probe)) ?? []].flat() : [])
+      for (const side of [0, 1])
+        if (nodes[side] === node && (peer < 0 || nodes[1 - side] === peer)) ends[side] ??= entry
+  }
+  return [...all.values()]
+}
+
+/** The request whose response an entry drops, if a call of a client caused it and it changed the state of its receiver. */
+const requestBehind = (trace: Trace, { kind, cause }: Entry): Entry | undefined => {
+  const response = kind === Kind.drop ? trace.entry(cause) : undefined
+  if (response?.detail !== MessageKind.answer || callOf(trace, cause) < 0) return undefined
+  let request = response
+  while (request.cause >= 0 && !(request.kind === Kind.deliver && request.peer === response.peer))
+    request = trace.entry(request.cause)
+  for (let index = request.index; request.kind === Kind.deliver && index < response.index; index++) {
+    const between = trace.entry(index)
+    if (between.cause === request.index && between.kind !== Kind.send && isAction(between)) return request
+  }
+  return undefined
+}
+
+/** The requests up to the entry `last` that took effect, and whose response never arrived: their deliveries, or their SQL statements. */
+export const unansweredIn = (result: RunResult, connections: readonly Connection[], last: number): readonly Entry[] => {
+  const { trace } = result
+  const [format, now] = [entryFormatter(result), trace.entry(last).at]
+  const ofTcp = connections.flatMap(({ pending, ends: [client, server] }) => {
+    const isOver = client !== undefined || now - (server?.at ?? now) > longTransit
+    return isOver && pending?.effect && !/^(GET|HEAD) /.test(format(pending.request)) ? pending.effect : []
+  })
+  const ofRpc = Array.from({ length: last + 1 }, (_, index) => requestBehind(trace, trace.entry(index)) ?? []).flat()
+  return [...ofTcp, ...ofRpc].sort((a, b) => a.index - b.index)
+}
+
+/** The text of a message or the SQL of a statement, in quotation marks. */
+export const quoteOf = (format: (entry: Entry) => string, entry: Entry): string =>
+  `“${cutMiddle(isSqlStatement(entry.value) ? entry.value.sql : format(entry), 60)}”`
+
+/** If only one side of a connection has ended, and not just now: the other side, and a clause that says so. */
+export const halfOpen = ({ world }: RunResult, { nodes, ends }: Connection, now: number) => {
+  const [end, other] = ends.filter((each) => each !== undefined)
+  if (end === undefined || other !== undefined || now - end.at <= longTransit) return undefined
+  const side = 1 - ends.indexOf(end)
+  const [ender, keeper] = [end.node, nodes[side] as number].map((node) => world.nodes[node]?.id)
+  const how = end.kind === Kind.send ? "closed" : "lost"
+  return {
+    side,
+    end,
+    what: `${ender} ${how} the connection at ${formatInstant(end.at)} ms, but ${keeper} keeps it open`,
+  }
+}
+
+/**
+ * One line for each connection that is in a transaction, holds or awaits a lock, awaits a response, or is open at a `stuck` node. One
+ * more line counts the others.
+ */
+export const describeConnections = (
+  result: RunResult,
+  connections: readonly Connection[],
+  now: number,
+  stuck: readonly number[],
+): readonly string[] => {
+  const format = entryFormatter(result)
+  const idOf = (node: number | undefined) => result.world.nodes[node ?? -1]?.id
+  const time = ({ at }: Entry) => `${formatInstant(at)} ms`
+  const quote = (entry: Entry) => `${quoteOf(format, entry)} at ${time(entry)}`
+  const lines = connections.map((connection) => {
+    const { nodes, ends, sent, received, pending, name, blockers, transaction, advisoryLock } = connection
+    const waiters = connections.filter((other) => other.ends[1] === undefined && other.blockers?.includes(name ?? ""))
+    const atServer = [
+      transaction && `in a transaction since ${time(transaction.begin)}`,
+      transaction?.writes && `has ${plural(transaction.writes, "uncommitted write")}`,
+      advisoryLock && `holds an advisory lock since ${time(advisoryLock)}`,
+      waiters.length > 0 && `holds a lock that blocks ${waiters.map((each) => each.name).join(", ")}`,
+      blockers && `awaits a lock of ${blockers.join(", ")}`,
+    ]
+    const awaits = ends[0] === undefined && pending && `awaits the response to ${quote(pending.request)}`
+    const states = [...(ends[1] === undefined ? atServer : []), awaits].filter(Boolean)
+    const side = [0, 1].find((each) => ends[each] === undefined && stuck.includes(nodes[each] as number)) ?? -1
+    const half = states.length > 0 || side >= 0 ? halfOpen(result, connection, now) : undefined
+    if (half !== undefined) states.push(`half-open, because ${half.what}`)
+    const [own, other] = awaits || name !== undefined ? [] : [sent[side], received[side]]
+    if (own !== undefined) states.push(`${idOf(own.node)} last sent ${quote(own)}`)
+    if (other !== undefined) states.push(`${idOf(other.node)} last received data at ${time(other)}`)
+    return states.length === 0 ? "" : `${name || idOf(nodes[0])}→${idOf(nodes[1])}: ${states.join("; ")}`
+  })
+  const shown = lines.filter((line) => line !== "")
+  const others = connections.filter(({ ends }, nth) => ends.length === 0 && lines[nth] === "").length
+  return shown.length > 0 && others > 0 ? [...shown, `and ${plural(others, "healthy connection")}`] : shown
+}

@@ -1,0 +1,37 @@
+/** Replaces the random ids of generated operations, such as `o29zar`, by numbers that a reader can follow. */
+import type { Input } from "../input/input.ts"
+
+/** The display name of each renamed operation, by id. */
+export type OperationNames = Readonly<Record<string, string>>
+
+/** A generated id is `o` and a number in base 36. One of up to 3 letters can be a word, such as `of`, which must stay as it is. */
+const isGenerated = (id: string): boolean => /^o[0-9a-z]{1,5}$/.test(id) && !/^[a-z]{1,3}$/.test(id)
+
+/** Names generated operations `#1`, `#2` and so on, in order of time. Ids such as `o1` and `o2` are kept if there are no others. */
+export const operationNamesOf = ({ operations }: Pick<Input, "operations">): OperationNames => {
+  if (!operations.some(({ id }) => isGenerated(id) && !/^o\d{1,3}$/.test(id))) return {}
+  const inTime = operations.toSorted((a, b) => a.at - b.at)
+  return Object.fromEntries(inTime.flatMap(({ id }, nth) => (isGenerated(id) ? [[id, `#${nth + 1}`]] : [])))
+}
+
+const renamed = (value: unknown, names: OperationNames): unknown => {
+  if (typeof value === "string")
+    return value.replace(/\w[\w-]*/g, (word) => (Object.hasOwn(names, word) ? `${names[word]}` : word))
+  if (Array.isArray(value)) return value.map((each) => renamed(each, names))
+  if (value?.constructor !== Object) return value
+  return Object.fromEntries(
+    Object.entries(value).map(([key, each]) => [key, key === "replay" ? each : renamed(each, names)]),
+  )
+}
+
+/** Renames the operations in every string of plain data, except in `replay` commands. */
+export const withOperationNames = <A>(data: A, names: OperationNames): A =>
+  Object.keys(names).length === 0 ? data : (renamed(data, names) as A)
+
+const known = new WeakMap<object, OperationNames>()
+
+/** Gives the operations of an input the names that its report has for them. */
+export const withNamesOf = <A>({ operations }: Pick<Input, "operations">, data: A): A => {
+  if (!known.has(operations)) known.set(operations, operationNamesOf({ operations }))
+  return withOperationNames(data, known.get(operations) ?? {})
+}
