@@ -1,6 +1,6 @@
 /** A run to export, and its summary in text: its verdict, its design and its replay command. */
 import { type Card, type Input, inPart, type RunResult, replayCommand, type Scenario, withLoadFlags } from "#run"
-import type { Film } from "#ui/stage"
+import type { Film } from "#ui/film"
 import type { SiteLinks } from "./page/layout.ts"
 
 export const formatSeconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`

@@ -5,7 +5,7 @@
  */
 import { render, type SuspendTerminal, useApp, useInput, usePaste } from "ink"
 import type { Scenario } from "#run"
-import type { RecentSession } from "./controls/menus.ts"
+import type { RecentSession } from "./controls/commands.ts"
 import type { SessionOptions, SessionResult } from "./session/session.ts"
 import { type AnsiEncoder, ansiEncoder, type ColourLevel, colourLevel } from "./terminal/ansi.ts"
 import { Canvas } from "./terminal/canvas.ts"
@@ -25,8 +25,6 @@ export interface Screen {
   readonly wake: () => void
   /** Switches the theme and repaints every cell. */
   readonly theme: (name: ThemeName) => void
-  /** The current frame rate. It drops below the requested rate on a slow terminal. */
-  readonly fps: () => number
 }
 
 /** Both streams must be TTYs. Ctrl+Z suspends the process group of `process`. */
@@ -164,7 +162,6 @@ export const openScreen = async (options: ScreenOptions): Promise<ScreenResult> 
       surface.reset(encoder(name))
       wake()
     },
-    fps: () => surface.fps,
   }
   let canvas = canvasOf(stdout, level)
   const printed = captureConsole()
@@ -217,11 +214,10 @@ export interface ShowOptions {
   readonly at?: number
 }
 
-/** Why the UI exited, the session's result, and the last frame if the user chose to keep it. */
+/** Why the UI exited, and the session's result. */
 export interface ShowResult {
   readonly ended: ScreenResult
   readonly ending: SessionResult
-  readonly frame: string | undefined
   /** Whether the user has left the session to search its system for a violation. */
   readonly startsSearch?: boolean
 }

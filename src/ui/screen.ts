@@ -1,39 +1,45 @@
-/** Paints a whole frame: the bars and the panels, or else a card, and the overlays on top. */
-import { layoutOf, minSize, type Places } from "./layout.ts"
-import { cardFooter, foldedCluster, footer, header, headline, paintLegend, rule } from "./panels/bars.ts"
+/** Paints a whole frame: the header, one page with its caption and the timeline, and the keys. Nothing is drawn over anything else. */
+import { layOutCaptions } from "#board"
+import { paintBoards, paintMarks } from "./board.ts"
+import { header, paintHints, timeline } from "./panels/bars.ts"
 import { invariants } from "./panels/invariants.ts"
-import { paintMenu, paintPage, paintProgress, paintToast } from "./panels/overlays.ts"
-import { stage } from "./panels/stage.ts"
+import { paintOverlay } from "./panels/overlays.ts"
 import { trace } from "./panels/trace.ts"
-import { paintTimeline, view } from "./panels/view.ts"
+import { view } from "./panels/view.ts"
 import type { Scene } from "./scene.ts"
 import { type Canvas, columnsOf, type Rect } from "./terminal/canvas.ts"
 import { paintCard } from "./views/card.ts"
 
-const panels = Object.entries({ stage, folded: foldedCluster, rule, view, trace, invariants })
+type Size = Pick<Rect, "width" | "height">
 
-export const paintTooSmall = (canvas: Canvas): void => {
+/** The smallest supported terminal. */
+const minSize = { columns: 80, rows: 24 } as const
+
+/** Paints a message instead of the UI if the terminal is too small. Returns whether it is. */
+export const paintTooSmall = (canvas: Canvas): boolean => {
+  if (canvas.width >= minSize.columns && canvas.height >= minSize.rows) return false
   const text = `terminal too small: ${canvas.width}x${canvas.height}, need ${minSize.columns}x${minSize.rows}`
   canvas.text(Math.max(0, Math.floor((canvas.width - columnsOf(text)) / 2)), Math.floor(canvas.height / 2), text)
+  return true
 }
 
-/** Paints the panels and the timeline. At the opening, the legend of the cluster view takes the row below it. */
-export const paintPanels = (canvas: Canvas, scene: Scene, places: Places): void => {
-  const legend = scene.symbols && places.stage && (places.rule ?? places.timeline)
-  for (const [name, panel] of panels) {
-    const rect = places[name as keyof Places]
-    if (rect !== undefined && rect !== legend) panel(canvas.within(rect), scene)
+/** The rows between the header and the keys. */
+export const bodyOf = ({ width, height }: Size): Rect => ({ x: 0, y: 1, width, height: height - 2 })
+
+const pages = { view, trace, invariants }
+
+/** Paints the page with its captions, and the timeline in the last row. */
+export const paintBody = (canvas: Canvas, scene: Scene): void => {
+  const { width } = canvas
+  const height = canvas.height - 1
+  const { page, board } = scene
+  if (page === "board") paintBoards(canvas.within({ x: 0, y: 0, width, height }), scene.view.boards, board)
+  else {
+    const { marks, top } = layOutCaptions(scene.view.boards, width, height, board)
+    pages[page](canvas.within({ x: 0, y: 0, width, height: top }), scene)
+    paintMarks(canvas, marks)
   }
-  if (places.timeline !== legend) paintTimeline(canvas.within(places.timeline), scene, places.view)
-  if (legend !== undefined) paintLegend(canvas.within(legend), scene.symbols ?? [])
-}
-
-/** Paints the overlays within an area. A toast leaves the last 2 rows of `toasts` free, where the time axis shows the effect of the key. */
-export const paintOverlays = (canvas: Canvas, { progress, overlay, toast }: Scene, area: Rect, toasts = area): void => {
-  if (progress !== undefined) paintProgress(canvas, progress, area)
-  if (overlay?._tag === "menu") paintMenu(canvas, overlay, area)
-  if (overlay?._tag === "page") paintPage(canvas, overlay, area)
-  if (toast !== undefined) paintToast(canvas, toast, { ...toasts, height: toasts.height - 2 })
+  timeline(canvas.within({ x: 0, y: height, width, height: 1 }), scene)
 }
 
 export const paintCardSide = (canvas: Canvas, { card, side }: NonNullable<Scene["card"]>): void => {
@@ -42,23 +48,14 @@ export const paintCardSide = (canvas: Canvas, { card, side }: NonNullable<Scene[
 
 /** Paints a frame on an empty canvas of the terminal's size. */
 export const paintScreen = (canvas: Canvas, scene: Scene): void => {
-  const layout = layoutOf(canvas.width, canvas.height, scene)
-  if (layout === undefined) {
-    paintTooSmall(canvas)
-    return
+  if (paintTooSmall(canvas)) return
+  const { width, height } = canvas
+  const { overlay, card, hints } = scene
+  if (overlay === undefined && card !== undefined) canvas.paintCached(paintCardSide, card)
+  else {
+    header(canvas.within({ x: 0, y: 0, width, height: 1 }), scene)
+    if (overlay === undefined) paintBody(canvas.within(bodyOf(canvas)), scene)
+    else paintOverlay(canvas.within(bodyOf(canvas)), overlay)
   }
-  if (scene.card === undefined) {
-    header(canvas.within(layout.header), scene)
-    headline(canvas.within(layout.headline), scene)
-    paintPanels(canvas, scene, layout.places)
-    footer(canvas.within(layout.footer), scene)
-  } else {
-    canvas.paintCached(paintCardSide, scene.card)
-    cardFooter(canvas.within(layout.footer), scene)
-  }
-  // Until the card appears, the sentence of the violated invariant is shown in a box, where it can wrap.
-  const sentence = scene.mode === "broken" && scene.card === undefined ? scene.violation?.description : undefined
-  const toast =
-    scene.toast ?? (sentence && !scene.overlay ? { text: `Violated: ${sentence}`, tone: "bad" as const } : undefined)
-  paintOverlays(canvas, { ...scene, toast }, layout.body)
+  paintHints(canvas.within({ x: 0, y: height - 1, width, height: 1 }), hints)
 }

@@ -46,11 +46,10 @@ describe("the terminal UI", () => {
 
   it("replay --tui opens paused at --at, and continues to the input's violation", async () => {
     using screen = open(["replay", token, "--tui", "--at", "3500ms"])
-    await screen.until("00:03.500")
-    expect(screen.text()).toContain("PAUSED")
-    expect(screen.text()).toContain("─ down ╮")
+    await screen.until("‖ 3.50 s")
+    expect(screen.text()).toContain("DOWN")
     screen.press(" ")
-    await screen.until("promote=latest ✗ at 3.7 s")
+    await screen.until("The failover loses 4 of 34", 60_000)
     screen.press("q")
     const { code } = await screen.ended
     expect(code).toBe(0)
@@ -72,9 +71,9 @@ describe("the terminal UI", () => {
       "--at",
       "300ms",
     ])
-    await screen.until("✔ e1")
+    await screen.until("‖ 0.30 s")
     screen.press("x")
-    await screen.until("─ down ╮")
+    await screen.until("DOWN")
     screen.press("q")
     expect(await screen.ended).toMatchObject({ code: 0 })
     expect(screen.text()).toContain("turnstile/storm, seed 1, 2.000 s: holds")

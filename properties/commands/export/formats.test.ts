@@ -218,7 +218,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
       expect(page.problems()).toEqual([])
       if (!isThorough) return
       await press(page, " ")
-      await press(page, isPuzzle(challenge) ? challenge.par : "hhh")
+      await press(page, isPuzzle(challenge) ? challenge.par : "???")
       await untilLessonShows(page, "✔ reached")
       await press(page, " ")
       await untilLessonShows(page, "4 REPAIR IT")

@@ -105,17 +105,6 @@ describe("a still SVG", () => {
     expect(svg).toContain('<g class="on b"><text x="9" y="13.5" textLength="27"> a </text>')
   })
 
-  it("draws floating labels between cells, and omits those whose area was cleared", () => {
-    const canvas = Canvas.floating(20, 5)
-    const part = canvas.within({ x: 4, y: 1, width: 12, height: 4 })
-    part.float(0.5, 1.25, " w1 ", style("warn", "inverse"))
-    part.float(6, 2, "w2", "warn")
-    expect(still(canvas)).toMatch(/<g transform="translate\(40\.5 40\.5\)"><rect class="warn".*> w1 <\/text>/)
-    canvas.clear({ x: 10, y: 3, width: 2, height: 1 })
-    expect(canvas.floats.map(({ text }) => text)).toEqual([" w1 "])
-    expect(canvas.toString().trim()).toBe("")
-  })
-
   it("supports light and dark themes, and has an escaped title for screen readers", () => {
     const svg = renderSvg([{ canvas: new Canvas(120, 40), millis: 0 }], "<snow & globe>")
     expect(svg).toContain('viewBox="0 0 1104 766"')
@@ -152,7 +141,7 @@ const seenAt = (svg: string, instant: number): readonly string[] =>
 
 describe("an animated SVG", () => {
   const frame = (text: string): Canvas => {
-    const canvas = Canvas.floating(20, 2)
+    const canvas = new Canvas(20, 2)
     canvas.text(0, 0, "stays", "ok")
     canvas.text(8, 0, text, "bad")
     return canvas
@@ -179,20 +168,12 @@ describe("an animated SVG", () => {
     )
   })
 
-  it("moves a label linearly, and shows its final position under reduced motion", () => {
-    const frames = [0, 2, 4, 6].map((x) => {
-      const canvas = frame("")
-      canvas.float(x, 1, "w1", "warn")
-      return { canvas, millis: 100 }
-    })
-    const svg = renderSvg(frames, "film")
-    expect(svg.split(">w1<")).toHaveLength(2)
-    const [, name = ""] = /<g class="(m\d+)">/.exec(svg) ?? []
-    expect([0, 300].map((at) => ruleAt(svg, name, at))).toEqual([
-      "transform:translate(0px,18px)",
-      "transform:translate(54px,18px)",
-    ])
-    expect(svg).toContain(`.${name}{transform:translate(54px,18px);`)
+  it("shows its last frame under reduced motion", () => {
+    const svg = renderSvg(
+      ["one", "two"].map((text) => ({ canvas: frame(text), millis: 100 })),
+      "film",
+    )
+    expect(svg).toMatch(/\.v0\{visibility:hidden;.*\.v1\{visibility:visible;/s)
     expect(svg).toContain("@media(prefers-reduced-motion:reduce){[class]{animation:none}}")
   })
 })

@@ -60,7 +60,7 @@ describe.concurrent("in a terminal", () => {
     terminal.press(" ")
     await until("nothing yet")
     const { challenge } = lesson
-    terminal.press(isPuzzle(challenge) ? challenge.par : "hhh")
+    terminal.press(isPuzzle(challenge) ? challenge.par : "???")
     await until("✔ reached")
 
     terminal.press(" ")

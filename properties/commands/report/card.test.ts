@@ -211,9 +211,37 @@ describe("the written card", () => {
     expect(cardFor(scenario, scenario.script(1, 5_000_000))).toEqual(cardFor(scenario))
   })
 
-  it("gives way to the default card under other faults, which keeps the concept", () => {
-    const { faults } = scenarioWith(memory, "crash:server@500+100").script(1)
-    expect(cardFor(scenario, { faults })).toMatchObject({ concept: "Durability", question: "", answer: "" })
+  it("gives each step the time of its pin, unless the card states one", () => {
+    const timed: CardSpec = { ...written, text: (...runs) => ({ ...written.text(...runs), times: { 1: 0.35 } }) }
+    expect(cardFor(scenario).problem.lines[0]?.at).toBeCloseTo(0.9, 1)
+    expect(cardFor(scenarioWith(memory, crash, { card: timed })).problem.lines[0]?.at).toBe(0.35)
+  })
+
+  const under = (faults: string, of = scenario) =>
+    cardFor(of, { faults: scenarioWith(memory, faults).script(1).faults })
+
+  it("gives way to the default card under other faults, which keeps its concept, fix and price", () => {
+    const card = under("crash:server@500+100")
+    expect(card).toMatchObject({ concept: "Durability", hook: written.hook, question: "", answer: "" })
+    expect(card.problem.views).toMatchObject([{ bands: [{ from: 0.5 }] }])
+    expect([textOf(card, "Fix"), textOf(card, "Price")]).toEqual([
+      "2 operations succeed.",
+      "2 are answered, with parameter 1.",
+    ])
+  })
+
+  it("keeps no fix or price under faults that its fix does not survive", () => {
+    const card = under("wipe:server@500+100")
+    expect([card.hook, textOf(card, "Price")]).toEqual(["reads-see-writes is violated", undefined])
+  })
+
+  it("says that the price is the script's if its sentences do not fit the other faults", () => {
+    const text: CardSpec["text"] = (problem, ...rest) => {
+      if (problem.bands()[0]?.from !== 0.3) throw new Error("This is not the script.")
+      return written.text(problem, ...rest)
+    }
+    const card = under("crash:server@500+100", scenarioWith(memory, crash, { card: { ...written, text } }))
+    expect(textOf(card, "Price")).toBe("2 are answered, with parameter 1. (Measured in the scripted run.)")
   })
 
   it("of a scenario that needs a fault follows the user's fault, if it has the declared kind", () => {

@@ -12,11 +12,7 @@ const bin = new URL("../../../src/bin/snowglobe", import.meta.url).pathname
 const shown = "confirmed-orders-are-shown"
 const keys = {
   up: "\u001b[A",
-  right: "\u001b[C",
-  left: "\u001b[D",
-  shiftDown: "\u001b[1;2B",
   down: "\u001b[B",
-  escape: "\u001b",
   enter: "\r",
 }
 
@@ -37,14 +33,16 @@ it("a user traces an order, cuts a link on its path, and switches to a design th
   }
 
   // Filter first: on a busy machine, the entry could scroll out of view between two frames.
-  screen.press("w2/placed in ap")
+  await screen.until("Where does the time go?", 60_000)
+  await pressUntil("\t", /╭ trace/)
+  screen.press("/placed in ap")
   await screen.until("filter: placed in ap")
-  screen.press(`${keys.enter} `)
+  screen.press(`${keys.enter}++ `)
   await screen.until(() => /o\d+: placed in ap/.test(screen.text()), 60_000)
   screen.press(" ")
-  await screen.until("PAUSED")
+  await screen.until("‖")
   await pressUntil(keys.up, /▸.*: placed in/)
-  screen.press("e")
+  screen.press(keys.enter)
   await screen.until("events caused by o")
   for (const stage of ["names", "store", "orders", "events"]) {
     await pressUntil(keys.down, new RegExp(`(c|web)\\d→${stage}\\.proxy\\d`))
@@ -53,29 +51,19 @@ it("a user traces an order, cuts a link on its path, and switches to a design th
   await screen.until(() => !screen.text().includes("events caused by o"))
 
   // Cut the link from the event store to the projection.
-  screen.press("1")
-  await pressUntil(keys.left, /▸ c\d/)
-  await pressUntil(keys.up, /▸ us-east/)
-  await pressUntil(keys.right, /▸ store/)
-  screen.press(keys.shiftDown)
-  screen.press("f")
+  await pressUntil("\t", /▸● /)
+  await pressUntil(keys.down, /▸● events\.store/)
+  screen.press(`fi/events.p1${keys.enter}`)
   await screen.until("faults for events.store→events.p1")
   screen.press("u")
   await screen.until("cut events.store→events.p1")
   screen.press(" ")
-  await screen.until(`✗ ${shown}`, 60_000)
-  await screen.until("confirmation page without", 20_000)
+  await screen.until("confirmation page without", 60_000)
 
-  // Rewind to the cause, then switch the design.
-  screen.press("{{")
-  await screen.until("PAST")
   screen.press("d")
   await screen.until("page=same-session")
-  screen.press("/same-session")
-  await screen.until("▸ page=same-session")
-  screen.press(keys.enter)
-  await screen.until("page=same-session ✔", 60_000)
-  expect(screen.text()).toContain("page=other-session ✗ at")
+  screen.press(`/same-session${keys.enter}`)
+  await screen.until("(before: page=other-session ✗)", 60_000)
 
   screen.press("q")
   expect((await screen.ended).code).toBe(0)

@@ -18,7 +18,7 @@ const bin = new URL("../../../src/bin/snowglobe", import.meta.url).pathname
 const invariant = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
 const survives = "acknowledged-writes-survive"
 
-const keys = { left: "\u001b[D", enter: "\r" }
+const keys = { enter: "\r" }
 
 /** Runs until the session pauses by itself, for at most `seconds` of virtual time. */
 const passUntilStopped = (session: Session, seconds: number) => {
@@ -32,7 +32,7 @@ describe("x on the primary", () => {
       fc.property(fc.integer({ min: 1_900_000, max: 40_000_000 }), (at) => {
         const session = new Session(invariant, { lasts })
         while (session.head < at) session.pass(at - session.head)
-        expect(session.view.nodes.find(({ picture }) => picture?.isLeader)?.id).toBe("n1")
+        expect(session.view.cast[session.view.leader]?.id).toBe("n1")
         session.inject({ kind: "crash", target: "n1" })
         passUntilStopped(session, 10)
         // A client may see the loss a moment earlier, but the session pauses for the invariant that the scenario is about.
@@ -56,19 +56,15 @@ describe("the first minute", () => {
   it("leads from a running cluster to a replay token, in a real terminal", async () => {
     using screen = openPty([process.execPath, bin], { columns: 120, rows: 40 })
     await screen.until("Press x. Can a crash lose saved writes?")
-    expect(screen.text()).toMatch(/Acknowledged writes: \d+\./)
+    expect(screen.text()).toMatch(/\d+ acknowledged = /)
     screen.press("x")
     await screen.until("Asynchronous replication", 30_000)
     expect(screen.text()).toMatch(/loses \d+ of \d+ acknowledged writes/)
-    // Rewind to the cause, which the trace shows.
-    screen.press("{{{2")
-    await screen.until("PAST")
-    await screen.until("crash n1 begins")
     screen.press("d")
     await screen.until("The same input passes with it.")
     screen.press(keys.enter)
-    await screen.until("ack=quorum promote=fenced ✔", 20_000)
-    expect(screen.text()).toContain("promote=latest ✗")
+    await screen.until("Fix  Acknowledge a write once a quorum", 60_000)
+    expect(screen.text()).toMatch(/promote=fenced .*promote=latest ✗.* 0 lost/s)
     screen.press("q")
     const left = await screen.ended
     expect(left).toEqual({ code: 0, mainScreen: true, cursor: true, bracketedPaste: false, mouse: false, sane: true })

@@ -51,7 +51,7 @@ describe("the challenge", () => {
   it("counts the learner's faults and their duration, and saves the best solution", { tags: "slow" }, () => {
     const learner = learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
     while (learner.guide.scene().scene.view.at < 100_000) learner.guide.frame(100)
-    learner.press("i")
+    learner.press("c")
     learner.until(/^You 1 fault, \d+ ms$/)
     expect(learner.until("✔ reached")).toContain("Best")
     learner.press("enter")
@@ -79,16 +79,16 @@ it("a lesson resumes at the saved step, and restarts if it was finished", () => 
 })
 
 describe("the picture of a lesson", () => {
-  it("is the aligned logs at first, then the problem without its fix, and at last the whole card", {
+  it("is the board at first, then the problem without its fix, and at last the whole card", {
     tags: ["slow", "thorough"],
   }, () => {
     const lesson = named("async-replication")
     const learner = learnerOf(lesson, [80, 24])
     learner.press("space")
-    expect(learner.screen()).toMatch(/n1 leader +w12 +w13 +w14 +w15 +w16 +w17\n+ n2 follower +w12 +w13 +w14\n/)
+    expect(learner.screen()).toMatch(/17 acknowledged = 14 safe/)
     learner.press("a")
     learner.until("Not in this run")
-    learner.guide.frame(100)
+    while (learner.guide.frame(100)) learner.guide.work()
     expect(learner.screen()).toContain("The failover discards w15, w16, w17.")
     expect(learner.screen()).not.toContain("quorum")
     const last = learnerOf(lesson, [120, 40], { ...noProgress, next: "summary" })
@@ -99,9 +99,9 @@ describe("the picture of a lesson", () => {
   })
 
   it.each([
-    ["virtual-nodes", /before the change.*s1 ■+ 55 %/s],
+    ["virtual-nodes", /92 keys = [^✗]*s1 .* 50 keys/s],
     ["retry-storm", /requests per second, including retries.*normal capacity/s],
-  ])("is the scenario's ring or chart in lesson %s", { tags: "slow" }, (name, picture) => {
+  ])("is the board or the scenario's chart in lesson %s", { tags: "slow" }, (name, picture) => {
     const learner = learnerOf(named(name), [80, 24])
     learner.press("space")
     expect(learner.screen()).toMatch(picture)

@@ -7,7 +7,7 @@ import { deepEqual, memoized } from "../../../src/ui/deep-equal.ts"
 import { paintScreen } from "../../../src/ui/screen.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 import { runs, sample } from "../../support/thorough/scale.ts"
-import { finishRerun, press, scenes, startScenario, wait } from "./scenes.ts"
+import { press, scenes, startScenario, wait } from "./scenes.ts"
 
 const sizes = [
   [80, 24],
@@ -17,14 +17,13 @@ const sizes = [
 
 const keys = [
   // Favour healing, because it changes existing rows: a healed fault's description gains its duration.
-  ...["x", "x", "x", "x", "H", "H"],
-  ..."xilocsgHrbd[]{}()z123an-+".split(""),
-  ...["space", "left", "right", "home", "end", "tab", "up", "down", "enter", "escape"],
+  ..."xxxxhhczdr,.a-+",
+  ...["space", "left", "right", "tab", "tab", "tab", "up", "down", "enter", "escape"],
 ]
 
-/** Presses a key, or waits for a number of wall milliseconds. */
+/** Presses a key, or waits for a number of virtual milliseconds. */
 const perform = (controller: Controller, action: string | number): Controller =>
-  typeof action === "number" ? wait(controller, action) : finishRerun(press(controller, action))
+  typeof action === "number" ? wait(controller, action) : press(controller, action)
 
 const another = scenes["a shop of three systems"]().scene()
 
@@ -47,7 +46,7 @@ const names = [
   "ring/storm",
   "queue/storm",
   "projection/storm",
-  "geodns/flapping",
+  "row-locks/deadlock",
 ]
 
 describe("a frame painted with a warm cache", () => {
@@ -62,8 +61,7 @@ describe("a frame painted with a warm cache", () => {
           canvas.clear()
           paintScreen(canvas, perform(watched, each).scene())
           expectSame(canvas, paintCold(watched, canvas))
-          // Paint here too, because arrow keys use the most recently painted layout.
-          paintCold(perform(glanced, each), canvas)
+          perform(glanced, each)
         }
         expectSame(canvas, paintCold(glanced, canvas))
       }),

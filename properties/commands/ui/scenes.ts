@@ -2,10 +2,10 @@
 import * as Result from "effect/Result"
 import { type Input, parseFaults, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { Controller } from "../../../src/ui/controls/controller.ts"
-import { paintScreen } from "../../../src/ui/screen.ts"
+import { Controller, type ControllerOptions } from "../../../src/ui/controls/controller.ts"
+import type { PageName } from "../../../src/ui/scene.ts"
 import { Session, type SessionOptions } from "../../../src/ui/session/session.ts"
-import { Canvas } from "../../../src/ui/terminal/canvas.ts"
+import { frameOf } from "../../tools/headless.ts"
 import { shop } from "./shop.ts"
 
 const known: readonly Scenario[] = [...scenarios, shop]
@@ -14,62 +14,59 @@ const scenario = (name: string): Scenario => known.find((each) => each.name === 
 /** The session length in microseconds. It is enough for every test, and cheaper to generate than the default hour. */
 export const lasts = 180_000_000
 
-/** Opens a scenario at constant speed and starts it. */
-export const startScenario = (
+/** Opens a scenario, paused. Its clock never advances, so a card is computed within one frame. */
+export const openScenario = (
   name: string,
   options: SessionOptions = {},
-  more: Partial<ConstructorParameters<typeof Controller>[0]> = {},
+  more: Partial<ControllerOptions> = {},
 ): Controller =>
-  press(
-    new Controller({
-      session: new Session(scenario(name), { lasts, ...options }),
-      scenarios,
-      isConstantSpeed: true,
-      ...more,
-    }),
-    "space",
-  )
+  new Controller({ session: new Session(scenario(name), { lasts, ...options }), scenarios, now: () => 0, ...more })
 
-/** Opens a scenario at constant speed, and leaves it paused once its views are known. */
-export const openScenario = (name: string): Controller => press(startScenario(name, {}, { now: () => 0 }), "space")
+export const startScenario: typeof openScenario = (...all) => press(openScenario(...all), "space")
 
 /** Opens a scenario with a fixed input: its script with some fields replaced. */
 const startWithInput = (name: string, instead: Partial<Input>): Controller =>
   startScenario(name, { input: { ...scenario(name).script(1), ...instead } })
 
-export const frameOf = (controller: Controller, columns: number, rows: number): Canvas => {
-  const canvas = new Canvas(columns, rows)
-  controller.resize(columns, rows)
-  paintScreen(canvas, controller.scene())
-  return canvas
-}
+export const textOf = (controller: Controller, columns = 120, rows = 40): string =>
+  frameOf(controller, columns, rows).toString()
 
-/** Advances by `millis` of virtual time, or until a violation pauses the run. */
+/** Advances by `millis` of virtual time, or until a violation pauses the run. It does not pause at the steps of a card. */
 export const wait = (controller: Controller, millis: number): Controller => {
-  for (let passed = 0; passed < millis && controller.session.mode === "live"; passed += 10) controller.frame(10)
+  for (let passed = 0; passed < millis && controller.session.mode === "live"; passed += 10) {
+    controller.session.pass(10_000)
+    controller.frame(0)
+  }
   return controller
 }
 
+/** Presses keys, and waits after each for the rerun that it starts. */
 export const press = (controller: Controller, ...keys: readonly string[]): Controller => {
-  for (const key of keys) controller.press(key)
+  for (const key of keys) {
+    controller.press(key)
+    while (controller.session.mode === "working") controller.frame(10)
+  }
   return controller
 }
 
-/** Advances until the current replay has finished. */
-export const finishReplay = (controller: Controller): Controller => {
-  for (let frames = 0; frames < 80; frames++) controller.frame(100)
+/** Advances until nothing moves: at a step, on a card, or at the end. It throws after a minute of wall time. */
+export const settle = (controller: Controller): Controller => {
+  for (let frames = 0; controller.moving; frames++) {
+    if (frames > 600) throw new Error(`The UI does not stop:\n${textOf(controller)}`)
+    controller.frame(100)
+  }
   return controller
 }
 
-/** Advances until the card has been computed. */
-export const finishCard = (controller: Controller): Controller => {
-  while (controller.scene().cardMillis !== undefined) controller.frame(10)
+/** Presses tab until a page is shown. */
+export const turnTo = (controller: Controller, page: PageName): Controller => {
+  for (let turns = 0; turns < 4 && controller.page !== page; turns++) controller.press("tab")
   return controller
 }
 
-/** Advances until the current rerun has finished. */
-export const finishRerun = (controller: Controller): Controller => {
-  while (controller.session.mode === "working") controller.frame(10)
+/** Selects a node, as the arrow keys or a click would. */
+export const select = (controller: Controller, id: string): Controller => {
+  controller.select(id)
   return controller
 }
 
@@ -77,30 +74,20 @@ const faults = (...spelled: readonly string[]) => Result.getOrThrow(parseFaults(
 
 const lost = (): Controller => wait(press(startScenario("replication/lost-write"), "x"), 10_000)
 
-/** Runs a scenario until its violation. */
-const runToViolation = (name: string): Controller => wait(press(openScenario(name), "space"), 100_000)
-
 const shopping = (): Controller => press(wait(startScenario(shop.name), 500), "space")
 
-/** The states that every panel must be able to show. */
+/** The states that every page must be able to show. */
 export const scenes = {
-  "the opening": () => press(startScenario("replication/lost-write"), "space"),
+  "the opening": () => openScenario("replication/lost-write"),
   "just broken": lost,
-  "looking back": () => press(lost(), "space", "space", "2", "[", ",", ","),
-  "another design survived": () => press(wait(finishRerun(press(lost(), "d", "enter")), 3000), "space"),
-  "played again": () => {
-    const controller = press(lost(), "d", "enter")
-    controller.session.pass(0, 150)
-    return controller
-  },
-  "the palette": () => press(startScenario("replication/lost-write"), "f", "down", "down"),
-  "the designs": () => press(startScenario("replication/lost-write"), "d"),
-  "the scenarios": () => press(startScenario("replication/lost-write"), "p", "/", ..."replication/"),
-  "the help": () => press(startScenario("replication/lost-write"), "?", "down", "down"),
-  "a node in detail": () => press(startScenario("replication/lost-write"), "e"),
-  "a filter being typed": () => press(startScenario("replication/lost-write"), "/", ..."append"),
-  "a toast": () => press(startScenario("replication/lost-write"), "i"),
-  "a panel alone": () => press(wait(startScenario("replication/lost-write"), 500), "2", "z"),
+  "the card": () => settle(lost()),
+  "the trace": () => turnTo(lost(), "trace"),
+  "another design survived": () => settle(press(settle(lost()), "enter")),
+  "the faults": () => press(openScenario("replication/lost-write"), "f", "down", "down"),
+  "the designs": () => press(openScenario("replication/lost-write"), "d"),
+  "the commands": () => press(openScenario("replication/lost-write"), ":"),
+  "the help": () => press(openScenario("replication/lost-write"), "?"),
+  "a step in a view": () => settle(press(settle(startScenario("row-locks/deadlock")), "space")),
   "five nodes in a storm": () =>
     wait(
       startWithInput("replication/storm", {
@@ -119,21 +106,8 @@ export const scenes = {
       }),
       2000,
     ),
-  "a partition tears the picture": () => {
-    const controller = press(openScenario("replication/split-brain"), "space")
-    while (controller.session.view.activeFaults.length === 0) controller.frame(10)
-    return press(controller, "space")
-  },
-  "a ring before a shard joins": () => openScenario("ring/join-under-load"),
-  "a deadlock": () => press(wait(press(openScenario("row-locks/deadlock"), "space"), 900), "space"),
-  "money that is missing": () => finishCard(runToViolation("ring/transfer")),
-  "two active regions": () => press(runToViolation("geodns/split-brain"), "tab", "1"),
-  "the way of an order": () =>
-    press(wait(startScenario("shop/end-to-end"), 1000), "space", "/", ..."placed in", "enter", "r"),
-  "two designs side by side": () => finishReplay(finishRerun(press(lost(), "d", "enter"))),
   "a shop of three systems": shopping,
-  "the second system of a shop": () => press(shopping(), "right", "x", "3", "down"),
-  "the run before": () => wait(press(finishRerun(press(lost(), "space", "home", "]", "right", "x")), "space"), 1600),
+  "the second system of a shop": () => press(turnTo(shopping(), "invariants"), "down"),
   "a run that is over": () => wait(startWithInput("replication/failover", {}), 30_000),
   "a run in which nothing can happen any more": () =>
     wait(

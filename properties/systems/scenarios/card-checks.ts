@@ -83,7 +83,14 @@ const expectFixPasses = (scenario: Scenario, input: Input, setting: string): voi
   expect(flawed.map(({ name }) => name)).toEqual([])
 }
 
-/** Views see only the faults that `neededFaults` keeps. The violation must disappear without any one of them. */
+/** The terminal UI plays from the opening, and pauses at each step. */
+const expectStepsInOrder = ({ opening }: Scenario, { problem }: Card): void => {
+  const steps = problem.lines.flatMap(({ step, at = Number.NaN }) => (step === undefined ? [] : at))
+  const times = [(opening?.at ?? 0) / 1_000_000, ...steps]
+  expect(times, "the opening and the steps must be in the order of time").toEqual(times.toSorted((a, b) => a - b))
+}
+
+/** The card names the faults that `neededFaults` keeps. The violation must disappear without any one of them. */
 const expectFaultsAreNeeded = (rerunner: Rerunner, input: Input, invariant: string): void => {
   const { scenario } = rerunner
   const { kept, isMinimal } = finish(neededFaults(rerunner, input, invariant))
@@ -104,6 +111,7 @@ export const expectTrueCard = (rerunner: Rerunner): void => {
   expectWellFormed(card)
   expectNothingCut(card)
   expectTallyAgrees(result, card)
+  expectStepsInOrder(scenario, card)
   if (scenario.expects === "holds") return
   const violated = result.invariants
     .filter(({ part, name, verdict }) => verdict === "violated" && scenario.about.includes(inPart(part, name)))

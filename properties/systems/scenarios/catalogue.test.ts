@@ -67,7 +67,7 @@ describe.each(scenarios.map((each) => [each.name, each] as const))("%s", { tags:
     )
 
   if (opened.includes(scenario))
-    it("opens paused on a question", () => expectOpening(scenario, runToEnd.includes(scenario)))
+    it("opens paused on a question, and plays its steps", () => expectOpening(scenario, runToEnd.includes(scenario)))
 
   if (searched.includes(scenario))
     it("violates one of its invariants within 60 runs", () => {

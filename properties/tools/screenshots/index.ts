@@ -49,7 +49,7 @@ const recordTalk = (): readonly Frame[] => {
   })
   const film: Frame[] = []
   const show = (millis: number): void => {
-    const canvas = Canvas.floating(talkSize.columns, talkSize.rows + talkSize.spoken)
+    const canvas = new Canvas(talkSize.columns, talkSize.rows + talkSize.spoken)
     presenter.paint(canvas.within({ x: 0, y: 0, width: talkSize.columns, height: talkSize.rows }))
     canvas.text(1, talkSize.rows + 1, `“${beats[now]?.note}”`, "strong", talkSize.columns - 2)
     film.push({ canvas, millis })
@@ -95,7 +95,7 @@ const controllerAt = (name: string, at?: number, design: Design = {}): Controlle
 const controller = controllerAt("replication/lost-write")
 const film: Frame[] = []
 
-const screen = (of = controller, { columns, rows } = size) => frameOf(of, columns, rows, Canvas.floating(columns, rows))
+const screen = (of = controller, { columns, rows } = size) => frameOf(of, columns, rows)
 
 /** Advances the UI by `millis` of wall-clock time, and records the frames. */
 const wait = (millis: number): void => {
@@ -113,9 +113,9 @@ const press = (...keys: readonly string[]): void => {
   }
 }
 
-/** Advances a UI until its card has been computed. This takes no time in the animation. */
-const finishCard = (of: Controller): void => {
-  while (of.scene().cardMillis !== undefined) of.frame(40)
+/** Advances a UI until it stands still, at a step or on a card. This takes no time in the animation. */
+const settle = (of: Controller): void => {
+  while (of.moving) of.frame(40)
 }
 
 /** Records a still frame that lasts `millis`. */
@@ -153,18 +153,16 @@ wait(1600)
 save("1-running.svg", screen())
 press("x")
 while (controller.scene().violation === undefined) wait(frameMillis)
-hold(1200)
-finishCard(controller)
+hold(2000)
+settle(controller)
 hold(9000)
 save("2-broken.svg", screen())
-press("{", "2")
-save("3-looking-back.svg", screen())
-press("2", "E", "d")
+press("d")
 hold(1800)
 press("enter")
-wait(4400)
+while (controller.moving) wait(frameMillis)
 save("4-survived.svg", screen())
-hold(2600)
+hold(5000)
 save("first-minute.svg", film)
 
 save("talk.svg", recordTalk())
@@ -174,39 +172,29 @@ save("search.svg", recordSearch())
 const world = controllerAt("geodns/region-lost", 171_000_000)
 save("world.svg", screen(world))
 
-/** Runs a scenario until `isSeen` is true, and then waits for the card of any violation. */
-const until = (name: string, isSeen: (controller: Controller) => boolean): Controller => {
+/** Runs a scenario to a step of its card, or to the card after the last one. */
+const atStep = (name: string, step: number): Controller => {
   const watched = controllerAt(name)
-  watched.press("space")
-  while (!isSeen(watched)) watched.frame(20)
-  finishCard(watched)
+  for (let steps = 0; steps < step; steps++) {
+    watched.press("space")
+    settle(watched)
+  }
   return watched
 }
-const hasViolation = (watched: Controller): boolean => watched.scene().violation !== undefined
 
 // One screenshot for each of several other failures.
 const others = {
-  "a-partition.svg": until("replication/split-brain", ({ session }) => session.view.activeFaults.length > 0),
-  "keys-that-move.svg": until("ring/join-under-load", (watched) => screen(watched).toString().includes("moved keys")),
-  "missing-money.svg": until("ring/transfer", hasViolation),
-  "a-deadlock.svg": until("row-locks/deadlock", ({ session }) => session.at > 900_000),
-  "two-active-regions.svg": until("geodns/split-brain", hasViolation),
+  "a-partition.svg": atStep("replication/split-brain", 2),
+  "keys-that-move.svg": atStep("ring/join-under-load", 1),
+  "missing-money.svg": atStep("ring/transfer", 4),
+  "a-deadlock.svg": atStep("row-locks/deadlock", 3),
+  "two-active-regions.svg": atStep("geodns/split-brain", 4),
 }
 for (const [name, watched] of Object.entries(others)) save(name, screen(watched))
-const beside = controllerAt("replication/lost-write")
-beside.press("space")
-for (let frame = 0; frame < 40; frame++) beside.frame(40)
-beside.press("x")
-while (!hasViolation(beside)) beside.frame(40)
-for (const key of ["d", "enter"]) {
-  beside.press(key)
-  while (beside.session.mode === "working") beside.frame(40)
-}
-for (let frame = 0; frame < 200; frame++) beside.frame(40)
-save("two-designs.svg", screen(beside))
 
 // At this time, a few orders are complete and one is in progress.
 const shop = controllerAt("shop/end-to-end", 6_400_000)
+shop.page = "board"
 save("whole-shop.svg", screen(shop, { columns: 200, rows: 60 }))
 
 // Follow one order. Then stop the events to the projection, so that the confirmation page is stale.
@@ -230,22 +218,19 @@ const pressAndWait = (...keys: readonly string[]): void => {
   }
 }
 
-pressAndWait("2")
+seek("tab", /╭ trace/)
 seek("up", /▸.*: placed in ap-southeast/)
-pressAndWait("r")
+pressAndWait("v")
 save("an-order.svg", screen(walk, wide))
-pressAndWait("escape", "1")
-screen(walk, wide)
-pressAndWait("right", "up", "right", "up", "shift+down", "f")
-seek("escape", /faults for events\.store→events\.p1/)
-pressAndWait("u", "end", "space")
-while (walk.session.playing) walk.frame(40)
-while (walk.moving) walk.frame(40)
+walk.select("events.store")
+pressAndWait("escape", "escape", ..."fi/events.p1", "enter", "u", "space")
+while (walk.scene().card === undefined) {
+  if (!walk.moving) walk.press("space")
+  walk.frame(40)
+}
 save("an-order-spoiled.svg", screen(walk, wide))
-pressAndWait("tab", "d")
-seek("down", /▸ page=same-session/)
 pressAndWait("enter")
-for (let frame = 0; frame < 50; frame++) walk.frame(40)
+settle(walk)
 save("an-order-kept.svg", screen(walk, wide))
 
 // The growing site after 4 decisions, showing the fifth symptom.

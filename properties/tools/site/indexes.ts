@@ -81,7 +81,7 @@ export interface ScenarioEntry {
   readonly page: string
 }
 
-/** Extracts the picture that a page shows before its script runs: the narrow views of its problem, or else its cluster view. */
+/** Extracts the picture that a page shows before its script runs: the narrow views of its problem, or else its board. */
 const pictureIn = (page: string): string =>
   /<svg (?:class="view narrow" )?role="img".*?<\/svg>(?=<\/div>)/s
     .exec(page)?.[0]

@@ -10,7 +10,7 @@ import {
   submissionCommand,
 } from "#lessons"
 import { parseTime, withLoadFlags } from "#run"
-import { Film } from "#ui/stage"
+import { Film } from "#ui/film"
 import { formatReplay, formatVerdict, type RunExport } from "../summary.ts"
 import { escapeXml } from "../svg/cells.ts"
 import { headlineOf, renderCard } from "../views/card.ts"
@@ -19,7 +19,7 @@ import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
 import { type LayoutParts, layoutRules, renderLayout, type SiteLinks } from "./layout.ts"
 import { renderDocument } from "./shell.ts"
 
-/** The size of the cluster view before the script has measured the screen, in cells. */
+/** The size of the board before the script has measured the screen, in cells. */
 const stillGrid = { width: 100, height: 26 }
 
 const renderPage = (parts: LayoutParts, description: string, sent: EmbeddedRun, script: string): string =>
@@ -69,7 +69,7 @@ export const renderLessonPage = (
     site,
     headline: { title, subtitle: "", lead: "", answer: "" },
     lesson: `<p>${escapeXml(intro)}</p>${questions.map(renderQuestion).join("")}`,
-    picture: { cluster: renderCluster(film, { at, rate: 1 }, stillGrid) },
+    picture: { cluster: renderCluster(film, at, stillGrid) },
     command: withLoadFlags(submissionCommand(lesson, {}), load),
     more: details("Full lesson text, with answers", [...formatLesson(runner, number, lesson)].flat()),
   }
@@ -132,7 +132,7 @@ export const renderRunPage = ({ result, card, load, site, broken }: RunExport, s
     headline,
     picture: card
       ? { card: renderCard(card) }
-      : { cluster: renderCluster(film, film.frame(film.frames.count - 1), stillGrid) },
+      : { cluster: renderCluster(film, film.frame(film.frames.count - 1).at, stillGrid) },
     command: formatReplay(result, load),
     more: broken === undefined ? "" : details("Full report", broken.report),
   }

@@ -1,6 +1,6 @@
 /**
  * The markup and CSS of a page that plays a run. Its first screen has the question at the top, the picture in the middle and the
- * controls at the bottom. The attribute `data-pane` of `#screen` selects the picture: the cluster view, the diagram or the card.
+ * controls at the bottom. The attribute `data-pane` of `#screen` selects the picture: the board, the diagram or the card.
  */
 import { escapeXml } from "../svg/cells.ts"
 import type { Headline } from "../views/card.ts"
@@ -89,7 +89,7 @@ export interface LayoutParts {
   readonly site?: SiteLinks | undefined
   readonly headline: Headline
   readonly lesson?: string
-  /** The card, or else a still cluster view. The page shows it before its script runs. */
+  /** The card, or else a still board. The page shows it before its script runs. */
   readonly picture: { readonly card: string } | { readonly cluster: string }
   readonly command: string
   /** What follows the first screen. */

@@ -1,23 +1,22 @@
 /// <reference lib="dom" />
-/** The middle of a page: the cluster view, the scenario's views as they grow, and the card. Each is laid out for the room it has. */
+/** The middle of a page: the board, the scenario's views as they grow, and the card. Each is laid out for the room it has. */
 import { toSeconds, type View } from "#run"
-import type { Film, Frame } from "#ui/stage"
+import type { Film } from "#ui/film"
 import { clamp, isTimed, lastChange, viewAt } from "#ui/views"
 import { cellHeight, cellWidth } from "../svg/glyphs.ts"
 import { drawColumns, renderColumn } from "../views/view.ts"
-import { type Grid, renderCluster, renderLayers, viewBoxOf } from "./cluster.ts"
+import { type Grid, renderCluster } from "./cluster.ts"
 import { element, render } from "./dom.ts"
 import type { Pane } from "./layout.ts"
 
-/** The width of a cell of the cluster view in pixels, and the limits on its size in cells. */
+/** The width of a cell of the board in pixels, and the limits on its size in cells. */
 const cellPixels = 8
-const columns = { min: 44, max: 130 }
-const rows = { min: 18, max: 36 }
+const columns = { min: 50, max: 130 }
+const rows = { min: 21, max: 36 }
 
 export class Pictures {
   #pane = element("screen").dataset.pane as Pane
   #grid: Grid = { width: columns.min, height: rows.min }
-  #layers: readonly string[] = []
   #drawnViews: { readonly views: readonly View[]; readonly key: string } | undefined
 
   get pane(): Pane {
@@ -39,24 +38,14 @@ export class Pictures {
     }
   }
 
-  /** `selected` is the index of the node to highlight. */
-  drawCluster(film: Film, frame: Frame, selected?: number): void {
+  /** `selected` is the id of the node to highlight. */
+  drawCluster(film: Film, at: number, selected?: string): void {
     const cluster = element("cluster")
     if (cluster.clientWidth === 0) return
     const width = Math.floor(clamp(cluster.clientWidth / cellPixels, columns.min, columns.max))
     const rowPixels = (cluster.clientWidth / width) * (cellHeight / cellWidth)
-    // More rows than this would stretch the continents too far.
-    const maxRows = film.stage.isOnMap ? 0.3 * width : rows.max
-    this.#grid = { width, height: Math.floor(clamp(cluster.clientHeight / rowPixels, rows.min, maxRows)) }
-    if (cluster.firstElementChild === null) cluster.innerHTML = renderCluster(film, frame, this.#grid)
-    const svg = cluster.firstElementChild
-    svg?.setAttribute("viewBox", viewBoxOf(this.#grid))
-    const layers = renderLayers(film, frame, this.#grid, selected)
-    for (const [nth, layer] of layers.entries()) {
-      const group = svg?.children[nth]
-      if (group !== undefined && layer !== this.#layers[nth]) group.innerHTML = layer
-    }
-    this.#layers = layers
+    this.#grid = { width, height: Math.floor(clamp(cluster.clientHeight / rowPixels, rows.min, rows.max)) }
+    render("cluster", renderCluster(film, at, this.#grid, selected))
   }
 
   /** Draws views as they are at a time in microseconds. */
@@ -79,11 +68,10 @@ export class Pictures {
     if (column !== undefined) render("views", renderColumn(shown.map(soFar), column, room.width))
   }
 
-  /** Returns the index of the node at the position of a click on the cluster view, if there is one. */
-  nodeAt(film: Film, { clientX, clientY }: MouseEvent): number | undefined {
+  /** Returns the id of the node at the position of a click on the board, if there is one. */
+  nodeAt(film: Film, at: number, { clientX, clientY }: MouseEvent): string | undefined {
     const matrix = element("cluster").querySelector("svg")?.getScreenCTM()?.inverse()
     const { x, y } = new DOMPoint(clientX, clientY).matrixTransform(matrix)
-    const found = film.stage.at(this.#grid, { x: Math.floor(x / cellWidth), y: Math.floor(y / cellHeight) })
-    return found?.to === undefined ? found?.from : undefined
+    return film.nodeAt({ ...this.#grid, x: Math.floor(x / cellWidth), y: Math.floor(y / cellHeight) }, at)
   }
 }

@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
 /** Plays an animated run (`Film`). The simulation advances in slices between animation frames, so the page stays responsive. */
-import { type Film, type Frame, frameMillis } from "#ui/stage"
+import { type Film, type Frame, frameMillis } from "#ui/film"
 
 /** The events in one slice, and the milliseconds of simulation per frame: during playback, and while the user is waiting. */
 const eventsPerSlice = 500

@@ -6,7 +6,7 @@
 import * as Result from "effect/Result"
 import { cardInSteps, viewsInSteps } from "#report"
 import { applyDesign, type Card, type Input, type Scenario, type View, withFaults } from "#run"
-import { Film } from "#ui/stage"
+import { Film } from "#ui/film"
 import { isTimed } from "#ui/views"
 import { formatDesign, formatReplay, formatSeconds, formatVerdict, verdictClass } from "../summary.ts"
 import { escapeXml } from "../svg/cells.ts"
@@ -139,7 +139,7 @@ export class Viewer {
     const input =
       this.#faults === "" ? designed : Result.getOrElse(withFaults(scenario, designed, this.#faults), () => designed)
     const start = at === "end" ? from : Math.min(from, at)
-    const film = new Film(scenario, input, { from: start, about, after: this.#player.film })
+    const film = new Film(scenario, input, { from: start, about })
     const current: Current = { input, film, views: { all: [], timed: [] }, ...(!this.#isChanged && this.#original) }
     this.#player.load({ film, at, until })
     inBackground(
@@ -214,8 +214,7 @@ export class Viewer {
     this.#drawControls(film)
     this.#drawVerdict(film)
     this.#pictures.drawViews(views, isOver ? current.input.until : frame.at)
-    const selected = dialog("fault-menu").open ? film.cast.findIndex(({ id }) => id === this.#target) : undefined
-    this.#pictures.drawCluster(film, frame, selected)
+    this.#pictures.drawCluster(film, frame.at, dialog("fault-menu").open ? this.#target : undefined)
     if (this.#awaitsCard && isOver && hasCard && this.allows.opensCard) this.#openCardSoon()
   }
 
@@ -271,10 +270,8 @@ export class Viewer {
 
   /** The node that faults are injected into: the chosen one, or else the leader, or else the first server that is up. */
   get #targetNode(): string | undefined {
-    const nodes = this.#current.film.nodesAt(this.#player.frame.at)
-    const servers = nodes.filter(({ client, health }) => !client && health === "up")
-    const chosen = nodes.find(({ id }) => id === this.#target)
-    return (chosen ?? servers.find(({ picture }) => picture?.isLeader === true) ?? servers[0])?.id
+    const { cast, leader } = this.#current.film.viewAt(this.#player.frame.at)
+    return (cast.find(({ id }) => id === this.#target) ?? cast[leader])?.id
   }
 
   /** The time at which a fault is injected, in microseconds. */
@@ -370,7 +367,7 @@ export class Viewer {
     End: () => this.#seek(Number.POSITIVE_INFINITY),
     r: () => this.replay(),
     x: () => this.#inject("crash"),
-    i: () => this.#inject("isolate"),
+    c: () => this.#inject("isolate"),
   }
 
   #listen(): void {
@@ -393,9 +390,8 @@ export class Viewer {
       "open-faults": () => this.#openFaults(),
       "open-designs": () => this.#openDesigns(),
       cluster: (event) => {
-        const { film } = this.#current
-        const node = film.cast[this.#pictures.nodeAt(film, event) ?? -1]
-        if (node !== undefined) this.#openFaults(node.id)
+        const node = this.#pictures.nodeAt(this.#current.film, this.#player.frame.at, event)
+        if (node !== undefined) this.#openFaults(node)
       },
     }
     for (const [id, act] of Object.entries(clicks)) element(id).addEventListener("click", act)

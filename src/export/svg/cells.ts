@@ -4,16 +4,7 @@
  * Text is drawn in runs of one style, each stretched to its columns. Borders, bars, blocks, braille and symbols are drawn as paths,
  * because fonts render them inconsistently. Floating labels can sit between cells.
  */
-import {
-  attributesOf,
-  backgroundOf,
-  type Canvas,
-  columnsOf,
-  type Float,
-  type StyleId,
-  showsOnBlank,
-  tokenOf,
-} from "#ui/terminal"
+import { attributesOf, backgroundOf, type Canvas, columnsOf, type StyleId, showsOnBlank, tokenOf } from "#ui/terminal"
 import { cellHeight, cellWidth, shapeOf } from "./glyphs.ts"
 
 /** The layers from back to front: backgrounds, shapes, and text. */
@@ -52,7 +43,7 @@ const ground = (x: number, y: number, columns: number): string =>
 const text = (x: number, y: number, text: string): string =>
   `<text x="${x}" y="${y + baseline}" textLength="${columnsOf(text) * cellWidth}">${escapeXml(text)}</text>`
 
-/** The marks for all cells of a canvas, without its floating labels. */
+/** The marks for all cells of a canvas. */
 export const marksOf = ({ width, height, codes, styles }: Canvas): readonly Mark[] => {
   const marks: Mark[] = []
   for (let row = 0; row < height; row++) {
@@ -114,27 +105,3 @@ export const renderMarks = (
       ),
     )
     .join("")
-
-/** Renders a floating label in a group that `attributes` position. */
-export const renderFloat = ({ text: label, style, isTall }: Omit<Float, "x" | "y">, attributes: string): string => {
-  const { ink, weight, isInverse } = lookOf(style)
-  const shape = shapeOf(label)
-  const extra = isTall ? cellHeight / 2 - 2 : 1
-  const width = columnsOf(label) * cellWidth
-  const behind = isInverse
-    ? `<rect class="${tokenOf(style)}" fill="currentColor" rx="4" y="${-extra}" width="${width}" height="${cellHeight + 2 * extra}"/>`
-    : ""
-  const inside =
-    shape === undefined
-      ? `<g class="${ink}${weight}">${text(0, 0, label)}</g>`
-      : `<path class="${ink} ${shape.stroke}" d="${shape.path(0, 0, 1)}"/>`
-  return `<g ${attributes}>${behind}${inside}</g>`
-}
-
-const rounded = (value: number): number => Math.round(value * 10) / 10
-
-/** The position of a floating label, in SVG units. */
-export const positionOf = ({ x, y }: Pick<Float, "x" | "y">): readonly [x: number, y: number] => [
-  rounded(x * cellWidth),
-  rounded(y * cellHeight),
-]

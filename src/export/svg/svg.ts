@@ -1,11 +1,11 @@
 /**
  * Renders terminal canvases as one SVG file without scripts, for a README or a pull request.
  *
- * Several frames become a CSS animation: each distinct mark is drawn once, and keyframes control its visibility and motion. A
+ * Several frames become a CSS animation: each distinct mark is drawn once, and keyframes control its visibility. A
  * viewer who prefers reduced motion sees the last frame.
  */
-import { type Canvas, type Float, type Theme, themes } from "#ui/terminal"
-import { escapeXml, type Mark, marksOf, positionOf, renderFloat, renderMarks } from "./cells.ts"
+import { type Canvas, type Theme, themes } from "#ui/terminal"
+import { escapeXml, type Mark, marksOf, renderMarks } from "./cells.ts"
 import { cellHeight, cellWidth } from "./glyphs.ts"
 
 const hex = (rgb: number): string => `#${rgb.toString(16).padStart(6, "0")}`
@@ -56,10 +56,8 @@ class AnimationSheet {
     this.#duration = whole
   }
 
-  readonly startOf = (frame: number): number => this.#starts[frame] ?? this.#duration
-
   #percent(frame: number): string {
-    return `${Number(((100 * this.startOf(frame)) / this.#duration).toFixed(2))}%`
+    return `${Number(((100 * (this.#starts[frame] ?? 0)) / this.#duration).toFixed(2))}%`
   }
 
   /** The class that shows an element only in these frames. It is empty if they are all the frames. */
@@ -79,22 +77,6 @@ class AnimationSheet {
       `.${name}{visibility:${last};animation:${name} ${this.#duration}ms step-end infinite}@keyframes ${name}{${keyframes.join("")}}`,
     )
     return name
-  }
-
-  /** The attributes that move an element along a track. */
-  moving(steps: readonly Step[]): string {
-    const bends = simplify(steps, this.startOf)
-    const [first, last] = [bends[0], bends.at(-1)]
-    if (first === undefined || last === undefined) return ""
-    if (bends.every(({ x, y }) => x === first.x && y === first.y)) return `transform="translate(${first.x} ${first.y})"`
-    const name = `m${this.rules.length}`
-    const at = ({ x, y }: Step) => `transform:translate(${x}px,${y}px)`
-    const all = [{ ...first, frame: 0 }, ...bends, { ...last, frame: this.#starts.length }]
-    const keyframes = all.map((step) => `${this.#percent(step.frame)}{${at(step)}}`)
-    this.rules.push(
-      `.${name}{${at(last)};animation:${name} ${this.#duration}ms linear infinite}@keyframes ${name}{${keyframes.join("")}}`,
-    )
-    return `class="${name}"`
   }
 }
 
@@ -125,9 +107,6 @@ export const renderSvg = (frames: readonly Frame[], title: string): string => {
   const canvases = frames.map(({ canvas }) => canvas)
   const sheet = new AnimationSheet(frames)
   const cells = renderCells(canvases, sheet)
-  const floats = tracksOf(canvases).map(({ float, steps }) =>
-    shownBy(sheet.shownIn(new Set(steps.map(({ frame }) => frame))), renderFloat(float, sheet.moving(steps))),
-  )
   const [columns, rows] = [canvases[0]?.width ?? 0, canvases[0]?.height ?? 0]
   const width = 2 * padding + cellWidth * columns
   const height = barHeight + padding + cellHeight * rows
@@ -143,66 +122,7 @@ ${sheet.rules.join("\n")}${still}</style>
 ${lights}<text class="dim" x="${width / 2}" y="23" text-anchor="middle">${escapeXml(title)}</text>
 <g transform="translate(${padding} ${barHeight})">
 ${cells}
-${floats.join("\n")}
 </g>
 </svg>
 `
-}
-
-/** The position of a label in one frame, in SVG units. */
-interface Step {
-  readonly frame: number
-  readonly x: number
-  readonly y: number
-}
-
-/** The positions of one floating label in consecutive frames. */
-interface Track {
-  readonly float: Float
-  readonly steps: Step[]
-}
-
-/** The maximum distance that a label moves between two frames, in SVG units. */
-const maxDistance = 300
-
-const isAlike = (a: Float, b: Float): boolean => a.text === b.text && a.style === b.style && a.isTall === b.isTall
-
-/** Tracks floating labels across frames. The nearest identical label in the next frame is taken to be the same one. */
-const tracksOf = (canvases: readonly Pick<Canvas, "floats">[]): readonly Track[] => {
-  const tracks: Track[] = []
-  let open: readonly Track[] = []
-  for (const [frame, { floats }] of canvases.entries()) {
-    const now: Track[] = []
-    for (const float of floats) {
-      const [x, y] = positionOf(float)
-      const far = ({ steps }: Track) => Math.hypot((steps.at(-1)?.x ?? 0) - x, (steps.at(-1)?.y ?? 0) - y)
-      const [same] = open
-        .filter((track) => !now.includes(track) && isAlike(track.float, float) && far(track) < maxDistance)
-        .sort((a, b) => far(a) - far(b))
-      const track = same ?? { float, steps: [] }
-      if (same === undefined) tracks.push(track)
-      track.steps.push({ frame, x, y })
-      now.push(track)
-    }
-    open = now
-  }
-  return tracks
-}
-
-/** The maximum deviation from a straight line that is ignored, in SVG units. */
-const tolerance = 1.5
-
-/** Simplifies a track to the points between which the motion is linear (Ramer-Douglas-Peucker). */
-const simplify = (steps: readonly Step[], startOf: (frame: number) => number): readonly Step[] => {
-  const [first, last] = [steps[0], steps.at(-1)]
-  if (first === undefined || last === undefined || steps.length < 3) return steps
-  const whole = startOf(last.frame) - startOf(first.frame)
-  const offs = steps.map(({ frame, x, y }) => {
-    const share = (startOf(frame) - startOf(first.frame)) / whole
-    return Math.hypot(first.x + (last.x - first.x) * share - x, first.y + (last.y - first.y) * share - y)
-  })
-  const maxOffset = Math.max(...offs)
-  if (maxOffset < tolerance) return [first, last]
-  const bend = offs.indexOf(maxOffset)
-  return [...simplify(steps.slice(0, bend + 1), startOf).slice(0, -1), ...simplify(steps.slice(bend), startOf)]
 }

@@ -158,8 +158,6 @@ const fields: Readonly<Record<keyof SystemSpec<string, Designs, string, Rpc.Any>
   turningPoints: "optional",
   labels: "optional",
   metrics: "optional",
-  counters: "optional",
-  map: "optional",
 }
 
 /** Rejects unknown and missing fields at run time, for callers that are not type-checked. */
@@ -297,9 +295,6 @@ export const defineSystem = <
       ownLabels,
       views: spec.state ?? {},
       leads,
-      sums: Object.values(invariants).flatMap(({ sum }) => sum ?? []),
-      counters: spec.counters ?? {},
-      map: spec.map,
     }),
     board: spec.board,
     format: formatterOf(ownLabels),

@@ -14,7 +14,7 @@ import type { Labels } from "../view/labels.ts"
 import type { ComputedMetrics, MetricsByName } from "../view/metrics.ts"
 import type { StateViews } from "../view/state.ts"
 import type { Reference } from "./references.ts"
-import type { Budget, Constraint, Machine, MapModel, PictureContext } from "./system.ts"
+import type { Budget, Constraint, Machine } from "./system.ts"
 import type { Variant } from "./variant.ts"
 
 /** A number that varies between runs and shrinks towards `min`. */
@@ -255,8 +255,4 @@ export interface SystemSpec<Parameters extends string, D extends Designs, Roles 
   readonly labels?: Labels | readonly Labels[]
   /** Metrics in addition to the outcomes and latencies of calls: event streams by name, or a function that computes them. */
   readonly metrics?: MetricsByName | ComputedMetrics
-  /** Events that the headline of the terminal UI counts, by a label such as `Acknowledged writes`. Default: it names the leader. */
-  readonly counters?: Readonly<Record<string, Events<unknown>>>
-  /** A world map, which the terminal UI shows in place of the cluster view. */
-  readonly map?: (context: PictureContext) => MapModel
 }

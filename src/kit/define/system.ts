@@ -199,46 +199,6 @@ export interface PictureContext {
   readonly onlyLeaders?: boolean
 }
 
-/** A named position on the earth, in degrees. */
-interface Located {
-  readonly name: string
-  readonly latitude: number
-  readonly longitude: number
-}
-
-/** What a world map shows at one point in time. */
-export interface MapState {
-  readonly regions: readonly (Located & {
-    /** The index of the region's node, which determines its colour. */
-    readonly index: number
-    readonly up: boolean
-    /** Whether the health checks consider the region healthy. */
-    readonly trusted: boolean
-    /** Whether the region has recently rejected a request. */
-    readonly full: boolean
-  })[]
-  readonly cities: readonly (Located & {
-    /** The region of each user's latest request, or "" if there was none to send it to. */
-    readonly users: readonly { readonly region: string; readonly served: boolean }[]
-    /** Whether users are still directed to a region that is down. */
-    readonly misleads: boolean
-  })[]
-  /** The pairs of regions between which a message was recently delivered. */
-  readonly talks: readonly (readonly [from: string, to: string])[]
-}
-
-/** The view model of a world map, updated with each trace entry. */
-export interface MapModel {
-  see(entry: Entry): void
-  /** The map at a time in microseconds, which is no earlier than the latest entry. */
-  at(micros: number): MapState
-  /** The region or city of a node. */
-  placeOf(node: number): string
-  /** A one-sentence summary of the current state. */
-  headline(): string
-  copy(): MapModel
-}
-
 /** The view model of a part, updated with each trace entry. Copies serve as snapshots for drawing earlier moments. */
 export interface Picture {
   see(entry: Entry): void
@@ -246,9 +206,6 @@ export interface Picture {
   node(index: number): NodePicture | undefined
   /** The term of a node that leads, or else undefined. It is much cheaper than `node`. */
   termOf(index: number): string | undefined
-  /** A one-sentence summary of the current state. */
-  headline(): string
-  readonly map: MapModel | undefined
   copy(): Picture
 }
 

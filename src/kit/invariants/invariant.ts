@@ -25,8 +25,6 @@ import {
 export interface InvariantSpec extends Omit<Invariant, "name"> {
   /** The final check that a client runs after the faults have stopped. */
   readonly atEnd?: FinalCheckSpec
-  /** The conserved sum, which views display. */
-  readonly sum?: Events<number>
 }
 
 /** A step that led to a violation. A step without a location is omitted from the report. */

@@ -67,14 +67,13 @@ export const agreement = <Key extends string | number, Value extends string | nu
     })
   })
 
-/** Conservation: every observed sum is the same, such as the total of all accounts. Views display the sum. */
+/** Conservation: every observed sum is the same, such as the total of all accounts. */
 export const conserved = (description: string, sums: Events<number>): InvariantSpec => ({
   ...agreement(
     description,
     sums.map((value) => ({ key: "sum", value })),
     (_, value, node) => `${node} reads ${value}`,
   ),
-  sum: sums,
 })
 
 /**

@@ -42,12 +42,6 @@ export const since = (histogram: Histogram, before: Histogram): Histogram =>
 /** The number of samples. */
 export const total = (histogram: Histogram): number => histogram.reduce((sum, samples) => sum + samples, 0)
 
-/** The midpoint in milliseconds and the count of each non-empty bucket. */
-export const middles = (histogram: Histogram): readonly (readonly [millis: number, samples: number])[] =>
-  histogram.flatMap((samples, bucket) =>
-    samples === 0 ? [] : [[(lowerBound(bucket) + lowerBound(bucket + 1)) / 2, samples] as const],
-  )
-
 /** A percentile in milliseconds, as the midpoint of its bucket. It is 0 for an empty histogram. */
 export const percentile = (histogram: Histogram, percent: number): number => {
   let left = (total(histogram) * percent) / 100

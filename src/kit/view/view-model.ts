@@ -1,8 +1,8 @@
-/** The view model of a system: each node's state, the leader and any conserved sum, derived from the trace. */
+/** The view model of a system: each node's state and the leader, derived from the trace. */
 
 import type { Entry } from "#world"
 import { Kind } from "#world"
-import type { MapModel, NodePicture, Picture, PictureContext, ShownItem, ShownState } from "../define/system.ts"
+import type { NodePicture, Picture, PictureContext, ShownItem, ShownState } from "../define/system.ts"
 import { type Events, TraceCursor } from "../invariants/events.ts"
 import { isFailed } from "../rpc/wire.ts"
 import { clone } from "./clone.ts"
@@ -156,13 +156,9 @@ class StatePicture implements Picture {
   /** The label of each leader, by node. */
   readonly #leaders = new Map<number, string>()
   readonly #followers = new Set<number>()
-  readonly #counts = new Map<string, number>()
   readonly #ids = new Map<string, number>()
-  #sum: number | undefined
-  readonly map: MapModel | undefined
 
-  constructor(spec: PictureSpec, context: PictureContext, map: MapModel | undefined) {
-    this.map = map
+  constructor(spec: PictureSpec, context: PictureContext) {
     this.#spec = spec
     this.#context = context
     this.#cursor = new TraceCursor({
@@ -187,14 +183,6 @@ class StatePicture implements Picture {
         ),
       ),
       ...(spec.leads === undefined ? [] : [reader(spec.leads, (term, { node }) => this.#lead(node, term))]),
-      ...Object.entries(spec.counters).map(([label, counted]) =>
-        reader(counted, () => this.#counts.set(label, (this.#counts.get(label) ?? 0) + 1)),
-      ),
-      ...spec.sums.map((sums) =>
-        reader(sums, (sum) => {
-          this.#sum = sum
-        }),
-      ),
     ]
   }
 
@@ -228,7 +216,6 @@ class StatePicture implements Picture {
 
   see(entry: Entry): void {
     const { kind, node, value, at } = entry
-    this.map?.see(entry)
     if (kind === Kind.fact && isStateFact(value) && this.#context.onlyLeaders !== true)
       applyFact(this.#collection(node, value.name, shapes[value.of]), value, at, this.#spec.ownLabels)
     if (kind === Kind.crash || kind === Kind.stopped) {
@@ -278,27 +265,14 @@ class StatePicture implements Picture {
     return this.#leaders.get(index)
   }
 
-  headline(): string {
-    if (this.map !== undefined) return this.map.headline()
-    const counts = Object.keys(this.#spec.counters).map((label) => `${label}: ${this.#counts.get(label) ?? 0}`)
-    const led = [...this.#leaders].map(
-      ([node, term]) => `${this.#context.name(node)} leads${term === "" ? "" : `, ${term}`}`,
-    )
-    const sum = this.#sum === undefined ? [] : [`total ${this.#sum}`]
-    const text = [...(counts.length > 0 ? counts : led), ...sum].join(" · ")
-    return text === "" ? "" : `${text}.`
-  }
-
   copy(): Picture {
-    const copy = new StatePicture(this.#spec, this.#context, this.map?.copy())
+    const copy = new StatePicture(this.#spec, this.#context)
     for (const [node, held] of this.#collections)
       copy.#collections.set(node, new Map([...held].map(([name, collection]) => [name, collection.copy()])))
     for (const [node, term] of this.#leaders) copy.#leaders.set(node, term)
     for (const [nth, state] of clone(this.#streams).entries()) Object.assign(copy.#streams[nth] ?? {}, state)
     for (const [id, node] of this.#ids) copy.#ids.set(id, node)
     for (const node of this.#followers) copy.#followers.add(node)
-    for (const [label, count] of this.#counts) copy.#counts.set(label, count)
-    copy.#sum = this.#sum
     return copy
   }
 }
@@ -308,14 +282,9 @@ interface PictureSpec {
   readonly ownLabels: Labels
   readonly views: StateViews
   readonly leads: Events<string | null> | undefined
-  readonly sums: readonly Events<number>[]
-  readonly counters: Readonly<Record<string, Events<unknown>>>
-  readonly map: ((context: PictureContext) => MapModel) | undefined
 }
 
 export const pictureOf =
   (spec: PictureSpec) =>
   (context: PictureContext): Picture =>
-    context.onlyLeaders === true
-      ? new StatePicture({ ...spec, views: {}, sums: [], counters: {} }, context, undefined)
-      : new StatePicture(spec, context, spec.map?.(context))
+    new StatePicture(context.onlyLeaders === true ? { ...spec, views: {} } : spec, context)

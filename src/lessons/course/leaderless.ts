@@ -3,6 +3,12 @@ import { type Chapter, type Lesson, outcome, readMetric } from "../lesson.ts"
 
 const staleRead = outcome("reads-are-fresh", "a read returns the old value", "no read returns the old value")
 
+const staleAfterAck = outcome(
+  "reads-are-fresh",
+  "a read returns the old value",
+  "no read is stale: the old value counts only if the write was acknowledged before the read",
+)
+
 const freshReads = { text: "A read sees every write that was acknowledged before it.", invariant: "reads-are-fresh" }
 
 export const quorums: Lesson = {
@@ -36,7 +42,7 @@ export const quorums: Lesson = {
   challenge: {
     goal: "All links are fast now. c2 writes at 900 ms, and c1 reads at n1 at 950 ms. Make that read stale.",
     on: { faults: "none" },
-    reaches: [staleRead, 1],
+    reaches: [staleAfterAck, 1],
     control: { when: "with R = 2 and W = 2", parameters: { r: 2, w: 2 } },
     par: "isolate:n1@899+20",
     hints: [

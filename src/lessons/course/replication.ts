@@ -29,13 +29,13 @@ export const replicationLag: Lesson = {
   name: "replication-lag",
   title: "Replication lag: save, then reload",
   concepts: {
-    primary: "The one node that accepts writes. It sends a copy of each write to the other nodes, its followers.",
-    "replication lag": "The time from a write on the primary until a follower has applied it.",
+    primary: "The one node that accepts writes. It sends a copy of each write to the other nodes, its replicas.",
+    "replication lag": "The time from a write on the primary until a replica has applied it.",
     "stale read":
       "A read that returns an old value, although a newer write has been acknowledged (confirmed to its client).",
   },
   intro:
-    "The client c1 saves a profile on the primary n1 every 500 ms. The followers n2 and n3 get each write 40 ms later. The client c2 reads from n2 at arbitrary times, and 8 % of its reads are stale.",
+    "The client c1 saves a profile on the primary n1 every 500 ms. The replicas n2 and n3 get each write 40 ms later. The client c2 reads from n2 at arbitrary times, and 8 % of its reads are stale.",
   scenario: "replication/staleness",
   invariant: "read-your-writes",
   questions: [
@@ -50,7 +50,7 @@ export const replicationLag: Lesson = {
           text: "8 %, as for c2",
           value: 8,
           rightIf: { faults: "latency:n1->n2=40ms@1s+5s,latency:n1->n3=40ms@1s+5s" },
-          because: "if the followers lag for only 5 s of this minute",
+          because: "if the replicas lag for only 5 s of this minute",
         },
         {
           text: "all",
@@ -75,7 +75,7 @@ export const replicationLag: Lesson = {
   repairs: [
     { text: "acknowledge a write only once 2 of the 3 nodes have stored it", design: { ack: "quorum" } },
     { text: "wait for 2 copies, and read from the primary", design: { ack: "quorum", read: "confirmed" } },
-    { text: "wait for 2 copies, and always read from the same follower", design: { ack: "quorum", read: "sticky" } },
+    { text: "wait for 2 copies, and always read from the same replica", design: { ack: "quorum", read: "sticky" } },
   ],
   trials: [{ text: "n2 lags by 40 ms and n3 does not", faults: "latency:n1->n2=40ms@0" }],
   cost: readMetric("read p50", (millis) => `a typical read takes ${millis} ms`),
@@ -87,7 +87,7 @@ export const replicationLag: Lesson = {
   notes: [
     "Ask who has saved a form, and then seen the old value.",
     "40 ms of every 500 ms are 8 %, but c1 does not read at a random time.",
-    "A follower that is partitioned keeps responding, with ever older data.",
+    "A replica that is partitioned keeps responding, with ever older data.",
     "The 2 nodes that have stored a write need not include the one that is read.",
   ],
 }
@@ -96,12 +96,12 @@ export const asyncReplication: Lesson = {
   name: "async-replication",
   title: "Asynchronous replication: the primary crashes",
   concepts: {
-    "asynchronous replication": "The primary acknowledges a write at once, and copies it to the followers later.",
-    failover: "When the primary stops responding, a follower becomes the new primary.",
+    "asynchronous replication": "The primary acknowledges a write at once, and copies it to the replicas later.",
+    failover: "When the primary stops responding, a replica becomes the new primary.",
     quorum: "A set of nodes so large that any 2 such sets share a node: usually a majority, such as 2 of 3.",
   },
   intro:
-    "c1 writes to the primary n1 every 60 ms. n1 acknowledges each write once it is on its own disk, and sends it to n2 and n3 200 ms later. In a failover, the follower with the most writes takes over.",
+    "c1 writes to the primary n1 every 60 ms. n1 acknowledges each write once it is on its own disk, and sends it to n2 and n3 200 ms later. In a failover, the replica with the most writes takes over.",
   scenario: "replication/lost-write",
   faults: "crash:n1@2s+3s",
   invariant: "acknowledged-writes-survive",
@@ -127,7 +127,7 @@ export const asyncReplication: Lesson = {
           text: "6 or 7",
           value: 6.5,
           rightIf: { parameters: { lag: 400 } },
-          because: "if the followers lag by 400 ms",
+          because: "if the replicas lag by 400 ms",
         },
       ],
     },
@@ -141,7 +141,7 @@ export const asyncReplication: Lesson = {
     control: { when: "if n1 waits for a quorum", design: { ack: "quorum" } },
     par: "isolate:n1@2640+188",
     hints: [
-      "A follower cannot distinguish a crashed primary from an unreachable one.",
+      "A replica cannot distinguish a crashed primary from an unreachable one.",
       "While c1 writes, isolate n1 until the failover is over.",
     ],
   },
@@ -153,7 +153,7 @@ export const asyncReplication: Lesson = {
   ],
   trials: [
     { text: "the primary crashes and restarts", faults: "crash:n1@2s+1s" },
-    { text: "a follower is down for 4 s", faults: "crash:n3@2s+4s" },
+    { text: "a replica is down for 4 s", faults: "crash:n3@2s+4s" },
   ],
   cost: readMetric("write p50", (millis) => `a typical write takes ${Math.round(millis)} ms`),
   rule: "Asynchronous replication can lose acknowledged writes in a failover, so acknowledge once a quorum has the write, and elect by quorum.",
@@ -218,15 +218,15 @@ export const readYourWrites: Lesson = {
     control: { when: "with session tokens", design: { read: "session" } },
     par: "isolate:n2@1000+1918",
     hints: [
-      "A follower must lag for more than 2 s, and still respond to the read.",
+      "A replica must lag for more than 2 s, and still respond to the read.",
       "Isolate n2 before 1 s, and reconnect it at about 3.2 s.",
     ],
   },
   requirements: [{ text: "c1 always reads its own writes, however long the lag is.", invariant: "read-your-writes" }],
   repairs: [
-    { text: "drop the timer, and always read from one follower (sticky reads)", design: { read: "sticky" } },
+    { text: "drop the timer, and always read from one replica (sticky reads)", design: { read: "sticky" } },
     { text: "keep the timer, and acknowledge once a quorum has applied the write", design: { ack: "applied" } },
-    { text: "send a session token, and let a follower that is behind refuse", design: { read: "session" } },
+    { text: "send a session token, and let a replica that is behind refuse", design: { read: "session" } },
   ],
   trials: [{ text: "n2 is partitioned for 3 s" }],
   rule: "Replication lag has no upper bound, so read-your-writes needs a session token that names the write, and not a timer.",
@@ -238,7 +238,7 @@ export const readYourWrites: Lesson = {
     "2 s are over 100× the usual lag. Ask whether that is enough.",
     "n2 responds promptly, and nothing marks its value as old.",
     "For any longer timer, there is a longer partition.",
-    "With a token, followers still serve most reads.",
+    "With a token, replicas still serve most reads.",
   ],
 }
 
@@ -256,7 +256,7 @@ export const splitBrain: Lesson = {
     fencing: "Every message carries its sender's epoch, and nodes reject a primary of an older epoch.",
   },
   intro:
-    "n1 is the primary of epoch 1, and n2 and n3 follow it. A follower that stops getting n1's periodic heartbeats polls the other nodes. It promotes itself unless one of them responds that it is the primary, or has a better log.",
+    "n1 is the primary of epoch 1, and n2 and n3 follow it. A replica that stops getting n1's periodic heartbeats polls the other nodes. It promotes itself unless one of them responds that it is the primary, or has a better log.",
   scenario: "replication/split-brain",
   invariant: "one-primary-per-epoch",
   questions: [
@@ -299,7 +299,7 @@ export const splitBrain: Lesson = {
   requirements: [{ text: "No epoch has 2 primaries.", invariant: "one-primary-per-epoch" }, writesSurvive],
   repairs: [
     { text: "elect by quorum, and use fencing against older epochs", design: { promote: "fenced" } },
-    { text: "double the timeout after which a follower promotes itself", parameters: { election: 500 } },
+    { text: "double the timeout after which a replica promotes itself", parameters: { election: 500 } },
     { text: "make a primary step down when it loses contact with a quorum", design: { guard: "check-quorum" } },
   ],
   trials: [

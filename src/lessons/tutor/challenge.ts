@@ -142,9 +142,9 @@ export class ChallengeStep implements StepHandler {
 
   press(key: string): boolean {
     if (key === "enter" || (key === "space" && this.#isMet)) this.isOver = true
-    else if (key === "h" && this.#hintsShown < 2) this.#hintsShown++
-    else if (key === "h") this.#restart(true)
-    else if (key === "u") this.#restart(false)
+    else if (key === "?" && this.#hintsShown < 2) this.#hintsShown++
+    else if (key === "?") this.#restart(true)
+    else if (key === "u" || key === "r") this.#restart(false)
     else return key === "d"
     return true
   }
@@ -224,7 +224,7 @@ export class ChallengeStep implements StepHandler {
       this.#isMet ? hint("space", "continue") : hint("enter", "continue"),
       ...this.#faultHelp.hints.filter(({ keys }) => !(this.#isMet && keys === "space")),
       hint("u", "undo"),
-      hint("h", this.#hintsShown < 2 ? "hint" : "solution"),
+      hint("?", this.#hintsShown < 2 ? "hint" : "solution"),
     ]
   }
 }
@@ -267,11 +267,6 @@ export class PuzzleStep implements StepHandler {
     return this.#chosen === "" ? undefined : Result.getOrUndefined(gradeAttempt(runner, lesson, this.#chosen))
   }
 
-  /** The key for a hint: h, or ? if h labels a piece. */
-  get #hintKey(): string {
-    return lettersOf(this.#puzzle.pieces).includes("h") ? "?" : "h"
-  }
-
   frame(): void {}
 
   press(key: string): boolean {
@@ -279,8 +274,8 @@ export class PuzzleStep implements StepHandler {
       if (this.#isShown) this.#choose("")
       if (!this.#chosen.includes(key)) this.#choose(`${this.#chosen}${key}`)
     } else if (key === "u") this.#choose(this.#chosen.slice(0, -1))
-    else if (key === this.#hintKey && this.#hintsShown < 2) this.#hintsShown++
-    else if (key === this.#hintKey) this.#choose(this.#puzzle.par, true)
+    else if (key === "?" && this.#hintsShown < 2) this.#hintsShown++
+    else if (key === "?") this.#choose(this.#puzzle.par, true)
     else if (key === "enter" || (key === "space" && this.#attempt?.isMet === true)) this.isOver = true
     else return false
     return true
@@ -326,7 +321,7 @@ export class PuzzleStep implements StepHandler {
       this.#attempt?.isMet === true ? hint("space", "continue") : hint("enter", "continue"),
       hint(lettersOf(this.#puzzle.pieces).join(" "), "choose"),
       hint("u", "undo"),
-      hint(this.#hintKey, this.#hintsShown < 2 ? "hint" : "solution"),
+      hint("?", this.#hintsShown < 2 ? "hint" : "solution"),
     ]
   }
 }

@@ -40,12 +40,14 @@ export function* analyse(
   rerunner: Rerunner,
   input: Input,
   invariant: string,
-  spec?: CardSpec,
+  spec?: Pick<CardSpec, "prefer">,
 ): Steps<Analysis | undefined> {
   const faults = yield* neededFaults(rerunner, input, invariant)
-  const smaller = yield* rerunner.traced({ ...input, faults: faults.kept })
-  // The default card describes the run that the reader has seen, so it omits faults only if that leaves the violation as it is.
-  const given = spec === undefined ? yield* rerunner.traced(input) : smaller
+  // A card describes the run that the reader has seen. The default card omits faults if that leaves the violation as it is, but
+  // written sentences count events, so they need the whole run.
+  const given = yield* rerunner.traced(input)
+  const mayOmit = spec === undefined || faults.kept.length === input.faults.length
+  const smaller = mayOmit ? yield* rerunner.traced({ ...input, faults: faults.kept }) : undefined
   const [one, other] = [given, smaller].map((each) => each && violationOf(each, invariant)?.violation)
   const result = one?.because === other?.because && one?.at === other?.at ? smaller : given
   const violated = result && violationOf(result, invariant)

@@ -6,6 +6,7 @@ import * as Result from "effect/Result"
 import { type Design, parseDesign, spellDesign } from "#kit"
 import {
   type Card,
+  type CardLine,
   type CardSpec,
   canonicalJson,
   type Input,
@@ -14,6 +15,7 @@ import {
   type RunResult,
   resolve,
   type Scenario,
+  toSeconds,
   type View,
 } from "#run"
 import type { ViolatedInvariant } from "../analysis/happened-before.ts"
@@ -31,6 +33,8 @@ export interface CardOptions {
   readonly isStrict?: boolean
   /** Gives a violation the default card, with its sequence diagrams, even if the scenario has written one. */
   readonly isDefault?: boolean
+  /** The card of the scenario's script with the same seed, if it is known. That saves its reruns. */
+  readonly scriptCard?: Card | undefined
 }
 
 const isSame = (a: unknown, b: unknown): boolean => canonicalJson(a) === canonicalJson(b)
@@ -92,6 +96,22 @@ export const pinsOf = (view: View): readonly (number | undefined)[] => {
   }
 }
 
+/** How far into a span its step pauses, as a share of the time axis. At its start, nothing of the span is drawn yet. */
+const spanLead = 1 / 25
+
+/** The time of the run at which a view shows a step, in seconds. It is undefined unless the step is pinned on a time axis. */
+const timeOfPin = (view: View, step: number): number | undefined => {
+  if (view.kind === "sequence") return view.rows.find((row) => row.step === step)?.at
+  if (view.kind !== "chart" && view.kind !== "lanes") return undefined
+  const spans = view.kind === "lanes" ? view.lanes.flatMap((lane) => lane.spans) : []
+  const span = spans.find((each) => each.step === step)
+  const at =
+    view.kind === "chart"
+      ? view.pins.find((pin) => pin.step === step)?.at
+      : span && Math.min(span.to, span.from + spanLead * (view.to - view.from))
+  return at === undefined ? undefined : (view.origin ?? 0) + at / (view.scale ?? 1)
+}
+
 const withoutSteps = (view: View): View =>
   view.kind === "chart"
     ? { ...view, pins: [] }
@@ -103,6 +123,13 @@ const withSameScale = (views: readonly View[], others: readonly View[]): readonl
     const other = others[nth]
     return view.kind === "chart" && other?.kind === "chart" ? { ...view, max: Math.max(view.max, other.max) } : view
   })
+
+const fixLines = (label: string, fix: string, price: string, tried: readonly CardLine[], { read }: CardSpec) => [
+  { label, text: fix },
+  { label: "Price", text: price },
+  ...tried,
+  { label: "Read", text: read },
+]
 
 /** Fills in a scenario's views and sentences. It throws if they do not fit the runs. `analysis` is absent if the scenario holds. */
 function* writtenCard(
@@ -118,10 +145,12 @@ function* writtenCard(
   yield
   const right = spec.views(fixed, { isFix: true, problem, subjects }).map(withoutSteps)
   yield
-  const { answer, steps, why, fix, price } = spec.text(problem, fixed, { subjects })
+  const { answer, steps, times = {}, why, fix, price } = spec.text(problem, fixed, { subjects })
   const pins = left.flatMap(pinsOf)
   const unpinned = steps.findIndex((_, nth) => !pins.includes(nth + 1))
   if (unpinned >= 0) throw new Error(`No view of ${scenario.name} pins step ${unpinned + 1}.`)
+  const decidedAt = toSeconds(analysis?.violated.violation.at ?? problem.result.input.calmAt)
+  const timeOf = (step: number) => times[step] ?? left.flatMap((view) => timeOfPin(view, step) ?? [])[0] ?? decidedAt
   const isWorse = fixed.result.verdict === "violated"
   return {
     scenario: scenario.name,
@@ -130,13 +159,14 @@ function* writtenCard(
     // The opening may prompt for a key, which the user has pressed by now.
     question: scenario.opening?.question.replace(/^Press .\. /, "") ?? "",
     answer,
+    decidedAt,
     problem: {
       tone: analysis ? "bad" : isWorse ? "ok" : "plain",
       heading: spec.headings[0],
       setting: settingBefore(problem.result, change),
       views: withSameScale(left, right),
       lines: [
-        ...stepLines(steps),
+        ...stepLines(steps.map((text, nth) => ({ at: timeOf(nth + 1), text }))),
         { label: "Why", text: why },
         ...(analysis?.rerun ? [{ label: "Rerun", text: analysis.rerun }] : []),
       ],
@@ -146,12 +176,7 @@ function* writtenCard(
       heading: spec.headings[1],
       setting: spellDesign(change),
       views: withSameScale(right, left),
-      lines: [
-        { label: analysis ? "Fix" : "Change", text: fix },
-        { label: "Price", text: price },
-        ...triedLines(analysis?.others ?? [], analysis?.fix),
-        { label: "Read", text: spec.read },
-      ],
+      lines: fixLines(analysis ? "Fix" : "Change", fix, price, triedLines(analysis?.others ?? [], analysis?.fix), spec),
     },
   }
 }
@@ -178,6 +203,26 @@ const isScript = (scenario: Scenario, input: Input): boolean =>
   followsScript(scenario, input) &&
   isSame({ ...input, design: {}, size: {}, node: 0 }, { ...scenario.script(input.seed), design: {}, size: {}, node: 0 })
 
+/**
+ * Adds the written fix and price to a default card whose fix is that of the script. Their numbers come from this run. If the sentences do
+ * not fit it, the price is the script's, and says so.
+ */
+const withWrittenFix = (card: Card, spec: CardSpec, script: Card, { problem, fixed, subjects }: Analysis): Card => {
+  if (card.fix === undefined || fixed === undefined || card.fix.setting !== script.fix?.setting) return card
+  const [ownFix, ...tried] = card.fix.lines
+  const scriptPrice = script.fix.lines.find(({ label }) => label === "Price")?.text
+  const { fix, price } = Result.getOrElse(
+    Result.try(() => spec.text(problem, fixed, { subjects: subjects.map(({ id }) => id) })),
+    () => ({ fix: ownFix?.text ?? "", price: `${scriptPrice} (Measured in the scripted run.)` }),
+  )
+  return {
+    ...card,
+    hook: spec.hook,
+    problem: { ...card.problem, heading: spec.headings[0] },
+    fix: { ...card.fix, heading: spec.headings[1], lines: fixLines("Fix", fix, price, tried, spec) },
+  }
+}
+
 /** Analyses a violation. Its card is the written one if that applies and fits, and otherwise the default card. */
 export function* explainViolation(
   rerunner: Rerunner,
@@ -187,19 +232,24 @@ export function* explainViolation(
 ): Steps<{ readonly card: Card; readonly analysis: Analysis } | undefined> {
   const { scenario } = rerunner
   const { card, expects, about, needsFault } = scenario
-  const mayApply =
-    options.isDefault !== true && card !== undefined && expects === "violated" && about.includes(invariant)
-  const spec = mayApply && (needsFault ? followsScript(scenario, input) : isScript(scenario, input)) ? card : undefined
-  const analysis = yield* analyse(rerunner, input, invariant, spec)
+  const isExpected = options.isDefault !== true && expects === "violated" && about.includes(invariant)
+  const spec = isExpected && followsScript(scenario, input) ? card : undefined
+  const kindsOf = (faults: Input["faults"]) => faults.map(({ kind }) => kind).sort()
+  const isWritten = needsFault
+    ? isSame(kindsOf(input.faults), kindsOf(addedFaults(scenario)))
+    : isScript(scenario, input)
+  // Other faults have the same cause as those of the script if its fix passes them too.
+  const script =
+    spec && !isWritten ? (options.scriptCard ?? (yield* scriptCardInSteps(scenario, input.seed))) : undefined
+  const analysis = yield* analyse(rerunner, input, invariant, script?.fix ? { prefer: script.fix.setting } : spec)
   if (analysis === undefined) return undefined
   const { problem, fixed, fix } = analysis
-  const kindsOf = (faults: Input["faults"]) => faults.map(({ kind }) => kind).sort()
-  const hasDeclaredFaults = !needsFault || isSame(kindsOf(problem.result.input.faults), kindsOf(addedFaults(scenario)))
   const written =
-    spec && fixed && fix && hasDeclaredFaults
+    spec && isWritten && fixed && fix
       ? yield* attempt(writtenCard(spec, problem, fixed, fix, analysis), options)
       : undefined
-  return { card: written ?? defaultCard(analysis), analysis }
+  const shown = written ?? defaultCard(analysis)
+  return { card: spec && script ? withWrittenFix(shown, spec, script, analysis) : shown, analysis }
 }
 
 /** The card of a scenario's script. */
@@ -272,35 +322,31 @@ export interface KnownViews {
   readonly decidedAt: number
 }
 
-/** Whether an input has the operations and faults that a card's views assume. Its design and parameters may differ. */
-const fitsViews = (scenario: Scenario, input: Input): boolean => {
-  const script = scenario.script(input.seed)
-  const kindsOf = (faults: Input["faults"]) => faults.map(({ kind }) => kind)
-  const hasFaults = scenario.needsFault
-    ? isSame(kindsOf(input.faults), kindsOf([...script.faults, ...addedFaults(scenario)]))
-    : hasScriptedFaults(scenario, input)
-  return hasFaults && input.strategy === script.strategy && isSame(input.operations, script.operations)
-}
-
 /**
- * The scenario's views of an input with all of its faults, without a search for the cause. A run that avoids the scenario's violation is
- * drawn as the fix. The result is undefined if the scenario has no card, or if its views do not fit the run.
+ * The scenario's views of an input with the script's operations, under any design and faults, without a search for the cause. Their axes
+ * are those of the script, and a design that avoids its violation is drawn as the fix. The result is undefined if the scenario has no card,
+ * or if its views do not fit the run.
  */
 export function* viewsInSteps(scenario: Scenario, input: Input): Steps<KnownViews | undefined> {
-  const { card, expects } = scenario
-  if (card === undefined || !fitsViews(scenario, input)) return undefined
+  const { card, expects, needsFault } = scenario
+  const script = scenario.script(input.seed)
+  if (card === undefined || input.strategy !== script.strategy || !isSame(input.operations, script.operations))
+    return undefined
   const rerunner = new Rerunner(scenario)
   const result = yield* rerunner.traced(input)
   if (result === undefined) return undefined
-  const isFix = expects === "violated" && result.verdict !== "violated"
-  const flawed = (isFix ? yield* rerunner.traced({ ...input, design: {}, size: {} }) : undefined) ?? result
+  const isOwnDesign = followsScript(scenario, input)
+  const isFix = expects === "violated" && result.verdict !== "violated" && !isOwnDesign
+  const isOwn = isOwnDesign ? needsFault === true || hasScriptedFaults(scenario, input) : !isFix
+  const flawed =
+    (isOwn ? undefined : yield* rerunner.traced(needsFault ? { ...script, faults: input.faults } : script)) ?? result
   const run = yield* read(result)
   const problem = flawed === result ? run : yield* read(flawed)
   const violated = violationOf(flawed, invariantToExplain(flawed))
   const subjects = violated === undefined ? [] : subjectsOf(problem, violated).map(({ id }) => id)
   try {
     const views = card.views(run, { isFix, problem, subjects }).map(withoutSteps)
-    return { views, decidedAt: (isFix ? undefined : violated?.violation.at) ?? input.calmAt }
+    return { views, decidedAt: violationOf(result, invariantToExplain(result))?.violation.at ?? input.calmAt }
   } catch {
     return undefined
   }

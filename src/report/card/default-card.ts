@@ -223,14 +223,15 @@ const defaultViews = (
   return [sequenceOf(problem, left, actors), sequenceOf(fix, right, actors)]
 }
 
-export const stepLines = (steps: readonly string[]): readonly CardLine[] =>
-  steps.map((text, nth) => ({ label: nth === 0 ? "What" : "", step: nth + 1, text }))
+export const stepLines = (steps: readonly Pick<CardLine, "at" | "text">[]): readonly CardLine[] =>
+  steps.map((step, nth) => ({ label: nth === 0 ? "What" : "", step: nth + 1, ...step }))
 
 /** The card that needs no declaration: the checker's steps, the descriptions of the design values, and sequence diagrams. */
 export const defaultCard = (analysis: Analysis): Card => {
   const { violated, problem, fixed, fix = {}, others, rerun } = analysis
-  const { scenario, input } = problem.result
+  const { scenario, input, trace } = problem.result
   const invariant = inPart(violated.part, violated.name)
+  const concept = scenario.about.includes(invariant) ? scenario.card?.concept : undefined
   const decisive = decisiveDifferences(analysis).flatMap(({ a }) => a?.index ?? [])
   const steps = defaultSteps(analysis)
   const [left, right] = defaultViews(analysis, steps, decisive)
@@ -254,17 +255,18 @@ export const defaultCard = (analysis: Analysis): Card => {
   const why = describe({}, "otherwise")
   const card: Card = {
     scenario: scenario.name,
-    concept: scenario.card?.concept ?? invariant,
-    hook: scenario.card === undefined ? "a counterexample" : `${invariant} is violated`,
+    concept: concept ?? invariant,
+    hook: concept === undefined ? "a counterexample" : `${invariant} is violated`,
     question: "",
     answer: "",
+    decidedAt: toSeconds(violated.violation.at),
     problem: {
       tone: "bad",
       heading: "The run that fails",
       setting: spellDesign(Object.fromEntries([...flawed, ...parameters].map(({ name, value }) => [name, value]))),
       views: [left],
       lines: [
-        ...stepLines(steps.map(({ text }) => text)),
+        ...stepLines(steps.map(({ entry, text }) => ({ at: toSeconds(trace.entry(entry).at), text }))),
         ...(steps.some(({ text }) => text === because) ? [] : [{ label: "", text: because }]),
         ...(why === "" ? [] : [{ label: "Why", text: why }]),
         ...(rerun === undefined ? [] : [{ label: "Rerun", text: rerun }]),

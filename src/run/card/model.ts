@@ -98,8 +98,6 @@ export interface Ring {
   readonly points: readonly { readonly at: number; readonly owner: number }[]
   /** The arcs whose keys have changed their owner. */
   readonly moved?: readonly { readonly from: number; readonly to: number }[] | undefined
-  /** The ring until the time of that change. A run in progress shows it first. */
-  readonly earlier?: (Pick<Ring, "title" | "owners" | "points"> & { readonly until: number }) | undefined
 }
 
 /** A message, a change of state (without `to`), or the start of a fault (also without `from`). */
@@ -145,6 +143,8 @@ export interface CardLine extends Numbered {
   readonly label: string
   /** The outcome of another design that was tried. */
   readonly mark?: "passes" | "partly" | "fails" | undefined
+  /** The time of the run at which a step has happened. The terminal UI pauses there. */
+  readonly at?: number | undefined
   readonly text: string
 }
 
@@ -168,6 +168,8 @@ export interface Card {
   /** The opening question and its answer. Both are empty if the run is not the scripted one. */
   readonly question: string
   readonly answer: string
+  /** The time of the violation, or else the end of the script. */
+  readonly decidedAt: number
   readonly problem: CardSide
   /** It is missing if no correct design passes the same input, or if the time limit ended the search. */
   readonly fix?: CardSide | undefined

@@ -37,6 +37,7 @@ export type TimedOperation<R extends Rpc.Any> = CompletedOperation<R> & {
 
 /** The fields of a `RunResult` that a card reads. A result refers to its scenario and thus to its card, so this type cannot name it. */
 export interface RecordedRun {
+  readonly scenario: { readonly script: (seed: number) => Input }
   readonly input: Input
   readonly trace: Trace
   readonly metrics: readonly Metric[]
@@ -191,13 +192,15 @@ export class Recording<Result extends RecordedRun = RecordedRun> {
     return part?.parameters[name] ?? missing(`no parameter "${name}"`)
   }
 
-  /** When each fault is in force. The run that a card shows has only the faults that its violation needs. */
+  /** When each fault is in force. `label` names the faults of the script. Any other fault has its usual description. */
   bands(label: string | ((fault: Fault) => string) = describeFault): readonly Band[] {
-    const { faults, calmAt } = this.result.input
+    const { faults, calmAt, seed } = this.result.input
+    const scripted = new Set(this.result.scenario.script(seed).faults.map(({ id, at }) => `${id} ${at}`))
+    const own = typeof label === "string" ? () => label : label
     return faults.map((fault) => ({
       from: toSeconds(fault.at),
       to: toSeconds(Math.min(endOf(fault, calmAt), calmAt)),
-      label: typeof label === "string" ? label : label(fault),
+      label: (scripted.has(`${fault.id} ${fault.at}`) ? own : describeFault)(fault),
     }))
   }
 

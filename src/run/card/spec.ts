@@ -16,8 +16,13 @@ export interface ViewContext {
 interface CardText {
   /** The answer to the scenario's `opening.question`, with a figure if there is one. */
   readonly answer: string
-  /** What happened, in 1 to 3 steps of about 45 characters. A view of the left side must pin the number of each. */
+  /** What happened, in 1 to 3 steps of about 45 characters, in the order of time. A view of the left side must pin the number of each. */
   readonly steps: readonly string[]
+  /**
+   * The time of a step by its number, in seconds: `{ 1: 9.5 }`. The terminal UI pauses there. By default, it is the time of the step's
+   * pin, or for a view without a time axis, that of the violation.
+   */
+  readonly times?: Readonly<Record<number, number>>
   /** The mechanism, in 1 or 2 sentences. */
   readonly why: string
   /** What the right side does differently, and what that improves. */
@@ -29,8 +34,8 @@ interface CardText {
 /**
  * The written part of a scenario's card. Its functions are called only when a card is requested.
  *
- * The left side shows the scripted run without the faults that its violation does not need. The right side shows the same input with
- * the fix, and its run lasts at least as long. If a function throws, the default card is shown instead.
+ * The left side shows the scripted run. The right side shows the same input with the fix, and its run lasts at least as long. The
+ * terminal UI also draws the views of runs with other designs and faults. If a function throws, the default card is shown instead.
  */
 export interface CardSpec {
   /** The standard name of the concept, such as "Retry storm". */

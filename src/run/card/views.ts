@@ -236,8 +236,6 @@ export interface RingOptions {
   readonly title: string
   /** The points before a change. The arcs that had another owner then are marked as moved. */
   readonly before?: readonly RingPoint[]
-  /** The time of that change. */
-  readonly changedAt?: number
   /** The step to pin at an owner: `{ s5: 1 }`. */
   readonly steps?: Readonly<Record<string, number>>
 }
@@ -252,7 +250,7 @@ const ownerAt = (sorted: readonly RingPoint[], position: number) =>
   (sorted.find(({ at }) => at >= position) ?? sorted[0])?.owner
 
 /** A consistent-hashing ring. It computes the share of each owner from the points. */
-export const ring = ({ title, before, changedAt, steps = {} }: RingOptions, points: readonly RingPoint[]): Ring => {
+export const ring = ({ title, before, steps = {} }: RingOptions, points: readonly RingPoint[]): Ring => {
   const [now, earlier] = [clockwise(points), clockwise(before ?? [])]
   const names = [...new Set(points.map(({ owner }) => owner))].sort()
   const arcs = Map.groupBy(arcsBetween(now), ({ to }) => ownerAt(now, to))
@@ -266,10 +264,6 @@ export const ring = ({ title, before, changedAt, steps = {} }: RingOptions, poin
     })),
     points: now.map(({ at, owner }) => ({ at, owner: names.indexOf(owner) })),
     moved: before && arcsBetween([...now, ...earlier]).filter(({ to }) => ownerAt(now, to) !== ownerAt(earlier, to)),
-    earlier:
-      before && changedAt !== undefined
-        ? { ...ring({ title: "before the change" }, before), until: changedAt }
-        : undefined,
   }
 }
 

@@ -26,7 +26,7 @@ const missingSegment = defineScenario({
   opening: {
     at: 57_500_000,
     question: "primary cannot reach archive for 2 hours. What does a later restore lose?",
-    selects: "primary->archive",
+    selects: "primary",
   },
   card: cards.missingSegment,
   script: {
@@ -56,7 +56,7 @@ const overlappingDumps = defineScenario({
   expects: "violated",
   about: ["one-backup-at-a-time"],
   opening: {
-    at: 23_000_000,
+    at: 1_000_000,
     question: "A nightly backup of standby takes 25 hours. What happens to later ones?",
     selects: "standby",
   },
@@ -74,7 +74,7 @@ const untested = defineScenario({
   expects: "violated",
   about: ["losses-stay-within-the-rpo"],
   opening: {
-    at: 71_500_000,
+    at: 25_000_000,
     question: "primary loses its disk. Can an untested backup restore all its data?",
     selects: "primary",
   },

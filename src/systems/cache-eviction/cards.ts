@@ -117,6 +117,7 @@ export const lruThrashing: CardSpec = {
       "The next pass needs those keys, and misses.",
       "Each miss evicts a key that is needed soon.",
     ],
+    times: Object.fromEntries([1, 2, 3].map((step) => [step, problem.operations(Site, "scan")[step - 1]?.to ?? 0])),
     why: "In a loop, the least recently used (LRU) key is the cached key that will be needed first.",
     fix: prose`A key replaces another only if it is read more often. The cached keys stay, and ${fix.metric("hit rate of scans")} % of reads hit.`,
     price: prose`The cache counts all reads, and the ${fix.parameter("keys") - fix.parameter("room")} keys that do not fit still miss.`,

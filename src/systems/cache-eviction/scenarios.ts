@@ -50,7 +50,7 @@ const lruThrashing = defineScenario({
   topology: slowDisks,
   about: ["size-stays-within-capacity"],
   opening: {
-    at: 100_000,
+    at: 10_000,
     question: "A loop reads 110 keys, and the cache holds 100. How many reads hit?",
     selects: "cache",
   },

@@ -87,6 +87,7 @@ export const lostNode: CardSpec = {
         prose`Node 1 fails, so modulo ${before.alive.length} becomes modulo ${after.alive.length}.`,
         prose`Moved keys miss. Hits fall from ${problem.metric("hits before 10 s")} % to ${problem.metric("hits until 12 s")} %.`,
       ],
+      times: { 1: movesOf(problem).crash.at },
       why: "The node of every key depends on the number of nodes, so keys also move between healthy nodes.",
       fix: prose`Each key picks the node with the highest hash of key and node. Only node 1's keys move (${movesOf(fix).percent} %), and ${fix.metric("hits until 12 s")} % of requests hit.`,
       price: prose`A lookup computes ${before.alive.length} hashes instead of 1.`,

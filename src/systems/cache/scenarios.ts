@@ -117,7 +117,7 @@ const revokedPermission = defineScenario({
   expects: "violated",
   about: ["revocations-take-effect"],
   opening: {
-    at: 1_900_000,
+    at: 1_000_000,
     question: "A permission is revoked. How long does cache1 still serve it?",
     selects: "cache1",
   },

@@ -220,6 +220,7 @@ export const coldEdge: CardSpec = {
   },
   text: (run) => {
     const [cold, warm] = [run.metric("image from a cold edge"), run.metric("image from a warm edge")]
+    const load = imageLoad(run, 0)
     const direct = run.metric("image from an origin")
     return {
       answer: prose`No. The first takes ${cold} ms, the next ${warm} ms.`,
@@ -228,6 +229,7 @@ export const coldEdge: CardSpec = {
         prose`The user waits ${cold} ms for both round trips.`,
         prose`Without a CDN, it would take ${cold - direct} ms less.`,
       ],
+      times: { 1: (load.from + load.to) / 2, 2: load.to, 3: load.to + 0.01 },
       why: "An edge fetches a file only when a user requests it, so the first request still crosses the ocean.",
       fix: prose`The edge in Tokyo now has a copy, and responds in ${warm} ms: ${direct / warm}× faster than the origin.`,
       price: "Each edge misses once for each file, and again after every purge or expiry.",

@@ -1,5 +1,5 @@
 /** The explanation cards of the `checkout` scenarios. */
-import { appended, calls, facts, merge, responses, sentRequests, stored } from "#kit"
+import { appended, calls, exits, facts, merge, responses, sentRequests, stored } from "#kit"
 import { type CardSpec, chart, mark, prose, type Recording, sequence } from "#run"
 import { BrokerApi, Enqueued } from "#systems/queue"
 import { CustomerApi, Orders, rows, ServicesApi, ShopApi, Steps } from "./messages.ts"
@@ -85,8 +85,9 @@ export const outbox: CardSpec = {
           request.message.op === order ? mark("event", run.isLost(entry) ? "warn" : "plain", 2) : undefined,
         ),
         facts(Enqueued).map(({ op }) => (op === order ? mark("queued", "ok") : undefined)),
+        exits.map((_, { node }) => (node === "shop" ? mark("crashes", isFix ? "warn" : "bad", 3) : undefined)),
         responses(ShopApi, "order").map(({ request, isOk }) =>
-          request.id !== order ? undefined : isOk ? "accepted" : mark("timeout", "bad", 3),
+          request.id !== order ? undefined : isOk ? "accepted" : mark("timeout", "bad"),
         ),
       ),
       chart(
@@ -94,7 +95,7 @@ export const outbox: CardSpec = {
           title: "orders that are saved, but not in the queue",
           from: 0.5,
           to: 3,
-          bands: run.bands("messages are lost"),
+          bands: run.bands(({ kind }) => (kind === "loss" ? "messages are lost" : "crash")),
         },
         {
           label: isFix ? "in the outbox" : "not queued",
@@ -109,7 +110,7 @@ export const outbox: CardSpec = {
     steps: [
       "The shop commits the order to its database.",
       "The event for the queue is lost.",
-      "The shop gives up. No worker sees the order.",
+      "The shop crashes before a retry gets through.",
     ],
     why: "No transaction spans the database and the queue, and nothing records the unsent event.",
     fix: "Store the event in the same write as the order. A relay resends it until the queue has it.",

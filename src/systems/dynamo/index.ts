@@ -59,7 +59,6 @@ export const dynamo = defineSystem({
   board,
   state,
   labels: allLabels,
-  counters: { "Acknowledged writes": successes(Calls, "put", "delete"), Reads: successes(Calls, "get") },
   metrics: {
     "reads with siblings": successes(Calls, "get").map(({ response }) => Number(response.length > 1)),
     "hints sent": sentRequests(NodeRpcs, "hint").map(() => 1),

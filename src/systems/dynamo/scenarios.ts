@@ -92,7 +92,7 @@ const lastWriteWins = defineScenario({
   parameters: { nodes },
   expects: "violated",
   about: ["acknowledged-writes-survive"],
-  opening: { at: 450_000, question: "Two clients write x at the same time. Do both writes survive?" },
+  opening: { at: 450_000, question: "Two clients write x at the same time. Do both writes survive?", showsView: true },
   card: cards.lastWriteWins,
   script: { calls: [put(500, 1, 0), put(502, 2, 1), get(600, 1, 2)], calmAt: 1500, until: 10_500 },
   storm,
@@ -152,7 +152,7 @@ const randomFaults = defineScenario({
   system: dynamo,
   summary: "The leaderless store runs under random faults, with every N, R and W for which R + W > N.",
   topology: { sync: [1000, 20_000] },
-  opening: { at: 900_000, question: "A node crashes, and the network splits. Do reads stay fresh?" },
+  opening: { at: 900_000, question: "A node crashes, and the network splits. Do reads stay fresh?", showsView: true },
   script: {
     calls: [
       get(100, 2, 0),

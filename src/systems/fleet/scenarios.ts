@@ -27,7 +27,6 @@ const restart = defineScenario({
   opening: {
     at: 9_900_000,
     question: "The only server restarts for a release. What happens to requests?",
-    selects: "machine1",
   },
   script: { calls: [release(0)], calmAt: 2 * minute, until: 5 * minute },
   storm: stormOptions,
@@ -71,7 +70,7 @@ const badRelease = defineScenario({
   expects: "violated",
   about: ["bad-releases-stop-at-the-canary"],
   opening: {
-    at: 60_000_000,
+    at: 50_000_000,
     question: "machine7 is the first to run a bad release. How far does it spread?",
     selects: "machine7",
   },
@@ -94,9 +93,8 @@ const overshoot = defineScenario({
   expects: "violated",
   about: ["fleet-size-fits-the-load"],
   opening: {
-    at: 30_000_000,
+    at: 15_000_000,
     question: "One more server is needed. How many does the autoscaler start?",
-    selects: "orchestrator",
   },
   script: {
     calls: [{ at: 10 * second, client: 1, call: { _tag: "demand", percent: 29 } }],
@@ -146,7 +144,6 @@ const backlog = defineScenario({
   opening: {
     at: 9_900_000,
     question: "10,000 images are uploaded. Does the autoscaler add servers?",
-    selects: "orchestrator",
   },
   script: {
     // Use single calls, so that the uploads do not continue when the run is extended.

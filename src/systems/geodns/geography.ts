@@ -82,12 +82,3 @@ export const localName = (id: string): string => id.slice(id.lastIndexOf(".") + 
 /** Keeps the node ids that belong to regions. */
 export const regionsAmong = (ids: readonly string[]): readonly string[] =>
   ids.filter((id) => everyRegion.some(({ name }) => name === localName(id)))
-
-/** The region or city in which a node is located. */
-export const locationOf = (id: string): string => {
-  const name = localName(id)
-  const [, role = "", number = ""] = /^(\D+)(\d+)$/.exec(name) ?? []
-  if (number === "") return name
-  const index = Number(number) - 1
-  return cityAt(role === "nameserver" ? (nameServerCities[index] ?? 0) : index)
-}

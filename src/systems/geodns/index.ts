@@ -17,7 +17,6 @@ import { type DocumentKind, Site } from "./messages.ts"
 import { nameServer, provider, region } from "./nodes.ts"
 import { board } from "./view/board.ts"
 import { formatDocument, geodnsLabels } from "./view/labels.ts"
-import { GeodnsMap } from "./view/map.ts"
 import { metrics } from "./view/metrics.ts"
 
 export { earth, everyCity, everyRegion } from "./geography.ts"
@@ -85,7 +84,6 @@ export const geodns = defineSystem({
   },
   labels: geodnsLabels,
   metrics,
-  map: (context) => new GeodnsMap(context),
   turningPoints: facts(Elected, StatusChanged),
   hasWork: true,
   // A crashed node keeps its disk, so any number of nodes may be down at once if enough of them recover.

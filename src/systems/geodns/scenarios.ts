@@ -82,6 +82,7 @@ const drill = defineScenario({
   opening: {
     at: 19_000_000,
     question: "Each region is shut down in turn, us-east first. Can the others take over?",
+    showsView: true,
     selects: "us-east",
   },
   card: cards.drill,
@@ -112,7 +113,7 @@ const ignoredTtl = defineScenario({
   expects: "violated",
   about: ["users-reach-a-live-region"],
   opening: {
-    at: 99_000_000,
+    at: 5_000_000,
     question: "us-east loses power, and DNS fails over. Do all of its users move?",
     selects: "us-east",
   },
@@ -168,8 +169,9 @@ const flapping = defineScenario({
   expects: "violated",
   about: ["no-flapping"],
   opening: {
-    at: 95_500_000,
+    at: 19_000_000,
     question: "Half of the probes to us-east are lost. Is it up or down?",
+    showsView: true,
     selects: "us-east",
   },
   card: cards.flapping,

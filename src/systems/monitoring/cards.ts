@@ -1,5 +1,5 @@
 /** The explanation cards of the `monitoring` scenarios. */
-import { facts, requests, responses } from "#kit"
+import { facts, requests, responses, successes } from "#kit"
 import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, type Tone } from "#run"
 import { Alerted, alertIntervals, cpuLimit, type LogLine, lineId, Monitoring, RequestTimed } from "./collector.ts"
 import { deliveredReports, logs as logResponses, serverOf } from "./invariants.ts"
@@ -21,6 +21,9 @@ const p99Of = (run: Recording, server?: string): number => {
 
 const dashboardP99 = (run: Recording) => run.metric("p99 on the dashboard")
 
+/** When the dashboard gets its p99. */
+const queryOf = (run: Recording) => run.first(successes(Monitoring, "p99")).at
+
 /** server1 has the slow disk, and the orders of the other two pass through it. */
 const slowServers = ["server1", "server9", "server10"]
 
@@ -36,7 +39,7 @@ export const slowServer: CardSpec = {
     const fast = all.filter((server) => !slowServers.includes(server)).map((server) => p99Of(run, server))
     return [
       lanes(
-        { title: "p99 latency: 1 request in 100 takes longer", to: 0.95 },
+        { title: "p99 latency: 1 request in 100 takes longer", to: 0.95, origin: queryOf(run) - 1 },
         {
           server1: bar(p99Of(run, "server1"), ", slow disk", "plain", 1),
           server9: bar(p99Of(run, "server9"), ", waits for server1", "plain"),
@@ -55,6 +58,7 @@ export const slowServer: CardSpec = {
       prose`The other ${problem.parameter("servers") - slowServers.length} servers stay fast.`,
       prose`The mean of the ${problem.parameter("servers")} p99s is only ${dashboardP99(problem)} ms.`,
     ],
+    times: { 1: queryOf(problem) - 0.03, 2: queryOf(problem) - 0.02, 3: queryOf(problem) },
     why: "The slowest 1 % of requests are all on the slow servers. In a mean, fast servers hide them.",
     fix: prose`Add up the servers' histograms, and take the p99 of the sum. The dashboard shows ${dashboardP99(fix)} ms.`,
     price: prose`Servers must send histograms, not one number. Buckets round the result, here by ${Math.abs(dashboardP99(fix) - p99Of(fix))} ms.`,
@@ -118,7 +122,7 @@ export const clockSkew: CardSpec = {
     ]
   },
   text: (problem, fix) => {
-    const { caller, callee, lead } = firstInversion(problem)
+    const { request, caller, callee, lead } = firstInversion(problem)
     return {
       answer: prose`No: ${problem.metric("lines before their cause")} lines precede their cause.`,
       steps: [
@@ -126,6 +130,7 @@ export const clockSkew: CardSpec = {
         prose`${callee}'s later line is dated ${lead} ms earlier.`,
         "The sorted log shows the callee first.",
       ],
+      times: { 3: problem.operations(Monitoring, "order").find(({ id }) => id === request)?.to ?? 0 },
       why: "The two clocks differ by more than the call takes, so their timestamps cannot order it.",
       fix: prose`Messages carry a counter, and each line raises it. ${fix.metric("lines before their cause")} lines precede their cause.`,
       price: "Counters give no durations, and put unrelated lines in an arbitrary order.",
@@ -222,6 +227,7 @@ export const brokenTraces: CardSpec = {
       "The next server keeps those of other requests.",
       "Each trace lacks a part of its path.",
     ],
+    times: { 2: 4, 3: 5 },
     why: prose`A trace needs the spans of all ${hops.length} servers. By chance, that is 1 request in ${problem.parameter("sample") ** hops.length}.`,
     fix: prose`Derive the decision from the request id (head sampling). ${fix.metric("complete traces")} of ${fix.metric("sampled traces")} traces are complete.`,
     price: prose`Only ${fix.metric("sampled traces")} requests leave a trace instead of ${problem.metric("sampled traces")}. The choice ignores whether one is slow or fails.`,

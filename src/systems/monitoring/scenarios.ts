@@ -43,7 +43,7 @@ const clockSkew = defineScenario({
   expects: "violated",
   about: ["causes-come-first"],
   opening: {
-    at: 89_000_000,
+    at: 990_000,
     question: "Server clocks disagree. Is the collector's log in causal order?",
     selects: "collector",
   },
@@ -67,7 +67,7 @@ const noisyAlert = defineScenario({
   design: { alert: "each-sample" },
   expects: "violated",
   about: ["no-false-alerts"],
-  opening: { at: 149_000_000, question: "server1 has a brief CPU spike. Does an alert fire?", selects: "server1" },
+  opening: { at: 100_000_000, question: "server1 has a brief CPU spike. Does an alert fire?", selects: "server1" },
   // One real outage shows that a stricter rule still fires when it should.
   script: { calls: [], faults: "crash:server2@240m+10m", calmAt: 8 * 3_600_000, until: 8 * 3_600_000 + 1000 },
   storm: stormOptions,
@@ -84,9 +84,8 @@ const brokenTraces = defineScenario({
   expects: "violated",
   about: ["traces-are-complete"],
   opening: {
-    at: 119_000_000,
+    at: 900_000,
     question: "Each server samples 1 request in 10. How many traces are complete?",
-    selects: "collector",
   },
   script: { calls: [orders(500), query(120_000, "log")], calmAt: 130_000, until: 131_000 },
   storm: stormOptions,

@@ -1,5 +1,5 @@
 /** The explanation cards of the `partitioned-log` scenarios. */
-import { appended, exits, facts, faults, merge, responses, sentRequests, starts, stored } from "#kit"
+import { appended, exits, facts, faults, merge, responses, sentRequests, starts, stored, successes } from "#kit"
 import {
   type CardSpec,
   type Label,
@@ -75,9 +75,15 @@ const failoverOf = (run: Recording) => {
  *
  * @param steps The step to pin at a broker.
  * @param moment When the logs are drawn. The default is the election.
+ * @param watermark The high watermark of broker2, to draw in place of the responses.
  */
 const failoverViews =
-  (steps: Readonly<Record<string, number>>, to: number, moment?: (run: Recording) => [string, number]) =>
+  (
+    steps: Readonly<Record<string, number>>,
+    to: number,
+    moment?: (run: Recording) => [string, number],
+    watermark?: ReturnType<typeof spansOf>,
+  ) =>
   (run: Recording) => {
     const { election, appends, acknowledged, lost } = failoverOf(run)
     const [when, time] = moment?.(run) ?? ["at the election", election.at]
@@ -91,13 +97,11 @@ const failoverViews =
     const rows = brokers.map((name) => {
       const current = rolesOf(run, name).findLast(({ at }) => at <= time)?.value ?? ""
       const role = name === election.node && time === election.at ? mark("new leader", "info") : current
-      const watermark = watermarks.findLast(({ at, node }) => node === name && at <= time)?.value ?? 0
+      const end = watermarks.findLast(({ at, node }) => node === name && at <= time)?.value ?? 0
       return {
         name,
         role: typeof role === "string" ? role : { ...role, step: steps[name] },
-        entries: observed
-          .of(name, 0)
-          .map((id, offset) => cell(id, lost.includes(id) ? "bad" : "plain", offset < watermark)),
+        entries: observed.of(name, 0).map((id, offset) => cell(id, lost.includes(id) ? "bad" : "plain", offset < end)),
       }
     })
     const fates = appends.map(({ id }) => {
@@ -113,8 +117,16 @@ const failoverViews =
     return [
       offsets(`the logs ${when}`, [...rows, { name: "", role: mark("outcome", "plain", 3), entries: fates }], legend),
       lanes(
-        { title: "each broker's role, and the producer's responses", to },
-        { ...Object.fromEntries(brokers.map((name) => [name, laneOf(name)])), acks: calls },
+        {
+          title: watermark
+            ? "each broker's role, and broker2's high watermark"
+            : "each broker's role, and the producer's responses",
+          to,
+        },
+        {
+          ...Object.fromEntries(brokers.map((name) => [name, laneOf(name)])),
+          ...(watermark ? { watermark } : { acks: calls }),
+        },
       ),
     ]
   }
@@ -140,10 +152,15 @@ export const leaderAcks: CardSpec = {
   views: failoverViews({ broker1: 1, broker2: 2 }, 1.8),
   text: (problem, fix) => {
     const { leader, lost, count, outcome } = lossOf(problem)
+    const election = failoverOf(problem).election.at
     const millis = (run: Recording) => failoverOf(run).appends[1]?.millis ?? Number.NaN
     return {
       answer: `No. The failover loses ${count}.`,
       steps: [`Partitioned, broker1 acknowledges ${lost}.`, `The controller elects ${leader}.`, outcome],
+      times: {
+        1: failoverOf(problem).appends.findLast(({ outcome, to }) => outcome._tag === "ok" && to < election)?.to ?? 0,
+        2: election,
+      },
       why: "Only the entries below the leader's high watermark are on all in-sync replicas. The leader acknowledged entries above it.",
       fix: "Acknowledge an entry once all in-sync replicas have it. The producer retries the others at the new leader.",
       price: prose`An append waits for the slowest in-sync replica: ${millis(fix)} ms instead of ${millis(problem)} ms.`,
@@ -159,6 +176,7 @@ export const isrOfOne: CardSpec = {
   views: failoverViews({ broker2: 1, broker1: 2 }, 3, (run) => ["when the disk is lost", run.last(faults).at]),
   text: (problem, fix) => {
     const { leader, count } = lossOf(problem)
+    const wipe = problem.last(faults).at
     const failed = fix.operations(ProducerApi, "append").filter(({ outcome }) => outcome._tag !== "ok")
     return {
       answer: `No, ${count} are lost.`,
@@ -167,6 +185,7 @@ export const isrOfOne: CardSpec = {
         "broker1 commits alone, and loses its disk.",
         `${leader} leads again, with an empty log.`,
       ],
+      times: { 1: problem.last(exits, wipe - 0.001).at + 0.01, 2: wipe },
       why: "acks=all waits only for the in-sync replicas (ISR), here 1 disk. The followers then truncate their logs to match the leader's.",
       fix: "Reject new entries while fewer than 2 replicas are in sync. Every acknowledged entry is then on 2 disks.",
       price: prose`While both followers are down, ${failed.length} appends fail.`,
@@ -185,9 +204,11 @@ export const uncleanElection: CardSpec = {
   views: failoverViews({ broker1: 1, broker3: 2 }, 3),
   text: (problem, fix) => {
     const { leader, lost, count, outcome } = lossOf(problem)
+    const { election } = failoverOf(problem)
     return {
       answer: `Only by losing ${count}.`,
       steps: [`The brokers with ${lost} both crash.`, `${leader} is out of sync, but is elected.`, outcome],
+      times: { 1: election.at - outageOf(problem) + 0.01, 2: election.at },
       why: "Followers always match the leader. When the other brokers return, they truncate the entries that it lacks.",
       fix: "Elect only a replica that has every committed entry, and wait if none is alive.",
       price: prose`The partition has no leader for ${outageOf(fix)} s instead of ${outageOf(problem)} s.`,
@@ -200,7 +221,12 @@ export const watermarkTruncation: CardSpec = {
   concept: "Leader epochs",
   hook: "the high watermark is too old to truncate by",
   headings: ["Truncate to the high watermark", "Truncate by leader epoch"],
-  views: failoverViews({ broker1: 1, broker2: 2 }, 1.8),
+  views: (run) => {
+    const changes = facts(HighWatermark).map((fact, { node }) =>
+      isShown(fact) && node === "broker2" ? mark(`${fact.offset}`, "info") : undefined,
+    )
+    return failoverViews({ broker1: 1, broker2: 2 }, 1.8, undefined, spansOf(run.events(changes)))(run)
+  },
   text: (problem) => {
     const { leader, lost, count, outcome } = lossOf(problem)
     const { offset } = problem.first(logWrites.filter((write) => isShown(write) && write.entries.length === 0)).value
@@ -211,8 +237,12 @@ export const watermarkTruncation: CardSpec = {
         prose`${leader} truncates at offset ${offset}, and is elected.`,
         outcome,
       ],
-      why: "A follower's high watermark lags behind the leader's. After its restart, the follower deleted committed entries, but stayed in sync.",
-      fix: "Query the leader for the end of the last entry's epoch, and delete only what follows. Without a response, delete nothing.",
+      times: {
+        1: problem.first(exits.filter((_, { node }) => node === "broker1")).at + 0.01,
+        2: failoverOf(problem).election.at,
+      },
+      why: "The high watermark is the end of the entries that a broker knows to be committed. A follower's lags, so it deleted committed entries.",
+      fix: "An epoch is one leader's term. Query the leader for the end of the last entry's epoch, and delete only what follows.",
       price: "Each entry stores its epoch, and a follower needs 1 more round trip after each election.",
     }
   },
@@ -228,10 +258,13 @@ const consumptionOf = (run: Recording) => {
   return { entries, processed, skipped: entries.filter((id) => !processed.includes(id)) }
 }
 
+/** The first request of a consumer after the fault. */
+const resumptionOf = (run: Recording) => run.first(sentRequests(BrokerApi, "consume"), run.first(faults).at)
+
 /** The partition above the effects in the database, and between them the offset at which a consumer starts after the fault. */
 const consumptionViews: CardSpec["views"] = (run) => {
   const { entries, processed } = consumptionOf(run)
-  const { node, value } = run.first(sentRequests(BrokerApi, "consume"), run.first(faults).at)
+  const { node, value } = resumptionOf(run)
   const { offset } = value.request
   const times = (id: string) => processed.filter((each) => each === id).length
   const effects = entries.map((id) => cell(`${times(id)}×`, times(id) === 0 ? "bad" : "ok"))
@@ -264,6 +297,7 @@ export const earlyCommit: CardSpec = {
         prose`It crashes, and resumes at offset ${offset}.`,
         `No consumer ever processes ${names(skipped)}.`,
       ],
+      times: { 1: problem.last(facts(Committed), problem.first(faults).at).at, 2: resumptionOf(problem).at },
       why: "The committed offset is all that a restarted consumer knows. It covered entries that were not processed yet.",
       fix: "Commit the offset after the effects are durable (at-least-once delivery).",
       price: prose`A crash repeats a batch, so effects must be idempotent. Here, ${entries.length} entries cause ${processed.length} writes.`,
@@ -286,6 +320,10 @@ export const lateConsumer: CardSpec = {
         "reader1 joins, and finds no committed offset.",
         `No consumer ever processes ${names(skipped)}.`,
       ],
+      times: {
+        1: problem.last(successes(ProducerApi, "append"), resumptionOf(problem).at).at,
+        2: resumptionOf(problem).at,
+      },
       why: "Without a committed offset, the consumer starts at the high watermark, and then commits offsets beyond the older entries.",
       fix: "Start at the first entry of a partition that has no committed offset.",
       price: "A new group must process the whole retained log before it reaches new entries.",

@@ -9,7 +9,7 @@ import { PartitionStates, ProducerApi } from "./messages.ts"
 import { broker, consumer, controller, database, producer } from "./nodes.ts"
 import { allLabels } from "./view/labels.ts"
 
-/** The cluster view has room for one log and one leader, so it shows those of partition 0. */
+/** The board has room for one log and one leader, so it shows those of partition 0. */
 const isShown = ({ partition }: { readonly partition: number }) => partition === 0
 const epochs = facts(EpochBegan).filter(isShown)
 const writes = logWrites.filter(isShown)

@@ -79,7 +79,7 @@ const lateConsumer = defineScenario({
   about: ["consumed-in-order"],
   opening: {
     at: 300_000,
-    question: "The consumer starts after the producer. Does it read every entry?",
+    question: "reader1 starts after the producer. Does it read every entry?",
     selects: "reader1",
   },
   card: cards.lateConsumer,

@@ -138,6 +138,7 @@ export const rebuildLive: CardSpec = {
         "The live view keeps serving reads meanwhile.",
         "The new view catches up, and replaces it.",
       ],
+      times: { 2: (from + to) / 2 },
       why: "A view is derived from the log, so a second copy can be built at any time.",
       fix: "Rebuild in place. That needs storage for 1 copy of the view instead of 2.",
       price: prose`The view goes back to event 0. A read that must include what its client has seen waits ${rebuildOf(inPlace, true).slowest} ms.`,
@@ -366,7 +367,7 @@ export const nightlySummary: CardSpec = {
         {
           title: "age of the oldest event that the view lacks, in s",
           to,
-          pins: { 1: logOf(run)[0]?.at ?? 0, 2: firstJob - 0.2, 3: firstJob + 1.5 },
+          pins: { 1: firstJob / 2, 2: firstJob - 0.2, 3: firstJob + 1.5 },
         },
         { label: "stale", tone: "bad", level: stalenessOf(run) },
       ),

@@ -36,7 +36,7 @@ const countsTwice = defineScenario({
   opening: {
     at: 950_000,
     question: "store sends some events to the view p1 twice. Does p1 count them twice?",
-    selects: "store->p1",
+    selects: "store",
   },
   card: cards.countsTwice,
   script: {
@@ -64,7 +64,7 @@ const rebuildLive = defineScenario({
   expects: "holds",
   about: ["rebuild-equals-live", "each-event-once", "positions-never-go-back", "rebuilt-under-load"],
   opening: {
-    at: 2_100_000,
+    at: 1_900_000,
     question: "The view p1 is rebuilt from the log. Do its readers have to wait?",
     selects: "p1",
   },
@@ -128,7 +128,7 @@ const cdcToOlap = defineScenario({
   expects: "violated",
   about: ["the-sink-is-a-prefix"],
   opening: {
-    at: 900_000,
+    at: 700_000,
     question: "olap copies rows by polling for newer timestamps. Does it miss any?",
     selects: "olap",
   },
@@ -163,7 +163,7 @@ const dualWrite = defineScenario({
   expects: "violated",
   about: ["two-stores-agree"],
   opening: {
-    at: 850_000,
+    at: 250_000,
     question: "Clients write each label to store and to products. Do the two agree?",
     selects: "products",
   },
@@ -193,7 +193,7 @@ const nightlySummary = defineScenario({
   expects: "violated",
   about: ["views-are-recent"],
   opening: {
-    at: 1_500_000,
+    at: 500_000,
     question: "A batch job updates the view p1 every 3 s. How stale does it get?",
     selects: "p1",
   },

@@ -77,6 +77,7 @@ export const brokerCrash: CardSpec = {
         prose`${election.node} becomes the leader with only ${kept.length} of them.`,
         prose`No producer sends the other ${lost.length} again.`,
       ],
+      times: { 1: crash.at, 2: election.at },
       why: prose`The other brokers lag by ${problem.parameter("lag")} ms, and the leader does not wait for them. After an ack, the producer forgets the message.`,
       fix: prose`Acknowledge a message once a quorum (2 of 3 brokers) has it on disk. ${failoverOf(fix).lost.length} are lost: a producer without an ack retries.`,
       price: prose`Publishing takes ${fix.metric("publish p50")} ms instead of ${problem.metric("publish p50")} ms (p50).`,
@@ -206,6 +207,7 @@ export const competingConsumers: CardSpec = {
     return {
       answer: prose`Only ${perOrder(problem)}.`,
       steps: ["The broker puts each order into one queue.", "One service takes it, and the others miss it."],
+      times: { 1: problem.operations(ProducerApi)[0]?.to ?? 0, 2: problem.events(appended(Effects))[3]?.at ?? 0 },
       why: "The consumers of a queue compete: each message goes to one of them. That shares work among the workers of one service, but cannot inform several services.",
       fix: prose`Copy each message into one queue for each service (fan-out). Every order reaches ${perOrder(fix)} services.`,
       price: prose`The broker makes ${fix.metric("tries")} deliveries instead of ${problem.metric("tries")}, and tracks an ack for each.`,

@@ -84,7 +84,7 @@ const duplicateDelivery = defineScenario({
   opening: {
     at: 900_000,
     question: "The ack from worker w1 to broker b1 is lost. Does the job run twice?",
-    selects: "w1->b1",
+    selects: "w1",
   },
   card: cards.duplicateDelivery,
   script: {
@@ -168,6 +168,7 @@ const slowUpload = defineScenario({
   opening: {
     at: 400_000,
     question: "The user usual.c1 uploads 5 MB to a queue. Is the response there in 200 ms?",
+    showsView: true,
     selects: "usual.c1",
   },
   card: cards.slowUpload,
@@ -187,7 +188,12 @@ const directCall = defineScenario({
   parameters: { work: 30 },
   expects: "violated",
   about: ["publishing-needs-no-worker"],
-  opening: { at: 900_000, question: "The database db is down for 4 s. Are uploads still accepted?", selects: "db" },
+  opening: {
+    at: 900_000,
+    question: "The database db is down for 4 s. Are uploads still accepted?",
+    showsView: true,
+    selects: "db",
+  },
   card: cards.directCall,
   script: {
     calls: [every(200, 20, (at, nth) => publish(at, 1 + (nth % 2)), 300)],

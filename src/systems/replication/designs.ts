@@ -14,7 +14,7 @@ const withoutDurableQuorum = {
 } as const
 const withoutElections = "A node promotes itself, without votes."
 
-const staleByDesign = { ...withoutConfirmation, linearizable: "Reads from followers are allowed to be stale." } as const
+const staleByDesign = { ...withoutConfirmation, linearizable: "Reads from replicas are allowed to be stale." } as const
 
 export const designs = {
   ack: {

@@ -89,7 +89,8 @@ const readYourWrites = defineScenario({
   about: ["read-your-writes"],
   opening: {
     at: 850_000,
-    question: "The follower n2 is partitioned. Does a client still read its own write?",
+    question: "The replica n2 is partitioned. Does a client still read its own write?",
+    showsView: true,
     selects: "n2",
   },
   card: cards.readYourWrites,
@@ -116,6 +117,7 @@ const expiredLease = defineScenario({
   opening: {
     at: 1_050_000,
     question: "The primary n1 is partitioned and its clock jumps. What does a client read?",
+    showsView: true,
     selects: "n1",
   },
   card: cards.expiredLease,
@@ -145,7 +147,8 @@ const staleness = defineScenario({
   about: ["read-your-writes"],
   opening: {
     at: 1_450_000,
-    question: "The follower n2 lags by 40 ms. Does a client read what it has just written?",
+    question: "The replica n2 lags by 40 ms. Does a client read what it has just written?",
+    showsView: true,
     selects: "n2",
   },
   card: cards.staleness,
@@ -179,6 +182,7 @@ const slowReplicas = defineScenario({
   opening: {
     at: 900_000,
     question: "Writes arrive 3× faster than n2 applies them. How far does it fall behind?",
+    showsView: true,
     selects: "n2",
   },
   card: cards.backlog,
@@ -251,11 +255,11 @@ const twoOfFive = defineScenario({
 const disruptiveFollower = defineScenario({
   system: replication,
   name: "replication/disruptive-follower",
-  summary: "Pre-vote: without it, a follower that returns from a partition deposes a healthy primary.",
+  summary: "Pre-vote: without it, a replica that returns from a partition deposes a healthy primary.",
   design: { guard: "check-quorum" },
   expects: "violated",
   about: ["healthy-primary-stays"],
-  opening: { at: 450_000, question: "The follower n3 is isolated for 1 s. Does its return disturb n1?", selects: "n3" },
+  opening: { at: 450_000, question: "The replica n3 is isolated for 1 s. Does its return disturb n1?", selects: "n3" },
   card: cards.disruptiveFollower,
   script: {
     calls: [every(100, 28, (at, nth) => write(at, 1, nth % 2), 100)],
@@ -296,7 +300,7 @@ const lostUpdate = defineScenario({
   opening: {
     at: 480_000,
     question: "2 clients compare-and-set the same value at once. Does only one win?",
-    selects: "n1",
+    showsView: true,
   },
   card: cards.compareAndSet,
   script: {
@@ -315,7 +319,12 @@ const replaceNode = defineScenario({
   topology: { sync: [2000, 20_000] },
   expects: "holds",
   about: ["acknowledged-writes-survive", "majorities-overlap", "one-primary-per-epoch", "converges"],
-  opening: { at: 950_000, question: "n3 fails, n4 replaces it, and then n2 fails. Do writes continue?", selects: "n3" },
+  opening: {
+    at: 950_000,
+    question: "n3 fails, n4 replaces it, and then n2 fails. Do writes continue?",
+    showsView: true,
+    selects: "n3",
+  },
   card: cards.membership,
   script: {
     calls: [every(250, 13, (at) => write(at, 1), 300), makeLearners(200, 2, 4), makeLearners(1800, 2, 3)],
@@ -382,7 +391,7 @@ const competingChanges = defineScenario({
   topology: { sync: [2000, 20_000] },
   expects: "violated",
   about: ["acknowledged-writes-survive"],
-  opening: { at: 450_000, question: "2 primaries in a row each remove 1 node. Are writes safe?", selects: "n1" },
+  opening: { at: 450_000, question: "2 primaries in a row each remove 1 node. Are writes safe?" },
   card: cards.competingChanges,
   script: {
     calls: [write(200, 1), makeLearners(550, 2, 4), makeLearners(800, 1, 1), write(900, 1)],
@@ -422,11 +431,16 @@ const tornTail = defineScenario({
 const installSnapshot = defineScenario({
   system: replication,
   name: "replication/install-snapshot",
-  summary: "Log compaction: a follower misses entries that the primary deletes, and receives a snapshot.",
+  summary: "Log compaction: a replica misses entries that the primary deletes, and receives a snapshot.",
   parameters: { snapshot: 25 },
   expects: "holds",
   about: ["converges", "state-is-a-prefix", "recovers-the-durable-prefix"],
-  opening: { at: 400_000, question: "n3 misses entries that the others delete. Can it catch up?", selects: "n3" },
+  opening: {
+    at: 400_000,
+    question: "n3 misses entries that the others delete. Can it catch up?",
+    showsView: true,
+    selects: "n3",
+  },
   card: cards.installSnapshot,
   script: {
     calls: [
@@ -450,7 +464,11 @@ const earlyCompaction = defineScenario({
   topology: { sync: [40_000, 40_000] },
   expects: "violated",
   about: ["acknowledged-writes-survive"],
-  opening: { at: 900_000, question: "All nodes lose power while they compact. Are saved writes safe?", selects: "n1" },
+  opening: {
+    at: 900_000,
+    question: "All nodes lose power while they compact. Are saved writes safe?",
+    showsView: true,
+  },
   card: cards.earlyCompaction,
   script: {
     calls: [every(100, 5, (at, nth) => write(at, 1, nth % 2), 500), read(2900, 2, 0)],
@@ -469,7 +487,12 @@ const retryAfterSnapshot = defineScenario({
   parameters: { snapshot: 3 },
   expects: "violated",
   about: ["writes-apply-once"],
-  opening: { at: 250_000, question: "c1 retries a write that is in a snapshot. Is it applied twice?", selects: "c1" },
+  opening: {
+    at: 250_000,
+    question: "c1 retries a write that is in a snapshot. Is it applied twice?",
+    showsView: true,
+    selects: "c1",
+  },
   card: cards.retryAfterSnapshot,
   script: {
     calls: [write(300, 1), write(400, 2), read(900, 2, 0)],

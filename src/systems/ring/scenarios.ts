@@ -157,7 +157,12 @@ const staleCopy = defineScenario({
   parameters: { shards: 2, spare: 1, keys: 24, pace: 60, clients: 4 },
   expects: "violated",
   about: ["acknowledged-writes-are-read"],
-  opening: { at: 950_000, question: "A key changes while it is copied to s3. Which value stays?", selects: "s3" },
+  opening: {
+    at: 950_000,
+    question: "A key changes while it is copied to s3. Which value stays?",
+    showsView: true,
+    selects: "s3",
+  },
   card: cards.staleCopy,
   script: {
     calls: [
@@ -185,7 +190,12 @@ const cachedDirectory = defineScenario({
   parameters: { shards: 3, spare: 1, keys: 24, clients: 4 },
   expects: "violated",
   about: ["acknowledged-writes-are-read"],
-  opening: { at: 1_150_000, question: "Keys move to s4. Do routers with a cached map find them?", selects: "s4" },
+  opening: {
+    at: 1_150_000,
+    question: "Keys move to s4. Do routers with a cached map find them?",
+    showsView: true,
+    selects: "s4",
+  },
   card: cards.cachedDirectory,
   script: {
     calls: [
@@ -212,7 +222,12 @@ const transfer = defineScenario({
   parameters: { shards: 3, spare: 1, people: 6, clients: 3 },
   expects: "violated",
   about: ["transfers-keep-the-total"],
-  opening: { at: 600_000, question: "Clients pay into an account on s1. Is any money lost?", selects: "s1" },
+  opening: {
+    at: 500_000,
+    question: "Clients pay into an account on s1. Is any money lost?",
+    showsView: true,
+    selects: "s1",
+  },
   card: cards.transfer,
   script: {
     // All users pay the first one, whose account has a balance limit. The limit is not checked before the debit.
@@ -255,6 +270,7 @@ const migration = defineScenario({
   opening: {
     at: 1_050_000,
     question: "s3 is down during a schema migration. Can its rows be read?",
+    showsView: true,
     selects: "s3",
   },
   card: cards.migration,
@@ -310,7 +326,12 @@ const hotKey = defineScenario({
   parameters: { shards: 10, spare: 1, keys: 200, clients: 5 },
   expects: "violated",
   about: ["load-is-within-capacity"],
-  opening: { at: 250_000, question: "One key on s4 gets 15 % of all requests. Can s4 keep up?", selects: "s4" },
+  opening: {
+    at: 250_000,
+    question: "One key on s4 gets 15 % of all requests. Can s4 keep up?",
+    showsView: true,
+    selects: "s4",
+  },
   card: cards.hotKey,
   script: {
     calls: [
@@ -345,7 +366,12 @@ const hotShard = defineScenario({
   parameters: { shards: 4, spare: 1, keys: ids, clients: 8 },
   expects: "holds",
   about: ["load-is-within-capacity"],
-  opening: { at: 150_000, question: "New users get the next ids. Does any shard besides s4 get them?", selects: "s4" },
+  opening: {
+    at: 150_000,
+    question: "New users get the next ids. Does any shard besides s4 get them?",
+    showsView: true,
+    selects: "s4",
+  },
   card: cards.hotShard,
   script: {
     calls: [every(1, 240, (at, nth) => put(at, 1 + (nth % 8), taken + (nth % (ids - taken))), 200)],
@@ -372,6 +398,7 @@ const celebrity = defineScenario({
   opening: {
     at: 1_000_000,
     question: "s2 is down while a celebrity posts. Do all followers get the post?",
+    showsView: true,
     selects: "s2",
   },
   card: cards.celebrity,
@@ -403,6 +430,7 @@ const celebrityList = defineScenario({
   opening: {
     at: 1_150_000,
     question: "One router moves a celebrity key to s5. Do the others follow?",
+    showsView: true,
     selects: "s5",
   },
   card: cards.celebrityList,
@@ -434,7 +462,12 @@ const scatterGather = defineScenario({
   parameters: { shards: 4, spare: 1, keys: 40, clients: 3 },
   expects: "violated",
   about: ["partial-results-are-flagged"],
-  opening: { at: 1_900_000, question: "s3 stops responding. Does a scan report the missing keys?", selects: "s3" },
+  opening: {
+    at: 1_900_000,
+    question: "s3 stops responding. Does a scan report the missing keys?",
+    showsView: true,
+    selects: "s3",
+  },
   card: cards.scatterGather,
   script: {
     calls: [every(20, 60, (at, nth) => put(at, 1, nth), 100), every(50, 50, (at) => scan(at, 2), 400)],
@@ -458,7 +491,12 @@ const offlineReshard = defineScenario({
   parameters: { shards: 2, spare: 1, keys: 96, pace: 100, clients: 4 },
   expects: "violated",
   about: ["keys-stay-readable"],
-  opening: { at: 1_400_000, question: "Keys move to the new shard s3. Can they be read meanwhile?", selects: "s3" },
+  opening: {
+    at: 1_400_000,
+    question: "Keys move to the new shard s3. Can they be read meanwhile?",
+    showsView: true,
+    selects: "s3",
+  },
   card: cards.offlineReshard,
   script: {
     calls: [
@@ -486,7 +524,12 @@ const readSkew = defineScenario({
   topology: { sync: [4000, 12_000] },
   expects: "violated",
   about: ["every-audit-finds-the-total"],
-  opening: { at: 500_000, question: "6 accounts hold 600. What total does c4 find during transfers?", selects: "c4" },
+  opening: {
+    at: 500_000,
+    question: "6 accounts hold 600. What total does c4 find during transfers?",
+    showsView: true,
+    selects: "c4",
+  },
   card: cards.readSkew,
   script: {
     calls: [

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { defineSystem, facts, waitsFor } from "#kit"
 import { counterexamples } from "./counterexamples.ts"
 import { invariants } from "./invariants.ts"
-import { Aborted, application, Blocked, Calls, Counted, Granted, Recovered, store } from "./row-locks.ts"
+import { Aborted, application, Blocked, Calls, Granted, Recovered, store } from "./row-locks.ts"
 import { messageLabels, metrics } from "./view.ts"
 
 export const rowLocks = defineSystem({
@@ -57,7 +57,6 @@ export const rowLocks = defineSystem({
   arbitraries: { act: () => fc.record({ users: fc.integer({ min: 1, max: 6 }) }) },
   invariants,
   leads: facts(Recovered).map(() => ""),
-  counters: { "Actions counted": facts(Counted) },
   state: {
     locks: waitsFor(
       facts(Blocked).map(({ id, row, holder }) => ({ [id]: { for: row, holder } })),

@@ -79,10 +79,14 @@ export const schemaMigration = defineSystem({
   weights: { price: 5, quote: 3, bill: 2 },
   invariants,
   leads: facts(Recovered).map(() => ""),
-  counters: { "Migration steps done": facts(StepDone) },
   state: {
     "rows filled": itemSet(
-      writes.map(({ order, row }) => ({ [order]: row.cents === null ? null : columnsAgree(row) ? "here" : "wrong" })),
+      // The old column stops being written and is then dropped, so only the price that a client wrote shows that a row is wrong.
+      writes.map(({ order, row, price }) => {
+        if (row.cents === null) return { [order]: null }
+        if (price !== undefined) return { [order]: row.cents === 100 * price ? "here" : "wrong" }
+        return columnsAgree(row) ? { [order]: "here" } : undefined
+      }),
     ),
   },
   labels: messageLabels,

@@ -19,7 +19,7 @@ const backfillBehindTheCursor = defineScenario({
   expects: "violated",
   about: ["old-and-new-shape-agree"],
   opening: {
-    at: 20_400_000,
+    at: 3_000_000,
     question: "Rows of store change during a backfill. Is the new column correct?",
     selects: "store",
   },

@@ -60,7 +60,7 @@ const leakedConnections = defineScenario({
   opening: {
     at: 1_900_000,
     question: "Responses from db to server are lost. Does server get its connections back?",
-    selects: "db->server",
+    selects: "db",
   },
   card: cards.leakedConnections,
   script: {
@@ -124,7 +124,7 @@ const liveAnalytics = defineScenario({
   parameters: { load: 80, analytics: 80 },
   expects: "violated",
   about: ["recovers-after-faults"],
-  opening: { at: 900_000, question: "Live analytics raise db's load to 144 %. Do customers notice?", selects: "db" },
+  opening: { at: 100_000, question: "Live analytics raise db's load to 144 %. Do customers notice?", selects: "db" },
   card: cards.liveAnalytics,
   script: { calls: [pages(16)], calmAt: 8000, until: 32_000 },
   storm: stormOptions,

@@ -1,67 +1,60 @@
-/** The interface through which key bindings, the mouse and detail pages use the controller. */
+/** The interface through which key bindings, menus and fault actions use the controller. */
+import type { Design } from "#kit"
+import type { Input, NodeInfo, Scenario } from "#run"
 import type { FaultKind } from "#world"
-import type { PanelName } from "../scene.ts"
-import type { Session } from "../session/session.ts"
-import type { NodeView } from "../session/view.ts"
-import type { Direction } from "../stage/geometry.ts"
-import type { Menu } from "./menus.ts"
-import type { Selection } from "./selection.ts"
-import type { TraceList, TracePanelState } from "./trace-list.ts"
+import type { FaultRequest, Session } from "../session/session.ts"
+import type { Narrator } from "./narrator.ts"
+import type { Overlays } from "./overlays.ts"
+import type { TraceList } from "./trace-list.ts"
+
+/** An earlier session: its replay token and a summary of its result. */
+export interface RecentSession {
+  readonly token: string
+  /** A summary of the result. The file of recent sessions stores it under this name. */
+  readonly words: string
+}
 
 export interface Commands {
+  readonly options: { readonly scenarios: readonly Scenario[]; readonly recent?: readonly RecentSession[] }
   readonly session: Session
-  readonly selection: Selection
-  readonly tracePanel: TracePanelState
+  readonly narrator: Narrator
+  readonly overlays: Overlays
+  /** The selected node, and its index. */
+  readonly node: NodeInfo
+  readonly selected: number
   readonly faultActions: {
-    readonly node: NodeView | undefined
-    toggleOnNode(kind: FaultKind): void
-    toggleOnLinks(kind: FaultKind): void
-    intercept(): void
+    toggle(kind: FaultKind): void
+    inject(request: FaultRequest): void
+    heal(ids: readonly string[]): void
     healAll(): void
+    intercept(from: string, to: string): void
+    decide(delivery: FaultRequest | undefined): void
   }
 
   // Time
-  /** Whether the session is still at its initial pause. */
-  readonly isOpening: boolean
   toggle(): void
-  live(): void
-  reverse(): void
-  replay(): void
-  step(entries: number): void
-  /** Moves by a duration in microseconds, the unit of all times here. */
-  shift(micros: number): void
-  seek(at: number): void
-  scrub(direction: 1 | -1): void
   jump(direction: 1 | -1): void
-  changeSpeed(direction: 1 | -1): void
-  toggleConstantSpeed(): void
-  forgetPreviousRun(): void
+  changeSpeed(factor: number): void
+  restart(): void
+  runToEnd(): void
 
-  // Navigation
+  // Changing the run
+  change(act: (session: Session) => void): void
+  redesign(change: Design): void
+  open(scenario: Scenario, input?: Input): void
+
+  // Looking
   list(): TraceList
-  /** Opens a panel, or closes it if it is open. */
-  togglePanel(panel: PanelName): void
-  zoom(): void
+  turnPage(): void
   move(rows: number): void
-  /** Selects the next node in a direction in the cluster view, or the link to that node. */
-  selectNeighbour(direction: Direction, what: "node" | "link"): void
-  editFilter(): void
-  toggleAllEntries(): void
-  nextMatch(direction: 1 | -1): void
+  showCard(): void
+  showSource(): void
+  notify(text: string): void
   changeTheme(): void
   changeMouse(): void
 
-  // Session
-  open(what: Menu | "help"): void
-  explain(): void
-  showMetrics(): void
-  showCard(): void
-  escape(): void
+  // Leaving
   copyReplayCommand(): void
   search(): void
-  quit(keep?: boolean): void
-  /** Shows a toast. */
-  showToast(text: string, tone?: "ok" | "warn" | "bad"): void
-  /** Shows a newly violated invariant, if there is one. */
-  showNewViolation(): void
+  quit(): void
 }

@@ -1,42 +1,89 @@
 /**
- * The contents of the fault, delivery, design and scenario menus. They are generated from the same tables as the rest of the product,
- * so new faults, designs and scenarios appear automatically.
+ * The menus of faults, links, designs, scenarios and commands. They are generated from the same tables as the rest of the product, so new
+ * faults, designs and scenarios appear automatically.
  */
-import { type Design, isCorrect, spellDesign } from "#kit"
-import {
-  decodeToken,
-  formatDuration,
-  formatFaultTarget,
-  type Input,
-  inPart,
-  nameOfFault,
-  type Scenario,
-  targetsOf,
-} from "#run"
+import * as Result from "effect/Result"
+import { type Design, isCorrect, spellDesign, violatedBy } from "#kit"
+import { decodeToken, formatDuration, formatFaultTarget, inPart, nameOfFault, type Scenario, targetsOf } from "#run"
 import { type FaultKind, faultKinds, faultShape, type TargetKind, type Unit } from "#world"
-import type { MenuItem } from "../scene.ts"
-import { type DesignRun, differingChoices } from "../session/earlier-runs.ts"
+import { invariantPage } from "../pages/invariant.ts"
+import { metricsPage } from "../pages/metrics.ts"
+import { type DesignRun, differingChoices } from "../session/design-runs.ts"
 import type { FaultRequest, Session } from "../session/session.ts"
+import type { Commands } from "./commands.ts"
+import type { Menu, Row } from "./overlays.ts"
 
-export type Menu = "palette" | "designs" | "picker" | "delivery" | "everything"
+const headingOf = (label: string, description: string): Row => ({ label, description, isHeading: true })
 
-/** A menu row and the value that it selects. */
-export interface Choice<A> extends MenuItem {
-  readonly value: A
-}
-
-/** Creates a section heading, which cannot be selected. */
-const headingOf = (label: string, description: string): Choice<never> => ({
-  label,
+/** A row that opens another menu. */
+const submenu = ({ overlays }: Commands, label: string, description: string, menu: () => Menu): Row => ({
+  label: `${label}…`,
   description,
-  isHeading: true,
-  value: undefined as never,
+  act: () => overlays.open(menu()),
 })
 
-/** The selected node, client or link. */
-export type Target =
-  | { readonly _tag: "node"; readonly id: string; readonly client: boolean; readonly region: string }
-  | { readonly _tag: "link"; readonly from: string; readonly to: string }
+/** Returns the element at an index, which wraps around in both directions. */
+const turned = <A>(all: readonly A[], turns: number): A | undefined => all.at(turns % all.length)
+
+// Faults
+
+/** A node or client, or a link from it. */
+export interface Target {
+  readonly id: string
+  readonly client: boolean
+  readonly region: string
+  readonly to?: string
+}
+
+/** The key of each fault kind, shared by the bindings, the menus and the game. `q` closes a menu. */
+export const faultKeys: Readonly<Record<FaultKind, string>> = {
+  latency: "l",
+  loss: "o",
+  duplicate: "d",
+  reorder: "r",
+  corrupt: "t",
+  cut: "u",
+  partition: "p",
+  isolate: "c",
+  clog: "L",
+  swizzle: "n",
+  reset: "e",
+  // Single-message faults reuse the keys of the corresponding link faults.
+  drop: "o",
+  late: "l",
+  twice: "d",
+  crash: "x",
+  bounce: "b",
+  pause: "z",
+  stop: "S",
+  upgrade: "R",
+  "slow-cpu": "w",
+  wipe: "W",
+  lie: "y",
+  rot: "f",
+  misdirect: "M",
+  full: "F",
+  slow: "s",
+  stall: "T",
+  skew: "k",
+  drift: "K",
+  jump: "J",
+  power: "g",
+  sever: "C",
+  degrade: "D",
+}
+
+/** The faults that the menu offers first, for a node and for a link. */
+const commonFaults: readonly FaultKind[] = [
+  "crash",
+  "isolate",
+  "pause",
+  "partition",
+  "latency",
+  "loss",
+  "slow",
+  "power",
+]
 
 /** The selectable strengths of a fault for each unit. The first is the default. */
 const strengthsByUnit: Readonly<Record<Unit, readonly (number | undefined)[]>> = {
@@ -68,97 +115,118 @@ const variants = (kind: FaultKind): readonly Pick<FaultRequest, "value" | "mode"
 }
 
 /**
- * Returns the target string of a fault kind for the selection, or undefined if the kind does not apply to it. A multi-node fault
- * targets all nodes of the selection's part.
+ * Returns the target string of a fault kind for a node or link, or undefined if the kind does not apply to it. A multi-node fault
+ * targets all `nodes` of its part.
  */
 const faultTargetOf = (
   kind: FaultKind,
-  target: Target,
+  { id, client, region, to }: Target,
   nodes: readonly string[],
   isWhole: boolean,
 ): string | undefined => {
   const { targetKind, family } = faultShape(kind)
-  const place: Readonly<Record<TargetKind, () => string | undefined>> = {
-    node: () => (target._tag === "node" && (!target.client || family === "network") ? target.id : undefined),
-    nodes: () => (target._tag !== "node" || target.client ? undefined : isWhole ? "*" : nodes.join("+")),
-    region: () => (target._tag === "node" && !target.client ? target.region : undefined),
-    link: () => (target._tag === "link" ? `${target.from}->${target.to}` : `${target.id}->*`),
-    groups: () => {
-      const alone = target._tag === "link" ? target.from : target.id
-      const rest = nodes.filter((id) => id !== alone)
-      return nodes.includes(alone) && rest.length > 0 ? `${alone}|${rest.join("+")}` : undefined
-    },
-    // Single-message faults are injected by intercepting a link with `m`.
-    message: () => undefined,
+  if (targetKind === "link") return `${id}->${to ?? "*"}`
+  const rest = nodes.filter((other) => other !== id)
+  const targets: Partial<Record<TargetKind, string | false>> = {
+    node: (!client || family === "network") && id,
+    nodes: !client && (isWhole ? "*" : nodes.join("+")),
+    region: !client && region,
+    groups: !client && rest.length > 0 && `${id}|${rest.join("+")}`,
   }
-  return place[targetKind]()
+  return (to === undefined && targets[targetKind]) || undefined
 }
 
-/** A choice in the fault menu: it injects a fault, or heals the fault with the id `healed`. */
-export type FaultChoice = FaultRequest & { readonly healed: string | undefined }
-
-/** Returns every fault that applies to a target. `nth` holds the index of the selected strength for each kind. */
-export const faultMenu = (
+/** Returns the row of every fault that applies to a target, the common ones first. A row heals its fault if that is active. */
+export const faultRows = (
+  { session, faultActions }: Commands,
   target: Target,
-  session: Session,
-  nth: ReadonlyMap<FaultKind, number>,
-): readonly Choice<FaultChoice>[] => {
-  const { view } = session
+  turnsOf: (label: string) => number = () => 0,
+): readonly (Row & { readonly kind: FaultKind })[] => {
+  const { cast, activeFaults } = session.view
   const { workers, usesTcp, diskless } = targetsOf(session.scenario, session.run.input)
-  const who = target._tag === "link" ? target.from : target.id
-  const { part } = view.nodes.find(({ id }) => id === who) ?? { part: "" }
-  const servers = view.nodes.filter(({ client }) => !client)
+  const servers = cast.filter(({ client }) => !client)
+  const part = cast.find(({ id }) => id === target.id)?.part
   const nodes = servers.filter((node) => node.part === part).map(({ id }) => id)
-  return (Object.keys(faultKinds) as FaultKind[]).flatMap((kind) => {
+  return [...new Set([...commonFaults, ...(Object.keys(faultKinds) as FaultKind[])])].flatMap((kind) => {
+    const [{ family, description }, label] = [faultShape(kind), nameOfFault(kind)]
     const faultTarget = faultTargetOf(kind, target, nodes, nodes.length === servers.length)
     if (faultTarget === undefined || (kind === "slow-cpu" && !workers.includes(faultTarget))) return []
     if (kind === "reset" && !usesTcp) return []
-    if ((faultShape(kind).family === "disk" || kind === "wipe") && diskless.includes(faultTarget)) return []
-    const all = variants(kind)
-    const turns = (nth.get(kind) ?? 0) % all.length
-    const request = { kind, target: faultTarget, ...all[(turns + all.length) % all.length] }
-    const same = view.activeFaults.find(({ fault }) => fault.kind === kind && fault.target === faultTarget)?.fault
-    const { description } = faultShape(kind)
-    return [
-      {
-        label: nameOfFault(kind),
-        key: faultKeys[kind],
-        description: same === undefined ? description : `heal: ${description}`,
-        note: `${formatFaultTarget(request)}${same === undefined ? "" : " on"}`,
-        value: { ...request, healed: same?.id },
-      },
-    ]
+    if ((family === "disk" || kind === "wipe") && diskless.includes(faultTarget)) return []
+    const request = { kind, target: faultTarget, ...turned(variants(kind), turnsOf(label)) }
+    const same = activeFaults.find(({ fault }) => fault.kind === kind && fault.target === faultTarget)?.fault
+    return {
+      kind,
+      label,
+      key: faultKeys[kind],
+      description: same === undefined ? description : `heal: ${description}`,
+      note: `${formatFaultTarget(request)}${same === undefined ? "" : " on"}`,
+      act: () => (same === undefined ? faultActions.inject(request) : faultActions.heal([same.id])),
+    }
   })
 }
 
-/** Returns the options for an intercepted message. `nth` is the index of the selected delay. */
-export const deliveryMenu = (target: string, nth: number): readonly Choice<FaultRequest | "let go">[] => {
-  const delays = strengthsByUnit.micros
-  const delay = delays[((nth % delays.length) + delays.length) % delays.length] ?? 0
-  return [
-    {
-      label: "deliver",
-      key: "a",
-      description: "the message arrives normally",
-      value: { kind: "late", target, value: 0 },
-    },
-    {
-      label: "delay",
-      key: faultKeys.late,
-      description: "the message arrives late",
-      note: formatDuration(delay),
-      value: { kind: "late", target, value: delay },
-    },
-    {
-      label: "duplicate",
-      key: faultKeys.twice,
-      description: "the message arrives twice",
-      value: { kind: "twice", target },
-    },
-    { label: "drop", key: faultKeys.drop, description: "the message is lost", value: { kind: "drop", target } },
-    { label: "stop", key: "e", description: "deliver all and stop intercepting", value: "let go" },
-  ]
+const faultHint = "↑↓ select · ←→ strength · / filter · enter inject · esc close"
+
+/** The faults of the selected node: the common ones, or all. */
+export const faultMenu = (controller: Commands, showsAll = false): Menu => ({
+  title: `faults for ${controller.node.id}`,
+  hint: faultHint,
+  rows: (turnsOf, isFiltered) => {
+    const rows = faultRows(controller, controller.node, turnsOf)
+    if (showsAll || isFiltered) return rows
+    const common = rows.filter(({ kind }) => commonFaults.includes(kind))
+    const more = submenu(controller, "more", `show all ${rows.length} faults`, () => faultMenu(controller, true))
+    const links = submenu(controller, "link", "disturb or intercept one link", () => linkMenu(controller))
+    return [...common, { ...more, key: "m" }, { ...links, key: "i" }]
+  },
+})
+
+/** The links from the selected node. Each leads to its faults. */
+const linkMenu = (controller: Commands): Menu => {
+  const { node, session, faultActions } = controller
+  const faultsTo = (to: string): Menu => ({
+    title: `faults for ${node.id}→${to}`,
+    hint: faultHint,
+    rows: (turnsOf) => [
+      {
+        label: "intercept",
+        key: "i",
+        description: "stop at each message, to deliver, delay, duplicate or drop it",
+        act: () => faultActions.intercept(node.id, to),
+      },
+      ...faultRows(controller, { ...node, to }, turnsOf),
+    ],
+  })
+  const others = session.view.cast.filter(({ id }) => id !== node.id)
+  return {
+    title: `links from ${node.id}`,
+    hint: "↑↓ select · / filter · enter choose a fault · esc close",
+    rows: () => others.map(({ id, role }) => submenu(controller, id, role, () => faultsTo(id))),
+  }
 }
+
+/** The options for an intercepted message, which `title` describes. */
+export const deliveryMenu = ({ faultActions }: Commands, title: string, target: string): Menu => ({
+  title,
+  hint: "choose an action · ←→ delay · esc decide later",
+  rows: (turnsOf) => {
+    const delay = turned(strengthsByUnit.micros, turnsOf("delay")) ?? 0
+    const row = (label: string, key: string, description: string, request?: Omit<FaultRequest, "target">): Row => ({
+      ...{ label, key, description },
+      act: () => faultActions.decide(request && { ...request, target }),
+    })
+    return [
+      row("deliver", "a", "the message arrives normally", { kind: "late", value: 0 }),
+      row("delay", faultKeys.late, `the message arrives ${formatDuration(delay)} late`, { kind: "late", value: delay }),
+      row("duplicate", faultKeys.twice, "the message arrives twice", { kind: "twice" }),
+      row("drop", faultKeys.drop, "the message is lost", { kind: "drop" }),
+      row("stop", "e", "deliver all and stop intercepting"),
+    ]
+  },
+})
+
+// Designs
 
 /** Returns the verdict mark of a design value, if it was compared with other values in this session. */
 const verdictOf = (designRuns: readonly DesignRun[], choice: string, value: string): string | undefined => {
@@ -168,103 +236,76 @@ const verdictOf = (designRuns: readonly DesignRun[], choice: string, value: stri
   return tried.verdict === "violated" ? "✗" : tried.verdict === "holds" ? "✔" : "…"
 }
 
-/** Returns every value of every design choice, under the choice's question. The choices with a flawed value come first. */
-export const designMenu = ({ scenario, design: now, designRuns }: Session): readonly Choice<Design>[] =>
-  choicesOf(scenario, now)
-    .toSorted((a, b) => Number(b.isFlawed) - Number(a.isFlawed))
-    .flatMap(({ name, description, values }) => [
-      // A choice without a description has only its name as its question.
-      headingOf(name, description === `${name.split(".").at(-1)}?` ? "" : description),
-      ...Object.entries(values).map(([value, declared]) => {
-        const tried = verdictOf(designRuns, name, value)
-        const marks = [tried, now[name] === value ? "current" : isCorrect(declared) ? "correct" : "flawed"]
+/** Returns every design choice. The choices with a flawed value come first. */
+const choicesOf = ({ scenario, design }: Session) =>
+  Object.entries(scenario.parts)
+    .flatMap(([as, { system, design: scripted }]) =>
+      Object.entries(system.designs).map(([key, choice]) => {
+        const name = inPart(as, key)
+        const current = choice.values[design[name] ?? choice.default]
+        const endangered = Object.values(choice.values).flatMap((value) => violatedBy(value))
         return {
-          label: `${name}=${value}`,
-          description: declared.description,
-          note: marks.filter((mark) => mark !== undefined).join(" "),
-          value: { [name]: value },
+          ...choice,
+          name,
+          isFlawed: current !== undefined && !isCorrect(current),
+          isSet: [design[name], scripted[key]].some((value = choice.default) => value !== choice.default),
+          isRelated: endangered.some((invariant) => scenario.about.includes(inPart(as, invariant))),
         }
       }),
-    ])
+    )
+    .toSorted((a, b) => Number(b.isFlawed) - Number(a.isFlawed))
 
-const choicesOf = ({ parts }: Scenario, design: Design) =>
-  Object.entries(parts).flatMap(([as, { system }]) =>
-    Object.entries(system.designs).map(([key, choice]) => {
-      const name = inPart(as, key)
-      const current = choice.values[design[name] ?? choice.default]
-      return { ...choice, name, isFlawed: current !== undefined && !isCorrect(current) }
+/** Returns the values of choices, under the question of each choice. */
+const designRows = (controller: Commands, choices: ReturnType<typeof choicesOf>): readonly Row[] => {
+  const { design, designRuns } = controller.session
+  return choices.flatMap(({ name, description, values }) => [
+    // A choice without a description has only its name as its question.
+    headingOf(name, description === `${name.split(".").at(-1)}?` ? "" : description),
+    ...Object.entries(values).map(([value, declared]) => {
+      const state = design[name] === value ? "current" : isCorrect(declared) ? "correct" : "flawed"
+      return {
+        label: `${name}=${value}`,
+        description: declared.description,
+        note: `${verdictOf(designRuns, name, value) ?? ""} ${state}`.trim(),
+        act: () => controller.redesign({ [name]: value }),
+      }
     }),
-  )
+  ])
+}
 
-/** Returns the top of the design menu: the fix that a card has found, or else the defaults of all flawed choices. */
-export const fixMenu = ({ scenario, design: now }: Session, found: Design | undefined): readonly Choice<Design>[] => {
-  const choices = choicesOf(scenario, now)
-  const fix = found ?? Object.fromEntries(choices.flatMap((each) => (each.isFlawed ? [[each.name, each.default]] : [])))
-  if (Object.entries(fix).every(([name, value]) => now[name] === value)) return []
-  const description = choices.flatMap(({ name, values }) => values[fix[name] ?? ""]?.description ?? []).join(" ")
-  return [
-    headingOf(
-      "fix",
-      found === undefined ? "Replace each flawed value with the default." : "The same input passes with it.",
-    ),
-    { label: spellDesign(fix), description, note: "correct", value: fix },
+/**
+ * The choices that the scenario or its fix sets, or else those that can violate its invariants. The first row is the fix that a card has
+ * found, or else the defaults of all flawed choices.
+ */
+export const designMenu = (controller: Commands, showsAll = false): Menu => {
+  const { session, narrator } = controller
+  const [all, found] = [choicesOf(session), narrator.card?.problem.tone === "bad" ? narrator.change : undefined]
+  const fix: Design =
+    found ?? Object.fromEntries(all.flatMap((each) => (each.isFlawed ? [[each.name, each.default]] : [])))
+  const fixRows = [
+    headingOf("fix", found ? "The same input passes with it." : "Replace each flawed value with the default."),
+    {
+      label: spellDesign(fix),
+      description: all.flatMap(({ name, values }) => values[fix[name] ?? ""]?.description ?? []).join(" "),
+      note: "correct",
+      act: () => controller.redesign(fix),
+    },
   ]
+  const isFixed = Object.entries(fix).every(([name, value]) => session.design[name] === value)
+  const set = all.filter(({ name, isSet }) => isSet || name in (narrator.change ?? {}))
+  const own = [set, all.filter(({ isRelated }) => isRelated)].find(({ length }) => length > 0 && !showsAll) ?? all
+  const more = submenu(controller, "more", `Show all ${all.length} choices.`, () => designMenu(controller, true))
+  return {
+    title: "designs",
+    hint: "↑↓ select · / filter · enter replay with this design · esc close",
+    rows: (_, isFiltered) =>
+      isFiltered
+        ? designRows(controller, all)
+        : [...(isFixed ? [] : fixRows), ...designRows(controller, own), ...(own.length < all.length ? [more] : [])],
+  }
 }
 
-/** The key of each fault kind, shared by the bindings, the menus and the game. `j`, `k` and `q` are reserved for menus. */
-export const faultKeys: Readonly<Record<FaultKind, string>> = {
-  latency: "l",
-  loss: "o",
-  duplicate: "d",
-  reorder: "r",
-  corrupt: "t",
-  cut: "u",
-  partition: "p",
-  isolate: "i",
-  clog: "L",
-  swizzle: "n",
-  reset: "e",
-  // Single-message faults reuse the keys of the corresponding link faults.
-  drop: "o",
-  late: "l",
-  twice: "d",
-  crash: "x",
-  bounce: "b",
-  pause: "P",
-  stop: "S",
-  upgrade: "R",
-  "slow-cpu": "w",
-  wipe: "W",
-  lie: "y",
-  rot: "f",
-  misdirect: "M",
-  full: "F",
-  slow: "s",
-  stall: "T",
-  skew: "c",
-  drift: "K",
-  jump: "J",
-  power: "g",
-  sever: "C",
-  degrade: "D",
-}
-
-// The scenario menu lists every system with its scenarios, followed by recent sessions.
-
-import * as Result from "effect/Result"
-
-/** An earlier session: its replay token and a summary of its result. */
-export interface RecentSession {
-  readonly token: string
-  /** A summary of the result. The file of recent sessions stores it under this name. */
-  readonly words: string
-}
-
-/** What a session starts from: a scenario's script, or a complete input. */
-export interface SessionStart {
-  readonly scenario: Scenario
-  readonly input?: Input
-}
+// Scenarios
 
 /** Returns the part of a scenario's name before the slash. */
 const familyOf = ({ name }: Scenario): string => name.split("/")[0] ?? name
@@ -276,42 +317,63 @@ const descriptionOf = (family: string, scenarios: readonly Scenario[]): string =
     .map(({ system }) => system)
     .find(({ name }) => name === family)?.description ?? "Several systems run together."
 
-/** Decodes a token. Returns undefined if its format or scenario is unknown. */
-const startOf = (token: string, scenarios: readonly Scenario[]): SessionStart | undefined => {
-  const decoded = decodeToken(token, scenarios)
-  if (Result.isFailure(decoded)) return undefined
-  const { input } = decoded.success
-  const scenario = scenarios.find(({ name }) => name === input.scenario)
-  return scenario === undefined ? undefined : { scenario, input }
+/** Returns the earlier sessions whose tokens can still be replayed. */
+const recentRows = (controller: Commands): readonly Row[] => {
+  const { scenarios, recent = [] } = controller.options
+  return recent.flatMap(({ token, words }) => {
+    const { input } = Result.getOrUndefined(decodeToken(token, scenarios)) ?? {}
+    const scenario = scenarios.find(({ name }) => name === input?.scenario)
+    if (scenario === undefined) return []
+    return { label: scenario.name, description: words, note: "again", act: () => controller.open(scenario, input) }
+  })
 }
 
-/** Returns the earlier sessions that can still be replayed. */
-export const playable = (
-  recent: readonly RecentSession[],
-  scenarios: readonly Scenario[],
-): readonly Choice<SessionStart>[] =>
-  recent.flatMap(({ token, words }) => {
-    const value = startOf(token, scenarios)
-    return value === undefined ? [] : [{ label: value.scenario.name, description: words, note: "again", value }]
-  })
-
-export const scenarioMenu = (
-  scenarios: readonly Scenario[],
-  now: Scenario,
-  before: readonly Choice<SessionStart>[],
-): readonly Choice<SessionStart>[] => {
-  const listed = scenarios.filter(({ isListed = true }) => isListed)
-  const families = Map.groupBy(listed, familyOf)
-  return [
-    ...[...families].flatMap(([family, members]) => [
+/** Every system with its scenarios, followed by recent sessions. */
+export const scenarioMenu = (controller: Commands): Menu => {
+  const listed = controller.options.scenarios.filter(({ isListed = true }) => isListed)
+  const recent = recentRows(controller)
+  const rows = [
+    ...[...Map.groupBy(listed, familyOf)].flatMap(([family, members]) => [
       headingOf(family, descriptionOf(family, members)),
       ...members.map((scenario) => ({
         label: scenario.name,
         description: scenario.summary,
-        note: scenario.name === now.name ? "now" : scenario.expects,
-        value: { scenario },
+        note: scenario.name === controller.session.scenario.name ? "now" : scenario.expects,
+        act: () => controller.open(scenario),
       })),
     ]),
-    ...(before.length === 0 ? [] : [headingOf("recent", "Replay an earlier session."), ...before]),
+    ...(recent.length === 0 ? [] : [headingOf("recent", "Replay an earlier session."), ...recent]),
   ]
+  return { title: "scenarios", hint: "↑↓ select · / filter · enter start · esc close", rows: () => rows }
+}
+
+// Commands
+
+/** The commands that have no key. A search also finds scenarios, designs and faults. */
+export const commandMenu = (controller: Commands): Menu => {
+  const { session, overlays, narrator } = controller
+  const violated = session.invariantStatuses.find(({ state }) => state === "broken")
+  const row = (label: string, description: string, act: () => void): Row => ({ label, description, act })
+  const commands = [
+    row("theme", "Switch between the dark and the light theme.", () => controller.changeTheme()),
+    row("mouse", "Turn the mouse off to select text, or on again.", () => controller.changeMouse()),
+    row("copy", "Copy the command that replays this session.", () => controller.copyReplayCommand()),
+    row("metrics", "Show all measurements so far.", () => overlays.open(metricsPage(session.run))),
+    row("end", "Stop all faults, run to the end, and check liveness.", () => controller.runToEnd()),
+    ...(narrator.card ? [row("source", "Show the code of the card's designs.", () => controller.showSource())] : []),
+    ...(violated
+      ? [row("report", "Show the failure report.", () => overlays.open(invariantPage(session, violated)))]
+      : []),
+  ]
+  const others = Object.entries({
+    scenario: scenarioMenu(controller).rows(() => 0, true),
+    design: designRows(controller, choicesOf(session)),
+    fault: faultRows(controller, controller.node),
+  }).flatMap(([note, rows]) => rows.map(({ key: _, ...each }) => ({ ...each, note })))
+  return {
+    title: "commands",
+    hint: "type to search · ↑↓ select · enter run · esc close",
+    isSearch: true,
+    rows: (_, isFiltered) => (isFiltered ? [...commands, ...others] : commands),
+  }
 }

@@ -15,8 +15,6 @@ export interface RowCriteria {
   readonly filter: string
   /** Whether an empty filter matches all entries instead of only the key events. */
   readonly showsAll: boolean
-  /** Restricts the rows to these entries, such as the causal chain of a violation. */
-  readonly only: ReadonlySet<number> | undefined
 }
 
 /** The maximum number of entries to scan per frame. */
@@ -55,7 +53,7 @@ export class TraceList {
   readonly #run: FormattableRun
   readonly #criteria: RowCriteria
   readonly #notable: (entry: Entry) => boolean
-  readonly #describe: (entry: Entry) => string
+  readonly describe: (entry: Entry) => string
   /** The scanned range of entries is `low` to `high`. `matches` holds its matching entries in order. */
   #low: number
   #high: number
@@ -73,19 +71,23 @@ export class TraceList {
     this.#criteria = criteria
     this.#notable = isNotable(run)
     const format = entryFormatter(run)
-    this.#describe = (entry) => withNamesOf(run.input, format(entry))
+    this.describe = (entry) => withNamesOf(run.input, format(entry))
     this.#low = index
     this.#high = index
   }
 
   /** Whether this list was created for the same run and criteria. */
-  isFor(run: FormattableRun, { filter, showsAll, only }: RowCriteria): boolean {
-    const { filter: had, showsAll: all, only: chosen } = this.#criteria
-    return this.#run === run && filter === had && showsAll === all && only === chosen
+  isFor(run: FormattableRun, { filter, showsAll }: RowCriteria): boolean {
+    return this.#run === run && filter === this.#criteria.filter && showsAll === this.#criteria.showsAll
   }
 
   /** Returns matching rows among the first `index` entries, newest first, after skipping `skip`. Entries in `highlighted` are highlighted. */
-  rows(index: number, maxRows: number, skip: number, highlighted: ReadonlySet<number>): readonly TraceRow[] {
+  rows(
+    index: number,
+    maxRows: number,
+    skip: number,
+    highlighted: ReadonlySet<number> = new Set(),
+  ): readonly TraceRow[] {
     this.#scan(index, maxRows + skip)
     const end = this.#end(index)
     const chosen = this.#matches.slice(Math.max(0, end - skip - maxRows), Math.max(0, end - skip))
@@ -125,19 +127,6 @@ export class TraceList {
     return low
   }
 
-  /** Returns the first matching entry from `index` up to, but not including, `end`. */
-  after(index: number, end: number): number | undefined {
-    // Limit the scan if the entries were dropped, because they have to be recomputed.
-    const last = this.#run.trace.keeps(index) ? end : Math.min(end, index + maxScanPerFrame)
-    for (let entry = index; entry < last; entry++) if (this.#matchesEntry(entry)) return entry
-    return undefined
-  }
-
-  /** Describes an entry. */
-  describe(entry: Entry): string {
-    return this.#describe(entry)
-  }
-
   #scan(index: number, maxRows: number): void {
     let left = maxScanPerFrame
     if (index < this.#low || index - this.#high > maxScanPerFrame) {
@@ -145,7 +134,7 @@ export class TraceList {
       this.#high = index
       this.#matches = []
     }
-    this.#first = this.#criteria.only === undefined ? this.#run.trace.keptBefore(index) : 0
+    this.#first = this.#run.trace.keptBefore(index)
     if (this.#low < this.#first) {
       this.#matches = this.#matches.slice(this.#end(this.#first))
       this.#low = this.#first
@@ -163,21 +152,20 @@ export class TraceList {
   }
 
   #matchesEntry(index: number): boolean {
-    const { filter, showsAll, only } = this.#criteria
-    if (only !== undefined) return only.has(index)
+    const { filter, showsAll } = this.#criteria
     const entry = this.#run.trace.entry(index)
     if (filter === "")
       return showsAll || keyKinds.has(entry.kind) || this.#notable(entry) || isSqlStatement(entry.value)
     const inverse = filter.startsWith("!")
     const sought = (inverse ? filter.slice(1) : filter).toLowerCase()
-    return `${formatActor(this.#run, entry)} ${this.#describe(entry)}`.toLowerCase().includes(sought) !== inverse
+    return `${formatActor(this.#run, entry)} ${this.describe(entry)}`.toLowerCase().includes(sought) !== inverse
   }
 
   #row(entry: Entry, isHighlighted: boolean): TraceRow {
     return {
       entry,
       who: formatActor(this.#run, entry),
-      text: this.#describe(entry),
+      text: this.describe(entry),
       tone: toneOf(entry, this.#notable(entry)),
       isHighlighted,
     }
@@ -192,9 +180,9 @@ export class TracePanelState extends Filter {
   scroll = 0
   #listing: TraceList | undefined
 
-  /** Returns the row list for the current filter. `only` restricts it to the given entries. */
-  list(run: FormattableRun, index: number, only: ReadonlySet<number> | undefined): TraceList {
-    const criteria = { filter: this.filter, showsAll: this.showsAll, only }
+  /** Returns the row list for the current filter. */
+  list(run: FormattableRun, index: number): TraceList {
+    const criteria = { filter: this.filter, showsAll: this.showsAll }
     if (this.#listing?.isFor(run, criteria) !== true) this.#listing = new TraceList(run, criteria, index)
     return this.#listing
   }
@@ -207,6 +195,11 @@ export class TracePanelState extends Filter {
   override type(key: string): void {
     this.scroll = 0
     super.type(key)
+  }
+
+  toggleAll(): void {
+    this.showsAll = !this.showsAll
+    this.scroll = 0
   }
 
   scrollBy(rows: number): void {

@@ -2,7 +2,6 @@
 
 import { addFaults } from "#run"
 import { openScreen, type ShowOptions, type ShowResult } from "../app.tsx"
-import { minSize } from "../layout.ts"
 import { paintTooSmall } from "../screen.ts"
 import { colourLevel } from "../terminal/ansi.ts"
 import { Game } from "./game.ts"
@@ -33,8 +32,7 @@ export const showGrowing = async (
       theme: player.theme,
       fps,
       paint: (canvas) => {
-        if (canvas.width < minSize.columns || canvas.height < minSize.rows) paintTooSmall(canvas)
-        else paintGrowing(canvas, player.scene(isPlain))
+        if (!paintTooSmall(canvas)) paintGrowing(canvas, player.scene(isPlain))
       },
       key: (name, screen) => {
         const { theme } = player
@@ -56,6 +54,6 @@ export const showGrowing = async (
       if (shown.ended.by === "quit" && !shown.startsSearch) continue
       return shown
     }
-    return { ended, ending: { result: game.end(), designRuns: [], otherwise: {} }, frame: undefined }
+    return { ended, ending: { result: game.end(), designRuns: [], otherwise: {} } }
   }
 }

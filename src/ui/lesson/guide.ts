@@ -55,7 +55,7 @@ const summaryRows = 5
 const showsWholeSummary = ({ width, height }: Size): boolean => showsBothSides({ width, height: height - summaryRows })
 
 /** Whether a key only navigates, without changing the run. */
-const isNavigationKey = (key: string): boolean => ["time", "look"].includes(bindingOf(key)?.group ?? "")
+const isNavigationKey = (key: string): boolean => ["time", "look"].includes(bindingOf(key)?.group ?? "") && key !== "r"
 
 export class Guide {
   readonly #lesson: Lesson
@@ -104,7 +104,7 @@ export class Guide {
     const { controller } = this.#stage
     const { overlay, typing } = controller.scene()
     if (overlay !== undefined || typing) controller.press(key)
-    else if (key === "q" || key === "Q" || key === "ctrl+c") this.exit = "quit"
+    else if (key === "q" || key === "ctrl+c") this.exit = "quit"
     else if (this.#tutor.press(key)) return
     else if (this.#tutor.step === "summary") {
       const continues = key === "space" || key === "enter"
@@ -112,15 +112,14 @@ export class Guide {
       else if (continues) this.#isTextOnly = true
       else if (key === "d" && this.#isTextOnly) this.#isTextOnly = false
       else if (key === "d") this.#isFlipped = !this.#isFlipped
-    } else if (this.#tutor.isOpen || isNavigationKey(key) || key === "?") controller.press(key)
+    } else if (this.#tutor.isOpen || isNavigationKey(key)) controller.press(key)
   }
 
   scene(): LessonScene {
     const { step, lines, hints } = this.#tutor
     const card = step === "summary" ? this.#summary.result : undefined
     const scene = this.#stage.controller.scene()
-    const other =
-      scene.card === undefined ? hint("tab", scene.main === "view" ? "cluster" : "view") : hint("tab", "close")
+    const other = hint("tab", scene.card === undefined ? "next page" : "close")
     const flip = hint("d", "flip the card")
     const showsCard = step === "summary" && !this.#isTextOnly
     const onCard = [
@@ -143,12 +142,12 @@ export class Guide {
 
 /** Returns the keys that inject faults of a family, with their description. */
 const faultKeysOf = (family: Family | undefined): { readonly keys: string; readonly text: string } => {
-  if (family === "network") return { keys: "i f", text: "i isolates the selected node" }
+  if (family === "network") return { keys: "c f", text: "c cuts the selected node off" }
   if (family === "node") return { keys: "x f", text: "x crashes the selected node" }
-  return { keys: "x i f", text: "x crashes the selected node, i isolates it" }
+  return { keys: "x c f", text: "x crashes the selected node, c cuts it off" }
 }
 
-/** The tutor's `Display`, implemented by the cluster view. */
+/** The tutor's `Display`, implemented by a controller. */
 class LessonStage implements Display {
   #options: Omit<ControllerOptions, "session">
   #controller: Controller | undefined
@@ -212,7 +211,7 @@ class LessonStage implements Display {
     const { keys, text } = faultKeysOf(family)
     return {
       text: `${text}; the same key undoes it. f lists all faults.`,
-      hints: [hint("←→↑↓", "select"), hint(keys, "inject"), hint("H", "heal"), hint("space", "pause")],
+      hints: [hint("↑↓", "select"), hint(keys, "inject"), hint("h", "heal"), hint("space", "pause")],
     }
   }
 }

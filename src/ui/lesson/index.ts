@@ -8,8 +8,7 @@ import {
   type LessonRunner,
 } from "#lessons"
 import { openScreen, type Screen, type ScreenResult, type ShowOptions } from "../app.tsx"
-import { minSize } from "../layout.ts"
-import { paintMenu } from "../panels/overlays.ts"
+import { paintOverlay } from "../panels/overlays.ts"
 import type { MenuItem, Overlay } from "../scene.ts"
 import { paintTooSmall } from "../screen.ts"
 import { Guide } from "./guide.ts"
@@ -54,8 +53,7 @@ export const showTalk = ({ stdin, stdout, process, ascii, ...options }: TalkOpti
     ...{ stdin, stdout, process, ascii, fps },
     theme: "dark",
     paint: (canvas) => {
-      if (canvas.width < minSize.columns || canvas.height < minSize.rows) paintTooSmall(canvas)
-      else presenter.paint(canvas)
+      if (!paintTooSmall(canvas)) presenter.paint(canvas)
     },
     key: (name, screen) => {
       opened = screen
@@ -95,9 +93,9 @@ export const showLessons = (options: LessonsOptions): Promise<ScreenResult> => {
     theme: "dark",
     fps,
     paint: (canvas) => {
-      if (canvas.width < minSize.columns || canvas.height < minSize.rows) paintTooSmall(canvas)
-      else if (guide !== undefined) paintGuide(canvas, guide)
-      else paintMenu(canvas, list.overlay, { x: 0, y: 0, width: canvas.width, height: canvas.height })
+      if (paintTooSmall(canvas)) return
+      if (guide !== undefined) paintGuide(canvas, guide)
+      else paintOverlay(canvas, list.overlay)
     },
     key: (name, { quit }) => {
       if (guide !== undefined) {

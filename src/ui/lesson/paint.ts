@@ -3,12 +3,11 @@
 import { formatStepName, gap, type Line } from "#lessons"
 import { describeFault } from "#run"
 import { plural, wrapHard } from "#text"
-import { arrange } from "../layout.ts"
 import { paintHints } from "../panels/bars.ts"
 import { firstThatFits } from "../panels/format.ts"
+import { paintOverlay } from "../panels/overlays.ts"
 import type { Scene } from "../scene.ts"
-import { paintCardSide, paintOverlays, paintPanels } from "../screen.ts"
-import type { ViolationInfo } from "../session/session.ts"
+import { bodyOf, paintBody, paintCardSide } from "../screen.ts"
 import { Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
@@ -16,9 +15,9 @@ import { paintProblem } from "../views/card.ts"
 
 import type { Guide, LessonScene } from "./guide.ts"
 
-/** The minimum width for placing the text next to the cluster view, in columns. */
+/** The minimum width for placing the text next to the board, in columns. */
 const minWideColumns = 110
-/** The width of the text next to the cluster view, and its height below it. */
+/** The width of the text next to the board, and its height below it. */
 const textWidth = 42
 const textHeight = 9
 /** The width of a page that has only text. */
@@ -96,31 +95,18 @@ export const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boole
 /** Returns the number of rows that lines need below a picture. */
 const rowsOf = (lines: readonly Line[], width: number): number => paintLines(new Canvas(width, 1), lines, false)
 
-/** Paints the violated invariant and the reason, wrapped. Returns the number of rows. */
-const paintViolation = (canvas: Canvas, { name, because }: ViolationInfo): number => {
-  const lines = wrapHard(`${glyphs.violated} ${name}: ${because}`, canvas.width - 2)
-  for (const [y, line] of lines.entries()) canvas.text(1, y, line, "bad")
-  return lines.length
-}
-
 /**
- * Paints the run. After a violation, that is the problem side of its card. A default card does not replace a ring or a chart, because
+ * Paints the run. After a violation, that is the problem side of its card. A default card does not replace a view, because
  * its sequence diagram cannot show an imbalance or an overload.
  */
 export const paintRun = (canvas: Canvas, scene: Scene): void => {
   const { width, height } = canvas
   const { card } = scene.card ?? {}
-  if (card !== undefined && (card.question !== "" || scene.main === "stage")) {
+  if (card !== undefined && (card.question !== "" || scene.page !== "view")) {
     canvas.within({ x: 1, y: 0, width: width - 2, height }).paintCached(paintProblem, card)
     return
   }
-  const places = arrange({ x: 0, y: 0, width, height }, scene)
-  paintPanels(canvas, scene, places)
-  if (scene.mode !== "broken" || scene.violation === undefined) return
-  const rows = paintViolation(new Canvas(width, 1), scene.violation)
-  const banner = canvas.within({ x: 0, y: height - rows, width, height: rows })
-  banner.clear()
-  paintViolation(banner, scene.violation)
+  paintBody(canvas, scene)
 }
 
 export const paintTitle = (canvas: Canvas, { step, title, scene, summary }: LessonScene): void => {
@@ -148,7 +134,8 @@ export const paintGuide = (canvas: Canvas, guide: Guide): void => {
   const lesson = guide.scene()
   const { lines, hints, scene, summary } = lesson
   paintTitle(canvas, lesson)
-  if (lesson.isTextOnly) {
+  if (scene.overlay !== undefined) paintOverlay(canvas.within(bodyOf(canvas)), scene.overlay)
+  else if (lesson.isTextOnly) {
     const columns = Math.min(width - 4, maxTextColumns)
     paintLines(
       canvas.within({ x: Math.floor((width - columns) / 2), y: 3, width: columns, height: height - 4 }),
@@ -156,7 +143,7 @@ export const paintGuide = (canvas: Canvas, guide: Guide): void => {
       true,
     )
   } else if (summary === undefined) {
-    // A card needs every row that the text leaves. The cluster view shrinks only if it must, so that its boxes rarely move.
+    // A card needs every row that the text leaves. The board shrinks only if it must, so that its boxes rarely move.
     const needed = rowsOf(lines, width - 2) + 1
     const places = layoutOf(canvas, scene.card === undefined ? Math.max(textHeight, needed) : needed)
     paintRun(canvas.within(places.stage), scene)
@@ -166,5 +153,4 @@ export const paintGuide = (canvas: Canvas, guide: Guide): void => {
     paintLines(canvas.within(places.text), lines, places.isWide)
   } else paintSummary(canvas, lines, summary)
   canvas.within({ x: 0, y: height - 1, width, height: 1 }).paintCached(paintHints, hints)
-  paintOverlays(canvas, scene, { x: 0, y: 1, width, height: height - 2 }, layoutOf(canvas, textHeight).stage)
 }

@@ -1,6 +1,6 @@
 /**
  * The controller of a talk, which is a list of beats (slides). Each beat is a heading, a lesson step or a run. Space and page down
- * advance, as presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
+ * advance to the next step or slide, as presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
  */
 import { type Lesson, type LessonRunner, noProgress, type Runnable, type Step } from "#lessons"
 import type { Scenario } from "#run"
@@ -75,7 +75,6 @@ export class Presenter {
     const controller = new Controller({
       session: new Session(scenario, { input }),
       scenarios,
-      at: 0,
       size: this.#size,
       ...live,
     })
@@ -98,7 +97,16 @@ export class Presenter {
     return this.#nth + (isShown ? 2 : 1)
   }
 
+  /** Whether the slide is a run that has paused at one of its steps. */
+  get isAtStep(): boolean {
+    return this.#shown instanceof Controller && this.#shown.isAtStop
+  }
+
   press(key: string): void {
+    if (nextKeys.has(key) && this.isAtStep) {
+      this.#shown?.press("space")
+      return
+    }
     const to = nextKeys.has(key) ? this.#next : this.#nth - (key === "pageup" ? 1 : 0)
     if (to !== this.#nth) {
       if (this.#options.beats[to] !== undefined) this.#shown = this.#begin(to)
@@ -153,7 +161,10 @@ export function* rehearseTalk(options: PresenterOptions) {
   const presenter = new Presenter(options)
   for (const beat of options.beats) {
     let millis = 0
-    while ((presenter.frame(100) || presenter.work()) && millis < maxBeatMillis) millis += 100
+    do {
+      if (presenter.isAtStep) presenter.press("space")
+      while ((presenter.frame(100) || presenter.work()) && millis < maxBeatMillis) millis += 100
+    } while (presenter.isAtStep)
     yield { beat, millis, broken: presenter.broken }
     presenter.press("space")
   }

@@ -2,7 +2,6 @@
 import { hint, type Line } from "#lessons"
 import { wrapHard } from "#text"
 import { paintHints } from "../panels/bars.ts"
-import { paintOverlays } from "../screen.ts"
 import { Canvas, columnsOf } from "../terminal/canvas.ts"
 import { type Style, style } from "../terminal/theme.ts"
 import { blockLetters } from "./block-letters.ts"
@@ -88,7 +87,7 @@ export const paintStep = (canvas: Canvas, guide: Guide): void => {
   guide.resize(width, height)
   const lesson = guide.scene()
   const { step, lines, hints, scene } = lesson
-  if (step === "summary") {
+  if (step === "summary" || scene.overlay !== undefined) {
     paintGuide(canvas, guide)
     return
   }
@@ -105,5 +104,4 @@ export const paintStep = (canvas: Canvas, guide: Guide): void => {
   paint(canvas.within({ x, y, width: columns, height: rows }))
   paintRun(canvas.within(stage), scene)
   canvas.within({ x: 0, y: height - 1, width, height: 1 }).paintCached(paintHints, hints)
-  paintOverlays(canvas, scene, { x: 0, y: 1, width, height: height - 2 }, stage)
 }

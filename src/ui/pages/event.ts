@@ -1,10 +1,21 @@
 /** The detail page of an event: its description, its causes, and the trace of its operation. */
 import { operationName } from "#consistency"
-import { type FormattableRun, type OperationTrace, type TracedStep, traceOperation, withNamesOf } from "#run"
-import type { Entry } from "#sim"
+import {
+  type FormattableRun,
+  type OperationTrace,
+  type Sequence,
+  type SequenceRow,
+  type TracedStep,
+  toSeconds,
+  traceOperation,
+  withNamesOf,
+} from "#run"
+import { type Entry, Kind } from "#sim"
+import type { DetailPage } from "../controls/overlays.ts"
 import { formatActor } from "../controls/trace-list.ts"
 import { formatMillis, formatSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
+import type { Session } from "../session/session.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { heading } from "./lines.ts"
 
@@ -28,11 +39,11 @@ const causesOf = ({ trace }: FormattableRun, index: number): readonly Entry[] =>
  * Formats an operation's trace, one event per line: time, time since the call, node and description. The critical path of the response
  * comes first, followed by the other events that the call caused.
  */
-export const operationLines = (
+const operationLines = (
   run: FormattableRun,
   operation: OperationTrace,
   describe: Describe,
-  selected?: number,
+  selected: number,
 ): readonly (string | StyledLine)[] => {
   const { id, call, response: answer, steps } = operation
   const client = formatActor(run, call)
@@ -64,20 +75,13 @@ export const operationLines = (
   ]
 }
 
-export const eventPage = (
-  run: FormattableRun,
-  describe: Describe,
-  index: number,
-  end: number,
-): readonly (string | StyledLine)[] => {
+export const eventPage = ({ describable: run, index: end }: Session, describe: Describe, index: number): DetailPage => {
   const { trace } = run
-  if (index < 0) return ["Nothing has happened yet."]
   const [event, ...causes] = causesOf(run, index) as [Entry, ...Entry[]]
   const width = actorWidth(run, [event, ...causes])
   const operation = traceOperation(trace, index, end)
   const value = JSON.stringify(event.value)
-  return [
-    `Event ${event.index + 1} of ${trace.length}`,
+  const lines: DetailPage["lines"] = [
     { text: formatEvent(run, event, describe, width), look: "strong" },
     "",
     ...(causes.length === 0
@@ -89,4 +93,26 @@ export const eventPage = (
       ? []
       : [heading("recorded data"), ...JSON.stringify(event.value, undefined, 2).split("\n")]),
   ]
+  return { title: `event ${event.index + 1} of ${trace.length}`, lines }
+}
+
+/** The messages on the critical path of the request that caused an entry, if one did. Each other system that it calls is one actor. */
+export const requestPath = ({ run, index: end }: Session, describe: Describe, index: number): Sequence | undefined => {
+  const { nodeInfos, trace } = run
+  const { call, steps = [], response } = traceOperation(trace, index, end) ?? {}
+  if (call === undefined) return undefined
+  const names: string[] = []
+  const actorOf = (node: number): number => {
+    const { id = "", part = "" } = nodeInfos[node] ?? {}
+    const name = part === nodeInfos[call.node]?.part ? id : part
+    return names.includes(name) ? names.indexOf(name) : names.push(name) - 1
+  }
+  const rows = steps.flatMap(({ entry, awaited }): readonly SequenceRow[] => {
+    if (entry.kind !== Kind.deliver || (!awaited && response !== undefined)) return []
+    const sent = trace.entry(entry.cause)
+    const [from, to] = [actorOf(entry.peer), actorOf(entry.node)]
+    return from === to ? [] : [{ at: toSeconds(sent.at), from, to, label: describe(sent), tone: "plain" }]
+  })
+  const start = { at: toSeconds(call.at), from: actorOf(call.node), label: describe(call), tone: "plain" } as const
+  return { kind: "sequence", actors: names.map((name) => ({ name, role: "" })), rows: [start, ...rows], bands: [] }
 }

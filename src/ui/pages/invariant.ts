@@ -3,9 +3,10 @@
 import type { InvariantKind } from "#consistency"
 import { formatReport, reportOf } from "#report"
 import { inPart } from "#run"
+import type { DetailPage } from "../controls/overlays.ts"
 import { formatInteger, formatSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
-import { type DesignRun, labelRuns } from "../session/earlier-runs.ts"
+import { type DesignRun, labelRuns } from "../session/design-runs.ts"
 import type { InvariantStatus, Session } from "../session/session.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { heading, pageWidth, prose } from "./lines.ts"
@@ -52,13 +53,13 @@ const reportLines = (session: Session, name: string): readonly string[] =>
     line.replace(/[▶◀]/g, (head) => heads[head] ?? head),
   )
 
-export const invariantPage = (session: Session, status: InvariantStatus): readonly (string | StyledLine)[] => {
+export const invariantPage = (session: Session, status: InvariantStatus): DetailPage => {
   const { name, description, kind, state } = status
   const designRuns = labelRuns(session.designRuns, session.scenario)
   const conditions = session.designRuns.map(
     (designRun, nth) => `  ${designRuns[nth]?.label}  ${formatVerdict(designRun, name)}`,
   )
-  return [
+  const lines = [
     ...prose(description).map((text): StyledLine => ({ text, look: "strong" })),
     ...prose(kinds[kind]),
     "",
@@ -67,4 +68,5 @@ export const invariantPage = (session: Session, status: InvariantStatus): readon
     ...(conditions.length < 2 ? [] : ["", heading("the same input with each design"), ...conditions]),
     ...(state === "broken" ? ["", heading("failure report"), ...reportLines(session, name)] : []),
   ]
+  return { title: name, lines }
 }

@@ -18,7 +18,7 @@ const looks: Readonly<Record<Style, Token>> = {
 }
 
 /** Returns the values of a card that differ from the default design, because only those have code of their own. */
-export const variantsOf = ({ parts }: Scenario, { problem, fix }: Card) =>
+const variantsOf = ({ parts }: Scenario, { problem, fix }: Card) =>
   [problem.setting, fix?.setting ?? ""].flatMap((setting) => {
     const design = parseDesign(setting)
     return Object.entries(parts).flatMap(([as, { system }]) =>
@@ -31,17 +31,19 @@ export const variantsOf = ({ parts }: Scenario, { problem, fix }: Card) =>
 
 /** The page opens at the heading of its first listing. */
 export const sourcePage = async (
-  variants: ReturnType<typeof variantsOf>,
+  scenario: Scenario,
+  card: Card,
   scenarios: readonly Scenario[],
   width: number,
 ): Promise<DetailPage> => {
   const lines: Line[] = []
-  for (const { system, choice, value } of variants) {
+  for (const { system, choice, value } of variantsOf(scenario, card)) {
     const source = systems.includes(system) ? await loadSource(system.name) : undefined
     const listing = formatDesign({ system, scenarios, source, load: [] }, choice, value, width)
     if (lines.length > 0) lines.push([], [])
     lines.push(...listing)
   }
+  if (lines.length === 0) return { title: "source", lines: ["Both sides of the card run the default design."] }
   const has = (wanted: Style) => (line: Line) => line.some(([style]) => style === wanted)
   const code = Math.max(0, lines.findIndex(has("keyword")))
   return {

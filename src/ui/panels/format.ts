@@ -7,21 +7,6 @@ import { glyphs } from "../terminal/glyphs.ts"
 /** Formats microseconds as seconds: `2.866`. */
 export const formatSeconds = (micros: number, digits = 3): string => (micros / 1_000_000).toFixed(digits)
 
-/** Formats microseconds as a clock: `00:12.480`. */
-export const formatClock = (micros: number): string => {
-  const millis = Math.round(micros / 1000)
-  const two = (value: number): string => String(Math.floor(value)).padStart(2, "0")
-  return `${two(millis / 60_000)}:${two((millis / 1000) % 60)}.${String(millis % 1000).padStart(3, "0")}`
-}
-
-/** Formats an elapsed time in microseconds, rounded down: `350 ms`, `2.1 s`, `12 s`. */
-export const formatElapsed = (micros: number): string =>
-  micros < 1_000_000
-    ? `${Math.floor(micros / 1000)} ms`
-    : micros < 10_000_000
-      ? `${formatSeconds(Math.floor(micros / 100_000) * 100_000, 1)} s`
-      : `${Math.floor(micros / 1_000_000)} s`
-
 /** Formats an integer with spaces between thousands: `1 284`. */
 export const formatInteger = (value: number): string => String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, " ")
 
@@ -29,16 +14,9 @@ export const formatInteger = (value: number): string => String(Math.round(value)
 export const formatMillis = (micros: number): string =>
   micros === 0 || micros >= 9_950 ? formatInteger(micros / 1000) : (micros / 1000).toFixed(1)
 
-/** Formats a constant speed, in virtual seconds per wall second: `1×`, `1/8×`. */
+/** Formats a factor on the speed: `1×`, `1/8×`. */
 export const formatSpeed = (speed: number): string =>
   speed < 1 ? `1/${Math.round(1 / speed)}×` : `${Math.round(speed)}×`
-
-/** Formats an automatic speed, coarsely rounded so that it stays readable while it changes: `20× slower`. */
-export const formatRoundedSpeed = (speed: number): string => {
-  const times = speed < 1 ? 1 / speed : speed
-  const rounded = times < 10 ? Math.round(times) : Number(times.toPrecision(1))
-  return rounded <= 1 ? "real time" : `${rounded}× ${speed < 1 ? "slower" : "faster"}`
-}
 
 /** Returns the first alternative that fits in `width` columns, or the last one if none fits. */
 export const firstThatFits = (alternatives: readonly string[], width: number): string =>

@@ -5,15 +5,9 @@ import type { Style } from "../terminal/theme.ts"
 
 export type Panel = (canvas: Canvas, scene: Scene) => void
 
-/** The key that closes each list. */
-const keys = { trace: "2", invariants: "3" } as const
-
-/** Paints the border of a list, with its key, its name and a badge. Returns the inner canvas. */
-export const framed = (canvas: Canvas, title: keyof typeof keys, badge: string, badgeStyle: Style): Canvas =>
-  canvas.box(
-    { x: 0, y: 0, width: canvas.width, height: canvas.height },
-    { key: keys[title], title, badge, badgeStyle, focused: true },
-  )
+/** Paints the border of a list, with its name and a badge. Returns the inner canvas. */
+export const framed = (canvas: Canvas, title: string, badge: string, badgeStyle: Style): Canvas =>
+  canvas.box({ x: 0, y: 0, width: canvas.width, height: canvas.height }, { title, badge, badgeStyle, focused: true })
 
 /** Returns the first visible row of a scrolling list, so that the selected row is centred where possible. */
 export const firstVisible = (rows: number, chosen: number, height: number): number =>

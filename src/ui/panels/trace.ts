@@ -3,7 +3,6 @@
 import type { NodeInfo } from "#run"
 import { memoized } from "../deep-equal.ts"
 import type { Scene, TraceRow } from "../scene.ts"
-import type { NodeView } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style, type Token } from "../terminal/theme.ts"
@@ -20,9 +19,8 @@ const tones: Readonly<Record<TraceRow["tone"], Style>> = {
 }
 
 const badgeOf = (scene: Scene): string => {
-  const { filter, typing, scroll, showsAll, violation, matches } = scene
+  const { filter, typing, scroll, showsAll, matches } = scene
   const back = scroll > 0 ? `${glyphs.up}${scroll}  ` : ""
-  if (violation !== undefined) return `${glyphs.cure} causal chain`
   const text = typing ? `${filter}█` : filter === "" ? (showsAll ? "all" : "key events") : filter
   const found = matches === undefined ? "" : `  ${formatInteger(matches)} found`
   return `${back}/ filter: ${text}${found}`
@@ -87,11 +85,9 @@ export const trace: Panel = (canvas, scene) => {
 
 const arrow = "→"
 
-const hueOf = ({ index }: Pick<NodeView, "index">): Token => hue(index)
-
 /** Returns a lookup from node id to colour. Unknown ids are dim. */
 const hues = memoized((cast: readonly NodeInfo[]): ((id: string) => Token) => {
-  const known = new Map(cast.map(({ id }, index) => [id, hueOf({ index })]))
+  const known = new Map(cast.map(({ id }, index) => [id, hue(index)]))
   return (id) => known.get(id) ?? "dim"
 })
 

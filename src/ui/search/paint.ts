@@ -1,7 +1,6 @@
 /** Paints a frame of a search: the runs or the progress of shrinking, a caption, the input's timeline, and the invariants. */
 import { builtInInvariants, inPart, textSanitizer } from "#run"
 import { beside, plural } from "#text"
-import { minSize } from "../layout.ts"
 import { paintHints } from "../panels/bars.ts"
 import { paintTooSmall } from "../screen.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
@@ -102,10 +101,7 @@ const paintViolation = (screen: Canvas, rect: Rect, { search }: Playback, invari
 /** Paints a frame on an empty canvas of the terminal's size. `canReturn` offers to go back to the session that started the search. */
 export const paintSearch = (canvas: Canvas, playback: Playback, canReturn = false): void => {
   const { width, height } = canvas
-  if (width < minSize.columns || height < minSize.rows) {
-    paintTooSmall(canvas)
-    return
-  }
+  if (paintTooSmall(canvas)) return
   const { search, moment, isAtEnd, isPaused } = playback
   const { scenario, design, seed } = search
   const [title, colour] = titleOf[moment?.phase ?? "searching"]

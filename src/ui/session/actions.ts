@@ -83,8 +83,8 @@ export class Intercept {
   /** Returns the oldest held message. */
   pending(view: View, run: Run): PendingMessage | undefined {
     if (this.clog(view) === undefined) return undefined
-    for (const { from, to, held, number, entry } of view.flights) {
-      if (held !== undefined && from === this.#from && to === this.#to)
+    for (const { from, to, isHeld, number, entry } of view.flights) {
+      if (isHeld && from === this.#from && to === this.#to)
         return { entry, target: `${this.target}#${run.world.transport.keyOf(number)}` }
     }
     return undefined

@@ -15,9 +15,6 @@ export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Open
       faults.length === 0 ? "Press x. Does every invariant hold?" : "Faults are coming. Does every invariant hold?",
   }
 
-/** Whether the opening question asks the user to press a key. */
-export const mentionsKey = ({ question }: Opening): boolean => question.includes("Press ")
-
 /** Whether the scenario's violation can be detected only after faults have stopped. */
 export const isViolatedOnlyAtEnd = ({ parts, expects, about }: Scenario): boolean =>
   expects === "violated" &&

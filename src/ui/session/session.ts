@@ -7,7 +7,7 @@
  */
 
 import { type Design, declarationOf } from "#kit"
-import type { Finding } from "#report"
+import { type Finding, withChange } from "#report"
 import {
   calmAfter,
   endedInError,
@@ -22,7 +22,7 @@ import {
   type Scenario,
   withNamesOf,
 } from "#run"
-import type { Entry, Fault } from "#world"
+import type { Fault } from "#world"
 import { deepEqual } from "../deep-equal.ts"
 import {
   type FaultAction,
@@ -37,10 +37,9 @@ import {
   type DesignRunLabel,
   differingChoices,
   labelRuns,
-  PreviousRun,
-  type PreviousRunView,
   sameDesign,
-} from "./earlier-runs.ts"
+  settingsOf,
+} from "./design-runs.ts"
 import { type InvariantStatus, statusesOf, type ViolationInfo, violationsOf } from "./invariant-status.ts"
 import { isViolatedOnlyAtEnd } from "./opening.ts"
 import { Snapshots, type Window } from "./snapshots.ts"
@@ -51,16 +50,9 @@ export type { FaultRequest, InvariantStatus, ViolationInfo }
 /** The default length of an open-ended session: one virtual hour, in microseconds. */
 const defaultDuration = 3_600_000_000
 
-/**
- * A violation at most this many microseconds ago counts as being at the current position. One frame at high speed can be this long.
- */
-const recentMicros = 300_000
-
 /** A rerun up to a given time, and the callback for its completion. */
 interface Rerun {
   readonly snapshots: Snapshots
-  /** The run that the rerun replaces. */
-  readonly previous?: PreviousRun
   readonly until: number
   readonly why: string
   readonly afterwards: () => void
@@ -77,7 +69,7 @@ export interface SessionOptions {
    * The length of an open-ended session in microseconds, one hour by default. A script whose violation shows only after faults stop is
    * never extended.
    */
-  readonly lasts?: number
+  readonly lasts?: number | undefined
   /** How much history to keep in memory. */
   readonly window?: Window
 }
@@ -97,6 +89,8 @@ export class Session {
   readonly open: boolean
   /** The input without the user's actions. */
   #origin: Input
+  /** The input with its extension, while the session runs without it. */
+  #extended: Input | undefined
   #actions: readonly FaultAction[] = []
   #run: Run
   #snapshots: Snapshots
@@ -105,15 +99,10 @@ export class Session {
   #designRuns: readonly DesignRun[] = []
   /** The displayed position, or undefined for the latest one. */
   #position: { readonly index: number; readonly at: number } | undefined
-  /** Whether time is running, and whether it runs backwards. */
+  /** Whether time is running. */
   playing = true
-  #backwards = false
-  /** The run that this one replaced. */
-  #previous: PreviousRun | undefined
   /** The intercepted link, if any. */
   #intercept: Intercept | undefined
-  /** The time at which a replay stops, in microseconds. */
-  #stopAt: number | undefined
   /** The number of violations seen so far, and the latest one that the controller has not taken yet. */
   #noticed = 0
   #newViolation: ViolationInfo | undefined
@@ -121,24 +110,26 @@ export class Session {
   #cachedResults: { readonly moment: readonly unknown[]; readonly results: readonly InvariantResult[] } | undefined
   #describable: FormattableRun | undefined
   #design: { readonly of: Run; readonly design: Design } | undefined
-  /** Called for each new entry of the current run. Returning true ends the current `pass` early. A rerun clears it. */
-  onEntry: ((entry: Entry) => boolean) | undefined
   /** Whether the user has changed the scenario's input or design. */
   #changed: boolean
-  /** Whether an option has replaced the faults of the script. */
-  readonly #hasOtherFaults: boolean
+  /** Whether the session started with the operations and the faults of the script. */
+  readonly hasScriptedFaults: boolean
+  /** The script at its normal length, or the given input. */
+  readonly #script: Input
 
   constructor(scenario: Scenario, options: SessionOptions = {}) {
     this.scenario = scenario
     this.open = options.input === undefined
     const { seed = 1, lasts = defaultDuration } = options
-    const plain = scenario.script(seed)
+    const plain = scenario.script(options.input?.seed ?? seed)
     // The command line passes the script's own design and faults if the user has changed neither.
-    this.#hasOtherFaults = this.open && !deepEqual(options.faults ?? plain.faults, plain.faults)
-    this.#changed =
-      !this.open || this.#hasOtherFaults || !deepEqual({ ...plain.design, ...options.design }, plain.design)
+    const hasOtherFaults = this.open && !deepEqual(options.faults ?? plain.faults, plain.faults)
+    const asScripted = { design: plain.design, size: plain.size, node: plain.node }
+    this.hasScriptedFaults = this.open ? !hasOtherFaults : deepEqual({ ...options.input, ...asScripted }, plain)
+    this.#script = options.input ?? plain
+    this.#changed = !this.open || hasOtherFaults || !deepEqual({ ...plain.design, ...options.design }, plain.design)
     const length = isViolatedOnlyAtEnd(scenario) ? Math.min(lasts, plain.calmAt) : lasts
-    const heldUntil = calmAfter(this.#hasOtherFaults ? (options.faults ?? []) : [], length)
+    const heldUntil = calmAfter(hasOtherFaults ? (options.faults ?? []) : [], length)
     const script = options.input ?? scenario.script(seed, heldUntil)
     const faults = options.faults ?? script.faults
     this.#origin = {
@@ -148,15 +139,12 @@ export class Session {
     }
     this.#options = options
     this.#run = this.#start(this.#origin)
-    this.#snapshots = new Snapshots(this.#run, options.window)
+    this.#snapshots = new Snapshots(this.#run, this.scriptEnd, options.window)
   }
 
   #start(input: Input): Run {
     const run = new Run(this.scenario, input, { haltAtViolation: true })
-    run.breakpoint = (entry) => {
-      const isNew = this.#run === run && this.onEntry?.(entry) === true
-      return this.#intercept?.awaits(entry) === true || isNew
-    }
+    run.breakpoint = (entry) => this.#intercept?.awaits(entry) === true
     return run
   }
 
@@ -171,24 +159,35 @@ export class Session {
     return this.#snapshots
   }
 
-  /** The input of the preliminary run that determines the layout: the script at its normal length, or the given input. */
-  get dryRunInput(): Input {
-    return this.open ? { ...this.scenario.script(this.#origin.seed), design: this.#origin.design } : this.#origin
+  /** The faults that the user has injected, healed or stopped. The array is replaced when they change. */
+  get actions(): readonly FaultAction[] {
+    return this.#actions
   }
 
-  /** Whether the user has changed neither the design nor the faults. */
-  get followsScript(): boolean {
-    return !this.#changed && this.#actions.length === 0
+  /** The faults without the user's actions. */
+  get originalFaults(): readonly Fault[] {
+    return this.#origin.faults
   }
 
-  /** Whether the user has injected, healed or stopped faults. */
-  get hasActions(): boolean {
-    return this.#actions.length > 0
+  /** When the faults of the script stop, in microseconds. */
+  get scriptEnd(): number {
+    return this.#script.calmAt
   }
 
-  /** The input at its normal length, if it is known in advance: neither a key nor an option has changed the faults. */
-  get plannedInput(): Input | undefined {
-    return this.hasActions || this.#hasOtherFaults ? undefined : this.dryRunInput
+  /** Whether the workload continues after the end of the script. */
+  get isExtended(): boolean {
+    return this.#origin.calmAt > this.scriptEnd
+  }
+
+  /** The script at its normal length, with the current design and faults. */
+  get plannedInput(): Input {
+    const { design, size, core, faults } = this.#run.input
+    return { ...this.#script, design, size, core, faults: faults.filter(({ at }) => at < this.scriptEnd) }
+  }
+
+  /** The normal speed, in virtual microseconds per wall second. */
+  get pace(): number {
+    return this.#snapshots.pace
   }
 
   /** The data needed to describe the current run's entries. */
@@ -228,9 +227,8 @@ export class Session {
       : this.#snapshots.at(this.#position.index, this.#position.at)
   }
 
-  get mode(): "live" | "paused" | "past" | "replay" | "reverse" | "working" {
+  get mode(): "live" | "paused" | "past" | "replay" | "working" {
     if (this.#rerun !== undefined) return "working"
-    if (this.playing && this.#backwards) return "reverse"
     if (this.#position !== undefined) return this.playing ? "replay" : "past"
     return this.playing && !this.#run.ended ? "live" : "paused"
   }
@@ -242,9 +240,10 @@ export class Session {
     return { share: task.until === 0 ? 1 : task.snapshots.run.now / task.until, why: task.why }
   }
 
-  /** The values of all choices in the current design. */
+  /** The values of all choices and parameters in the current run. */
   get design(): Design {
-    if (this.#design?.of !== this.#run) this.#design = { of: this.#run, design: designOf(this.#run) }
+    if (this.#design?.of !== this.#run)
+      this.#design = { of: this.#run, design: settingsOf(this.scenario, this.#origin) }
     return this.#design.design
   }
 
@@ -255,6 +254,7 @@ export class Session {
 
   #designRun(): DesignRun {
     const { about } = this.scenario
+    const { design, size, core } = this.#origin
     const results = this.#results
     const broken = results.filter(({ verdict }) => verdict === "violated")
     const violatedAt = Math.min(...broken.map(({ violation }) => violation?.at ?? this.head))
@@ -264,7 +264,7 @@ export class Session {
     )
     return {
       design: this.design,
-      chosen: this.#origin.design,
+      chosen: { design, size, core },
       verdict: broken.length > 0 ? "violated" : isTested ? "holds" : "unknown",
       violatedAt: broken.length > 0 ? violatedAt : undefined,
       results,
@@ -322,25 +322,12 @@ export class Session {
     return news
   }
 
-  /** The previous run at the displayed time, if there is one. */
-  get previous(): PreviousRunView | undefined {
-    return this.#previous?.viewAt(this.at)
-  }
-
-  /** Discards the previous run. Returns whether there was one. */
-  forgetPreviousRun(): boolean {
-    const had = this.#previous !== undefined
-    this.#previous = undefined
-    return had
-  }
-
   // Time
 
   /** Advances by `micros` of virtual time, or continues a rerun, for at most `events` events. A violation pauses the session. */
   pass(micros: number, events = 50_000): void {
     if (this.#rerun !== undefined) this.#work(this.#rerun, events)
     else if (!this.playing) return
-    else if (this.#backwards) this.#rewind(this.at - micros)
     else if (this.#position !== undefined) this.#replay(this.at + micros)
     else this.#advance(this.head + micros, events)
   }
@@ -380,12 +367,12 @@ export class Session {
     if (this.#isSideEffect(name)) return false
     // One failure often violates several invariants in turn. Only the first one after each action of the user pauses the run.
     const previous = this.violations.findLast((each) => each.entry < entry)
-    if (
+    const isCaused =
       previous === undefined
         ? this.#changed || this.#actions.length > 0
         : this.#actions.some(({ at }) => at > previous.at)
-    )
-      return true
+    // The scenario's own violation stays the subject, and keeps its picture.
+    if (isCaused && !this.violations.some((each) => each.entry < entry && about.includes(each.name))) return true
     // Built-in invariants, which apply to every system, always pause.
     return !Object.entries(parts).some(([as, { system }]) =>
       system.invariants.some((each) => inPart(as, each.name) === name),
@@ -393,27 +380,8 @@ export class Session {
   }
 
   #replay(until: number): void {
-    const stop = Math.min(until, this.#stopAt ?? this.head)
-    if (stop < this.head) this.#moveTo(stop)
+    if (until < this.head) this.#moveTo(until)
     else this.live()
-    if (this.#stopAt !== undefined && stop >= this.#stopAt) {
-      this.#stopAt = undefined
-      this.playing = false
-    }
-  }
-
-  /** Plays backwards from the displayed time to the start. */
-  reverse(): void {
-    this.#stopAt = undefined
-    this.playing = true
-    this.#backwards = true
-  }
-
-  #rewind(until: number): void {
-    this.#moveTo(Math.max(0, until))
-    if (until > 0) return
-    this.playing = false
-    this.#backwards = false
   }
 
   /** Displays the state after all entries at the time `at`. */
@@ -425,14 +393,14 @@ export class Session {
 
   /** Calls `look` once the time `at` and the entry `index` are in memory. Starts a rerun first if they were dropped. */
   #whenAvailable(at: number, look: () => void, index?: number): void {
-    const missing = this.#snapshots.missing(at, index) ?? this.#previous?.missing(at)
+    const missing = this.#snapshots.missing(at, index)
     if (missing === undefined) {
       look()
       return
     }
     this.#rerun = {
       ...missing,
-      why: "rebuilding an earlier part of the run",
+      why: "Rebuilding an earlier part of the run",
       afterwards: () => {
         this.#rerun = undefined
         this.#whenAvailable(at, look, index)
@@ -442,23 +410,14 @@ export class Session {
 
   /** Returns to the latest time. */
   live(): void {
-    this.#backwards = false
     this.#whenAvailable(this.head, () => {
       this.#position = undefined
     })
   }
 
-  /** Pauses or resumes. */
-  toggle(): void {
-    this.playing = !this.playing
-    this.#backwards = false
-  }
-
   /** Moves to a time, but not beyond the latest one, and pauses. */
   seek(at: number): void {
     this.playing = false
-    this.#backwards = false
-    this.#stopAt = undefined
     if (at >= this.head) this.live()
     else this.#moveTo(Math.max(0, at))
   }
@@ -466,8 +425,6 @@ export class Session {
   /** Moves forwards or backwards by a number of trace entries, and pauses. */
   step(entries: number): void {
     this.playing = false
-    this.#backwards = false
-    this.#stopAt = undefined
     const { trace } = this.#run
     const index = Math.max(1, this.index + entries)
     if (index < trace.length) {
@@ -488,36 +445,6 @@ export class Session {
     this.#notice()
   }
 
-  /** Jumps to the next or previous fault, heal or violation. Returns false if there is none. */
-  jump(direction: 1 | -1): boolean {
-    const { index, at: now } = this
-    // When jumping back from the latest time, skip a violation that has just occurred.
-    const isSeen = ({ at }: ViolationInfo) => direction < 0 && now === this.head && now - at < recentMicros
-    const breaks = this.violations.filter((each) => !isSeen(each))
-    const marks = [...this.#snapshots.marks, ...breaks].sort((a, b) => a.entry - b.entry)
-    // The position is on a mark when the mark is the last visible entry.
-    const mark =
-      direction > 0 ? marks.find(({ entry }) => entry >= index) : marks.findLast(({ entry }) => entry < index - 1)
-    if (mark === undefined) return false
-    const { at, entry } = mark
-    this.playing = false
-    this.#backwards = false
-    this.#stopAt = undefined
-    const look = () => {
-      this.#position = { index: entry + 1, at: this.#run.trace.entry(entry).at }
-    }
-    this.#whenAvailable(at, look, entry + 1)
-    return true
-  }
-
-  /** Replays a range of the past, and pauses at its end. */
-  replayRange(from: number, until: number): void {
-    this.#moveTo(Math.max(0, from))
-    this.#stopAt = Math.min(until, this.head)
-    this.playing = true
-    this.#backwards = false
-  }
-
   // Actions
 
   /** Injects a fault at the displayed time. */
@@ -535,11 +462,6 @@ export class Session {
   intercept(from: string, to: string): void {
     this.#intercept = new Intercept(this.#run, from, to)
     this.inject({ kind: "clog", target: this.#intercept.target })
-  }
-
-  /** Whether a link is being intercepted. */
-  get isIntercepting(): boolean {
-    return this.#intercept?.clog(this.view) !== undefined
   }
 
   /** The oldest intercepted message that waits for a decision. */
@@ -569,11 +491,11 @@ export class Session {
     })
   }
 
-  /** Reruns the input and the user's actions with another design, up to the latest time. */
-  redesign(design: Design): void {
+  /** Reruns the input and the user's actions with other design values or parameters, up to the latest time. */
+  redesign(change: Design): void {
     const before = this.#designRun()
-    const origin = { ...this.#origin, design: { ...this.#origin.design, ...design } }
-    this.#startRerun(origin, this.#actions, this.head, "running the same faults with another design", () => {
+    const origin = withChange(this.scenario, this.#origin, change)
+    this.#startRerun(origin, this.#actions, this.head, "Running the same faults with another design", () => {
       this.#changed = true
       this.playing = true
       this.#notice()
@@ -582,6 +504,27 @@ export class Session {
         before,
       ].filter((designRun) => !sameDesign(designRun.design, this.design))
     })
+  }
+
+  /**
+   * Makes the run equal to its script until the time `at`. If its extension has other operations by then, or delays the recovery phase,
+   * this starts a rerun without the extension. The user's first action restores it.
+   */
+  followScriptUntil(at: number): void {
+    const { operations, faults, calmAt, until } = this.#script
+    const soFar = (all: Input["operations"]) => all.filter((each) => each.at <= at)
+    if (!this.isExtended || (at <= calmAt && deepEqual(soFar(this.#origin.operations), soFar(operations)))) return
+    const origin = { ...this.#origin, operations, faults: faults.map(withDuration), calmAt, until }
+    const extended = this.#origin
+    this.#startRerun(origin, [], Math.min(this.at, calmAt), "Preparing the script", () => {
+      this.#extended = extended
+      this.#noticed = this.violations.length
+    })
+  }
+
+  /** A new session as this one was before the user changed it. */
+  restarted(): Session {
+    return new Session(this.scenario, this.#options)
   }
 
   /** Stops all faults at the displayed time and runs to the end, where liveness is checked. */
@@ -593,29 +536,30 @@ export class Session {
       { _tag: "calmed", at: calmAt },
     ]
     const { until } = inputOf(this.#origin, actions)
-    this.#startRerun(this.#origin, actions, until, "running to the end without faults", () => {
-      this.#previous = undefined
+    this.#startRerun(this.#origin, actions, until, "Running to the end without faults", () => {
       this.playing = false
       this.#newViolation = this.violations.find(({ name }) => !known.has(name))
       this.#noticed = this.violations.length
     })
   }
 
-  /** Cancels the current rerun. The session is unchanged, except that reverse play stops. */
+  /** Cancels the current rerun. The session is unchanged. */
   cancel(): void {
-    if (this.#rerun !== undefined && this.#backwards) this.toggle()
     this.#rerun = undefined
   }
 
   /** Performs an action at the displayed time. If that is in the past, first reruns up to it and discards what came later. */
   #atPosition(why: string, act: () => void): void {
-    if (this.#position === undefined) {
+    if (this.#position === undefined && this.#extended === undefined) {
       act()
       return
     }
-    const { at } = this.#position
+    const { at } = this
+    const { operations, faults, calmAt, until } = this.#extended ?? this.#origin
+    const origin = { ...this.#origin, operations, faults, calmAt, until }
     const actions = this.#actions.filter((action) => action.at <= at)
-    this.#startRerun(this.#origin, actions, at, `rewinding to ${why}`, () => {
+    this.#startRerun(origin, actions, at, `Rewinding to ${why}`, () => {
+      this.#extended = undefined
       this.#noticed = this.violations.length
       // The verdicts of other designs no longer apply, because the input has changed.
       this.#designRuns = []
@@ -625,26 +569,18 @@ export class Session {
 
   #startRerun(origin: Input, actions: readonly FaultAction[], until: number, why: string, after: () => void): void {
     const run = this.#start(inputOf(origin, actions))
-    const snapshots = new Snapshots(run, this.#options.window)
-    // With the same design, the two traces are identical up to `until`.
-    const shared = origin === this.#origin ? this.#run.trace.since(until + 1) : 0
-    const previous = new PreviousRun(this.#snapshots, run, shared)
+    const snapshots = new Snapshots(run, this.scriptEnd, this.#options.window)
     this.#rerun = {
       snapshots,
-      previous,
       until,
       why,
       afterwards: () => {
         this.#rerun = undefined
-        this.#previous = previous
-        this.#backwards = false
         this.#origin = origin
         this.#actions = actions
         this.#run = run
-        this.onEntry = undefined
         this.#snapshots = snapshots
         this.#position = undefined
-        this.#stopAt = undefined
         this.#noticed = 0
         this.#violations = []
         after()
@@ -652,13 +588,12 @@ export class Session {
     }
   }
 
-  #work({ snapshots, previous, until, afterwards }: Rerun, events: number): void {
+  #work({ snapshots, until, afterwards }: Rerun, events: number): void {
     const { run } = snapshots
     const { simulation } = run.world
     const limit = simulation.events + events
     // A violation interrupts `advance`, so keep calling it. Violations are reported when the rerun finishes.
     while (run.now < until && !run.ended && simulation.events < limit) run.advance(until, limit - simulation.events)
-    previous?.compare()
     snapshots.follow()
     if (run.now >= until || run.ended) afterwards()
   }
@@ -709,7 +644,7 @@ export class Session {
     if (result.verdict === "violated" || violatedRun === undefined) return { result, designRuns: labels, otherwise: {} }
     const { design } = this
     return {
-      result: run(this.scenario, { ...input, design: violatedRun.chosen }),
+      result: run(this.scenario, { ...input, ...violatedRun.chosen }),
       designRuns: labels,
       otherwise: Object.fromEntries(
         differingChoices([design, violatedRun.design]).map((choice) => [choice, design[choice] ?? ""]),
@@ -720,8 +655,3 @@ export class Session {
 
 /** Returns the first whole millisecond after `at`, in microseconds. */
 const nextMillisecond = (at: number): number => (Math.floor(at / 1000) + 1) * 1000
-
-const designOf = (run: Run): Design =>
-  Object.fromEntries(
-    run.parts.flatMap(({ as, design }) => Object.entries(design).map(([choice, value]) => [inPart(as, choice), value])),
-  )

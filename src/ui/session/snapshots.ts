@@ -1,12 +1,11 @@
 /**
  * Periodic snapshots of a run's `View`, so that showing any time replays at most a few thousand entries. Snapshots and entries older
- * than a window are dropped, and recomputed on demand. The timeline's marks and the nodes' changes of state are collected here too.
+ * than a window are dropped, and recomputed on demand. What the timeline shows is collected here too.
  */
+import { Boards } from "#board"
 import { type Input, Run } from "#run"
 import { chunkRows, type Entry, Kind, type Recall, type Trace } from "#sim"
-import type { Fault } from "#world"
-import { shortName } from "../panels/format.ts"
-import { type Health, View } from "./view.ts"
+import { View } from "./view.ts"
 
 /**
  * The rerun that recovers dropped history advances synchronously by at most this many microseconds. Longer gaps show a progress bar.
@@ -115,24 +114,23 @@ export interface PendingRerun {
 
 const faultEntryKinds = new Set<number>([Kind.fault, Kind.heal, Kind.crash, Kind.stopped, Kind.damage])
 
-/** A point on the timeline that the user can jump to. */
+/** The start or the end of a fault. */
 export interface Mark {
-  readonly what: "fault" | "heal" | "calm"
+  readonly what: "fault" | "heal"
   readonly at: number
-  /** The index of its trace entry. */
-  readonly entry: number
-  /** The fault that starts, or the entry of the one that ends. */
-  readonly fault?: Fault
-  readonly ends?: number
 }
 
-/** A server's state from a time in microseconds on. `term` is undefined unless the server leads. */
-export interface StateChange {
+/** The colour of the tally's worst term, from a time in microseconds on. */
+export interface Mood {
   readonly at: number
-  readonly node: number
-  readonly health: Health
-  readonly term: string | undefined
+  readonly tone: Boards["health"]
 }
+
+/** How often the tally is sampled within the length of the timeline. */
+const samples = 100
+
+/** At normal speed, a message crosses the board in this many wall seconds, unless the script would then take longer than the second value. */
+const [crossingSeconds, maxScriptSeconds] = [0.4, 45]
 
 export class Snapshots {
   readonly run: Run
@@ -143,35 +141,33 @@ export class Snapshots {
   readonly #faultEntries: number[] = []
   #head: View
   #lastView: View | undefined
-  readonly #stateChanges: StateChange[] = []
-  /** The latest change of each node. */
-  readonly #states: StateChange[] = []
-  /** Whether any node has been a leader so far. */
-  hasLeader = false
+  readonly #scriptEnd: number
+  readonly moods: Mood[] = []
+  #nextSample = 0
+  /** The times of all captions so far, in order. */
+  readonly captionTimes: number[] = []
 
-  constructor(run: Run, window: Window = defaultWindow) {
+  /** `scriptEnd` is the normal length of the run in microseconds, which sets the scale of its timeline and its speed. */
+  constructor(run: Run, scriptEnd: number, window: Window = defaultWindow) {
     this.run = run
+    this.#scriptEnd = Math.max(1000, scriptEnd)
     this.#window = window
-    this.#history = new HistoryRerun(run, (again) => new Snapshots(again, window))
+    this.#history = new HistoryRerun(run, (again) => new Snapshots(again, scriptEnd, window))
     run.trace.recall = this.#history
     run.world.transport.details.recall = () => this.#history.run?.world.transport.details
-    const { nodes } = run.world
-    const cast = run.nodeInfos
-    const pictures = new Map(
-      run.parts.flatMap(({ as, system, parameters }) => {
-        const context = {
-          name: (node: number) => {
-            const named = cast[node]
-            return named === undefined ? "no node" : named.part === as ? shortName(named) : named.id
-          },
-          isClient: (node: number) => nodes[node]?.client === true,
-          parameters,
-        }
-        return system.picture === undefined ? [] : [[as, system.picture(context)] as const]
-      }),
-    )
-    this.#head = new View(cast, pictures, run.world.transport)
+    this.#head = new View(run.nodeInfos, Boards.of(run), run.world.transport)
     this.#kept.push(this.#head.copy())
+  }
+
+  /** The normal speed, in virtual microseconds per wall second. */
+  get pace(): number {
+    const crossing = Math.min(...this.#head.boards.parts.map((part) => part.crossing))
+    return Math.max(crossing / crossingSeconds, this.#scriptEnd / maxScriptSeconds)
+  }
+
+  /** The end of a timeline that includes a time. It doubles when the run reaches it, so that nothing moves in between. */
+  horizon(at: number): number {
+    return this.#scriptEnd * 2 ** Math.max(0, Math.ceil(Math.log2(at / this.#scriptEnd)))
   }
 
   /** The view at the latest time. */
@@ -198,22 +194,19 @@ export class Snapshots {
     return this.#marks
   }
 
-  /** The changes of the servers' health and leadership so far, in order. */
-  get stateChanges(): readonly StateChange[] {
-    return this.#stateChanges
-  }
-
   /** Processes the entries that were added since the last call. */
   follow(): void {
     const { trace, now } = this.run
     while (this.#head.index < trace.length) {
       const entry = trace.entry(this.#head.index)
+      this.#sample(entry.at)
       this.#head.see(entry)
       this.#note(entry)
       if (this.#head.index % interval !== 0) continue
       this.#kept.push(this.#head.copy())
       this.#forget()
     }
+    this.#sample(now)
     this.#head.reach(now)
   }
 
@@ -251,19 +244,21 @@ export class Snapshots {
     return from
   }
 
-  #note({ at, index, kind, node, cause, value }: Entry): void {
-    if (kind === Kind.fault) this.#marks.push({ what: "fault", at, entry: index, fault: value as Fault })
-    if (kind === Kind.heal) this.#marks.push({ what: "heal", at, entry: index, ends: cause })
+  /** Samples the tally at fixed times before `until`, so that the timeline does not depend on the speed. */
+  #sample(until: number): void {
+    for (let at = this.#nextSample; at < until; at += Math.ceil(this.horizon(at) / samples)) {
+      this.#head.reach(Math.max(at, this.#head.at))
+      const tone = this.#head.boards.health
+      if (tone !== this.moods.at(-1)?.tone) this.moods.push({ at, tone })
+      this.#nextSample = at + Math.ceil(this.horizon(at) / samples)
+    }
+  }
+
+  #note({ at, index, kind }: Entry): void {
+    if (kind === Kind.fault || kind === Kind.heal)
+      this.#marks.push({ what: kind === Kind.fault ? "fault" : "heal", at })
     if (faultEntryKinds.has(kind)) this.#faultEntries.push(index)
-    if (kind === Kind.calm) this.#marks.push({ what: "calm", at, entry: index })
-    const info = this.#head.cast[node]
-    if (info === undefined || info.client) return
-    const [health, term] = [this.#head.healthOf(node), this.#head.picture(info.part)?.termOf(node)]
-    const latest = this.#states[node]
-    if (latest?.health === health && latest.term === term) return
-    const change = { at, node, health, term }
-    this.#states[node] = change
-    this.#stateChanges.push(change)
-    this.hasLeader ||= term !== undefined
+    const isNews = this.#head.boards.parts.some(({ cluster }) => cluster.state.captions.at(-1)?.at === at)
+    if (isNews && this.captionTimes.at(-1) !== at) this.captionTimes.push(at)
   }
 }

@@ -8,7 +8,7 @@ import { deepEqual } from "../deep-equal.ts"
 import type { AnsiEncoder } from "./ansi.ts"
 import { type ColourLevel, hasBackgrounds } from "./ansi.ts"
 import { cellOf, glyphs } from "./glyphs.ts"
-import { type Style, type StyleId, showsOnBlank, styleId, tokenOf } from "./theme.ts"
+import { type Style, type StyleId, showsOnBlank, styleId } from "./theme.ts"
 
 /** A rectangle of cells. */
 export interface Rect {
@@ -18,10 +18,8 @@ export interface Rect {
   readonly height: number
 }
 
-/** The labels and style of a box's border: `╭─1 nodes ────── term 7 ╮`. */
+/** The labels and style of a box's border: `╭ nodes ────── term 7 ╮`. */
 export interface Frame {
-  /** The key that focuses the panel. */
-  readonly key?: string | undefined
   readonly title?: string | undefined
   readonly titleStyle?: Style | undefined
   /** A label on the right. It is dropped first when space is short. */
@@ -38,22 +36,10 @@ export interface Segment {
   readonly style: Style
 }
 
-/** Text at fractional cell coordinates. */
-export interface Float {
-  readonly x: number
-  readonly y: number
-  readonly text: string
-  readonly style: StyleId
-  /** Whether the text's background extends half a row above and below. */
-  readonly isTall: boolean
-}
-
 /** The cells, shared by a canvas and all canvases within it. */
 interface Grid extends Cells {
   readonly height: number
   readonly level: ColourLevel
-  /** Moving text, for renderers that can draw between cells. If undefined, such text is rounded to cells. */
-  floats: Float[] | undefined
   /** The paint cache, keyed by the first cell of each area. */
   readonly paintCache: Map<number, CachedPaint>
 }
@@ -106,7 +92,6 @@ const whole = (width: number, height: number, level: ColourLevel = "truecolor"):
     width,
     height,
     level,
-    floats: undefined,
     codes: new Uint32Array(width * height).fill(space),
     styles: new Uint16Array(width * height),
     paintCache: new Map(),
@@ -134,18 +119,6 @@ export class Canvas {
   /** Creates a canvas for a terminal's colour depth. Painters use letters and patterns in place of the colours that it lacks. */
   static withColours(width: number, height: number, level: ColourLevel): Canvas {
     return new Canvas(width, height, whole(width, height, level))
-  }
-
-  /** Creates a canvas for images, in which moving text keeps its fractional position. */
-  static floating(width: number, height: number): Canvas {
-    const canvas = new Canvas(width, height)
-    canvas.#place.grid.floats = []
-    return canvas
-  }
-
-  /** The moving text of the whole grid. It is empty unless the canvas was created by `floating`. */
-  get floats(): readonly Float[] {
-    return this.#place.grid.floats ?? []
   }
 
   get isColourless(): boolean {
@@ -208,27 +181,6 @@ export class Canvas {
   /** Clears the canvas, or a rectangle of it. */
   clear(rect: Rect = { x: 0, y: 0, width: this.width, height: this.height }): void {
     this.fill(rect, " ", "plain")
-    const { grid, x: left, y: top } = this.#place
-    grid.floats = grid.floats?.filter(({ x, y, text }) => {
-      const [column, row] = [x - left - rect.x, y - top - rect.y]
-      return column <= -columnsOf(text) || column >= rect.width || row <= -1 || row >= rect.height
-    })
-  }
-
-  /** Paints moving text at a fractional position. `isTall` adds half a row of background above and below. */
-  float(x: number, y: number, text: string, style: Style, isTall = false): void {
-    const { grid, x: left, y: top } = this.#place
-    const id = styleId(style)
-    if (grid.floats !== undefined) {
-      grid.floats.push({ x: left + x, y: top + y, text, style: id, isTall })
-      return
-    }
-    const [column, row] = [Math.round(x), Math.round(y)]
-    if (isTall) {
-      this.fill({ x: column, y: row - 1, width: columnsOf(text), height: 1 }, "▄", tokenOf(id))
-      this.fill({ x: column, y: row + 1, width: columnsOf(text), height: 1 }, "▀", tokenOf(id))
-    }
-    this.text(column, row, text, id)
   }
 
   /** Paints the first glyph of a string. */
@@ -371,9 +323,8 @@ export class Canvas {
   }
 
   /** Paints a border's labels. This canvas is the top edge between the two corners. */
-  #label({ key = "", title = "", titleStyle = "strong", badge = "", badgeStyle = "dim" }: Frame): void {
-    let x = key === "" ? 0 : 1 + this.text(1, 0, key, "mark")
-    if (title !== "") x += this.text(x, 0, ` ${title} `, titleStyle)
+  #label({ title = "", titleStyle = "strong", badge = "", badgeStyle = "dim" }: Frame): void {
+    const x = title === "" ? 0 : this.text(0, 0, ` ${title} `, titleStyle)
     const room = this.width - 1 - x
     if (badge === "" || Math.min(columnsOf(badge), minBadgeWidth) > room) return
     const taken = this.right(this.width - 1, 0, badge, badgeStyle, room)

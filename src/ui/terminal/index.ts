@@ -1,5 +1,5 @@
 /** The entry point for rendering a canvas without a terminal. */
 
 export { attributesOf } from "./ansi.ts"
-export { Canvas, columnsOf, type Float } from "./canvas.ts"
+export { Canvas, columnsOf } from "./canvas.ts"
 export { backgroundOf, hue, type StyleId, showsOnBlank, type Theme, type Token, themes, tokenOf } from "./theme.ts"

@@ -9,10 +9,11 @@ export const isTimed = (view: View): view is TimedView =>
   view.kind === "chart" || view.kind === "lanes" || view.kind === "sequence"
 
 /** The times of the run at which the axis of a view starts and ends, in seconds. */
-export const extentOf = ({ from, to, origin = 0, scale = 1 }: Chart | Lanes): Pick<Band, "from" | "to"> => ({
-  from: origin + from / scale,
-  to: origin + to / scale,
-})
+export const extentOf = (view: TimedView): Pick<Band, "from" | "to"> => {
+  if (view.kind === "sequence") return { from: view.rows[0]?.at ?? 0, to: view.rows.at(-1)?.at ?? 0 }
+  const { from, to, origin = 0, scale = 1 } = view
+  return { from: origin + from / scale, to: origin + to / scale }
+}
 
 /** A chart or lanes grow in at most this many steps, which limits how often they are painted. */
 const maxSteps = 120
@@ -41,6 +42,7 @@ export const viewAt = (view: TimedView, time: number): TimedView => {
   return {
     ...view,
     bands,
+    pins: view.pins.filter(({ at }) => at <= now + 1e-6),
     layers: view.layers.map((layer) => ({ ...layer, values: layer.values.slice(0, intervals) })),
   }
 }

@@ -12,7 +12,7 @@ const alike = <V extends View>(view: V, peers: readonly View[]): readonly V[] =>
   peers.filter((peer): peer is V => peer.kind === view.kind)
 
 /** Views of the same interval get the same gutter, so that their time axes line up. */
-export const gutterOf = ({ from, to }: Chart | Lanes, peers: readonly View[]): number =>
+const gutterOf = ({ from, to }: Chart | Lanes, peers: readonly View[]): number =>
   Math.max(
     ...peers
       .filter((peer) => peer.kind === "chart" || peer.kind === "lanes")

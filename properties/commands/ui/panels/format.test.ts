@@ -4,8 +4,6 @@ import { describe, expect, it } from "vitest"
 import { plural, wrapHard } from "#text"
 import {
   firstThatFits,
-  formatClock,
-  formatElapsed,
   formatInteger,
   formatMillis,
   formatSeconds,
@@ -18,16 +16,6 @@ describe("formatting", () => {
   it.each([
     [formatSeconds(2_865_760), "2.866"],
     [formatSeconds(2_865_760, 1), "2.9"],
-    // The clock rounds like the other time formats.
-    [formatClock(2_865_760), "00:02.866"],
-    [formatClock(3_599_999_000), "59:59.999"],
-    [formatClock(3_599_999_999), "60:00.000"],
-    [formatElapsed(0), "0 ms"],
-    [formatElapsed(350_999), "350 ms"],
-    [formatElapsed(1_000_000), "1.0 s"],
-    [formatElapsed(2_199_999), "2.1 s"],
-    [formatElapsed(9_999_999), "9.9 s"],
-    [formatElapsed(10_000_000), "10 s"],
     [formatInteger(999), "999"],
     [formatInteger(1284), "1 284"],
     [formatInteger(1_284_567), "1 284 567"],

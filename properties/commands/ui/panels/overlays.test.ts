@@ -1,7 +1,7 @@
-/** Tests of painting overlays: menus, pages, toasts and the progress bar. */
+/** Tests of painting menus and pages. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { paintMenu, paintPage, paintProgress, paintToast } from "../../../../src/ui/panels/overlays.ts"
+import { paintOverlay } from "../../../../src/ui/panels/overlays.ts"
 import type { MenuItem } from "../../../../src/ui/scene.ts"
 import { Canvas, type Rect } from "../../../../src/ui/terminal/canvas.ts"
 import { rowsOf, tokenOfText } from "./paint.ts"
@@ -18,7 +18,13 @@ const item = (nth: number, more: Partial<MenuItem> = {}): MenuItem => ({
 
 const menuOf = (items: readonly MenuItem[], chosen: number, within = room): Canvas => {
   const canvas = new Canvas(80, 24)
-  paintMenu(canvas, { _tag: "menu", title: "faults for n1", items, chosen, hint: "enter inject · esc close" }, within)
+  paintOverlay(canvas.within(within), {
+    _tag: "menu",
+    title: "faults for n1",
+    items,
+    chosen,
+    hint: "enter inject · esc close",
+  })
   return canvas
 }
 
@@ -62,12 +68,6 @@ describe("a menu", () => {
     expect(rows.map((row) => row.replace(/[│▸…]/g, "").trim()).join(" ")).toContain(text)
   })
 
-  it("expands over margins that are too narrow to be useful", () => {
-    const width = (columns: number) =>
-      (rowsOf(menuOf([{ label: "x", description: "y".repeat(columns - 11) }], 0))[11] ?? "").trim().length
-    expect([60, 73, 74, 79].map(width)).toEqual([60, 73, 80, 80])
-  })
-
   it("omits empty key and note columns", () => {
     const bare = { label: "plain", description: "does it" }
     expect(menuOf([bare], 0).toString()).toMatch(/│ ▸ plain {2}does it/)
@@ -78,15 +78,15 @@ describe("a page", () => {
   const lines = Array.from({ length: 40 }, (_, nth) => `line ${nth}`)
   const pageOf = (scroll: number, of = lines): string => {
     const canvas = new Canvas(80, 24)
-    paintPage(canvas, { _tag: "page", title: "keys", lines: of, scroll, hint: "any key closes" }, room)
+    paintOverlay(canvas.within(room), { _tag: "page", title: "keys", lines: of, scroll, hint: "any key closes" })
     return canvas.toString()
   }
 
   it("scrolls, but not beyond its end", () => {
-    expect(pageOf(0).match(/line \d+/g)).toEqual(lines.slice(0, 17))
-    expect(pageOf(5).match(/line \d+/g)).toEqual(lines.slice(5, 22))
-    expect(pageOf(39).match(/line \d+/g)).toEqual(lines.slice(23))
-    expect(pageOf(5)).toContain(" 22/40 ")
+    expect(pageOf(0).match(/line \d+/g)).toEqual(lines.slice(0, 18))
+    expect(pageOf(5).match(/line \d+/g)).toEqual(lines.slice(5, 23))
+    expect(pageOf(39).match(/line \d+/g)).toEqual(lines.slice(22))
+    expect(pageOf(5)).toContain(" 23/40 ")
   })
 
   it("shrinks to fit its contents", () => {
@@ -96,51 +96,5 @@ describe("a page", () => {
     expect(rows).toHaveLength(5)
     expect(rows[0]?.trim()).toMatch(/^╭ keys ─{10}╮$/)
     expect(pageOf(0, ["short"])).not.toMatch(/\d\/\d/)
-  })
-})
-
-describe("a toast", () => {
-  const toastOf = (text: string, tone: "ok" | "warn" | "bad"): Canvas => {
-    const canvas = new Canvas(80, 24)
-    paintToast(canvas, { text, tone }, room)
-    return canvas
-  }
-
-  it("appears in the bottom right corner, with a sign for its tone", () => {
-    const rows = rowsOf(toastOf("n1 restarts", "ok"))
-    expect(rows.slice(20, 23)).toEqual([
-      expect.stringMatching(/^ {62}╭─{15}╮$/),
-      expect.stringMatching(/^ {62}│ ✔ n1 restarts │$/),
-      expect.stringMatching(/^ {62}╰─{15}╯$/),
-    ])
-    const signs = (["ok", "warn", "bad"] as const).map((tone) => rowsOf(toastOf("x", tone))[21]?.trim()[2])
-    expect(new Set(signs).size).toBe(3)
-  })
-
-  it("wraps long text without truncating it", () => {
-    const text = Array.from({ length: 30 }, (_, nth) => `word${nth}`).join(" ")
-    const canvas = toastOf(text, "warn")
-    const shown = rowsOf(canvas).map((row) => /│ [^ ]? +(.*?) +│$/.exec(row)?.[1] ?? "")
-    expect(shown.join(" ").trim()).toBe(text)
-    for (const row of rowsOf(canvas)) expect(row.length).toBeLessThan(80)
-  })
-})
-
-describe("progress", () => {
-  it("shows the percentage and the reason", () => {
-    const canvas = new Canvas(80, 24)
-    paintProgress(canvas, { share: 0.5, why: "the same faults under another design" }, room)
-    expect(canvas.toString()).toContain("the same faults under another design")
-    const bar = rowsOf(canvas).find((row) => row.includes("50 %")) ?? ""
-    const full = [...bar].filter((glyph) => glyph === "━").length
-    const empty = [...bar].filter((glyph) => glyph === "─").length
-    expect(full).toBeGreaterThan(10)
-    expect(Math.abs(full - empty)).toBeLessThanOrEqual(1)
-  })
-
-  it("never exceeds 100 %", () => {
-    const canvas = new Canvas(80, 24)
-    paintProgress(canvas, { share: 1.2, why: "" }, room)
-    expect(canvas.toString()).toContain(" 100 % ")
   })
 })

@@ -1,7 +1,6 @@
 /** Test helpers that paint a panel on its own canvas and read the cells back. */
 import type { Panel } from "../../../../src/ui/panels/panel.ts"
 import type { Scene } from "../../../../src/ui/scene.ts"
-import type { View } from "../../../../src/ui/session/view.ts"
 import { Canvas } from "../../../../src/ui/terminal/canvas.ts"
 import { type Token, tokenOf } from "../../../../src/ui/terminal/theme.ts"
 
@@ -28,27 +27,4 @@ export const find = (canvas: Canvas, text: string): { readonly x: number; readon
 export const tokenOfText = (canvas: Canvas, text: string): Token => {
   const { x, y } = find(canvas, text)
   return tokenAt(canvas, x, y)
-}
-
-/** The fields of a view that panels read. */
-type Seen = Pick<
-  View,
-  "at" | "cast" | "nodes" | "flights" | "lostMessages" | "activeFaults" | "clientMetrics" | "faultsStopped"
->
-
-/** Returns a copy of a scene with some fields of its view replaced. */
-export const withView = (scene: Scene, instead: Partial<Seen>): Scene => {
-  const { at, cast, nodes, flights, lostMessages, activeFaults, clientMetrics, faultsStopped } = scene.view
-  const seen: Seen = {
-    at,
-    cast,
-    nodes,
-    flights,
-    lostMessages,
-    activeFaults,
-    clientMetrics,
-    faultsStopped,
-    ...instead,
-  }
-  return { ...scene, view: seen as View }
 }

@@ -5,6 +5,7 @@
  */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { layOut } from "#board"
 import type { Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { chunkRows } from "#sim"
@@ -54,10 +55,7 @@ const live: Press = (session) => session.live()
 const press: fc.Arbitrary<Press> = fc.oneof(
   fc.constant(advance),
   share.map(seek),
-  share.map((share) => (session: Session) => session.replayRange(session.at - share * 1000, session.at)),
   fc.integer({ min: -2000, max: 2000 }).map((entries) => (session: Session) => session.step(entries)),
-  fc.constantFrom<1 | -1>(1, -1).map((direction) => (session: Session) => void session.jump(direction)),
-  fc.constant((session: Session) => session.reverse()),
   fc.constant(live),
   fc.tuple(fc.constantFrom("crash", "isolate"), fc.constantFrom("n1", "n2", "n3")).map((fault) => inject(...fault)),
   fc.constant((session: Session) => session.heal(session.view.activeFaults.map(({ fault }) => fault.id))),
@@ -66,26 +64,20 @@ const press: fc.Arbitrary<Press> = fc.oneof(
 
 /** Returns the rows of the trace panel. */
 const rowsOf = ({ describable, index }: Session) =>
-  new TraceList(describable, { filter: "", showsAll: false, only: undefined }, index).rows(index, 30, 0, new Set())
+  new TraceList(describable, { filter: "", showsAll: false }, index).rows(index, 30, 0)
 
 /** Collects everything that the UI shows at the current position, plus one lookup by index and one by time. */
 const seen = (session: Session, entry: number, instant: number) => {
-  const { at, index, mode, view, run, previous, violations, invariantStatuses } = session
+  const { at, index, mode, view, run, violations, invariantStatuses } = session
   const { trace } = run
-  const shown = ({ nodes, flights, lostMessages, activeFaults, clientMetrics, links }: typeof view) => {
-    return { nodes, flights: [...flights], lostMessages, activeFaults, samples: clientMetrics.samples, links }
-  }
   return {
     moment: { at, index, mode, length: trace.length },
-    view: shown(view),
+    view: { marks: layOut(view.boards, 120, 37).marks, flights: [...view.flights], faults: view.activeFaults },
+    timeline: [session.snapshots.moods, session.snapshots.captionTimes],
     entries: view.entries.map((each) => trace.entry(each)),
     rows: rowsOf(session),
     entry: trace.entry(Math.floor(((trace.length - 1) * entry) / 1000)),
     since: trace.since(Math.floor((run.now * instant) / 1000)),
-    previous: previous && {
-      since: previous.divergedAt,
-      view: previous.view && shown(previous.view),
-    },
     violations,
     invariantStatuses,
   }

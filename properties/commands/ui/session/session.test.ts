@@ -5,6 +5,7 @@
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { layOut } from "#board"
 import { decodeToken, encodeToken, Run, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { type FaultRequest, Session } from "../../../../src/ui/session/session.ts"
@@ -42,7 +43,6 @@ type Press =
   | { readonly press: "step"; readonly entries: number }
   | { readonly press: "seek"; readonly share: number }
   | { readonly press: "before"; readonly share: number }
-  | { readonly press: "jump"; readonly direction: 1 | -1 }
   | { readonly press: "live" | "play" | "pause" | "quorum" | "local" | "cancel" | "runToEnd" }
 
 const press: fc.Arbitrary<Press> = fc.oneof(
@@ -58,10 +58,6 @@ const press: fc.Arbitrary<Press> = fc.oneof(
   },
   { weight: 2, arbitrary: fc.record({ press: fc.constant("seek" as const), share: fc.nat({ max: 100 }) }) },
   { weight: 3, arbitrary: fc.record({ press: fc.constant("before" as const), share: fc.nat({ max: 1000 }) }) },
-  {
-    weight: 1,
-    arbitrary: fc.record({ press: fc.constant("jump" as const), direction: fc.constantFrom<1 | -1>(1, -1) }),
-  },
   {
     weight: 4,
     arbitrary: fc.record({ press: fc.constantFrom("live", "play", "pause", "quorum", "local", "cancel", "runToEnd") }),
@@ -99,9 +95,6 @@ const act = (session: Session, action: Press): void => {
       session.seek(trace.entry(Math.floor(((trace.length - 1) * action.share) / 1000)).at - 1)
       return
     }
-    case "jump":
-      session.jump(action.direction)
-      return
     case "live":
       session.live()
       return
@@ -225,17 +218,8 @@ describe("a session", () => {
         const index = 2 + Math.floor(((session.run.trace.length - 3) * share) / 1000)
         const { at } = session.run.trace.entry(index - 1)
         const seen = () => {
-          const { view } = session
-          const { nodes, flights, lostMessages, activeFaults, clientMetrics } = view
-          return {
-            index: view.index,
-            nodes,
-            flights: [...flights],
-            lostMessages,
-            activeFaults,
-            headline: view.picture("")?.headline(),
-            samples: clientMetrics.samples,
-          }
+          const { index, boards, flights, activeFaults } = session.view
+          return { index, marks: layOut(boards, 120, 37).marks, flights: [...flights], activeFaults }
         }
         session.step(index - session.run.trace.length)
         const stepped = seen()
@@ -249,7 +233,7 @@ describe("a session", () => {
         while (again.run.trace.length < index) again.step(1)
         // One simulation step may add several entries.
         again.step(index - again.index)
-        expect(again.view.nodes).toEqual(stepped.nodes)
+        expect(layOut(again.view.boards, 120, 37).marks).toEqual(stepped.marks)
       }),
       { numRuns: 6 },
     )

@@ -26,9 +26,7 @@ const scribble = (canvas: Canvas, { x, y, width, height }: Rect, text: string): 
   canvas.text(x, y + 1, text, "ok", width)
   canvas.right(x, y + 2, text, "warn")
   canvas.fill({ x, y: y + 3, width, height }, "█", "info")
-  canvas
-    .box({ x, y, width, height }, { key: "1", title: text, badge: text })
-    .fill({ x: -9, y: -9, width: 99, height: 99 }, "▒")
+  canvas.box({ x, y, width, height }, { title: text, badge: text }).fill({ x: -9, y: -9, width: 99, height: 99 }, "▒")
   canvas.bar(x, y, width, [{ share: 2, style: "ok" }])
   canvas.clear({ x, y, width: 2, height: 1 })
   const label = (place: Canvas, text: string) => void place.text(0, 0, text)
@@ -115,16 +113,16 @@ describe("text", () => {
 
 describe("a box", () => {
   it.each<readonly [string, number, Frame]>([
-    ["╭─1 nodes ─────────────────────────────────── term 7 ╮", 54, { key: "1", title: "nodes", badge: "term 7" }],
-    ["╭─2 ring ────── 72 vnodes · RF 3 ╮", 34, { key: "2", title: "ring", badge: "72 vnodes · RF 3" }],
-    ["╭─2 ring 72 vnodes · RF 3 ╮", 27, { key: "2", title: "ring", badge: "72 vnodes · RF 3" }],
+    ["╭ nodes ─────────────────────────────────── term 7 ╮", 52, { title: "nodes", badge: "term 7" }],
+    ["╭ ring ────── 72 vnodes · RF 3 ╮", 32, { title: "ring", badge: "72 vnodes · RF 3" }],
+    ["╭ ring 72 vnodes · RF 3 ╮", 25, { title: "ring", badge: "72 vnodes · RF 3" }],
     ["╭ timeline ────── −7.3s ╮", 25, { title: "timeline", badge: "−7.3s" }],
     ["╭───────── −7.3s ╮", 18, { badge: "−7.3s" }],
-    ["╭─2 ring 72 … ╮", 15, { key: "2", title: "ring", badge: "72 vnodes · RF 3" }],
-    ["╭─2 ring ────╮", 14, { key: "2", title: "ring", badge: "72 vnodes · RF 3" }],
-    ["╭─2 ring 72 ╮", 13, { key: "2", title: "ring", badge: "72" }],
-    ["╭─2 ri…╮", 8, { key: "2", title: "ring", badge: "72" }],
-    ["╭╮", 2, { key: "2", title: "ring" }],
+    ["╭ ring 72 … ╮", 13, { title: "ring", badge: "72 vnodes · RF 3" }],
+    ["╭ ring ────╮", 12, { title: "ring", badge: "72 vnodes · RF 3" }],
+    ["╭ ring 72 ╮", 11, { title: "ring", badge: "72" }],
+    ["╭ ri…╮", 6, { title: "ring", badge: "72" }],
+    ["╭╮", 2, { title: "ring" }],
   ])("reads %s", (shown, width, frame) => {
     expect(top(width, frame)).toBe(shown)
   })

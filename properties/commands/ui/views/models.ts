@@ -125,6 +125,7 @@ export const cardWith = (...shown: readonly View[]): Card & { readonly fix: Card
   scenario: "queue/duplicate-delivery",
   concept: "At-least-once delivery",
   hook: "the job that runs twice",
+  decidedAt: 1,
   question: "An acknowledgement is lost. Does the job run again?",
   answer: "Yes, after 646 ms.",
   problem: {

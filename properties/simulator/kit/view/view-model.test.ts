@@ -96,13 +96,12 @@ describe("the default view model", () => {
   })
   const full = { value: ["a 2?", "b 0?"], rows: ["1 2", "2 4"], cache: ["1 3", "2 6"] }
 
-  it("shows node state, unsynced items, the leader and the conserved sum", () => {
+  it("shows node state, unsynced items and the leader", () => {
     const picture = at(result, 400)
     expect(held(picture, 1)).toEqual(full)
     // The system's own view replaces the automatic ones.
     expect(held(picture, 0)).toEqual({ away: ["1 k1"] })
     expect([picture.node(0)?.isLeader, picture.node(1)?.isLeader]).toEqual([false, true])
-    expect(picture.headline()).toBe("keeper2 leads · total 7.")
     expect(picture.node(2)).toBeUndefined()
   })
 

@@ -1,7 +1,7 @@
 /** Formats the queue's messages and facts for traces and reports. */
 import { formatEntry } from "#consistency"
 import { type Labels, labelFor, labels } from "#kit"
-import { logLabels } from "#systems/replication"
+import { leaderLogLabels } from "#systems/replication"
 import {
   Accepted,
   AttemptFailed,
@@ -44,7 +44,7 @@ export const queueLabels: readonly Labels[] = [
   labelFor(QueueRestored, ({ group, messages }) => `loads ${messages.length} messages for ${group} from a snapshot`),
   labelFor(AttemptStarted, (attempt) => `processes ${formatAttempt(attempt)}`),
   labelFor(AttemptFailed, (attempt) => `fails to process ${formatAttempt(attempt)}`),
-  logLabels,
+  leaderLogLabels,
 ]
 
 /** The labels of the producers and the database. */

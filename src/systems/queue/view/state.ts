@@ -1,4 +1,4 @@
-/** What the cluster view shows of the queue's nodes. */
+/** What the board shows of the queue's nodes. */
 import { facts, itemSet, keyValueList } from "#kit"
 import {
   AttemptFailed,

@@ -25,6 +25,7 @@ import {
   Recovered,
   SteppedDown,
   Synced,
+  Truncated,
 } from "../facts.ts"
 import { logChanges, ObservedLogs } from "../invariants/observed-logs.ts"
 import { AppendEntries, Calls, isReply, isRequest, isRequestVote } from "../messages.ts"
@@ -41,7 +42,7 @@ const roleChanges = (run: Recording) => {
       facts(Elected).map(({ epoch }, { node }) =>
         mark(`primary, epoch ${epoch}`, elections.get(epoch)?.length === 1 ? replicasOf(run).indexOf(node) : "bad"),
       ),
-      merge(starts, facts(Followed, SteppedDown)).map(() => mark("follower", "dim")),
+      merge(starts, facts(Followed, SteppedDown)).map(() => mark("replica", "dim")),
       sends.map(({ message }) => (isRequestVote(message) ? mark("candidate", "plain") : undefined)),
       exits.map(() => mark("down", "warn")),
     ),
@@ -102,7 +103,7 @@ const logsAtFailover = (run: Recording, cutBelow?: string) => {
   const roles = { [old]: mark("old primary", "plain", 1), [election.node]: mark("new primary", "plain", 2) }
   const rows = replicasOf(run).map((name) => ({
     name,
-    role: roles[name] ?? mark("follower", "dim"),
+    role: roles[name] ?? mark("replica", "dim"),
     isCutBelow: name === cutBelow,
     entries: writesOf(name).map((id) => entry(id, lost.includes(id) ? "bad" : "plain", acknowledged.includes(id))),
   }))
@@ -132,7 +133,7 @@ export const lostWrite: CardSpec = {
     return [logsAtFailover(run), lanes({ title: "the role of each node", from, to: from + 3 }, roleLanes(run))]
   },
   text: (problem, fix) => {
-    const { old, election, lost, acknowledged } = failoverOf(problem)
+    const { fault, old, election, lost, acknowledged } = failoverOf(problem)
     if (lost.length === 0) throw new Error("The first failover loses no write.")
     return {
       answer: prose`Yes. The failover loses ${lost.length} of ${acknowledged.length} acknowledged writes.`,
@@ -141,7 +142,8 @@ export const lostWrite: CardSpec = {
         prose`${election.node} becomes primary with only ${acknowledged.length - lost.length} of them.`,
         `The failover discards ${lost.join(", ")}.`,
       ],
-      why: prose`Followers lag by ${problem.parameter("lag")} ms, so the newest acknowledged writes are only on the primary's disk.`,
+      times: { 1: fault.at, 2: election.at },
+      why: prose`Replicas lag by ${problem.parameter("lag")} ms, so the newest acknowledged writes are only on the primary's disk.`,
       fix: prose`Acknowledge a write once a quorum (a majority) has it, and elect by quorum. The failover loses ${failoverOf(fix).lost.length} acknowledged writes.`,
       price: prose`A write takes ${fix.metric("write p50")} ms instead of ${problem.metric("write p50")} ms (p50).`,
     }
@@ -168,6 +170,7 @@ export const twoOfFive: CardSpec = {
         prose`The other ${nodes - 2} nodes elect ${election.node}, which has none.`,
         prose`n1 acknowledges ${total - lost.length} more, and later deletes all.`,
       ],
+      times: { 1: election.at - 0.01, 2: election.at + 0.01, 3: problem.last(facts(Truncated)).at },
       why: prose`The 2 nodes that store a write and the ${majorityOf(nodes)} that elect a primary need not overlap.`,
       fix: prose`Wait for ${majorityOf(nodes)} of ${nodes} copies. Any two majorities share a node, so the new primary has every acknowledged write.`,
       price: prose`The minority cannot acknowledge: writes stop for ${fix.metric("RTO") / 1000} s instead of ${problem.metric("RTO") / 1000} s.`,
@@ -209,7 +212,8 @@ export const failover: CardSpec = {
         prose`${election.node} times out, and is elected ${(election.at - fault.at) * 1000} ms later.`,
         `The client retries until it reaches ${election.node}.`,
       ],
-      why: `A follower suspects a crash only after ${timeouts(problem)} without a heartbeat. Only a node with every acknowledged write can win a majority of votes.`,
+      times: { 1: fault.at, 2: election.at },
+      why: `A replica suspects a crash only after ${timeouts(problem)} without a heartbeat. Only a node with every acknowledged write can win a majority of votes.`,
       fix: `Wait ${timeouts(fix)}. A primary that only pauses briefly is then less likely to be replaced.`,
       price: prose`After a real crash, writes stop for ${fix.metric("RTO") / 1000} s instead of ${problem.metric("RTO") / 1000} s.`,
     }
@@ -234,7 +238,7 @@ const splitOf = (run: Recording) => {
 export const splitBrain: CardSpec = {
   concept: "Split brain",
   hook: "two primaries in one epoch",
-  headings: ["A follower promotes itself", "A majority elects the primary"],
+  headings: ["A replica promotes itself", "A majority elects the primary"],
   views: (run, { isFix }) => {
     const { observed, acknowledged, lost } = splitOf(run)
     const cell = ({ request, epoch }: EntryId) =>
@@ -257,6 +261,7 @@ export const splitBrain: CardSpec = {
   },
   text: (problem, fix) => {
     const { lost } = splitOf(problem)
+    const [, third, second] = problem.events(facts(Elected))
     return {
       answer: prose`Three, and they lose ${lost.length} acknowledged writes.`,
       steps: [
@@ -264,7 +269,8 @@ export const splitBrain: CardSpec = {
         "n2 promotes itself in the same epoch.",
         "n1 reaches n3 first, and deletes those writes.",
       ],
-      why: "A partition looks like a crash. Without a vote, any follower can take over, even with an outdated log, or in the epoch (Raft's term) of another.",
+      times: { 1: third?.at ?? 0, 2: second?.at ?? 0, 3: problem.first(facts(Truncated)).at },
+      why: "A partition looks like a crash. Without a vote, any replica can take over, even with an outdated log, or in the epoch (Raft's term) of another.",
       fix: prose`A candidate needs 2 of 3 votes. Each node votes once per epoch, and never for an older log. The failover loses ${splitOf(fix).lost.length} writes.`,
       price: "No election succeeds until 2 nodes can reach each other.",
     }
@@ -286,7 +292,7 @@ const writeAndRead = (run: Recording, subjects: readonly string[]) => {
 /** The messages of that write and that read. A value's version is the position of its write in the log. */
 const readAfterWrite = (run: Recording, { subjects }: ViewContext, band: string) => {
   const { read, version } = writeAndRead(run, subjects)
-  const actors = { c1: "client", n2: "follower", n1: "primary" }
+  const actors = { c1: "client", n2: "replica", n1: "primary" }
   return sequence(
     run,
     { actors, about: subjects, to: read.to + 0.1, bands: run.bands(band) },
@@ -321,7 +327,7 @@ export const readYourWrites: CardSpec = {
   concept: "Read-your-writes",
   hook: "a timer cannot bound replication lag",
   headings: [prose`Use the primary for ${timing.cookie / 1000} s after a write`, "Send a session token"],
-  views: (run, context) => [readAfterWrite(run, context, "follower is partitioned from its peers")],
+  views: (run, context) => [readAfterWrite(run, context, "replica is partitioned from its peers")],
   text: (problem, fix, { subjects }) => {
     const { write, read, version } = writeAndRead(problem, subjects)
     return {
@@ -331,8 +337,8 @@ export const readYourWrites: CardSpec = {
         prose`The ${timing.cookie / 1000} s are over, so the client reads from n2.`,
         "n2 returns the version before the write.",
       ],
-      why: prose`The client assumes that every follower catches up within ${timing.cookie / 1000} s. A partition makes the lag longer.`,
-      fix: "Send the last version written (a session token) with each read. A follower that is behind refuses, and the client retries on the primary.",
+      why: prose`The client assumes that every replica catches up within ${timing.cookie / 1000} s. A partition makes the lag longer.`,
+      fix: "Send the last version written (a session token) with each read. A replica that is behind refuses, and the client retries on the primary.",
       price: prose`This read takes ${readMillis(fix, subjects)} ms instead of ${read.millis} ms.`,
     }
   },
@@ -343,7 +349,7 @@ export const staleness: CardSpec = {
   concept: "Replication lag",
   hook: "the author reads a stale value",
   headings: ["Read from any node", "Send a session token"],
-  views: (run, context) => [readAfterWrite(run, context, "the link from primary to follower is slow")],
+  views: (run, context) => [readAfterWrite(run, context, "the link from primary to replica is slow")],
   text: (problem, fix, { subjects }) => {
     const { write, read, version } = writeAndRead(problem, subjects)
     const [own, others] = ["stale reads of one's own write", "stale reads of others' writes"]
@@ -351,11 +357,11 @@ export const staleness: CardSpec = {
       answer: prose`No: ${problem.metric(own)} % of its reads are stale.`,
       steps: [
         prose`The client saves version ${version} on the primary.`,
-        prose`${(read.from - write.from) * 1000} ms later, it reloads from a follower.`,
-        "The copy is still on its way to that follower.",
+        prose`${(read.from - write.from) * 1000} ms later, it reloads from a replica.`,
+        "The copy is still on its way to that replica.",
       ],
       why: prose`A reload comes right after the write, so it always falls within the lag. Only ${problem.metric(others)} % of another client's reads do.`,
-      fix: prose`Send the last version written with each read. A follower that is behind refuses. Stale reads: ${fix.metric(own)} % for the author, ${fix.metric(others)} % for others.`,
+      fix: prose`Send the last version written with each read. A replica that is behind refuses. Stale reads: ${fix.metric(own)} % for the author, ${fix.metric(others)} % for others.`,
       price: prose`The reload takes ${readMillis(fix, subjects)} ms instead of ${read.millis} ms.`,
     }
   },
@@ -515,7 +521,8 @@ export const tornTail: CardSpec = {
     ]
   },
   text: (problem, fix) => {
-    const [{ node, synced }, after] = [recoveryOf(problem), recoveryOf(fix)]
+    const [{ node, synced, recovery }, after] = [recoveryOf(problem), recoveryOf(fix)]
+    const crash = problem.first(exits)
     const refetched = fix.first(
       facts(Appended).filter((_, event) => event.node === node),
       after.recovery.at,
@@ -527,6 +534,7 @@ export const tornTail: CardSpec = {
         "The power fails. Only a part reaches the disk.",
         "Its length is valid, so recovery accepts it.",
       ],
+      times: { 1: crash.at - 0.0001, 2: crash.at, 3: recovery.at },
       why: "A disk write is not atomic. After a power loss, the last record can have the right length and the wrong contents.",
       fix: prose`Verify a checksum in each record, and truncate the log at the torn one. ${node} never confirmed that record, and the primary sends it again.`,
       price: prose`Every record needs a checksum. ${node} lacks the entry for ${(refetched.at - after.recovery.at) * 1000} ms after its recovery.`,

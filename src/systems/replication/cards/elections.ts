@@ -25,7 +25,7 @@ const laterEpochsAtN1 = deliveries.filter(({ message }, { node }) => node === "n
 
 export const disruptiveFollower: CardSpec = {
   concept: "Pre-vote",
-  hook: "a returning follower deposes a healthy primary",
+  hook: "a returning replica deposes a healthy primary",
   headings: ["Raise the epoch at once", "Hold a pre-vote first"],
   prefer: "guard=both",
   views: (run) => {
@@ -87,7 +87,8 @@ export const oneWayLinks: CardSpec = {
         "n1's heartbeats still prevent an election.",
         "n1 receives no reply, so nothing commits.",
       ],
-      why: "n2 and n3 are a healthy majority, but a follower starts an election only when the heartbeats stop.",
+      times: { 1: from, 2: from + 0.7, 3: from + 1.5 },
+      why: "n2 and n3 are a healthy majority, but a replica starts an election only when the heartbeats stop.",
       fix: prose`A primary steps down after ${2 * fix.parameter("election")} ms without replies from a majority. ${successor.node} is elected ${successor.at - from} s after the links fail.`,
       price: "Replies that are only slow, for example behind a stalled disk, now cause an election too.",
     }

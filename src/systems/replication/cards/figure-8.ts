@@ -1,7 +1,7 @@
 /** The card of the scenario about Figure 8 of the Raft paper. */
 import { facts, successes } from "#kit"
 import { type CardSpec, type Label, logs, mark, prose, type Recording } from "#run"
-import { Elected, type EntryId } from "../facts.ts"
+import { Elected, type EntryId, Truncated } from "../facts.ts"
 import { Calls } from "../messages.ts"
 import { entry, logsAt, replicasOf } from "./basics.ts"
 
@@ -26,7 +26,7 @@ export const figure8: CardSpec = {
         { title, first: isFix ? 2 : 1, columns: 3 },
         replicasOf(run).map((name) => ({
           name,
-          role: roles[name] ?? mark("follower", "dim"),
+          role: roles[name] ?? mark("replica", "dim"),
           entries: logsAt(run, time).of(name).entries().map(cell),
         })),
       )
@@ -48,6 +48,7 @@ export const figure8: CardSpec = {
       prose`In epoch ${stagesOf(problem).before.value.epoch}, n1 copies w1 to n3, and acks it.`,
       "n1 crashes. n3 elects n2, and deletes w1.",
     ],
+    times: { 1: stagesOf(problem).before.at - 0.01, 2: stagesOf(problem).at, 3: problem.first(facts(Truncated)).at },
     why: "A voter compares the epochs (Raft's terms) of the last entries. w1 keeps epoch 1 when it is copied, so n2's log still counts as newer.",
     fix: `n1 first appends a no-op entry of its own epoch, and commits w1 only with it. n3 then refuses to vote for n2, and ${stagesOf(fix).after.node} is elected.`,
     price: "Each election costs 1 log entry, and nothing commits until a majority has it.",

@@ -15,6 +15,10 @@ const labelOf = ({ request, epoch }: EntryId): string => {
   return members ? formatMembers(members) : request ? "write" : `epoch ${epoch}`
 }
 
+const configurationsOfN1 = facts(Appended).map(({ request }, { node }) =>
+  node === "n1" ? membersIn(request) : undefined,
+)
+
 const lastWrite = (run: Recording) => run.operations(Calls, "write").at(-1)
 
 /** The logs of some nodes at a time, after their common entries. Each role says which majority the node needs. */
@@ -52,6 +56,7 @@ export const twoMajorities: CardSpec = {
       "n1 and n2 are 2 of 3, and acknowledge a write.",
       `The others are 3 of 5, and elect ${problem.last(facts(Elected)).node} without it.`,
     ],
+    times: { 1: problem.last(configurationsOfN1, problem.last(facts(Elected)).at).at, 2: lastWrite(problem)?.to ?? 0 },
     why: "Nodes learn of a change at different times. Until all have, a majority of the old members and one of the new can share no node.",
     fix: "Remove 1 node first. 3 of 4 always overlaps 3 of 5, so n1 and n2 alone cannot commit, and acknowledge nothing.",
     price: "Each added or removed node needs its own entry, and a majority to commit it.",
@@ -68,23 +73,23 @@ export const competingChanges: CardSpec = {
     const time = problem.first(facts(Truncated)).at - 0.001
     return [divergedLogs(run, time, ["n1", "n3", "n2", "n4"], { n1: 1, n2: 2, n3: 3 })]
   },
-  text: () => ({
+  text: (problem) => ({
     answer: "No. An acknowledged write is lost.",
     steps: [
       "n1 removes n4, but is partitioned at once.",
       "n2 is elected, removes n1, and acks with n4.",
       "n3 elects n1 again, without that write.",
     ],
+    times: {
+      1: problem.first(configurationsOfN1, problem.first(faults).at).at,
+      2: problem.last(facts(Elected)).at - 0.01,
+    },
     why: "Each change differs by 1 node from {1,2,3,4}, but they differ by 2 from each other, so their majorities need not overlap.",
     fix: "n2 first commits an entry on 3 of the 4 old members. That would stop n1 from winning. Here n2 reaches only n4, so it changes and acknowledges nothing.",
     price: "After an election, a change waits for 1 round of replication.",
   }),
   read: "Ongaro, bug in single-server membership changes (raft-dev mailing list, 2015)",
 }
-
-const configurationsOfN1 = facts(Appended).map(({ request }, { node }) =>
-  node === "n1" ? membersIn(request) : undefined,
-)
 
 export const membership: CardSpec = {
   concept: "Membership change",

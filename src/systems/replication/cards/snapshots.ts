@@ -42,7 +42,7 @@ const catchUpOf = (run: Recording) => {
 
 export const installSnapshot: CardSpec = {
   concept: "Log compaction",
-  hook: "a follower that is too far behind",
+  hook: "a replica that is too far behind",
   headings: ["Take snapshots, and compact the log", "Keep the whole log"],
   change: "snapshot=10000",
   views: (run) => {
@@ -55,7 +55,7 @@ export const installSnapshot: CardSpec = {
       ),
       sequence(
         run,
-        { actors: { n1: "primary", n3: "follower" }, from: restart.at, to: caughtUp },
+        { actors: { n1: "primary", n3: "replica" }, from: restart.at, to: caughtUp },
         facts(Recovered).map(() => mark(`has ${has} of ${needed} entries`, "warn", 2)),
         sends.map(({ message }): Label | undefined => {
           if (!isTransfer(message)) return undefined
@@ -75,7 +75,7 @@ export const installSnapshot: CardSpec = {
         prose`n3 restarts with ${has} of ${needed} entries.`,
         "n1 sends its snapshot, and then the rest.",
       ],
-      why: "A snapshot stores the state that a prefix of the log has produced, so a node can delete that prefix. A follower that needs it receives the snapshot instead (InstallSnapshot).",
+      why: "A snapshot stores the state that a prefix of the log has produced, so a node can delete that prefix. A replica that needs it receives the snapshot instead (InstallSnapshot).",
       fix: "Without compaction, the primary can always send the missing entries, and needs no InstallSnapshot.",
       price: prose`The log grows forever: it has ${longestLog(fix)} entries here, instead of at most ${longestLog(problem)}.`,
     }

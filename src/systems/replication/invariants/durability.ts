@@ -57,8 +57,13 @@ const formatHolders = ({ holders, isOnDisk, majority }: Acknowledgement): string
 /**
  * Raft's Leader Completeness property, for the writes that clients saw acknowledged. It works for any system on the log
  * whose responses have the position of a write in `wrote`. The cluster size defaults to the parameter `nodes`.
+ * `role` is the system's word for the primary.
  */
-export const acknowledgedWritesSurviveOn = (nodes: number | undefined, description: string): InvariantSpec =>
+export const acknowledgedWritesSurviveOn = (
+  nodes: number | undefined,
+  description: string,
+  role = "primary",
+): InvariantSpec =>
   always(description, ({ on, check, near, parameters }) => {
     const quorumOf = observeQuorums(on, nodes ?? parameters.nodes ?? 1)
     const logs = new ObservedLogs()
@@ -85,15 +90,15 @@ export const acknowledgedWritesSurviveOn = (nodes: number | undefined, descripti
       return {
         because:
           `${ack?.at.node ?? "a client"} got an acknowledgement for ${request} as ${formatEntry(write)}; ` +
-          `${formatSurvivors(write)}; ${node} became primary of epoch ${epoch} without it`,
+          `${formatSurvivors(write)}; ${node} became ${role} of epoch ${epoch} without it`,
         reason: "",
-        required: `${request}, acknowledged as ${formatEntry(write)}, in the log of ${node}, primary of epoch ${epoch}`,
+        required: `${request}, acknowledged as ${formatEntry(write)}, in the log of ${node}, ${role} of epoch ${epoch}`,
         seen: `a log of ${logs.of(node).length} entries without it`,
         // The violation begins with the election, although a majority follows the new primary only later.
         since: elected.entry > (ack?.at.entry ?? 0) ? elected : undefined,
         steps: [
           ...earlier,
-          [elected, `${node} becomes primary of epoch ${epoch}, without ${request} in its log`],
+          [elected, `${node} becomes ${role} of epoch ${epoch}, without ${request} in its log`],
           [accepted, `${node} is accepted by a majority, so ${request} is lost`],
         ],
       }

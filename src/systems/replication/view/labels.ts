@@ -136,6 +136,9 @@ export const logLabels: Labels = (value) => {
   return isFact(value) ? formatFact(value) : undefined
 }
 
+/** The same labels, for a system that calls the primary its leader. */
+export const leaderLogLabels: Labels = (value) => logLabels(value)?.replace("primary", "leader")
+
 /** The labels of `logLabels`, plus those for the calls and messages of clients. */
 export const allLabels: readonly Labels[] = [
   formatCall,

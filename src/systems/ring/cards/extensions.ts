@@ -1,5 +1,5 @@
 /** The cards about operations that span several shards: transfers, audits, scans, feeds and schema migrations. */
-import { calls, exits, facts, merge, responses, returns, sentRequests, starts, successes } from "#kit"
+import { calls, exits, facts, faults, merge, responses, returns, sentRequests, starts, successes } from "#kit"
 import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence, spansOf } from "#run"
 import { shardNames, userKey } from "../config.ts"
 import { initialBalance } from "../extensions/two-phase-commit.ts"
@@ -145,7 +145,9 @@ export const readSkew: CardSpec = {
 
 /** The first scan that ends after the fault has begun, and the number of keys that it returns. */
 const partialScanOf = (run: Recording) => {
-  const { value, node } = run.first(successes(Store, "scan"), run.bands()[0]?.from)
+  const pause = run.first(faults.filter(({ kind }) => kind === "pause"))
+  const scan = run.operations(Store, "scan").find(({ from }) => from >= pause.at)
+  const { value, node } = run.first(successes(Store, "scan").filter(({ id }) => id === scan?.id))
   const keys = new Set(run.events(facts(Stored)).map((row) => row.value.key)).size
   return {
     id: value.id,
@@ -171,7 +173,7 @@ export const scatterGather: CardSpec = {
           actors: { [client]: "router", ...Object.fromEntries(shards) },
           about: [id],
           to: run.first(result).at,
-          bands: run.bands("s3 is paused"),
+          bands: run.bands().filter(({ label }) => label.startsWith("pause")),
         },
         sentRequests(ShardRpcs, "range")
           .filter((_, { operation }) => operation === id)

@@ -14,9 +14,12 @@ const placementIn = (run: Recording) => run.last(facts(Published)).value.placeme
 const remaindersOf = (shards: number, divisor = 8) =>
   Array.from({ length: divisor }, (_, rest) => ({ at: (rest + 0.5) / divisor, owner: `s${(rest % shards) + 1}` }))
 
-/** When the map with this many shards takes effect. */
-const growsAt = (run: Recording, shards: number) =>
-  run.first(facts(Published).filter(({ map }) => map.now.shards === shards)).at
+/** When the resharding starts, and when it has ended. */
+const reshardingOf = (run: Recording) => {
+  const maps = run.events(facts(Published))
+  const start = maps.find(({ value }) => value.map.phase !== maps[0]?.value.map.phase)
+  return { from: start?.at ?? 0, to: maps.at(-1)?.at ?? 0 }
+}
 
 /** The virtual nodes of the run's ring when it has this many shards. */
 const pointsOf = (run: Recording, shards: number) => {
@@ -35,18 +38,12 @@ export const joinUnderLoad: CardSpec = {
   headings: ["100 virtual nodes per shard", "1 position per shard"],
   change: "placement=bare-ring",
   views: (run) => {
-    const changedAt = growsAt(run, 5)
     if (placementIn(run) === "modulo")
       return [
-        ring(
-          { title: "keys by hash mod 20, after s5 has joined", before: remaindersOf(4, 20), changedAt },
-          remaindersOf(5, 20),
-        ),
+        ring({ title: "keys by hash mod 20, after s5 has joined", before: remaindersOf(4, 20) }, remaindersOf(5, 20)),
       ]
     const steps = { s5: 1, [largestOwner(run).name]: 2 }
-    return [
-      ring({ title: "the ring after s5 has joined", before: pointsOf(run, 4), changedAt, steps }, pointsOf(run, 5)),
-    ]
+    return [ring({ title: "the ring after s5 has joined", before: pointsOf(run, 4), steps }, pointsOf(run, 5))]
   },
   text: (many, one) => ({
     answer: prose`Only ${(many.metric("4 to 5: keys moved") * many.parameter("keys")) / 100} of ${many.parameter("keys")}.`,
@@ -54,6 +51,7 @@ export const joinUnderLoad: CardSpec = {
       prose`s5 takes small arcs from all ${many.metric("4 to 5: donors")} shards.`,
       prose`The largest shard owns ${100 * largestOwner(many).share} % of the ring.`,
     ],
+    times: { 1: (reshardingOf(many).from + reshardingOf(many).to) / 2, 2: reshardingOf(many).to },
     why: "Each virtual node owns the arc before it, so a new shard takes keys only from its neighbours. Many small arcs average out.",
     fix: prose`With 1 position per shard, the ring has ${pointsOf(one, 5).length} entries instead of ${pointsOf(many, 5).length}.`,
     price: prose`s5 relieves only ${one.metric("4 to 5: donors")} shard, and ${largestOwner(one).name} owns ${100 * largestOwner(one).share} % of the ring.`,
@@ -77,7 +75,6 @@ export const fourToEight: CardSpec = {
           {
             title: "keys by hash mod 8",
             before: remaindersOf(4),
-            changedAt: growsAt(run.part("modulo"), 8),
             steps: { s1: 1, s5: 2 },
           },
           remaindersOf(8),
@@ -86,6 +83,7 @@ export const fourToEight: CardSpec = {
   text: (run) => ({
     answer: prose`About half: ${run.metric("modulo: 4 to 8: keys moved")} % with modulo, ${run.metric("ring: 4 to 8: keys moved")} % on a ring.`,
     steps: ["s1 keeps the keys with hash mod 8 = 0.", "It gives those with hash mod 8 = 4 to s5."],
+    times: { 1: reshardingOf(run.part("modulo")).from, 2: reshardingOf(run.part("modulo")).to },
     why: "The new shards must get half of the keys. Doubling splits each shard, and moves nothing else.",
     fix: prose`A ring is no better here. From 4 to 5 shards, it moves ${movedByFifth("ring")} %, and modulo ${movedByFifth("modulo")} %.`,
     price: prose`Each router stores ${pointsOf(run.part("ring"), 8).length} virtual nodes.`,
@@ -209,6 +207,7 @@ export const hotShard: CardSpec = {
       prose`New ids start at ${newIdsOf(range)[0] ?? 0}, in the last range.`,
       prose`s4 gets all ${newIdsOf(range).length} writes. The others are idle.`,
     ],
+    times: { 1: range.operations(Store, "put")[0]?.to ?? 0 },
     why: "Ranges keep adjacent ids together, and the newest ids are always adjacent.",
     fix: prose`Hash the id. The busiest shard gets ${hash.metric("requests to the busiest shard")} % of the writes, and a write takes ${hash.metric("put p50")} ms instead of ${range.metric("put p50")} ms (p50).`,
     price: prose`A query for a range of ids must go to all ${hash.parameter("shards")} shards.`,
@@ -273,6 +272,7 @@ export const lostDisk: CardSpec = {
         prose`The leader ${crash.node} loses all ${entries} log entries.`,
         prose`The other replicas elect ${election.node} as their leader.`,
       ],
+      times: { 1: crash.at, 2: election.at },
       why: "A shard acknowledges a write only when a majority of its replicas has it on disk, so one disk is never the only copy.",
       fix: prose`${election.node} sends its log to ${crash.node}, which is complete again ${(rebuilt.at - crash.at) * 1000} ms after the loss. Until then, ${crash.node} does not vote.`,
       price: prose`Each key is stored ${run.parameter("replicas")} times, and the shard has no leader for ${(election.at - crash.at) * 1000} ms.`,

@@ -92,7 +92,7 @@ export const landOf = (extent: Extent): Land => {
 const bend = 0.22
 
 /** Returns the point at a fraction (0 to 1) of the arc between two dots. */
-export const onArc = ([fromX, fromY]: Degrees, [toX, toY]: Degrees, share: number): Degrees => {
+const onArc = ([fromX, fromY]: Degrees, [toX, toY]: Degrees, share: number): Degrees => {
   const length = Math.hypot(toX - fromX, toY - fromY)
   const lift = 4 * share * (1 - share) * bend * length
   return [fromX + (toX - fromX) * share, Math.max(0, fromY + (toY - fromY) * share - lift)]

@@ -1,22 +1,19 @@
 /**
- * A run as an animation of the cluster view, for exported pages. It slows down for new kinds of events, and ends at the first violation.
+ * A run as an animation of its board, for exported pages. It ends at the first violation.
  * The run is simulated incrementally, and frames are available as far as it has got.
  */
-import { type FormattableRun, type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#run"
+import { type LayoutOptions, layOut, nodeAt } from "#board"
+import { type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#run"
+import { paintBoards } from "../board.ts"
 import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts"
 import { Snapshots } from "../session/snapshots.ts"
-import type { NodeView, View } from "../session/view.ts"
-import type { Canvas } from "../terminal/canvas.ts"
-import { SlowMotion } from "./slow-motion.ts"
-import { Stage } from "./stage.ts"
+import type { View } from "../session/view.ts"
+import type { Canvas, Rect } from "../terminal/canvas.ts"
 
 /** The duration of a frame, in milliseconds. */
 export const frameMillis = 1000 / 30
-/** The maximum number of frames. A longer run jumps to its end. */
-const maxFrames = 90 * 30
-
-/** The speed of a still frame, in microseconds per second. It is so low that nothing is highlighted as new. */
-const stillRate = 1
+/** A film takes at most about this many wall seconds to the end of its faults. */
+const maxSeconds = 20
 
 /** The animation starts this many microseconds before the first event of interest. */
 const leadMicros = 250_000
@@ -32,37 +29,25 @@ interface FilmOptions {
   readonly from?: number
   /** The invariants of interest. By default they are the scenario's. */
   readonly about?: readonly string[]
-  /** An earlier film whose layout is reused if it has the same nodes. */
-  readonly after?: Film | undefined
 }
 
 const forever = { micros: Number.POSITIVE_INFINITY, entries: Number.POSITIVE_INFINITY }
 
 export class Film {
-  readonly stage: Stage
   readonly #run: Run
   readonly #snapshots: Snapshots
-  readonly #frames: Frame[] = []
-  readonly #slowMotion: SlowMotion
   readonly #about: readonly string[]
   #from: number | undefined
-  #index: number | undefined
   #result: RunResult | undefined
   /** The first violation of an invariant of interest, or else of any invariant. */
   violation: ViolationInfo | undefined
 
-  constructor(scenario: Scenario, input: Input, { from, about = scenario.about, after }: FilmOptions = {}) {
+  constructor(scenario: Scenario, input: Input, { from, about = scenario.about }: FilmOptions = {}) {
     const run = new Run(scenario, input, { haltAtViolation: true })
-    const { nodeInfos, trace } = run
-    const describable: FormattableRun = { scenario, input, world: { nodes: nodeInfos }, trace }
     this.#run = run
-    this.#snapshots = new Snapshots(run, forever)
+    this.#snapshots = new Snapshots(run, input.calmAt, forever)
     this.#from = from
     this.#about = about
-    this.stage = Stage.of({ run, describable, scenario, dryRunInput: input }, after?.stage)
-    this.#slowMotion = new SlowMotion(run.world.transport, this.stage, () =>
-      this.violation === undefined ? "break" : "next",
-    )
   }
 
   /** The run's result, or undefined until the run has ended. */
@@ -119,60 +104,55 @@ export class Film {
     return Math.min(this.violation?.at ?? input.calmAt, now)
   }
 
-  /** Creates the frames for the part of the run that has been simulated. */
-  #createFrames(): void {
-    const { trace } = this.#run
-    const until = this.#until
-    this.#from = this.opening
-    let at = this.#frames.at(-1)?.at ?? this.#from
-    // The trace must have passed the start, or the index would point at earlier entries.
-    if (at >= until) return
-    this.#index ??= trace.since(at + 1)
-    while (at < until && this.#frames.length < maxFrames) {
-      const passed = this.#slowMotion.through(trace, this.#index, at, frameMillis)
-      at = Math.min(until, at + passed.micros)
-      this.#index = passed.index
-      this.#frames.push({ at, rate: this.#slowMotion.rate })
-    }
+  /** The speed, in virtual microseconds per wall second. */
+  get #rate(): number {
+    return Math.max(this.#snapshots.pace, (this.#run.input.calmAt - this.opening) / maxSeconds)
   }
 
   /** The number of available frames, and whether the film is complete. */
   get frames(): { readonly count: number; readonly isWhole: boolean } {
-    this.#createFrames()
-    return { count: this.#frames.length, isWhole: this.violation !== undefined || this.#result !== undefined }
+    this.#from = this.opening
+    const count = this.#until > this.#from ? this.#indexOf(this.#until) + 1 : 0
+    return { count, isWhole: this.violation !== undefined || this.#result !== undefined }
+  }
+
+  #indexOf(at: number): number {
+    return Math.max(0, Math.ceil(((at - this.opening) / this.#rate) * (1000 / frameMillis)))
   }
 
   frame(index: number): Frame {
-    const { count, isWhole } = this.frames
-    if (isWhole && index >= count - 1) return { at: this.#until, rate: stillRate }
-    return this.#frames[index] ?? { at: this.#frames.at(-1)?.at ?? this.opening, rate: stillRate }
+    const rate = this.#rate
+    return {
+      at: Math.min(this.#until, this.opening + Math.ceil((Math.max(0, index) * rate * frameMillis) / 1000)),
+      rate,
+    }
   }
 
   /** Returns the index of the first frame at or after a time, or else of the last frame. */
   indexAt(at: number): number {
-    const { count } = this.frames
-    const index = this.#frames.findIndex((each) => each.at >= at)
-    return index < 0 ? Math.max(0, count - 1) : index
+    return this.#indexOf(Math.min(at, this.#until))
   }
 
   /** The indexes of the frames in which a fault starts or ends. */
   get faultIndexes(): readonly number[] {
-    return this.#snapshots.marks.flatMap(({ what, at }) =>
-      what === "calm" || at > this.#until ? [] : this.indexAt(at),
-    )
+    return this.#snapshots.marks.flatMap(({ at }) => (at > this.#until ? [] : this.indexAt(at)))
   }
 
-  #viewAt(at: number): View {
+  viewAt(at: number): View {
     return this.#snapshots.at(this.#run.trace.since(at + 1), at)
   }
 
-  nodesAt(at: number): readonly NodeView[] {
-    return this.#viewAt(at).nodes
+  #optionsAt(at: number, selected: string | undefined): LayoutOptions {
+    return { selected, violation: at >= (this.violation?.at ?? Number.POSITIVE_INFINITY) ? this.violation : undefined }
   }
 
-  /** Paints a frame. `selected` is the index of the selected node, or -1. */
-  paint(canvas: Canvas, { at, rate }: Frame, selected = -1): void {
-    const view = this.#viewAt(at)
-    this.stage.paint(canvas, { view, rate, selected, link: undefined, before: undefined })
+  /** Paints the board at a time. `selected` is the id of a node. */
+  paint(canvas: Canvas, at: number, selected?: string): void {
+    paintBoards(canvas, this.viewAt(at).boards, this.#optionsAt(at, selected))
+  }
+
+  /** Returns the id of the node at a cell of that picture, if there is one. */
+  nodeAt({ x, y, width, height }: Rect, at: number, selected?: string): string | undefined {
+    return nodeAt(layOut(this.viewAt(at).boards, width, height, this.#optionsAt(at, selected)), x, y)
   }
 }

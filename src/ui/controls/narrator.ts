@@ -1,0 +1,190 @@
+/**
+ * What explains the run on the screen: its card, its views, and the stops at which playback pauses. A script stops at each step of its
+ * card, and a card's fix stops at its result. All of them apply only as long as the run is one that the card describes.
+ */
+import { type Colour, type Design, parseDesign } from "#kit"
+import { cardInSteps, type KnownViews, scriptCardInSteps, viewsInSteps, withChange } from "#report"
+import type { Card, Input, Run, View } from "#run"
+import { deepEqual } from "../deep-equal.ts"
+import type { FaultAction } from "../session/actions.ts"
+import { settingsOf } from "../session/design-runs.ts"
+import type { Session } from "../session/session.ts"
+import { extentOf, isTimed } from "../views/growing.ts"
+import { Sliced } from "./sliced.ts"
+
+/** A caption at which playback pauses. */
+export interface Stop {
+  readonly label?: string
+  readonly text: string
+  readonly colour?: Colour
+  readonly at: number
+  /** The wall seconds in which the run gets there from the previous stop. Without it, the speed stays as it is. */
+  readonly seconds?: number
+  /** Whether the card opens instead. */
+  readonly opensCard?: true
+}
+
+const [stepSeconds, fixSeconds, endingSeconds] = [4, 7, 2]
+
+const toMicros = (seconds: number): number => Math.round(seconds * 1_000_000)
+
+/** When the last time axis of some views ends, in microseconds. */
+export const endOf = (views: readonly View[]): number =>
+  toMicros(Math.max(0, ...views.filter(isTimed).map((view) => extentOf(view).to)))
+
+/** When the last step of a card has happened, in microseconds. */
+const lastStepOf = ({ problem }: Card): number => toMicros(Math.max(0, ...problem.lines.map(({ at = 0 }) => at)))
+
+/** A card, and the run that it describes. */
+interface Explanation {
+  readonly card: Sliced<Card | undefined>
+  readonly input: Input
+  readonly actions: readonly FaultAction[]
+}
+
+export class Narrator {
+  readonly #session: Session
+  /** The card of the script, if the session plays it. */
+  readonly #script: Explanation | undefined
+  /** The card of the latest violation that the script's card does not explain. */
+  #violation: Explanation | undefined
+  #views: { readonly run: Run; readonly actions: unknown; readonly known: Sliced<KnownViews | undefined> } | undefined
+  #earlierViews: KnownViews | undefined
+  #applicable:
+    | { readonly key: readonly unknown[]; readonly of: Explanation | undefined; readonly isFix: boolean }
+    | undefined
+
+  /** `playsSteps` is false if the script's card would give away the answer to a lesson, or the user has asked for a time. */
+  constructor(session: Session, playsSteps: boolean) {
+    const { scenario, hasScriptedFaults, run } = session
+    this.#session = session
+    if (playsSteps && hasScriptedFaults && scenario.card !== undefined && scenario.needsFault !== true) {
+      const { seed } = run.input
+      this.#script = {
+        card: new Sliced(scriptCardInSteps(scenario, seed)),
+        input: scenario.script(seed),
+        actions: session.actions,
+      }
+    }
+  }
+
+  /** Starts to compute the card of a violation in the current run. */
+  explain(invariant: string): void {
+    const { run, actions } = this.#session
+    const card = new Sliced(cardInSteps(run.result(), { invariant, scriptCard: this.#script?.card.result }))
+    this.#violation = { card, input: run.input, actions }
+  }
+
+  /** The explanation that describes the current run as its problem or as its fix. A card may do so until it is known. */
+  get #current() {
+    const { scenario, run, actions, design } = this.#session
+    const key = [run, actions, this.#violation, this.#violation?.card.isWorking, this.#script?.card.isWorking]
+    if (this.#applicable?.key.every((each, nth) => each === key[nth])) return this.#applicable
+    const isRun = (input: Input) => deepEqual(settingsOf(scenario, input), design)
+    const of = [this.#violation, this.#script].find((each) => {
+      if (each === undefined || !deepEqual(each.actions, actions)) return false
+      const setting = each.card.result?.fix?.setting
+      return (
+        each.card.isWorking ||
+        isRun(each.input) ||
+        (setting && isRun(withChange(scenario, each.input, parseDesign(setting))))
+      )
+    })
+    this.#applicable = { key, of, isFix: of !== undefined && !isRun(of.input) }
+    return this.#applicable
+  }
+
+  /** The card of the current run. It is undefined if there is none, or while `isExplaining`. */
+  get card(): Card | undefined {
+    return this.#current.of?.card.result
+  }
+
+  get isExplaining(): boolean {
+    return this.#current.of?.card.isWorking === true
+  }
+
+  /** What the right side of the card changes, if anything. */
+  get change(): Design | undefined {
+    const setting = this.card?.fix?.setting
+    return setting ? parseDesign(setting) : undefined
+  }
+
+  /** Whether the run is the card's script or its fix, so that violations up to its last stop are expected. */
+  get isScripted(): boolean {
+    const { of, isFix } = this.#current
+    return of !== undefined && (isFix || of === this.#script) && (of.card.isWorking || of.card.result !== undefined)
+  }
+
+  /** The time until which the session must equal the run of its card, in microseconds. */
+  get lastNeeded(): number {
+    const { card } = this
+    if (card === undefined || !this.isScripted) return 0
+    return Math.max(lastStepOf(card), card.problem.tone === "bad" ? toMicros(card.decidedAt) : 0)
+  }
+
+  /** The stops of the card after the time `from`, in order. */
+  stops(from: number): readonly Stop[] {
+    const { card, lastNeeded } = this
+    if (card === undefined || !this.isScripted) return []
+    if (this.#current.isFix) {
+      const { views = [], lines = [], tone = "ok" } = card.fix ?? {}
+      const [fix, price] = lines
+      const text = `${fix?.text} ${price?.label === "Price" ? `Price: ${price.text}` : ""}`.trim()
+      const at = Math.max(
+        from + 1,
+        lastNeeded,
+        toMicros(card.decidedAt),
+        Math.min(endOf(views), this.#session.scriptEnd),
+      )
+      return [{ at, label: fix?.label ?? "", text, colour: tone === "plain" ? "strong" : tone, seconds: fixSeconds }]
+    }
+    let at = from
+    const steps = card.problem.lines.flatMap(({ step, text, at: seconds = card.decidedAt }): readonly Stop[] => {
+      if (step === undefined) return []
+      at = Math.max(at + 1, toMicros(seconds))
+      return [{ at, label: String(step), text, seconds: stepSeconds }]
+    })
+    const text = card.answer || "The script has ended."
+    return [
+      ...steps,
+      { at: Math.max(at + 1, lastNeeded, toMicros(card.decidedAt)), text, seconds: endingSeconds, opensCard: true },
+    ]
+  }
+
+  /** The headless run that gives the views of a run without a written card. It starts when they are first needed. */
+  get #known(): Sliced<KnownViews | undefined> {
+    const { scenario, run, actions } = this.#session
+    if (this.#views?.run !== run || this.#views.actions !== actions) {
+      this.#views = { run, actions, known: new Sliced(viewsInSteps(scenario, this.#session.plannedInput)) }
+      // Most inputs that have no views are rejected by the first step.
+      this.#views.known.step()
+    }
+    return this.#views.known
+  }
+
+  /** The computation that the views are waiting for, if any. */
+  get #pendingViews(): Sliced<unknown> | undefined {
+    const computation = this.isScripted && this.#current.of === this.#script ? this.#script?.card : this.#known
+    return computation?.isWorking === true ? computation : undefined
+  }
+
+  get isDrawing(): boolean {
+    return this.#pendingViews !== undefined
+  }
+
+  /** The scenario's views of the whole run. While new ones are computed, the earlier ones stay. */
+  get views(): KnownViews | undefined {
+    if (this.isDrawing) return this.#earlierViews
+    const { of, isFix } = this.#current
+    const card = of === this.#script ? this.card : undefined
+    const views = card?.[isFix ? "fix" : "problem"]?.views
+    this.#earlierViews = card && views ? { views, decidedAt: lastStepOf(card) } : this.#known.result
+    return this.#earlierViews
+  }
+
+  /** Computes a slice of the card, or else of the views if they are needed. */
+  work(now: (() => number) | undefined, needsViews: boolean, millis?: number): void {
+    const computation = this.isExplaining ? this.#current.of?.card : needsViews ? this.#pendingViews : undefined
+    computation?.work(now, millis)
+  }
+}

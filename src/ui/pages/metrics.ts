@@ -1,0 +1,12 @@
+/** The page of a run's metrics so far. */
+import type { Run } from "#run"
+import type { DetailPage } from "../controls/overlays.ts"
+import { formatSeconds } from "../panels/format.ts"
+
+export const metricsPage = ({ metrics, now }: Run): DetailPage => {
+  const width = Math.max(...metrics.map(({ name }) => name.length))
+  return {
+    title: `measured over ${formatSeconds(now, 1)} s`,
+    lines: metrics.map(({ name, value, unit }) => `${name.padEnd(width)}  ${value} ${unit}`.trimEnd()),
+  }
+}
