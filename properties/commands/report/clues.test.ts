@@ -133,6 +133,41 @@ describe("a request that took effect without a response", () => {
   )
 })
 
+it.each([
+  ["has responded", true],
+  ["never responds", false],
+])("a message of an unknown protocol is marked as unanswered only if the server %s", async (_, responds) => {
+  const system = defineNodeSystem({
+    name: "raw",
+    description: "A sender repeats its order on each connection.",
+    nodes: {
+      shop: ({ record }) =>
+        createServer((socket) => {
+          socket.on("error", () => {}).on("data", () => [record("orders"), responds && socket.write("done")])
+        }).listen(80),
+      sender: () => {
+        for (const at of [100, 500])
+          setTimeout(
+            () =>
+              connect(80, "shop")
+                .on("error", () => {})
+                .write("order"),
+            at,
+          )
+      },
+    },
+    invariants: ({ facts }) => ({
+      once: atMostOnce(
+        "An order runs once.",
+        facts("orders").map(() => "it"),
+      ),
+    }),
+  })
+  const report = await reportOfScript(system, [], "latency:shop->sender=100ms@0,reset:sender->shop@250")
+  expect(report.includes("response lost")).toBe(responds)
+  expect(report).not.toContain("awaits the response")
+})
+
 describe("a liveness violation", () => {
   const finishes = ({ facts }: { readonly facts: (name: string) => Parameters<typeof eventually>[1] }) => ({
     done: eventually("The reader finishes.", facts("begins"), () => () => "it has not finished"),

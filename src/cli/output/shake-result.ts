@@ -21,6 +21,7 @@ import {
   textSanitizer,
   tokenOfRun,
   withLoadFlags,
+  withNamesOf,
 } from "#run"
 import { plural } from "#text"
 import { type EarlyViolation, replayInFreshProcess, type ShakeOutcome } from "../pool/pool.ts"
@@ -49,7 +50,9 @@ const formatTally = (
 /** Prints a violation to standard error as soon as it is found, because shrinking may take minutes. */
 export const noteViolation = ({ run, invariant, because, input, replay }: EarlyViolation, load: readonly string[]) =>
   Effect.andThen(
-    note(`${run < 0 ? "a saved input" : `run ${run + 1}`} violates ${invariant}: ${textSanitizer(input)(because)}`),
+    note(
+      `${run < 0 ? "a saved input" : `run ${run + 1}`} violates ${invariant}: ${withNamesOf(input, textSanitizer(input)(because))}`,
+    ),
     note(
       `shrinking; ${replay ? `to see the run now: ${withLoadFlags(replay, load)}` : "--shrink 0 --save FILE saves the run as it is"}`,
     ),

@@ -81,7 +81,7 @@ export class Clues {
     })
     const abandoned = connections.flatMap((connection) => {
       const { side = -1, end, what = "" } = halfOpen(result, connection, at) ?? {}
-      const isInUse = connection.name === undefined || connection.pending !== undefined
+      const isInUse = connection.name === undefined || connection.pending?.isAwaited
       return end && isInUse && stuck.includes(connection.nodes[side] ?? -1) ? { entry: end.index, what } : []
     })
     this.all = [
@@ -235,7 +235,8 @@ export class Clues {
     const isValue = (token: string) => values.includes(withoutKey(token)) && !asked.includes(withoutKey(token))
     const isSource = ({ kind, cause, value }: Entry) =>
       kind === Kind.call && cause < 0 && tokensOf(value).some((token) => token !== "null" && isValue(token))
-    const source = before.findLast(isSource)
+    // The response of a final check is a sentence, and not a value.
+    const source = this.#result.input.operations.some((each) => each.id === id) ? before.findLast(isSource) : undefined
     if (source === undefined) return { path: [] }
     const marks = [(source.value as Called).id, ...tokensOf(source.value).filter(isValue)]
     const carriers = before.filter(

@@ -16,8 +16,8 @@ export interface Connection {
   readonly ends: (Entry | undefined)[]
   readonly sent: (Entry | undefined)[]
   readonly received: (Entry | undefined)[]
-  /** The request that awaits its response, with its last delivery, and the entry that shows its effect. */
-  pending?: { readonly request: Entry; arrival?: Entry; effect?: Entry } | undefined
+  /** The client's data since the last response: its start, whether that needs a response, its last delivery, and its effect. */
+  pending?: { readonly request: Entry; readonly isAwaited: boolean; arrival?: Entry; effect?: Entry } | undefined
   /** The database's name for it, such as `app#2`. It is empty until the first statement, and absent for other protocols. */
   name?: string
   /** The connections for whose locks its statement waits. */
@@ -50,7 +50,8 @@ const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: Segm
   if (tag !== "~bytes" || ends[side] !== undefined) return
   ;(isSent ? sent : received)[side] = entry
   if (side === 0 && !isSent) connection.pending = undefined
-  else if (side === 0 && isRequest(entry, connection)) connection.pending ??= { request: entry }
+  else if (side === 0 && !pending?.isAwaited)
+    connection.pending = { ...pending, request: entry, isAwaited: isRequest(entry, connection) }
   else if (side === 1 && !isSent && pending !== undefined) pending.arrival = entry
 }
 
@@ -90,8 +91,10 @@ export const connectionsAt = (trace: Trace, last: number): readonly Connection[]
     const [own, causing] = [all.get(keyOf(segment)), all.get(keyOf(segmentAt(cause)))]
     if (own !== undefined && (kind === Kind.send || kind === Kind.deliver)) onSegment(own, entry, segment)
     if (causing !== undefined && isSqlStatement(value)) onStatement(causing, entry)
-    else if (causing?.pending?.arrival?.index === cause && causing.name === undefined && isAction(entry))
-      causing.pending.effect = causing.pending.arrival
+    else if (causing?.pending?.arrival?.index === cause && causing.name === undefined && isAction(entry)) {
+      // In other protocols, a send alone may be a pong or an acknowledgement.
+      if (kind !== Kind.send || causing.pending.isAwaited) causing.pending.effect = causing.pending.arrival
+    }
     // A probe has the response `false` if the peer no longer has the connection.
     const probe = kind === Kind.deliver && value === false ? segmentAt(trace.entry(cause).cause) : undefined
     const isLoss = kind === Kind.crash || kind === Kind.stopped || kind === Kind.reset
@@ -120,9 +123,10 @@ const requestBehind = (trace: Trace, { kind, cause }: Entry): Entry | undefined 
 export const unansweredIn = (result: RunResult, connections: readonly Connection[], last: number): readonly Entry[] => {
   const { trace } = result
   const [format, now] = [entryFormatter(result), trace.entry(last).at]
-  const ofTcp = connections.flatMap(({ pending, ends: [client, server] }) => {
+  const ofTcp = connections.flatMap(({ pending, sent, ends: [client, server] }) => {
     const isOver = client !== undefined || now - (server?.at ?? now) > longTransit
-    return isOver && pending?.effect && !/^(GET|HEAD) /.test(format(pending.request)) ? pending.effect : []
+    const isDue = pending?.isAwaited || (sent[1] !== undefined && sent[1].cause === pending?.effect?.index)
+    return isOver && isDue && pending?.effect && !/^(GET|HEAD) /.test(format(pending.request)) ? pending.effect : []
   })
   const ofRpc = Array.from({ length: last + 1 }, (_, index) => requestBehind(trace, trace.entry(index)) ?? []).flat()
   return [...ofTcp, ...ofRpc].sort((a, b) => a.index - b.index)
@@ -170,7 +174,7 @@ export const describeConnections = (
       waiters.length > 0 && `holds a lock that blocks ${waiters.map((each) => each.name).join(", ")}`,
       blockers && `awaits a lock of ${blockers.join(", ")}`,
     ]
-    const awaits = ends[0] === undefined && pending && `awaits the response to ${quote(pending.request)}`
+    const awaits = ends[0] === undefined && pending?.isAwaited && `awaits the response to ${quote(pending.request)}`
     const states = [...(ends[1] === undefined ? atServer : []), awaits].filter(Boolean)
     const side = [0, 1].find((each) => ends[each] === undefined && stuck.includes(nodes[each] as number)) ?? -1
     const half = states.length > 0 || side >= 0 ? halfOpen(result, connection, now) : undefined
