@@ -27,10 +27,12 @@ export const lostWrite: Lesson = {
   challenge: {
     goal: "Make the server lose a write.",
     on: { faults: "none" },
+    moments: { "1s": "The clients keep writing and reading.", "1.1s": "A client will soon read the value again." },
+    until: "2s",
     reaches: [violations("linearizable"), 1],
     control: { when: "with durable writes", design: { write: "durable" } },
     par: "crash:server@1s+1",
-    hints: ["Which node loses its memory in a crash?", "Press x, and x again."],
+    hints: ["Which node loses its memory in a crash?", "Crash server at 1 s, and restart it at 1.1 s."],
   },
   requirements: [{ text: "Every read returns the latest acknowledged write.", invariant: "linearizable" }],
   repairs: [

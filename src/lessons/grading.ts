@@ -1,7 +1,7 @@
 /** Grades a student's answers to questions and solutions to challenges, by measuring runs. */
 import * as Result from "effect/Result"
 import { DefinitionError } from "#kit"
-import { formatFaults, withFaults } from "#run"
+import { formatFaults, parseTime, withFaults } from "#run"
 import { plural } from "#text"
 import { type Fault, faultKinds, faultShape } from "#world"
 import type { Answer, Challenge, Lesson, Puzzle, Question, Reading, RunSpec } from "./lesson.ts"
@@ -102,6 +102,16 @@ export const withStudentFaults = (
   })
 }
 
+/** The times at which a challenge pauses, in microseconds: its moments, and then its end. Throws unless they are valid and ascending. */
+export const pausesOf = ({ title }: Lesson, { moments, until }: Challenge): readonly number[] => {
+  const times = [...Object.keys(moments), until]
+  const pauses = times.map((time) => parseTime(time) ?? Number.NaN)
+  if (pauses.length > 1 && pauses.every((at, nth) => at > (pauses[nth - 1] ?? 0))) return pauses
+  throw new DefinitionError(
+    `${title}: moments and until must be ascending times, such as 1s, 2s; got ${times.join(", ")}`,
+  )
+}
+
 /** The run of a challenge with the changes of its control. */
 export const controlOf = ({ on, control }: Challenge): RunSpec => ({
   ...on,
@@ -132,14 +142,16 @@ export const gradeAttempt = (
     })
   return Result.map(withStudentFaults(runner, lesson, solution), ({ faults, ...withAdded }) => {
     const [measure, min] = challenge.reaches
-    const reading = measure(runner.execute(withAdded))
-    const score = scoreOfFaults(faults, withAdded.input.calmAt)
-    const attempt = { solution: formatFaults(faults), score, reading, isMet: reading.value >= min }
+    const result = runner.execute(withAdded)
+    const reading = measure(result)
+    const attempt = { solution: formatFaults(faults), score: scoreOfFaults(faults, withAdded.input.calmAt) }
+    const missed = (why: string) => ({ ...attempt, reading: { ...reading, text: reading.text + why }, isMet: false })
+    if (!(reading.value >= min))
+      return missed(challenge.whyMissed ? `, because ${challenge.whyMissed(result, faults)}` : "")
     const control = withStudentFaults(runner, lesson, solution, controlOf(challenge))
-    if (!attempt.isMet || Result.isFailure(control) || !(measure(runner.execute(control.success)).value >= min))
-      return attempt
-    const text = `${reading.text}, but these faults also do that ${challenge.control.when}`
-    return { ...attempt, reading: { ...reading, text }, isMet: false }
+    if (Result.isSuccess(control) && measure(runner.execute(control.success)).value >= min)
+      return missed(`, but these faults also do that ${challenge.control.when}`)
+    return { ...attempt, reading, isMet: true }
   })
 }
 

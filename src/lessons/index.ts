@@ -25,6 +25,7 @@ export {
   gradeAttempt,
   isPuzzle,
   parOf,
+  pausesOf,
 } from "./grading.ts"
 export type { Chapter, Lesson, Measure, Question } from "./lesson.ts"
 export { lessonsIn, readMetric, violations } from "./lesson.ts"
@@ -49,5 +50,5 @@ export {
   proveTrials,
 } from "./prove.ts"
 export { LessonRunner, type Runnable, type TrialResult } from "./runner.ts"
-export { type Display, gap, type Hint, hint, type Line } from "./tutor/step.ts"
+export { type Display, gap, type Hint, hint, type Line, legSeconds } from "./tutor/step.ts"
 export { Tutor, type TutorOptions } from "./tutor/tutor.ts"

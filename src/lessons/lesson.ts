@@ -7,8 +7,8 @@
  */
 
 import type { Design, ParameterValues } from "#kit"
-import { endedInError, formatInstant, inPart, type RunResult } from "#run"
-import type { Family } from "#world"
+import { endedInError, formatDuration, formatInstant, inPart, type RunResult } from "#run"
+import { type Family, type Fault, Kind } from "#world"
 
 /** Describes a run by its differences from the lesson's own run. */
 export interface RunSpec {
@@ -53,10 +53,17 @@ export interface Challenge {
   readonly goal: string
   /** The run into which the faults are injected. */
   readonly on: RunSpec
-  /** The time from which the run is shown, such as `50s`, if nothing matters before it. */
-  readonly at?: string
+  /**
+   * The times at which the run waits for the student, such as `890ms`, each with a sentence that is true whatever the student has done.
+   * The run opens at the first one. The last hint must be possible to follow at these times alone.
+   */
+  readonly moments: Readonly<Record<string, string>>
+  /** The time at which an attempt is graded, when its outcome is visible. The grade is that of the whole run. */
+  readonly until: string
   /** The goal is reached if the measure is at least `min`. */
   readonly reaches: readonly [measure: Measure, min: number]
+  /** Says why a run with the student's `faults` misses the goal. It continues the measure's text and the word "because". */
+  readonly whyMissed?: (result: RunResult, faults: readonly Fault[]) => string
   /**
    * A run without the mechanism that the lesson is about, usually with the fix. Faults count only if they miss the goal there, so that
    * unrelated damage cannot win. `when` continues the words "these faults also do that", as in `with quorum writes`.
@@ -186,6 +193,38 @@ export const outcome =
   (result) => {
     const { value } = violations(invariant)(result)
     return { value, text: value === 1 ? ifViolated : otherwise }
+  }
+
+/** The facts of a run that have this tag, or its messages if `kind` is `Kind.send`. Each has its node's id, and its time in microseconds. */
+export const recorded = <Fields = unknown>({ trace, world }: RunResult, tag: string, kind: number = Kind.fact) =>
+  [...trace]
+    .filter((entry) => entry.kind === kind && (entry.value as { readonly _tag?: string } | undefined)?._tag === tag)
+    .map(({ node, at, value }) => ({ ...(value as Fields), node: world.nodes[node]?.id, at }))
+
+/** The client calls of a run by their ids, with the times in microseconds at which each began and, if it did, succeeded. */
+export const callsOf = ({ trace }: RunResult): ReadonlyMap<string, { from: number; to?: number }> => {
+  const calls = new Map<string, { from: number; to?: number }>()
+  for (const { kind, at, value } of trace) {
+    if (kind !== Kind.call && kind !== Kind.return) continue
+    const { id, outcome } = value as { readonly id: string; readonly outcome?: { readonly _tag: string } }
+    calls.set(id, { from: calls.get(id)?.from ?? at, ...(outcome?._tag === "ok" && { to: at }) })
+  }
+  return calls
+}
+
+/** Says why the call `read` is not a stale read of the call `write`. */
+export const whyNotStale =
+  (write: string, read: string) =>
+  (result: RunResult): string => {
+    const calls = callsOf(result)
+    const { from = 0, to } = calls.get(read) ?? {}
+    const [subject, acknowledged = Infinity] = [`the read at ${formatDuration(from)}`, calls.get(write)?.to]
+    if (to === undefined) return `${subject} failed, and so returned no value at all`
+    if (acknowledged > from) return `the write was not acknowledged before ${subject}, so the old value is allowed`
+    // A read without a fault takes a few milliseconds.
+    return to - from > 20_000
+      ? `${subject} got no response until ${formatDuration(to)}, and then returned the new value`
+      : `the write had reached the replica before ${subject}`
   }
 
 /** The result of an invariant, by its name including the part. Throws if the scenario has no such invariant. */

@@ -6,7 +6,7 @@ import * as Result from "effect/Result"
 import { addFaults, formatFaults, type Input, run } from "#run"
 import { type Fault, faultShape } from "#world"
 import { firstFailedTrial, formatTrialMarks } from "./format.ts"
-import { controlOf, correctAnswerIndex, formatScore, gradeAttempt, isPuzzle } from "./grading.ts"
+import { controlOf, correctAnswerIndex, formatScore, gradeAttempt, isPuzzle, pausesOf } from "./grading.ts"
 import type { Lesson, RunSpec } from "./lesson.ts"
 import { lettersOf } from "./progress.ts"
 import type { LessonRunner } from "./runner.ts"
@@ -114,6 +114,8 @@ export function* provePar(runner: LessonRunner, lesson: Lesson): Generator<Proof
     const [measure, min] = challenge.reaches
     const without = measure(runner.run(lesson, challenge.on))
     yield proved(!(without.value >= min), `without a fault the goal is not reached: ${without.text}`)
+    const last = pausesOf(lesson, challenge).at(-2) ?? 0
+    yield proved(last < runner.input(lesson, challenge.on).input.calmAt, "faults are possible at each of its moments")
   }
   const graded = gradeAttempt(runner, lesson, par)
   yield Result.match(graded, {

@@ -5,6 +5,7 @@ import { type Lesson, LessonRunner, lessons, proveLesson } from "#lessons"
 import { scenarios } from "#scenarios"
 import { isThorough } from "../../support/thorough/scale.ts"
 import { withoutStacks } from "../../systems/play.ts"
+import { isExpensive } from "./hints.ts"
 
 withoutStacks()
 
@@ -15,10 +16,6 @@ const passingOf = (lesson: Lesson, runner = new LessonRunner(scenarios)): readon
   passing.set(lesson, known)
   return known
 }
-
-/** These lessons take longer than all the others together. */
-const isExpensive = ({ name }: Lesson): boolean =>
-  ["cold-cache", "health-checks", "pool-exhaustion", "retry-storm", "wal-archiving"].includes(name)
 
 for (const lesson of lessons)
   it(`${lesson.name} is proved`, { tags: isExpensive(lesson) ? "thorough" : [] }, () => {

@@ -5,6 +5,8 @@ import { scenarios } from "#scenarios"
 import { Guide } from "../../../src/ui/lesson/guide.ts"
 import { paintGuide } from "../../../src/ui/lesson/paint.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
+import { isThorough, sample } from "../../support/thorough/scale.ts"
+import { hinted, isExpensive } from "../lessons/hints.ts"
 
 const runner = new LessonRunner(scenarios)
 
@@ -45,31 +47,55 @@ const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], b
   }
 }
 
-describe("the challenge", () => {
-  const lesson = named("split-brain")
+describe("a challenge", () => {
+  const open = (lesson: Lesson) => learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
+  const timeOf = (guide: Guide) => guide.scene().scene.view.at
 
-  it("counts the learner's faults and their duration, and saves the best solution", { tags: "slow" }, () => {
-    const learner = learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
-    while (learner.guide.scene().scene.view.at < 100_000) learner.guide.frame(100)
-    learner.press("c")
-    learner.until(/^You 1 fault, \d+ ms$/)
-    expect(learner.until("✔ reached")).toContain("Best")
-    learner.press("enter")
-    expect(learner.notes()).toMatchObject({
-      next: "repair it",
-      solution: expect.stringMatching(/^isolate:n1@\d+ms\+\d+ms$/),
-    })
-  })
-
-  it("can be reset, and saves no solution for a failed attempt", () => {
-    const learner = learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
-    learner.guide.frame(500)
-    learner.press("x", "x")
-    learner.until("✗ not reached")
-    learner.press("u")
+  it("waits for the student, explains a miss, and starts again on one key", () => {
+    const learner = open(named("quorums"))
+    for (let tenths = 0; tenths < 100; tenths++) learner.guide.frame(100)
+    expect(learner.screen()).toContain("Paused at 890 ms. c2 is about to write x, at n2.")
+    learner.press("space")
+    learner.until("Paused at 940 ms")
+    learner.press("x", "x", "space")
+    expect(learner.until("✗ not reached")).toMatch(/Why +No read is stale, because the .*r retry/s)
+    learner.press("r")
     learner.until("nothing yet")
+    expect(timeOf(learner.guide)).toBe(890_000)
+    learner.press("enter")
     expect(learner.notes().solution).toBeUndefined()
   })
+
+  it("does not score the solution that it shows", () => {
+    const learner = open(named("quorums"))
+    learner.press("?", "?", "?")
+    learner.until("✔ reached")
+    learner.press("space")
+    expect(learner.notes()).toMatchObject({ next: "repair it" })
+    expect(learner.notes().solution).toBeUndefined()
+  })
+
+  const cheap = sample(hinted.filter((each) => !isExpensive(each)), 4)
+  for (const { lesson, pauses, nodes, keys, starts, ends } of isThorough ? hinted : cheap)
+    it(`of ${lesson.name} is won by keys alone, at its pauses, on nodes that are drawn`, { tags: "slow" }, () => {
+      const { guide, press, screen, until, notes } = open(lesson)
+      const actsAt = [starts, ends].map(([from, to]) => pauses.find((at) => from <= at && at <= to))
+      press("?", "?")
+      for (const at of pauses.slice(0, -1)) {
+        until("^Now")
+        expect(timeOf(guide)).toBe(at)
+        for (const node of actsAt.includes(at) ? nodes : []) {
+          for (let moves = 0; guide.scene().scene.board.selected !== node && moves < 30; moves++) press("down")
+          expect(screen().split(/^─+$/m)[0]).toMatch(new RegExp(`▸ ?${node}\\b`))
+          press(...keys)
+        }
+        press("space")
+      }
+      until("reached")
+      expect(screen()).toContain("✔ reached")
+      press("space")
+      expect(notes()).toMatchObject({ next: "repair it", solution: expect.stringContaining(`:${nodes[0]}`) })
+    })
 })
 
 it("a lesson resumes at the saved step, and restarts if it was finished", () => {

@@ -134,8 +134,8 @@ const noDisplay: Display = {
   turn: () => {},
   isBroken: false,
   isOver: true,
+  isPlaying: false,
   head: 0,
-  breaks: 0,
   faults: [],
   faultHelp: () => ({ text: "", hints: [] }),
 }

@@ -1,5 +1,6 @@
 /** The lessons of the chapter "Caching". */
-import { type Chapter, invariantOf, type Lesson, outcome, readMetric } from "../lesson.ts"
+import { formatDuration } from "#run"
+import { type Chapter, invariantOf, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
 
 /** The 6 interleavings of the puzzle's steps, in the order in which the scenario's clients produce them. */
 const interleavings = ["cadb", "cdab", "cdba", "dcab", "dcba", "dbca"]
@@ -128,10 +129,25 @@ export const coldCache: Lesson = {
   challenge: {
     goal: "Bring the site down for good, with as short a fault as you can. Faults must come in the first 11 s.",
     on: { faults: "none" },
+    moments: {
+      "9s": "cache1 is warm, and serves 87 % of the requests.",
+      "10s": "Faults are possible for 1 more second.",
+    },
+    until: "31s",
     reaches: [outcome("recovers-after-faults", "the site stays down", "the site recovers"), 1],
+    whyMissed: (result) => {
+      const millis = Math.max(
+        0,
+        ...recorded<{ readonly millis: number }>(result, "QueueDelay").map(({ millis }) => millis),
+      )
+      return `db worked off its queue, in which queries waited up to ${formatDuration(1000 * millis)}`
+    },
     control: { when: "with load shedding", design: { overload: "shed" } },
     par: "crash:cache1@10s+1",
-    hints: ["Which node loses its contents in a crash?", "Crash cache1, and restart it at once."],
+    hints: [
+      "Which node loses its contents in a crash?",
+      "Crash cache1 between 8 s and 9.5 s, and restart it between 9.6 s and 10.5 s.",
+    ],
   },
   requirements: [{ text: "Requests succeed again within 20 s after a fault.", invariant: "recovers-after-faults" }],
   repairs: [

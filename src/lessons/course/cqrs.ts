@@ -1,21 +1,18 @@
 /** The lessons of the chapter "CQRS". */
-import { Kind } from "#world"
-import { type Chapter, type Lesson, type Measure, outcome, readMetric } from "../lesson.ts"
+import { formatDuration } from "#run"
+import { type Chapter, callsOf, type Lesson, type Measure, outcome, readMetric, recorded } from "../lesson.ts"
 
 /** The fields of the fact `Applied`. */
 interface Applied {
-  readonly _tag: string
-  readonly changes?: Readonly<Record<string, { readonly _tag: string; readonly items?: number }>>
+  readonly position: number
+  readonly changes: Readonly<Record<string, { readonly _tag: string; readonly items?: number }>>
 }
 
 /** The total number of items in all payments, according to the view. */
-const itemsInView: Measure = ({ trace }) => {
+const itemsInView: Measure = (result) => {
   const items = new Map<string, number>()
-  for (const { kind, value } of trace) {
-    const { _tag, changes = {} } = (value ?? {}) as Applied
-    if (kind !== Kind.fact || _tag !== "Applied") continue
+  for (const { changes } of recorded<Applied>(result, "Applied"))
     for (const [key, row] of Object.entries(changes)) if (row._tag === "payment") items.set(key, row.items ?? 0)
-  }
   const sum = [...items.values()].reduce((all, each) => all + each, 0)
   return { value: sum, text: `the view shows ${sum} items` }
 }
@@ -34,7 +31,7 @@ export const projections: Lesson = {
   invariant: "each-event-once",
   questions: [
     {
-      prompt: "Customers add 40 items. For 1 s, the network duplicates 30 % of the events. What does the view show?",
+      prompt: "Customers add 40 items in 2 s. For 1 s, the network duplicates 30 % of the events. What does the view show?",
       at: "1s",
       measure: itemsInView,
       answers: [
@@ -57,13 +54,24 @@ export const projections: Lesson = {
   challenge: {
     goal: "The network duplicates nothing now. Make p1 count an event twice anyway.",
     on: { faults: "none" },
+    moments: {
+      "1s": "store sends each new event to p1, and waits for its acknowledgement.",
+      "1.4s": "Customers add items until 2.25 s.",
+    },
+    until: "2.4s",
     family: "node",
     reaches: [itemsInView, 41],
+    whyMissed: (result) => {
+      const applied = recorded<Applied>(result, "Applied")
+      return new Set(applied.map(({ position }) => position)).size === applied.length
+        ? "store resent no event that p1 had already applied"
+        : "p1 applied events again, but it also lost or missed others"
+    },
     control: { when: "if p1 checks each event's position", design: { order: "next-only" } },
     par: "crash:store@541+1",
     hints: [
       "store resends an event if it does not know that p1 has received it.",
-      "Crash store and restart it, while customers add items.",
+      "Freeze p1 between 500 ms and 1.2 s, and resume it between 1.4 s and 2 s.",
     ],
   },
   requirements: [{ text: "p1 applies every event exactly once.", invariant: "each-event-once" }],
@@ -128,13 +136,22 @@ export const changeDataCapture: Lesson = {
   challenge: {
     goal: "Make the copy skip a row, with as short a fault as you can.",
     on: { faults: "none" },
+    moments: {
+      "900ms": "c1 and c2 keep sending rows, each with its own timestamp.",
+      "1.4s": "olap polls store about 5 times per second.",
+    },
+    until: "2.2s",
     family: "network",
     reaches: [outcome("the-sink-is-a-prefix", "the copy skips a row", "the copy skips no row"), 1],
+    whyMissed: (result) => {
+      const slowest = Math.max(...[...callsOf(result).values()].map(({ from, to = from }) => to - from))
+      return `no row committed after olap had copied a later one; the slowest call took ${formatDuration(slowest)}`
+    },
     control: { when: "if olap follows the log", design: { capture: "log" } },
     par: "isolate:c2@1150+20",
     hints: [
       "A row must commit after a row with a later timestamp has been copied.",
-      "Isolate the client c2 for a moment. It retries with its old timestamp.",
+      "Isolate c2 between 700 ms and 1 s, and reconnect it between 1.3 s and 1.6 s.",
     ],
   },
   requirements: [

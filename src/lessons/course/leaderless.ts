@@ -1,13 +1,9 @@
 /** The lessons of the chapter "Leaderless replication". */
-import { type Chapter, type Lesson, outcome, readMetric } from "../lesson.ts"
+import { type Chapter, type Lesson, outcome, readMetric, whyNotStale } from "../lesson.ts"
 
 const staleRead = outcome("reads-are-fresh", "a read returns the old value", "no read returns the old value")
 
-const staleAfterAck = outcome(
-  "reads-are-fresh",
-  "a read returns the old value",
-  "no read is stale: the old value counts only if the write was acknowledged before the read",
-)
+const isStale = outcome("reads-are-fresh", "a read is stale", "no read is stale")
 
 const freshReads = { text: "A read sees every write that was acknowledged before it.", invariant: "reads-are-fresh" }
 
@@ -42,12 +38,15 @@ export const quorums: Lesson = {
   challenge: {
     goal: "All links are fast now. c2 writes at 900 ms, and c1 reads at n1 at 950 ms. Make that read stale.",
     on: { faults: "none" },
-    reaches: [staleAfterAck, 1],
+    moments: { "890ms": "c2 is about to write x, at n2.", "940ms": "c1 is about to read x, at n1." },
+    until: "1s",
+    reaches: [isStale, 1],
+    whyMissed: whyNotStale("p2", "g3"),
     control: { when: "with R = 2 and W = 2", parameters: { r: 2, w: 2 } },
     par: "isolate:n1@899+20",
     hints: [
       "The replica that serves the read must miss the write.",
-      "Isolate n1 before 900 ms, and reconnect it before 950 ms.",
+      "Isolate n1 between 800 ms and 890 ms, and reconnect it between 910 ms and 945 ms.",
     ],
   },
   requirements: [
@@ -111,12 +110,15 @@ export const sloppyQuorums: Lesson = {
   challenge: {
     goal: "The partition is gone. c2 writes at 2.5 s, and c1 reads from n3 and n4 at 3.4 s. Make that read stale.",
     on: { faults: "none" },
-    reaches: [staleRead, 1],
+    moments: { "2.45s": "c2 is about to write x, at n2.", "3.35s": "c1 is about to read x from n3 and n4." },
+    until: "3.5s",
+    reaches: [isStale, 1],
+    whyMissed: whyNotStale("p2", "g3"),
     control: { when: "with a strict quorum", design: { quorum: "strict" } },
     par: "isolate:n3@2400+900,isolate:n4@2400+900",
     hints: [
       "Both nodes of the read must miss the write, and its hinted handoff.",
-      "Isolate n3 and n4 before 2.5 s, and reconnect them just before 3.4 s.",
+      "Isolate n3 and n4 between 2.4 s and 2.49 s, and reconnect them between 3.2 s and 3.39 s.",
     ],
   },
   requirements: [freshReads],

@@ -1,6 +1,6 @@
 /** The lessons of the chapter "Operations". */
-import { Kind } from "#world"
-import { type Chapter, type Lesson, type Measure, readMetric } from "../lesson.ts"
+import { formatDuration, type RunResult } from "#run"
+import { type Chapter, type Lesson, type Measure, readMetric, recorded } from "../lesson.ts"
 
 const replaced = readMetric("unhealthy servers replaced", (servers) => `${servers} of 2 servers are replaced`)
 
@@ -41,11 +41,20 @@ export const healthChecks: Lesson = {
   challenge: {
     goal: "Make the orchestrator replace both servers at once, with as short a fault as you can.",
     on: { faults: "none" },
-    at: "55s",
+    moments: {
+      "60s": "The orchestrator checks each server every 10 s.",
+      "85s": "A server is replaced once 2 checks in a row have failed.",
+    },
+    until: "100s",
     reaches: [replaced, 2],
+    whyMissed: (result) =>
+      `${replaced(result).value === 0 ? "neither server" : "the other server never"} failed 2 checks in a row`,
     control: { when: "with a disruption budget", design: { heal: "disruption-budget" } },
     par: "pause:database@60s+12s",
-    hints: ["Which node do both health checks depend on?", "2 checks in a row must fail. Pause database for 20 s."],
+    hints: [
+      "Which node do both health checks depend on?",
+      "Freeze database between 55 s and 62 s, and resume it between 82 s and 95 s.",
+    ],
   },
   requirements: [{ text: "The orchestrator never stops the last running server.", invariant: "service-stays-up" }],
   repairs: [
@@ -66,26 +75,24 @@ export const healthChecks: Lesson = {
   ],
 }
 
-/** The fields of the facts `RowWritten` and `StepDone`. */
-interface MigrationFact {
-  readonly _tag?: string
-  readonly order?: number
-  readonly row?: { readonly euros: number; readonly cents: number | null }
-  readonly step?: { readonly kind: string }
+/** The fields of the fact `RowWritten`. */
+interface RowWritten {
+  readonly order: number
+  readonly row: { readonly euros: number; readonly cents: number | null }
 }
 
+/** When the backfill ends, in microseconds. */
+const endOfBackfill = (result: RunResult): number =>
+  recorded<{ readonly step: { readonly kind: string } }>(result, "StepDone").find(
+    ({ step }) => step.kind === "backfill",
+  )?.at ?? result.virtualMicros
+
 /** The number of rows in which the old and the new column differ when the backfill ends. */
-const wrongRows: Measure = ({ trace }) => {
-  const wrong = new Set<number>()
-  for (const { kind, value } of trace) {
-    if (kind !== Kind.fact) continue
-    const { _tag, order = 0, row, step } = value as MigrationFact
-    if (_tag === "RowWritten" && row !== undefined) {
-      if (row.cents === row.euros * 100) wrong.delete(order)
-      else wrong.add(order)
-    }
-    if (_tag === "StepDone" && step?.kind === "backfill") break
-  }
+const wrongRows: Measure = (result) => {
+  const [wrong, end] = [new Set<number>(), endOfBackfill(result)]
+  for (const { order, row } of recorded<RowWritten>(result, "RowWritten").filter(({ at }) => at <= end))
+    if (row.cents === row.euros * 100) wrong.delete(order)
+    else wrong.add(order)
   return { value: wrong.size, text: `${wrong.size} rows are wrong` }
 }
 
@@ -97,19 +104,20 @@ export const backfill: Lesson = {
     "dual writes": "During a migration, the application writes both the old and the new column.",
   },
   intro:
-    "store keeps 200 prices in euros, and gets a new column for cents. The job ops runs the backfill, 10 rows per second. Meanwhile, clients change prices, and write only the euros.",
+    "store keeps 200 prices in euros, and gets a new column for cents. The job ops runs the backfill, 10 rows per second. Meanwhile, clients change 6 prices per second all over the table, and write only the euros.",
   scenario: "schema-migration/backfill-behind-the-cursor",
   invariant: "old-and-new-shape-agree",
   questions: [
     {
-      prompt: "When the backfill ends, how many of the 200 rows have a wrong price in the new column?",
+      prompt: "The backfill takes 20 s. How many of the 200 rows then have a wrong price in the new column?",
       at: "3s",
       measure: wrongRows,
       answers: [
         {
           text: "about 60",
           value: 61,
-          because: "the backfill copies each row once, and misses every later change of that row",
+          because:
+            "about half of the 120 changes hit a row that is already copied, and the backfill never returns to it",
         },
         {
           text: "about 6",
@@ -129,12 +137,20 @@ export const backfill: Lesson = {
   challenge: {
     goal: "The backfill now runs without pauses, for about 2 s. Make it leave 20 wrong rows anyway.",
     on: { parameters: { pause: 0 } },
+    moments: {
+      "1s": "ops is copying the first rows.",
+      "2s": "Unless it was delayed, ops has copied about 150 rows.",
+      "9s": "Clients still change 6 prices per second.",
+    },
+    until: "12s",
     reaches: [wrongRows, 20],
+    whyMissed: (result) =>
+      `the backfill ended at ${formatDuration(endOfBackfill(result))}, and too few rows had changed since their copy`,
     control: { when: "with dual writes", design: { migrate: "dual-write-first" } },
     par: "pause:ops@2s+5s",
     hints: [
       "Only rows that change after they were copied end up wrong.",
-      "Pause ops for some seconds when it has copied most rows.",
+      "Freeze ops between 1.5 s and 2.2 s, and resume it between 8 s and 11 s.",
     ],
   },
   requirements: [
@@ -199,13 +215,23 @@ export const walArchiving: Lesson = {
   challenge: {
     goal: "Make the restore to hour 62 lack 10 hours, with as short a fault as you can.",
     on: { faults: "none" },
-    at: "47s",
+    moments: {
+      "49s": "This is hour 49. standby began a full backup at hour 48.",
+      "52s": "primary deletes each segment after 1 hour, archived or not.",
+    },
+    until: "67s",
     reaches: [missingHours, 10],
+    whyMissed: (result) => {
+      const { value } = missingHours(result)
+      return value === 0
+        ? "archive has every segment from the last full backup to hour 62"
+        : `the log is unbroken until about hour ${Math.round(62 - value)}`
+    },
     control: { when: "if primary keeps its log until it is archived", design: { retention: "until-archived" } },
     par: "isolate:archive@49s+1200",
     hints: [
       "One gap makes the rest of that day's log useless.",
-      "Isolate archive for over 1 s, soon after the full backup at 48 s.",
+      "Isolate archive between 49 s and 50.5 s, and reconnect it between 52 s and 55 s.",
     ],
   },
   requirements: [{ text: "A restore lacks at most the last 15 minutes.", measure: missingHours, max: 0.25 }],

@@ -1,5 +1,6 @@
 /** The lessons of the chapter "Overload". */
-import { type Chapter, type Lesson, outcome, readMetric } from "../lesson.ts"
+import { formatDuration } from "#run"
+import { type Chapter, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
 
 const pageWait = readMetric(
   "a page waited for",
@@ -47,10 +48,26 @@ export const poolExhaustion: Lesson = {
   challenge: {
     goal: "Make a static page wait for 1 s, by exhausting the pool.",
     on: { faults: "none" },
+    moments: {
+      "5s": "Each request for data holds a connection until db responds.",
+      "6s": "About 1,100 requests arrive per second.",
+      "7.5s": "A request keeps its worker while it waits for a connection.",
+    },
+    until: "10s",
     reaches: [pageWait, 1000],
+    whyMissed: (result) => {
+      const millis = Math.max(
+        0,
+        ...recorded<{ readonly waited: number }>(result, "PoolUsage").map(({ waited }) => waited),
+      )
+      return `requests waited at most ${formatDuration(1000 * millis)} for a connection, and then freed their workers`
+    },
     control: { when: "if the pool has a timeout", design: { pool: "bounded" } },
     par: "pause:db@5s+1800",
-    hints: ["Which node must respond before a connection is returned?", "Pause or isolate db for about 2 s."],
+    hints: [
+      "Which node must respond before a connection is returned?",
+      "Freeze db between 4 s and 5 s, and resume it between 7.5 s and 9 s.",
+    ],
   },
   requirements: [{ text: "A static page waits at most 200 ms.", measure: pageWait, max: 200 }],
   repairs: [
@@ -106,10 +123,21 @@ export const retryStorm: Lesson = {
   challenge: {
     goal: "Find the shortest fault from which the site never recovers.",
     on: { faults: "none" },
+    moments: {
+      "10s": "db is 70 % busy, and no client retries.",
+      "12s": "A request is retried 1 s after each attempt, up to 3 times.",
+      "14s": "Faults are possible until 20 s.",
+    },
+    until: "40s",
     reaches: [outcome("recovers-after-faults", "the site stays down", "the site recovers"), 1],
+    whyMissed: (result) =>
+      `db had enough spare capacity to work off all ${readMetric("retries")(result).value.toLocaleString("en")} retries`,
     control: { when: "with a retry budget", design: { retry: "budget", overload: "shed" } },
     par: "isolate:server@10s+2501",
-    hints: ["Enough requests must time out for their retries to overload db.", "Isolate server for about 3 s."],
+    hints: [
+      "Enough requests must time out for their retries to overload db.",
+      "Isolate server between 9 s and 10 s, and reconnect it between 13.5 s and 16 s.",
+    ],
   },
   requirements: [{ text: "The site recovers within 20 s after a fault.", invariant: "recovers-after-faults" }],
   repairs: [

@@ -1,5 +1,6 @@
 /** The lessons of the chapter "Partitioning". */
-import { type Chapter, type Lesson, outcome, readMetric } from "../lesson.ts"
+import { formatDuration } from "#run"
+import { type Chapter, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
 
 const keysMoved = readMetric("keys moved", (percent) => `${Math.round(percent)} % of the keys move`)
 const largestShard = readMetric("largest share over the mean", (times) => `the largest shard has ${times}× the mean`)
@@ -283,15 +284,32 @@ export const liveResharding: Lesson = {
   challenge: {
     goal: "With fewer keys, this resharding happens to succeed. Make an old copy overwrite a newer write.",
     on: { parameters: { keys: 12 } },
+    moments: {
+      "990ms": "s3 joins at 1 s.",
+      "1.11s": "The old shards copy rows to s3 now, and also forward new writes.",
+      "1.4s": "Clients keep writing and reading.",
+    },
+    until: "2s",
     reaches: [
       outcome("acknowledged-writes-are-read", "an acknowledged write is lost", "no acknowledged write is lost"),
       1,
     ],
+    whyMissed: (result) => {
+      const stored = recorded<{ key: string; version: { lsn: number } }>(result, "Stored").filter(
+        ({ node }) => node === "s3",
+      )
+      const late = stored.find((row, nth) =>
+        stored.slice(0, nth).some(({ key, version }) => key === row.key && version.lsn > row.version.lsn),
+      )
+      return late === undefined
+        ? "each copy reached s3 before the newer writes of its key"
+        : `s3 stored an old copy at ${formatDuration(late.at)}, but replaced it before any client read it`
+    },
     control: { when: "with versions", design: { reshard: "double-write" } },
     par: "isolate:s3@1100+300",
     hints: [
       "A copy must leave its shard before a write, and arrive after it.",
-      "Isolate s3 for 300 ms, at about 1.1 s.",
+      "Freeze s3 between 1.1 s and 1.12 s, and resume it between 1.3 s and 1.5 s.",
     ],
   },
   requirements: [

@@ -1,5 +1,7 @@
 /** The lessons of the chapter "Queues and logs". */
-import { type Chapter, type Lesson, outcome, readMetric } from "../lesson.ts"
+import { formatDuration } from "#run"
+import { plural } from "#text"
+import { type Chapter, callsOf, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
 
 const charges = readMetric("charges", (count) => `${count} charges for 4 purchases`)
 
@@ -40,12 +42,20 @@ export const idempotencyKeys: Lesson = {
   challenge: {
     goal: "All responses are on time now. c1 pays at 3 s. Get the card charged 5 times for the 4 purchases.",
     on: { faults: "none" },
+    moments: { "2.95s": "c1 is about to pay at db.", "4.1s": "If c1 got no response by 4 s, it has paid again." },
+    until: "5.3s",
     reaches: [charges, 5],
+    whyMissed: (result) => {
+      const longest = Math.max(...[...callsOf(result).values()].map(({ from, to = Infinity }) => to - from))
+      return longest < 1_000_000
+        ? `c1 waited at most ${formatDuration(longest)} for a response, and so never paid again`
+        : "db never processed the attempt that timed out"
+    },
     control: { when: "with idempotency keys", design: { payment: "idempotency-key" } },
     par: "cut:db->c1@3000+3",
     hints: [
       "The payment must take effect, and c1 must not learn that within 1 s.",
-      "Pause db with f, from just before 3 s until after 4 s.",
+      "Freeze db between 2.5 s and 2.99 s, and resume it between 4.05 s and 5 s.",
     ],
   },
   requirements: [
@@ -83,7 +93,7 @@ export const duplicateDelivery: Lesson = {
   invariant: "effects-happen-once",
   questions: [
     {
-      prompt: "w1 finishes a job, but its ack to b1 is lost. How often does that job take effect in db?",
+      prompt: "w1 finishes a job, but cannot reach b1 any more, so its ack is lost. How often does that job take effect in db?",
       at: "1s",
       measure: runsTwice,
       answers: [
@@ -100,11 +110,26 @@ export const duplicateDelivery: Lesson = {
   challenge: {
     goal: "The network is healthy now. Make a job take effect twice anyway.",
     on: { faults: "none" },
+    moments: {
+      "1s": "The workers take one job after another, and acknowledge each when it is done.",
+      "1.7s": "b1 redelivers a job after 400 ms without an ack.",
+    },
+    until: "2.3s",
     family: "node",
     reaches: [runsTwice, 1],
+    whyMissed: (result) => {
+      const started = recorded<{ readonly id: string }>(result, "AttemptStarted")
+      const again = started.length - new Set(started.map(({ id }) => id)).size
+      return again === 0
+        ? "no worker started a job that had been started before"
+        : `${plural(again, "job")} started again, but only one attempt of each reached db`
+    },
     control: { when: "with an idempotent consumer", design: { dedupe: "with-effect" } },
     par: "crash:b1@875+1",
-    hints: ["The job must be done, and the broker must not record its ack.", "Crash b1 while the workers are busy."],
+    hints: [
+      "A job must reach db, and its ack must not reach b1 within 400 ms.",
+      "Freeze db between 900 ms and 1.2 s, and resume it between 1.7 s and 2.2 s.",
+    ],
   },
   requirements: [
     { text: "No job takes effect twice.", invariant: "effects-happen-once" },
@@ -167,12 +192,21 @@ export const inSyncReplicas: Lesson = {
   challenge: {
     goal: "broker1 will lose its disk at 1.5 s. Make sure that an acknowledged entry is lost with it.",
     on: { faults: "wipe:broker1@1500+800" },
+    moments: {
+      "600ms": "c1 appends its next entries at 1.1 s and 1.35 s.",
+      "1.6s": "broker1 has lost its disk, and restarts at 2.3 s.",
+    },
+    until: "2.8s",
     reaches: [entryIsLost, 1],
+    whyMissed: (result) => {
+      const times = [...callsOf(result).values()].flatMap(({ to = Infinity }) => (to < 1_500_000 ? to : []))
+      return `a follower also had the last entry that broker1 acknowledged, at ${formatDuration(Math.max(0, ...times))}`
+    },
     control: { when: "if min.insync.replicas is 2", design: { "min-insync": "two" } },
     par: "crash:broker2@600+900,crash:broker3@600+900",
     hints: [
       "broker1 must be the only in-sync replica when it acknowledges.",
-      "Crash both followers by 0.6 s, and keep them down.",
+      "Crash broker2 and broker3 between 500 ms and 800 ms, and restart them between 1.5 s and 2.5 s.",
     ],
   },
   requirements: [{ text: "No acknowledged entry is lost.", invariant: "acknowledged-writes-survive" }],

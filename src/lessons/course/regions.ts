@@ -1,5 +1,6 @@
 /** The lessons of the chapter "Multi-region and DNS". */
-import { type Chapter, type Lesson, readMetric } from "../lesson.ts"
+import { formatDuration } from "#run"
+import { type Chapter, type Lesson, readMetric, recorded } from "../lesson.ts"
 
 const meanOutage = readMetric(
   "outage, mean",
@@ -44,11 +45,24 @@ export const dnsFailover: Lesson = {
   challenge: {
     goal: "Keep a user on a failed region for 60 s, although DNS notices the failure after 30 s.",
     on: { faults: "none" },
-    at: "115s",
+    moments: {
+      "120s": "Users reach their nearest region, at an address that is cached for 60 s.",
+      "210s": "A region returns to DNS only after its probes succeed again.",
+    },
+    until: "230s",
     reaches: [readMetric("outage, longest", (seconds) => `a user gets no page for ${Math.round(seconds)} s`, 0), 60],
+    whyMissed: (result) => {
+      const [down] = recorded<{ readonly region: string }>(result, "StatusChanged")
+      return down === undefined
+        ? "no region was down for even 3 probes in a row"
+        : `DNS dropped ${down.region} at ${formatDuration(down.at)}, and it returned or the cached records expired too soon`
+    },
     control: { when: "with a TTL of 1 s", parameters: { ttl: 1000 } },
     par: "crash:us-east@120s+72s",
-    hints: ["A name server cannot recall a record that is cached.", "Crash us-east for 90 s. Press + to speed up."],
+    hints: [
+      "A name server cannot recall a record that is cached.",
+      "Crash us-east between 118 s and 122 s, and restart it between 200 s and 225 s.",
+    ],
   },
   requirements: [{ text: "Users get no page for at most 20 s on average.", measure: meanOutage, max: 20 }],
   repairs: [
@@ -106,13 +120,20 @@ export const lastWriteWins: Lesson = {
   challenge: {
     goal: "The clocks are exact now. Make last-write-wins discard a change anyway.",
     on: { faults: "none" },
+    moments: {
+      "2.45s": "c1 changes the document in us-east at 2.5 s, and c2 in us-west at 2.65 s.",
+      "3s": "The next 2 changes come at 3.5 s and 3.65 s.",
+    },
+    until: "4s",
     reaches: [changesLost, 1],
+    whyMissed: (result) =>
+      `each of the ${readMetric("changes acknowledged")(result).value} acknowledged changes reached the other region before that overwrote it`,
     control: { when: "with a CRDT", design: { merge: "crdt" } },
     family: "network",
     par: "isolate:us-east@2500+1",
     hints: [
       "A change is lost if the other region overwrites it without having seen it.",
-      "Isolate us-east while it sends a change to us-west, at 2.5 s.",
+      "Isolate us-east between 2.4 s and 2.55 s, and reconnect it between 2.7 s and 3.4 s.",
     ],
   },
   requirements: [

@@ -1,21 +1,45 @@
 /** The lessons of the chapter "Replication and consensus". */
-import { Kind } from "#world"
-import { type Chapter, type Lesson, type Measure, readMetric, violations } from "../lesson.ts"
+import { formatDuration, type RunResult } from "#run"
+import { plural } from "#text"
+import { type Fault, Kind } from "#world"
+import {
+  type Chapter,
+  callsOf,
+  type Lesson,
+  type Measure,
+  outcome,
+  readMetric,
+  recorded,
+  violations,
+  whyNotStale,
+} from "../lesson.ts"
 
-/** The fields of a fact or a message that the measures below read. */
-interface Tagged {
-  readonly _tag?: string
-  readonly lsn?: number
-  readonly request?: string
+const elections = (result: RunResult) => recorded<{ readonly epoch: number }>(result, "Elected")
+
+const whyNoWriteIsLost = (result: RunResult, faults: readonly Fault[]): string => {
+  const { node, at = 0 } = elections(result).at(-1) ?? {}
+  return faults.every((fault) => fault.at > at)
+    ? `no failover followed, and ${node} stayed the primary`
+    : `${node} had every acknowledged write when it was elected at ${formatDuration(at)}`
 }
 
-/** The facts or messages of a run that have this tag, each with the index of its node. */
-const tagged = ({ trace }: Parameters<Measure>[0], kind: number, tag: string) =>
-  [...trace]
-    .filter((entry) => entry.kind === kind && (entry.value as Tagged)._tag === tag)
-    .map(({ node, value }) => ({ ...(value as Tagged), node }))
+const whyFewReadsAreStale = (result: RunResult): string => {
+  const applied = recorded<{ readonly lsn: number }>(result, "Applied")
+  const first = new Map(applied.toReversed().map(({ lsn, at }) => [lsn, at]))
+  const lag = Math.max(0, ...applied.map(({ node, lsn, at }) => (node === "n2" ? at - (first.get(lsn) ?? at) : 0)))
+  const slow = [...callsOf(result)].filter(([id, { from, to = Infinity }]) => id.startsWith("r") && to - from > 100_000)
+  return slow.length > 0
+    ? `${plural(slow.length, "read")} got no timely response from n2, and only a response can be stale`
+    : `n2 lagged by at most ${formatDuration(lag)}`
+}
 
 const lostWrites = readMetric("RPO", (writes) => `${writes} lost`, 0)
+
+const writeIsLost = outcome(
+  "acknowledged-writes-survive",
+  "an acknowledged write is lost",
+  "no acknowledged write is lost",
+)
 
 const writesSurvive = { text: "No acknowledged write is lost.", invariant: "acknowledged-writes-survive" }
 
@@ -63,12 +87,19 @@ export const replicationLag: Lesson = {
   challenge: {
     goal: "The links are fast now. Make n2 lag, so that at least 3 % of c2's reads are stale.",
     on: { faults: "none" },
+    moments: {
+      "1.4s": "c1 saves every 500 ms, and c2 reads from n2 twice a second.",
+      "3.5s": "c2 reads 119 times in all, so 4 stale reads are enough.",
+      "5.5s": "c2 keeps reading until 61 s.",
+    },
+    until: "8s",
     reaches: [readMetric("stale reads of others' writes", (percent) => `${percent} % of c2's reads are stale`), 3],
+    whyMissed: whyFewReadsAreStale,
     control: { when: "if the primary serves all reads", design: { ack: "quorum", read: "confirmed" } },
     par: "partition:n2|n1+n3@1500+1600",
     hints: [
       "n2 must miss the writes of n1, but still respond to c2.",
-      "Select n2, press f, and partition it from n1 and n3 for 3 s.",
+      "Partition n2 from n1 and n3 between 1 s and 2 s, and reconnect it between 5 s and 7 s. That fault is in the menu of faults.",
     ],
   },
   requirements: [{ text: "c1 never gets a stale read after its own write.", invariant: "read-your-writes" }],
@@ -136,13 +167,19 @@ export const asyncReplication: Lesson = {
     goal: "Lose an acknowledged write without crashing any node.",
     // A quorum elects the primary here, so that a split brain cannot cause the loss.
     on: { faults: "none", design: { promote: "fenced" } },
+    moments: {
+      "2s": "c1 writes every 60 ms, and the replicas get each write 200 ms later.",
+      "3.3s": "The replicas hold an election if they get no heartbeat for about 0.5 s.",
+    },
+    until: "4s",
     family: "network",
-    reaches: [lostWrites, 1],
+    reaches: [writeIsLost, 1],
+    whyMissed: whyNoWriteIsLost,
     control: { when: "if n1 waits for a quorum", design: { ack: "quorum" } },
     par: "isolate:n1@2640+188",
     hints: [
       "A replica cannot distinguish a crashed primary from an unreachable one.",
-      "While c1 writes, isolate n1 until the failover is over.",
+      "Isolate n1 between 1.5 s and 2.5 s, and reconnect it between 3.2 s and 3.9 s.",
     ],
   },
   requirements: [writesSurvive, writesSucceed],
@@ -172,7 +209,7 @@ export const asyncReplication: Lesson = {
 /** What c1 gets from n2: 0 for its own write, 1 for an older value, and 2 for a refusal. */
 const replyOfFollower: Measure = (result) => {
   if (violations("read-your-writes")(result).value === 1) return { value: 1, text: "c1 misses its own write" }
-  return tagged(result, Kind.send, "Behind").length > 0
+  return recorded(result, "Behind", Kind.send).length > 0
     ? { value: 2, text: "n2 refuses, and c1 retries on the primary" }
     : { value: 0, text: "c1 reads its own write" }
 }
@@ -213,13 +250,20 @@ export const readYourWrites: Lesson = {
   challenge: {
     goal: "c1 writes at 1 s, and reads from n2 at 3.3 s and from n3 at 3.4 s. Make it miss its write.",
     on: { faults: "none" },
+    moments: {
+      "990ms": "c1 is about to write to n1.",
+      "3.25s": "c1 is about to read from n2.",
+      "3.38s": "c1 is about to read from n3.",
+    },
+    until: "3.5s",
     family: "network",
-    reaches: [violations("read-your-writes"), 1],
+    reaches: [outcome("read-your-writes", "c1 misses its write", "c1 does not miss its write"), 1],
+    whyMissed: whyNotStale("w3", "r5"),
     control: { when: "with session tokens", design: { read: "session" } },
     par: "isolate:n2@1000+1918",
     hints: [
       "A replica must lag for more than 2 s, and still respond to the read.",
-      "Isolate n2 before 1 s, and reconnect it at about 3.2 s.",
+      "Isolate n2 between 500 ms and 990 ms, and reconnect it between 3.1 s and 3.29 s.",
     ],
   },
   requirements: [{ text: "c1 always reads its own writes, however long the lag is.", invariant: "read-your-writes" }],
@@ -243,7 +287,7 @@ export const readYourWrites: Lesson = {
 }
 
 const primaries: Measure = (result) => {
-  const { size } = new Set(tagged(result, Kind.fact, "Elected").map(({ node }) => node))
+  const { size } = new Set(elections(result).map(({ node }) => node))
   return { value: size, text: `nodes that become primary: ${size}` }
 }
 
@@ -288,12 +332,21 @@ export const splitBrain: Lesson = {
   challenge: {
     goal: "At 0.8 s, n3 is partitioned, and soon promotes itself. Make another node the primary of the same epoch.",
     on: { faults: "partition:n3|n1+n2@800+2600" },
-    reaches: [violations("one-primary-per-epoch"), 1],
+    moments: {
+      "1s": "n3 cannot reach the others, and will take epoch 2.",
+      "2.2s": "n3 stays partitioned until 3.4 s.",
+    },
+    until: "2.6s",
+    reaches: [outcome("one-primary-per-epoch", "an epoch has 2 primaries", "no epoch has 2 primaries"), 1],
+    whyMissed: (result) =>
+      `the elections gave ${elections(result)
+        .map(({ node, epoch }) => `epoch ${epoch} to ${node}`)
+        .join(", ")}`,
     control: { when: "if a quorum elects the primary", design: { promote: "fenced" } },
     par: "isolate:n1@1100+322",
     hints: [
       "n2 does not know that n3 has taken epoch 2. What would make n2 take over?",
-      "Isolate n1 at about 1 s, and wait until n2 promotes itself.",
+      "Isolate n1 between 850 ms and 1.4 s, and reconnect it between 2.2 s and 2.5 s.",
     ],
   },
   requirements: [{ text: "No epoch has 2 primaries.", invariant: "one-primary-per-epoch" }, writesSurvive],
@@ -323,7 +376,12 @@ const beforeTheCrash = "partition:n1+c1|n2+n3+c2@500+450,latency:n2->n3=100ms@50
 
 /** The writes in the log at the end: 0 for w2 alone, 1 for w1 alone, and 2 for both. */
 const survivors: Measure = (result) => {
-  const log = new Map(tagged(result, Kind.fact, "Applied").map(({ lsn, request }) => [lsn, request]))
+  const log = new Map(
+    recorded<{ readonly lsn: number; readonly request: string }>(result, "Applied").map(({ lsn, request }) => [
+      lsn,
+      request,
+    ]),
+  )
   const writes = [...log.values()].filter(Boolean)
   return { value: ["w2", "w1", "w1,w2"].indexOf(writes.join()), text: `the log ends up with ${writes.join(" and ")}` }
 }
@@ -371,12 +429,15 @@ export const figure8: Lesson = {
   challenge: {
     goal: "n1 no longer crashes, and n2 returns at 2.3 s. Lose the acknowledged write w1 with one fault.",
     on: { faults: beforeTheCrash },
-    reaches: [violations("acknowledged-writes-survive"), 1],
+    moments: { "2.2s": "n2 returns in 100 ms, with w2 from epoch 2.", "2.9s": "n2 has been reachable for 600 ms." },
+    until: "3.3s",
+    reaches: [writeIsLost, 1],
+    whyMissed: whyNoWriteIsLost,
     control: { when: "with Raft's commit rule", design: { commit: "own-epoch" } },
     par: "crash:n1@2300+1",
     hints: [
       "w1 is safe only until n2 wins an election. One heartbeat from n1 would delete w2.",
-      "Isolate n1 at about 2 s, and wait until n2 is elected.",
+      "Isolate n1 between 1.4 s and 2.29 s, and reconnect it between 2.8 s and 3.2 s.",
     ],
   },
   requirements: [writesSurvive, writesSucceed],

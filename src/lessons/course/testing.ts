@@ -39,12 +39,21 @@ export const invariants: Lesson = {
   challenge: {
     goal: "f1 now stores so fast that no event is lost. Use fault injection to show that the bug is still there.",
     on: { parameters: { insert: 0 } },
+    moments: {
+      "4.95s": "f1 reads the list at 5 s, and then stores the events on db.",
+      "5.1s": "c1 still pushes 5 events every 50 ms.",
+    },
+    until: "5.5s",
     reaches: [lostEvents, 1],
+    whyMissed: (result) =>
+      readMetric("stored", undefined, 0)(result).value === 0
+        ? "f1 stored nothing, and so removed nothing"
+        : "no push arrived between a read by f1 and the removal that followed it",
     control: { when: "if f1 removes events by value", design: { flush: "processing-list" } },
     par: "pause:db@5000+10",
     hints: [
       "f1 reads the list at 5 s and at 10 s. Delay it before it removes the events.",
-      "Before 5 s, select db, press f, and choose latency.",
+      "Freeze db between 4.8 s and 4.99 s, and resume it between 5.05 s and 5.3 s.",
     ],
   },
   requirements: [

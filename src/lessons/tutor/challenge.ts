@@ -4,70 +4,76 @@
  */
 import * as Result from "effect/Result"
 import { DefinitionError } from "#kit"
-import { formatFaults, parseTime } from "#run"
-import { type Fault, faultShape } from "#world"
+import { formatDuration, formatFaults, parseTime } from "#run"
+import type { Fault } from "#world"
 import {
   type Attempt,
   controlOf,
   formatScore,
   gradeAttempt,
   isBetterScore,
-  isPuzzle,
   parOf,
+  pausesOf,
   type Score,
   scoreOf,
   scoreOfFaults,
   withStudentFaults,
 } from "../grading.ts"
-import type { Puzzle } from "../lesson.ts"
+import type { Challenge, Puzzle } from "../lesson.ts"
 import { indexOfLetter, letterOf, lettersOf, type Submission } from "../progress.ts"
 import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
 
 /** A millisecond, in microseconds. */
 const milli = 1000
 
-/**
- * Rounds faults to whole milliseconds, so that their text replays the same run. Faults that are still active end at `now`, or with
- * `keepActive` last until the recovery phase.
- */
-const faultsAsOf = (faults: readonly Fault[], now: number, keepActive = false): readonly Fault[] =>
-  faults.map((fault) => {
-    if (keepActive && fault.for === undefined) return { ...fault, at: milli * Math.floor(fault.at / milli) }
-    const lasting = Math.max(milli, milli * Math.ceil(((fault.for ?? now - fault.at) - 1) / milli))
-    return {
-      ...fault,
-      at: milli * Math.floor(fault.at / milli),
-      ...(faultShape(fault.kind).instant ? {} : { for: lasting }),
-    }
-  })
+/** Rounds a fault to whole milliseconds, so that its text replays the same run. */
+const rounded = ({ at, for: lasting, ...fault }: Fault): Fault => ({
+  ...fault,
+  at: milli * Math.floor(at / milli),
+  ...(lasting !== undefined && { for: milli * Math.max(1, Math.round(lasting / milli)) }),
+})
 
+/** Makes a sentence of a measure's text. A name such as `c1` or `db` at its start keeps its case. */
+const sentence = (text: string): string => `${text.replace(/^(?=(?:an?|no|the) )./, (first) => first.toUpperCase())}.`
+
+/** The run waits at each moment of the challenge. At its end, the student's faults are graded as they are on the screen. */
 export class ChallengeStep implements StepHandler {
   readonly step = "break it"
   readonly isOpen = true
   readonly #context: StepContext
+  readonly #challenge: Challenge
+  readonly #pauses: readonly number[]
   isOver = false
   work: Iterator<void> | undefined
   #hintsShown = 0
   /** Whether the displayed faults are the best known solution or another student's. Those are not scored. */
   #isShown = false
-  /** The last graded attempt. `#breaks` is the number of violations seen so far. */
-  #graded: { readonly spelled: string; readonly attempt?: Attempt; readonly wrong?: string } | undefined
-  #breaks = 0
+  /** The faults that were graded last, and their grade or the reason why they are not allowed. */
+  #graded: { readonly spelled: string; readonly grade: Result.Result<Attempt, string> } | undefined
   #best: string | undefined
 
   /** `shown` is another student's solution, which is replayed first. */
-  constructor(context: StepContext, best: string | undefined, shown?: string) {
+  constructor(context: StepContext, challenge: Challenge, best: string | undefined, shown?: string) {
     this.#context = context
+    this.#challenge = challenge
+    this.#pauses = pausesOf(context.lesson, challenge)
     this.#best = best
-    this.#isShown = shown !== undefined
-    if (shown === undefined) this.#begin()
-    else this.#show(shown)
+    this.#begin(shown)
   }
 
-  #begin(): void {
+  /** Opens the run at its first moment without the student's faults, or plays a solution from its first fault. */
+  #begin(solution?: string): void {
     const { lesson, runner, display } = this.#context
-    const { on, at = "0" } = lesson.challenge
-    display.show(runner.input(lesson, on), parseTime(at) ?? 0, true)
+    const pauses = this.#pauses
+    this.#isShown = solution !== undefined
+    this.work = undefined
+    if (solution === undefined) display.show(runner.input(lesson, this.#challenge.on), pauses[0] ?? 0, false, pauses)
+    else {
+      const toError = (line: string) => new DefinitionError(line)
+      const runnable = Result.getOrThrowWith(withStudentFaults(runner, lesson, solution), toError)
+      const first = Math.min(...runnable.faults.map(({ at }) => at), ...pauses)
+      display.show(runnable, Math.max(0, first - 1), true, pauses.slice(-1))
+    }
   }
 
   get submission(): Submission {
@@ -77,62 +83,42 @@ export class ChallengeStep implements StepHandler {
   /** The faults that the student has injected. */
   get #faults(): readonly Fault[] {
     const { lesson, runner, display } = this.#context
-    const { faults } = runner.input(lesson, lesson.challenge.on).input
-    return display.faults.filter(({ id }) => faults.every((each) => each.id !== id))
+    const { faults } = runner.input(lesson, this.#challenge.on).input
+    return display.faults.filter(({ id }) => faults.every((each) => each.id !== id)).map(rounded)
   }
 
-  /** The time at which all faults end. The displayed run continues beyond it for as long as the student watches. */
-  get #calmAt(): number {
-    const { lesson, runner } = this.#context
-    return runner.input(lesson, lesson.challenge.on).input.calmAt
+  /** Whether the attempt has reached its end. A fault can make the run end before that. */
+  get #hasEnded(): boolean {
+    const { head, isOver } = this.#context.display
+    return isOver || head >= (this.#pauses.at(-1) ?? 0)
   }
 
-  /** The current time, capped at the time when all faults end. */
-  get #now(): number {
-    return Math.min(this.#context.display.head, this.#calmAt)
+  /** The grade of the displayed faults. It is undefined until the attempt has ended. */
+  get #grade(): Result.Result<Attempt, string> | undefined {
+    if (!this.#hasEnded) return undefined
+    if (this.#faults.length === 0) return Result.fail("no fault was injected, so the run did not change")
+    return this.#graded?.spelled === formatFaults(this.#faults) ? this.#graded.grade : undefined
   }
 
-  get #hasActiveFault(): boolean {
-    const isOpen = this.#faults.some((fault) => fault.for === undefined && !faultShape(fault.kind).instant)
-    return isOpen && this.#now < this.#calmAt
+  get #attempt(): Attempt | undefined {
+    return this.#grade && Result.getOrUndefined(this.#grade)
   }
 
-  /** Grades the student's faults once they have all ended, or as soon as an invariant is violated. */
   frame(): void {
-    const { display } = this.#context
-    const faults = this.#faults
-    // Do not pause at a violation that the student did not cause.
-    if (faults.length === 0 && display.isBroken) display.turn(true)
-    const hasNewViolation = display.breaks > this.#breaks
-    this.#breaks = display.breaks
-    if (faults.length === 0 || this.work !== undefined || (this.#hasActiveFault && !hasNewViolation)) return
-    const spelled = formatFaults(faultsAsOf(faults, this.#now))
-    if (spelled !== this.#graded?.spelled)
-      this.work = this.#grade(spelled, formatFaults(faultsAsOf(faults, this.#now, true)))
+    if (this.#hasEnded && this.#grade === undefined) this.work ??= this.#gradeInSlices(formatFaults(this.#faults))
   }
 
-  *#grade(spelled: string, ifKeptActive: string): Generator<void> {
+  *#gradeInSlices(spelled: string): Generator<void> {
     const { lesson, runner } = this.#context
-    const { challenge } = lesson
-    for (const tried of new Set([spelled, ifKeptActive])) {
-      const runnable = withStudentFaults(runner, lesson, tried)
+    for (const on of [this.#challenge.on, controlOf(this.#challenge)]) {
+      const runnable = withStudentFaults(runner, lesson, spelled, on)
       if (Result.isSuccess(runnable)) yield* runner.executeInSlices(runnable.success)
-      const control = isPuzzle(challenge) ? undefined : withStudentFaults(runner, lesson, tried, controlOf(challenge))
-      if (control !== undefined && Result.isSuccess(control)) yield* runner.executeInSlices(control.success)
-      const graded = gradeAttempt(runner, lesson, tried)
-      // If leaving the faults active does not reach the goal either, keep the first result.
-      if (tried !== spelled && !(Result.isSuccess(graded) && graded.success.isMet)) break
-      this.#graded = Result.match(graded, {
-        onFailure: (wrong) => ({ spelled, wrong }),
-        onSuccess: (attempt) => ({ spelled, attempt }),
-      })
-      if (this.#graded.attempt?.isMet === true) break
     }
+    this.#graded = { spelled, grade: gradeAttempt(runner, lesson, spelled) }
     this.work = undefined
-    const graded = this.#graded?.attempt
-    const best = this.#score
-    if (graded?.isMet === true && !this.#isShown && (best === undefined || isBetterScore(graded.score, best)))
-      this.#best = graded.solution
+    const [attempt, best] = [this.#attempt, this.#score]
+    if (attempt?.isMet === true && !this.#isShown && (best === undefined || isBetterScore(attempt.score, best)))
+      this.#best = attempt.solution
   }
 
   get #score(): Score | undefined {
@@ -141,91 +127,68 @@ export class ChallengeStep implements StepHandler {
   }
 
   press(key: string): boolean {
-    if (key === "enter" || (key === "space" && this.#isMet)) this.isOver = true
+    const { display } = this.#context
+    if (key === "enter" || (key === "space" && this.#attempt?.isMet === true)) this.isOver = true
+    else if (key === "space") display.turn(!display.isPlaying)
     else if (key === "?" && this.#hintsShown < 2) this.#hintsShown++
-    else if (key === "?") this.#restart(true)
-    else if (key === "u" || key === "r") this.#restart(false)
+    else if (key === "?") this.#begin(this.#challenge.par)
+    else if (key === "r") this.#begin()
     else return key === "d"
     return true
   }
 
-  /** Starts again without faults, or shows the best known solution. */
-  #restart(isShown: boolean): void {
-    this.#isShown = isShown
-    this.#graded = undefined
-    this.#breaks = 0
-    this.work = undefined
-    if (isShown) this.#show(this.#context.lesson.challenge.par)
-    else this.#begin()
-  }
-
-  #show(faults: string): void {
+  /** The line with the student's score so far or its grade, and the scores to beat. */
+  get #scoreLine(): Line {
     const { lesson, runner, display } = this.#context
-    const runnable = Result.getOrThrowWith(
-      withStudentFaults(runner, lesson, faults),
-      (line) => new DefinitionError(line),
-    )
-    const first = Math.min(...runnable.faults.map(({ at }) => at))
-    display.show(runnable, Math.max(0, first - 1), true)
-  }
-
-  get #isMet(): boolean {
-    return this.#graded?.attempt?.isMet === true
-  }
-
-  get #faultHelp() {
-    const { challenge } = this.#context.lesson
-    return this.#context.display.faultHelp(isPuzzle(challenge) ? undefined : challenge.family)
-  }
-
-  /** The line with the student's current score, and whether it reaches the goal. */
-  get #statusLine(): Line {
-    const faults = this.#faults
-    const lead = this.#isShown ? "Run" : "You"
-    if (faults.length === 0) return { lead, text: "nothing yet", look: "dim" }
-    const now = formatScore(scoreOfFaults(faultsAsOf(faults, this.#now), this.#calmAt))
-    const graded = this.#graded?.attempt
-    if (graded !== undefined) {
-      const text = `${formatScore(graded.score)}  ${graded.isMet ? "✔ reached" : "✗ not reached"}`
-      return { lead, text, look: graded.isMet ? "ok" : "warn" }
+    const [faults, attempt, best, par] = [this.#faults, this.#attempt, this.#score, parOf(runner, lesson)]
+    const score = attempt?.score ?? scoreOfFaults(faults, display.head)
+    const verdict = this.#grade === undefined ? "" : attempt?.isMet === true ? "  ✔ reached" : "  ✗ not reached"
+    const record = best === undefined || this.#best === attempt?.solution ? "" : `; your best: ${formatScore(best)}`
+    return {
+      lead: this.#isShown ? "Run" : "You",
+      text: `${faults.length === 0 ? "nothing yet" : formatScore(score)}${verdict}  (par: ${formatScore(par)}${record})`,
+      look: attempt?.isMet === true ? "ok" : verdict === "" ? "dim" : "warn",
     }
-    return { lead, text: now, look: "warn" }
+  }
+
+  /** The line about the moment at which the run waits or, at the end, about the outcome. */
+  get #momentLines(): readonly Line[] {
+    const { head, isPlaying } = this.#context.display
+    const grade = this.#grade
+    if (grade !== undefined) {
+      const text = sentence(Result.match(grade, { onFailure: String, onSuccess: ({ reading }) => reading.text }))
+      return [{ lead: this.#attempt?.isMet === true ? "Won" : "Why", text }]
+    }
+    // A fault takes a microsecond to inject.
+    const nth = this.#pauses.findIndex((at) => Math.abs(head - at) < milli)
+    const text = isPlaying || this.#isShown ? undefined : Object.values(this.#challenge.moments)[nth]
+    return text === undefined
+      ? []
+      : [{ lead: "Now", text: `Paused at ${formatDuration(this.#pauses[nth] ?? 0)}. ${text}` }]
   }
 
   get lines(): readonly Line[] {
-    const { lesson, runner } = this.#context
-    const { goal, hints } = lesson.challenge
-    const score = this.#score
-    const par = parOf(runner, lesson)
-    const graded = this.#graded
-    const message =
-      graded?.wrong ?? graded?.attempt?.reading.text ?? (this.#hintsShown > 0 ? undefined : this.#faultHelp.text)
+    const { goal, hints, family } = this.#challenge
+    const isWon = this.#attempt?.isMet === true
+    const shown = isWon ? undefined : hints[this.#hintsShown - 1]
     return [
       { lead: "Goal", text: goal, look: "strong" },
-      { lead: "Par", text: formatScore(par) },
-      this.#statusLine,
-      ...(score === undefined
-        ? []
-        : [
-            {
-              lead: "Best",
-              text: `${formatScore(score)}${isBetterScore(score, par) ? ", better than par" : ""}`,
-              look: "ok",
-            } as const,
-          ]),
+      this.#scoreLine,
+      ...this.#momentLines,
+      ...(shown === undefined ? [] : [{ lead: "Hint", text: shown, look: "accent" } as const]),
       gap,
-      ...hints.slice(0, this.#hintsShown).map((text): Line => ({ text, look: "accent" })),
-      ...(message === undefined ? [] : [{ text: message, look: "dim" } as const]),
+      ...(this.#hasEnded ? [] : [{ text: this.#context.display.faultHelp(family).text, look: "dim" } as const]),
     ]
   }
 
   get hints(): readonly Hint[] {
-    return [
-      this.#isMet ? hint("space", "continue") : hint("enter", "continue"),
-      ...this.#faultHelp.hints.filter(({ keys }) => !(this.#isMet && keys === "space")),
-      hint("u", "undo"),
-      hint("?", this.#hintsShown < 2 ? "hint" : "solution"),
-    ]
+    const { display } = this.#context
+    const [retry, skip] = [hint("r", "retry"), hint("enter", "skip")]
+    const help = hint("?", ["hint", "next hint"][this.#hintsShown] ?? "solution")
+    if (this.#attempt?.isMet === true) return [hint("space", "continue"), retry]
+    if (this.#hasEnded) return [retry, skip, help]
+    const play = hint("space", display.isPlaying ? "pause" : "play on")
+    return [play, ...display.faultHelp(this.#challenge.family).hints, retry, skip, help]
   }
 }
 

@@ -24,10 +24,16 @@ export interface Hint {
 
 export const hint = (keys: string, label: string): Hint => ({ keys, label })
 
+/** The wall seconds in which a challenge plays from one pause to the next. */
+export const legSeconds = 3
+
 /** A front end that shows runs: the terminal UI or a web page. Times are in virtual microseconds. */
 export interface Display {
-  /** Shows a run at the time `at`. It is paused unless `autoplay` is true. */
-  show(playable: Runnable, at: number, autoplay?: boolean): void
+  /**
+   * Shows a run at the time `at`. It is paused unless `autoplay` is true. With `pauses`, it is shown on its board, and pauses at these
+   * times instead of at violations. It then takes `legSeconds` from one to the next, and a fault does not resume it.
+   */
+  show(playable: Runnable, at: number, autoplay?: boolean, pauses?: readonly number[]): void
   /** Shows a violation and the steps that lead to it. */
   showBreak(playable: Runnable, broken: NonNullable<TrialResult["violation"]>): void
   /** Resumes or pauses the run. */
@@ -35,9 +41,9 @@ export interface Display {
   /** Whether a violation is on display. `isOver` is whether the run has nothing more to show. */
   readonly isBroken: boolean
   readonly isOver: boolean
-  /** The latest time that the run has reached. `breaks` is the number of violations up to then. */
+  readonly isPlaying: boolean
+  /** The displayed time. */
   readonly head: number
-  readonly breaks: number
   /** The faults of the run, including the student's. */
   readonly faults: readonly Fault[]
   /** The instructions and keys for injecting faults of one family, or of any family. */

@@ -55,7 +55,7 @@ export class Tutor {
     const { solution } = this.#notes
     return isPuzzle(challenge)
       ? new PuzzleStep(this.#options, challenge, solution, shown)
-      : new ChallengeStep(this.#options, solution, shown)
+      : new ChallengeStep(this.#options, challenge, solution, shown)
   }
 
   /** The handler of a step in a talk, where "watch" and "verify" start without a prior choice. */

@@ -8,6 +8,7 @@ import {
   hint,
   type Lesson,
   type Line,
+  legSeconds,
   type Runnable,
   type Step,
   Tutor,
@@ -140,12 +141,11 @@ export class Guide {
   }
 }
 
-/** Returns the keys that inject faults of a family, with their description. */
-const faultKeysOf = (family: Family | undefined): { readonly keys: string; readonly text: string } => {
-  if (family === "network") return { keys: "c f", text: "c cuts the selected node off" }
-  if (family === "node") return { keys: "x f", text: "x crashes the selected node" }
-  return { keys: "x c f", text: "x crashes the selected node, c cuts it off" }
-}
+/** Says which keys inject faults of a family into the selected node. */
+const faultKeysOf = (family: Family | undefined, node: string): string =>
+  family === "network"
+    ? `c isolates ${node}`
+    : `x crashes ${node}, z freezes it${family === "node" ? "" : ", c isolates it"}`
 
 /** The tutor's `Display`, implemented by a controller. */
 class LessonStage implements Display {
@@ -171,9 +171,10 @@ class LessonStage implements Display {
   }
 
   /** Shows a run at time `at`, but no earlier than the boot of its nodes. */
-  show({ scenario, input }: Runnable, at: number, plays = false): void {
+  show({ scenario, input }: Runnable, at: number, plays = false, pauses?: readonly number[]): void {
     const session = new Session(scenario, { input })
-    this.#controller = new Controller({ ...this.#options, session, at: Math.max(1, at) })
+    const stops = pauses?.map((at) => ({ at, text: "", seconds: legSeconds }))
+    this.#controller = new Controller({ ...this.#options, session, at: Math.max(1, at), ...(stops && { stops }) })
     session.playing = plays
   }
 
@@ -195,12 +196,12 @@ class LessonStage implements Display {
     return this.controller.scene().mode === "over"
   }
 
-  get head(): number {
-    return this.controller.session.head
+  get isPlaying(): boolean {
+    return this.controller.session.playing
   }
 
-  get breaks(): number {
-    return this.controller.session.violations.length
+  get head(): number {
+    return this.controller.session.at
   }
 
   get faults() {
@@ -208,10 +209,9 @@ class LessonStage implements Display {
   }
 
   faultHelp(family: Family | undefined) {
-    const { keys, text } = faultKeysOf(family)
     return {
-      text: `${text}; the same key undoes it. f lists all faults.`,
-      hints: [hint("↑↓", "select"), hint(keys, "inject"), hint("h", "heal"), hint("space", "pause")],
+      text: `${faultKeysOf(family, this.controller.node.id)}. The same key undoes that.`,
+      hints: [hint("↑↓", "select"), hint("f", "more faults")],
     }
   }
 }

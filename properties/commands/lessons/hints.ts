@@ -1,0 +1,47 @@
+/** Reads the last hint of a challenge as a student does, so that tests follow its text and not a copy of it. */
+import { expect } from "vitest"
+import { isPuzzle, lessons, pausesOf } from "#lessons"
+import { parseTime } from "#run"
+
+/** For the verb that starts a fault: its kind, the verb that ends it, and the keys that do either in the terminal UI. */
+const verbs = {
+  Crash: { kind: "crash", undo: "restart", keys: ["x"] },
+  Freeze: { kind: "pause", undo: "resume", keys: ["z"] },
+  Isolate: { kind: "isolate", undo: "reconnect", keys: ["c"] },
+  Partition: { kind: "partition", undo: "reconnect", keys: ["f", "p"] },
+}
+
+const range = String.raw`between ([\d.]+ m?s) and ([\d.]+ m?s)`
+const grammar = new RegExp(String.raw`^(\w+) (.+?)(?: from (.+?))? ${range}, and (\w+) (?:it|them) ${range}\.`)
+
+const microsOf = (text = ""): number => parseTime(text.replace(" ", "")) ?? expect.fail(`“${text}” is not a time.`)
+
+const parseHint = (text: string) => {
+  const [, verb = "", named = "", others, ...rest] = grammar.exec(text) ?? expect.fail(`No test can follow “${text}”`)
+  const { kind, undo, keys } = verbs[verb as keyof typeof verbs]
+  expect(rest[2]).toBe(undo)
+  const nodes = named.split(" and ")
+  return {
+    keys,
+    nodes,
+    starts: [microsOf(rest[0]), microsOf(rest[1])] as const,
+    ends: [microsOf(rest[3]), microsOf(rest[4])] as const,
+    /** The faults of a student who acts at these times, in the syntax of `--faults`. */
+    faults: (from: number, to: number): string =>
+      nodes
+        .map((node) => `${kind}:${node}${others ? `|${others.replace(" and ", "+")}` : ""}@${from}us+${to - from}us`)
+        .join(),
+  }
+}
+
+/** The lessons whose challenge takes faults, each with its pauses and its last hint. Times are in microseconds. */
+export const hinted = lessons.flatMap((lesson) => {
+  const { name, challenge } = lesson
+  return isPuzzle(challenge)
+    ? []
+    : { name, lesson, pauses: pausesOf(lesson, challenge), ...parseHint(challenge.hints[1]) }
+})
+
+/** These lessons take longer than all the others together. */
+export const isExpensive = ({ name }: { readonly name: string }): boolean =>
+  ["cold-cache", "health-checks", "pool-exhaustion", "retry-storm", "wal-archiving"].includes(name)
