@@ -22,7 +22,7 @@ export const quorums: Lesson = {
   questions: [
     {
       prompt:
-        "The link from n2 to n1 is slow. n2 acknowledges a new value of x. What does a read at n1 return 40 ms later?",
+        "The link from n2 to n1 takes 150 ms. n2 acknowledges a new value of x. What does a read at n1 return 40 ms later?",
       at: "890ms",
       measure: staleRead,
       answers: [

@@ -139,7 +139,7 @@ export const backfill: Lesson = {
     on: { parameters: { pause: 0 } },
     moments: {
       "1s": "ops is copying the first rows.",
-      "2s": "Unless it was delayed, ops has copied about 150 rows.",
+      "2s": "Unless it was delayed, ops has copied about 130 rows.",
       "9s": "Clients still change 6 prices per second.",
     },
     until: "12s",

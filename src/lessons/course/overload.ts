@@ -21,7 +21,7 @@ export const poolExhaustion: Lesson = {
   invariant: "static-pages-stay-fast",
   questions: [
     {
-      prompt: "Queries now take 8× as long. How long will a static page, which never uses db, have to wait at worst?",
+      prompt: "db was 63 % busy. For the next 20 s, its queries take 8× as long. How long will a static page, which never uses db, wait at worst?",
       at: "2.1s",
       measure: pageWait,
       answers: [

@@ -83,7 +83,7 @@ export const dnsFailover: Lesson = {
   ],
 }
 
-const changesLost = readMetric("changes lost", (changes) => `${changes} of 20 changes are lost`)
+const changesLost = readMetric("changes lost", (changes) => `${changes} of 20 changes ${changes === 1 ? "is" : "are"} lost`)
 
 export const lastWriteWins: Lesson = {
   name: "last-write-wins",
@@ -124,7 +124,7 @@ export const lastWriteWins: Lesson = {
       "2.45s": "c1 changes the document in us-east at 2.5 s, and c2 in us-west at 2.65 s.",
       "3s": "The next 2 changes come at 3.5 s and 3.65 s.",
     },
-    until: "4s",
+    until: "20s",
     reaches: [changesLost, 1],
     whyMissed: (result) =>
       `each of the ${readMetric("changes acknowledged")(result).value} acknowledged changes reached the other region before that overwrote it`,

@@ -66,6 +66,10 @@ const prefixWidth = (lines: readonly Line[]): number => {
   return Math.max(0, ...lines.slice(0, end < 0 ? lines.length : end).map(({ lead = "" }) => columnsOf(lead) + 2))
 }
 
+/** Wraps text, and keeps each number on the line of its unit. A private-use character stands in for the space between them. */
+const wrapWithUnits = (text: string, width: number): readonly string[] =>
+  wrapHard(text.replace(/(?<=\d) (?=m?s\b|%)/g, "\ue000"), width).map((line) => line.replaceAll("\ue000", " "))
+
 /** Returns the number of rows that the lines take, which may be more than the canvas has. */
 export const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boolean): number => {
   const options = isWide ? [] : lines.filter(isOption)
@@ -81,13 +85,13 @@ export const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boole
     }
     if (isInline === true && lead !== undefined) {
       const top = y
-      for (const line of wrapHard(`${lead} ${text}`, canvas.width)) canvas.text(0, y++, line, look)
+      for (const line of wrapWithUnits(`${lead} ${text}`, canvas.width)) canvas.text(0, y++, line, look)
       canvas.text(0, top, lead, "mark")
       continue
     }
     const x = lead === undefined ? 0 : left
     if (lead !== undefined) canvas.text(0, y, lead, look === "plain" ? "mark" : look)
-    for (const line of wrapHard(text, canvas.width - x)) canvas.text(x, y++, line, look)
+    for (const line of wrapWithUnits(text, canvas.width - x)) canvas.text(x, y++, line, look)
   }
   return options.length === 0 ? y : paintOptions(canvas, y, options)
 }
