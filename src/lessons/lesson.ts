@@ -224,7 +224,7 @@ export const whyNotStale =
     // A read without a fault takes a few milliseconds.
     return to - from > 20_000
       ? `${subject} got no response until ${formatDuration(to)}, and then returned the new value`
-      : `the write had reached the replica before ${subject}`
+      : `${subject} reached a replica that already had the write`
   }
 
 /** The result of an invariant, by its name including the part. Throws if the scenario has no such invariant. */

@@ -40,7 +40,7 @@ it.each([
     "latency:n2->*=200ms@890",
     "the write was not acknowledged before the read at 950 ms, so the old value is allowed",
   ],
-  ["quorums", "isolate:n1@940+5", "the write had reached the replica before the read at 950 ms"],
+  ["quorums", "isolate:n1@940+5", "the read at 950 ms reached a replica that already had the write"],
   ["projections", "crash:store@900+100", "store resent no event that p1 had already applied"],
   ["async-replication", "isolate:n1@2s+20", "no failover followed, and n1 stayed the primary"],
   ["split-brain", "isolate:n3@1s+1s", "the elections gave epoch 1 to n1, epoch 2 to n3"],

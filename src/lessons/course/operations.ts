@@ -2,7 +2,7 @@
 import { formatDuration, type RunResult } from "#run"
 import { type Chapter, type Lesson, type Measure, readMetric, recorded } from "../lesson.ts"
 
-const replaced = readMetric("unhealthy servers replaced", (servers) => `${servers} of 2 servers are replaced`)
+const replaced = readMetric("unhealthy servers replaced", (servers) => `${servers} ${servers === 1 ? "server is" : "servers are"} replaced`)
 
 export const healthChecks: Lesson = {
   name: "health-checks",

@@ -282,7 +282,7 @@ export const liveResharding: Lesson = {
     },
   ],
   challenge: {
-    goal: "With fewer keys, this resharding happens to succeed. Make an old copy overwrite a newer write.",
+    goal: "With fewer keys, this resharding happens to succeed. Make a client read an old copy that has overwritten a newer write.",
     on: { parameters: { keys: 12 } },
     moments: {
       "990ms": "s3 joins at 1 s.",
@@ -298,7 +298,7 @@ export const liveResharding: Lesson = {
       const stored = recorded<{ key: string; version: { lsn: number } }>(result, "Stored").filter(
         ({ node }) => node === "s3",
       )
-      const late = stored.find((row, nth) =>
+      const late = stored.findLast((row, nth) =>
         stored.slice(0, nth).some(({ key, version }) => key === row.key && version.lsn > row.version.lsn),
       )
       return late === undefined
@@ -306,7 +306,7 @@ export const liveResharding: Lesson = {
         : `s3 stored an old copy at ${formatDuration(late.at)}, but replaced it before any client read it`
     },
     control: { when: "with versions", design: { reshard: "double-write" } },
-    par: "isolate:s3@1100+300",
+    par: "pause:s3@1110+80",
     hints: [
       "A copy must leave its shard before a write, and arrive after it.",
       "Freeze s3 between 1.1 s and 1.12 s, and resume it between 1.3 s and 1.5 s.",

@@ -3,7 +3,7 @@ import { formatDuration } from "#run"
 import { plural } from "#text"
 import { type Chapter, callsOf, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
 
-const charges = readMetric("charges", (count) => `${count} charges for 4 purchases`)
+const charges = readMetric("charges", (count) => `${plural(count, "charge")} for 4 purchases`)
 
 export const idempotencyKeys: Lesson = {
   name: "idempotency-keys",

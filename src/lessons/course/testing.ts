@@ -45,10 +45,7 @@ export const invariants: Lesson = {
     },
     until: "5.5s",
     reaches: [lostEvents, 1],
-    whyMissed: (result) =>
-      readMetric("stored", undefined, 0)(result).value === 0
-        ? "f1 stored nothing, and so removed nothing"
-        : "no push arrived between a read by f1 and the removal that followed it",
+    whyMissed: () => "each round of f1 either ended before the next push, or failed before it removed anything",
     control: { when: "if f1 removes events by value", design: { flush: "processing-list" } },
     par: "pause:db@5000+10",
     hints: [
