@@ -75,7 +75,10 @@ describe("a challenge", () => {
     expect(learner.notes().solution).toBeUndefined()
   })
 
-  const cheap = sample(hinted.filter((each) => !isExpensive(each)), 4)
+  const cheap = sample(
+    hinted.filter((each) => !isExpensive(each)),
+    4,
+  )
   for (const { lesson, pauses, nodes, keys, starts, ends } of isThorough ? hinted : cheap)
     it(`of ${lesson.name} is won by keys alone, at its pauses, on nodes that are drawn`, { tags: "slow" }, () => {
       const { guide, press, screen, until, notes } = open(lesson)

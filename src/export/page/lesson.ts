@@ -175,8 +175,8 @@ class PageDisplay implements Display {
     return this.#viewer.displayed.at
   }
 
-  get breaks(): number {
-    return this.isBroken ? 1 : 0
+  get isPlaying(): boolean {
+    return this.#viewer.displayed.isPlaying
   }
 
   /** The faults as of the displayed time. Future faults and future end times are hidden, although the page knows them. */

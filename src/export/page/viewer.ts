@@ -116,7 +116,8 @@ export class Viewer {
   get displayed() {
     const { input, film } = this.#current
     const isOver = this.#player.isAtEnd && this.#shown.until === undefined
-    return { faults: input.faults, broken: isOver ? film.violation : undefined, at: this.#player.frame.at, isOver }
+    const { frame, isPlaying } = this.#player
+    return { faults: input.faults, broken: isOver ? film.violation : undefined, at: frame.at, isOver, isPlaying }
   }
 
   get #isChanged(): boolean {

@@ -31,7 +31,8 @@ export const projections: Lesson = {
   invariant: "each-event-once",
   questions: [
     {
-      prompt: "Customers add 40 items in 2 s. For 1 s, the network duplicates 30 % of the events. What does the view show?",
+      prompt:
+        "Customers add 40 items in 2 s. For 1 s, the network duplicates 30 % of the events. What does the view show?",
       at: "1s",
       measure: itemsInView,
       answers: [

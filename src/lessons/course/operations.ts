@@ -1,8 +1,11 @@
 /** The lessons of the chapter "Operations". */
 import { formatDuration, type RunResult } from "#run"
-import { type Chapter, type Lesson, type Measure, readMetric, recorded } from "../lesson.ts"
+import { type Chapter, callsOf, type Lesson, type Measure, readMetric, recorded } from "../lesson.ts"
 
-const replaced = readMetric("unhealthy servers replaced", (servers) => `${servers} ${servers === 1 ? "server is" : "servers are"} replaced`)
+const replaced = readMetric(
+  "unhealthy servers replaced",
+  (servers) => `${servers} ${servers === 1 ? "server is" : "servers are"} replaced`,
+)
 
 export const healthChecks: Lesson = {
   name: "health-checks",
@@ -176,7 +179,7 @@ export const backfill: Lesson = {
 
 const missingHours = readMetric(
   "log missing before the target",
-  (hours) => `the restore lacks ${hours === 0 ? "nothing" : `the last ${Math.round(hours)} hours`}`,
+  (hours) => (hours === 0 ? "the restore finds no gap" : `the restore lacks the last ${Math.round(hours)} hours`),
   0,
 )
 
@@ -223,9 +226,11 @@ export const walArchiving: Lesson = {
     reaches: [missingHours, 10],
     whyMissed: (result) => {
       const { value } = missingHours(result)
-      return value === 0
-        ? "archive has every segment from the last full backup to hour 62"
-        : `the log is unbroken until about hour ${Math.round(62 - value)}`
+      if (value > 0) return `the log is unbroken until about hour ${Math.round(62 - value)}`
+      const [, restore] = [...callsOf(result)].findLast(([id]) => id.startsWith("r")) ?? []
+      return restore?.to === undefined
+        ? "a fault kept it from completing at all"
+        : "archive has every segment from the last full backup to hour 62"
     },
     control: { when: "if primary keeps its log until it is archived", design: { retention: "until-archived" } },
     par: "isolate:archive@49s+1200",

@@ -21,7 +21,8 @@ export const poolExhaustion: Lesson = {
   invariant: "static-pages-stay-fast",
   questions: [
     {
-      prompt: "db was 63 % busy. For the next 20 s, its queries take 8× as long. How long will a static page, which never uses db, wait at worst?",
+      prompt:
+        "db was 63 % busy. For the next 20 s, its queries take 8× as long. How long will a static page, which never uses db, wait at worst?",
       at: "2.1s",
       measure: pageWait,
       answers: [
@@ -133,7 +134,7 @@ export const retryStorm: Lesson = {
     whyMissed: (result) =>
       `db had enough spare capacity to work off all ${readMetric("retries")(result).value.toLocaleString("en")} retries`,
     control: { when: "with a retry budget", design: { retry: "budget", overload: "shed" } },
-    par: "isolate:server@10s+2501",
+    par: "isolate:server@10s+1750",
     hints: [
       "Enough requests must time out for their retries to overload db.",
       "Isolate server between 9 s and 10 s, and reconnect it between 13.5 s and 16 s.",

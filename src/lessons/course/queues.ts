@@ -93,7 +93,8 @@ export const duplicateDelivery: Lesson = {
   invariant: "effects-happen-once",
   questions: [
     {
-      prompt: "w1 finishes a job, but cannot reach b1 any more, so its ack is lost. How often does that job take effect in db?",
+      prompt:
+        "w1 finishes a job, but cannot reach b1 any more, so its ack is lost. How often does that job take effect in db?",
       at: "1s",
       measure: runsTwice,
       answers: [

@@ -83,7 +83,10 @@ export const dnsFailover: Lesson = {
   ],
 }
 
-const changesLost = readMetric("changes lost", (changes) => `${changes} of 20 changes ${changes === 1 ? "is" : "are"} lost`)
+const changesLost = readMetric(
+  "changes lost",
+  (changes) => `${changes} of 20 changes ${changes === 1 ? "is" : "are"} lost`,
+)
 
 export const lastWriteWins: Lesson = {
   name: "last-write-wins",
