@@ -111,7 +111,7 @@ describe("a custom lesson", () => {
 
   it("is loaded with --load and passes --prove", async () => {
     const { code, out } = await runLesson("--load", file, "--prove")
-    expect([code, out.match(/^✔/gm)?.length, out.includes("✗ answer")]).toEqual([0, 7, false])
+    expect([code, out.match(/^✔/gm)?.length, out.includes("✗ answer")]).toEqual([0, 8, false])
   })
 
   it("gets a suggested par if it has none, even if the longest candidate faults outlast its run", async () => {
@@ -139,7 +139,7 @@ describe("in the terminal UI", () => {
       terminal.press("12\r")
       await terminal.until("write quorum:")
       terminal.press(" ")
-      await terminal.until("The link from n2 to n1 is slow.")
+      await terminal.until("The link from n2 to n1 takes 150 ms.")
       terminal.press("a ")
       await terminal.until("Not in this run.")
       terminal.press(" ")

@@ -70,6 +70,8 @@ export class Guide {
   #isFlipped = false
   /** Whether the last step has turned from its card to its references. */
   #isTextOnly = false
+  /** Whether the tutor was waiting for a run in the last frame. Its result needs one more frame to appear. */
+  #isBusy = false
   /** Whether the learner has quit, or asked for the next lesson. */
   exit: "no" | "quit" | "next" = "no"
 
@@ -89,7 +91,9 @@ export class Guide {
     this.#tutor.frame(millis)
     const summary = this.#tutor.step === "summary" ? this.#summary : undefined
     summary?.work(this.#now)
-    return this.#stage.controller.moving || this.#tutor.isBusy || summary?.isWorking === true
+    const wasBusy = this.#isBusy
+    this.#isBusy = this.#tutor.isBusy
+    return this.#stage.controller.moving || wasBusy || this.#isBusy || summary?.isWorking === true
   }
 
   resize(width: number, height: number): void {
