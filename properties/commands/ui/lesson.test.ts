@@ -39,8 +39,10 @@ const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], b
       const isThere = () => guide.scene().lines.some(({ lead = "", text }) => `${lead} ${text}`.search(label) >= 0)
       for (let tenths = 0; !isThere(); tenths++) {
         expect(tenths, `${label} is not on\n${screen()}`).toBeLessThan(900)
-        guide.frame(100)
         guide.work()
+        // The terminal draws only the frames that report a change.
+        const isDrawn = guide.frame(100)
+        if (isThere() && guide.scene().step === "break it") expect(isDrawn).toBe(true)
       }
       return screen()
     },
@@ -51,7 +53,7 @@ describe("a challenge", () => {
   const open = (lesson: Lesson) => learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
   const timeOf = (guide: Guide) => guide.scene().scene.view.at
 
-  it("waits for the student, explains a miss, and starts again on one key", () => {
+  it("waits for the student, explains a miss, and starts again on one key", { tags: "slow" }, () => {
     const learner = open(named("quorums"))
     for (let tenths = 0; tenths < 100; tenths++) learner.guide.frame(100)
     expect(learner.screen()).toContain("Paused at 890 ms. c2 is about to write x, at n2.")

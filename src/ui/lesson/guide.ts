@@ -87,13 +87,14 @@ export class Guide {
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */
   frame(millis: number): boolean {
-    this.#stage.controller.frame(millis)
+    // The frame in which a run pauses must still be drawn.
+    const hasMoved = this.#stage.controller.frame(millis)
     this.#tutor.frame(millis)
     const summary = this.#tutor.step === "summary" ? this.#summary : undefined
     summary?.work(this.#now)
     const wasBusy = this.#isBusy
     this.#isBusy = this.#tutor.isBusy
-    return this.#stage.controller.moving || wasBusy || this.#isBusy || summary?.isWorking === true
+    return hasMoved || this.#stage.controller.moving || wasBusy || this.#isBusy || summary?.isWorking === true
   }
 
   resize(width: number, height: number): void {
