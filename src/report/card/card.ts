@@ -101,7 +101,11 @@ const spanLead = 1 / 25
 
 /** The time of the run at which a view shows a step, in seconds. It is undefined unless the step is pinned on a time axis. */
 const timeOfPin = (view: View, step: number): number | undefined => {
-  if (view.kind === "sequence") return view.rows.find((row) => row.step === step)?.at
+  if (view.kind === "sequence") {
+    // A board shows the effect of a message only once it has arrived. One that is delayed past the next step pauses at its send.
+    const [row, next] = [step, step + 1].map((nth) => view.rows.find((each) => each.step === nth))
+    return row?.arrivesAt !== undefined && row.arrivesAt <= (next?.at ?? Infinity) ? row.arrivesAt : row?.at
+  }
   if (view.kind !== "chart" && view.kind !== "lanes") return undefined
   const spans = view.kind === "lanes" ? view.lanes.flatMap((lane) => lane.spans) : []
   const span = spans.find((each) => each.step === step)

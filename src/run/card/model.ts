@@ -109,6 +109,8 @@ export interface SequenceRow extends Numbered {
   readonly label: string
   readonly tone: Tone
   readonly isLost?: boolean | undefined
+  /** When the message of a numbered row is delivered. */
+  readonly arrivesAt?: number | undefined
 }
 
 /** A sequence diagram. It is the default view. */

@@ -306,6 +306,13 @@ export const sequence = (run: Recording, options: SequenceOptions, ...streams: r
       about.includes(word),
     )
   }
+  const arrivalOf = (send: number): number | undefined => {
+    for (let index = send + 1; index < trace.length; index++) {
+      const { kind, cause, at } = trace.entry(index)
+      if (kind === Kind.deliver && cause === send) return toSeconds(at)
+    }
+    return undefined
+  }
   const pinned = new Set<number | undefined>()
   const rows = streams
     .flatMap((stream) => run.events(stream))
@@ -324,7 +331,8 @@ export const sequence = (run: Recording, options: SequenceOptions, ...streams: r
       pinned.add(step)
       if (receiver === undefined) return [row]
       const nth = about !== undefined && about.length > 1 && tone === "plain" ? about.indexOf(operation) : -1
-      return [{ ...row, to: receiver, tone: nth < 0 ? tone : nth, isLost: run.isLost(index) }]
+      const arrivesAt = row.step === undefined ? undefined : arrivalOf(index)
+      return [{ ...row, to: receiver, tone: nth < 0 ? tone : nth, isLost: run.isLost(index), arrivesAt }]
     })
   const shown = bands.filter((band) => band.from <= (rows.at(-1)?.at ?? to) && band.to >= from)
   const faults = shown.map(({ from: at, label }): SequenceRow => ({ at, label, tone: "warn" }))

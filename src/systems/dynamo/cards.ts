@@ -134,6 +134,7 @@ export const notLinearizable: CardSpec = {
         `A read of ${a} and ${c} returns ${before}.`,
         `The next read, of ${b} and ${c}, returns ${after}.`,
       ],
+      times: { 1: firstRead(problem).from },
       why: "R + W > N protects only a write that has reached W replicas. Until then, one read quorum can include it and the next can miss it.",
       fix: "A read writes its result back to W replicas before it responds (ABD). Reads and writes are then linearizable. That covers neither deletes nor compare-and-set.",
       price: prose`The first read takes ${firstRead(fix).millis} ms instead of ${firstRead(problem).millis} ms, and fails without W replicas.`,

@@ -89,7 +89,9 @@ export const board: BoardSpec = (watch) => {
         const isOld = isBehind(id, id, key)
         if (key !== "x" && !isOld && valuesOn(id, id, key).length === 0) return []
         const left: Row["left"] = [[` ${formatValues(key, valuesOn(id, id, key))} `, isOld ? "warn" : "ok", "chip"]]
-        return [{ left, right: [isOld ? ["stale", "warn", "bold"] : [["up to date", "✔"], "ok"]], isPinned: isOld }]
+        const isAhead = valuesOn(id, id, key).some((value) => writes.byValue.get(value)?.acknowledged === undefined)
+        const right: Row["right"] = [isAhead ? [["unacknowledged", "new"], "info"] : [["up to date", "✔"], "ok"]]
+        return [{ left, right: isOld ? [["stale", "warn", "bold"]] : right, isPinned: isOld }]
       })
       const held = hints().flatMap(([holder, owner, key]): Row[] => {
         const left: Row["left"] = [[` ${formatValues(key, valuesOn(id, owner, key))} `, "info", "chip"]]
@@ -115,7 +117,7 @@ export const board: BoardSpec = (watch) => {
       }
     }
     const clientBox = (id: string): Box => {
-      const { result = { left: [["no call yet", "dim"]] }, via } = clients.get(id) ?? {}
+      const { via, result = { left: [[via ? "no result yet" : "no call yet", "dim"]] } } = clients.get(id) ?? {}
       const { status } = cluster.client(id)
       const state: Row["left"] = status[1] === "warn" ? [status] : via ? [[`through ${via}`, "dim"]] : []
       return { id, rows: [{ drop: 3 }, result, { left: state, drop: 1 }, { drop: 3 }] }
