@@ -55,10 +55,16 @@ export const shortened = (text: string, room: number, startsLine = true): string
   return room < 1 ? "" : `${startsLine ? text.slice(0, room - 1) : ""}…`
 }
 
+/** An area in which a click selects a node. A tab selects the first node of its `part`. */
+export interface Target extends Rect {
+  readonly node: string
+  readonly part?: string
+}
+
 /** Collects marks, and the areas in which a click selects a node. */
 export class Sheet {
   readonly marks: Mark[] = []
-  readonly targets: (Rect & { readonly node: string })[] = []
+  readonly targets: Target[] = []
   /** While it is set, only trouble keeps its colour. */
   isDimmed = false
 

@@ -5,13 +5,14 @@ import { cardOf } from "#report"
 import type { Card } from "#run"
 import { toMermaid } from "./mermaid.ts"
 import { scriptFor } from "./page/bundle.ts"
-import { type LessonExport, renderLessonPage, renderRunPage } from "./page/html.ts"
+import { type DemoExport, type LessonExport, renderDemo, renderLessonPage, renderRunPage } from "./page/html.ts"
 import type { RunExport } from "./summary.ts"
 import { renderCardSvg } from "./views/card.ts"
 
-export type { LessonExport } from "./page/html.ts"
+export { boardAt, type LessonExport } from "./page/html.ts"
 export type { SiteLinks } from "./page/layout.ts"
 export { type HtmlDocument, renderDocument } from "./page/shell.ts"
+export { renderBoard, renderBoardSvg, viewBoxOf } from "./svg/board.ts"
 export { escapeXml } from "./svg/cells.ts"
 export { type Frame, renderSvg } from "./svg/svg.ts"
 
@@ -57,3 +58,7 @@ export const exportLesson = async (request: LessonExport): Promise<Result.Result
   const script = await scriptFor(scenario, lessons.includes(lesson) ? [] : load)
   return Result.map(script, (script) => renderLessonPage(request, script))
 }
+
+/** Exports a live demonstration as the parts of an HTML document. Fails with a one-line reason if its script cannot be bundled. */
+export const exportDemo = async (request: DemoExport) =>
+  Result.map(await scriptFor(request.scenario), (script) => renderDemo(request, script))

@@ -1,7 +1,7 @@
 /** What boards show in particular runs, and how a selection, a violation and a small or colourless screen change them. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { layOut, nodeAt } from "#board"
+import { layOut, layOutPage, nodeAt } from "#board"
 import { clone } from "#kit"
 import { type Input, Run, scenarioOf } from "#run"
 import { election } from "../../../demos/guide/tutorial/election.ts"
@@ -114,4 +114,34 @@ it("a copy of a board's state keeps classes and shared references, and shares no
     true,
     true,
   ])
+})
+
+describe("a board on a page", () => {
+  const all = [
+    at("replication/split-brain", 2),
+    at("ring/join-under-load", 1.5),
+    at("dynamo/sloppy-quorum", 3),
+    at("queue/broker-crash", 1.2),
+    at("projection/counts-twice", 1.5),
+    at("geodns/region-lost", 1),
+    at("list/trim-race", 1),
+  ]
+
+  it("has no overlap at any size, and a phone can click every node that a laptop can", async () => {
+    const nodesOf = ({ targets }: ReturnType<typeof layOutPage>) => [...new Set(targets.map(({ node }) => node))]
+    const size = fc.tuple(
+      fc.oneof(fc.integer({ min: 40, max: 63 }), fc.integer({ min: 80, max: 136 })),
+      fc.integer({ min: 19, max: 36 }),
+    )
+    await fc.assert(
+      fc.property(fc.constantFrom(...all), size, (boards, [width, height]) => {
+        const layout = layOutPage(boards, width, height)
+        // Titles are raised by a part of a row.
+        const marks = layout.marks.map((mark) => (mark.kind === "text" ? { ...mark, y: Math.round(mark.y) } : mark))
+        expect(defectsOf({ ...layout, marks }, width, layout.height)).toEqual([])
+        expect(nodesOf(layout)).toEqual(expect.arrayContaining(nodesOf(layOutPage(boards, 80, 19))))
+      }),
+      { numRuns: runs(60), seed },
+    )
+  })
 })

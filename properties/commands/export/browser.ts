@@ -40,7 +40,7 @@ export interface Page {
   readonly until: (expression: string) => Promise<void>
   /** Changes the size of the window, in CSS pixels. */
   readonly resize: (width: number, height: number) => Promise<void>
-  /** Clicks the middle of the element that an expression gives, with a real mouse event. */
+  /** Scrolls to the element that an expression gives, and clicks its middle with a real mouse event. */
   readonly tap: (expression: string) => Promise<void>
   /** The page's exceptions, log entries and network requests so far. */
   readonly problems: () => readonly string[]
@@ -126,6 +126,10 @@ export const openBrowser = async (): Promise<Browser> => {
       await evaluate(nextFrames)
     }
     const tap = async (expression: string) => {
+      await evaluate(`{
+        const target = ${expression}, { x, y, width, height } = target.getBoundingClientRect()
+        if (!target.contains(document.elementFromPoint(x + width / 2, y + height / 2))) target.scrollIntoView({ block: "center" })
+      }`)
       const box = await evaluate(`(${expression}).getBoundingClientRect().toJSON()`)
       const { x, y, width, height } = box as Readonly<Record<"x" | "y" | "width" | "height", number>>
       const click = { x: x + width / 2, y: y + height / 2, button: "left", clickCount: 1 }

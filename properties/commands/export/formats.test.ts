@@ -10,7 +10,16 @@ import { scenarios } from "#scenarios"
 import { isThorough } from "../../support/thorough/scale.ts"
 import { runCli, runCliJson } from "../cli/run-cli.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
-import { accessibilityViolations, expectFit, press, untilLessonShows } from "./page-checks.ts"
+import {
+  accessibilityViolations,
+  byId,
+  expectFit,
+  nodeOf,
+  press,
+  untilLessonShows,
+  untilShows,
+  windows,
+} from "./page-checks.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-exports-"))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -68,11 +77,15 @@ describe("an SVG image", () => {
   })
 })
 
-describe("the headline of a page without a card", () => {
-  it("is the verdict, followed by the scenario's summary with one full stop", async () => {
-    expect(await save("held.html", "replication/lost-write")).toMatch(
-      /<h1>No violation: .*loses acknowledged writes\. </,
-    )
+describe("the headline of a page", () => {
+  it.each([
+    ["a script", ["replication/failover"], "The primary n1 crashes. For how long do writes stop?"],
+    ["a script that waits for a crash", ["replication/lost-write"], "Can a crash lose saved writes?"],
+    ["another run", [...hostile, ...load], "hold in this run?"],
+  ])("of %s is a question, without its answer", async (_, run, question) => {
+    const [, lead = "", answer] = /<\/h1><p>(.*?) <b>(.*?)<\/b>/.exec(await save("asked.html", ...run)) ?? []
+    expect([lead.slice(-question.length), answer]).toEqual([question, ""])
+    expect(lead).not.toContain("Press")
   })
 })
 
@@ -85,8 +98,6 @@ const finishedRun = async (page: Page, before = "") => {
     line: String(await page.evaluate(`${replay}.textContent`)),
   }
 }
-
-const byId = (id: string): string => `document.getElementById("${id}")`
 
 const showsCard = `${byId("screen")}.dataset.pane === "card"`
 
@@ -114,15 +125,20 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     const page = await open(...crashed)
     const first = await finishedRun(page)
     expect(await digestOf(first.line)).toBe(first.digest)
-    await expectFit(page, ["#card .view", "#open-faults"], ["#card"])
+    await expectFit(page, ["#action", "#tool"], ["#cluster svg"])
+    for (const step of [/^1/, /^2/, /^3.*discards/]) {
+      await page.tap(byId("action"))
+      await untilShows(page, "caption", step)
+    }
+    await page.tap(byId("action"))
+    await page.until(showsCard)
     expect(await accessibilityViolations(page)).toEqual([])
     await page.tap(byId("open-designs"))
     await page.tap(`document.querySelector("[data-value=quorum]")`)
     const other = await finishedRun(page, first.digest)
     expect(other.line).toContain("--design ack=quorum")
     expect(await digestOf(other.line)).toBe(other.digest)
-    expect(await page.evaluate(`document.querySelector("h1").textContent`)).toContain("No violation")
-    await expectFit(page, ["#cluster svg", "#verdict", "#open-faults", "#undo"])
+    await untilShows(page, "headline", /^No violation/)
 
     const write = (faults: string) =>
       page.evaluate(
@@ -137,26 +153,35 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
-  it("offers the faults of a node that is tapped, and ends the new run with its card", {
+  it("crashes and restarts a node that is clicked, and ends the new run with its card and its fix", {
     tags: "thorough",
   }, async () => {
     const page = await open("replication/lost-write")
     const first = await finishedRun(page)
     await page.resize(390, 844)
-    await page.evaluate(`${byId("at")}.value = ${byId("at")}.max / 2; ${byId("at")}.dispatchEvent(new Event("input"))`)
-    const tapNode = (name: string) =>
-      page.tap(`[...document.querySelectorAll("#cluster text")].find((text) => text.textContent.trim() === "${name}")`)
-    const offered = `[${byId("target")}.value, ...[...document.querySelectorAll("dialog[open] [data-fault]")].map((each) => each.dataset.fault)]`
-    await tapNode("c1")
-    expect(await page.evaluate(offered)).toEqual(["c1", "isolate"])
-    await page.tap(`document.querySelector("dialog[open] button")`)
-    await tapNode("n1")
-    expect(await page.evaluate(offered)).toEqual(expect.arrayContaining(["n1", "crash", "pause", "isolate"]))
-    expect(await accessibilityViolations(page)).toEqual([])
-    await page.tap(`document.querySelector("[data-fault=crash]")`)
-    expect((await finishedRun(page, first.digest)).line).toContain("crash:n1@")
+    await page.tap(nodeOf("c1"))
+    await untilShows(page, "caption", /c1 is a client/)
+    await page.tap(nodeOf("n3"))
+    const crashed = await finishedRun(page, first.digest)
+    expect(crashed.line).toMatch(/crash:n3@1900ms\b(?!\+)/)
+    await page.until(`${byId("at")}.value === ${byId("at")}.max`)
+    const seek = (micros: number) =>
+      page.evaluate(`${byId("at")}.value = ${micros}; ${byId("at")}.dispatchEvent(new Event("input"))`)
+    await seek(2_000_000)
+    await untilShows(page, "still", /n3.*DOWN/)
+    await page.tap(nodeOf("n3"))
+    const restarted = await finishedRun(page, crashed.digest)
+    expect(restarted.line).toContain("crash:n3@1900ms+100ms")
+    expect(await digestOf(restarted.line)).toBe(restarted.digest)
+    await seek(3_000_000)
+    await untilShows(page, "time", /3.000/)
+    await page.tap(nodeOf("n1"))
     await page.until(showsCard)
-    expect(await page.evaluate(`${byId("card")}.innerText`)).toMatch(/crashes.*ack=quorum/s)
+    expect(await page.evaluate(`${byId("card")}.innerText`)).toMatch(/crash n1.*ack=quorum/s)
+    await page.tap(byId("action"))
+    await untilShows(page, "caption", /^Fix/)
+    await untilShows(page, "still", /^(?!.*[1-9] lost).*\d safe/)
+    expect(await accessibilityViolations(page)).toEqual([])
     expect(page.problems()).toEqual([])
   })
 
@@ -175,7 +200,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
       const page = await open(name)
       const first = await finishedRun(page)
       expect(first.digest).toBe((await runCliJson("run", name)).json.digest)
-      await expectFit(page, [":is(#card .view, #cluster svg)"])
+      await expectFit(page, [], [":is(#views svg, #cluster svg)"])
       await press(page, "x")
       const { digest, line } = await finishedRun(page, first.digest)
       if (line.startsWith("npx")) expect(await digestOf(line)).toBe(digest)
@@ -184,6 +209,42 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
   )
 
   const classroom = new LessonRunner(scenarios)
+  it.each(windows)("plays a lesson from start to end by clicks, at %i×%i", { tags: "thorough" }, async (...size) => {
+    const file = join(folder, "clicked.html")
+    await runCli("lesson", "async-replication", "--save", file)
+    const page = await browser.open(file, true)
+    await page.resize(...size)
+    const click = async (key: string, shown: string) => {
+      const button = `document.querySelector('#lesson [data-key="${key}"]')`
+      await page.until(`${button} !== null`)
+      await page.tap(button)
+      await untilLessonShows(page, shown)
+    }
+    const clickNode = async (id: string, badge: RegExp) => {
+      await page.tap(nodeOf(id))
+      await untilShows(page, "still", badge)
+    }
+    await click("space", "How many acknowledged writes")
+    await click("a", "The answer is: ")
+    await click("space", "Paused at 2 s")
+    // A replica is the wrong node to isolate.
+    await clickNode("n3", /CUT OFF/)
+    expect(await accessibilityViolations(page)).toEqual([])
+    await click("space", "Paused at 3.3 s")
+    await click("space", "✗ not reached")
+    await click("r", "Paused at 2 s")
+    await clickNode("n1", /CUT OFF/)
+    await click("space", "Paused at 3.3 s")
+    await clickNode("n1", /^(?!.*CUT OFF)/)
+    await click("space", "✔ reached")
+    await click("space", "4 REPAIR IT")
+    await click("a", "✔ a ")
+    await click("space", "--repair a")
+    await page.until(showsCard)
+    expect(await accessibilityViolations(page)).toEqual([])
+    expect(page.problems()).toEqual([])
+  })
+
   const taught = isThorough ? lessons : lessons.filter(({ name }) => name === "read-your-writes")
 
   it.each(taught)(
@@ -193,16 +254,16 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
       const { questions, challenge, repairs } = lesson
       const file = join(folder, "lesson.html")
       expect(await runCli("lesson", lesson.name, "--save", file)).toMatchObject({ code: 0 })
-      expect(readFileSync(file, "utf8").length).toBeLessThan(400_000)
+      expect(readFileSync(file, "utf8").length).toBeLessThan(420_000)
       const page = await browser.open(file, true)
       await untilLessonShows(page, "1 PREDICT")
       await page.until(`document.body.classList.contains("alive")`)
       await finishedRun(page)
       await untilLessonShows(page, Object.values(lesson.concepts)[0] ?? "")
-      await expectFit(page, ["#keys", "#cluster svg"])
+      await expectFit(page, ["#keys"], [":is(#views svg, #cluster svg)"])
       await press(page, " ")
       await untilLessonShows(page, questions[0]?.prompt ?? "")
-      await expectFit(page, ["#options", "#cluster svg"])
+      await expectFit(page, ["#options"], [":is(#views svg, #cluster svg)"])
       expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
       await press(page, `${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
       await untilLessonShows(page, "Not in this run. The answer is: ")

@@ -6,7 +6,7 @@ import type { Page } from "./browser.ts"
 
 /** The windows of a laptop and of a phone, in CSS pixels. */
 export const windows = [
-  [1366, 768],
+  [1280, 800],
   [390, 844],
 ] as const
 
@@ -65,6 +65,15 @@ export const press = async (page: Page, keys: string): Promise<void> => {
   for (const key of keys)
     await page.evaluate(`document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "${key}", bubbles: true }))`)
 }
+
+export const byId = (id: string): string => `document.getElementById("${id}")`
+
+/** An expression for a node on the board. */
+export const nodeOf = (id: string): string => `[...document.querySelectorAll('[data-node="${id}"]')].at(-1)`
+
+/** Waits until the text of the element with an id matches a pattern. */
+export const untilShows = (page: Page, id: string, pattern: RegExp): Promise<void> =>
+  page.until(`${pattern}.test(${byId(id)}.textContent)`)
 
 /** Waits until the panel of a lesson shows `text`. */
 export const untilLessonShows = (page: Page, text: string): Promise<void> =>

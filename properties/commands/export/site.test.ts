@@ -4,10 +4,20 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join, posix } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { lessons } from "#lessons"
 import { scenarios } from "#scenarios"
 import { siteFiles } from "../../tools/site/site.ts"
+import { teasers } from "../../tools/site/teasers.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
-import { accessibilityViolations, expectFit, press, untilLessonShows, windows } from "./page-checks.ts"
+import {
+  accessibilityViolations,
+  byId,
+  expectFit,
+  press,
+  untilLessonShows,
+  untilShows,
+  windows,
+} from "./page-checks.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-site-"))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -53,6 +63,13 @@ describe("the site's links", () => {
   })
 })
 
+describe("the home page", () => {
+  it("has a teaser for every lesson, which names no node", () => {
+    expect(Object.keys(teasers).sort()).toEqual(lessons.map(({ name }) => name).sort())
+    expect(Object.values(teasers).filter((teaser) => /\b[a-z]+\d\b/.test(teaser))).toEqual([])
+  })
+})
+
 describe.skipIf(chromium === undefined)("the site in Chromium", () => {
   let browser: Browser
   beforeAll(async () => {
@@ -83,6 +100,20 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     },
   )
 
+  it("moves at once on the home page, loses writes in a crash, and keeps them with the fix", {
+    tags: "thorough",
+  }, async () => {
+    const page = await browser.open(join(folder, "index.html"))
+    await page.until(`${byId("moving")}?.childElementCount > 0`)
+    await untilShows(page, "time", /^2\./)
+    await page.tap(byId("action"))
+    await untilShows(page, "action", /Play the fix/)
+    await untilShows(page, "caption", /acknowledged writes? lost/)
+    await page.tap(byId("action"))
+    await untilShows(page, "caption", /^Fix.*loses 0/)
+    expect(page.problems()).toEqual([])
+  })
+
   it("shows the navigation, the question, the picture and the controls of a lesson together", {
     tags: "thorough",
   }, async () => {
@@ -90,7 +121,7 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     await untilLessonShows(page, "idempotent consumer:")
     await press(page, " ")
     await untilLessonShows(page, "How often does that job take effect")
-    await expectFit(page, ["#site", "#options", "#cluster svg"])
+    await expectFit(page, ["#site", "#options"], ["#cluster svg"])
     await expectUsable(page)
   })
 })

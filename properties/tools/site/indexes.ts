@@ -1,8 +1,9 @@
-/** The 2 index pages of the site: the syllabus, which is the home page, and the scenarios by topic. */
-import { escapeXml } from "#export"
-import { type Chapter, chapters, type Lesson, lessons } from "#lessons"
-import type { Scenario } from "#run"
-import { folderOf, topics } from "#scenarios"
+/** The 2 index pages of the site: the home page with the syllabus, and the scenarios by topic. */
+import * as Result from "effect/Result"
+import { boardAt, escapeXml, exportDemo, renderBoard, renderDocument, viewBoxOf } from "#export"
+import { type Chapter, chapters, type Lesson, LessonRunner, lessons } from "#lessons"
+import { findByName, parseTime, type Scenario } from "#run"
+import { folderOf, scenarios, topics } from "#scenarios"
 import { articleOf } from "./article.ts"
 import {
   documentPath,
@@ -10,10 +11,12 @@ import {
   hrefOf,
   lessonPath,
   linkOf,
+  navigationOf,
   type SiteFile,
   scenarioPath,
   scenariosPath,
 } from "./paths.ts"
+import { teasers } from "./teasers.ts"
 
 const tileRules = `
 h1~p:not(h3+p){max-width:52rem}
@@ -24,7 +27,10 @@ h1~p:not(h3+p){max-width:52rem}
 .tiles>a>span:first-of-type{flex:1;font-size:.92rem}
 .tiles svg{flex:none;width:100%;height:170px;content-visibility:auto}
 .chapter{display:grid;gap:.3rem 2rem;margin-top:1.4rem;padding-top:1.4rem;border-top:1px solid var(--faint)}
-.chapter h2{margin:0}
+.chapter h3{margin:0;font-size:1.15rem}
+.chapter svg{order:-1;height:auto;margin-bottom:.3rem;aspect-ratio:8/5;content-visibility:visible}
+#course>h2{margin:.6rem 0 .3rem;font-size:1.6rem}
+#course>p{max-width:52rem}
 .chapter p{margin:.4rem 0}
 @media(min-width:900px){.chapter{grid-template-columns:17rem 1fr;align-items:start}}
 `
@@ -36,12 +42,19 @@ const tile = (href: string, title: string, text: string, more: string): string =
 /** The chapter of the site that explains the system of a scenario. */
 export const readmeOf = (scenario: string): string => `src/systems/${folderOf(scenario)}/README.md`
 
+/** The board of a lesson at the time of its first question. */
+const thumbnailOf = (lesson: Lesson): string => {
+  const { scenario, input } = new LessonRunner(scenarios).input(lesson, {})
+  const board = boardAt(scenario, input, (parseTime(lesson.questions[0]?.at ?? "") ?? 1) - 1, [66, 20])
+  return `<svg class="board" aria-hidden="true" viewBox="${viewBoxOf(board)}">${renderBoard(board.marks)}</svg>`
+}
+
 const lessonTile = (lesson: Lesson): string =>
   tile(
     hrefOf(homePath, lessonPath(lesson)),
     `${lessons.indexOf(lesson) + 1}. ${lesson.title}`,
-    lesson.questions[0]?.prompt ?? "",
-    `<span class="small">${escapeXml(Object.keys(lesson.concepts).join(" · "))}</span>`,
+    teasers[lesson.name] ?? "",
+    `${thumbnailOf(lesson)}<span class="small">${escapeXml(Object.keys(lesson.concepts).join(" · "))}</span>`,
   )
 
 const chapterSection = ({ title, book, lectures, lessons: own }: Chapter): string => {
@@ -53,26 +66,41 @@ const chapterSection = ({ title, book, lectures, lessons: own }: Chapter): strin
     "MIT 6.5840": lectures && escapeXml(lectures),
     Systems: systems.join(", "),
   }).flatMap(([label, html]) => (html === undefined ? [] : `<p class="small"><b>${label}:</b> ${html}</p>`))
-  return `<section class="chapter"><div><h2>${escapeXml(title)}</h2>${rows.join("")}</div><div class="tiles">${own.map(lessonTile).join("")}</div></section>`
+  return `<section class="chapter"><div><h3>${escapeXml(title)}</h3>${rows.join("")}</div><div class="tiles">${own.map(lessonTile).join("")}</div></section>`
 }
 
-/** The home page, which lists the lessons in `included` by chapter. */
-export const syllabusPage = (included: readonly Lesson[]): SiteFile => {
+/** The home page: a running cluster whose primary the reader can crash, and then the lessons in `included` by chapter. */
+export const homePage = async (included: readonly Lesson[]): Promise<SiteFile> => {
   const taught = chapters
     .map((chapter) => ({ ...chapter, lessons: chapter.lessons.filter((each) => included.includes(each)) }))
     .filter((chapter) => chapter.lessons.length > 0)
   const description =
     "Each lesson runs a simulated cluster in your browser. You predict what it does, break it yourself, and choose a fix."
-  return articleOf(homePath, {
-    title: "A course on distributed systems",
+  const demo = await exportDemo({
+    scenario: findByName(scenarios, "replication/lost-write") as Scenario,
+    headline: {
+      title: "Snowglobe",
+      subtitle: ": break a distributed system",
+      lead: "",
+      answer: "",
+    },
+    site: { navigation: navigationOf(homePath), related: [] },
+    caption: "This database acknowledges each write before its replicas have a copy.",
+    action: "Crash the primary",
+    loopsAt: 6_000_000,
+  })
+  const { rules, main, scripts } = Result.getOrThrowWith(demo, (why) => new Error(`${homePath}: ${why}`))
+  const contents = renderDocument({
+    title: "Snowglobe: a course on distributed systems",
     description,
-    rules: tileRules,
-    isWide: true,
-    main: `<h1>Snowglobe: a course on distributed systems</h1>
+    rules: `${rules}${tileRules}`,
+    scripts,
+    main: `${main}<div id="course"><h2>A course on distributed systems</h2>
 <p>${description} You need to install nothing, and the pages also work offline.</p>
 <p class="small">Each chapter names the matching parts of a book, <cite>Designing Data-Intensive Applications</cite> by Martin Kleppmann (first edition), and of the course MIT 6.5840. Lecturers can start with the ${linkOf(homePath, documentPath("demos/guide/teaching.md"), "teaching guide")}.</p>
-${taught.map(chapterSection).join("\n")}`,
+${taught.map(chapterSection).join("\n")}</div>`,
   })
+  return { path: homePath, contents }
 }
 
 /** A scenario and the HTML of its page. */
@@ -81,11 +109,12 @@ export interface ScenarioEntry {
   readonly page: string
 }
 
-/** Extracts the picture that a page shows before its script runs: the narrow views of its problem, or else its board. */
+/** Extracts a picture from a page: the narrow views of its card's problem, or else its board. */
 const pictureIn = (page: string): string =>
-  /<svg (?:class="view narrow" )?role="img".*?<\/svg>(?=<\/div>)/s
-    .exec(page)?.[0]
-    .replace(/role="img" aria-label="[^"]*"/, 'aria-hidden="true"') ?? ""
+  (/<svg class="view narrow" role="img".*?<\/svg>(?=<\/div>)/s.exec(page) ??
+    /<svg role="group".*?<\/svg>/s.exec(page))?.[0]
+    .replace(/role="\w+" aria-label="[^"]*"/, 'aria-hidden="true"')
+    .replaceAll(/<g id="\w+"/g, "<g") ?? ""
 
 const scenarioTile = ({ scenario: { name, card, summary }, page }: ScenarioEntry): string =>
   tile(

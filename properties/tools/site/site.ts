@@ -1,4 +1,4 @@
-/** Generates the files of the site: the syllabus, a page for each lesson and scenario, and the documents that they link to. */
+/** Generates the files of the site: the home page, a page for each lesson and scenario, and the documents that they link to. */
 import * as Result from "effect/Result"
 import { exportLesson, exportRun, type SiteLinks } from "#export"
 import { type Lesson, LessonRunner, lessons } from "#lessons"
@@ -6,7 +6,7 @@ import { cardOfPass, formatReport, invariantToExplain, reportOf } from "#report"
 import { run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { documentsFrom } from "./documents.ts"
-import { readmeOf, type ScenarioEntry, scenariosPage, syllabusPage } from "./indexes.ts"
+import { homePage, readmeOf, type ScenarioEntry, scenariosPage } from "./indexes.ts"
 import {
   documentPath,
   hrefOf,
@@ -84,7 +84,7 @@ export async function* siteFiles(selected: readonly Scenario[]): AsyncGenerator<
     ...taught.flatMap(({ file }) => file ?? []),
   ]
   yield* documentsFrom(roots, names)
-  yield syllabusPage(taught)
+  yield await homePage(taught)
   for (const [nth, lesson] of taught.entries()) yield await lessonPage(lesson, taught[nth + 1], names)
   const entries: ScenarioEntry[] = []
   for (const scenario of played) {

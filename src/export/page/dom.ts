@@ -2,7 +2,7 @@
 /** Small helpers for the script of a page. */
 
 /** Finds an element by id. Throws if it is missing or is not an instance of `kind`. */
-export const elementOf = <A extends HTMLElement>(kind: new () => A, id: string): A => {
+export const elementOf = <A extends Element>(kind: new () => A, id: string): A => {
   const found = document.getElementById(id)
   if (found instanceof kind) return found
   throw new Error(`the page has no element with the id ${id}`)
@@ -16,7 +16,7 @@ const rendered = new Map<string, string>()
 export const render = (id: string, html: string): void => {
   if (rendered.get(id) === html) return
   rendered.set(id, html)
-  element(id).innerHTML = html
+  elementOf(Element, id).innerHTML = html
 }
 
 /** Calls `act` with the `data-` attributes of any button that is clicked within an element. */

@@ -1,5 +1,7 @@
 /** The data that a page embeds about a run. It holds only the input, because the browser simulates the run again. */
 import type { Input, Scenario } from "#run"
+import type { Story } from "#ui/film"
+import type { Headline } from "../views/card.ts"
 
 export interface EmbeddedRun {
   /** The input. Its operations are omitted if the seed generates the same ones. */
@@ -10,8 +12,22 @@ export interface EmbeddedRun {
   readonly about: readonly string[]
   /** The files that the command line needs as `--load` to replay the run. */
   readonly load: readonly string[]
+  /** The steps and the fix of the card that the page shows. */
+  readonly story?: Story | undefined
+  /** The headline that replaces the question when the run is over. */
+  readonly outcome?: Headline | undefined
+  /** Makes the page a live demonstration, which plays at once. */
+  readonly demo?: Demo | undefined
   /** The lesson about this run, if any. */
   readonly lesson?: EmbeddedLesson
+}
+
+export interface Demo {
+  /** The sentence below the board, and the label of the button that crashes the leader. */
+  readonly caption: string
+  readonly action: string
+  /** Without a crash, playback starts over at this time, in microseconds. */
+  readonly loopsAt: number
 }
 
 export interface EmbeddedLesson {

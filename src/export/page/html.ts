@@ -1,5 +1,6 @@
 /** Generates the HTML page of a run or a lesson. A page is one file that includes the simulator, and is readable without JavaScript. */
 import { gzipSync } from "node:zlib"
+import { layOutPage, type PageLayout } from "#board"
 import {
   formatLesson,
   formatStepName,
@@ -9,18 +10,30 @@ import {
   type Question,
   submissionCommand,
 } from "#lessons"
-import { parseTime, withLoadFlags } from "#run"
-import { Film } from "#ui/film"
-import { formatReplay, formatVerdict, type RunExport } from "../summary.ts"
+import { type Input, parseTime, type Scenario, withLoadFlags } from "#run"
+import { Film, openingOf, storyOf } from "#ui/film"
+import { formatReplay, type RunExport } from "../summary.ts"
 import { escapeXml } from "../svg/cells.ts"
 import { headlineOf, renderCard } from "../views/card.ts"
-import { renderCluster } from "./cluster.ts"
-import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
-import { type LayoutParts, layoutRules, renderLayout, type SiteLinks } from "./layout.ts"
+import { compactInput, type Demo, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
+import { demoRules, type LayoutParts, layoutRules, renderLayout, type SiteLinks } from "./layout.ts"
 import { renderDocument } from "./shell.ts"
 
 /** The size of the board before the script has measured the screen, in cells. */
-const stillGrid = { width: 100, height: 26 }
+const stillSize = [112, 24] as const
+
+/** The board of a film at a time in microseconds. */
+const boardOf = (film: Film, at: number, [width, height]: readonly [number, number] = stillSize): PageLayout => {
+  while (!film.has(at)) film.make(1000)
+  return layOutPage(film.viewAt(at).boards, width, height)
+}
+
+/** The board of a run at a time in microseconds, in a size in cells. */
+export const boardAt = (scenario: Scenario, input: Input, at: number, size: readonly [number, number]): PageLayout =>
+  boardOf(new Film(scenario, input), at, size)
+
+const renderScripts = (sent: EmbeddedRun, script: string): string =>
+  `<script type="application/json" id="embedded-run">${toScriptJson(sent)}</script>\n${embedScript(script)}`
 
 const renderPage = (parts: LayoutParts, description: string, sent: EmbeddedRun, script: string): string =>
   renderDocument({
@@ -28,7 +41,7 @@ const renderPage = (parts: LayoutParts, description: string, sent: EmbeddedRun, 
     description,
     rules: layoutRules,
     main: renderLayout(parts),
-    scripts: `<script type="application/json" id="embedded-run">${toScriptJson(sent)}</script>\n${embedScript(script)}`,
+    scripts: renderScripts(sent, script),
   })
 
 /** A collapsed section of preformatted text. */
@@ -62,14 +75,12 @@ export const renderLessonPage = (
   const { title, intro, invariant, questions } = lesson
   const { scenario, input } = runner.input(lesson, {})
   const at = Math.max(0, (parseTime(questions[0]?.at ?? "") ?? 0) - 1)
-  const film = new Film(scenario, input, { from: at, about: [invariant] })
-  while (film.now < at && film.result === undefined) film.make(1000)
   const parts: LayoutParts = {
     about: `Lesson ${number} · ${scenario.name}`,
     site,
     headline: { title, subtitle: "", lead: "", answer: "" },
     lesson: `<p>${escapeXml(intro)}</p>${questions.map(renderQuestion).join("")}`,
-    picture: { cluster: renderCluster(film, at, stillGrid) },
+    board: boardAt(scenario, input, at, stillSize),
     command: withLoadFlags(submissionCommand(lesson, {}), load),
     more: details("Full lesson text, with answers", [...formatLesson(runner, number, lesson)].flat()),
   }
@@ -115,27 +126,55 @@ const start = `(async()=>{const e=document.getElementById("code"),t=e.textConten
 
 const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1).replace(/\.$/, "")}.`
 
-/** The page of a run: its card, and the simulator to replay and change the run. */
+/** The page of a run. It opens on its question, plays the steps of its card, and ends with the card. */
 export const renderRunPage = ({ result, card, load, site, broken }: RunExport, script: string): string => {
   const { scenario, input } = result
   const about = broken === undefined ? scenario.about : [broken.invariant]
-  const film = new Film(scenario, input, { about })
-  // With a card, the page needs only the film's opening, which depends on nothing after the violation.
-  const isEnough = () => card !== undefined && (film.violation !== undefined || result.verdict !== "violated")
-  while (film.result === undefined && !isEnough()) film.make(Number.POSITIVE_INFINITY)
-  const headline = card
-    ? headlineOf(card)
-    : { title: formatVerdict(film) ?? "", subtitle: "", lead: sentence(scenario.summary), answer: "" }
+  const film = new Film(scenario, input, about)
+  const isScript = card === undefined || scenario.needsFault ? input.faults.length === 0 : card.answer !== ""
+  // The opening of any other run depends on its violation, and on nothing after that.
+  while (!isScript && film.result === undefined && film.violation === undefined) film.make(Infinity)
+  const from = isScript ? Math.max(1, openingOf(scenario, input.faults).at) : film.opening
+  const question = card?.question || (isScript && scenario.opening?.question.replace(/^Press .\. /, ""))
+  const headline = {
+    title: scenario.card?.concept ?? scenario.name,
+    // The card's hook often gives the answer away.
+    subtitle: "",
+    lead:
+      question ||
+      `Does ${broken === undefined ? "every invariant" : `the invariant ${broken.invariant}`} hold in this run?`,
+    answer: "",
+  }
   const parts: LayoutParts = {
     about: scenario.name,
     site,
     headline,
-    picture: card
-      ? { card: renderCard(card) }
-      : { cluster: renderCluster(film, film.frame(film.frames.count - 1).at, stillGrid) },
+    board: boardOf(film, from),
+    card: card && renderCard(card),
     command: formatReplay(result, load),
     more: broken === undefined ? "" : details("Full report", broken.report),
   }
-  const sent = { input: compactInput(scenario, input), from: film.opening, about, load }
-  return renderPage(parts, `${headline.lead} ${headline.answer}`.trim(), sent, script)
+  const explained = card && { story: storyOf(card, from, input.calmAt), outcome: headlineOf(card) }
+  const sent = { input: compactInput(scenario, input), from, about, load, ...explained }
+  return renderPage(parts, sentence(scenario.summary), sent, script)
+}
+
+/** A script that plays at once, with one action: a crash of its leader. */
+export interface DemoExport extends Demo, Pick<LayoutParts, "headline" | "site"> {
+  readonly scenario: Scenario
+}
+
+/** The parts of a document that starts with a demonstration. */
+export const renderDemo = ({ scenario, headline, site, ...demo }: DemoExport, script: string) => {
+  const input = scenario.script(1)
+  const from = openingOf(scenario, input.faults).at
+  const board = boardAt(scenario, input, from, stillSize)
+  return {
+    rules: `${layoutRules}${demoRules}`,
+    main: renderLayout({ about: scenario.name, site, headline, board, command: "", more: "" }),
+    scripts: renderScripts(
+      { input: compactInput(scenario, input), from, about: scenario.about, load: [], demo },
+      script,
+    ),
+  }
 }

@@ -11,7 +11,7 @@ const opened = (scenarios: readonly Scenario[]) => {
   const scenario = scenarios.find(({ name }) => name === sent.input.scenario)
   if (scenario === undefined) throw new Error(`the page does not include the scenario ${sent.input.scenario}`)
   const line = element("replay").textContent ?? undefined
-  const viewer = new Viewer({ ...sent, scenario, input: expandInput(scenario, sent), line }, sent.load)
+  const viewer = new Viewer({ ...sent, scenario, input: expandInput(scenario, sent), line }, sent)
   return { sent, viewer }
 }
 

@@ -8,6 +8,7 @@ import {
   type LessonProgress,
   type LessonRunner,
   type Line,
+  legSeconds,
   noProgress,
   type Runnable,
   type Step,
@@ -16,11 +17,12 @@ import {
   Tutor,
 } from "#lessons"
 import { withLoadFlags } from "#run"
+import { leadMicros } from "#ui/film"
 import type { Family } from "#world"
 import { escapeXml } from "../svg/cells.ts"
-import { element, onButton, render } from "./dom.ts"
+import { element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
-import { leadInMicros, type Viewer } from "./viewer.ts"
+import { shortestFault, type Viewer } from "./viewer.ts"
 
 interface LessonOptions {
   readonly lesson: Lesson
@@ -92,9 +94,11 @@ export class LessonPanel {
     this.#wasAnswered = isAnswered
     if (step === document.body.dataset.step) return
     document.body.dataset.step = step
+    const isNetwork = step === "break it" && "family" in lesson.challenge && lesson.challenge.family === "network"
+    elementOf(HTMLSelectElement, "tool").value = isNetwork ? "isolate" : "crash"
     if (step !== "summary") return
     const explain = () => runner.summaryInSteps(lesson)
-    this.#viewer.show({ ...runner.input(lesson, {}), from: 0, about: [lesson.invariant], explain }, "end")
+    this.#viewer.show({ ...runner.input(lesson, {}), from: 0, about: [lesson.invariant], explain }, Infinity, false)
   }
 
   /** Passes a key to the lesson, and returns whether it was handled. */
@@ -116,8 +120,8 @@ export class LessonPanel {
       (event) => {
         const { target, key } = event
         const name = names[key] ?? key
-        const isOwn = target instanceof HTMLElement && target.matches("select,button,summary,a,input:not([type=range])")
-        const isInMenu = target instanceof HTMLElement && target.closest("dialog[open]") !== null
+        const isOwn = target instanceof Element && target.matches("select,button,summary,a,[data-node]")
+        const isInMenu = target instanceof HTMLElement && target.closest("dialog[open],#written") !== null
         if (event.ctrlKey || event.metaKey || event.altKey || isInMenu || (isOwn && name !== key)) return
         if (!this.#press(name)) return
         event.preventDefault()
@@ -130,10 +134,8 @@ export class LessonPanel {
 
 /** The instructions for injecting a fault of this family with the page's controls. */
 const faultInstructions = (family: Family | undefined): string => {
-  if (family === "network")
-    return "Tap a node to isolate it, or to type a link fault such as latency:n1->n2=100ms@1s+2s."
-  if (family === "node") return "Tap a node to crash or pause it."
-  return "Tap a node to crash, pause or isolate it."
+  if (family === "network") return "Click a node to isolate it, and again to reconnect it."
+  return "Click a node to crash it, and again to restart it. To isolate or freeze it instead, use the menu below the cluster."
 }
 
 /** Adapts the viewer to the display interface that the tutor drives. */
@@ -149,14 +151,17 @@ class PageDisplay implements Display {
     this.#line = line
   }
 
-  show(playable: Runnable, at: number, plays = false): void {
-    const from = Math.max(0, at - leadInMicros)
-    const held = plays ? {} : { until: at, line: this.#line }
-    this.#viewer.show({ ...playable, from, about: [this.#invariant], isSecret: true, ...held })
+  show(playable: Runnable, at: number, plays = false, pauses?: readonly number[]): void {
+    const from = pauses === undefined ? Math.max(0, at - leadMicros) : at
+    const stops = pauses?.map((pause) => ({ at: pause, text: "", seconds: legSeconds }))
+    const held = plays || pauses !== undefined ? {} : { until: at, line: this.#line }
+    const shown = { ...playable, from, about: [this.#invariant], isSecret: true, pauses: stops, ...held }
+    this.#viewer.show(shown, from, plays || pauses === undefined)
   }
 
   showBreak(playable: Runnable, { invariant, at }: NonNullable<TrialResult["violation"]>): void {
-    this.#viewer.show({ ...playable, from: Math.max(0, at - leadInMicros), about: [invariant], isSecret: true })
+    const from = Math.max(0, at - leadMicros)
+    this.#viewer.show({ ...playable, from, about: [invariant], isSecret: true }, from, true)
   }
 
   turn(isPlaying: boolean): void {
@@ -184,7 +189,7 @@ class PageDisplay implements Display {
     const { faults, at: now } = this.#viewer.displayed
     return faults.flatMap(({ for: lasting, ...fault }) => {
       if (fault.at > now) return []
-      return lasting === undefined || fault.at + lasting > now ? fault : { ...fault, for: lasting }
+      return lasting === undefined || fault.at + lasting > now + shortestFault ? fault : { ...fault, for: lasting }
     })
   }
 

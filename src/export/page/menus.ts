@@ -1,42 +1,26 @@
-/** The contents of a page's menus: the faults of a node, and the design choices. */
-import * as Result from "effect/Result"
-import { formatTime, type Input, inPart, type Scenario, withFaults } from "#run"
-import { type FaultKind, faultShape } from "#world"
+/** The contents of a page's menus: the faults that a click on a node injects, and the design choices. */
+import { type Input, inPart, type Scenario } from "#run"
+import type { FaultKind } from "#world"
 import { escapeXml } from "../svg/cells.ts"
 
-interface OfferedFault {
+interface Tool {
   readonly kind: FaultKind
+  /** It continues the words "Click a node to". */
   readonly label: string
-  /** The value and the duration, in the syntax of `--faults`. Without a duration, a fault lasts until the recovery phase. */
+  /** The magnitude, in the syntax of `--faults`. */
   readonly value?: string
-  readonly lasts?: string
 }
 
-const offered: readonly OfferedFault[] = [
-  { kind: "crash", label: "Crash" },
-  { kind: "bounce", label: "Reboot" },
-  { kind: "pause", label: "Pause for 1 s", lasts: "+1s" },
-  { kind: "isolate", label: "Isolate for 1 s", lasts: "+1s" },
-  { kind: "slow-cpu", label: "Slow down 10× for 2 s", value: "=10x", lasts: "+2s" },
-  { kind: "skew", label: "Set the clock 500 ms ahead", value: "=+500ms" },
-  { kind: "wipe", label: "Wipe the disk", lasts: "+1s" },
+/** Each of these faults lasts until the next click on its node, or until the recovery phase. */
+export const tools: readonly [Tool, ...Tool[]] = [
+  { kind: "crash", label: "crash or restart it" },
+  { kind: "isolate", label: "isolate or reconnect it" },
+  { kind: "pause", label: "freeze or resume it" },
+  { kind: "partition", label: "partition it from the servers" },
+  { kind: "slow-cpu", label: "slow it down 10×", value: "=10x" },
+  { kind: "skew", label: "set its clock 500 ms ahead", value: "=+500ms" },
+  { kind: "wipe", label: "wipe its disk" },
 ]
-
-/** Spells one of the offered faults in the syntax of `--faults`. `at` is in microseconds. */
-export const spellFault = (kind: string, node: string, at: number): string => {
-  const { value = "", lasts = "" } = offered.find((each) => each.kind === kind) ?? {}
-  return `${kind}:${node}${value}@${formatTime(at)}${lasts}`
-}
-
-/** A button for each fault that applies to a node. A client, for example, has only network faults. */
-export const renderFaults = (scenario: Scenario, input: Input, node: string): string =>
-  offered
-    .filter(({ kind }) => Result.isSuccess(withFaults(scenario, input, spellFault(kind, node, 0))))
-    .map(
-      ({ kind, label }) =>
-        `<button data-fault="${kind}"><b>${label}</b> <span>· ${faultShape(kind).description}</span></button>`,
-    )
-    .join("")
 
 /** A button for each value of each choice. The choices that are not at their default in either input come first. */
 export const renderDesigns = (scenario: Scenario, original: Input, current: Input): string => {

@@ -1,51 +1,70 @@
 /// <reference lib="dom" />
 /** The middle of a page: the board, the scenario's views as they grow, and the card. Each is laid out for the room it has. */
+import { type Boards, type LayoutOptions, layOutPage } from "#board"
 import { toSeconds, type View } from "#run"
-import type { Film } from "#ui/film"
 import { clamp, isTimed, lastChange, viewAt } from "#ui/views"
-import { cellHeight, cellWidth } from "../svg/glyphs.ts"
+import { renderBoard, renderTargets, viewBoxOf } from "../svg/board.ts"
 import { drawColumns, renderColumn } from "../views/view.ts"
-import { type Grid, renderCluster } from "./cluster.ts"
 import { element, render } from "./dom.ts"
 import type { Pane } from "./layout.ts"
 
-/** The width of a cell of the board in pixels, and the limits on its size in cells. */
-const cellPixels = 8
-const columns = { min: 50, max: 130 }
-const rows = { min: 21, max: 36 }
+/** The limits on the width of a cell of the board, in pixels. Within them, the board gets about `roomy` cells. */
+const cellPixels = { min: 8, max: 11 }
+const roomy = { width: 112, height: 26 }
+const [maxColumns, minRows, maxRows] = [136, 19, 36]
 
 export class Pictures {
-  #pane = element("screen").dataset.pane as Pane
-  #grid: Grid = { width: columns.min, height: rows.min }
+  /** The chosen pane. The board stands in for it while it has nothing to show. */
+  pane: Pane = "cluster"
+  /** The greatest height of the controls at this width of the window, so that the board keeps its size from one caption to the next. */
+  #controlsHeight = 0
+  #windowWidth = 0
   #drawnViews: { readonly views: readonly View[]; readonly key: string } | undefined
-
-  get pane(): Pane {
-    return this.#pane
-  }
-
-  set pane(pane: Pane) {
-    this.#pane = pane
-    element("screen").dataset.pane = pane
-  }
 
   /** Updates the buttons that select a pane. */
   drawButtons(available: Readonly<Record<Pane, boolean>>): void {
-    if (!available[this.#pane]) this.pane = "cluster"
+    const shown = available[this.pane] ? this.pane : "cluster"
+    element("screen").dataset.pane = shown
     for (const button of element("panes").querySelectorAll("button")) {
       const pane = button.dataset.pane as Pane
       button.disabled = !available[pane]
-      button.ariaPressed = String(pane === this.#pane)
+      button.ariaPressed = String(pane === shown)
     }
   }
 
-  /** `selected` is the id of the node to highlight. */
-  drawCluster(film: Film, at: number, selected?: string): void {
+  /** Draws the board of the part that has the node `part`. Each layer is replaced only if it has changed, so a click finds its node. */
+  drawBoard(boards: Boards, part: string | undefined, violation: LayoutOptions["violation"]): void {
     const cluster = element("cluster")
     if (cluster.clientWidth === 0) return
-    const width = Math.floor(clamp(cluster.clientWidth / cellPixels, columns.min, columns.max))
-    const rowPixels = (cluster.clientWidth / width) * (cellHeight / cellWidth)
-    this.#grid = { width, height: Math.floor(clamp(cluster.clientHeight / rowPixels, rows.min, rows.max)) }
-    render("cluster", renderCluster(film, at, this.#grid, selected))
+    // The board gets what the window leaves. The page scrolls if that is too little.
+    const above = cluster.getBoundingClientRect().top + scrollY
+    const whole = Number.parseFloat(getComputedStyle(element("screen")).minHeight)
+    this.#controlsHeight =
+      innerWidth === this.#windowWidth
+        ? Math.max(this.#controlsHeight, element("controls").offsetHeight)
+        : element("controls").offsetHeight
+    this.#windowWidth = innerWidth
+    const room = { width: cluster.clientWidth, height: whole - above - this.#controlsHeight - 8 }
+    const cell = clamp(
+      Math.min(room.width / roomy.width, room.height / roomy.height / 2),
+      cellPixels.min,
+      cellPixels.max,
+    )
+    const width = Math.min(maxColumns, Math.floor(room.width / cell))
+    const rows = clamp(Math.floor((room.height * width) / room.width / 2 - 0.5), minRows, maxRows)
+    const layout = layOutPage(boards, width, rows, { part, violation })
+    const { still = [], moving = [] } = Object.groupBy(layout.marks, ({ kind }) =>
+      kind === "message" ? "moving" : "still",
+    )
+    const focused = cluster.querySelector<SVGElement>(":focus")
+    cluster.querySelector("svg")?.setAttribute("viewBox", viewBoxOf(layout))
+    render("still", renderBoard(still))
+    render("moving", renderBoard(moving))
+    render("nodes", renderTargets(layout))
+    if (focused?.isConnected === false)
+      cluster
+        .querySelector<SVGElement>(`[data-node="${CSS.escape(focused.dataset.node ?? "")}"]`)
+        ?.focus({ preventScroll: true })
   }
 
   /** Draws views as they are at a time in microseconds. */
@@ -66,12 +85,5 @@ export class Pictures {
     const shown = fitting ? views : views.slice(0, 1)
     const [column] = drawColumns([shown], room, soFar)
     if (column !== undefined) render("views", renderColumn(shown.map(soFar), column, room.width))
-  }
-
-  /** Returns the id of the node at the position of a click on the board, if there is one. */
-  nodeAt(film: Film, at: number, { clientX, clientY }: MouseEvent): string | undefined {
-    const matrix = element("cluster").querySelector("svg")?.getScreenCTM()?.inverse()
-    const { x, y } = new DOMPoint(clientX, clientY).matrixTransform(matrix)
-    return film.nodeAt({ ...this.#grid, x: Math.floor(x / cellWidth), y: Math.floor(y / cellHeight) }, at)
   }
 }

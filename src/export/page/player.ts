@@ -1,33 +1,44 @@
 /// <reference lib="dom" />
-/** Plays an animated run (`Film`). The simulation advances in slices between animation frames, so the page stays responsive. */
-import { type Film, type Frame, frameMillis } from "#ui/film"
+/** Plays a `Film` from stop to stop. The simulation advances in slices between animation frames, so the page stays responsive. */
+import type { Film, Stop } from "#ui/film"
 
 /** The events in one slice, and the milliseconds of simulation per frame: during playback, and while the user is waiting. */
 const eventsPerSlice = 500
-const playingBudgetMillis = 8
+const playingBudgetMillis = 6
 const loadingBudgetMillis = 40
 /** Progress is shown once loading has taken this many milliseconds. */
 const progressDelayMillis = 300
-/** The number of buffered frames that is enough for smooth playback. */
-const bufferedFrames = 30
+/** A film without stops takes at most this many wall seconds. */
+const maxSeconds = 20
 
-/** A position to seek to: a time in microseconds, or the end. */
-export type Position = number | "end"
+export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
 
-/** The film to show, and the position to start at. */
-interface Scene {
+/** A film, and how to play it. Times are in microseconds. */
+export interface Scene {
   readonly film: Film
-  readonly at: Position
-  /** Playback stops at this time, in microseconds. */
-  readonly until?: number | undefined
+  /** The start of the time line. */
+  readonly from: number
+  /** Playback pauses at each stop, and ends at the last one. Without stops, it ends at the violation, or when the faults end. */
+  readonly stops: readonly Stop[]
+  /** A violation up to this time does not end playback, because the user has gone past it. */
+  readonly after: number
+}
+
+const endOf = ({ film: { violation, input }, stops, after }: Scene): number =>
+  stops.at(-1)?.at ?? (violation !== undefined && violation.at > after ? violation.at : Math.max(after, input.calmAt))
+
+/** Whether the end of a scene is known and simulated. */
+const isWhole = (scene: Scene): boolean => {
+  const { film, stops, after } = scene
+  const isKnown = stops.length > 0 || film.result !== undefined || (film.violation?.at ?? after) > after
+  return isKnown && film.has(endOf(scene))
 }
 
 export class Player {
   readonly #draw: () => void
-  #film: Film | undefined
-  #next: (Scene & { readonly since: number }) | undefined
-  #index = 0
-  #until: number | undefined
+  #scene: Scene | undefined
+  #next: { readonly scene: Scene; readonly at: number; readonly since: number } | undefined
+  #at = 0
   #isPlaying = false
   #isAwake = false
   #since = 0
@@ -37,12 +48,12 @@ export class Player {
     this.#draw = draw
   }
 
-  /** The film on display. */
-  get film(): Film | undefined {
-    return this.#film
+  /** The scene on display. */
+  get scene(): Scene | undefined {
+    return this.#scene
   }
 
-  /** Whether another film is loading to replace it. */
+  /** Whether another scene is loading to replace it. */
   get isChanging(): boolean {
     return this.#next !== undefined
   }
@@ -50,12 +61,17 @@ export class Player {
   /** The loading progress, from 0 to 1. It is undefined unless loading has taken `progressDelayMillis`. */
   get progress(): number | undefined {
     if (this.#next === undefined || performance.now() < this.#next.since + progressDelayMillis) return undefined
-    return this.#next.film.share
+    return this.#next.scene.film.share
   }
 
-  /** The index of the frame on display. */
-  get index(): number {
-    return this.#index
+  /** The displayed time in microseconds, or the one that is loading. */
+  get at(): number {
+    return this.#next?.at ?? this.#at
+  }
+
+  /** The end of the time line, as far as it is known. */
+  get end(): number {
+    return this.#scene === undefined ? 0 : endOf(this.#scene)
   }
 
   get isPlaying(): boolean {
@@ -63,44 +79,37 @@ export class Player {
   }
 
   get isAtEnd(): boolean {
-    const { isWhole = false } = this.#film?.frames ?? {}
-    return this.#next === undefined && (isWhole || this.#isHeld) && this.#index >= this.last
+    return this.#next === undefined && this.#scene !== undefined && isWhole(this.#scene) && this.#at >= this.end
   }
 
-  /** The index of the last frame that can be shown so far. */
-  get last(): number {
-    const { count = 1 } = this.#film?.frames ?? {}
-    const until = this.#until === undefined ? undefined : this.#film?.indexAt(this.#until)
-    return Math.max(0, Math.min(count - 1, until ?? count))
+  /** The speed, in virtual microseconds per wall second. */
+  get rate(): number {
+    if (this.#scene === undefined) return 1
+    const { film, from, stops } = this.#scene
+    const next = stops.find(({ at }) => at > this.#at)
+    if (next?.seconds === undefined) return Math.max(film.pace, (this.end - from) / maxSeconds)
+    // Stops that are only moments apart do not need seconds.
+    return Math.max(film.pace / 50, (next.at - (stops.findLast(({ at }) => at <= this.#at)?.at ?? from)) / next.seconds)
   }
 
-  /** Whether the simulation has reached the time at which playback stops. */
-  get #isHeld(): boolean {
-    return this.#until !== undefined && (this.#film?.now ?? 0) >= this.#until
-  }
-
-  get frame(): Frame {
-    if (this.#until !== undefined && this.#isHeld && this.#index >= this.last) return { at: this.#until, rate: 1 }
-    return this.#film?.frame(this.#index) ?? { at: 0, rate: 1 }
-  }
-
-  /** Switches to another film once it is simulated up to the start position. The current film stays on display until then. */
-  load(scene: Scene): void {
-    this.#next = { ...scene, since: performance.now() }
+  /** Switches to another scene once it is simulated up to `at`, which may be infinite. The current one stays on display until then. */
+  load(scene: Scene, at: number): void {
+    this.#next = { scene, at, since: performance.now() }
     this.#wake()
   }
 
-  seek(index: number): void {
-    this.#index = Math.max(0, Math.min(this.last, index))
-    this.#draw()
+  /** Goes to a time, or as near to it as the film allows. */
+  seek(at: number): void {
+    if (this.#scene === undefined) return
+    const { film, from } = this.#scene
+    this.#at = Math.max(from, Math.min(this.end, film.has(at) ? at : film.now - 1))
   }
 
   setPlaying(isPlaying: boolean): void {
-    if (isPlaying && this.isAtEnd) this.#index = 0
+    if (isPlaying && this.isAtEnd) this.#at = this.#scene?.from ?? 0
     this.#isPlaying = isPlaying
     this.#since = performance.now()
     this.#wake()
-    this.#draw()
   }
 
   #wake(): void {
@@ -112,38 +121,36 @@ export class Player {
   readonly #tick = (now: number): void => {
     this.#work()
     this.#change()
-    if (this.#isPlaying && this.#next === undefined) this.#play(now)
+    // After a long gap, as in a background tab, resume without catching up.
+    if (this.#isPlaying && this.#next === undefined) this.#play(Math.min(100, Math.max(0, now - this.#since)))
+    this.#since = now
     this.#draw()
-    this.#isAwake = this.#isPlaying || this.#next !== undefined || this.#film?.result === undefined
+    this.#isAwake = this.#isPlaying || this.#next !== undefined || this.#scene?.film.result === undefined
     if (this.#isAwake) requestAnimationFrame(this.#tick)
   }
 
   #work(): void {
-    const film = this.#next?.film ?? this.#film
+    const { film } = this.#next?.scene ?? this.#scene ?? {}
     if (film === undefined) return
-    const isBuffered = this.#next === undefined && this.#isPlaying && film.frames.count > this.#index + bufferedFrames
+    const isBuffered = this.#next === undefined && this.#isPlaying && film.has(this.#at + this.rate)
     const end = performance.now() + (isBuffered ? playingBudgetMillis : loadingBudgetMillis)
     while (film.result === undefined && performance.now() < end) film.make(eventsPerSlice)
   }
 
-  /** Switches to the film that was loading, once it is ready. */
+  /** Switches to the scene that was loading, once it is ready. */
   #change(): void {
     if (this.#next === undefined) return
-    const { film, at, until } = this.#next
-    const { count, isWhole } = film.frames
-    if (!isWhole && (at === "end" || count === 0 || film.frame(count - 1).at < at)) return
+    const { scene, at } = this.#next
+    if (!scene.film.has(at) && !isWhole(scene)) return
     this.#next = undefined
-    this.#film = film
-    this.#until = until
-    this.#index = at === "end" ? Math.max(0, count - 1) : film.indexAt(at)
+    this.#scene = scene
+    this.#at = Math.min(at, this.end)
   }
 
-  #play(now: number): void {
-    const passed = Math.floor((now - this.#since) / frameMillis)
-    if (passed <= 0) return
-    // After a long gap, as in a background tab, resume without catching up.
-    this.#since = passed > 15 ? now : this.#since + passed * frameMillis
-    this.#index = Math.min(this.last, this.#index + Math.min(passed, 4))
-    if (this.isAtEnd) this.#isPlaying = false
+  /** Advances by `millis` of wall time, at most to the next stop. If the user prefers reduced motion, it jumps there. */
+  #play(millis: number): void {
+    const stop = this.#scene?.stops.find(({ at }) => at > this.#at)?.at ?? Infinity
+    this.seek(Math.min(stop, prefersReducedMotion() ? Infinity : this.#at + Math.ceil((this.rate * millis) / 1000)))
+    if (this.#at === stop || this.isAtEnd) this.#isPlaying = false
   }
 }

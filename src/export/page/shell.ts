@@ -1,4 +1,5 @@
 /** The frame of every exported HTML document: its head, its colours in a light and a dark theme, and its basic typography. */
+import { boardRules } from "../svg/board.ts"
 import { escapeXml } from "../svg/cells.ts"
 import { colours, svgRules } from "../svg/svg.ts"
 import { cardRules } from "../views/card.ts"
@@ -37,7 +38,7 @@ export interface HtmlDocument {
   /** Plain text, for the browser's tab and for search engines. */
   readonly title: string
   readonly description: string
-  /** CSS in addition to the basic rules, which already cover views and cards. */
+  /** CSS in addition to the basic rules, which already cover boards, views and cards. */
   readonly rules: string
   /** The HTML of `<main>`, and of the scripts that follow it. */
   readonly main: string
@@ -55,7 +56,7 @@ export const renderDocument = ({
 <html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${policy}"><meta name="viewport" content="width=device-width,initial-scale=1">
 <title>${escapeXml(title)}</title>
 <meta name="description" content="${escapeXml(description)}">
-<style>${[colours, svgRules, viewRules, baseRules, cardRules, rules].join("").replaceAll("\n", "")}</style></head><body><main>
+<style>${[colours, svgRules, boardRules, viewRules, baseRules, cardRules, rules].join("").replaceAll("\n", "")}</style></head><body><main>
 ${main}
 </main>${scripts}</body></html>
 `

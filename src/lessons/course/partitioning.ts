@@ -23,7 +23,7 @@ export const consistentHashing: Lesson = {
   questions: [
     {
       prompt: "The new shard should hold 20 % of the keys. How many of all keys change their shard?",
-      at: "1.45s",
+      at: "1.4s",
       measure: keysMoved,
       answers: [
         {

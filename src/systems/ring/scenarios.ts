@@ -46,7 +46,7 @@ const joinUnderLoad = defineScenario({
   parameters: { shards: 4, spare: 1, keys: 96, pace: 150, clients: 4 },
   expects: "holds",
   about: ["acknowledged-writes-are-read", "key-movement-is-minimal", "only-owners-store-keys", "resharded-under-load"],
-  opening: { at: 1_600_000, question: "s5 joins the ring under load. How many of the keys move?", selects: "s5" },
+  opening: { at: 1_390_000, question: "s5 joins the ring under load. How many of the keys move?", selects: "s5" },
   card: cards.joinUnderLoad,
   script: {
     calls: [

@@ -2,38 +2,15 @@
  * What explains the run on the screen: its card, its views, and the stops at which playback pauses. A script stops at each step of its
  * card, and a card's fix stops at its result. All of them apply only as long as the run is one that the card describes.
  */
-import { type Colour, type Design, parseDesign } from "#kit"
+import { type Design, parseDesign } from "#kit"
 import { cardInSteps, type KnownViews, scriptCardInSteps, viewsInSteps, withChange } from "#report"
-import type { Card, Input, Run, View } from "#run"
+import type { Card, Input, Run } from "#run"
 import { deepEqual } from "../deep-equal.ts"
+import { lastStepOf, type Stop, storyOf, toMicros } from "../film/story.ts"
 import type { FaultAction } from "../session/actions.ts"
 import { settingsOf } from "../session/design-runs.ts"
 import type { Session } from "../session/session.ts"
-import { extentOf, isTimed } from "../views/growing.ts"
 import { Sliced } from "./sliced.ts"
-
-/** A caption at which playback pauses. */
-export interface Stop {
-  readonly label?: string
-  readonly text: string
-  readonly colour?: Colour
-  readonly at: number
-  /** The wall seconds in which the run gets there from the previous stop. Without it, the speed stays as it is. */
-  readonly seconds?: number
-  /** Whether the card opens instead. */
-  readonly opensCard?: true
-}
-
-const [stepSeconds, fixSeconds, endingSeconds] = [4, 7, 2]
-
-const toMicros = (seconds: number): number => Math.round(seconds * 1_000_000)
-
-/** When the last time axis of some views ends, in microseconds. */
-export const endOf = (views: readonly View[]): number =>
-  toMicros(Math.max(0, ...views.filter(isTimed).map((view) => extentOf(view).to)))
-
-/** When the last step of a card has happened, in microseconds. */
-const lastStepOf = ({ problem }: Card): number => toMicros(Math.max(0, ...problem.lines.map(({ at = 0 }) => at)))
 
 /** A card, and the run that it describes. */
 interface Explanation {
@@ -124,31 +101,10 @@ export class Narrator {
 
   /** The stops of the card after the time `from`, in order. */
   stops(from: number): readonly Stop[] {
-    const { card, lastNeeded } = this
+    const { card } = this
     if (card === undefined || !this.isScripted) return []
-    if (this.#current.isFix) {
-      const { views = [], lines = [], tone = "ok" } = card.fix ?? {}
-      const [fix, price] = lines
-      const text = `${fix?.text} ${price?.label === "Price" ? `Price: ${price.text}` : ""}`.trim()
-      const at = Math.max(
-        from + 1,
-        lastNeeded,
-        toMicros(card.decidedAt),
-        Math.min(endOf(views), this.#session.scriptEnd),
-      )
-      return [{ at, label: fix?.label ?? "", text, colour: tone === "plain" ? "strong" : tone, seconds: fixSeconds }]
-    }
-    let at = from
-    const steps = card.problem.lines.flatMap(({ step, text, at: seconds = card.decidedAt }): readonly Stop[] => {
-      if (step === undefined) return []
-      at = Math.max(at + 1, toMicros(seconds))
-      return [{ at, label: String(step), text, seconds: stepSeconds }]
-    })
-    const text = card.answer || "The script has ended."
-    return [
-      ...steps,
-      { at: Math.max(at + 1, lastNeeded, toMicros(card.decidedAt)), text, seconds: endingSeconds, opensCard: true },
-    ]
+    const { stops, fix } = storyOf(card, from, this.#session.scriptEnd)
+    return this.#current.isFix && fix !== undefined ? [fix.stop] : stops
   }
 
   /** The headless run that gives the views of a run without a written card. It starts when they are first needed. */
