@@ -1,11 +1,8 @@
-/**
- * `npm run record` renders the screenshots and animations in demos/guide/pictures from real UI sessions. The main one is the first minute: a
- * running cluster, a violated invariant, its card, and a design that survives it.
- */
-import { mkdirSync, writeFileSync } from "node:fs"
-import { type Frame, renderSvg } from "#export"
-import type { Design } from "#kit"
+/** `npm run record [NAME…]` renders the pictures in demos/guide/pictures from real runs and UI sessions: all, or those that are named. */
+import { writeFileSync } from "node:fs"
+import { boardAt, type Frame, renderBoardSvg, renderSvg } from "#export"
 import { LessonRunner, lessons, noProgress } from "#lessons"
+import { findByName, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { Canvas } from "#ui/terminal"
 import { parseTalk, tenMinutes } from "../../../src/cli/lesson/talk.ts"
@@ -15,6 +12,7 @@ import { Player } from "../../../src/ui/growing/player.ts"
 import { Guide } from "../../../src/ui/lesson/guide.ts"
 import { Presenter } from "../../../src/ui/lesson/presenter.ts"
 import { Session } from "../../../src/ui/session/session.ts"
+import { style } from "../../../src/ui/terminal/theme.ts"
 import { frameOf, growingFrameOf, lessonFrameOf } from "../headless.ts"
 import { recordSearch } from "./search.ts"
 
@@ -74,171 +72,126 @@ const recordTalk = (): readonly Frame[] => {
   return film
 }
 
-const folder = new URL("../../../demos/guide/pictures/", import.meta.url)
-const size = { columns: 120, rows: 40 }
-
-/** The time between animation frames. It is long because each frame adds to the file size. */
-const frameMillis = 200
-
-/** A UI controller for a scenario, positioned at `at` microseconds or at the scenario's opening. */
-const controllerAt = (name: string, at?: number, design: Design = {}): Controller => {
-  const scenario = scenarios.find((each) => each.name === name)
+const scenarioOf = (name: string): Scenario => {
+  const scenario = findByName(scenarios, name)
   if (scenario === undefined) throw new Error(`The catalogue has lost ${name}.`)
-  return new Controller({
-    session: new Session(scenario, { design }),
-    scenarios,
-    now: stoppedClock,
-    ...(at === undefined ? {} : { at }),
-  })
+  return scenario
 }
 
-const controller = controllerAt("replication/lost-write")
-const film: Frame[] = []
+const firstMinute = (): Controller =>
+  new Controller({ session: new Session(scenarioOf("replication/lost-write"), {}), scenarios, now: stoppedClock })
 
-const screen = (of = controller, { columns, rows } = size) => frameOf(of, columns, rows)
-
-/** Advances the UI by `millis` of wall-clock time, and records the frames. */
-const wait = (millis: number): void => {
-  for (let passed = 0; passed < millis; passed += frameMillis) {
-    film.push({ canvas: screen(), millis: frameMillis })
-    for (let frame = 0; frame < frameMillis; frame += 40) controller.frame(40)
-  }
-}
-
-/** Presses keys in order. Any re-execution that they cause takes no time in the animation. */
-const press = (...keys: readonly string[]): void => {
+/** Presses keys in order, and waits for any rerun that they cause. */
+const press = (controller: Controller, ...keys: readonly string[]): void => {
   for (const key of keys) {
     controller.press(key)
     while (controller.session.mode === "working") controller.frame(40)
   }
 }
 
-/** Advances a UI until it stands still, at a step or on a card. This takes no time in the animation. */
-const settle = (of: Controller): void => {
-  while (of.moving) of.frame(40)
+/** Advances a UI until it stands still, at a step or on a card. */
+const settle = (controller: Controller): void => {
+  while (controller.moving) controller.frame(40)
 }
 
-/** Records a still frame that lasts `millis`. */
-const hold = (millis: number): void => {
-  film.push({ canvas: screen(), millis })
-}
+/** The time between the frames of the first minute, in milliseconds. Each frame adds to the size of the file. */
+const frameMillis = 100
 
-mkdirSync(folder, { recursive: true })
-const save = (name: string, shown: Canvas | readonly Frame[]): void => {
-  const svg = renderSvg(shown instanceof Canvas ? [{ canvas: shown, millis: 0 }] : shown, "snowglobe")
-  writeFileSync(new URL(name, folder), svg)
-  process.stdout.write(`demos/guide/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
-}
-
-/** A lesson, after a wrong answer. */
-const lesson = lessons.find(({ name }) => name === "async-replication")
-if (lesson === undefined) throw new Error("There is no lesson async-replication.")
-const guide = new Guide({
-  lesson,
-  number: lessons.indexOf(lesson) + 1,
-  runner: new LessonRunner(scenarios),
-  scenarios,
-  notes: noProgress,
-  keep: () => {},
-  share: () => "",
-  now: stoppedClock,
-})
-guide.press("space")
-guide.press("a")
-while (guide.frame(100)) {}
-save("lesson.svg", lessonFrameOf(guide, size.columns, size.rows))
-
-press("space")
-wait(1600)
-save("1-running.svg", screen())
-press("x")
-while (controller.scene().violation === undefined) wait(frameMillis)
-hold(2000)
-settle(controller)
-hold(9000)
-save("2-broken.svg", screen())
-press("d")
-hold(1800)
-press("enter")
-while (controller.moving) wait(frameMillis)
-save("4-survived.svg", screen())
-hold(5000)
-save("first-minute.svg", film)
-
-save("talk.svg", recordTalk())
-save("search.svg", recordSearch())
-
-// At this time, a third of the lost region's users have failed over, and the rest are still routed to it.
-const world = controllerAt("geodns/region-lost", 171_000_000)
-save("world.svg", screen(world))
-
-/** Runs a scenario to a step of its card, or to the card after the last one. */
-const atStep = (name: string, step: number): Controller => {
-  const watched = controllerAt(name)
-  for (let steps = 0; steps < step; steps++) {
-    watched.press("space")
-    settle(watched)
+/** Records the first minute as a loop of about 12 s, with a caption for each step above the screen. */
+const recordFirstMinute = (): readonly Frame[] => {
+  const controller = firstMinute()
+  const film: Frame[] = []
+  const show = (step: number, caption: string, millis: number): void => {
+    const canvas = new Canvas(80, 26)
+    canvas.text(1, 0, ` ${step} `, style("mark", "bold", "inverse"))
+    canvas.text(5, 0, caption, style("mark", "bold"))
+    const screen = frameOf(controller, 80, 24)
+    canvas.codes.set(screen.codes, 2 * 80)
+    canvas.styles.set(screen.styles, 2 * 80)
+    film.push({ canvas, millis })
   }
-  return watched
-}
-
-// One screenshot for each of several other failures.
-const others = {
-  "a-partition.svg": atStep("replication/split-brain", 2),
-  "keys-that-move.svg": atStep("ring/join-under-load", 1),
-  "missing-money.svg": atStep("ring/transfer", 4),
-  "a-deadlock.svg": atStep("row-locks/deadlock", 3),
-  "two-active-regions.svg": atStep("geodns/split-brain", 4),
-}
-for (const [name, watched] of Object.entries(others)) save(name, screen(watched))
-
-// At this time, a few orders are complete and one is in progress.
-const shop = controllerAt("shop/end-to-end", 6_400_000)
-shop.page = "board"
-save("whole-shop.svg", screen(shop, { columns: 200, rows: 60 }))
-
-// Follow one order. Then stop the events to the projection, so that the confirmation page is stale.
-const walk = controllerAt("shop/end-to-end", 6_200_000, { page: "other-session" })
-const wide = { columns: 160, rows: 48 }
-
-/** Presses a key until the screen matches `pattern`. Throws after 300 presses. */
-const seek = (key: string, pattern: RegExp): void => {
-  for (let times = 0; times < 300; times++) {
-    if (pattern.test(screen(walk, wide).toString())) return
-    walk.press(key)
+  /** Records frames at `speed` times the UI's speed. */
+  const play = (step: number, caption: string, speed: number, isDone: () => boolean): void => {
+    while (!isDone()) {
+      show(step, caption, frameMillis)
+      for (let slice = 0; slice < 5 * speed && !isDone(); slice++) controller.frame(frameMillis / 5)
+    }
   }
-  throw new Error(`Nothing says ${pattern}.`)
+  press(controller, "space")
+  play(1, "The primary acknowledges writes before its replicas have them.", 1, () => film.length === 25)
+  press(controller, "x")
+  play(2, "Press x to crash the primary. A replica takes over.", 1.6, () => controller.scene().violation !== undefined)
+  show(3, "Acknowledged writes are lost, and Snowglobe catches it.", 2700)
+  settle(controller)
+  press(controller, "d", "enter")
+  const fixed = "The same crash with quorum writes loses nothing."
+  play(4, fixed, 3, () => !controller.moving)
+  show(4, fixed, 2200)
+  return film
 }
 
-/** Presses keys, and waits after each until the session has finished re-executing. */
-const pressAndWait = (...keys: readonly string[]): void => {
-  for (const key of keys) {
-    walk.press(key)
-    while (walk.session.mode === "working") walk.frame(40)
+const still = (canvas: Canvas): string => renderSvg([{ canvas, millis: 0 }], "snowglobe")
+
+/** The board of a scenario's script at a time in seconds. */
+const board = (name: string, seconds: number) => (): string => {
+  const scenario = scenarioOf(name)
+  return renderBoardSvg(boardAt(scenario, scenario.script(1), Math.round(seconds * 1e6), [76, 21]), name)
+}
+
+/** How each picture is rendered, by the name of its file. */
+const pictures: Readonly<Record<string, () => string>> = {
+  "first-minute": () => renderSvg(recordFirstMinute(), "npm start"),
+  replication: board("replication/split-brain", 2.6),
+  ring: board("ring/join-under-load", 1.53),
+  dynamo: board("dynamo/sloppy-quorum", 3),
+  queue: board("queue/broker-crash", 1.4),
+  projection: board("projection/counts-twice", 1.7),
+  geodns: board("geodns/region-lost", 171),
+  card: () => {
+    const controller = firstMinute()
+    press(controller, "x")
+    settle(controller)
+    return still(frameOf(controller, 120, 40))
+  },
+  // A lesson, after a wrong answer.
+  lesson: () => {
+    const lesson = lessons.find(({ name }) => name === "async-replication")
+    if (lesson === undefined) throw new Error("There is no lesson async-replication.")
+    const guide = new Guide({
+      lesson,
+      number: lessons.indexOf(lesson) + 1,
+      runner: new LessonRunner(scenarios),
+      scenarios,
+      notes: noProgress,
+      keep: () => {},
+      share: () => "",
+      now: stoppedClock,
+    })
+    guide.press("space")
+    guide.press("a")
+    while (guide.frame(100)) {}
+    return still(lessonFrameOf(guide, 120, 40))
+  },
+  talk: () => renderSvg(recordTalk(), "snowglobe"),
+  search: () => renderSvg(recordSearch(), "snowglobe"),
+  // The growing site after 4 decisions, showing the fifth symptom.
+  "growing-site": () => {
+    const player = new Player(new Game(scenarioOf("site/growing-up")), scenarios)
+    for (const key of ["space", "a", "c", "d", "g"]) {
+      player.press(key)
+      while (player.game.step === "play") player.game.proceed()
+    }
+    return still(growingFrameOf(player, 80, 24))
+  },
+}
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(pictures)
+for (const name of names) {
+  const svg = pictures[name]?.()
+  if (svg === undefined) {
+    process.stderr.write(`there is no picture ${name}; use one of ${Object.keys(pictures).join(", ")}\n`)
+    process.exit(3)
   }
+  writeFileSync(new URL(`../../../demos/guide/pictures/${name}.svg`, import.meta.url), svg)
+  process.stdout.write(`demos/guide/pictures/${name}.svg  ${Math.round(svg.length / 1000)} kB\n`)
 }
-
-seek("tab", /╭ trace/)
-seek("up", /▸.*: placed in ap-southeast/)
-pressAndWait("v")
-save("an-order.svg", screen(walk, wide))
-walk.select("events.store")
-pressAndWait("escape", "escape", ..."fi/events.p1", "enter", "u", "space")
-while (walk.scene().card === undefined) {
-  if (!walk.moving) walk.press("space")
-  walk.frame(40)
-}
-save("an-order-spoiled.svg", screen(walk, wide))
-pressAndWait("enter")
-settle(walk)
-save("an-order-kept.svg", screen(walk, wide))
-
-// The growing site after 4 decisions, showing the fifth symptom.
-const growing = scenarios.find(({ name }) => name === "site/growing-up")
-if (growing === undefined) throw new Error("The catalogue has lost site/growing-up.")
-const player = new Player(new Game(growing), scenarios)
-for (const key of ["space", "a", "c", "d", "g"]) {
-  player.press(key)
-  while (player.game.step === "play") player.game.proceed()
-}
-save("growing-site.svg", growingFrameOf(player, 80, 24))
