@@ -79,9 +79,19 @@ const drawList = (scene: Scene, { list: all = [], isUncounted }: Row, rect: Rect
   const rows = all.filter(({ drop = 0 }, nth) => drop === 0 || nth < height)
   const fit = rows.length > height && height > 2 && !isUncounted ? height - 1 : height
   const isFirst = ({ isPinned, node }: Row) => isPinned === true || (node !== undefined && node === scene.selected)
-  const chosen = new Set([...rows.filter(isFirst), ...rows.filter((row) => !isFirst(row))].slice(0, fit))
+  const ranked = [...rows.filter(isFirst), ...rows.filter((row) => !isFirst(row))].slice(0, fit)
+  /** The first rows by rank, in the order of the list, with a line for each jump in their positions. */
+  const linesFor = (count: number): readonly Row[] => {
+    const chosen = new Set(ranked.slice(0, count))
+    const shown = rows.filter((row) => chosen.has(row))
+    const lines = shown.flatMap((row, nth): Row[] => {
+      const gap = Math.abs((row.position ?? Number.NaN) - (shown[nth - 1]?.position ?? Number.NaN)) - 1
+      return gap > 0 ? [{ left: [[[`… ${gap} not shown`, `… ${gap} more`, "…"], "dim"]] }, row] : [row]
+    })
+    return lines.length > fit && count > 1 ? linesFor(count - 1) : lines
+  }
   let [y, spare] = [rect.y, Math.max(0, height - rows.length)]
-  for (const row of rows.filter((each) => chosen.has(each))) {
+  for (const row of linesFor(fit)) {
     const extra = Math.min(spare, (row.lines ?? 1) - 1, row.cells ? spare : linesOf(row, width).length - 1)
     drawRow(scene, row, { x, y, width, height: 1 + extra })
     spare -= extra
@@ -132,14 +142,23 @@ const drawBox = (scene: Scene, box: Box, rect: Rect, rows: readonly (readonly [R
   const trouble = affected === nodes.length ? worst : undefined
   const isLeader = box.note !== undefined && nodes.length === 1 && nodes.every(cluster.isLeader)
   const isSelected = nodes.includes(selected)
-  const names = [isSelected && nodes.length > 1 ? selected : (box.title ?? box.id)].flat()
+  const items = rows.flatMap(([{ list = [], cells = [] }]) => [...list, ...cells])
+  // The title names the selected node of a group only if no row does.
+  const isUnnamed = isSelected && nodes.length > 1 && !items.some(({ node }) => node === selected)
+  const names = [isUnnamed ? selected : (box.title ?? box.id)].flat()
   const ink = trouble === "DOWN" ? "bad" : (box.colour ?? (isLeader ? "leader" : "strong"))
   const title: Span[] = [
     [isSelected ? (height > 1 ? [" ▸", "▸"] : "▸") : "", "mark", height > 1 ? "bold" : "chip"],
     height > 1 ? [formsOf(names), ink, "bold"] : isSelected ? [names, "mark", "chip"] : [names, ink, "bold"],
   ]
-  const note: Span = isLeader ? [formsOf(box.note), "leader", "bold"] : [formsOf(box.note), "dim"]
-  const badge = worst === undefined ? [] : [badgeOf(worst, trouble === undefined ? `${affected} ` : "")]
+  // A note such as "idle" or "replica" describes a running process.
+  const noted = formsOf(trouble === "DOWN" ? "" : box.note)
+  const note: Span = isLeader ? [noted, "leader", "bold"] : [noted, "dim"]
+  /** Whether each node has a line, which has its own badge. */
+  const isListed = rows.some(
+    ([{ list = [] }, lines]) => list.length <= lines && nodes.every((id) => list.some(({ node }) => node === id)),
+  )
+  const badge = worst === undefined || isListed ? [] : [badgeOf(worst, trouble === undefined ? `${affected} ` : "")]
   // Only the shortest form of a badge is not a word.
   const fits = (spans: readonly Span[]) =>
     widthOf([...title, ...spans], spans.some((each) => each !== note) ? 1 : 2) < width - 2

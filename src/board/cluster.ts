@@ -140,6 +140,16 @@ export class Cluster implements ClusterState {
     if (captions.length > maxCaptions) captions.shift()
   }
 
+  /** Reports a recovery, and names the nodes that are still unavailable. It is green only if there are none. */
+  #sayRecovery(text: string): void {
+    const remaining = ["DOWN", "FROZEN", "CUT OFF"].flatMap((trouble) => {
+      const ids = [...this.members.values()].flatMap(({ id, name }) => (this.troubleOf(name) === trouble ? id : []))
+      const subject = ids.length > 3 ? `${ids.length} nodes` : listed(ids)
+      return ids.length === 0 ? [] : `${subject} ${ids.length === 1 ? "is" : "are"} still ${trouble.toLowerCase()}.`
+    })
+    this.say([text, ...remaining].join(" "), remaining.length > 0 ? "warn" : "ok")
+  }
+
   /** Remembers a message until it is older than `memory` microseconds. */
   send(number: number, message: Sent, memory: number): void {
     const { sent } = this.state
@@ -167,9 +177,9 @@ export class Cluster implements ClusterState {
     } else if (kind === Kind.heal) {
       const fault = value as Fault
       faults.delete(cause)
-      if (cutsOff.includes(fault.kind)) this.say("The partition heals.", "ok")
+      if (cutsOff.includes(fault.kind)) this.#sayRecovery("The partition heals.")
       else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
-        this.say(`The fault ends: ${describeFault(fault)}.`, "ok")
+        this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)
     } else if (kind === Kind.calm) this.state.calmEntry = index
     if (member === undefined) return
     this.#seeCall(entry, member.name)
@@ -180,8 +190,9 @@ export class Cluster implements ClusterState {
   #seeHealth({ kind, cause }: Entry, { id, name }: Member): void {
     const { health, calmEntry } = this.state
     if (kind === Kind.boot || kind === Kind.resume) {
-      if (health.has(name)) this.say(kind === Kind.boot ? `${id} restarts.` : `${id} runs again.`, "ok")
+      const isBack = health.has(name)
       health.set(name, "up")
+      if (isBack) this.#sayRecovery(kind === Kind.boot ? `${id} restarts.` : `${id} runs again.`)
     } else if (kind === Kind.crash || kind === Kind.stopped) {
       const what =
         cause === calmEntry ? "is shut down for the rest of the run" : kind === Kind.crash ? "crashes" : "stops"

@@ -157,7 +157,9 @@ export class Boards {
   get captions(): readonly Caption[] {
     const all = this.parts.flatMap(({ cluster }) => cluster.state.captions)
     const unique = new Map(all.map((caption) => [`${caption.at} ${caption.text}`, caption]))
-    return [...unique.values()].sort((a, b) => a.at - b.at)
+    // Every part reports the end of a fault. A part that adds what is still down takes precedence.
+    const isExtended = ({ at, text }: Caption) => all.some((each) => each.at === at && each.text.startsWith(`${text} `))
+    return [...unique.values()].filter((each) => !isExtended(each)).sort((a, b) => a.at - b.at)
   }
 
   /** The colour of the worst term that any tally counts, for a time line. */

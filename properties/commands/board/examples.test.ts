@@ -44,6 +44,20 @@ describe("the board of replication", () => {
     expect(text).toMatch(/n3 .* CUT OFF/)
   })
 
+  it("says when there is no majority, and what is still down after a recovery", () => {
+    const given = { faults: faults("crash:n1@900+1200,isolate:n2@1300+400") }
+    const upTo = (seconds: number) => at("replication/failover", seconds, given)
+    const [without, healed, whole] = [upTo(1.6), upTo(1.71), upTo(2.11)]
+    expect(textOf(without, 120, 37)).toContain("no majority: writes cannot be acknowledged")
+    expect(textOf(without, 80, 21)).toContain("no majority")
+    expect(textOf(without, 120, 37)).toMatch(/n1 ━+ DOWN/)
+    expect(textOf(healed, 120, 37)).not.toContain("no majority")
+    expect(healed.captions).toContainEqual(
+      expect.objectContaining({ text: "The partition heals. n1 is still down.", colour: "warn" }),
+    )
+    expect(whole.captions).toContainEqual(expect.objectContaining({ text: "n1 restarts.", colour: "ok" }))
+  })
+
   it("does not look healthy during a violation that no term counts", () => {
     const text = textOf(before, 80, 21, {
       violation: { name: "linearizable", because: "c2 reads an old value", at: 0 },
@@ -57,6 +71,31 @@ describe("the board of replication", () => {
     const titles = layout.marks.filter((mark) => mark.kind === "text").filter(({ text }) => /^ [nc]\d $/.test(text))
     expect(titles.map(({ x, y }) => nodeAt(layout, x, y + 1))).toEqual(before.order)
     expect(nodeAt(layout, 0, 0)).toBeUndefined()
+  })
+})
+
+describe("the board of the projections", () => {
+  const boards = at("projection/rebuild-live", 2, { faults: faults("crash:p1@500+3s,isolate:c1@1900+1s") })
+
+  it("accounts for every event between the first and the last that it shows, at any height", () => {
+    for (let height = 21; height < 40; height++) {
+      const lines = [...textOf(boards, 120, height).matchAll(/(\d+) \w+ \d+ adds|… (\d+) not shown/g)]
+      const events = lines.flatMap(([, position]) => (position ? Number(position) : []))
+      const hidden = lines.reduce((sum, [, , gap = 0]) => sum + Number(gap), 0)
+      expect(hidden).toBeGreaterThan(0)
+      expect(events.length + hidden).toBe(Math.max(...events) - Math.min(...events) + 1)
+    }
+  })
+
+  it("shows the same field of a row in a view that is behind and in one that is not", () => {
+    const rows = [...textOf(boards, 120, 37).matchAll(/user 0 (\w+) +\S+ +(\d+)/g)].map((each) => each.slice(1))
+    expect(rows).toEqual([["items", expect.any(String)], rows[0]])
+  })
+
+  it("keeps the title of a group while a member is selected, and reports its fault once", () => {
+    const text = textOf(boards, 120, 37, { selected: "c1" })
+    expect(text).toContain("▸ clients")
+    expect(text.match(/CUT OFF/g)).toHaveLength(1)
   })
 })
 

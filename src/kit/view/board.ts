@@ -46,6 +46,8 @@ export interface Row {
   readonly list?: readonly Row[]
   /** Whether the `list` omits that count, because it is a window on something longer. */
   readonly isUncounted?: boolean
+  /** The number of the row of a `list` in a longer sequence. A jump between two shown rows gets a line that counts the gap. */
+  readonly position?: number
   /** Whether the row of a `list` is shown in preference to the others. */
   readonly isPinned?: boolean
   /** The height of `cells`, `levels`, a `list` or a long `right` part, if there is room. Default: 1. */
@@ -62,7 +64,7 @@ export interface Box {
   readonly nodes?: readonly string[]
   /** Default: the id. */
   readonly title?: Text
-  /** A label in the upper right corner, such as a role or a count. With it, the box of a leader also gets a thick border. */
+  /** A label in the upper right corner, such as a role or a count. With it, the box of a leader also gets a thick border. A node that is down has none. */
   readonly note?: Text
   readonly colour?: Colour
   readonly rows: readonly Row[]
@@ -103,6 +105,8 @@ export interface Tally {
 /** The picture of a system at one moment. */
 export interface Board {
   readonly tally: Tally
+  /** What the system cannot do at the moment, such as "no majority". It is shown beside the tally. */
+  readonly warning?: Text | undefined
   /** At most 4 columns fit in 80 characters. */
   readonly columns: readonly Column[]
   /** The links that are drawn even when they are idle, between the ids of nodes or boxes. */

@@ -82,7 +82,6 @@ const drill = defineScenario({
   opening: {
     at: 19_000_000,
     question: "Each region is shut down in turn, us-east first. Can the others take over?",
-    showsView: true,
     selects: "us-east",
   },
   card: cards.drill,

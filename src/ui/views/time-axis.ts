@@ -1,7 +1,7 @@
 /** The time axis of charts and lanes, with the bands that show when faults are in force. */
 import type { Band, Chart, Lanes } from "#run"
 import { columnsOf } from "../terminal/canvas.ts"
-import { around, clamp, range, type Sheet } from "./sheet.ts"
+import { around, clamp, type Position, range, type Sheet } from "./sheet.ts"
 
 /** Returns the smallest of 1, 2, 5, 10, 20 … (or a tenth of them, and so on) that is at least `rough`. */
 export const roundStep = (rough: number): number => {
@@ -72,22 +72,37 @@ export class TimeAxis {
     for (const [start, stop] of hasBackgrounds ? [] : this.#bands.map((band) => this.columnsOf(band))) {
       sheet.rule(start, 1, stop - start, "━", "warn")
     }
-    const written = new Set<string>()
+    // Labels contain spaces, so one space cannot separate two of them. They get a bar, with spaces around it if there is room.
+    const [spaced, tight] = [this.#placeLabels(3), this.#placeLabels(1)]
+    const labels = tight.every(({ y }, nth) => y === spaced[nth]?.y) ? spaced : tight
+    for (const [nth, { text, x, y }] of labels.entries()) {
+      if (y === undefined && labels.findIndex((each) => each.text === text) === nth) sheet.omit(text)
+      if (y === undefined) continue
+      const end = sheet.write(x, y, text, "warn")
+      const next = Math.min(...labels.flatMap((each) => (each.y === y && each.x > x ? each.x : [])))
+      if (next - end <= 3) sheet.rule((end + next - 1) >> 1, y, 1, "│", "dim")
+    }
+  }
+
+  /** Finds a place for the label of each band, at least `gap` columns from the others. A label without a place has no `y`. */
+  #placeLabels(gap: number) {
+    const sheet = this.#sheet
+    const labels: { readonly text: string; readonly x: number; readonly y: number | undefined }[] = []
     for (const band of this.#bands) {
       const [start, stop] = this.columnsOf(band)
-      const width = columnsOf(band.label)
-      const centred = around(
-        sheet.centred(Math.floor((start + stop) / 2), band.label),
-        [1],
-        (width + stop - start) >> 1,
-      )
+      const { label: text } = band
+      const width = columnsOf(text)
+      const centred = around(sheet.centred(Math.floor((start + stop) / 2), text), [1], (width + stop - start) >> 1)
       // A label must not hide the line that stands in for the background.
-      const beside = hasBackgrounds || width + 2 <= stop - start ? [] : [stop + 1, start - width - 1]
-      const positions = [...beside.map((x) => [x, 1] as const), ...centred]
-      if (positions.some(([x, y]) => sheet.isClear(x, y, width))) sheet.place(positions, band.label, "warn")
-      else if (!written.has(band.label)) sheet.place(around(start, [2, 0], width), band.label, "warn")
-      written.add(band.label)
+      const beside = sheet.canvas.hasBackgrounds || width + 2 <= stop - start ? [] : [stop + 1, start - width - 1]
+      const otherRows = labels.some((each) => each.text === text) ? [] : around(start, [2, 0], width)
+      const isClear = ([x, y]: Position) =>
+        sheet.isClear(x, y, width) &&
+        labels.every((each) => each.y !== y || x >= each.x + columnsOf(each.text) + gap || each.x >= x + width + gap)
+      const [x = 0, y] = [...beside.map((left): Position => [left, 1]), ...centred, ...otherRows].find(isClear) ?? []
+      labels.push({ text, x, y })
     }
+    return labels
   }
 
   /** Tints the bands. Call it last, because it goes behind what has been painted. */

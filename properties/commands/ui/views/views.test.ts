@@ -84,6 +84,17 @@ describe("a card", () => {
     expect(omitted).toContain("ping 0")
   })
 
+  it("separates the labels of neighbouring bands by more than a space", () => {
+    const chart = Object.values(views).find((view) => view.kind === "chart")
+    if (chart?.kind !== "chart") throw new Error("There is no chart among the views.")
+    const bands = ["crash n1", "crash n2", "crash n3"].map((label) => ({ from: chart.from, to: chart.to, label }))
+    for (const columns of [40, 60, 80, 120]) {
+      const { text } = painted(cardWith({ ...chart, bands }), columns, 24, "truecolor")
+      expect(text).toContain("crash n2")
+      expect(text).not.toMatch(/n\d {1,3}crash/)
+    }
+  })
+
   it("says so if a chart has only zeros", () => {
     const layers = views.chart.layers.map((layer) => ({ ...layer, values: layer.values.map(() => 0) }))
     expect(painted(cardWith({ ...views.chart, layers, limit: undefined }), 80, 24).text).toContain("always 0")

@@ -25,9 +25,15 @@ const shownEvents = 22
 const notableLag = 10
 
 type Fields = Readonly<Record<string, unknown>>
-/** A row shows its total. If that is right and another field is not, it shows that field. */
-const fieldOf = (row: Fields = {}, correct: Fields = row): string | undefined =>
-  row.cents === correct.cents ? Object.keys(row).find((field) => row[field] !== correct[field]) : undefined
+/**
+ * A user's row shows its items, and any other row its total, however far behind it is. Only a row that contradicts the log in
+ * another field shows that field. `correct` is the row at the view's own position.
+ */
+const fieldOf = (key: string, row: Fields = {}, correct: Fields = row): string | undefined => {
+  const usual = key.startsWith("user/") ? "items" : undefined
+  if (row[usual ?? "cents"] !== correct[usual ?? "cents"]) return usual
+  return Object.keys(row).find((field) => row[field] !== correct[field]) ?? usual
+}
 const shownOf = (row: Summary | undefined, field?: string): string => {
   if (row === undefined) return "–"
   if (field !== undefined && field !== "spent") return `${(row as Fields)[field]}`
@@ -143,7 +149,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
         [nameOf(stream), colour ?? "plain"],
         [what, colour ?? "dim"],
       ]
-      return { left, right, isPinned: right.length > 0 || colour === "bad" }
+      return { left, right, position, isPinned: right.length > 0 || colour === "bad" }
     }
     const isShown = (event: Event) =>
       event.position > length - shownEvents ||
@@ -170,7 +176,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
         const state = stateOf(view, key)
         counts[state]++
         const [sign, colour] = ({ right: [" ✔", "ok"], behind: [" …", "warn"], wrong: [" ✗", "bad"] } as const)[state]
-        const field = fieldOf(view.rows.get(key), rowAt(key, length))
+        const field = fieldOf(key, view.rows.get(key), state === "wrong" ? rowAt(key, view.position) : undefined)
         const should = shownOf(rowAt(key, length), field)
         const right: Span[] = [
           [shownOf(view.rows.get(key), field), colour, "bold"],

@@ -62,7 +62,7 @@ export const board: BoardSpec = (watch) => {
   const attempts = keep(new Map<string, { started: number; failed: number }>())
   const historyOf = (id: string): History =>
     entryOf(histories, operations.get(id) ?? id, { number: histories.size + 1, failures: 0, effects: {}, ends: {} })
-  const { lost } = observeLosses(watch, brokers.length, (node, epoch) => {
+  const { lost, lacksMajority } = observeLosses(watch, brokers.length, (node, epoch) => {
     const count = [...histories.values()].filter((each) => each.request !== undefined && fateOf(each) === "lost").length
     if (count > 0) say(`${node} becomes the leader, without ${counted(count, "acknowledged message")}.`, "bad")
     else if (epoch > 1) say(`${node} becomes the leader. No acknowledged message is lost.`, "ok")
@@ -224,6 +224,7 @@ export const board: BoardSpec = (watch) => {
             { count: lost, label: "lost", colour: "bad", explains: ["acknowledged-writes-survive", ...processed] },
           ],
         },
+        warning: lacksMajority(brokers) ? ["no majority of brokers", "no majority"] : undefined,
         links: [
           ...workers.map((id) => [id, "db"] as const),
           ...leaders.flatMap((leader) => workers.map((id) => [leader, id] as const)),

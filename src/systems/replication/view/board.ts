@@ -28,7 +28,14 @@ export const observeLosses = (watch: BoardWatch, nodes: number, onPrimary: (node
   on(logChanges, (fact, { node }) => logs.update(node, fact))
   on(facts(Synced), (fact, { node }) => logs.update(node, fact))
   on(faults, ({ kind }, { node }) => void (kind === "wipe" && logs.wipe(node)))
-  return { logs, writes, lost, quorumOf }
+  /** Whether the log has begun, and no running node can exchange messages with a majority. */
+  const lacksMajority = (all: readonly string[]): boolean => {
+    const { isUp, isCut } = watch.cluster
+    const up = all.filter(isUp)
+    const peersOf = (node: string) => up.filter((peer) => !isCut(node, peer) && !isCut(peer, node))
+    return all.some((node) => logs.of(node).length > 0) && !up.some((node) => quorumOf(node).isMetBy(peersOf(node)))
+  }
+  return { logs, writes, lost, quorumOf, lacksMajority }
 }
 
 /** The label of an entry, as cards use it. A new primary's no-op entry is named after its epoch. */
@@ -46,7 +53,9 @@ const maxBlanks = 8
 export const board: BoardSpec = (watch) => {
   const { on, keep, say, cluster } = watch
   const replicas = cluster.nodes("replica")
-  const { logs, writes, lost, quorumOf } = observeLosses(watch, replicas.length, (node, epoch) => {
+  const needsMajority = ["quorum", "applied", "all"].includes(watch.design.ack ?? "")
+  const consequences = needsMajority ? [": writes cannot be acknowledged", ": writes must wait"] : []
+  const { logs, writes, lost, quorumOf, lacksMajority } = observeLosses(watch, replicas.length, (node, epoch) => {
     const labels = [...lost].map((request) => labelOf({ request, epoch }))
     if (lost.size > 0)
       say(
@@ -161,6 +170,7 @@ export const board: BoardSpec = (watch) => {
             { count: lost.size, label: "lost", colour: "bad", explains: ["acknowledged-writes-survive"] },
           ],
         },
+        warning: lacksMajority(replicas) ? [...consequences, ""].map((text) => `no majority${text}`) : undefined,
         wires: "labelled",
         links: replicas.filter(cluster.isLeader).flatMap((from) => replicas.map((to) => [from, to] as const)),
         columns: [
