@@ -17,7 +17,7 @@ export const lostRun = (run: number, why: string): Chunk => ({
   to: run + 1,
   swept: {
     tally: emptyTally,
-    findings: [{ _tag: "defect", run, line: `run ${run} did not finish: ${why}`, hung: true }],
+    findings: [{ _tag: "defect", run, line: `run ${run + 1} did not finish: ${why}`, hung: true }],
   },
 })
 

@@ -6,6 +6,7 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
+  type At,
   always,
   atMostOnce,
   client,
@@ -13,23 +14,26 @@ import {
   durable,
   eventually,
   formatPlainData,
+  leadsTo,
   notify,
+  record,
   type System,
   serve,
   successes,
+  traceEntries,
 } from "#kit"
 import { defineNodeSystem } from "#platform/node"
 import { formatReport, invariantToExplain, reportOf } from "#report"
 import { defineScenario, run, type ScriptCall } from "#run"
-import { outsidePromises } from "#sim"
+import { Kind, outsidePromises } from "#sim"
 import { runs } from "../../support/thorough/scale.ts"
 
 const call = (at: number, _tag: string, more = {}): ScriptCall => ({ at, client: 1, call: { _tag, ...more } })
 
 /** The report of a script, in wide lines. */
-const reportOfScript = (system: System, calls: readonly ScriptCall[], faults?: string) =>
+const reportOfScript = (system: System, calls: readonly ScriptCall[], faults?: string, until = 12_000) =>
   outsidePromises(() => {
-    const script = { calls, ...(faults && { faults }), calmAt: 3000, until: 12_000 }
+    const script = { calls, ...(faults && { faults }), calmAt: 3000, until }
     const scenario = defineScenario({ system, name: "test/script", script })
     const result = run(scenario, scenario.script(1))
     const invariant = invariantToExplain(result) ?? expect.fail("The run holds.")
@@ -166,6 +170,93 @@ it.each([
   const report = await reportOfScript(system, [], "latency:shop->sender=100ms@0,reset:sender->shop@250")
   expect(report.includes("response lost")).toBe(responds)
   expect(report).not.toContain("awaits the response")
+  expect(report).toMatch(/it occurs for the first time, at shop\..*it occurs again, at shop\./s)
+})
+
+it("data that arrives after its receiver has lost the connection is drawn as lost", async () => {
+  const system = defineNodeSystem({
+    name: "late",
+    description: "A reader never gets its greeting.",
+    nodes: {
+      feed: () => createServer((socket) => socket.on("error", () => {}).write("hello")).listen(80),
+      reader: ({ record }) => {
+        record("asks")
+        setTimeout(() => connect(80, "feed").on("error", () => {}), 10)
+      },
+    },
+    invariants: ({ facts }) => ({
+      greeted: leadsTo("It is greeted.", facts("asks").map(String), facts("gets").map(String)),
+    }),
+  })
+  const report = await reportOfScript(system, [], "latency:feed->reader=100ms@0,reset:reader->feed=one-sided@170")
+  expect(diagramOf(report)).toMatch(/connection gone: hello─*╳②/)
+  expect(report).toContain("becomes pending.")
+})
+
+describe("state on disk", () => {
+  const Notes = RpcGroup.make(Rpc.make("add"))
+  const Handles = Schema.TaggedStruct("Handles", {})
+  const text = `${"long ".repeat(20)}middle ${"long ".repeat(20)}end`
+  const notes = defineSystem({
+    name: "notes",
+    description: "A node saves a note.",
+    nodes: {
+      app: serve(
+        Notes,
+        Effect.map(durable("/note", Schema.String, ""), (note) => ({
+          add: () => Effect.andThen(record(Handles, {}), note.set(text)),
+        })),
+      ),
+    },
+    calls: Notes,
+    client: () => client(Notes, "app"),
+    invariants: {
+      once: always("A note is added once.", ({ on, check }) => {
+        const steps: [At, string][] = []
+        on(traceEntries(Kind.fact), ({ value }, at) => {
+          if (at.time < 1000) return
+          steps.push([at, "it goes on"])
+          check(!Schema.is(Handles)(value), () => ({ because: "it is added again", steps }))
+        })
+      }),
+    },
+  })
+  const calls = [call(500, "add"), call(2000, "add")]
+
+  it("is shown whole, and as found after a restart, and the first occurrence of a repeated step is shown", async () => {
+    const diagram = diagramOf(await reportOfScript(notes, calls, "crash:app@1s+100"))
+    expect(diagram).toMatch(/■ handles.*restarts.*finds on disk: note: .*middle.*end.*■ handles/s)
+    expect(diagram).not.toContain("…")
+  })
+
+  it("is named if a crash loses it", async () => {
+    const diagram = diagramOf(await reportOfScript(notes, calls, "slow:app=100x@400+600,crash:app@510+600"))
+    expect(diagram).toMatch(/ \/note.*, not yet synced.*unsynced writes? lost/s)
+  })
+
+  it("that outlives a restart is named for a final check that fails, without the files of the runtime", async () => {
+    const app = () => {
+      const fs = process.getBuiltinModule("node:fs")
+      const status = fs.existsSync("/tmp/pid") ? 500 : 200
+      for (const path of ["/proc/self/cgroup", "node:internal/timers"]) fs.existsSync(path)
+      fs.writeFileSync("/tmp/pid", "7", { flush: true })
+      createHttpServer((_, response) => response.writeHead(status).end()).listen(80)
+    }
+    const works = async () => {
+      if (!(await fetch("http://app/")).ok) throw new Error("it is broken")
+    }
+    const system = defineNodeSystem({
+      name: "stale",
+      description: "A stale file.",
+      nodes: { app },
+      calls: { get: fc.constant(null) },
+      client: () => ({ get: works }),
+      invariants: ({ atEnd }) => ({ works: atEnd("It works.", works) }),
+    })
+    const report = await reportOfScript(system, [], "stop:app@1s+100", 300_000)
+    expect(report).toContain("app restarts, and finds /tmp/pid, which it wrote before.")
+    expect(report).not.toMatch(/refused|\/proc|node:/)
+  })
 })
 
 describe("a liveness violation", () => {

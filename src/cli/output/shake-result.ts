@@ -33,6 +33,9 @@ import { printLines } from "./console.ts"
 import { designOf, exitCodes, shakeJson } from "./json.ts"
 import { save, styledReport } from "./report.ts"
 
+/** Text counts runs from 1. */
+const nameOfRun = (run: number): string => (run < 0 ? "a saved input" : `run ${run + 1}`)
+
 /** Summarizes a search that has no counterexample to report. */
 const formatTally = (
   scenario: Scenario,
@@ -50,9 +53,7 @@ const formatTally = (
 /** Prints a violation to standard error as soon as it is found, because shrinking may take minutes. */
 export const noteViolation = ({ run, invariant, because, input, replay }: EarlyViolation, load: readonly string[]) =>
   Effect.andThen(
-    note(
-      `${run < 0 ? "a saved input" : `run ${run + 1}`} violates ${invariant}: ${withNamesOf(input, textSanitizer(input)(because))}`,
-    ),
+    note(`${nameOfRun(run)} violates ${invariant}: ${withNamesOf(input, textSanitizer(input)(because))}`),
     note(
       `shrinking; ${replay ? `to see the run now: ${withLoadFlags(replay, load)}` : "--shrink 0 --save FILE saves the run as it is"}`,
     ),
@@ -174,7 +175,7 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
   if (result.untold > 0) yield* note(`not shown: ${plural(result.untold, "other cause")}; fix the ones above first`)
   for (const { violation } of leaked) {
     yield* note(
-      `run ${violation.run} violates ${violation.invariant} only after other runs: the same input passes in a fresh process. ` +
+      `${nameOfRun(violation.run)} violates ${violation.invariant} only after other runs: the same input passes in a fresh process. ` +
         formatLeakedState(scenario),
     )
   }

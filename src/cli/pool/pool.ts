@@ -351,7 +351,7 @@ export const checkRowsInPool = Effect.fnUntraced(function* ({
     onMessage: (task, message) => {
       if (message._tag === "checkedRow") onProgress(rows.set(task, message.result).size)
     },
-    onLost: (task, run, why) => rows.set(task, { lost: `run ${run} did not finish: ${why}` }),
+    onLost: (task, run, why) => rows.set(task, { lost: `run ${run + 1} did not finish: ${why}` }),
   }
   const initialWorkers = Math.min(jobs, tasks.length)
   const isInterrupted = yield* untilInterrupted(runPool(scheduler, { setup, initialWorkers, watchdogMillis }))

@@ -288,6 +288,6 @@ const formatWorkerCount = ({ workers, cores, others }: WorkerCount): string => {
 const formatFindings = (findings: readonly SweepFinding[]): readonly string[] => [
   ...findings
     .slice(0, maxShownFindings)
-    .map((each) => `run ${each.run}: ${each._tag === "defect" ? each.line : `violates ${each.invariant}`}`),
+    .map((each) => `run ${each.run + 1}: ${each._tag === "defect" ? each.line : `violates ${each.invariant}`}`),
   ...(findings.length > maxShownFindings ? [`and ${findings.length - maxShownFindings} more`] : []),
 ]

@@ -97,7 +97,7 @@ class TaskRunner {
       row: {
         lost:
           response._tag === "lost"
-            ? `run ${response.at} did not finish: ${response.why}`
+            ? `run ${response.at + 1} did not finish: ${response.why}`
             : "the worker returned no result",
       },
     }

@@ -88,10 +88,10 @@ export const atMostOnce = (description: string, events: Events<string | number>)
     on(events, (name, at) => {
       const before = first.get(name)
       const steps: Explanation["steps"] = [
-        [before, `${name}, the first time`],
-        [at, `${name} again`],
+        [before, `${name} occurs for the first time${before?.node ? `, at ${before.node}` : ""}`],
+        [at, `${name} occurs again${at.node ? `, at ${at.node}` : ""}`],
       ]
-      check(before === undefined, () => ({ because: `${name} twice`, reason: "twice", steps }))
+      check(before === undefined, () => ({ because: `${name} occurs twice`, reason: "twice", steps }))
       first.set(name, before ?? at)
     })
   })
@@ -146,7 +146,7 @@ export const leadsTo = <Name extends string | number>(
           first && {
             because: `${first[0]} has not completed`,
             reason: "open",
-            steps: [[first[1], `${first[0]} begins`]],
+            steps: [[first[1], `${first[0]} becomes pending`]],
           }
         )
       }

@@ -8,6 +8,7 @@ import { callOf, entryFormatter, fileOperationOf, neverSucceeds, type RunResult 
 import { type Entry, Kind, type Trace } from "#sim"
 import { listed } from "#text"
 import { changesRows, connectionsAt, describeConnections, halfOpen, quoteOf, unansweredIn } from "./connections.ts"
+import { pathOf } from "./context.ts"
 import { longTransit } from "./fault-attribution.ts"
 import { causalChainOf, deliveryBefore, proofOf, type ViolatedInvariant } from "./happened-before.ts"
 import { isUpkeep } from "./tcp-events.ts"
@@ -51,6 +52,8 @@ export class Clues {
   readonly all: readonly Clue[]
   /** The requests that took effect, and whose response never arrived. */
   readonly unanswered: readonly Entry[]
+  /** The deliveries of data for a connection that the receiver no longer had, each with the loss of the connection. */
+  readonly discarded: ReadonlyMap<number, Entry>
   /** The lines of the report's section on connections. */
   readonly connections: readonly string[]
   /** The entry at which a crash loop begins, if there is one. */
@@ -69,6 +72,7 @@ export class Clues {
     const proof = proofOf(violated).map((index) => trace.entry(index))
     const connections = connectionsAt(trace, last)
     this.unanswered = unansweredIn(result, connections, last)
+    this.discarded = new Map(connections.flatMap(({ discarded }) => discarded))
     const isLiveness = violated.kind === "eventually" || reason === neverSucceeds
     const loop = isLiveness ? this.#crashLoop(at) : []
     this.loopStart = loop[0]?.entry ?? Number.POSITIVE_INFINITY
@@ -99,7 +103,8 @@ export class Clues {
         // The steps of a checker are more to the point.
         .map((clue) => (steps.length > 1 ? { entry: clue.entry, more: clue.more ?? 0, rank: 4 } : clue)),
       ...(isLiveness ? [] : proof.slice(-few).flatMap((entry) => this.#originOf(entry))),
-      ...(isLiveness || proof.length > 1 ? [] : proof.flatMap((entry) => this.#earlier(entry))),
+      ...(isLiveness ? [] : proof.slice(-few).flatMap((entry) => this.#earlier(entry, proof.length === 1))),
+      ...stuck.flatMap((node) => this.#leftoverAt(node)),
     ]
   }
 
@@ -183,20 +188,34 @@ export class Clues {
     })
   }
 
-  /** The first occurrence of a duplicate fact, or else the fact of the same form before it, with the message that led to it. */
-  #earlier(entry: Entry): readonly Clue[] {
+  /** The first file that a node found after its last restart, and that it had written before. */
+  #leftoverAt(node: number): readonly Clue[] {
+    const boot = this.#entries.findLast((entry) => entry.kind === Kind.boot && entry.node === node)?.index ?? 0
+    const files = this.#entries.filter((entry) => entry.node === node && fileOperationOf(entry) !== undefined)
+    const written = new Set(files.filter(({ kind, index }) => kind === Kind.write && index < boot).map(pathOf))
+    const reads = files.filter(({ kind, index }) => kind === Kind.read && index > boot)
+    const found = reads.find((entry) => written.has(pathOf(entry)) && !/→ E[A-Z]+$/.test(this.#format(entry)))
+    const what = found && `${this.#id(node)} restarts, and finds ${pathOf(found)}, which it wrote before`
+    return found && what ? [{ entry: found.index, what }] : []
+  }
+
+  /** The first occurrence of a duplicate fact, with the messages that led to it. A fact that is the whole proof may instead get the last one of its form. */
+  #earlier(entry: Entry, isWholeProof: boolean): readonly Clue[] {
     if (entry.kind !== Kind.fact) return []
     const [text, shape] = [this.#format(entry), this.shapeOf(entry)]
     const facts = this.#entries.filter(({ kind, index }) => kind === Kind.fact && index < entry.index)
     const same = facts.filter((each) => this.#format(each) === text)
     const isDuplicate = same.length === 1 && same[0]?.node === entry.node
-    const earlier = isDuplicate ? same[0] : facts.findLast((each) => this.shapeOf(each) === shape)
+    const earlier = isDuplicate ? same[0] : facts.findLast((each) => isWholeProof && this.shapeOf(each) === shape)
     if (earlier === undefined) return []
     const what = `${this.#id(earlier.node)} records ${this.#quote(earlier)} for the first time`
     const { trace } = this.#result
     const chain = isDuplicate ? [...causalChainOf(trace, [earlier.index])] : []
     const messages = chain.filter((index) => trace.entry(index).kind === Kind.deliver).slice(0, 2)
-    return [{ entry: earlier.index, ...(isDuplicate && { what }) }, ...messages.map((index) => ({ entry: index }))]
+    return [
+      { entry: earlier.index, ...(isDuplicate && isWholeProof && { what }) },
+      ...messages.map((index) => ({ entry: index })),
+    ]
   }
 
   /** For a response: the path of its value, and the last news that the responding node had received. */

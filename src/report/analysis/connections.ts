@@ -16,6 +16,8 @@ export interface Connection {
   readonly ends: (Entry | undefined)[]
   readonly sent: (Entry | undefined)[]
   readonly received: (Entry | undefined)[]
+  /** The deliveries of data to a side that had lost or reset the connection, so that no program read them, each with that loss. */
+  readonly discarded: (readonly [delivery: number, loss: Entry])[]
   /** The client's data since the last response: its start, whether that needs a response, its last delivery, and its effect. */
   pending?: { readonly request: Entry; readonly isAwaited: boolean; arrival?: Entry; effect?: Entry } | undefined
   /** The database's name for it, such as `app#2`. It is empty until the first statement, and absent for other protocols. */
@@ -47,7 +49,11 @@ const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: Segm
   // A segment has the receiver's id, and the server's id ends with a prime.
   const side = id.endsWith("'") === isSent ? 0 : 1
   if (tag === "~reset" || (isSent && tag === "~end")) ends[side] ??= entry
-  if (tag !== "~bytes" || ends[side] !== undefined) return
+  const end = ends[side]
+  // A side that has only ended its own half still reads, and so may one at which a reset has overtaken the data.
+  const isGone = end !== undefined && end.kind !== Kind.deliver && (end.value as Segment | undefined)?._tag !== "~end"
+  if (tag === "~bytes" && !isSent && isGone) connection.discarded.push([entry.index, end])
+  if (tag !== "~bytes" || end !== undefined) return
   ;(isSent ? sent : received)[side] = entry
   if (side === 0 && !isSent) connection.pending = undefined
   else if (side === 0 && !pending?.isAwaited)
@@ -86,7 +92,7 @@ export const connectionsAt = (trace: Trace, last: number): readonly Connection[]
     const { kind, node, peer, cause, value } = entry
     const segment = Object(value) as Segment
     if (kind === Kind.send && segment._tag === "~open")
-      all.set(keyOf(segment), { nodes: [node, peer], ends: [], sent: [], received: [] })
+      all.set(keyOf(segment), { nodes: [node, peer], ends: [], sent: [], received: [], discarded: [] })
     if (all.size === 0) continue
     const [own, causing] = [all.get(keyOf(segment)), all.get(keyOf(segmentAt(cause)))]
     if (own !== undefined && (kind === Kind.send || kind === Kind.deliver)) onSegment(own, entry, segment)

@@ -91,8 +91,24 @@ export const writesOf = (
   return writes.slice(-maxWrites)
 }
 
-const pathOf = ({ value }: Entry): string => (value as { readonly path: string }).path
+/** The path of a disk entry. */
+export const pathOf = ({ value }: Entry): string => (value as { readonly path: string }).path
 const processOf = (entry: Entry): string | undefined => fileOperationOf(entry)?.match(/^process \d+:/)?.[0]
+
+/** Libraries look for these paths to inspect the machine, or to quote the source of a stack frame. */
+const ofRuntime = /^\/(proc|sys)\/|(^|\/)node:/
+
+/** For the last crash that lost changes, the write that was waiting for its sync. Plain Node programs show their system calls instead. */
+export const unsyncedWriteIn = (result: RunResult, past: CausalPast): number | undefined => {
+  const { index: crash = 0, node, paths } = lossesIn(result, past).at(-1) ?? {}
+  for (let index = crash - 1; index >= 0; index--) {
+    const entry = result.trace.entry(index)
+    const isOnDisk = entry.node === node && (entry.kind === Kind.write || entry.kind === Kind.sync)
+    if (isOnDisk && paths?.includes(pathOf(entry)))
+      return entry.kind === Kind.write && fileOperationOf(entry) === undefined ? index : undefined
+  }
+  return undefined
+}
 
 /** The last check-then-act race among file operations: a process reads a path, other processes change it, and then the first does too. */
 const lastRaceIn = (operations: readonly Entry[]): readonly Entry[] => {
@@ -134,6 +150,6 @@ export const fileOperationsIn = (
   const indexesOf = (entries: readonly Entry[]) => entries.map(({ index }) => index)
   return {
     essential: indexesOf([...essential, ...lastRaceIn(all)]),
-    recent: new Set(indexesOf(all.slice(-2 * maxWrites))),
+    recent: new Set(indexesOf(all.filter((entry) => !ofRuntime.test(pathOf(entry))).slice(-2 * maxWrites))),
   }
 }

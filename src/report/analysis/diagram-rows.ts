@@ -9,13 +9,13 @@
  * Repetition, polling and start-up get one row each.
  */
 import type { Called } from "#consistency"
-import { isSqlStatement, isUnevenRead } from "#kit"
+import { isSqlStatement, isStateFact, isUnevenRead } from "#kit"
 import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import { type Fault, targetsOneMessage } from "#world"
-import { type Clues, isOwnStop } from "./clues.ts"
+import { type Clue, type Clues, isOwnStop } from "./clues.ts"
 import { changesRows } from "./connections.ts"
-import { fileOperationsIn, messagesBefore, triggersOf, turningPointsIn, writesOf } from "./context.ts"
+import { fileOperationsIn, messagesBefore, triggersOf, turningPointsIn, unsyncedWriteIn, writesOf } from "./context.ts"
 import { FaultAttribution, longTransit } from "./fault-attribution.ts"
 import { type CausalPast, causalChainOf, proofOf, type ViolatedInvariant } from "./happened-before.ts"
 import { isUpkeep, lateArrivalsIn, unevenReadsBefore } from "./tcp-events.ts"
@@ -112,6 +112,7 @@ export class RowSelector {
   readonly #clues: Clues
   /** The time of the first call or fault, in microseconds. */
   readonly #start: number
+  readonly #unsynced: number | undefined
 
   /** `numbers` maps fault ids to their numbers in the report. The `decisive` entries rank like the proof. */
   constructor(
@@ -124,6 +125,7 @@ export class RowSelector {
   ) {
     const [first] = [...result.input.operations, ...result.input.faults].sort((a, b) => a.at - b.at)
     this.#start = first?.at ?? 0
+    this.#unsynced = unsyncedWriteIn(result, past)
     this.#clues = clues
     this.#decisive = decisive
     this.#result = result
@@ -236,13 +238,17 @@ export class RowSelector {
       // A fault is a likelier cause than the size of a read.
       ...(this.#past.faults.size > 0 ? [] : unevenReadsBefore(trace, [...proof]).slice(-1)).map(({ index }) => index),
     ])
+    const unsynced: readonly Clue[] = this.#unsynced === undefined ? [] : [{ entry: this.#unsynced, rank: 2 }]
     const clues = new Map(
-      this.#clues.all.toSorted((a, b) => (b.rank ?? 1) - (a.rank ?? 1)).map((clue) => [clue.entry, clue]),
+      [...this.#clues.all, ...unsynced]
+        .toSorted((a, b) => (b.rank ?? 1) - (a.rank ?? 1))
+        .map((clue) => [clue.entry, clue]),
     )
     const { operations } = this.#result.input
     const fewIds = operations.length <= fewOperations ? operations.map(({ id }) => id) : []
     const statements = past.map((index) => trace.entry(index)).filter(({ value }) => isSqlStatement(value))
     const databases = new Set(statements.map(({ node }) => node))
+    const isWithDatabase = ({ node, peer }: Entry) => databases.has(node) || databases.has(peer)
     const chosen: RankedEntry[] = []
     for (let index = 0; index <= last; index++) {
       const entry = trace.entry(index)
@@ -251,7 +257,7 @@ export class RowSelector {
       if (!isShown && undrawn.has(entry.kind)) continue
       if (!(isShown || isCall || this.#past.has(index) || trail.has(index) || context.has(index))) continue
       // A database records each statement with its result, so its messages need a row only if a fault has affected them.
-      const isSql = entry.kind === Kind.deliver && (databases.has(entry.node) || databases.has(entry.peer))
+      const isSql = entry.kind === Kind.deliver && isWithDatabase(entry)
       if (isSql && !proof.has(index) && !this.#isSingledOut(entry)) continue
       const isFromCall = fromCall.has(index)
       // It shows what each node has stored of the operations in question.
@@ -261,7 +267,9 @@ export class RowSelector {
       const rankOf = (): number | undefined => {
         if (isKey || isCall) return 0
         if (index > this.#clues.loopStart && entry.kind !== Kind.fault) return undefined
-        if (isUnevenRead(entry.value) && !context.has(index)) return undefined
+        // The driver of a database copes with reads of any size.
+        if (isUnevenRead(entry.value) && (!context.has(index) || isWithDatabase(trace.entry(entry.cause))))
+          return undefined
         if (isUpkeep(trace, entry) && !this.#isSingledOut(entry)) return undefined
         if (isSqlStatement(entry.value)) {
           if ((trail.has(entry.cause) && isFromCall) || context.has(entry.cause)) return essentialRank
@@ -445,10 +453,12 @@ export class RowSelector {
   #row({ entry, rank, more }: RankedEntry): ReportRow {
     const { trace } = this.#result
     const { index, at, kind, node, detail, cause } = entry
-    const drawn = drawnAs.get(kind) ?? "did"
+    const isDiscarded = this.#clues.discarded.has(index)
+    const drawn = isDiscarded ? "dies" : (drawnAs.get(kind) ?? "did")
+    const isLong = isSqlStatement(entry.value) || isStateFact(entry.value) || index === this.#unsynced
     const isFate = kind === Kind.drop || kind === Kind.hold
     const sent = isFate || kind === Kind.deliver ? trace.entry(cause) : undefined
-    const behind = this.#attribution.behind(entry)
+    const behind = this.#attribution.behind(this.#clues.discarded.get(index) ?? entry)
     const fault = behind.map(({ id }) => this.#numbers.get(id)).find((number) => number !== undefined)
     return {
       entry: index,
@@ -460,10 +470,11 @@ export class RowSelector {
       ...(isFate && { reason: reasons[detail] ?? "" }),
       ...(kind === Kind.deliver &&
         behind[0] !== undefined && { reason: behind[0].kind === "twice" ? "duplicated" : "late" }),
+      ...(isDiscarded && { reason: "connection gone" }),
       ...(fault !== undefined && { fault }),
       ...(this.#clues.unanswered.some((each) => each.index === index) && { isUnanswered: true }),
       ...(more !== undefined && { more }),
-      ...(isSqlStatement(entry.value) && more === undefined && { wraps: true }),
+      ...(isLong && more === undefined && { wraps: true }),
       rank,
     }
   }
@@ -476,6 +487,8 @@ export class RowSelector {
       const what = this.#id(entry.node) === "" ? describeFault(fault) : nameOfFault(fault.kind)
       return `${what} ${kind === Kind.fault ? "begins" : "ends"}`
     }
+    if (entry.index === this.#unsynced) return `${format(entry)}, not yet synced`
+    if (isStateFact(entry.value) && entry.value.durable === "found") return `finds on disk: ${format(entry)}`
     if (isOwnStop(this.#result.trace, entry)) return "stops with an error"
     if (isSqlStatement(entry.value)) return format(entry).replace(/(?<= → .*) \w+=NULL\b/g, "")
     return format(kind === Kind.drop || kind === Kind.hold ? this.#result.trace.entry(cause) : entry)

@@ -78,13 +78,13 @@ class Diagram {
     return chars
   }
 
-  /** The lines of a row. SQL takes up to 2 lines and its result 1, on the side of its lane that has more room. */
+  /** The lines of a row. SQL or stored state takes up to 2 lines and a result 1, on the side of its lane that has more room. */
   lines(row: ReportRow): readonly string[] {
     const at = this.at(row.node)
     const [after, before] = [this.#columns - at - 2, at - left - 1]
     const [whole, room] = [`${row.text}${more(row)}`, Math.max(after, before)]
     const isWrapped = row.wraps === true && widthOf(whole) > room
-    const [sql = "", result] = row.text.split(/ (?=→ )/)
+    const [sql = "", result] = row.text.split(/ (→ .*)/)
     const [first = "", ...rest] = wrapHard(sql, room - widthOf(more(row)))
     // The end of a statement has its conditions and locks.
     const end =

@@ -1,7 +1,7 @@
 /** Formats trace entries with their system's labels, selects the notable ones, and makes text safe for a terminal. */
 
 import { type Called, type Outcome, operationName, type Returned } from "#consistency"
-import type { Forward, Forwarded } from "#kit"
+import { type Forward, type Forwarded, isCheck } from "#kit"
 import { type Entry, epochMillis, Kind, type Reason, reasons } from "#sim"
 import { cellsOf, escapeControls, few, plural, printable } from "#text"
 import { DefectKind, type Fault, faultShape, MessageKind } from "#world"
@@ -93,6 +93,8 @@ export const entryFormatter = (result: FormattableRun): ((entry: Entry) => strin
       }
       case Kind.return: {
         const { id, call, outcome } = value as Returned
+        // A final check that keeps failing has this outcome, although no node need have refused anything.
+        if (isCheck(call) && outcome._tag === "refused") return `${operationName(id)}: ${outcome.reason}`
         return outcome._tag === "ok"
           ? `${operationName(id)}: ${label(node, outcome, call)}`
           : `${operationName(id)}: ${outcome._tag}, ${outcome.reason}`

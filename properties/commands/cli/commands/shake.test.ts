@@ -116,7 +116,7 @@ describe("shake", () => {
     expect(json.defect).toMatch(/^run \d+ did not finish: it timed out after 2 s$/)
     const run = Number(/\d+/.exec(json.defect)?.[0])
     // All earlier runs are counted, and no later ones.
-    expect(json.runs).toBe(run)
+    expect(json.runs).toBe(run - 1)
     expect(err.join("\n")).toMatch(/snowglobe replay sg1\./)
   })
 
