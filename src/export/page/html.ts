@@ -131,7 +131,8 @@ export const renderRunPage = ({ result, card, load, site, broken }: RunExport, s
   const { scenario, input } = result
   const about = broken === undefined ? scenario.about : [broken.invariant]
   const film = new Film(scenario, input, about)
-  const isScript = card === undefined || scenario.needsFault ? input.faults.length === 0 : card.answer !== ""
+  const hasScriptedFaults = JSON.stringify(input.faults) === JSON.stringify(scenario.script(input.seed).faults)
+  const isScript = hasScriptedFaults && card?.answer !== ""
   // The opening of any other run depends on its violation, and on nothing after that.
   while (!isScript && film.result === undefined && film.violation === undefined) film.make(Infinity)
   const from = isScript ? Math.max(1, openingOf(scenario, input.faults).at) : film.opening

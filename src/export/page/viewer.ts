@@ -443,7 +443,9 @@ export class Viewer {
       load: this.#sent.load,
       ...explained,
     }
-    const contents = { "embedded-run": toScriptJson(embedded), card, views: "", headline: this.#question }
+    // The copy opens on its question, so it must not show the current frame while it loads.
+    const blank = Object.fromEntries(["views", "caption", "still", "moving", "nodes"].map((id) => [id, ""]))
+    const contents = { ...blank, "embedded-run": toScriptJson(embedded), card, headline: this.#question }
     for (const [id, html] of Object.entries(contents))
       for (const each of copy.querySelectorAll(`#${id}`)) each.innerHTML = html
     for (const each of copy.querySelectorAll("head script, .sent[hidden], #lesson, #site, #related")) each.remove()
