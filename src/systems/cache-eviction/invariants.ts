@@ -47,9 +47,10 @@ export const invariants = {
       let before: { readonly hits: number; readonly at: At } | undefined
       let scans = 0
       let scanned: At | undefined
-      /** For each `browse` call since the last restart or pin: the value of `before` when the call began. */
+      /** For each `browse` call since the last restart, pin or `need`: the value of `before` when the call began. */
       const baselines = new Map<string, typeof before>()
-      on(merge(starts, stored(Pinned)), () => {
+      // Like a pin, a `need` brings unpopular keys into the cache, and the hits that they cost are not the scan's doing.
+      on(merge(starts, stored(Pinned), calls(Site, "need"), successes(Site, "need")), () => {
         before = undefined
         baselines.clear()
       })
