@@ -68,6 +68,12 @@ describe("a challenge", () => {
     expect(learner.notes().solution).toBeUndefined()
   })
 
+  it("offers no other scenario", () => {
+    const learner = open(named("quorums"))
+    learner.press("p")
+    expect(learner.guide.scene().scene.overlay).toBeUndefined()
+  })
+
   it("does not score the solution that it shows", () => {
     const learner = open(named("quorums"))
     learner.press("?", "?", "?")

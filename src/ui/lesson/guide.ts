@@ -14,7 +14,7 @@ import {
   Tutor,
   type TutorOptions,
 } from "#lessons"
-import type { Card, Scenario } from "#run"
+import type { Card, NodeInfo, Scenario } from "#run"
 import type { Family } from "#world"
 import { Controller, type ControllerOptions } from "../controls/controller.ts"
 import { bindingOf } from "../controls/keys.ts"
@@ -111,7 +111,8 @@ export class Guide {
     const { overlay, typing } = controller.scene()
     if (overlay !== undefined || typing) controller.press(key)
     else if (key === "q" || key === "ctrl+c") this.exit = "quit"
-    else if (this.#tutor.press(key)) return
+    // Another scenario or a search would replace the run that the lesson describes.
+    else if (this.#tutor.press(key) || key === "p" || key === "s") return
     else if (this.#tutor.step === "summary") {
       const continues = key === "space" || key === "enter"
       if (continues && this.#isTextOnly) this.exit = "next"
@@ -147,10 +148,12 @@ export class Guide {
 }
 
 /** Says which keys inject faults of a family into the selected node. */
-const faultKeysOf = (family: Family | undefined, node: string): string =>
-  family === "network"
-    ? `c isolates ${node}`
-    : `x crashes ${node}, z freezes it${family === "node" ? "" : ", c isolates it"}`
+const faultKeysOf = (family: Family | undefined, { id: node, client }: NodeInfo): string =>
+  client && family === "node"
+    ? `${node} is a client, so select a server. x crashes it, z freezes it`
+    : client || family === "network"
+      ? `c isolates ${node}`
+      : `x crashes ${node}, z freezes it${family === "node" ? "" : ", c isolates it"}`
 
 /** The tutor's `Display`, implemented by a controller. */
 class LessonStage implements Display {
@@ -215,7 +218,7 @@ class LessonStage implements Display {
 
   faultHelp(family: Family | undefined) {
     return {
-      text: `${faultKeysOf(family, this.controller.node.id)}. The same key undoes that.`,
+      text: `${faultKeysOf(family, this.controller.node)}. The same key undoes that.`,
       hints: [hint("↑↓", "select"), hint("f", "more faults")],
     }
   }
