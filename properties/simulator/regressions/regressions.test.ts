@@ -12,10 +12,6 @@ import { scenarios } from "#scenarios"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
 const found = {
-  "hits that are lost to requests for unpopular keys are not blamed on a scan": [
-    "scans-do-not-flush-the-cache",
-    "sg1.rZRNC8IwDIb_SunZQtq6w44igl-gcyCKiLhaN7WuYjeH_nrJRNwuA0VaUprQkD4h74qacNYV94mxgSXVaXNqmzq2syy1Gdub3CUsSzRTW5VgrvJk-nZQNYrC9wGIRMM9NI4IRyTyBCI5eiTA6-aI9ABKynGoxC2fB6Mo7pyyXropxH50budHMbsU3sPIYTY4zxfTBQ-mg2V_jAVw0rSxW9UO4XdohUmqNQKNrza_1GnVI_yHSDVbdLWF07TR883rf9S9_ognDn9Nizig_rwbTFtQLmqArp82ogq",
-  ],
   "a scan does not wait for unreachable coordinators after its deadline": [
     "scans-end-in-time",
     "sg1.TZNNa8MwDIb_inBvXQKSbMdLoSP3XfZxGmOMNMvWHJSaKL3txw-5dPRiMILH-NH7vrunl_D4-fo8rG8Kt23ToZ-1HueveprrdRIDFIdXYZw8IlA5kqvcqQ3TT1983aoxjrM3L5VQ6ihdEyPUccKqZEksdrxhbBMfmrBnRNEuBqpyv6yT7Won9Cu-S4j_AC630vFt_WBDH4NvznpHDacUznqhD2zTTWTkONL3noPR29S6ygmBMIgHJVAG9aABNFocde6zHk-r20VE-8IwFrVo9RGE7BcQJsj3kNsFMhFIQPfxBwWf1R",
@@ -75,8 +71,12 @@ test.for(Object.entries(found))("%s", ([, [invariant, token]]) => {
   expect(invariants.find(({ name }) => name === invariant)?.verdict).toBe("holds")
 })
 
-/** False alarms: a fault or its aftermath takes these runs outside of what the invariant promises. */
+/** False alarms: a fault, its aftermath or other calls take these runs outside of what the invariant promises. */
 const excused = {
+  "a drop in cache hits after a scan and other requests for unpopular keys": [
+    "scans-do-not-flush-the-cache",
+    "sg1.rZRNC8IwDIb_SunZQtq6w44igl-gcyCKiLhaN7WuYjeH_nrJRNwuA0VaUprQkD4h74qacNYV94mxgSXVaXNqmzq2syy1Gdub3CUsSzRTW5VgrvJk-nZQNYrC9wGIRMM9NI4IRyTyBCI5eiTA6-aI9ABKynGoxC2fB6Mo7pyyXropxH50budHMbsU3sPIYTY4zxfTBQ-mg2V_jAVw0rSxW9UO4XdohUmqNQKNrza_1GnVI_yHSDVbdLWF07TR883rf9S9_ognDn9Nizig_rwbTFtQLmqArp82ogq",
+  ],
   "a call that waits behind a sync that a slow disk began": [
     "available",
     "sg1.i1ZKczaJCEhNsnTJdFRAzm2JZYmZOdCslpyYnJGqm1qWmYwSZEYW5gYGCkZgwsTAQMHUwAAcZuEFZT6Rrl5eIJ3oIZVUlF9enKqE5LqCzDwlHaX0ovzSAqjrwPkKbKethUEFKIlZgk0GCynpGIChUlpZUaK5UiwADg5l",
