@@ -25,9 +25,9 @@ it("a user traces an order, cuts a link on its path, and switches to a design th
   /** Presses a key until the screen matches, up to a limit. */
   const pressUntil = async (key: string, expected: RegExp, maxPresses = 100) => {
     for (let times = 0; times < maxPresses && !expected.test(screen.text()); times++) {
-      const before = screen.bytes()
+      const before = screen.text()
       screen.press(key)
-      await screen.until(() => screen.bytes() > before, 1000).catch(() => {})
+      await screen.until(() => screen.text() !== before, 1000).catch(() => {})
     }
     expect(screen.text()).toMatch(expected)
   }
@@ -38,20 +38,20 @@ it("a user traces an order, cuts a link on its path, and switches to a design th
   screen.press("/placed in ap")
   await screen.until("filter: placed in ap")
   screen.press(`${keys.enter}++ `)
-  await screen.until(() => /o\d+: placed in ap/.test(screen.text()), 60_000)
+  await screen.until(() => /#\d+: placed in ap/.test(screen.text()), 60_000)
   screen.press(" ")
   await screen.until("‖")
   await pressUntil(keys.up, /▸.*: placed in/)
   screen.press(keys.enter)
-  await screen.until("events caused by o")
+  await screen.until("events caused by #")
   for (const stage of ["names", "store", "orders", "events"]) {
     await pressUntil(keys.down, new RegExp(`(c|web)\\d→${stage}\\.proxy\\d`))
   }
   screen.press("q")
-  await screen.until(() => !screen.text().includes("events caused by o"))
+  await screen.until(() => !screen.text().includes("events caused by #"))
 
   // Cut the link from the event store to the projection.
-  await pressUntil("\t", /▸● /)
+  await pressUntil("\t", /x crash/)
   await pressUntil(keys.down, /▸● events\.store/)
   screen.press(`fi/events.p1${keys.enter}`)
   await screen.until("faults for events.store→events.p1")
