@@ -12,6 +12,10 @@ import { scenarios } from "#scenarios"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
 const found = {
+  "a report of a converted image that waits behind a stalled disk does not count against a later lease": [
+    "load-metrics-are-accurate",
+    "sg1.lVXbatwwEP0VYehL5QTPSKNLIcU0bTeQkIakG0pKKapXe4u969hOaSAfX6xdBW-7SSn44cCMZs4cj46-Jpdn7t3sWHwxdzM2uG1JmkxL77snfYAqJiomkUAyUNYQMkXaWKYok4JJYYmYRQ3EbKaQSSDQQcPb8v16inejsi5OD9RD8-l0LK5Hc7W0o59qfHWz1Xj4bfTe0bjxpXdtP8fULcr2wjeFX3W7k0585Va9UHWMot5RcX8JGta4r8t1EHtRuVlYQfNSFPGlqMH_bf_3CID9L9t4U3AlAIskOVjKdBpMaOI698O1_kj-yoEABXKpMxRp7Zpu0e_5m3VTzH3bNa5bN7xyxXyx8hiBiIAiUDzW5OH-8PvWNy0v4HGbADFT8gJzpTVYbixok25sMJzKLWpD3JDSasDl2fbyz64bI9rHHfZQDhxzzARlHMlKkUbjf52TlpoDWLl1ptg6t5k1ggMR_UMt2CPbQJvHpxme17LXA5CTAGPT-FLF8gdvh12PBB2qV7khUJKjMplM0mSYwOK5CDACEYGMgCJQLFJhgToL1Hvn7VezC8aUbd6Gi65pP19bvzz5ePzQ3tbyO4z1yYfl6JLmk_kNFqvzs-TbbwxLkO",
+  ],
   "a scan does not wait for unreachable coordinators after its deadline": [
     "scans-end-in-time",
     "sg1.TZNNa8MwDIb_inBvXQKSbMdLoSP3XfZxGmOMNMvWHJSaKL3txw-5dPRiMILH-NH7vrunl_D4-fo8rG8Kt23ToZ-1HueveprrdRIDFIdXYZw8IlA5kqvcqQ3TT1983aoxjrM3L5VQ6ihdEyPUccKqZEksdrxhbBMfmrBnRNEuBqpyv6yT7Won9Cu-S4j_AC630vFt_WBDH4NvznpHDacUznqhD2zTTWTkONL3noPR29S6ygmBMIgHJVAG9aABNFocde6zHk-r20VE-8IwFrVo9RGE7BcQJsj3kNsFMhFIQPfxBwWf1R",

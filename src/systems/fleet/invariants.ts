@@ -94,7 +94,9 @@ const loadMetricsAreAccurate = always(
         )
       }
       // Using half of the lease leaves room for clock drift.
-      const wasLeased = time - (holders.get(from) ?? Number.NEGATIVE_INFINITY) < imageLease / 2
+      const leasedAt = holders.get(from) ?? Number.NEGATIVE_INFINITY
+      // A request that waited behind a stalled disk cannot be about a lease that was granted after it arrived.
+      const wasLeased = time - leasedAt < imageLease / 2 && leasedAt <= exchange.arrived.time
       if (exchange.request.isDone && wasLeased) max--
       if (exchange.request.isDone && !holders.has(from)) min++
       holders.delete(from)
