@@ -105,8 +105,7 @@ const drawRow = (scene: Scene, row: Row, rect: Rect): void => {
   const { x, y, width, height } = rect
   const { node, meter, levels, list } = row
   const trouble = node === undefined ? undefined : cluster.troubleOf(node)
-  const left: readonly Span[] =
-    node !== undefined && node === selected ? [[`▸${node}`, "mark", "chip"]] : (row.left ?? [])
+  const left: readonly Span[] = node !== undefined && node === selected ? [[node, "mark", "chip"]] : (row.left ?? [])
   const right = trouble === undefined ? (row.right ?? []) : [badgeOf(trouble)]
   const form = formFor([...left, ...right], width - 5) ?? formFor([...left, ...right], width - 2)
   target(scene, node, rect)

@@ -97,7 +97,8 @@ describe("a challenge", () => {
         expect(timeOf(guide)).toBe(at)
         for (const node of actsAt.includes(at) ? nodes : []) {
           for (let moves = 0; guide.scene().scene.board.selected !== node && moves < 30; moves++) press("down")
-          expect(screen().split(/^─+$/m)[0]).toMatch(new RegExp(`▸ ?${node}\\b`))
+          // A selected client is a highlighted row in the box of all clients.
+          expect(screen().split(/^─+$/m)[0]).toMatch(new RegExp(`▸ ?(clients [^]*│)?${node}\\b`))
           press(...keys)
         }
         press("space")
