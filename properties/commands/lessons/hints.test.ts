@@ -1,4 +1,4 @@
-/** A student who obeys the last hint of a challenge wins, at any time that the hint allows. One who misses is told why. */
+/** A student who obeys the last hint of a challenge wins, at any time that the hint allows. After a miss, one sentence gives the reason. */
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { gradeAttempt, type Lesson, LessonRunner, lessons } from "#lessons"

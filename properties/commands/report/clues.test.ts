@@ -215,7 +215,7 @@ describe("state on disk", () => {
         const steps: [At, string][] = []
         on(traceEntries(Kind.fact), ({ value }, at) => {
           if (at.time < 1000) return
-          steps.push([at, "it goes on"])
+          steps.push([at, "the node continues"])
           check(!Schema.is(Handles)(value), () => ({ because: "it is added again", steps }))
         })
       }),
