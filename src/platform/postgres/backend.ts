@@ -1,32 +1,10 @@
 /** A connection to the real server, and the backend process behind it. It is read and written without the event loop. */
-import fs from "node:fs"
 import { PostgresWire } from "#kit"
-import { poll, postgresError, signal } from "./supervisor.ts"
+import { Socket } from "../server/socket.ts"
+import { signal } from "../server/supervisor.ts"
+import { poll, postgresError } from "./supervisor.ts"
 
 const { encode, fieldsOf, Frames, Reader, typeOf } = PostgresWire
-
-interface Pipe {
-  readonly fd: number
-  connect(request: object, path: string): void
-  unref(): void
-  close(): void
-}
-
-interface PipeBinding {
-  readonly Pipe: new (type: number) => Pipe
-  readonly PipeConnectWrap: new () => object
-  readonly constants: { readonly SOCKET: number }
-}
-
-/** Connects to a Unix socket, which completes at once. A `net.Socket` would schedule callbacks, which would run inside a simulation. */
-const connect = (path: string): Pipe => {
-  const { binding } = process as unknown as { binding(name: string): PipeBinding }
-  const { Pipe, PipeConnectWrap, constants } = binding("pipe_wrap")
-  const pipe = new Pipe(constants.SOCKET)
-  pipe.connect(Object.assign(new PipeConnectWrap(), { oncomplete: () => {} }), path)
-  pipe.unref()
-  return pipe
-}
 
 /** An error that the server returned for `query`. */
 export class SqlError extends Error {
@@ -39,8 +17,6 @@ export class SqlError extends Error {
 }
 
 const protocolVersion = 3 << 16
-const chunk = Buffer.alloc(2 ** 16)
-const closedCodes = ["EPIPE", "ECONNRESET", "ENOTCONN", "EINVAL"]
 
 /** A backend that has sent nothing for this many milliseconds may be waiting for a lock. */
 const silenceMillis = 1
@@ -49,13 +25,11 @@ export class Backend {
   /** The server's response to the startup message. It ends with an error if the server refused the connection. */
   readonly greeting: Buffer[] = []
   pid = 0
-  isOpen = true
-  readonly #pipe: Pipe
+  readonly #socket: Socket
   readonly #frames = new Frames()
-  #unsent: Buffer = Buffer.alloc(0)
 
   constructor(socket: string, parameters: Readonly<Record<string, string>>) {
-    this.#pipe = connect(socket)
+    this.#socket = new Socket(socket)
     this.write(encode("", protocolVersion, ...Object.entries(parameters).flat(), ""))
     for (const message of this.untilReady()) {
       this.greeting.push(message)
@@ -63,22 +37,22 @@ export class Backend {
     }
   }
 
-  /** Queues messages. Reading sends them, so a large request cannot block on a large response. */
-  write(...messages: readonly Buffer[]): void {
-    this.#unsent = Buffer.concat([this.#unsent, ...messages])
+  get isOpen(): boolean {
+    return this.#socket.isOpen
   }
 
-  /** Transfers what the socket allows in both directions. Returns a message if one is complete, and otherwise whether any will follow. */
+  write(...messages: readonly Buffer[]): void {
+    this.#socket.write(...messages)
+  }
+
+  /** Returns a message if one is complete, and otherwise whether any will follow. */
   #transfer(): Buffer | "closed" | undefined {
     for (;;) {
       const message = this.#frames.take()
       if (message !== undefined || !this.isOpen) return message ?? "closed"
-      const sent = this.#unsent.length > 0 ? unlessBusy(() => fs.writeSync(this.#pipe.fd, this.#unsent)) : undefined
-      this.#unsent = this.#unsent.subarray(sent ?? 0)
-      const size = unlessBusy(() => fs.readSync(this.#pipe.fd, chunk))
-      if (size === 0) this.close()
-      else if (size !== undefined) this.#frames.add(chunk.subarray(0, size))
-      else if (!sent) return undefined
+      const bytes = this.#socket.transfer()
+      if (bytes === undefined) return undefined
+      this.#frames.add(bytes)
     }
   }
 
@@ -136,25 +110,12 @@ export class Backend {
 
   /** Ends the process, even if it is stopped, and waits until it has released its locks. Its transaction is rolled back. */
   terminate(): void {
-    this.#unsent = Buffer.alloc(0)
+    this.#socket.discardUnsent()
     this.signal("SIGTERM", "SIGCONT")
     while (this.read() !== "closed");
   }
 
   close(): void {
-    if (this.isOpen) this.#pipe.close()
-    this.isOpen = false
-  }
-}
-
-/** The number of bytes that a call has transferred: undefined if it would block, and 0 if the connection is closed. */
-const unlessBusy = (transfer: () => number): number | undefined => {
-  try {
-    return transfer()
-  } catch (error) {
-    const { code = "" } = error as NodeJS.ErrnoException
-    if (code === "EAGAIN") return undefined
-    if (closedCodes.includes(code)) return 0
-    throw error
+    this.#socket.close()
   }
 }

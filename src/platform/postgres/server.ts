@@ -4,10 +4,11 @@
  */
 import fs from "node:fs"
 import { epochMillis } from "#world"
+import { signal } from "../server/supervisor.ts"
 import { Backend, SqlError } from "./backend.ts"
 import { writingFunctionsIn } from "./function-log.ts"
 import { encodeStep, gateClass, nondeterminismIn, overrides, rewrite, type Step } from "./overrides.ts"
-import { poll, postgresError, Supervisor, signal } from "./supervisor.ts"
+import { poll, postgresError, Supervisor } from "./supervisor.ts"
 
 const superuser = "postgres"
 const lockNotAvailable = "55P03"

@@ -1,0 +1,55 @@
+/** The clock and the timers of a node that drives a real server in lockstep. */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Scheduler from "effect/Scheduler"
+import type { Machine, recorder } from "#kit"
+import { type Callback, type Cause, CurrentCause, epochMillis, type Process } from "#world"
+
+const runTask: Callback = { run: (task) => (task as () => void)() }
+
+export class Stepper {
+  readonly record: Effect.Success<typeof recorder>
+  readonly #services: Context.Context<Machine>
+  readonly #process: Process
+
+  constructor(services: Context.Context<Machine>, record: Stepper["record"]) {
+    this.record = record
+    // A write must not be preempted, or the next write could overtake it.
+    this.#services = Context.add(services, Scheduler.PreventSchedulerYield, true)
+    this.#process = Context.get(services, Scheduler.Scheduler) as Process
+  }
+
+  /** The time on the node's clock, in microseconds since 1970. */
+  get now(): number {
+    const { clock, simulation } = this.#process
+    return epochMillis * 1000 + (clock === undefined ? simulation.now : clock.elapsed(simulation.now) + clock.offset)
+  }
+
+  /** The cause of the running task. */
+  get cause(): Cause {
+    return this.#process.simulation.runningCause()
+  }
+
+  /** Runs a task under `cause` after some milliseconds on the node's clock. */
+  after(millis: number, cause: Cause, task: () => void): void {
+    const { clock, simulation } = this.#process
+    this.#process.after(clock?.toSimulatedMicros(millis * 1000) ?? 0, runTask, () => {
+      const before = simulation.ambientCause
+      simulation.ambientCause = cause
+      try {
+        task()
+      } finally {
+        simulation.ambientCause = before
+      }
+    })
+  }
+
+  /** Runs a task after the time that a step of the server takes: up to 1 ms, and up to 20 ms for 1 step in 8. */
+  soon(cause: Cause, task: () => void): void {
+    this.after(0, cause, () => this.after(Math.random() * (Math.random() < 1 / 8 ? 20 : 1), cause, task))
+  }
+
+  fork(effect: Effect.Effect<unknown, unknown>, cause: Cause): void {
+    Effect.runForkWith(Context.add(this.#services, CurrentCause, cause))(Effect.ignore(effect))
+  }
+}
