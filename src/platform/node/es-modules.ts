@@ -30,8 +30,8 @@ export interface Evaluator {
   scopeOf(target: Target): Omit<Parameters<EsModule["script"]>[0], "__link">
   /** Evaluates a module that is not an ES module, and returns its exports as an ES module sees them. */
   foreign(target: Target, isTranspiled: boolean): Exports
-  /** Called before the body of a module runs. */
-  onEvaluate(module: EsModule): void
+  /** Runs the body of a module. */
+  evaluate<A>(module: EsModule, body: () => A): A
 }
 
 type Body = Generator<unknown> | AsyncGenerator<unknown>
@@ -245,11 +245,7 @@ export class EsModules {
     const module = instance.module as EsModule
     const isFirst = !instance.hasStarted
     instance.hasStarted = true
-    const runBody = () => {
-      if (!isFirst) return undefined
-      this.#evaluator.onEvaluate(module)
-      return instance.body?.next()
-    }
+    const runBody = () => (isFirst ? this.#evaluator.evaluate(module, () => instance.body?.next()) : undefined)
     try {
       const waits = [instance.pending, ...this.#evaluateImports(instance, unvisited, isFirst)].filter(Boolean)
       const result = waits.length > 0 ? Promise.all(waits).then(runBody) : runBody()

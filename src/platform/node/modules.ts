@@ -38,8 +38,9 @@ export interface ModuleHost {
   readonly scope: Readonly<Record<(typeof processScope)[number], unknown>>
   /** Loads one of Node's own modules. */
   readonly require: (specifier: string) => unknown
-  /** Called before the code of a file runs. */
-  readonly onEvaluate: (code: Code) => void
+  /** Runs the body of a file. */
+  readonly evaluate: <A>(code: Code, body: () => A) => A
+  readonly loadAddon: (path: string) => never
 }
 
 const { _nodeModulePaths: packageFoldersOf } = RealModule as unknown as {
@@ -84,8 +85,7 @@ const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loa
       ".json": (module, path) => {
         module.exports = JSON.parse(hooks.load({ path, suffix: "" }).source)
       },
-      ".node": (_, path) =>
-        refuse(`the native addon ${path}`, "use a package that is written in JavaScript or WebAssembly"),
+      ".node": (_, path) => host.loadAddon(path),
     }
     static main: Module | undefined
 
@@ -186,9 +186,8 @@ const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loa
     _compile(source: string, filename: string): void {
       const compiled = project.compiled(filename, source)
       if (compiled.outline === undefined) {
-        host.onEvaluate(compiled)
         const scope = loader.scopeOf({ path: filename, suffix: "" }, requireOf(this))
-        compiled.script({ ...scope, module: this, exports: this.exports })
+        host.evaluate(compiled, () => compiled.script({ ...scope, module: this, exports: this.exports }))
         return
       }
       const namespace = loader.esModules.require(compiled, (exports) => {
@@ -244,7 +243,7 @@ export class Modules {
     this.esModules = new EsModules(this.#hooks, {
       scopeOf: (target) => ({ ...this.scopeOf(target), __meta: this.#metaOf(target) }),
       foreign: (target, isTranspiled) => this.#namespaceOf(target, isTranspiled),
-      onEvaluate: host.onEvaluate,
+      evaluate: host.evaluate,
     })
   }
 

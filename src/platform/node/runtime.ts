@@ -11,6 +11,7 @@ import { constants } from "node:os"
 import { Writable } from "node:stream"
 import { parseEnv } from "node:util"
 import { makeGlobalPerProcess, makeStacksPortable, type NodeRuntime, refuse, runningRuntime } from "#world"
+import { Addons } from "./addons.ts"
 import { BuiltIns } from "./built-ins.ts"
 import { processScope } from "./compiler.ts"
 import { simulatedDgram, simulatedDns, simulatedDnsPromises } from "./dgram.ts"
@@ -163,6 +164,7 @@ export class Runtime implements NodeRuntime {
   readonly #replaced = new Map<string, Exports>()
   readonly #loaded = new Map<string, unknown>()
   readonly #builtIns: BuiltIns
+  readonly #addons: Addons
   #modules: Modules | undefined
   #undici: Exports | undefined
 
@@ -174,6 +176,7 @@ export class Runtime implements NodeRuntime {
     os.closers.add(() => processes.delete(pid))
     this.env = new Proxy({ ...env }, { set: (variables, name, value) => Reflect.set(variables, name, String(value)) })
     this.#onExit = onExit
+    this.#addons = new Addons(os.incarnation)
     const forward =
       (name: (typeof listenerMethods)[number]) =>
       (...args: unknown[]) => {
@@ -196,7 +199,7 @@ export class Runtime implements NodeRuntime {
       kill: (target: number, signal?: string | number) => this.#kill(processes.get(Number(target)), signal),
       getBuiltinModule: (name: string) => (isBuiltin(name) ? this.require(name) : undefined),
       setSourceMapsEnabled: () => {},
-      dlopen: () => refuse("a native addon", "use a package that is written in JavaScript or WebAssembly"),
+      dlopen: (_: unknown, path: string) => this.#addons.load(path),
     }
     this.#process = Object.create(process, Object.getOwnPropertyDescriptors(this.#ownProcess))
     this.#globals = this.#createGlobals()
@@ -278,12 +281,22 @@ export class Runtime implements NodeRuntime {
   /** Evaluates the program's main module, and returns its default export. */
   run({ project, path }: MainModule): Promise<unknown> {
     ;(this.#ownProcess.argv as string[]).push(path)
-    const onEvaluate = this.#builtIns.onEvaluate.bind(this.#builtIns)
-    const modules = new Modules(project, { scope: this.#scope, require: this.require, onEvaluate })
+    const modules = new Modules(project, {
+      scope: this.#scope,
+      require: this.require,
+      evaluate: (code, body) => {
+        this.#builtIns.onEvaluate(code)
+        return this.#addons.evaluate(code.path, body)
+      },
+      loadAddon: (addon) => this.#addons.load(addon),
+    })
     this.#modules = modules
     this.#loaded.delete("module")
     this.setGlobal("__load", (specifier: string) => modules.import(specifier, { path, suffix: "" }))
-    return modules.run(path)
+    const running = modules.run(path)
+    // The error of a client's program only fails its call, and never reaches `handles`.
+    running.catch((error) => this.#addons.onFailure(error))
+    return running
   }
 
   /** Calls a program that is a function. */
@@ -303,6 +316,7 @@ export class Runtime implements NodeRuntime {
 
   handles(error: unknown, promise?: Promise<unknown>): boolean {
     if (this.#hasExited) return true
+    this.#addons.onFailure(error)
     if (promise !== undefined && this.#events.listenerCount("unhandledRejection") > 0) {
       // In a tick, an error that the listener throws is an uncaught exception, as in Node.
       process.nextTick(() => this.#events.emit("unhandledRejection", error, promise))
@@ -357,6 +371,7 @@ export class Runtime implements NodeRuntime {
   #exit(code: number, how?: "by-signal"): never {
     if (!this.#hasExited) {
       this.#hasExited = true
+      if (code !== 0) this.#addons.onFailure()
       if (how === undefined) this.#emit("exit", code)
       this.close()
       this.#onExit(code)
