@@ -16,6 +16,7 @@ import {
   type RunResult,
   run,
   type Scenario,
+  unknownHostsAdvice,
 } from "#run"
 import { inBatch, withStackTraces } from "#sim"
 import { type BatchOptions, executeBatchRun, runOfBatch, sizeOfBatch, unrecorded } from "./batch.ts"
@@ -47,6 +48,8 @@ export const Tally = Schema.Struct({
   retriedChecks: Counts,
   /** For each fact that an invariant reads by name, the number of runs that did not record it. */
   unrecordedFacts: Counts,
+  /** For each host name that no node has, the number of runs that looked it up. */
+  unknownHosts: Counts,
   /** For each invariant and each reason, the number of runs that did not check the invariant for that reason. */
   unchecked: Schema.Record(Schema.String, Counts),
   /** If no call succeeded: for each reason, the number of runs whose last call failed with it. */
@@ -108,6 +111,7 @@ export const emptyTally: Tally = {
   stalled: 0,
   retriedChecks: {},
   unrecordedFacts: {},
+  unknownHosts: {},
   unchecked: {},
   closest: {},
   steps: {},
@@ -162,6 +166,7 @@ export const addTallies = (left: Tally, right: Tally): Tally => {
     stalled: left.stalled + right.stalled,
     retriedChecks: sumCounts(left.retriedChecks, right.retriedChecks),
     unrecordedFacts: sumCounts(left.unrecordedFacts, right.unrecordedFacts),
+    unknownHosts: sumCounts(left.unknownHosts, right.unknownHosts),
     unchecked: sumUnchecked(left.unchecked, right.unchecked),
     ...(hasOnlyFailures && { failures: sumCounts(left.failures ?? {}, right.failures ?? {}) }),
     ...((left.undecided ?? right.undecided) && { undecided: sumCounts(left.undecided ?? {}, right.undecided ?? {}) }),
@@ -233,12 +238,13 @@ const stallWarning = ({ parts }: Scenario, { runs, stalled }: Pick<Tally, "runs"
 /** The signs that a pass may be wrong, each as a paragraph. */
 export const warningsOf = (
   scenario: Scenario,
-  tally: Pick<Tally, "runs" | "stalled" | "retriedChecks" | "unrecordedFacts">,
+  tally: Pick<Tally, "runs" | "stalled" | "retriedChecks" | "unrecordedFacts" | "unknownHosts">,
 ): readonly string[] => {
   const { runs, retriedChecks, unrecordedFacts } = tally
   const [retried] = Object.entries(retriedChecks).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
   const unrecorded = Object.keys(unrecordedFacts).filter((name) => unrecordedFacts[name] === runs)
   return [
+    ...unknownHostsAdvice(Object.keys(tally.unknownHosts)),
     stallWarning(scenario, tally),
     retried &&
       `In ${retried[1]} of ${runs} runs, a final check failed and then passed when it was retried (${retried[0]}). If that error is a violation, report it with a sentence instead of throwing it.`,
@@ -306,6 +312,7 @@ const tallyOf = (result: RunResult): Tally => {
     stalled: result.hasStalled ? 1 : 0,
     retriedChecks: Object.fromEntries(result.retriedChecks.map((each) => [summarise(each), 1])),
     unrecordedFacts: Object.fromEntries(result.unrecordedFacts.map((name) => [name, 1])),
+    unknownHosts: Object.fromEntries(result.unknownHosts.map((name) => [name, 1])),
     unchecked,
     ...(calls.succeeded === 0 && lastFailure !== undefined && { failures: { [lastFailure]: 1 } }),
     ...(Object.keys(undecided).length > 0 && { undecided }),

@@ -26,6 +26,8 @@ export interface PassedBatch {
   /** The number of runs for each final check that passed only on a retry, and for each fact that was read and not recorded. */
   readonly retriedChecks?: Readonly<Record<string, number>>
   readonly unrecordedFacts?: Readonly<Record<string, number>>
+  /** The number of runs for each host name that was not found. */
+  readonly unknownHosts?: Readonly<Record<string, number>>
   /** Why the verdict is unknown. */
   readonly inconclusive?: string
   /** The number of runs that checked each invariant. */
@@ -173,7 +175,7 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...section("VERDICT", verdictOf(batch, invariant)),
     ...(batch.atomicFunctions ? section("", formatAtomicFunctions(Object.keys(batch.atomicFunctions))) : []),
-    ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, ...batch }).flatMap((each) =>
+    ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, ...batch }).flatMap((each) =>
       section("WARNING", each),
     ),
     ...(caution === undefined ? [] : section("CAUTION", caution)),

@@ -12,6 +12,7 @@ import {
   replayLine,
   resolve,
   textSanitizer,
+  unknownHostsAdvice,
   withNamesOf,
 } from "#run"
 import { type Entry, Kind, reasons } from "#sim"
@@ -175,6 +176,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     ...(fired.length === 0
       ? []
       : [`  faults: ${fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")}`, ""]),
+    ...unknownHostsAdvice(result.unknownHosts),
     ...(result.defect === undefined ? [] : [`no verdict because of an error: ${result.defect}`]),
     `${signs[result.verdict]} ${result.verdict} after ${formatInstant(result.virtualMicros)} ms, digest ${result.digest}`,
     ...(options.reported === undefined ? [replayLine(result, options.load ?? [])] : []),

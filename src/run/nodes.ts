@@ -31,8 +31,9 @@ export const nodesOf = (
   const neighbours = neighboursOf(parts, part)
   const others = parts.flatMap((each) => (each === part ? [] : each.nodes.map(({ id }) => id)))
   return [
-    ...part.nodes.map(({ id, region, survivesDefects = false }) => ({
+    ...part.nodes.map(({ id, hosts, region, survivesDefects = false }) => ({
       id,
+      hosts,
       region,
       survivesDefects,
       topology,

@@ -50,6 +50,17 @@ export const withoutVerdict = (result: RunResult, why: string): RunResult => ({
   ),
 })
 
+/** Says how to add a node for host names that were not found. It returns one sentence, or none if there are no such names. */
+export const unknownHostsAdvice = (hosts: readonly string[]): readonly string[] => {
+  const names = hosts.toSorted().slice(0, maxUnknownHosts)
+  const stub = `stub: { program: "./stub.js", hosts: ["${names.join('", "')}"] }`
+  return hosts.length === 0
+    ? []
+    : [`No node has the host name ${names.join(" or ")} (ENOTFOUND). Add one to nodes, such as ${stub}.`]
+}
+
+const maxUnknownHosts = 3
+
 /** The invariant that was violated first. */
 export const firstViolated = ({ invariants }: RunResult): InvariantResult | undefined =>
   invariants
@@ -105,6 +116,8 @@ export interface RunResult {
   readonly retriedChecks: readonly string[]
   /** The names of the facts that the invariants of plain Node programs read, and that no program recorded. */
   readonly unrecordedFacts: readonly string[]
+  /** The host names that programs looked up, and that no node has. */
+  readonly unknownHosts: readonly string[]
   readonly metrics: readonly Metric[]
   readonly trace: Trace
   /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). */

@@ -137,7 +137,7 @@ describe("a server", () => {
 
   it.each([
     ["throw", /a bug.*counter\.ts:18:/s],
-    ["tls", /connect of node:tls.*counter\.ts:19:/s],
+    ["http2", /connect of node:http2.*counter\.ts:19:/s],
     ["worker", /Worker of node:worker_threads.*counter\.ts:20:/s],
     ["addon", /the native addon.*counter\.ts:21:/s],
   ])("ends the run with the line of its TypeScript source: %s", async (path, message) => {
@@ -168,11 +168,10 @@ describe("a process", () => {
       expect({ defect, responses }).toEqual({ defect: undefined, responses: [response] })
   })
 
-  it.each([
-    ["channel", /BroadcastChannel at .*process\.ts:\d+:\d+: it is not simulated for plain Node programs/],
-    ["https", /process\.ts:\d+:\d+: TLS is not simulated/],
-  ])("gets a hint that applies to a plain program: %s", async (name, message) => {
-    expect((await simulate(system, [name])).defect).toMatch(message)
+  it("gets a hint that applies to a plain program", async () => {
+    expect((await simulate(system, ["channel"])).defect).toMatch(
+      /BroadcastChannel at .*process\.ts:\d+:\d+: it is not simulated for plain Node programs/,
+    )
   })
 
   it("fails on an error at startup, even if it listens for unhandled rejections", async () => {

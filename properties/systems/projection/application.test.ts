@@ -50,6 +50,8 @@ const perform = async (call: object, script: Script) => {
     send: () => Effect.void,
     sendUnsafe: () => {},
     open: () => ({ send: () => {}, hasArrived: () => true }),
+    lookup: (host) => [host],
+    claim: () => {},
     installTcp: () => {},
     trace: () => {},
     isServing: () => false,

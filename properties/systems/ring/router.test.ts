@@ -25,6 +25,8 @@ const routerOf = (design: Partial<RingDesign> = {}) => {
     send: () => Effect.void,
     sendUnsafe: () => {},
     open: () => ({ send: () => {}, hasArrived: () => true }),
+    lookup: (host) => [host],
+    claim: () => {},
     installTcp: () => {},
     trace: () => {},
     isServing: () => false,

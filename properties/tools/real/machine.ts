@@ -77,6 +77,8 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
           // Always true, because a real connection detects lost messages by itself.
           hasArrived: () => true,
         }),
+        lookup: (host) => [host],
+        claim: () => {},
         installTcp: () => {},
         trace: () => {},
         isServing: () => handler !== undefined,

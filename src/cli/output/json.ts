@@ -155,6 +155,7 @@ export const shakeJson = (
     stalled: result.stalled,
     retriedChecks: result.retriedChecks,
     unrecordedFacts: result.unrecordedFacts,
+    unknownHosts: result.unknownHosts,
     ...(result.inconclusive === undefined ? {} : { inconclusive: result.inconclusive }),
     faultsFired: result.faultsFired,
     steps: result.steps,

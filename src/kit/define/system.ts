@@ -87,6 +87,8 @@ export interface NodeSpec {
   readonly survivesDefects?: boolean
   /** It is `false` if generated faults must not crash, stop or wipe the node. */
   readonly crashes?: boolean
+  /** Its host names besides the id, in lower case. */
+  readonly hosts?: readonly string[] | undefined
   /** The real server behind the node. Its data is not on the simulated disk. */
   readonly server?: RealServer
 }

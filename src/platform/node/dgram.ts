@@ -1,11 +1,11 @@
 /** `node:dgram` on the datagrams of the simulated network, and the lookups of `node:dns`. The address of a node is its id. */
 import type { RemoteInfo } from "node:dgram"
 import { EventEmitter } from "node:events"
-import type { AddressInfo } from "node:net"
+import { type AddressInfo, isIP } from "node:net"
 import { promisify } from "node:util"
 import * as Effect from "effect/Effect"
 import { type Datagram, serveOthers } from "#kit"
-import { refuse } from "#world"
+import { outsideSandbox, refuse } from "#world"
 import { packed, received } from "../body.ts"
 import { networkError } from "../tcp.ts"
 import { nodeError, portOf } from "./net.ts"
@@ -100,7 +100,9 @@ class Socket extends EventEmitter {
   }
 
   #destinationOf([port, host]: readonly unknown[]) {
-    return { port: portOf(port, 1), node: this.#os.nodeOf(typeof host === "string" ? host : undefined) }
+    const name = typeof host === "string" ? host : "localhost"
+    // An unknown name fails when the socket sends.
+    return { port: portOf(port, 1), node: this.#os.nodeOf(name) ?? name }
   }
 
   /** Takes `(message, offset, length, port, host, callback)`. The range, the host and the callback are optional. */
@@ -175,9 +177,15 @@ export const simulatedDgram = {
   },
 }
 
-/** Resolves every name to itself. A name that is not a node fails later, when the program connects or sends. */
+/** Resolves a host name to the id of its node. An IP address resolves to itself. */
 const lookup = (host: string, options?: unknown) => {
-  const found = { address: host === "localhost" ? "127.0.0.1" : host, family: 4 }
+  const address = outsideSandbox(() => isIP(host))
+    ? host
+    : host === "localhost"
+      ? "127.0.0.1"
+      : currentOs().nodeOf(host)
+  if (address === undefined) return networkError("getaddrinfo", "ENOTFOUND", host)
+  const found = { address, family: 4 }
   return (options as { readonly all?: boolean } | undefined)?.all ? [found] : found
 }
 
@@ -186,12 +194,17 @@ const resultOrder = { setDefaultResultOrder: () => {}, getDefaultResultOrder: ()
 
 export const simulatedDnsPromises = {
   ...resultOrder,
-  lookup: (host: string, options?: unknown) => new Promise((resolve) => setImmediate(resolve, lookup(host, options))),
+  lookup: (host: string, options?: unknown) => {
+    const found = lookup(host, options)
+    return new Promise((resolve, reject) => setImmediate(found instanceof Error ? reject : resolve, found))
+  },
 }
 
 const lookupWithCallback = (host: string, ...args: readonly unknown[]): void => {
   const found = lookup(host, args[0])
-  setImmediate(() => callbackIn(args)?.(null, ...(Array.isArray(found) ? [found] : [found.address, found.family])))
+  const results =
+    found instanceof Error ? [found] : Array.isArray(found) ? [null, found] : [null, found.address, found.family]
+  setImmediate(() => callbackIn(args)?.(...results))
 }
 
 export const simulatedDns = {

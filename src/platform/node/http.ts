@@ -1,8 +1,10 @@
-/** `node:http`: Node's own server, client and parser, on simulated sockets. */
+/** `node:http` and `node:https`: Node's own server, client and parser, on simulated sockets. */
 import http from "node:http"
+import https from "node:https"
 import type { Duplex } from "node:stream"
 import { allowed, connect, listening, nodeError, openSockets } from "./net.ts"
 import { callable, callbackIn, inheritable, type OperatingSystem } from "./os.ts"
+import { secure, simulatedTls } from "./tls.ts"
 
 /** The listener with which a server starts a real timer for `headersTimeout` and `requestTimeout`. */
 export const connectionTracker = "setupConnectionsTracking"
@@ -104,6 +106,22 @@ class Agent extends inheritable(http.Agent) {
   }
 }
 
+class SecureAgent extends Agent {
+  defaultPort = 443
+  protocol = "https:"
+
+  override createConnection(options: http.ClientRequestArgs): Duplex {
+    return simulatedTls.connect(options)
+  }
+
+  /** Connections with different TLS options are in different pools. */
+  override getName(options?: https.RequestOptions): string {
+    return https.Agent.prototype.getName.call(this, options)
+  }
+}
+
+const SecureServer = secure(Server)
+
 /** Frees the native HTTP parsers of the connections that are still open. Each of them would keep its whole run in memory. */
 export const freeParsers = (os: OperatingSystem): void => {
   for (const socket of os.state(openSockets)) parserOf(socket)?.close?.()
@@ -116,18 +134,22 @@ const RealRequest = http.ClientRequest.prototype.constructor as new (...args: un
 const request = (globalAgent: http.Agent, args: readonly unknown[]): http.ClientRequest => {
   const url = args.filter((each) => typeof each === "string" || each instanceof URL)
   const options = (args.find((each) => typeof each === "object" && !(each instanceof URL)) ?? {}) as http.RequestOptions
-  const fallback = options.createConnection === undefined ? globalAgent : undefined
-  const agent = options.agent === false ? new Agent() : (options.agent ?? fallback)
-  return new RealRequest(...url, { ...options, agent }, callbackIn(args))
+  return new RealRequest(...url, { ...options, _defaultAgent: globalAgent }, callbackIn(args))
 }
 
 /** `exported` returns the module as the program sees it, because a program may replace `globalAgent`. */
-export const simulatedHttp = (exported: () => typeof http) => ({
-  ...allowed(http, "validateHeaderName", "validateHeaderValue"),
-  Server: callable(Server),
-  createServer: callable(Server),
-  Agent: callable(Agent),
-  globalAgent: new Agent({ keepAlive: true, scheduling: "lifo", timeout: 5000 }),
+const moduleOf = (ServerClass: typeof SecureServer, AgentClass: typeof Agent, exported: () => typeof http) => ({
+  Server: callable(ServerClass),
+  createServer: callable(ServerClass),
+  Agent: callable(AgentClass),
+  globalAgent: new AgentClass({ keepAlive: true, scheduling: "lifo", timeout: 5000 }),
   request: (...args: readonly unknown[]) => request(exported().globalAgent, args),
   get: (...args: readonly unknown[]) => request(exported().globalAgent, args).end(),
 })
+
+export const simulatedHttp = (exported: () => typeof http) => ({
+  ...allowed(http, "validateHeaderName", "validateHeaderValue"),
+  ...moduleOf(Server, Agent, exported),
+})
+
+export const simulatedHttps = (exported: () => typeof http) => moduleOf(SecureServer, SecureAgent, exported)

@@ -1,8 +1,9 @@
-/** `node:net` on the simulated TCP connections. A host name is the id of a node. */
+/** `node:net` on the simulated TCP connections. The address of a node is its id. */
 import { AsyncResource } from "node:async_hooks"
 import net from "node:net"
 import { Duplex } from "node:stream"
 import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import { outsideSandbox, random, refuse } from "#world"
@@ -34,7 +35,7 @@ type Endpoint = Partial<
 >
 
 /** Reads the arguments of `connect` and `listen`, which are `(options)`, `(port, host)` or `(path)`. */
-const endpointOf = ([first, host]: readonly unknown[]): Endpoint => {
+export const endpointOf = ([first, host]: readonly unknown[]): Endpoint => {
   if (typeof first === "function") return {}
   const isPath = typeof first === "string" && Number.isNaN(Number(first))
   const given = isPath ? { path: first } : { port: first, host: typeof host === "string" ? host : undefined }
@@ -44,7 +45,10 @@ const endpointOf = ([first, host]: readonly unknown[]): Endpoint => {
 
 type Done = (error?: Error | null) => void
 
-type SocketOptions = Pick<net.ServerOpts, "allowHalfOpen" | "highWaterMark" | "keepAlive" | "keepAliveInitialDelay"> &
+export type SocketOptions = Pick<
+  net.ServerOpts,
+  "allowHalfOpen" | "highWaterMark" | "keepAlive" | "keepAliveInitialDelay"
+> &
   Pick<net.SocketConstructorOpts, "signal" | "onread">
 
 /** The sockets of a process that have not emitted `close`. Get them with `os.state(openSockets)`. */
@@ -69,6 +73,9 @@ export class Socket extends inheritable(Duplex) {
   #idleTimer: NodeJS.Timeout | undefined
   #keepAliveMillis: number | undefined
   #isReading = false
+  /** The plain socket that this TLS socket continues, and the reverse. Only the TLS socket reads. */
+  #plain: Socket | undefined
+  #successor: Socket | undefined
   /** With this option, data goes to a callback instead of the stream. */
   readonly #onread: SocketOptions["onread"]
   /** Notifies the server that accepted the socket. */
@@ -97,7 +104,7 @@ export class Socket extends inheritable(Duplex) {
     if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy()
     this.connecting = true
     this.#scope = new AsyncResource("TCPWRAP")
-    this.#idleTimer?.refresh()
+    this.#touch()
     this.#os.state(openSockets).add(this)
     if (endpoint.lookup === undefined || outsideSandbox(() => net.isIP(host))) this.#connectTo(host, port)
     else
@@ -111,16 +118,13 @@ export class Socket extends inheritable(Duplex) {
 
   #connectTo(host: string | undefined, port: number): void {
     const peer = this.#os.nodeOf(host)
-    const attempt = this.#os.call(this.#os.connections.connect(peer, port), (exit) => {
+    const connecting =
+      peer === undefined
+        ? Effect.fail(networkError("getaddrinfo", "ENOTFOUND", host))
+        : this.#os.connections.connect(peer, port)
+    const attempt = this.#os.call(connecting, (exit) => {
       if (this.#attempt !== attempt) return Exit.isSuccess(exit) ? exit.value.close("closed") : undefined
-      if (Exit.isFailure(exit)) {
-        // Sending to a node that does not exist is a defect.
-        const isUnknownHost = Cause.hasDies(exit.cause)
-        this.destroy(
-          isUnknownHost ? networkError("getaddrinfo", "ENOTFOUND", peer) : (Cause.squash(exit.cause) as Error),
-        )
-        return
-      }
+      if (Exit.isFailure(exit)) return void this.destroy(Cause.squash(exit.cause) as Error)
       this.attach(exit.value)
       this.emit("connect")
       this.emit("ready")
@@ -147,16 +151,45 @@ export class Socket extends inheritable(Duplex) {
     this.#onDestroy = onDestroy
     this.#os.closers.add(this.#close)
     this.#os.state(openSockets).add(this)
-    this.#idleTimer?.refresh()
+    this.#touch()
     connection.keepAlive(this.#keepAliveMillis)
+  }
+
+  /** Continues the connection of another socket, which gets no more data. As in Node, closing either socket closes both. */
+  protected takeOver(plain: Socket): void {
+    this.#plain = plain
+    plain.#successor = this
+    plain.on("error", (error) => this.destroy(error)).once("close", () => this.destroy())
+    const start = () => {
+      this.#keepAliveMillis ??= plain.#keepAliveMillis
+      this.attach(plain.#connection as Connection)
+      if (plain.readableLength > 0) this.push(plain.read())
+      if (!this.isPaused()) this._read()
+    }
+    this.connecting = plain.pending
+    if (!plain.pending) start()
+    else
+      plain.once("connect", () => {
+        start()
+        this.emit("connect")
+      })
+  }
+
+  /** Restarts the wait for the `timeout` event. */
+  #touch(): void {
+    this.#idleTimer?.refresh()
+    if (this.#plain !== undefined) this.#plain.#touch()
   }
 
   override _read(): void {
     const connection = this.#connection
     if (connection === undefined) return void this.once("connect", () => this._read())
-    if (this.#isReading) return
+    if (this.#isReading || this.#successor) return
     this.#isReading = true
-    const read = () => this.#connection === connection && this.#scope.runInAsyncScope(this.#readFrom, this, connection)
+    const read = () =>
+      this.#connection === connection &&
+      !this.#successor &&
+      this.#scope.runInAsyncScope(this.#readFrom, this, connection)
     // The read happens in a later turn of the event loop, so it joins all segments that have arrived by then.
     this.#os.call(connection.readable, () => (random() < busyProbability ? setTimeout(read, 1) : read()))
   }
@@ -171,7 +204,7 @@ export class Socket extends inheritable(Duplex) {
     const available = Math.min(connection.available, buffer?.length ?? maxRead)
     const isSplit = available > 1 && random() < splitProbability
     const taken = connection.take(isSplit ? 1 + Math.floor(random() * (available - 1)) : available)
-    this.#idleTimer?.refresh()
+    this.#touch()
     if (taken instanceof Uint8Array) {
       this.bytesRead += taken.length
       this.#isReading = false
@@ -219,10 +252,10 @@ export class Socket extends inheritable(Duplex) {
   }
 
   #send(connection: Connection, bytes: Uint8Array, done: Done): void {
-    this.#idleTimer?.refresh()
+    this.#touch()
     const finish = (error?: Error) => {
       this.#bytesFlushed += bytes.length
-      this.#idleTimer?.refresh()
+      this.#touch()
       done(error)
     }
     const unblock = (error?: NodeJS.ErrnoException) => {
@@ -254,6 +287,7 @@ export class Socket extends inheritable(Duplex) {
     this.#attempt = this.#connection = this.#idleTimer = undefined
     done(error)
     this.#onDestroy?.()
+    this.#plain?.destroy()
     setImmediate(() => {
       this.#os.state(openSockets).delete(this)
       this.#scope.runInAsyncScope(() => this.emit("close", error !== null))
@@ -332,6 +366,8 @@ type ServerBase = new (
 
 export interface ListeningServer extends InstanceType<ServerBase> {
   close(callback?: (error?: Error) => void): this
+  /** Creates the socket for a connection that the server accepts. */
+  createSocket(options: SocketOptions): Socket
 }
 
 /** Extends one of Node's server classes, so that it listens on the simulated network. */
@@ -389,10 +425,19 @@ export const listening = (
       }
     }
 
+    createSocket(options: SocketOptions): Socket {
+      return new Socket(options)
+    }
+
     #accept(connection: Connection): void {
       // The server keeps its keep-alive delay in seconds.
       const { allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay: seconds = 0 } = this
-      const socket = new Socket({ allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay: seconds * 1000 })
+      const socket = this.createSocket({
+        allowHalfOpen,
+        highWaterMark,
+        keepAlive,
+        keepAliveInitialDelay: seconds * 1000,
+      })
       this.#connections++
       Object.assign(socket, { server: this }).attach(connection, () => {
         this.#connections--

@@ -15,10 +15,14 @@ import {
   type NodeRuntime,
   operationsOf,
   type Process,
+  random,
   runningRuntime,
 } from "#world"
 import type { Connections } from "../tcp.ts"
 import type { Deployment } from "./project-files.ts"
+
+/** The names by which a node refers to itself. */
+export const loopback: readonly string[] = ["localhost", "127.0.0.1", "::1", "0.0.0.0", "::"]
 
 export class OperatingSystem {
   readonly network: Network["Service"]
@@ -85,9 +89,11 @@ export class OperatingSystem {
     )
   }
 
-  /** The node that a host name refers to. */
-  nodeOf(host: string | null | undefined): string {
-    return !host || ["localhost", "127.0.0.1", "::1", "0.0.0.0", "::"].includes(host) ? this.network.self : host
+  /** The node that a host name refers to, if any. Of several nodes, each lookup gets a random one, as with round-robin DNS. */
+  nodeOf(host: string | null | undefined): string | undefined {
+    if (!host || loopback.includes(host)) return this.network.self
+    const ids = this.network.lookup(host)
+    return ids[ids.length > 1 ? Math.floor(random() * ids.length) : 0]
   }
 
   /** Returns the state that a module keeps for this process or for its whole node, and creates it on first use. */

@@ -17,12 +17,13 @@ import { processScope } from "./compiler.ts"
 import { simulatedDgram, simulatedDns, simulatedDnsPromises } from "./dgram.ts"
 import type { Exports } from "./es-modules.ts"
 import { simulatedFs } from "./fs.ts"
-import { simulatedHttp } from "./http.ts"
+import { simulatedHttp, simulatedHttps } from "./http.ts"
 import { undiciScript } from "./internals.ts"
 import { type MainModule, Modules } from "./modules.ts"
 import { simulatedNet } from "./net.ts"
 import { callbackIn, type OperatingSystem, systemError } from "./os.ts"
 import { simulatedSqlite } from "./sqlite/module.ts"
+import { simulatedTls } from "./tls.ts"
 
 /** The globals that come from undici, Node's HTTP client. Each process loads its own copy on first use. */
 const undiciGlobals = [
@@ -47,6 +48,8 @@ const keptGlobals: readonly string[] = [...processScope, "setImmediate"]
 const replacements: Readonly<Record<string, (runtime: Runtime) => object>> = {
   net: () => simulatedNet,
   http: ({ require }) => simulatedHttp(() => require("node:http") as never),
+  https: ({ require }) => simulatedHttps(() => require("node:https") as never),
+  tls: () => simulatedTls,
   dgram: () => simulatedDgram,
   dns: ({ require }) => ({ ...simulatedDns, promises: require("node:dns/promises") }),
   "dns/promises": () => simulatedDnsPromises,
@@ -59,7 +62,7 @@ const replacements: Readonly<Record<string, (runtime: Runtime) => object>> = {
 }
 
 /** The simulated modules whose classes all processes share. */
-const sharedClasses = ["net", "http", "dgram", "sqlite"]
+const sharedClasses = ["net", "http", "https", "tls", "dgram", "sqlite"]
 
 /** An async hook that sees only its own process, and ends with the run. */
 const hookOf = (runtime: Runtime, callbacks: HookCallbacks) => {

@@ -11,6 +11,8 @@ export const Recorded = Schema.TaggedStruct("Recorded", {
 })
 
 interface Definition extends RealServer {
+  /** The node's host names besides its id, as the user gave them. `defineNodeSystem` validates them. */
+  readonly hosts?: readonly string[] | undefined
   readonly role: {
     readonly program: (node: { readonly id: string }) => Effect.Effect<unknown, never, Machine>
     readonly crashes: boolean

@@ -17,6 +17,8 @@ export interface PostgresOptions {
    * node records them as an array of JSON objects, which invariants read with `facts(name)`.
    */
   readonly watch?: Readonly<Record<string, string>>
+  /** The node's host names besides its id, such as `db.example.com`. */
+  readonly hosts?: readonly string[]
   /** The simulated TCP port. Default: 5432. */
   readonly port?: number
   /** How often the server probes whether a client still has its connection, in milliseconds. Default: 5000. */
@@ -48,10 +50,13 @@ const isText = (value: unknown): boolean => typeof value === "string"
 export const postgres = (options: PostgresOptions = {}): ServerNode => {
   const expect = expectIn("postgres")
   expect(typeof options === "object", 'the argument must be an object, such as { setup: "CREATE TABLE …" }')
-  const { setup = [], watch = {}, port = 5432, keepAliveMillis = 5000, crashes = true, ...others } = options
+  const { setup = [], watch = {}, hosts, port = 5432, keepAliveMillis = 5000, crashes = true, ...others } = options
   const [unknown] = Object.keys(others)
   const scripts = [setup].flat()
-  expect(unknown === undefined, `unknown option "${unknown}"; expected setup, watch, port, keepAliveMillis or crashes`)
+  expect(
+    unknown === undefined,
+    `unknown option "${unknown}"; expected setup, watch, hosts, port, keepAliveMillis or crashes`,
+  )
   expect(scripts.every(isText), "setup must be SQL as a string, or an array of such strings")
   expect(typeof watch === "object" && Object.values(watch).every(isText), "watch must map names to SQL queries")
   expect(Number.isInteger(port) && keepAliveMillis > 0, "port and keepAliveMillis must be positive numbers")
@@ -63,6 +68,7 @@ export const postgres = (options: PostgresOptions = {}): ServerNode => {
     return known
   }
   return new ServerNode({
+    hosts,
     prepare: template,
     nondeterminism: () => {
       const suspect = templates.get(key)?.suspect

@@ -62,7 +62,7 @@ export const ioMethods: Readonly<Record<string, Readonly<Record<string, readonly
 
 /** The classes of forbidden modules that do I/O. The other classes only hold data, and are allowed. */
 export const ioClasses =
-  /^(Worker|BroadcastChannel|MessageChannel|Socket|Server|ReadStream|WriteStream|ClientRequest|Resolver|DatabaseSync)$/
+  /^(Worker|BroadcastChannel|MessageChannel|Socket|TLSSocket|Server|ReadStream|WriteStream|ClientRequest|Resolver|DatabaseSync)$/
 
 export const refusing =
   (name: string, instead: string): Replacement =>

@@ -96,7 +96,6 @@ const simulatedOr =
     return /^[A-Z]/.test(name) ? Reflect.construct(simulated, args) : simulated(...args)
   }
 
-const tlsHint = "TLS is not simulated, so use plain connections in the test, such as http:// instead of https://"
 const realClassHint = "give the program as the path of a module, because a function keeps the real class"
 
 const traps = ["get", "set", "has", "deleteProperty", "ownKeys", "getOwnPropertyDescriptor", "defineProperty"] as const
@@ -173,7 +172,7 @@ const wrapModules = (): void => {
     const module = withoutWarning(() => load(`node:${name}`))
     const refusal = name.endsWith("/promises") ? refusingAsync : refusing
     const close = (owner: Owner, key: string) => {
-      const hint = owner !== module ? realClassHint : name === "tls" || name === "https" ? tlsHint : plainNodeHint
+      const hint = owner !== module ? realClassHint : plainNodeHint
       const refused: Replacement = (...call) =>
         refusal(`${key} of node:${name}`, runningRuntime() === undefined ? instead : hint)(...call)
       // The promisified `exists` calls it from `node:fs`, which would pass for the module loader.

@@ -85,6 +85,10 @@ export class Network extends Context.Service<
     ) => void
     /** Opens a connection to a node. */
     readonly open: (to: string) => Exchange
+    /** The ids of the nodes that have a host name, as DNS would return their addresses. Reports name the hosts that no node has. */
+    readonly lookup: (host: string) => readonly string[]
+    /** Moves a host name to this node for the rest of the run, as a failover does. Open connections keep their peer. */
+    readonly claim: (host: string) => void
     /** Installs this node's TCP stack, so that faults can reach its connections. */
     readonly installTcp: (stack: TcpStack) => void
     /** Installs a tracer for this node's messages. */

@@ -1,4 +1,4 @@
-/** Looks up the nodes of a world by name. */
+/** Looks up the nodes of a world by id or by host name. */
 import type { Incarnation } from "./incarnation.ts"
 import type { Node as Machine } from "./node.ts"
 
@@ -8,7 +8,11 @@ export type Node = Machine<Incarnation>
 export class Directory {
   /** All nodes, by index. */
   readonly nodes: readonly Node[]
+  /** The host names that programs have looked up, and that no node has. */
+  readonly unknownHosts = new Set<string>()
   readonly #byId: ReadonlyMap<string, Node>
+  /** The host names that have moved to another node. */
+  readonly #moved = new Map<string, Node>()
 
   constructor(nodes: readonly Node[]) {
     this.nodes = nodes
@@ -22,6 +26,22 @@ export class Directory {
   /** Resolves a name that the node `from` uses: either a full id, or a name within the same part. */
   reached(from: Node, name: string): Node | undefined {
     return this.#byId.get(name) ?? (from.part === "" ? undefined : this.#byId.get(`${from.part}.${name}`))
+  }
+
+  /** The ids of the nodes that have a host name. An id is a host name too. As in DNS, case and a final dot do not matter. */
+  lookup(from: Node, host: string): readonly string[] {
+    const name = host.toLowerCase().replace(/\.$/, "")
+    const exact = this.#moved.get(name) ?? this.reached(from, host)
+    const found = exact
+      ? [exact]
+      : this.nodes.filter(({ id, hosts }) => hosts.includes(name) || id.toLowerCase() === name)
+    if (found.length === 0) this.unknownHosts.add(name)
+    return found.map(({ id }) => id)
+  }
+
+  /** Makes a host name refer to one node from now on. Open connections keep their peer. */
+  move(host: string, to: Node): void {
+    this.#moved.set(host.toLowerCase(), to)
   }
 
   /** The ids of a part's nodes, without its clients. */

@@ -62,6 +62,8 @@ export interface IncarnationHost {
   readonly directory: {
     /** Resolves a name that the node `from` uses. */
     reached(from: Node, to: string): Node | undefined
+    lookup(from: Node, host: string): readonly string[]
+    move(host: string, to: Node): void
     /** The names of the nodes of a part. */
     within(part: string): readonly string[]
   }
@@ -298,6 +300,8 @@ export class Incarnation {
         }
         return { send, hasArrived: () => connection.requests.isEmpty }
       },
+      lookup: (host) => world.directory.lookup(node, host),
+      claim: (host) => world.directory.move(host, node),
       installTcp: (stack) => {
         this.tcp = stack
       },

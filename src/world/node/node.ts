@@ -17,6 +17,8 @@ export type Program = (bootstrap: boolean, replaced: boolean) => Effect.Effect<v
 
 export interface NodeOptions {
   readonly id: string
+  /** Its host names besides the id, in lower case. */
+  readonly hosts?: readonly string[] | undefined
   readonly region: string
   /** Whether the node is a client. Node faults never affect clients. */
   readonly client: boolean
@@ -34,6 +36,7 @@ export interface NodeOptions {
 export class Node<Running extends End = End> {
   readonly index: number
   readonly id: string
+  readonly hosts: readonly string[]
   readonly region: string
   readonly client: boolean
   readonly part: string
@@ -67,6 +70,7 @@ export class Node<Running extends End = End> {
   constructor(index: number, options: NodeOptions, disk: Disk) {
     this.index = index
     this.id = options.id
+    this.hosts = options.hosts ?? []
     this.region = options.region
     this.client = options.client
     this.part = options.part

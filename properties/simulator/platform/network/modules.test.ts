@@ -1,8 +1,5 @@
 /** `dgram`, `dns` and `WebSocket`: they behave like the real ones on loopback, and faults affect them between nodes. */
 import { createSocket } from "node:dgram"
-import { lookup } from "node:dns/promises"
-import { once } from "node:events"
-import { connect } from "node:net"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
@@ -61,22 +58,5 @@ describe("datagrams between nodes", () => {
   it("can be reordered", async () => {
     const echoes = await echoesUnder("latency:c1->server=500ms@0+150")
     expect([echoes.length, echoes.indexOf(0) > echoes.indexOf(29)]).toEqual([all.length, true])
-  })
-})
-
-describe("a host name", () => {
-  const nodes = { server: () => {} }
-  const messageOf = (attempt: Promise<unknown>) => attempt.catch((error) => (error.cause ?? error).message)
-
-  it("resolves to itself if it is a node", async () => {
-    expect((await simulate(nodes, () => lookup("server"))).response).toEqual({ address: "server", family: 4 })
-  })
-
-  it.each<[string, () => Promise<unknown>]>([
-    ["connect", () => once(connect(80, "nowhere"), "connect")],
-    ["fetch", () => fetch("http://nowhere")],
-    ["send", () => new Promise((_, reject) => createSocket("udp4").send("x", 53, "nowhere", reject))],
-  ])("that is no node is not found by %s", async (_, attempt) => {
-    expect((await simulate(nodes, () => messageOf(attempt()))).response).toBe("getaddrinfo ENOTFOUND nowhere")
   })
 })
