@@ -91,7 +91,7 @@ export const shrinkFound = (
   scenario: Scenario,
   options: BatchOptions,
   { run: nth, invariant, reason }: ViolationFinding,
-  observers: Pick<ShrinkOptions, "onTry" | "onStep"> = {},
+  observers: Pick<ShrinkOptions, "onTry" | "onStep" | "shared"> = {},
 ): ViolationFound => {
   return inBatch(() => {
     const { input: drawnFrom, how } = runOfBatch(scenario, options, nth)

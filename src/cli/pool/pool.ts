@@ -2,6 +2,7 @@
  * The pool of worker processes, and its three uses: shaking a scenario, checking the rows of a matrix, and repeating a counterexample in a
  * fresh process. A run cannot be interrupted, but a process can be killed, so a watchdog kills any worker that stops reporting progress.
  */
+import { closeSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
@@ -21,6 +22,7 @@ import {
 } from "#explore"
 import type { Input, Scenario } from "#run"
 import { awaitSignal } from "../process/events.ts"
+import { openOutcomeLog } from "./outcome-log.ts"
 import {
   type Batch,
   type FromWorker,
@@ -39,8 +41,10 @@ interface Scheduler {
   onMessage(task: Task, message: FromWorker): void
   /** Called when a worker dies or times out in `run` of its task. The pool replaces the worker. */
   onLost?(task: Task, run: number, why: string): void
-  /** Called when `next` has no task. If it returns true, the pool abandons the running tasks and calls `next` again. */
+  /** Called when `next` has no task. If it returns true, the pool calls `next` again for each idle worker. */
   startNextPhase?(running: readonly Task[]): boolean
+  /** Whether the pool must wait for a running task before it ends. Default: true. */
+  isNeeded?(task: Task): boolean
   /** Whether a pool of this size should grow. The pool checks this after `growAfterMillis`. */
   needsWorker?(workers: number): boolean
 }
@@ -83,9 +87,8 @@ const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }
         const running = [...workers].flatMap(({ task }) => task ?? [])
         if (next !== undefined) worker.send(next)
         else if (scheduler.startNextPhase?.(running)) {
-          for (const each of workers) if (each.task !== undefined) remove(each)
-          for (const each of [...workers]) assign(each)
-        } else if (running.length === 0) resume(Effect.void)
+          for (const each of [...workers]) if (each.task === undefined) assign(each)
+        } else if (running.every((task) => scheduler.isNeeded?.(task) === false)) resume(Effect.void)
       }
       const spawn = (): void => {
         const worker = startWorker(setup, {
@@ -175,6 +178,9 @@ export interface ShakeOutcome {
 const chunkMillis = 100
 const maxChunkRuns = 64
 
+/** About 1 in 5 shrink candidates is accepted, so more workers than this on one finding would mostly run candidates in vain. */
+const maxHelpers = 7
+
 /**
  * Hands out chunks of runs in order, and then shrinks the findings. The result does not depend on the number of workers: the finding with the
  * lowest run number counts, and later runs are discarded. A run whose worker is lost becomes a finding.
@@ -182,6 +188,7 @@ const maxChunkRuns = 64
 class ShakeScheduler implements Scheduler {
   readonly #scenario: Scenario
   readonly #options: PoolShakeOptions
+  readonly #canShare: boolean
   readonly #startedAt = performance.now()
   readonly #violations: ViolationFound[] = []
   /** The runs that lost workers left unfinished. */
@@ -189,6 +196,8 @@ class ShakeScheduler implements Scheduler {
   #nextRun: number
   /** The remaining tasks of the second phase (shrinking, or the check for leaked state). Undefined during the first phase. */
   #followUps: Task[] | undefined = undefined
+  /** One entry for each worker that may still join the shrinking of a finding. */
+  #vacancies: ViolationFinding[] = []
   #shrinks = 0
   /** The inputs that shrinking has accepted so far, by run, starting with the original one. */
   readonly #accepted = new Map<number, Input[]>()
@@ -197,18 +206,26 @@ class ShakeScheduler implements Scheduler {
   readonly shrinking = Deferred.makeUnsafe<void>()
   isRepeatable = true
 
-  constructor(scenario: Scenario, options: PoolShakeOptions) {
+  constructor(scenario: Scenario, options: PoolShakeOptions, canShare: boolean) {
     this.#scenario = scenario
+    this.#canShare = canShare
     this.#options = options
     this.#nextRun = options.sum.next
   }
 
   needsWorker(workers: number): boolean {
-    return this.#followUps?.length !== 0 && workers < this.#options.jobs
+    return (this.#followUps?.length !== 0 || this.#vacancies.length > 0) && workers < this.#options.jobs
+  }
+
+  isNeeded({ _tag }: Task): boolean {
+    return _tag !== "help" && (_tag !== "sweep" || this.#followUps === undefined)
   }
 
   next(workers: number): Task | undefined {
-    if (this.#followUps !== undefined) return this.#followUps.shift()
+    if (this.#followUps !== undefined) {
+      const found = this.#followUps.length === 0 ? this.#vacancies.shift() : undefined
+      return found === undefined ? this.#followUps.shift() : { _tag: "help", found }
+    }
     const { sum, timeMillis = Number.POSITIVE_INFINITY } = this.#options
     const { last, end } = sum
     const requeued = this.#requeued.findIndex(({ from }) => from < last)
@@ -237,15 +254,17 @@ class ShakeScheduler implements Scheduler {
     if (this.#followUps !== undefined) return false
     if (running.some((task) => task._tag === "sweep" && task.from < sum.last)) return false
     const { findings } = sum.swept
-    this.#followUps =
-      isShard || shrinkMillis === 0 ? [] : toShrink(findings).map((found) => ({ _tag: "shrink", found }))
+    const pending = isShard || shrinkMillis === 0 ? [] : toShrink(findings)
+    this.#followUps = pending.map((found) => ({ _tag: "shrink", found }))
+    if (this.#canShare) this.#vacancies = Array.from({ length: maxHelpers }, () => pending).flat()
     if (this.#followUps.length > 0) Deferred.doneUnsafe(this.shrinking, Effect.void)
     if (findings.length === 0 && load.length > 0) this.#followUps.push({ _tag: "repeat" })
     return true
   }
 
   onMessage(task: Task, message: FromWorker): void {
-    if (message._tag === "shrunk") this.#violations.push(message.violation)
+    if (!this.isNeeded(task)) return
+    if (message._tag === "shrunk") this.#finishShrinking(message.violation)
     else if (message._tag === "repeated") this.isRepeatable = message.isSame
     else if (message._tag === "alive" && message.event !== undefined) this.#onEvent(task, message.event)
     else if (message._tag === "alive" && task._tag === "shrink") {
@@ -255,6 +274,11 @@ class ShakeScheduler implements Scheduler {
       this.#options.sum.add({ ...task, swept: message.swept })
       this.#reportProgress()
     }
+  }
+
+  #finishShrinking(violation: ViolationFound): void {
+    this.#violations.push(violation)
+    this.#vacancies = this.#vacancies.filter(({ run }) => run !== violation.run)
   }
 
   #onEvent(task: Task, event: SearchEvent): void {
@@ -269,6 +293,7 @@ class ShakeScheduler implements Scheduler {
   }
 
   onLost(task: Task, lastRun: number, why: string): void {
+    if (!this.isNeeded(task)) return
     if (task._tag === "sweep") {
       // Until a worker reports the first run of a chunk, `lastRun` is still from its previous chunk.
       const at = Math.max(task.from, lastRun)
@@ -278,7 +303,7 @@ class ShakeScheduler implements Scheduler {
       if (at + 1 < task.to) this.#requeued.push({ ...task, from: at + 1 })
     } else if (task._tag === "shrink") {
       // A shrink candidate did not finish, so the smallest input so far is the counterexample.
-      this.#violations.push(this.#partlyShrunk(task.found))
+      this.#finishShrinking(this.#partlyShrunk(task.found))
     }
   }
 
@@ -314,11 +339,13 @@ export const shakeInPool = Effect.fnUntraced(function* (
   options: PoolShakeOptions,
 ): Effect.fn.Return<ShakeOutcome> {
   const { load, batch, watchdogMillis, viewer, shrinkMillis = Number.POSITIVE_INFINITY } = options
-  const scheduler = new ShakeScheduler(scenario, options)
-  const setup = { load, batch, isWatched: viewer !== undefined }
+  const outcomeLog = options.jobs > 1 ? openOutcomeLog() : undefined
+  const closeLog = Effect.sync(() => outcomeLog === undefined || closeSync(outcomeLog))
+  const scheduler = new ShakeScheduler(scenario, options, outcomeLog !== undefined)
+  const setup = { load, batch, isWatched: viewer !== undefined, outcomeLog }
   const timeIsUp = Effect.andThen(Deferred.await(scheduler.shrinking), Effect.sleep(shrinkMillis))
   const pool = Effect.raceFirst(runPool(scheduler, { setup, initialWorkers: 1, watchdogMillis }), timeIsUp)
-  const isInterrupted = yield* untilInterrupted(pool, viewer?.stop)
+  const isInterrupted = yield* Effect.ensuring(untilInterrupted(pool, viewer?.stop), closeLog)
   return { result: scheduler.result(), isInterrupted, isRepeatable: scheduler.isRepeatable }
 })
 

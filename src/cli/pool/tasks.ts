@@ -13,6 +13,7 @@ import {
 import { DefinitionError } from "#kit"
 import { inPart, replayCommand, run, type Scenario, withParameters } from "#run"
 import { loadScenarios } from "../load/catalogue.ts"
+import { OutcomeLog } from "./outcome-log.ts"
 import type { Batch, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"
 
 /** The minimum time between throttled heartbeats, in milliseconds. A heartbeat for each shrink candidate would cost more than running it. */
@@ -28,7 +29,7 @@ const execute = (
   task: Task,
   scenarios: readonly Scenario[],
   named: (name: string | undefined) => Scenario,
-  { batch, load, isWatched }: WorkerSetup,
+  { batch, load, isWatched, outcomeLog }: WorkerSetup,
   alive: Heartbeat,
 ): FromWorker => {
   let sentAt = performance.now()
@@ -82,7 +83,9 @@ const execute = (
     const first = isPrinted ? run(scenario, step.input, { keep: "nothing", metrics: false }) : undefined
     alive(found.run, { step, replay: first && replayCommand(first, found.invariant) })
   }
-  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, { onTry, onStep }) }
+  const shared = outcomeLog === undefined ? undefined : new OutcomeLog(outcomeLog)
+  const options = { onTry, shared, onStep: task._tag === "shrink" ? onStep : undefined }
+  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, options) }
 }
 
 /** Loads a worker's files, and returns the function that executes its tasks. That function calls `alive` for each heartbeat. */

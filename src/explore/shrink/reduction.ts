@@ -1,11 +1,14 @@
 /**
  * The state of shrinking: the smallest input so far that violates the invariant, and the candidates that were tried.
+ *
+ * Several processes can shrink the same input together, by speculative execution. Each runs the same passes. When one reaches a candidate
+ * that another is running, it guesses that the candidate will be rejected, as most are, and continues with the next. It accepts nothing
+ * until its guesses are confirmed, and repeats a pass after a wrong guess. The result is therefore that of a single process.
  */
 
 import {
   builtInInvariants,
   type Input,
-  type InvariantResult,
   inPart,
   neverSucceeds,
   normalise,
@@ -23,9 +26,43 @@ import { reasonOf } from "../sweep.ts"
 const eventBudgetFactor = 4
 const minEventBudget = 200_000
 
+/** A violation of the invariant. `at` is its time, in microseconds. */
 interface Violated {
-  readonly result: InvariantResult
   readonly reason: string
+  readonly because: string
+  readonly at: number
+  readonly isEventual: boolean
+}
+
+/** What shrinking needs to know about the run of a candidate, as JSON. */
+export interface CandidateOutcome {
+  readonly violated?: Violated | undefined
+  readonly events: number
+}
+
+/** The outcomes of candidates, shared by the processes that shrink one input. */
+export interface SharedOutcomes {
+  /** Returns whether this process is the first to claim the candidate. If so, it runs the candidate and publishes the outcome. */
+  claim(key: string): boolean
+  publish(key: string, outcome: CandidateOutcome): void
+  get(key: string): CandidateOutcome | undefined
+  /** Blocks until the outcome of a claimed candidate is known. Returns undefined if the process that claimed it has died. */
+  wait(key: string): CandidateOutcome | undefined
+}
+
+export type Pass = (reduction: Reduction) => void
+
+/** A candidate that another process is running. `rollBack` restores the state before its pass, and returns the index of that pass. */
+class Guess {
+  readonly key: string
+  readonly execute: () => CandidateOutcome
+  readonly rollBack: () => number
+
+  constructor(key: string, execute: () => CandidateOutcome, rollBack: () => number) {
+    this.key = key
+    this.execute = execute
+    this.rollBack = rollBack
+  }
 }
 
 /** An input that shrinking has accepted. It violates the invariant for the same reason as the original input. */
@@ -42,6 +79,7 @@ export interface ShrinkBudget {
   readonly onTry: () => void
   /** Called with the original input, and then with each step. The last step is the result, unless the reason may change. */
   readonly onStep?: ((step: ShrinkStep) => void) | undefined
+  readonly shared?: SharedOutcomes | undefined
 }
 
 /** The input to shrink does not violate the invariant. */
@@ -64,8 +102,15 @@ export class Reduction {
   #violated: Violated
   #events: number
   #maxCandidates: number
-  readonly #seen = new Set<string>()
-  readonly #failedOn = new Map<unknown, Input>()
+  /** The candidates that were tried, each with the value of `tried` before its first try. */
+  readonly #seen = new Map<string, number>()
+  #failedOn = new Map<Pass, Input>()
+  readonly #shared: SharedOutcomes | undefined
+  #guesses: Guess[] = []
+  /** Set while a pass runs. Elsewhere, nothing can be repeated, so nothing is guessed. */
+  #rollBack: Guess["rollBack"] | undefined
+  /** The value of `steps` that was reported last. A repeated pass does not report its steps again. */
+  #reported = -1
   readonly #onTry: () => void
   #onStep: ShrinkBudget["onStep"]
 
@@ -74,7 +119,7 @@ export class Reduction {
     scenario: Scenario,
     input: Input,
     invariant: string,
-    { maxCandidates, onTry, onStep }: ShrinkBudget,
+    { maxCandidates, onTry, onStep, shared }: ShrinkBudget,
     isStrict = false,
   ) {
     this.scenario = scenario
@@ -85,13 +130,13 @@ export class Reduction {
     this.#maxCandidates = maxCandidates
     this.#onTry = onTry
     this.#onStep = onStep
-    const result = this.#run(input, {})
-    const violated = this.#violationIn(result)
+    this.#shared = shared
+    const { violated, events } = this.#outcomeOf(this.#run(input, {}))
     if (violated === undefined) throw new NotViolated(`The input does not break ${invariant}.`)
     this.#violated = violated
     this.#reason = violated.reason
-    this.#events = result.events
-    this.#seen.add(JSON.stringify(input))
+    this.#events = events
+    this.#seen.set(JSON.stringify(input), -1)
     this.#lastStep = this.#reportStep()
   }
 
@@ -102,7 +147,7 @@ export class Reduction {
 
   /** The explanation of the violation in the smallest input. */
   get because(): string {
-    return this.#violated.result.violation?.because ?? ""
+    return this.#violated.because
   }
 
   get smallest(): Input {
@@ -111,13 +156,12 @@ export class Reduction {
 
   /** The time of the violation in the smallest input, in microseconds. */
   get violatedAt(): number {
-    return this.#violated.result.violation?.at ?? this.#smallest.until
+    return this.#violated.at
   }
 
   /** Whether the invariant is a liveness invariant, or a final check that fails by never succeeding. */
   get isEventual(): boolean {
-    const { kind, violation } = this.#violated.result
-    return kind === "eventually" || violation?.reason === neverSucceeds
+    return this.#violated.isEventual
   }
 
   /**
@@ -131,15 +175,18 @@ export class Reduction {
     if (unmetConstraints(this.scenario, input.size).some(({ rule }) => !known.includes(rule))) return false
     const key = JSON.stringify(input)
     if (effort === undefined && (this.#seen.has(key) || !this.hasBudget)) return false
-    this.#seen.add(key)
+    if (!this.#seen.has(key)) this.#seen.set(key, this.tried)
     this.tried++
     this.#onTry()
-    const result = this.#run(input, { budget: Math.max(minEventBudget, this.#events * eventBudgetFactor) })
-    const violated = this.#violationIn(result)
-    if (violated === undefined || (this.#isStrict && violated.reason !== this.#reason)) return false
+    const budget = Math.max(minEventBudget, this.#events * eventBudgetFactor)
+    const execute = () => this.#outcomeOf(this.#run(input, { budget }))
+    const outcome = this.#executeOnce(`${this.invariant} ${budget} ${key}`, execute)
+    if (outcome === undefined || !this.#accepts(outcome)) return false
+    this.#checkGuesses("wait")
+    const { violated, events } = outcome
     this.#smallest = input
     this.#violated = violated
-    this.#events = result.events
+    this.#events = events
     this.steps++
     if (violated.reason === this.#reason) this.#lastStep = this.#reportStep()
     return true
@@ -156,12 +203,23 @@ export class Reduction {
     return invariants.some(({ part, name, exercised }) => inPart(part, name) === this.invariant && exercised > 0)
   }
 
-  /** Applies a pass, unless that has already failed on the smallest input. Some passes replay the input before they try anything. */
-  apply(pass: (reduction: Reduction) => void): void {
-    const before = this.#smallest
-    if (this.#failedOn.get(pass) === before) return
-    pass(this)
-    if (this.hasBudget && this.#smallest === before) this.#failedOn.set(pass, before)
+  /** Applies passes in order. It skips those that have already failed on the smallest input, because some replay it before they try anything. */
+  apply(passes: readonly Pass[]): void {
+    for (let nth = 0; nth < passes.length || this.#guesses.length > 0; ) {
+      const pass = passes[nth]
+      const before = this.#smallest
+      this.#rollBack = this.#shared && this.#checkpoint(nth)
+      try {
+        if (pass === undefined) this.#checkGuesses("wait")
+        else if (this.#failedOn.get(pass) !== before) pass(this)
+        if (pass !== undefined && this.hasBudget && this.#smallest === before) this.#failedOn.set(pass, before)
+        nth++
+      } catch (wrong) {
+        if (!(wrong instanceof Guess)) throw wrong
+        nth = wrong.rollBack()
+      }
+    }
+    this.#rollBack = undefined
   }
 
   /** Limits one search to `max` candidates of the budget. */
@@ -191,7 +249,8 @@ export class Reduction {
 
   #reportStep(): ShrinkStep {
     const step = { input: this.#smallest, because: this.because, violatedAt: this.violatedAt }
-    this.#onStep?.(step)
+    if (this.steps > this.#reported) this.#onStep?.(step)
+    this.#reported = Math.max(this.#reported, this.steps)
     return step
   }
 
@@ -210,11 +269,61 @@ export class Reduction {
     return this.invariant.endsWith(builtInInvariants.defect.name) ? withStackTraces(execute) : execute()
   }
 
-  #violationIn(result: RunResult): Violated | undefined {
-    if (result.outcome === "escape") return undefined
-    const violated = result.invariants.find(
+  #outcomeOf(result: RunResult): CandidateOutcome {
+    const { events, outcome, invariants, input } = result
+    const found = invariants.find(
       ({ part, name, verdict }) => inPart(part, name) === this.invariant && verdict === "violated",
     )
-    return violated && { result: violated, reason: reasonOf(result, violated) }
+    if (found === undefined || outcome === "escape") return { events }
+    const { because = "", at = input.until, reason } = found.violation ?? {}
+    const isEventual = found.kind === "eventually" || reason === neverSucceeds
+    return { events, violated: { reason: reasonOf(result, found), because, at, isEventual } }
+  }
+
+  #accepts(outcome: CandidateOutcome): outcome is CandidateOutcome & { readonly violated: Violated } {
+    return outcome.violated !== undefined && (!this.#isStrict || outcome.violated.reason === this.#reason)
+  }
+
+  /** Returns the outcome of a candidate, and executes it unless another process has. Returns undefined after making a guess. */
+  #executeOnce(key: string, execute: () => CandidateOutcome): CandidateOutcome | undefined {
+    const shared = this.#shared
+    if (shared === undefined) return execute()
+    this.#checkGuesses()
+    const known = shared.get(key)
+    if (known !== undefined) return known
+    if (shared.claim(key)) return this.#publish(key, execute())
+    if (this.#rollBack === undefined) return shared.wait(key) ?? this.#publish(key, execute())
+    this.#guesses.push(new Guess(key, execute, this.#rollBack))
+    return undefined
+  }
+
+  #publish(key: string, outcome: CandidateOutcome): CandidateOutcome {
+    this.#shared?.publish(key, outcome)
+    return outcome
+  }
+
+  /** Forgets the guesses that were right, up to the first whose outcome is unknown. Throws a wrong guess, which `apply` catches. */
+  #checkGuesses(wait?: "wait"): void {
+    for (let guess = this.#guesses[0]; guess !== undefined; guess = this.#guesses[0]) {
+      const { key, execute } = guess
+      const outcome = wait ? (this.#shared?.wait(key) ?? this.#publish(key, execute())) : this.#shared?.get(key)
+      if (outcome === undefined) return
+      if (this.#accepts(outcome)) throw guess
+      this.#guesses.shift()
+    }
+  }
+
+  /** Saves the state before the pass with this index. */
+  #checkpoint(nth: number): Guess["rollBack"] {
+    const { steps, tried } = this
+    const saved = [this.#smallest, this.#violated, this.#events, this.#lastStep, new Map(this.#failedOn)] as const
+    return () => {
+      ;[this.#smallest, this.#violated, this.#events, this.#lastStep, this.#failedOn] = saved
+      this.steps = steps
+      this.tried = tried
+      this.#guesses = []
+      for (const [key, before] of this.#seen) if (before >= tried) this.#seen.delete(key)
+      return nth
+    }
   }
 }

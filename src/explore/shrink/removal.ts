@@ -66,7 +66,7 @@ export const restoreRecovery = (reduction: Reduction, { calmAt, until }: Input):
 
 /** Sets each operation's time to when it was actually called, so that the operations that delayed it can be removed. */
 export const useActualCallTimes = (reduction: Reduction): void => {
-  if (reduction.smallest.operations.length === 0) return
+  if (reduction.smallest.operations.length < 2) return
   const { trace } = reduction.replay()
   const calledAt = new Map<string, number>()
   for (const { kind, at, value } of trace) {

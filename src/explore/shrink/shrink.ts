@@ -5,12 +5,12 @@
  * The passes reduce faults, parameters, operations, values and times, and repeat until none makes progress. Random
  * draws are keyed by their cause, so a removal does not change unrelated draws.
  */
-import type { Input, Scenario } from "#run"
+import { type Input, type Scenario, usesTcp } from "#run"
 import { alignLateMessages, mergeDelays } from "./delays.ts"
 import { halveDurations, mergeFaults, replaceRatesWithMessages, simplifyFaults } from "./faults.ts"
 import { mergeOperations, raceTwoOperations, removeOperationPairs, shortenCalls, simplifyCalls } from "./operations.ts"
 import { lowerSize, simplifyRest, tradeForParameters } from "./parameters.ts"
-import { Reduction, type ShrinkBudget } from "./reduction.ts"
+import { type Pass, Reduction, type ShrinkBudget } from "./reduction.ts"
 import { removeUnneeded, restoreRecovery, truncateAtViolation, useActualCallTimes } from "./removal.ts"
 import { findSingleFault } from "./single-fault.ts"
 import { roundTimes, shiftEarlier } from "./times.ts"
@@ -39,16 +39,17 @@ const defaultMaxCandidates = 1400
 /** The maximum number of candidates for each search for a single fault. */
 const maxSearchCandidates = 400
 
-type Pass = (reduction: Reduction) => void
+const removeFaults: Pass = (reduction) => removeUnneeded(reduction, "faults")
+const removeOperations: Pass = (reduction) => removeUnneeded(reduction, "operations")
 
 /** The passes that remove something. */
 const removalPasses: readonly Pass[] = [
   truncateAtViolation,
-  (reduction) => removeUnneeded(reduction, "faults"),
+  removeFaults,
   mergeDelays,
   useActualCallTimes,
   lowerSize,
-  (reduction) => removeUnneeded(reduction, "operations"),
+  removeOperations,
   truncateAtViolation,
   shiftEarlier,
   simplifyRest,
@@ -74,7 +75,7 @@ const simplificationPasses: readonly Pass[] = [
 const runToFixpoint = (reduction: Reduction, passes: readonly Pass[]): void => {
   for (let before = -1; before !== reduction.steps; ) {
     before = reduction.steps
-    for (const pass of passes) reduction.apply(pass)
+    reduction.apply(passes)
   }
 }
 
@@ -92,7 +93,7 @@ const retryOperationsFirst = (reduction: Reduction, input: Input): void => {
   if (linesOf(first) <= fewLines || first.faults.length === input.faults.length || !reduction.hasBudget) return
   reduction.asOneStep(() => {
     reduction.tryCandidate(input, "whatever it takes")
-    runToFixpoint(reduction, [truncateAtViolation, useActualCallTimes, (each) => removeUnneeded(each, "operations")])
+    runToFixpoint(reduction, [truncateAtViolation, useActualCallTimes, removeOperations])
     runToFixpoint(reduction, removalPasses)
     if (linesOf(reduction.smallest) >= linesOf(first)) reduction.tryCandidate(first, "whatever it takes")
   })
@@ -100,14 +101,23 @@ const retryOperationsFirst = (reduction: Reduction, input: Input): void => {
 
 /** Applies all passes within a budget of `max` candidates. */
 const reduce = (reduction: Reduction, max: number, input: Input): void => {
-  const search = () => reduction.within(maxSearchCandidates, () => findSingleFault(reduction))
+  const search = (): boolean => {
+    const before = reduction.steps
+    reduction.within(maxSearchCandidates, () => reduction.apply([findSingleFault]))
+    return reduction.steps > before
+  }
   runToFixpoint(reduction, removalPasses)
   retryOperationsFirst(reduction, input)
   // Search for a single fault early, because finding one makes most other passes unnecessary.
   while (search()) runToFixpoint(reduction, removalPasses)
-  const all = [...removalPasses, ...simplificationPasses]
+  // Each rounded time would start another round of all passes. Runs of real programs are too slow for that, so their times are rounded once.
+  const last = usesTcp(reduction.scenario) ? [roundTimes, alignLateMessages] : []
+  const all = [...removalPasses, ...simplificationPasses].filter((pass) => !last.includes(pass))
   reduction.within(max - reduction.tried - maxSearchCandidates, () => runToFixpoint(reduction, all))
   while (search()) runToFixpoint(reduction, all)
+  const unrounded = reduction.steps
+  reduction.apply(last)
+  if (reduction.steps > unrounded) runToFixpoint(reduction, [removeFaults, removeOperations, truncateAtViolation])
   restoreRecovery(reduction, input)
 }
 
@@ -119,8 +129,8 @@ const reduce = (reduction: Reduction, max: number, input: Input): void => {
  * const { input } = shrink(scenarioOf(system), failingInput, "linearizable")
  */
 export const shrink = (scenario: Scenario, input: Input, invariant: string, options: ShrinkOptions = {}): Shrunk => {
-  const { maxCandidates = defaultMaxCandidates, onTry = () => {}, onStep, anyReason = false } = options
-  const budget = { maxCandidates, onTry, onStep }
+  const { maxCandidates = defaultMaxCandidates, onTry = () => {}, onStep, shared, anyReason = false } = options
+  const budget = { maxCandidates, onTry, onStep, shared }
   const first = new Reduction(scenario, input, invariant, budget)
   reduce(first, maxCandidates, input)
   const { smallest, because, steps, tried } = first

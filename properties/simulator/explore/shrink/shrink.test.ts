@@ -2,6 +2,7 @@
 /** Tests each shrinking pass on an input whose minimal form is obvious. */
 import { Effect } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { always, calls, client, defineSystem, never, returns, serve } from "#kit"
 import {
@@ -20,9 +21,15 @@ import { scenarios } from "#scenarios"
 import { oneNode } from "../../../../demos/register.ts"
 import { alignLateMessages, mergeDelays } from "../../../../src/explore/shrink/delays.ts"
 import { replaceRatesWithMessages } from "../../../../src/explore/shrink/faults.ts"
-import { Reduction, type ShrinkStep } from "../../../../src/explore/shrink/reduction.ts"
+import {
+  type CandidateOutcome,
+  Reduction,
+  type SharedOutcomes,
+  type ShrinkStep,
+} from "../../../../src/explore/shrink/reduction.ts"
 import { type ShrinkOptions, shrink } from "../../../../src/explore/shrink/shrink.ts"
 import { roundTimes } from "../../../../src/explore/shrink/times.ts"
+import { runs, seed } from "../../../support/thorough/scale.ts"
 
 const register = scenarioOf(oneNode)
 
@@ -80,6 +87,41 @@ describe("shrinking", () => {
     expect([steps[0]?.input, steps.at(-1)?.input]).toEqual([many, input])
     for (const { input, because, violatedAt } of steps)
       expect(firstViolated(run(register, input))?.violation).toMatchObject({ because, at: violatedAt })
+  })
+
+  it("takes the same steps however its candidates are shared with other processes", async () => {
+    const many = stormy(
+      "latency:*->*=20ms@0+3s,power:east@1523+21,pause:server@907+200",
+      113,
+      347,
+      512,
+      1609,
+      1777,
+      1931,
+    )
+    const stepsWith = (shared?: SharedOutcomes) => {
+      const steps: ShrinkStep[] = []
+      const result = shrunk(register, many, { shared, maxCandidates: runs(60), onStep: (step) => steps.push(step) })
+      return { result, steps }
+    }
+    const alone = stepsWith()
+    const outcomes = new Map<string, CandidateOutcome>()
+    // Another process may claim any candidate, publish its outcome at any later time, or die.
+    const property = fc.property(fc.array(fc.boolean(), { minLength: 31 }), (coins) => {
+      let tosses = 0
+      const toss = () => coins[tosses++ % coins.length] === true
+      const published = new Set<string>()
+      const get = (key: string) => {
+        if (outcomes.has(key) && toss()) published.add(key)
+        return published.has(key) ? outcomes.get(key) : undefined
+      }
+      const publish = (key: string, outcome: CandidateOutcome) => {
+        outcomes.set(key, outcome)
+        published.add(key)
+      }
+      expect(stepsWith({ claim: toss, publish, get, wait: get })).toEqual(alone)
+    })
+    await fc.assert(property, { seed, numRuns: 6 })
   })
 
   it("keeps ids and the seed, which key the random draws", () => {

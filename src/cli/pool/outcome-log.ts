@@ -1,0 +1,94 @@
+/**
+ * The file through which workers share the outcomes of shrink candidates. A worker cannot receive messages while it shrinks, but it can
+ * read a file. Each line is a claim or an outcome. Appends are atomic, so all workers agree on which claim came first.
+ */
+import { hash, randomUUID } from "node:crypto"
+import { openSync, readSync, unlinkSync, writeSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { StringDecoder } from "node:string_decoder"
+import type { CandidateOutcome, SharedOutcomes } from "#explore"
+
+/** Creates an empty log, and returns its descriptor. The file has no name, so it cannot be left behind. Returns undefined if that fails. */
+export const openOutcomeLog = (): number | undefined => {
+  const path = join(tmpdir(), `snowglobe-${randomUUID()}`)
+  try {
+    const descriptor = openSync(path, "ax+", 0o600)
+    unlinkSync(path)
+    return descriptor
+  } catch {
+    return undefined
+  }
+}
+
+type Line = readonly [id: string, pid: number, outcome?: CandidateOutcome]
+
+const idOf = (key: string): string => hash("sha256", key, "base64")
+
+const isRunning = (pid: number): boolean => {
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
+}
+
+const sleeper = new Int32Array(new SharedArrayBuffer(4))
+
+/** One worker's view of the log. */
+export class OutcomeLog implements SharedOutcomes {
+  readonly #descriptor: number
+  readonly #owners = new Map<string, number>()
+  readonly #outcomes = new Map<string, CandidateOutcome>()
+  readonly #buffer = Buffer.alloc(65_536)
+  readonly #decoder = new StringDecoder()
+  readonly #parent = process.ppid
+  #position = 0
+  #partialLine = ""
+
+  constructor(descriptor: number) {
+    this.#descriptor = descriptor
+  }
+
+  claim(key: string): boolean {
+    const id = idOf(key)
+    if (!this.#owners.has(id)) this.#append([id, process.pid])
+    this.#read()
+    return (this.#owners.get(id) ?? process.pid) === process.pid
+  }
+
+  publish(key: string, outcome: CandidateOutcome): void {
+    this.#append([idOf(key), process.pid, outcome])
+  }
+
+  get(key: string): CandidateOutcome | undefined {
+    this.#read()
+    return this.#outcomes.get(idOf(key))
+  }
+
+  wait(key: string): CandidateOutcome | undefined {
+    const owner = this.#owners.get(idOf(key))
+    // After the parent's death, a dead owner may stay a zombie, which looks like a running process.
+    const canPublish = () => owner !== undefined && isRunning(owner) && process.ppid === this.#parent
+    while (this.get(key) === undefined && canPublish()) Atomics.wait(sleeper, 0, 0, 1)
+    return this.get(key)
+  }
+
+  #append(line: Line): void {
+    writeSync(this.#descriptor, `${JSON.stringify(line)}\n`)
+  }
+
+  #read(): void {
+    for (;;) {
+      const length = readSync(this.#descriptor, this.#buffer, { position: this.#position })
+      if (length === 0) return
+      this.#position += length
+      const lines = (this.#partialLine + this.#decoder.write(this.#buffer.subarray(0, length))).split("\n")
+      this.#partialLine = lines.pop() ?? ""
+      for (const [id, pid, outcome] of lines.map((line): Line => JSON.parse(line))) {
+        if (outcome !== undefined) this.#outcomes.set(id, outcome)
+        else if (!this.#owners.has(id)) this.#owners.set(id, pid)
+      }
+    }
+  }
+}
