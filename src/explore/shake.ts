@@ -5,7 +5,8 @@
  * is reported.
  */
 import type { Verdict } from "#consistency"
-import { type Input, type RunResult, run, type Scenario } from "#run"
+import type { FaultOptions } from "#kit"
+import { faultLimitsOf, type Input, type RunResult, run, type Scenario, withFaultLimits } from "#run"
 import { inBatch, withStackTraces } from "#sim"
 import { type BatchOptions, inputOfBatch, runOfBatch } from "./batch.ts"
 import { NotViolated } from "./shrink/reduction.ts"
@@ -26,6 +27,8 @@ import type { ExhaustiveKind } from "./targeted/exhaustive.ts"
 export interface ShakeOptions extends BatchOptions {
   /** The maximum number of runs. */
   readonly runs: number
+  /** Narrows the system's `faults`. `include` and `duration` replace those of the system. */
+  readonly faults?: FaultOptions
   /** The time limit, in wall-clock milliseconds. After it, the partial result is returned. */
   readonly timeMillis?: number
   /** Continues after a violation, to find the first violation of each invariant. */
@@ -159,7 +162,8 @@ export const toShakeResult = (
  * @example
  * const { verdict, violation } = shake(scenarioOf(system), { seed: 1, runs: 200 })
  */
-export const shake = (scenario: Scenario, options: ShakeOptions): ShakeResult => {
+export const shake = (subject: Scenario, options: ShakeOptions): ShakeResult => {
+  const scenario = withFaultLimits(subject, options.faults && faultLimitsOf(options.faults, subject.name))
   const { runs, timeMillis, keepGoing = false, onProgress, corpus = [] } = options
   const started = performance.now()
   const onRun = (_: number, { runs: done }: Tally): boolean => {

@@ -5,7 +5,7 @@
 
 import type { Margin, Verdict } from "#consistency"
 import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, warningsOf } from "#explore"
-import { asciiOnly, formatInstant, inPart, nameOfFault, type Scenario, usesTcp } from "#run"
+import { asciiOnly, formatDuration, formatInstant, inPart, nameOfFault, type Scenario, usesTcp } from "#run"
 import { beside, listed, plural, printable } from "#text"
 import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
 
@@ -134,11 +134,26 @@ const hintOf = ({ scenario, every }: PassedBatch): string | undefined => {
   return `If ${system.name} elects a leader, add \`leads\` to its definition. The search then aims faults at each new leader, and finds failover bugs much sooner.`
 }
 
-/** The kinds of faults that had no effect in a batch. It omits faults on single messages, and resets if there is no TCP. */
+/** The kinds of faults that had no effect in a batch. It omits excluded kinds, faults on single messages, and resets if there is no TCP. */
 export const kindsNeverFired = (scenario: Scenario, fired: Readonly<Record<string, number>>): readonly FaultKind[] =>
   (Object.keys(faultKinds) as FaultKind[]).filter(
-    (kind) => !targetsOneMessage(kind) && (kind !== "reset" || usesTcp(scenario)) && (fired[kind] ?? 0) === 0,
+    (kind) =>
+      !targetsOneMessage(kind) &&
+      (kind !== "reset" || usesTcp(scenario)) &&
+      (fired[kind] ?? 0) === 0 &&
+      scenario.faultLimits?.excluded.includes(kind) !== true,
   )
+
+/** Says which kinds of faults the search left out, and how long the others lasted. A script or a saved input can still have such a kind. */
+const limitLines = ({ scenario: { faultLimits }, faultsFired, every }: PassedBatch): readonly string[] => {
+  const { excluded = [], duration } = faultLimits ?? {}
+  const names = excluded.map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (unless scripted or saved)" : ""}`)
+  const range = duration && [...new Set([duration.min, duration.max])].map(formatDuration).join(" to ")
+  return [
+    ...(names.length === 0 ? [] : [`left out: ${names.join(", ")}`]),
+    ...(range === undefined || every !== undefined ? [] : [`each generated fault lasted ${range}`]),
+  ]
+}
 
 /** Formats the report of a batch without violations, in lines of at most 80 columns. */
 export const formatPass = (batch: PassedBatch, options: PassOptions = {}): readonly string[] => {
@@ -196,9 +211,13 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
           invariant === undefined ? undefined : 2,
         )
       : []),
-    ...(every !== undefined || fired.length === 0 || never.length === 0 || invariant !== undefined
+    ...(every !== undefined ||
+    (fired.length === 0 && !scenario.faultLimits?.isExplicit) ||
+    never.length === 0 ||
+    invariant !== undefined
       ? []
       : section("", `never injected: ${never.map(nameOfFault).join(", ")}`)),
+    ...limitLines(batch).flatMap((text, nth) => section(nth === 0 ? "LIMITS" : "", text)),
     ...(invariant === undefined ? targetedLines(batch) : []).flatMap((text, nth) =>
       section(nth === 0 ? "AIMED" : "", text, 4),
     ),

@@ -1,7 +1,7 @@
 /** Assertions about designs: `breaks` for one flawed design, and `matrix` for all designs of a system. */
 
 import { checkVariant, defaultMatrixRuns, emptyTally, filesToLoad, inputOfBatch, sweep, variantsOf } from "#explore"
-import { type Design, spellDesign } from "#kit"
+import { type Design, type FaultOptions, spellDesign } from "#kit"
 import {
   type AnySystem,
   type DesignOf,
@@ -12,7 +12,7 @@ import {
   scenarioOf,
   withLoadFlags,
 } from "#run"
-import { assertedBy, expectDesign, simulate } from "./holds.ts"
+import { assertedBy, expectDesign, searchedScenario, simulate } from "./holds.ts"
 
 /** The replay command for an input, as an extra line of an error message. */
 const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
@@ -29,6 +29,8 @@ export interface BreaksOptions<Chosen = Design> {
   readonly design: Chosen
   /** The invariant, as `part.name` if there are several parts. */
   readonly invariant: string
+  /** Narrows the system's `faults`, as in `holds`. */
+  readonly faults?: FaultOptions
   /** The seed of the search, 1 by default. */
   readonly seed?: number
   /** The maximum number of runs, 1,000 by default. */
@@ -48,7 +50,7 @@ export const breaks = <Subject extends Scenario | AnySystem>(
 ): Promise<void> =>
   assertedBy(breaks, () =>
     simulate(() => {
-      const scenario = scenarioOf(subject)
+      const scenario = searchedScenario(subject, options)
       const { design, invariant, seed = defaultSeed, numRuns = defaultRuns } = options as BreaksOptions
       expectDesign(scenario, design)
       const batch = { seed, design, invariant }

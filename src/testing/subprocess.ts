@@ -9,7 +9,7 @@ import * as Result from "effect/Result"
 import { type ExhaustiveKind, filesToLoad, saveToCorpus } from "#explore"
 import type { Design } from "#kit"
 import type { Finding } from "#report"
-import type { Scenario } from "#run"
+import { allKinds, type Scenario } from "#run"
 
 const source = import.meta.url.endsWith(".ts")
 const command = fileURLToPath(new URL(source ? "../cli/bin.ts" : "../cli/bin.js", import.meta.url))
@@ -32,7 +32,17 @@ export const assertRemote = (scenario: Scenario, queue: string, options: Options
   if (load.length === 0) {
     throw new Error(`${scenario.name}: remote workers cannot load a test file; define the system in a separate module`)
   }
-  const flags = { invariant, corpus, every, seed: seed === undefined ? undefined : seed >>> 0, runs: numRuns }
+  const { excluded = [], isExplicit, duration } = scenario.faultLimits ?? {}
+  const flags = {
+    invariant,
+    corpus,
+    every,
+    seed: seed === undefined ? undefined : seed >>> 0,
+    runs: numRuns,
+    include: isExplicit ? allKinds.join() : undefined,
+    exclude: excluded.join() || undefined,
+    "fault-duration": duration && every === undefined ? `${duration.min}us..${duration.max}us` : undefined,
+  }
   const args = [
     ...(source ? ["--conditions=snowglobe-source"] : []),
     command,

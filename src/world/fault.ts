@@ -112,6 +112,22 @@ export type FaultKind = keyof typeof faultKinds
 
 export const faultShape = (kind: FaultKind): Shape => faultKinds[kind]
 
+const kindsOf = (family: Family, ...more: readonly FaultKind[]): readonly FaultKind[] => [
+  ...(Object.keys(faultKinds) as FaultKind[]).filter((kind) => faultShape(kind).family === family),
+  ...more,
+]
+
+/** The names for several kinds, which a search can include or exclude together. They overlap. */
+export const faultGroups = {
+  network: kindsOf("network", "sever", "degrade"),
+  node: kindsOf("node", "power"),
+  disk: kindsOf("disk", "wipe"),
+  clock: kindsOf("clock"),
+  region: kindsOf("region"),
+  "power-loss": ["crash", "bounce", "wipe", "power"],
+  deploy: ["stop", "upgrade"],
+} as const satisfies Record<string, readonly FaultKind[]>
+
 /** Whether a kind targets one message, by a key from a trace. Such a fault can only be chosen during or after a run. */
 export const targetsOneMessage = (kind: FaultKind): boolean => faultShape(kind).targetKind === "message"
 

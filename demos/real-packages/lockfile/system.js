@@ -42,10 +42,10 @@ export const lockfile = defineNodeSystem({
         })
       },
     ),
-    progress: Invariant.recovers(
+    progress: Invariant.progresses(
       "After the faults, the workers acquire the lock again.",
-      facts("lock acquired by process").map(() => false),
-      { steady: "200 millis" },
+      facts("lock acquired by process"),
+      { after: "200 millis" },
     ),
   }),
 })

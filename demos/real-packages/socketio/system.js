@@ -1,5 +1,5 @@
 /** A Socket.IO server broadcasts to a client, which recovers its session after a lost connection. */
-import { Events, eventually } from "snowglobe"
+import { Events, Invariant } from "snowglobe"
 import { defineNodeSystem } from "snowglobe/node"
 
 export const socketio = defineNodeSystem({
@@ -18,26 +18,17 @@ export const socketio = defineNodeSystem({
   },
   nodes: { server: "./server.js", listener: { program: "./listener.js", crashes: false } },
   invariants: ({ facts }) => ({
-    "receives-broadcasts": eventually("The listener keeps receiving broadcasts.", facts("opens"), ({ on }) => {
-      const steps = []
-      let faultsEndedAt, receivedAt
-      on(facts("opens"), ({ connection, socket }, at) =>
-        steps.push([at, `the server opens socket ${socket} on connection ${connection}`]),
-      )
-      on(facts("closes"), ({ connection, socket }, at) =>
-        steps.push([at, `the server closes connection ${connection}, and removes socket ${socket} from its rooms`]),
-      )
-      on(Events.traceEntries(Events.Kind.calm), (_, { time }) => {
-        faultsEndedAt = time
-      })
-      on(facts("receives"), (_, { time }) => {
-        receivedAt = time
-      })
-      // The server takes up to 3 s to close a half-open connection, so earlier broadcasts prove nothing.
-      return () =>
-        receivedAt > faultsEndedAt + 5000
-          ? undefined
-          : { because: "the listener receives no more broadcasts", steps: steps.slice(-3) }
+    // The server takes up to 3 s to close a half-open connection, so earlier broadcasts prove nothing.
+    "receives-broadcasts": Invariant.progresses("The listener keeps receiving broadcasts.", facts("receives"), {
+      after: "5 seconds",
+      within: "20 seconds",
+      context: Events.merge(
+        facts("opens").map(({ connection, socket }) => `the server opens socket ${socket} on connection ${connection}`),
+        facts("closes").map(
+          ({ connection, socket }) =>
+            `the server closes connection ${connection}, and removes socket ${socket} from its rooms`,
+        ),
+      ),
     }),
   }),
 })

@@ -168,6 +168,59 @@ describe("available", () => {
   })
 })
 
+describe("noLostWrites", () => {
+  const reading =
+    (read: () => Promise<unknown>, call: keyof Inputs = "write"): Invariants =>
+    ({ noLostWrites, successes }) => ({
+      kept: noLostWrites(
+        "Writes are kept.",
+        successes(call).map(({ input }) => input ?? undefined),
+        read,
+      ),
+    })
+  const list = async () => [await send("")].filter((value) => value !== null).map(String)
+
+  it("names the write that a restart loses", async () => {
+    expect(await resultOf("none", reading(list), false)).toBe("holds")
+    expect(await resultOf("none", reading(list))).toMatch(/an acknowledged write is missing \(7\): c1 finds nothing$/)
+  })
+
+  it("waits for a write that becomes visible late", async () => {
+    expect(
+      await resultOf(
+        "none",
+        reading(async () => (performance.now() < 20_000 ? [] : [7])),
+      ),
+    ).toBe("holds")
+  })
+
+  it("does not hold without a write, or without a list", async () => {
+    expect(await resultOf("none", reading(list, "read"))).toBe("unknown")
+    expect(
+      await resultOf(
+        "none",
+        reading(async () => ({ ids: [7] })),
+      ),
+    ).toContain("return an array of keys")
+    expect(await resultOf("fails", reading(list))).toMatch(/status 500$/)
+  })
+
+  it("takes the last list of a stream", async () => {
+    const invariants: Invariants = ({ noLostWrites, successes }) => {
+      const lists = successes("read").map(({ response }) => [response ?? 0])
+      return {
+        kept: noLostWrites(
+          "Writes are kept.",
+          successes("write").map(({ input }) => input),
+          lists,
+        ),
+      }
+    }
+    expect(await resultOf("none", invariants, false)).toBe("holds")
+    expect(await resultOf("none", invariants)).toContain("missing (7): c2 finds 0")
+  })
+})
+
 describe("linearizable", () => {
   it("finds the write that a restart loses", async () => {
     const invariants: Invariants = ({ linearizable }) => ({ linearizable: linearizable(register()) })

@@ -13,6 +13,7 @@ import {
   eventually,
   facts,
   type InvariantSpec,
+  progresses,
   Refused,
   record,
   recovers,
@@ -227,5 +228,35 @@ describe("recovery", () => {
     )
     const verdictOf = (millis: number) => afterRestart(systemOf({ millis }, { beats })).verdict
     expect([10_000, forever].map(verdictOf)).toEqual(["holds", "violated"])
+  })
+})
+
+describe("progresses", () => {
+  const beats = progresses("It keeps working.", facts(Beat))
+  const pings = progresses("Calls succeed again.", successes(Ping))
+
+  it("holds exactly if the system works again, although no call of the input meets the broken server", async () => {
+    const millis = fc.oneof(fc.integer({ min: 0, max: 59_000 }), fc.constant(forever))
+    const setup = fc.constantFrom([beats, 0] as const, [beats, 2] as const, [pings, 2] as const)
+    const property = fc.property(millis, fc.boolean(), setup, (millis, hangs, [invariant, clients]) => {
+      const { verdict } = afterRestart(systemOf({ millis, hangs }, { invariant }, clients))
+      expect(verdict).toBe(millis < 60_000 ? "holds" : "violated")
+    })
+    await fc.assert(property, { numRuns: runs(15) })
+  })
+
+  it("names the node and the time of the last progress", () => {
+    const [because] = reasonsOf(afterRestart(systemOf({ millis: forever }, { beats }, 0)))
+    expect(because).toMatch(/^faults have stopped, but server has made no progress since 10\d\d ms \(beat\)$/)
+  })
+
+  it("is unknown if the first progress comes from another invariant's calls, or if the run is cut short", () => {
+    const invariants = { pings, available: available("Calls succeed.", Ping, { recovers: true }) }
+    const scenario = scenarioOf(systemOf({ millis: 0 }, invariants))
+    const faults = [{ id: "f", kind: "crash", target: "server", at: 0 }] as const
+    const script = scenario.script(1)
+    const result = run(scenario, { ...script, operations: script.operations.slice(0, 1), faults, calmAt: 30_000_000 })
+    expect(result.invariants[0]?.verdict).toBe("unknown")
+    expect(afterRestart(systemOf({ millis: 20_000 }, { pings }), 1900, 10_000).verdict).toBe("unknown")
   })
 })

@@ -4,7 +4,7 @@
  */
 import { resolve } from "node:path"
 import * as fc from "fast-check"
-import { drawValues } from "../../../src/run/scenario/define.ts"
+import { drawValues } from "../../../src/run/draw.ts"
 
 const { SNOWGLOBE_THOROUGH: givenSeed, SNOWGLOBE_TIME_BUDGET: givenBudget } = process.env
 

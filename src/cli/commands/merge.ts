@@ -3,7 +3,7 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { Aggregate } from "#explore"
-import { quote, withParameters } from "#run"
+import { quote, withFaultLimits, withParameters } from "#run"
 import { listed } from "#text"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
@@ -37,7 +37,7 @@ export const merge = Command.make(
     const [first] = shards as [Shard, ...Shard[]]
     const { batch, runs, of } = first
     const original = yield* accept(find("scenario", batch.scenario, scenarios))
-    const scenario = yield* accept(withParameters(original, batch.parameters))
+    const scenario = withFaultLimits(yield* accept(withParameters(original, batch.parameters)), batch.faultLimits)
     const code = codeHash(load)
     for (const [nth, shard] of shards.entries()) {
       const file = quote(typed.files[nth] ?? "")

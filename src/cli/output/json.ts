@@ -158,6 +158,7 @@ export const shakeJson = (
     unknownHosts: result.unknownHosts,
     ...(result.inconclusive === undefined ? {} : { inconclusive: result.inconclusive }),
     faultsFired: result.faultsFired,
+    ...(scenario.faultLimits && { faultLimits: scenario.faultLimits }),
     steps: result.steps,
     ...(result.atomicFunctions && { atomicFunctions: result.atomicFunctions }),
     ...(result.every && { every: result.every, after: result.after, planned: result.planned }),

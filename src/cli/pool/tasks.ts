@@ -11,7 +11,7 @@ import {
   sweep,
 } from "#explore"
 import { DefinitionError } from "#kit"
-import { inPart, replayCommand, run, type Scenario, withParameters } from "#run"
+import { inPart, replayCommand, run, type Scenario, withFaultLimits, withParameters } from "#run"
 import { loadScenarios } from "../load/catalogue.ts"
 import { OutcomeLog } from "./outcome-log.ts"
 import type { Batch, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"
@@ -98,7 +98,9 @@ export const taskExecutor = async (setup: WorkerSetup, alive: Heartbeat): Promis
     return scenario
   }
   // Built once, because recordings and planned faults are cached per scenario.
-  const batchScenario = batch && Result.getOrThrow(withParameters(original(batch.scenario), batch.parameters))
+  const batchScenario =
+    batch &&
+    withFaultLimits(Result.getOrThrow(withParameters(original(batch.scenario), batch.parameters)), batch.faultLimits)
   const named = (name: string | undefined): Scenario =>
     batchScenario && name === batchScenario.name ? batchScenario : original(name)
   return (task) => {

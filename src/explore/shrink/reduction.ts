@@ -8,9 +8,11 @@
 
 import {
   builtInInvariants,
+  exceedsLimits,
   type Input,
   inPart,
   neverSucceeds,
+  noLimits,
   normalise,
   type RunOptions,
   type RunResult,
@@ -173,6 +175,12 @@ export class Reduction {
     // Parameters that violate a further constraint would replace the bug by a flawed configuration.
     const known = unmetConstraints(this.scenario, this.#smallest.size).map(({ rule }) => rule)
     if (unmetConstraints(this.scenario, input.size).some(({ rule }) => !known.includes(rule))) return false
+    // A saved input may already exceed the fault limits, but no candidate adds a fault that does.
+    const excessIn = ({ faults }: Input) =>
+      faults.filter((fault) => exceedsLimits(this.scenario.faultLimits ?? noLimits, fault))
+    const excess = excessIn(this.#smallest)
+    if (excessIn(input).some(({ id, kind }) => !excess.some((each) => each.id === id && each.kind === kind)))
+      return false
     const key = JSON.stringify(input)
     if (effort === undefined && (this.#seen.has(key) || !this.hasBudget)) return false
     if (!this.#seen.has(key)) this.#seen.set(key, this.tried)

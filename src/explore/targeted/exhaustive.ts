@@ -4,6 +4,7 @@
  * single fault.
  */
 
+import { DefinitionError } from "#kit"
 import { endsExemptNode, formatDuration, type Input, resolve, run, type Scenario, withinBudget } from "#run"
 import { plural } from "#text"
 import type { Fault } from "#world"
@@ -157,10 +158,16 @@ export const exhaustiveFaults = (
   kind: ExhaustiveKind,
   after = "",
 ): readonly InjectionPoint["faults"][] => {
+  const { excluded = [] } = scenario.faultLimits ?? {}
+  const main = kind === "blackout" ? "bounce" : kind === "burst" ? "crash" : kind
+  if (excluded.includes(main))
+    throw new DefinitionError(`${scenario.name}: a search of every ${kind} needs ${main} faults, but they are excluded`)
   const recorded = run(scenario, faultFree, { digest: false, metrics: false })
   const points = injectionPointsOf(scenario, faultFree, kind, stepsOf(recorded))
   recorded.trace.release()
-  return roundRobinByClass(points.filter((point) => point.after.includes(after)))
+  return roundRobinByClass(points.filter((point) => point.after.includes(after))).map(
+    (faults) => () => faults().filter((fault) => !excluded.includes(fault.kind)),
+  )
 }
 
 const length = formatDuration(faultDuration)

@@ -11,7 +11,7 @@ import { type Run, type Scenario, turningPointsOf } from "#run"
 import { type Entry, Kind, type Prng } from "#sim"
 import type { Fault } from "#world"
 import { drawAbsence, makeUnavailable, participantsOf, removeAndRestartOthers, rolesOf } from "./correlated.ts"
-import type { Nemesis } from "./nemesis.ts"
+import { heal, type Nemesis } from "./nemesis.ts"
 
 /**
  * Upper bounds on the delay between an election and the fault, in microseconds: from before the followers know to after
@@ -119,7 +119,7 @@ const forkHistories = (run: Run, prng: Prng): Nemesis => {
       return true
     },
     nextFaults: (id) => {
-      if (last !== undefined) run.heal(last)
+      if (last !== undefined) heal(run, last)
       last = id
       const target = run.nodeInfos[leader]?.id ?? ""
       leader = -1

@@ -9,7 +9,7 @@ import type { Fault } from "#world"
 import { callerOf } from "./caller.ts"
 import { canRestart, participantsOf, restartOf } from "./correlated.ts"
 import { eventClassifier, rarityOf } from "./event-triggers.ts"
-import type { Nemesis } from "./nemesis.ts"
+import { heal, type Nemesis } from "./nemesis.ts"
 
 /** The share of the event types that can end a round. */
 const endingShare = 0.4
@@ -84,7 +84,7 @@ export const rounds = (run: Run, prng: Prng, calls: readonly Operation[]): Nemes
       hasReturned = false
       if (target === undefined) return []
       // The previous outage ends 1 microsecond from now, so the next one does not overlap it.
-      run.heal(round.id)
+      heal(run, round.id)
       const at = run.now + 2
       const absent = prng.chance(followChance) ? target : prng.pick(present)
       round = { id, absent, from: at, until: at + prng.logUniform(longest / 3, longest) }

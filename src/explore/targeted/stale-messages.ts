@@ -6,7 +6,7 @@ import type { Run } from "#run"
 import { Kind, type Prng } from "#sim"
 import { MessageKind } from "#world"
 import { participantsOf } from "./correlated.ts"
-import type { Nemesis } from "./nemesis.ts"
+import { heal, type Nemesis } from "./nemesis.ts"
 
 /**
  * Keeps one node at a time partitioned from the others. When a message arrives after several later ones on its link, its sender
@@ -33,7 +33,7 @@ export const staleMessages = (run: Run, prng: Prng): Nemesis => {
     nextFaults: (id) => {
       const target = `${victim}|${nodes.filter((each) => each !== victim).join("+")}`
       victim = undefined
-      if (outage !== undefined) run.heal(outage)
+      if (outage !== undefined) heal(run, outage)
       outage = id
       // Start after the previous partition has healed, so that the two do not overlap.
       const at = run.now + 2

@@ -7,6 +7,7 @@ import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import * as fc from "fast-check"
 import { callingFile, diskModels, Kind, withCausePerFiber } from "#world"
+import { finalReadLabel } from "../invariants/after-faults.ts"
 import { type Events, listen } from "../invariants/events.ts"
 import type { InvariantSpec } from "../invariants/invariant.ts"
 import { NotLeader } from "../rpc/client.ts"
@@ -145,6 +146,7 @@ const fields: Readonly<Record<keyof SystemSpec<string, Designs, string, Rpc.Any>
   agent: "optional",
   quorum: "optional",
   tolerates: "optional",
+  faults: "optional",
   disk: "optional",
   clients: "optional",
   arbitraries: "optional",
@@ -238,7 +240,7 @@ export const defineSystem = <
   const idsOf = (size: ParameterValues) => layout.nodes(size).map(({ id }) => id)
   const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : layout.idsOf(quorum, size))
 
-  const ownLabels = combineLabels([labels ?? []].flat())
+  const ownLabels = combineLabels([labels ?? [], finalReadLabel].flat())
   const system: System<ClientCall, Session> = {
     name,
     description,
@@ -271,7 +273,7 @@ export const defineSystem = <
     hasWork: spec.hasWork === true,
     usesTcp: spec.usesTcp === true,
     finalChecks: Object.entries(invariants).flatMap(([invariant, each]) =>
-      each.atEnd === undefined ? [] : finalCheckOf(invariant, each.description, each.atEnd),
+      each.atEnd === undefined ? [] : finalCheckOf(invariant, each, each.atEnd),
     ),
     checksRecovery: Object.values(invariants).some(({ atEnd }) => atEnd?.repeatsCalls === true),
     invariants: Object.entries(invariants).map(([invariant, each]) => ({ ...each, name: invariant })),
@@ -283,6 +285,7 @@ export const defineSystem = <
       const damaged = Object.values(damages).length === 0 ? 0 : absent
       return { absent, damaged, drift: 0, jump: 0, ...tolerates, damages }
     },
+    faults: spec.faults,
     cores: (size) => {
       const others = idsOf(size).filter((id) => !voters(size).includes(id))
       if (quorum === undefined) return [idsOf(size)]

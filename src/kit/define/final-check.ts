@@ -6,7 +6,7 @@ import * as Exit from "effect/Exit"
 import * as Option from "effect/Option"
 import { type Outcome, ok, refused, unknown } from "#consistency"
 import { decodeOutcome } from "../invariants/events.ts"
-import { type FinalCheckSpec, Undecidable } from "../invariants/invariant.ts"
+import { type FinalCheckSpec, type InvariantSpec, Undecidable } from "../invariants/invariant.ts"
 import type { RpcCodecs } from "../rpc/wire.ts"
 import { formatReason } from "../view/labels.ts"
 import type { Session } from "./client-session.ts"
@@ -62,10 +62,14 @@ const retried = Effect.fnUntraced(function* (
   }
 })
 
-/** Builds the final check of the invariant with this name and description. */
-export const finalCheckOf = (invariant: string, description: string, spec: FinalCheckSpec): FinalCheck<Session> => ({
+/** Builds the final check of the invariant with this name. */
+export const finalCheckOf = (
+  invariant: string,
+  { kind, description }: InvariantSpec,
+  spec: FinalCheckSpec,
+): FinalCheck<Session> => ({
   invariant,
-  expectsRetries: spec.repeatsCalls === true,
+  expectsRetries: spec.repeatsCalls === true || kind === "eventually",
   maxMillis: (spec.delayMillis ?? 0) + retryWindowMillis + retryMillis + spec.timeoutMillis,
   start: (session, context) => {
     const decode = ({ id, call, outcome }: FinalCheckContext["history"][number]) => {
@@ -78,13 +82,15 @@ export const finalCheckOf = (invariant: string, description: string, spec: Final
       history: context.history.map(decode),
       repeat: (id) => Effect.map(context.repeat(id), decode),
     })
-    if (check === undefined) return undefined
+    if (check === undefined || (kind === "eventually" && context.waits() === undefined)) return undefined
     // Building the client is part of an attempt, because it can hang too.
     const attempt = Effect.gen(function* () {
       const handlers = Object.entries(session.built ?? (yield* session.build))
-      return yield* check(
+      const result = yield* check(
         Object.fromEntries(handlers.map(([tag, handler]) => [tag, (payload: unknown) => handler(payload, "check")])),
       )
+      const reason = context.waits()
+      return reason === undefined ? result : yield* Effect.fail({ reason })
     })
     return retried(description, attempt, spec, context.onError)
   },

@@ -14,7 +14,7 @@ import type { Labels } from "../view/labels.ts"
 import type { ComputedMetrics, MetricsByName } from "../view/metrics.ts"
 import type { StateViews } from "../view/state.ts"
 import type { Reference } from "./references.ts"
-import type { Budget, Constraint, Machine } from "./system.ts"
+import type { Budget, Constraint, FaultOptions, Machine } from "./system.ts"
 import type { Variant } from "./variant.ts"
 
 /** A number that varies between runs and shrinks towards `min`. */
@@ -228,6 +228,8 @@ export interface SystemSpec<Parameters extends string, D extends Designs, Roles 
   readonly quorum?: NoInfer<Roles>
   /** Overrides for the fault budget, such as the tolerated disk damage and clock error. */
   readonly tolerates?: Partial<Budget>
+  /** The kinds of faults that searches generate, and how long they last, such as `{ exclude: ["power-loss"] }`. */
+  readonly faults?: FaultOptions
   /**
    * What survives a crash without a sync. With `"posix"`, nothing is guaranteed to. `"ext4"` commits names in order after 5 s or at a
    * sync, and writes data back after 30 s. Default: `"posix"` in `defineSystem`, and `"ext4"` in `defineNodeSystem`.

@@ -4,12 +4,13 @@
  * A system does not know that it is simulated. It uses Effect's Clock, Random and FileSystem, and the Network and Facts
  * of `#world`. The simulator controls all nondeterminism.
  */
+import type * as Duration from "effect/Duration"
 import type * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type * as Schema from "effect/Schema"
 import type { Arbitrary } from "fast-check"
 import type { Invariant, Outcome, Returned } from "#consistency"
-import type { DiskModel, Entry, Facts, FaultKind, Network, Processor } from "#world"
+import type { DiskModel, Entry, Facts, FaultKind, faultGroups, Network, Processor } from "#world"
 import type { Neighbours } from "../rpc/neighbour.ts"
 import type { BoardSpec } from "../view/board.ts"
 import type { Shape } from "../view/state.ts"
@@ -143,6 +144,25 @@ export interface Budget {
   readonly jump: number
 }
 
+/**
+ * Which faults a search generates. A name is a kind of fault, such as `pause`, or a group: `network`, `node`, `disk`, `clock`, `region`,
+ * `power-loss` or `deploy`.
+ *
+ * @example
+ * const faults: FaultOptions = { exclude: ["power-loss"], duration: { max: "40 seconds" } }
+ */
+export interface FaultOptions {
+  /** The only faults to generate. Default: all that the system tolerates. */
+  readonly include?: readonly (FaultKind | keyof typeof faultGroups)[]
+  /** The faults to leave out, even if `include` has them. */
+  readonly exclude?: readonly (FaultKind | keyof typeof faultGroups)[]
+  /**
+   * How long each fault lasts, from 1 ms to 1 hour: exactly, or as a range. A plain number is in milliseconds. The run grows to fit the
+   * longest fault. By default, faults last at most 4 s.
+   */
+  readonly duration?: Duration.Input | { readonly min?: Duration.Input; readonly max: Duration.Input }
+}
+
 /** A metric of a run. */
 export interface Metric {
   readonly name: string
@@ -236,6 +256,10 @@ export interface FinalCheckContext {
   readonly parameters: ParameterValues
   /** Makes the call of an operation again on its client, as a new operation that all invariants see. */
   readonly repeat: (id: string) => Effect.Effect<Returned>
+  /** Makes a newly generated call, as an operation that all invariants see. The kinds of calls take turns. */
+  readonly generate: Effect.Effect<void>
+  /** What the invariant still waits for, if it is a liveness invariant. */
+  readonly waits: () => string | undefined
   /** Receives the error of each failed attempt. */
   readonly onError: (error: string) => void
 }
@@ -304,6 +328,7 @@ export interface System<Call = unknown, Session = unknown> {
   readonly collectUnrecorded?: () => { readonly see: (entry: Entry) => void; readonly names: () => readonly string[] }
   readonly invariants: readonly Invariant[]
   readonly tolerates: (size: ParameterValues, design: Design) => Budget
+  readonly faults?: FaultOptions | undefined
   /** The sets of nodes that suffice for progress. A run picks one as its core, which is healed when the faults stop. */
   readonly cores: (size: ParameterValues) => readonly (readonly string[])[]
   readonly collectMetrics: (context: {

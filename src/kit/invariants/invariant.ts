@@ -23,7 +23,7 @@ import {
 
 /** An invariant without a name. Its key in the system's `invariants` names it. */
 export interface InvariantSpec extends Omit<Invariant, "name"> {
-  /** The final check that a client runs after the faults have stopped. */
+  /** The final check that a client runs after the faults have stopped. For `eventually`, it is repeated while the invariant waits. */
   readonly atEnd?: FinalCheckSpec
 }
 

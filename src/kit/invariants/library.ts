@@ -193,6 +193,7 @@ export const converges = (
  * Recovery: after the faults stop, the system runs without a problem for the duration `steady` (default: 2 s). An event
  * is the description of a problem, or false for a success. Events during the faults are ignored. Clients make no calls
  * after the faults stop, so use events that nodes produce on their own. If the events stop for good, it is violated.
+ * For events that are all successes, use `progresses`.
  */
 export const recovers = (
   description: string,

@@ -39,7 +39,7 @@ const units = [
   ["us", 1],
 ] as const
 
-const kinds = Object.keys(faultKinds) as FaultKind[]
+export const allKinds = Object.keys(faultKinds) as FaultKind[]
 const isKind = (word: string): word is FaultKind => Object.hasOwn(faultKinds, word)
 
 const hour = 3_600_000_000
@@ -319,7 +319,7 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
   const where = `in ${quote(text)}`
   const word = /^[^:=@]*/.exec(text)?.[0] ?? ""
   if (!isKind(word)) {
-    return Result.fail(formatUnknownName(word, kinds, "fault kind", ` ${where}`))
+    return Result.fail(formatUnknownName(word, allKinds, "fault kind", ` ${where}`))
   }
   const like = `write it like ${example(word)}`
   if (text[word.length] !== ":") return Result.fail(`missing target ${where}; ${like}`)

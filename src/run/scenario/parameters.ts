@@ -1,11 +1,12 @@
-/** `--param`: a scenario in which some parameters are fixed, in its scripted run and in every random run. */
+/** Variations of a scenario that apply to its scripted run and to every random run: fixed parameters, and limits on faults. */
 import * as Result from "effect/Result"
 import type { ParameterValues } from "#kit"
+import { drawValues } from "../draw.ts"
 import { checkFault, closestName, formatFault, quote } from "../input/fault-syntax.ts"
 import type { Input } from "../input/input.ts"
 import { inPart, resolve, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import { constrained, unmetConstraints } from "./constraints.ts"
-import { drawValues } from "./define.ts"
+import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
 import type { Scenario } from "./scenario.ts"
 import { normalise, StormArbitrary } from "./storm.ts"
 
@@ -110,8 +111,24 @@ export const withParameters = (scenario: Scenario, fixed: ParameterValues = {}):
     ...scenario,
     fixed,
     script: (seed, heldUntil) => resized(scenario, scenario.script(seed, heldUntil), scripted),
-    inputs: (inputs instanceof StormArbitrary ? inputs.withFixed(fixed) : inputs).map((input: Input) =>
+    inputs: (inputs instanceof StormArbitrary ? inputs.with({ fixed }) : inputs).map((input: Input) =>
       normalise(scenario, resized(scenario, input, fixed)),
     ),
   })
+}
+
+/** The scenario for a search with its own limits on faults. The script loses the faults that these exclude. */
+export const withFaultLimits = (scenario: Scenario, limits: FaultLimits | undefined): Scenario => {
+  if (limits === undefined) return scenario
+  const { inputs } = scenario
+  const faultLimits = combineLimits(scenario.faultLimits ?? noLimits, limits)
+  return {
+    ...scenario,
+    faultLimits,
+    script: (seed, heldUntil) => {
+      const script = scenario.script(seed, heldUntil)
+      return { ...script, faults: script.faults.filter(({ kind }) => !limits.excluded.includes(kind)) }
+    },
+    inputs: inputs instanceof StormArbitrary ? inputs.with({ faultLimits }) : inputs,
+  }
 }

@@ -6,11 +6,10 @@
  * another, so fast-check can shrink them independently.
  */
 import * as fc from "fast-check"
-import type { ParameterValues } from "#kit"
 import { below, hashText, join, type Strategy } from "#sim"
-import { type Family, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#world"
+import { type Family, type Fault, type FaultKind, faultShape, targetsOneMessage } from "#world"
 import { type StormMode, withinBudget } from "../input/fault-budget.ts"
-import { checkFault, type Targets } from "../input/fault-syntax.ts"
+import { allKinds, checkFault, type Targets } from "../input/fault-syntax.ts"
 import { type Input, inputFormat } from "../input/input.ts"
 import { inPart, resolve, targetsOf } from "../resolve.ts"
 import { allowedValues } from "./constraints.ts"
@@ -116,7 +115,7 @@ const amountOf = (kind: FaultKind, draw: number): number | undefined => {
 }
 
 /** Random runs omit faults on single messages, because a message's key is known only from a trace. */
-const stormKinds = (Object.keys(faultKinds) as FaultKind[]).filter((kind) => !targetsOneMessage(kind))
+const stormKinds = allKinds.filter((kind) => !targetsOneMessage(kind))
 
 /** Faults that can cause a failover without the old leader's knowledge have a higher weight, and so do resets. */
 const kindWeights: Partial<Record<FaultKind, number>> = { partition: 6, crash: 4, pause: 2, isolate: 2, reset: 6 }
@@ -130,12 +129,15 @@ const families: readonly Family[] = [...new Set(stormKinds.map((kind) => faultSh
 const bits = fc.integer({ min: 1, max: (1 << families.length) - 1 })
 
 /** An arbitrary for one fault. It yields a function of the victim, the node that half of the run's node faults hit. */
-const faultArbitrary = (targets: Targets, options: StormOptions): fc.Arbitrary<(victim: number) => Fault> => {
-  const kinds = weightedKinds(targets)
+const faultArbitrary = (
+  kinds: readonly FaultKind[],
+  targets: Targets,
+  options: StormOptions,
+): fc.Arbitrary<(victim: number) => Fault> => {
   return fc
     .record({
       id: id("f"),
-      kind: fc.noShrink(fc.nat({ max: kinds.length - 1 })),
+      kind: fc.noShrink(fc.nat({ max: Math.max(0, kinds.length - 1) })),
       a: fc.noShrink(fc.nat({ max: 0xffff })),
       b: fc.noShrink(fc.nat({ max: 0xffff })),
       mode: fc.nat({ max: 11 }),
@@ -210,17 +212,20 @@ export const normalise = (scenario: Scenario, input: Input): Input => {
   return { ...input, operations, faults, core }
 }
 
+type Subject = Pick<Scenario, "name" | "parts" | "faultLimits">
+
+/** What a search changes about a scenario's random inputs: the parameters that it fixes, and the limits on faults. */
+type Variation = Pick<Scenario, "fixed" | "faultLimits">
+
 /** The arbitrary for a scenario's random inputs. It is built lazily, because most commands generate none. */
-export const storm = (
-  scenario: Pick<Scenario, "name" | "parts">,
-  options: StormOptions = defaultStormOptions,
-): fc.Arbitrary<Input> => new StormArbitrary((fixed) => stormsOf(scenario, options, fixed))
+export const storm = (scenario: Subject, options: StormOptions = defaultStormOptions): fc.Arbitrary<Input> =>
+  new StormArbitrary((variation) => stormsOf(scenario, options, variation))
 
 export class StormArbitrary<A = Input> extends fc.Arbitrary<A> {
-  readonly #make: (fixed: ParameterValues) => fc.Arbitrary<A>
+  readonly #make: (variation: Variation) => fc.Arbitrary<A>
   #made: fc.Arbitrary<A> | undefined = undefined
 
-  constructor(make: (fixed: ParameterValues) => fc.Arbitrary<A>) {
+  constructor(make: (variation: Variation) => fc.Arbitrary<A>) {
     super()
     this.#make = make
   }
@@ -230,14 +235,16 @@ export class StormArbitrary<A = Input> extends fc.Arbitrary<A> {
     return this.#made
   }
 
-  /** An arbitrary in which these parameters are fixed, so its operations and faults are generated for their values. */
-  withFixed(fixed: ParameterValues): fc.Arbitrary<A> {
-    return new StormArbitrary((more) => this.#make({ ...fixed, ...more }))
+  /** An arbitrary whose operations and faults are generated for a variation, instead of being filtered afterwards. */
+  with(variation: Variation): fc.Arbitrary<A> {
+    return new StormArbitrary((more) =>
+      this.#make({ ...variation, ...more, fixed: { ...variation.fixed, ...more.fixed } }),
+    )
   }
 
-  /** Keeps `withFixed` available for a scenario that adapts its inputs. */
+  /** Keeps `with` available for a scenario that adapts its inputs. */
   override map<B>(mapper: (value: A) => B, unmapper?: (value: unknown) => A): fc.Arbitrary<B> {
-    return new StormArbitrary((fixed) => this.#make(fixed).map(mapper, unmapper))
+    return new StormArbitrary((variation) => this.#make(variation).map(mapper, unmapper))
   }
 
   generate(random: fc.Random, bias: number | undefined): fc.Value<A> {
@@ -254,15 +261,16 @@ export class StormArbitrary<A = Input> extends fc.Arbitrary<A> {
 }
 
 const stormsOf = (
-  scenario: Pick<Scenario, "name" | "parts">,
+  scenario: Subject,
   options: StormOptions,
-  fixed: ParameterValues,
+  { fixed = {}, faultLimits = scenario.faultLimits }: Variation,
 ): fc.Arbitrary<Input> => {
   const whole = scenario as Scenario
   const biggest = { ...largest(whole, options), ...fixed }
   const parts = resolve(whole, { design: {}, size: biggest })
   const targets = targetsOf(whole, { design: {}, size: biggest } as unknown as Input)
   const calmAt = options.millis * thousand
+  const kinds = weightedKinds(targets).filter((kind) => faultLimits?.excluded.includes(kind) !== true)
 
   const operations = parts
     .filter(({ clients }) => clients.length > 0)
@@ -301,7 +309,10 @@ const stormsOf = (
             ? fc.constant([])
             : fc.array(fc.oneof(...operations), { maxLength: options.operations, size: "max" }),
         size,
-        faults: fc.array(faultArbitrary(targets, options), { maxLength: options.faults, size: "max" }),
+        faults: fc.array(faultArbitrary(kinds, targets, options), {
+          maxLength: kinds.length === 0 ? 0 : options.faults,
+          size: "max",
+        }),
         victim: fc.noShrink(fc.nat({ max: 0xffff })),
         // Selects the kinds of calls that are dropped.
         silent: fc.noShrink(fc.nat({ max: 0xffff })),

@@ -261,7 +261,9 @@ describe("shrinking delayed messages", () => {
     }))
     const started = new Run(scenario, { ...scenario.script(1), operations })
     started.injectOnSend(({ from, to, key }) =>
-      from === "c1" ? { id: `m${key}`, kind: "late", target: `${from}->${to}#${key}`, value: 147_907 } : undefined,
+      from === "c1"
+        ? { id: `m${key}`, kind: "late", target: `${from}->${to}#${key}`, at: started.now - 1, value: 147_907 }
+        : undefined,
     )
     return new Reduction(scenario, started.runToEnd().input, "fast", { maxCandidates: 100, onTry: () => {} })
   }
