@@ -148,7 +148,7 @@ export const determinismCheck = (scenario: Scenario, input: Input): (() => boole
 
 /** The likely cause of a run that does not repeat, if one is known: a statement for a real server, or leaking variables. */
 export const formatLikelyCause = (scenario: Scenario): string | undefined =>
-  realServersOf(scenario).flatMap((server) => server.nondeterminism() ?? [])[0] ?? formatModuleState(scenario)
+  realServersOf(scenario).flatMap((server) => server.nondeterminism?.() ?? [])[0] ?? formatModuleState(scenario)
 
 /** The advice for a run whose result changes after other runs. */
 export const formatLeakedState = (scenario: Scenario): string =>

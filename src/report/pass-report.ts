@@ -5,7 +5,16 @@
 
 import type { Margin, Verdict } from "#consistency"
 import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, warningsOf } from "#explore"
-import { asciiOnly, formatDuration, formatInstant, inPart, nameOfFault, type Scenario, usesTcp } from "#run"
+import {
+  asciiOnly,
+  formatDuration,
+  formatInstant,
+  inPart,
+  nameOfFault,
+  realServersOf,
+  type Scenario,
+  usesTcp,
+} from "#run"
 import { beside, listed, plural, printable } from "#text"
 import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
 
@@ -134,12 +143,13 @@ const hintOf = ({ scenario, every }: PassedBatch): string | undefined => {
   return `If ${system.name} elects a leader, add \`leads\` to its definition. The search then aims faults at each new leader, and finds failover bugs much sooner.`
 }
 
-/** The kinds of faults that had no effect in a batch. It omits excluded kinds, faults on single messages, and resets if there is no TCP. */
+/** The kinds of faults that had no effect in a batch. It omits excluded kinds, faults on single messages, and kinds that cannot apply. */
 export const kindsNeverFired = (scenario: Scenario, fired: Readonly<Record<string, number>>): readonly FaultKind[] =>
   (Object.keys(faultKinds) as FaultKind[]).filter(
     (kind) =>
       !targetsOneMessage(kind) &&
       (kind !== "reset" || usesTcp(scenario)) &&
+      (kind !== "evict" || realServersOf(scenario).some(({ evicts }) => evicts)) &&
       (fired[kind] ?? 0) === 0 &&
       scenario.faultLimits?.excluded.includes(kind) !== true,
   )

@@ -101,6 +101,7 @@ export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, 
     workers: parts.flatMap(({ system, nodes }) => (system.hasWork === true ? nodes.map(({ id }) => id) : [])),
     usesTcp: usesTcp(scenario),
     diskless: nodes.flatMap(({ id, server }) => (server === undefined ? [] : id)),
+    evicting: nodes.flatMap(({ id, server }) => (server?.evicts ? id : [])),
   }
 }
 

@@ -152,6 +152,9 @@ export class FaultInjector {
       case "pause":
         this.#lifecycle.pause(node, entry)
         return () => this.#lifecycle.resume(node)
+      case "evict":
+        if (!this.#evict(node, fault, new Cause(salt, entry))) this.fired.delete(fault)
+        return nothing
       case "lie":
         node.disk.lying = true
         return this.#afterLast(fault, () => {
@@ -205,6 +208,20 @@ export class FaultInjector {
   #afterLast({ kind, target }: Fault, undo: () => void): () => void {
     return () => {
       if (![...this.#active].some(({ fault }) => fault.kind === kind && fault.target === target)) undo()
+    }
+  }
+
+  /** Returns whether the node has evicted a key. A process that is down or paused evicts none. */
+  #evict({ incarnation }: Node, fault: Fault, cause: Cause): boolean {
+    const simulation = this.#simulation
+    const { evict, process } = incarnation ?? {}
+    if (evict === undefined || process === undefined || process.paused) return false
+    const before = simulation.ambientCause
+    simulation.ambientCause = cause
+    try {
+      return simulation.runAs(process, () => evict(hashText(fault.id), fault.mode === "all"))
+    } finally {
+      simulation.ambientCause = before
     }
   }
 

@@ -93,6 +93,7 @@ export const faultKinds = {
   stop: shape("node", "absence", "node", "the node stops cleanly, then restarts"),
   upgrade: shape("node", "absence", "nodes", "nodes restart one at a time", planned),
   "slow-cpu": shape("node", "absence", "node", "the CPU runs slower", { unit: "factor" }),
+  evict: shape("node", "absence", "node", "a Redis server evicts keys", { modes: ["one", "all"], instant: true }),
   wipe: shape("node", "damage", "node", "the node crashes and loses its disk"),
   lie: shape("disk", "damage", "node", "fsync succeeds but persists nothing"),
   rot: shape("disk", "damage", "node", "a bit on disk flips", { instant: true }),

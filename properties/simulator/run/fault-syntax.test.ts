@@ -19,6 +19,7 @@ const world = {
   regions: ["east", "west"],
   workers: ["n1", "n2", "n3"],
   diskless: [],
+  evicting: ["n1", "n2", "n3"],
   usesTcp: true,
 }
 const ends = [...world.nodes, ...world.clients]

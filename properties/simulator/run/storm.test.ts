@@ -103,6 +103,7 @@ describe("a storm", () => {
         !targetsOneMessage(kind) &&
         kind !== "slow-cpu" &&
         kind !== "reset" &&
+        kind !== "evict" &&
         (faultShape(kind).class !== "damage" || damages.includes(kind)),
     )
     const faults = drawn.flatMap((input) => input.faults)

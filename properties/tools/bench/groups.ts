@@ -16,6 +16,7 @@ import {
   sleepersOnTestClock,
 } from "./kernel.ts"
 import { assertCount, type Effort, median, medianRatio, sideBySide, type Workload } from "./measure.ts"
+import { redis } from "./redis.ts"
 import type { Row, Table } from "./table.ts"
 
 type Group = (effort: Effort) => Promise<Table>
@@ -97,4 +98,5 @@ export const groups: Readonly<Record<string, Group>> = {
     [callsOnTestClock, 0.083],
   ]),
   systems,
+  redis,
 }

@@ -1,6 +1,6 @@
 /**
- * Faults that aim between the statements of SQL transactions. A transaction is open for a few milliseconds, so a fault at a random
- * time almost never falls inside one. These nemeses therefore follow the statements on each connection.
+ * Faults that aim between the statements of SQL transactions, and between Redis commands. Such a window is open for a few milliseconds,
+ * so a fault at a random time almost never falls inside one. These nemeses therefore follow the requests on each connection.
  */
 import type { Segment } from "#kit"
 import type { Run } from "#run"
@@ -11,6 +11,7 @@ import type { Nemesis } from "./nemesis.ts"
 const begins = /(?:^|; )(?:begin|start transaction)\b/i
 const ends = /(?:^|; )(?:commit|end|abort|rollback(?! to))\b[^;]*$/i
 const writes = /^(?:insert|update|delete|merge)\b/i
+const handshake = /^(?:hello|auth|client|info|select|ping)\b/i
 
 /**
  * Where a fault can fall, with its weight in `openTransactions`. A response is the last moment before the client sends its next
@@ -23,13 +24,17 @@ const places = {
   "after COMMIT": 1,
   "after a write": 2,
   "after a statement": 1,
+  "before a command": 3,
+  "after a command": 3,
 } as const
 type Place = keyof typeof places
 
-/** Returns a function that follows the SQL connections in a trace. For an entry at one of the places, it also returns the two nodes. */
+/** Returns a function that follows the connections to real servers in a trace. For an entry at one of the places, it also returns the two nodes. */
 const followStatements = (run: Run) => {
-  const servers = new Set(run.parts.flatMap(({ nodes }) => nodes.flatMap(({ id, server }) => (server ? id : []))))
-  /** The connections that are in a transaction. Both ends use one id, except for a final `'`. */
+  const servers = new Map(
+    run.parts.flatMap(({ nodes }) => nodes.flatMap(({ id, server }) => (server ? [[id, server]] : []))),
+  )
+  /** The connections that are in a transaction, or past the handshake of Redis. Both ends use one id, except for a final `'`. */
   const open = new Set<string>()
 
   const placeOf = (connection: string, text: string, isResponse: boolean): Place | undefined => {
@@ -43,6 +48,14 @@ const followStatements = (run: Run) => {
     return open.has(connection) ? "after a statement" : undefined
   }
 
+  /** Each command is atomic, so the races are between any two. */
+  const placeInRedis = (connection: string, text: string, isResponse: boolean): Place | undefined => {
+    if (isResponse) return open.has(connection) ? "after a command" : undefined
+    if (text.split("; ").every((command) => handshake.test(command))) return void open.delete(connection)
+    open.add(connection)
+    return "before a command"
+  }
+
   return ({ kind, node, peer, value }: Entry) => {
     const segment = value as Segment | null
     if (kind !== Kind.send || segment?._tag !== "~bytes") return undefined
@@ -51,8 +64,9 @@ const followStatements = (run: Run) => {
     const [client, server] = isResponse ? [to, from] : [from, to]
     if (client === undefined || server === undefined || !servers.has(server.id)) return undefined
     const text = segment.messages?.map(({ head }) => head).join("; ") ?? ""
-    const place = placeOf(segment.id.replace(/'$/, ""), text, isResponse)
-    return place && { place, text, client, server }
+    const { protocol, evicts } = servers.get(server.id) ?? {}
+    const place = (protocol === "redis" ? placeInRedis : placeOf)(segment.id.replace(/'$/, ""), text, isResponse)
+    return place && { place, text, client, server, protocol, evicts }
   }
 }
 
@@ -77,8 +91,11 @@ const delayed = (run: Run, { from, to, key }: OutgoingMessage, delay: number) =>
 
 const actions = ["delay", "delay", "delay", "pause", "pause", "reset", "crash client", "crash server"] as const
 
-/** Holds a transaction open, pauses or crashes its client, or loses the response to its COMMIT. */
-export const openTransactions = (run: Run, prng: Prng): Nemesis => {
+/**
+ * Holds a transaction open, pauses or crashes its client, or loses the response to its COMMIT. With the protocol of Redis, it does the
+ * same around single commands, and also evicts keys there.
+ */
+export const openTransactions = (run: Run, prng: Prng, protocol?: "redis"): Nemesis => {
   const { calmAt } = run.input
   const [follow, isDrawn] = [followStatements(run), drawPerKind(run, prng)]
   // Each run uses a few kinds of faults, at one scale of time.
@@ -92,11 +109,14 @@ export const openTransactions = (run: Run, prng: Prng): Nemesis => {
     isTrigger: (entry) => {
       delay = 0
       const seen = follow(entry)
-      if (seen === undefined || !isDrawn(seen.place, (faultsPerPlace * places[seen.place]) / 2)) return false
+      if (seen === undefined || seen.protocol !== protocol) return false
+      if (!isDrawn(seen.place, (faultsPerPlace * places[seen.place]) / 2)) return false
       const { client, server } = seen
       const action = prng.pick(chosen)
       const lasts = prng.logUniform(scale / 4, scale * 4)
-      if (action === "reset")
+      if (seen.evicts && prng.chance(1 / 4))
+        next = { kind: "evict", target: server.id, ...(prng.chance(0.5) && { mode: "all" }) }
+      else if (action === "reset")
         next = { kind: "reset", target: `${client.id}->${server.id}`, ...(prng.chance(0.5) && { mode: "one-sided" }) }
       else if (action === "crash server") next = { kind: "bounce", target: server.id }
       // The clients of a workload never crash or pause, but a late message has the same effect on the database.
@@ -137,8 +157,9 @@ export const staleWrites = (run: Run, prng: Prng): Nemesis => {
         return false
       }
       // Each statement has the same chance, whatever its values, so that frequent heartbeats do not crowd out the rare writes.
-      const statement = text.replace(/'[^']*'|\d+/g, "")
-      if (place !== "before a single write" || client.client || !isDrawn(statement, 2)) return false
+      const statement = text.replace(place === "before a command" ? / .*/ : /'[^']*'|\d+/g, "")
+      const isWrite = place === "before a single write" || place === "before a command"
+      if (!isWrite || client.client || !isDrawn(statement, 2)) return false
       delay = Math.max(0, Math.min(prng.logUniform(calmAt / 4, calmAt / 2), calmAt - margin - run.now))
       stale = { sender: client.id, arrivesAt: run.now + delay, delaysCommits: prng.chance(2 / 3) }
       return delay > 0

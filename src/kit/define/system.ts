@@ -233,12 +233,16 @@ export interface Picture {
 
 /** A server outside the simulation, such as Postgres, which a node drives in lockstep. */
 export interface RealServer {
+  /** The search aims its faults at the requests of this protocol. Default: that of Postgres. */
+  readonly protocol?: "redis"
+  /** Whether the fault `evict` applies to it. */
+  readonly evicts?: boolean
   /** Called before each run. It throws a `DefinitionError` if the server cannot start. */
   readonly prepare: () => void
   /** Names a statement of the runs so far whose result depends on the real machine, if there was one. */
-  readonly nondeterminism: () => string | undefined
+  readonly nondeterminism?: () => string | undefined
   /** The stored functions that have written in a simulation. Each call was one step, so races inside them were not tested. */
-  readonly atomicFunctions: (simulation: object) => readonly string[]
+  readonly atomicFunctions?: (simulation: object) => readonly string[]
 }
 
 /** Completes the calls of one run that refer to earlier events. */

@@ -4,6 +4,7 @@ import fs from "node:fs"
 export interface Pipe {
   readonly fd: number
   connect(request: object, path: string): void
+  setBlocking(isBlocking: boolean): void
   unref(): void
   close(): void
 }
@@ -33,7 +34,7 @@ const unlessBusy = (transfer: () => number): number | undefined => {
     return transfer()
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException
-    if (code === "EAGAIN") return undefined
+    if (code === "EAGAIN" || code === "EINTR") return undefined
     if (closedCodes.includes(code)) return 0
     throw error
   }
@@ -42,6 +43,7 @@ const unlessBusy = (transfer: () => number): number | undefined => {
 export class Socket {
   isOpen = true
   readonly #pipe: Pipe
+  #isBlocking = false
   #unsent: Buffer = Buffer.alloc(0)
 
   constructor(path: string) {
@@ -51,6 +53,12 @@ export class Socket {
   /** Queues bytes. `transfer` sends them, so a large request cannot block on a large response. */
   write(...parts: readonly Buffer[]): void {
     this.#unsent = Buffer.concat([this.#unsent, ...parts])
+  }
+
+  /** Makes `transfer` wait for the server. That is safe only if the server reads all its input, however much output is unread. */
+  setBlocking(isBlocking: boolean): void {
+    if (this.isOpen && isBlocking !== this.#isBlocking) this.#pipe.setBlocking(isBlocking)
+    this.#isBlocking = isBlocking
   }
 
   discardUnsent(): void {
@@ -65,6 +73,7 @@ export class Socket {
     for (;;) {
       const sent = this.#unsent.length > 0 ? unlessBusy(() => fs.writeSync(this.#pipe.fd, this.#unsent)) : undefined
       this.#unsent = this.#unsent.subarray(sent ?? 0)
+      if (this.#isBlocking && sent && this.#unsent.length > 0) continue
       const size = unlessBusy(() => fs.readSync(this.#pipe.fd, chunk))
       if (size === 0) this.close()
       if (size !== undefined) return chunk.subarray(0, size)

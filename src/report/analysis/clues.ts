@@ -3,11 +3,11 @@
  * they apply to any system.
  */
 import type { Called, Returned } from "#consistency"
-import { isSqlStatement, isStateFact, isUnevenRead } from "#kit"
+import { isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, entryFormatter, fileOperationOf, neverSucceeds, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { listed } from "#text"
-import { changesRows, connectionsAt, describeConnections, halfOpen, quoteOf, unansweredIn } from "./connections.ts"
+import { changesData, connectionsAt, describeConnections, halfOpen, quoteOf, unansweredIn } from "./connections.ts"
 import { pathOf } from "./context.ts"
 import { longTransit } from "./fault-attribution.ts"
 import { causalChainOf, deliveryBefore, proofOf, type ViolatedInvariant } from "./happened-before.ts"
@@ -36,7 +36,7 @@ export const isOwnStop = (trace: Trace, { kind, cause }: Entry): boolean =>
   kind === Kind.stopped && cause >= 0 && trace.entry(cause).kind === Kind.log
 
 const isWrite = (entry: Entry): boolean =>
-  changesRows(entry.value) ||
+  changesData(entry.value) ||
   (entry.kind === Kind.write && fileOperationOf(entry) !== undefined) ||
   (entry.kind === Kind.fact && isStateFact(entry.value) && entry.value.durable === "written")
 
@@ -120,7 +120,7 @@ export class Clues {
   #actorOf(entry: Entry): number {
     const { trace, world } = this.#result
     const { value } = entry
-    if (isSqlStatement(value)) return world.nodes.findIndex(({ id }) => value.connection.startsWith(`${id}#`))
+    if (isStatement(value)) return world.nodes.findIndex(({ id }) => value.connection.startsWith(`${id}#`))
     return isFate(entry) ? trace.entry(entry.cause).node : entry.node
   }
 
@@ -151,7 +151,7 @@ export class Clues {
   /** The servers at which the invariant's events happen. If those are clients or databases, any other server may be stuck. */
   #stuckNodes(proof: readonly Entry[], { tested }: ViolatedInvariant): readonly number[] {
     const { trace, world } = this.#result
-    const databases = new Set(this.#entries.flatMap(({ node, value }) => (isSqlStatement(value) ? node : [])))
+    const databases = new Set(this.#entries.flatMap(({ node, value }) => (isStatement(value) ? node : [])))
     const servers = world.nodes.flatMap(({ client }, node) => (client || databases.has(node) ? [] : node))
     const named = proof.length > 0 || tested === undefined ? proof : [trace.entry(tested.entry)]
     const stuck = servers.filter((node) => named.some((entry) => entry.node === node))
@@ -170,7 +170,7 @@ export class Clues {
       return this.#actorOf(entry) === node || (kind === Kind.deliver && entry.node === node)
     })
     // A database records each statement, which makes its messages redundant.
-    const databases = new Set(own.flatMap((entry) => (isSqlStatement(entry.value) ? entry.node : [])))
+    const databases = new Set(own.flatMap((entry) => (isStatement(entry.value) ? entry.node : [])))
     const events = own.filter(
       (entry) => entry.kind !== Kind.deliver || !(databases.has(entry.node) || databases.has(entry.peer)),
     )
@@ -181,7 +181,7 @@ export class Clues {
     const count = isAlone ? few + 1 : 1
     return [...new Set([...groups.slice(-count), ...latest.slice(-count), ...(final ? [final] : [])])].map((group) => {
       const entry = lastOf(group)
-      const verb = entry.kind === Kind.fact && !isSqlStatement(entry.value) ? "records" : "sends"
+      const verb = entry.kind === Kind.fact && !isStatement(entry.value) ? "records" : "sends"
       const more = group.length > few ? group.length - 1 : 0
       const what = `${this.#id(node)} ${verb} ${this.#quote(entry)}${more ? ` ${group.length} times` : ", and nothing after that"}`
       return { entry: entry.index, more, ...(group === final && isAlone && { what }) }
@@ -269,7 +269,7 @@ export class Clues {
       const hop = carriers.find(
         ({ kind, node, index }) => kind === Kind.deliver && node === sent.node && index < sent.index,
       )
-      const write = carriers.find((entry) => isWrite(entry) && (entry.node === sent.node || changesRows(entry.value)))
+      const write = carriers.find((entry) => isWrite(entry) && (entry.node === sent.node || changesData(entry.value)))
       if (write !== undefined) path.push(write)
       if (hop === undefined) return { source, path }
       path.push(hop)

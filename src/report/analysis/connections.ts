@@ -2,7 +2,7 @@
  * Reconstructs the state of TCP connections from the trace: transactions, locks, half-open ends, and requests that took effect although
  * their response never arrived.
  */
-import { isSqlStatement, isUnevenRead, type Segment } from "#kit"
+import { isRedisCommand, isSqlStatement, isStatement, isUnevenRead, type Segment } from "#kit"
 import { callOf, entryFormatter, formatInstant, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { cutMiddle, plural } from "#text"
@@ -26,14 +26,18 @@ export interface Connection {
   blockers?: readonly string[] | undefined
   transaction?: { readonly begin: Entry; writes: number } | undefined
   advisoryLock?: Entry | undefined
+  /** The fact of its last Redis command. */
+  command?: Entry
 }
 
-/** Whether a fact is an SQL statement that changed rows. A write inside `WITH` has the result of a query. */
-export const changesRows = (value: unknown): boolean =>
-  isSqlStatement(value) &&
-  (/(^|; )(INSERT|UPDATE|DELETE|MERGE) [1-9]/.test(value.result) ||
-    (/^with\b.*\b(insert into|update \S+( \w+)? set|delete from)\b/i.test(value.sql) &&
-      /^[^A-Z].*=/.test(value.result)))
+/** Whether a fact is a Redis command or an SQL statement that changed data. A write inside `WITH` has the result of a query. */
+export const changesData = (value: unknown): boolean =>
+  isRedisCommand(value)
+    ? value.hasWritten
+    : isSqlStatement(value) &&
+      (/(^|; )(INSERT|UPDATE|DELETE|MERGE) [1-9]/.test(value.result) ||
+        (/^with\b.*\b(insert into|update \S+( \w+)? set|delete from)\b/i.test(value.sql) &&
+          /^[^A-Z].*=/.test(value.result)))
 
 /** Whether data starts a request of HTTP, Redis or Postgres. Other protocols do not respond to every message. */
 const isRequest = ({ value }: Entry, connection: Connection): boolean => {
@@ -62,7 +66,13 @@ const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: Segm
 }
 
 const onStatement = (connection: Connection, entry: Entry): void => {
-  if (!isSqlStatement(entry.value)) return
+  if (!isStatement(entry.value)) return
+  if (isRedisCommand(entry.value)) {
+    connection.name = entry.value.connection
+    connection.command = entry
+    if (connection.pending !== undefined && entry.value.hasWritten) connection.pending.effect = entry
+    return
+  }
   const { connection: name, sql, result } = entry.value
   connection.name = name
   connection.blockers = /^waits for (.*)/.exec(result)?.[1]?.split(", ")
@@ -70,11 +80,11 @@ const onStatement = (connection: Connection, entry: Entry): void => {
   const tags = result.split("; ").filter((tag) => /^(BEGIN|START TRANSACTION|COMMIT|ROLLBACK)$/.test(tag))
   if (/^(commit|rollback)\b(?!.*\bto\b)/i.test(sql) || tags.includes("COMMIT")) connection.transaction = undefined
   if (/^(BEGIN|START)/.test(tags.at(-1) ?? "")) connection.transaction ??= { begin: entry, writes: 0 }
-  if (connection.transaction !== undefined && changesRows(entry.value)) connection.transaction.writes++
+  if (connection.transaction !== undefined && changesData(entry.value)) connection.transaction.writes++
   if (/pg_advisory_unlock/i.test(sql)) connection.advisoryLock = undefined
   else if (/pg_(try_)?advisory_lock/i.test(sql) && !/^ERROR|=('f'|false)/.test(result)) connection.advisoryLock = entry
   const hasEffect =
-    changesRows(entry.value) || connection.advisoryLock === entry || /BEGIN|START|COMMIT/.test(`${tags}`)
+    changesData(entry.value) || connection.advisoryLock === entry || /BEGIN|START|COMMIT/.test(`${tags}`)
   if (connection.pending !== undefined && hasEffect) connection.pending.effect = entry
 }
 
@@ -96,7 +106,11 @@ export const connectionsAt = (trace: Trace, last: number): readonly Connection[]
     if (all.size === 0) continue
     const [own, causing] = [all.get(keyOf(segment)), all.get(keyOf(segmentAt(cause)))]
     if (own !== undefined && (kind === Kind.send || kind === Kind.deliver)) onSegment(own, entry, segment)
-    if (causing !== undefined && isSqlStatement(value)) onStatement(causing, entry)
+    // A blocked Redis command ends because of another connection's command.
+    const woken =
+      isRedisCommand(value) &&
+      [...all.values()].find((each) => each.name === value.connection && each.nodes[1] === node)
+    if (isStatement(value) && (woken || causing)) onStatement((woken || causing) as Connection, entry)
     else if (causing?.pending?.arrival?.index === cause && causing.name === undefined && isAction(entry)) {
       // In other protocols, a send alone may be a pong or an acknowledgement.
       if (kind !== Kind.send || causing.pending.isAwaited) causing.pending.effect = causing.pending.arrival
@@ -140,7 +154,7 @@ export const unansweredIn = (result: RunResult, connections: readonly Connection
 
 /** The text of a message or the SQL of a statement, in quotation marks. */
 export const quoteOf = (format: (entry: Entry) => string, entry: Entry): string =>
-  `“${cutMiddle(isSqlStatement(entry.value) ? entry.value.sql : format(entry), 60)}”`
+  `“${cutMiddle(isSqlStatement(entry.value) ? entry.value.sql : isRedisCommand(entry.value) ? entry.value.command : format(entry), 60)}”`
 
 /** If only one side of a connection has ended, and not just now: the other side, and a clause that says so. */
 export const halfOpen = ({ world }: RunResult, { nodes, ends }: Connection, now: number) => {

@@ -9,12 +9,12 @@
  * Repetition, polling and start-up get one row each.
  */
 import type { Called } from "#consistency"
-import { isSqlStatement, isStateFact, isUnevenRead } from "#kit"
+import { isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import { type Fault, targetsOneMessage } from "#world"
 import { type Clue, type Clues, isOwnStop } from "./clues.ts"
-import { changesRows } from "./connections.ts"
+import { changesData } from "./connections.ts"
 import { fileOperationsIn, messagesBefore, triggersOf, turningPointsIn, unsyncedWriteIn, writesOf } from "./context.ts"
 import { FaultAttribution, longTransit } from "./fault-attribution.ts"
 import { type CausalPast, causalChainOf, proofOf, type ViolatedInvariant } from "./happened-before.ts"
@@ -246,7 +246,7 @@ export class RowSelector {
     )
     const { operations } = this.#result.input
     const fewIds = operations.length <= fewOperations ? operations.map(({ id }) => id) : []
-    const statements = past.map((index) => trace.entry(index)).filter(({ value }) => isSqlStatement(value))
+    const statements = past.map((index) => trace.entry(index)).filter(({ value }) => isStatement(value))
     const databases = new Set(statements.map(({ node }) => node))
     const isWithDatabase = ({ node, peer }: Entry) => databases.has(node) || databases.has(peer)
     const chosen: RankedEntry[] = []
@@ -271,10 +271,10 @@ export class RowSelector {
         if (isUnevenRead(entry.value) && (!context.has(index) || isWithDatabase(trace.entry(entry.cause))))
           return undefined
         if (isUpkeep(trace, entry) && !this.#isSingledOut(entry)) return undefined
-        if (isSqlStatement(entry.value)) {
+        if (isStatement(entry.value)) {
           if ((trail.has(entry.cause) && isFromCall) || context.has(entry.cause)) return essentialRank
           if (entry.at < this.#start) return undefined
-          return changesRows(entry.value) ? 2 : isFromCall || trail.has(entry.cause) ? 3 : backgroundRank
+          return changesData(entry.value) ? 2 : isFromCall || trail.has(entry.cause) ? 3 : backgroundRank
         }
         if (context.has(index) || this.#isSingledOut(entry)) return essentialRank
         if (turningPoints.old.has(index)) return undefined
@@ -428,7 +428,7 @@ export class RowSelector {
         // Lost and held messages are grouped by link, reason and rank, regardless of the message.
         if (rank > essentialRank && (kind === Kind.drop || kind === Kind.hold))
           return `${kind} ${trace.entry(cause).node} ${trace.entry(cause).peer} ${detail} ${rank}`
-        const isPolling = rank > essentialRank && isSqlStatement(entry.value)
+        const isPolling = rank > essentialRank && isStatement(entry.value)
         return isPolling ? this.#clues.shapeOf(entry) : `${kind} ${node} ${peer} ${format(entry)}`
       },
     )
@@ -437,7 +437,7 @@ export class RowSelector {
       const [first, last] = [group[0], group.at(-1)]
       if (first === undefined || last === undefined) continue
       const isRefused = first.entry.kind === Kind.drop && refusals.has(reasons[first.entry.detail])
-      const isSql = isSqlStatement(first.entry.value)
+      const isSql = isStatement(first.entry.value)
       const hasLast = !isSql && (first.entry.kind === Kind.deliver || first.entry.kind === Kind.fact)
       if (group.length <= (isRefused ? 1 : isSql ? 2 : maxRepeats)) kept.push(...group)
       else if (!hasLast) kept.push({ ...first, more: group.length - 1 })
@@ -455,7 +455,7 @@ export class RowSelector {
     const { index, at, kind, node, detail, cause } = entry
     const isDiscarded = this.#clues.discarded.has(index)
     const drawn = isDiscarded ? "dies" : (drawnAs.get(kind) ?? "did")
-    const isLong = isSqlStatement(entry.value) || isStateFact(entry.value) || index === this.#unsynced
+    const isLong = isStatement(entry.value) || isStateFact(entry.value) || index === this.#unsynced
     const isFate = kind === Kind.drop || kind === Kind.hold
     const sent = isFate || kind === Kind.deliver ? trace.entry(cause) : undefined
     const behind = this.#attribution.behind(this.#clues.discarded.get(index) ?? entry)
@@ -490,7 +490,7 @@ export class RowSelector {
     if (entry.index === this.#unsynced) return `${format(entry)}, not yet synced`
     if (isStateFact(entry.value) && entry.value.durable === "found") return `finds on disk: ${format(entry)}`
     if (isOwnStop(this.#result.trace, entry)) return "stops with an error"
-    if (isSqlStatement(entry.value)) return format(entry).replace(/(?<= → .*) \w+=NULL\b/g, "")
+    if (isStatement(entry.value)) return format(entry).replace(/(?<= → .*) \w+=NULL\b/g, "")
     return format(kind === Kind.drop || kind === Kind.hold ? this.#result.trace.entry(cause) : entry)
   }
 

@@ -30,6 +30,8 @@ export interface Targets {
   readonly usesTcp: boolean
   /** The nodes whose data is not on the simulated disk, because they are real servers. */
   readonly diskless: readonly string[]
+  /** The nodes whose options allow `evict`. */
+  readonly evicting: readonly string[]
 }
 
 const units = [
@@ -303,6 +305,9 @@ export const checkFault = (fault: Fault, world: Targets): string | undefined => 
   }
   if ((family === "disk" || fault.kind === "wipe") && world.diskless.includes(fault.target)) {
     return `${fault.target} is a real server without a simulated disk, ${where}; use crash or pause instead`
+  }
+  if (fault.kind === "evict" && !world.evicting.includes(fault.target)) {
+    return `${fault.target} does not evict keys, ${where}; define it as redis({ evicts: "allkeys" }) or redis({ evicts: "volatile" })`
   }
   if (fault.kind === "reset" && !world.usesTcp) {
     return `this system has no TCP connections to reset, ${where}; use cut to lose messages, or declare usesTcp in the system`

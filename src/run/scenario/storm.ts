@@ -68,7 +68,7 @@ const target = (kind: FaultKind, targets: Targets, a: number, b: number, victim:
   const { nodes, clients, regions } = targets
   switch (faultShape(kind).targetKind) {
     case "node":
-      return targetNode(nodes, a, victim)
+      return targetNode(kind === "evict" ? targets.evicting : nodes, a, victim)
     case "region":
       return pick(regions, a)
     case "nodes":
@@ -118,10 +118,18 @@ const amountOf = (kind: FaultKind, draw: number): number | undefined => {
 const stormKinds = allKinds.filter((kind) => !targetsOneMessage(kind))
 
 /** Faults that can cause a failover without the old leader's knowledge have a higher weight, and so do resets. */
-const kindWeights: Partial<Record<FaultKind, number>> = { partition: 6, crash: 4, pause: 2, isolate: 2, reset: 6 }
-const weightedKinds = ({ workers, usesTcp }: Targets): readonly FaultKind[] =>
+const kindWeights: Partial<Record<FaultKind, number>> = {
+  partition: 6,
+  crash: 4,
+  pause: 2,
+  isolate: 2,
+  reset: 6,
+  evict: 6,
+}
+const weightedKinds = ({ workers, usesTcp, evicting }: Targets): readonly FaultKind[] =>
   stormKinds
     .filter((kind) => (kind !== "slow-cpu" || workers.length > 0) && (kind !== "reset" || usesTcp))
+    .filter((kind) => kind !== "evict" || evicting.length > 0)
     .flatMap((kind) => Array.from({ length: kindWeights[kind] ?? 1 }, () => kind))
 
 const families: readonly Family[] = [...new Set(stormKinds.map((kind) => faultShape(kind).family))]

@@ -17,6 +17,7 @@ const faultLabels: Readonly<Record<string, string>> = {
   stop: "graceful stop",
   upgrade: "rolling restart",
   "slow-cpu": "slow CPU",
+  evict: "eviction",
   wipe: "disk loss",
   lie: "ignored sync",
   rot: "bit flip",

@@ -58,6 +58,7 @@ export const faultKeys: Readonly<Record<FaultKind, string>> = {
   stop: "S",
   upgrade: "R",
   "slow-cpu": "w",
+  evict: "E",
   wipe: "W",
   lie: "y",
   rot: "f",
@@ -143,7 +144,7 @@ export const faultRows = (
   turnsOf: (label: string) => number = () => 0,
 ): readonly (Row & { readonly kind: FaultKind })[] => {
   const { cast, activeFaults } = session.view
-  const { workers, usesTcp, diskless } = targetsOf(session.scenario, session.run.input)
+  const { workers, usesTcp, diskless, evicting } = targetsOf(session.scenario, session.run.input)
   const servers = cast.filter(({ client }) => !client)
   const part = cast.find(({ id }) => id === target.id)?.part
   const nodes = servers.filter((node) => node.part === part).map(({ id }) => id)
@@ -151,7 +152,7 @@ export const faultRows = (
     const [{ family, description }, label] = [faultShape(kind), nameOfFault(kind)]
     const faultTarget = faultTargetOf(kind, target, nodes, nodes.length === servers.length)
     if (faultTarget === undefined || (kind === "slow-cpu" && !workers.includes(faultTarget))) return []
-    if (kind === "reset" && !usesTcp) return []
+    if ((kind === "reset" && !usesTcp) || (kind === "evict" && !evicting.includes(faultTarget))) return []
     if ((family === "disk" || kind === "wipe") && diskless.includes(faultTarget)) return []
     const request = { kind, target: faultTarget, ...turned(variants(kind), turnsOf(label)) }
     const same = activeFaults.find(({ fault }) => fault.kind === kind && fault.target === faultTarget)?.fault

@@ -2,7 +2,7 @@
  * The filtered rows of the trace panel. Matches are cached and only new entries are scanned, so the cost per frame does not grow with
  * the run. The list covers only entries that are still in memory, because recovering older ones needs a rerun.
  */
-import { isSqlStatement } from "#kit"
+import { isStatement } from "#kit"
 import { entryFormatter, type FormattableRun, isNotable, withNamesOf } from "#run"
 import { type Entry, Kind } from "#sim"
 import { formatLink } from "../panels/format.ts"
@@ -154,8 +154,7 @@ export class TraceList {
   #matchesEntry(index: number): boolean {
     const { filter, showsAll } = this.#criteria
     const entry = this.#run.trace.entry(index)
-    if (filter === "")
-      return showsAll || keyKinds.has(entry.kind) || this.#notable(entry) || isSqlStatement(entry.value)
+    if (filter === "") return showsAll || keyKinds.has(entry.kind) || this.#notable(entry) || isStatement(entry.value)
     const inverse = filter.startsWith("!")
     const sought = (inverse ? filter.slice(1) : filter).toLowerCase()
     return `${formatActor(this.#run, entry)} ${this.describe(entry)}`.toLowerCase().includes(sought) !== inverse

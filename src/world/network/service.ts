@@ -52,6 +52,9 @@ export interface TcpStack {
   readonly respondAfterExit: (message: unknown) => unknown
 }
 
+/** Evicts all keys, or one that `salt` selects. Returns whether there was any. */
+export type Eviction = (salt: number, isAll: boolean) => boolean
+
 /** A node's access to the simulated network. `client` and `serve` require it. */
 export class Network extends Context.Service<
   Network,
@@ -91,6 +94,8 @@ export class Network extends Context.Service<
     readonly claim: (host: string) => void
     /** Installs this node's TCP stack, so that faults can reach its connections. */
     readonly installTcp: (stack: TcpStack) => void
+    /** Lets the fault `evict` reach this node's cache. */
+    readonly onEviction?: (evict: Eviction) => void
     /** Installs a tracer for this node's messages. */
     readonly trace: (tracer: Tracer) => void
     /** Whether this node handles messages. */

@@ -37,7 +37,15 @@ import {
 } from "#sim"
 import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
 import { Connection } from "../network/connection.ts"
-import { CallTimeout, type Conclude, type Handler, type Hardware, Network, type TcpStack } from "../network/service.ts"
+import {
+  CallTimeout,
+  type Conclude,
+  type Eviction,
+  type Handler,
+  type Hardware,
+  Network,
+  type TcpStack,
+} from "../network/service.ts"
 import type { Node } from "./node.ts"
 import type { Tracer } from "./services.ts"
 import { Facts, Processor } from "./services.ts"
@@ -93,6 +101,7 @@ export class Incarnation {
   handler: Handler<unknown> | undefined = undefined
   tracer: Tracer | undefined = undefined
   tcp: TcpStack | undefined = undefined
+  evict: Eviction | undefined = undefined
   #conclude: Conclude | undefined = undefined
   readonly #world: IncarnationHost
   readonly #pending = new Map<number, Pending>()
@@ -304,6 +313,9 @@ export class Incarnation {
       claim: (host) => world.directory.move(host, node),
       installTcp: (stack) => {
         this.tcp = stack
+      },
+      onEviction: (evict) => {
+        this.evict = evict
       },
       trace: (tracer) => {
         this.tracer = tracer

@@ -1,5 +1,24 @@
 /** RESP 2 and 3, the protocol of Redis. A command or a reply is shown as its values, as in `SET x 1`. */
+import * as Schema from "effect/Schema"
+import { isSqlStatement, type SqlStatement } from "./postgres-statements.ts"
 import { type Protocol, type Reader, textOf } from "./protocol.ts"
+
+/** The fact that a Redis node records when a command or a transaction ends, or starts to wait. */
+export const RedisCommand = Schema.TaggedStruct("RedisCommand", {
+  /** The client's node and the number of its connection, as in `c1#2`. */
+  connection: Schema.String,
+  command: Schema.String,
+  /** The reply, followed by the writes of a script, or `waits`. */
+  result: Schema.String,
+  hasWritten: Schema.Boolean,
+})
+
+export const isRedisCommand = (value: unknown): value is typeof RedisCommand.Type =>
+  (value as { readonly _tag?: string } | null)?._tag === "RedisCommand"
+
+/** Whether a fact is a real server's record of a request: an SQL statement or a Redis command. */
+export const isStatement = (value: unknown): value is typeof SqlStatement.Type | typeof RedisCommand.Type =>
+  isSqlStatement(value) || isRedisCommand(value)
 
 const read: Reader = (bytes) => {
   const words: string[] = []
@@ -14,7 +33,9 @@ const read: Reader = (bytes) => {
     if (!"$=!*~>%_".includes(type)) words.push(line)
     else if (size < 0) words.push("(nil)")
     else if ("$=!".includes(type)) {
-      words.push(textOf(bytes.subarray(length, length + size)) || '""')
+      // The text or the digest of a script would hide its keys.
+      const isScript = words.length === 1 && /^eval(sha)?(_ro)?$/i.test(words[0] ?? "")
+      words.push(isScript ? "(script)" : textOf(bytes.subarray(length, length + size)) || '""')
       length += size + 2
     } else if (size === 0) words.push("(empty)")
     else remaining += type === "%" ? 2 * size : size

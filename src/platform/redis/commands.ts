@@ -1,0 +1,85 @@
+/**
+ * The commands that the node accepts. It refuses every other command that the server has, so a new version of the server cannot let the
+ * real machine in. A subcommand is written as in `COMMAND LIST`: `client|id`.
+ */
+import type { Command } from "./wire.ts"
+
+const names = (list: string): ReadonlySet<string> => new Set(list.trim().split(/\s+/))
+
+/** Commands whose effects and replies depend only on the data. Hashes are always stored in their order of insertion. */
+const onData = names(`
+  append decr decrby delex delifeq digest get getdel getrange getset incr incrby incrbyfloat lcs mget mset msetnx setnx setrange strlen substr
+  bitcount bitfield bitfield_ro bitop bitpos getbit setbit pfadd pfcount pfmerge
+  copy dbsize del exists flushall flushdb move persist rename renamenx touch type unlink
+  hdel hexists hget hgetall hgetdel hincrby hincrbyfloat hkeys hlen hmget hmset hset hsetnx hstrlen hvals
+  lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim rpop rpoplpush rpush rpushx
+  sadd scard sdiffstore sintercard sinterstore sismember smismember smove srem sunionstore
+  zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrange zrangebylex
+  zrangebyscore zrangestore zrank zrem zremrangebylex zremrangebyrank zremrangebyscore zrevrange zrevrangebylex zrevrangebyscore zrevrank
+  zscore zunion zunionstore
+  geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro geosearch geosearchstore
+  xack xackdel xdel xdelex xgroup|create xgroup|createconsumer xgroup|delconsumer xgroup|destroy xgroup|setid xinfo|groups xlen xrange
+  xrevrange xsetid xtrim
+  publish spublish pubsub|numpat pubsub|numsub pubsub|shardnumsub command|count command|getkeys command|getkeysandflags echo ping`)
+
+/** Commands that depend only on the state of their connection. Those of a cluster fail, as on any single server. */
+const onConnection = names(`
+  select watch unwatch discard subscribe psubscribe ssubscribe
+  client|caching client|capa client|getname client|no-evict client|no-touch client|setinfo client|setname
+  asking readonly readwrite cluster|info cluster|nodes cluster|shards cluster|slots`)
+
+/** Commands that use the clock, random numbers or the order of a hash table. The Lua code in shim.ts replaces them. */
+export const inLua = names(`
+  expire pexpire expireat pexpireat ttl pttl expiretime pexpiretime set getex setex psetex time
+  keys smembers sinter sunion sdiff scan sscan hscan zscan sort sort_ro pubsub|channels pubsub|shardchannels
+  randomkey srandmember spop hrandfield zrandmember xadd xclaim xautoclaim xpending xreadgroup xinfo|stream`)
+
+/** Commands that block until a timeout. In a script or a transaction, they return at once. */
+const blocking = names("blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin xread xreadgroup")
+
+export const evaluating = names("eval eval_ro evalsha evalsha_ro")
+
+/** Commands that the node changes or executes itself. A script cannot use them. */
+const inNode = names(`
+  script|exists script|flush script|load multi exec quit reset wait unsubscribe punsubscribe sunsubscribe
+  auth hello info client|id client|info client|list client|tracking config|get config|set xinfo|consumers`)
+
+/** How the node treats a command of the server. */
+export const treatmentOf = (name: string): "safe" | "simulated" | "refused" => {
+  if (onData.has(name) || onConnection.has(name)) return "safe"
+  return [inLua, blocking, evaluating, inNode].some((each) => each.has(name)) ? "simulated" : "refused"
+}
+
+export const isAllowedInScripts = (name: string): boolean =>
+  treatmentOf(name) === "safe" || inLua.has(name) || blocking.has(name)
+
+/** Whether a command neither blocks nor changes its connection, so that `setup` and `watch` can use it. */
+export const isStateless = (name: string): boolean =>
+  onData.has(name) || evaluating.has(name) || (inLua.has(name) && !blocking.has(name))
+
+/** The positions of the options of XREAD or XREADGROUP by their names, and the keys of its streams. */
+export const streamOptionsOf = (command: Command) => {
+  const options = new Map<string, number>()
+  let at = 1
+  for (let word = ""; at < command.length && word !== "streams"; ) {
+    word = command[at]?.toLowerCase() ?? ""
+    options.set(word, at)
+    at += word === "group" ? 3 : word === "noack" || word === "streams" ? 1 : 2
+  }
+  return { options, keys: command.slice(at, (at + command.length) / 2) }
+}
+
+/** Where a blocking command has its timeout, and that timeout in milliseconds. It is NaN unless it is written in the usual way. */
+export const timeoutOf = (name: string, command: Command) => {
+  if (!blocking.has(name)) return undefined
+  const isStream = name.startsWith("x")
+  const before = isStream
+    ? streamOptionsOf(command).options.get("block")
+    : name.endsWith("mpop")
+      ? 0
+      : command.length - 2
+  if (before === undefined) return undefined
+  const text = command[before + 1] ?? ""
+  const isUsual = (isStream ? /^(0|[1-9]\d{0,17})$/ : /^(\d{1,15}(\.\d*)?|\.\d+)(e-?\d)?$/).test(text)
+  return { at: before + 1, millis: isUsual ? Number(text) * (isStream ? 1 : 1000) : Number.NaN }
+}
