@@ -18,6 +18,7 @@ import {
 } from "#run"
 import { scenarios as builtIn } from "#scenarios"
 import { listed } from "#text"
+import { setUp } from "./load/catalogue.ts"
 import { accept, find, note, parseDesign, parseDuration, parseInteger, refuse } from "./usage.ts"
 
 export const seedOf = (text: Option.Option<string>) =>
@@ -115,5 +116,7 @@ export const loadRecorded = Effect.fnUntraced(function* (what: string, scenarios
   const renamed = applyDesign(scenario, recorded.input, recorded.input.design)
   const input = { ...(renamed._tag === "ok" ? renamed.input : recorded.input), scenario: scenario.name }
   const wrong = validateInput(scenario, input)
-  return wrong === undefined ? { ...recorded, scenario, input } : yield* refuse(wrong)
+  if (wrong !== undefined) return yield* refuse(wrong)
+  yield* setUp([scenario])
+  return { ...recorded, scenario, input }
 })

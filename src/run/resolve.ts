@@ -90,6 +90,10 @@ export const usesTcp = ({ parts }: Pick<Scenario, "parts">): boolean =>
 export const realServersOf = ({ parts }: Pick<Scenario, "parts">): readonly RealServer[] =>
   Object.values(parts).flatMap(({ system }) => system.nodes({}).flatMap(({ server }) => server ?? []))
 
+/** Sets up the real servers of a scenario, before its first run. Returns their results, which another process can pass as `results`. */
+export const setUpServers = (scenario: Pick<Scenario, "parts">, results: readonly (string | undefined)[] = []) =>
+  Promise.all(realServersOf(scenario).map((server, nth) => server.setUp?.(results[nth])))
+
 /** The valid fault targets for an input. */
 export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, "design" | "size">): Targets => {
   const parts = resolve(scenario, input)

@@ -31,6 +31,7 @@ const modules = {
     "cli/pool/worker": "src/cli/pool/worker.ts",
     "cli/process/loop-detector-thread": "src/cli/process/loop-detector-thread.ts",
     "platform/node/compiler-thread": "src/platform/node/compiler-thread.ts",
+    "platform/postgres/setup-thread": "src/platform/postgres/setup-thread.ts",
     // The entry points from which the scripts of exported pages are bundled.
     "export/page/index": "src/export/page/index.ts",
     "export/page/node-shims": "src/export/page/node-shims.ts",

@@ -10,6 +10,7 @@ import {
   run,
   type Scenario,
   scenarioOf,
+  setUpServers,
   withLoadFlags,
 } from "#run"
 import { assertedBy, expectDesign, searchedScenario, simulate } from "./holds.ts"
@@ -18,6 +19,12 @@ import { assertedBy, expectDesign, searchedScenario, simulate } from "./holds.ts
 const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
   const command = input && replayCommand(run(scenario, input, { keep: "nothing" }))
   return command === undefined ? "" : `\n  replay  ${withLoadFlags(command, filesToLoad(scenario))}`
+}
+
+/** Like `simulate`, once the real servers of a subject are set up. */
+const simulateWith = async (subject: Scenario | AnySystem, work: () => void): Promise<void> => {
+  await setUpServers(scenarioOf(subject))
+  return simulate(work)
 }
 
 const defaultSeed = 1
@@ -49,7 +56,7 @@ export const breaks = <Subject extends Scenario | AnySystem>(
   options: BreaksOptions<DesignOf<Subject>>,
 ): Promise<void> =>
   assertedBy(breaks, () =>
-    simulate(() => {
+    simulateWith(subject, () => {
       const scenario = searchedScenario(subject, options)
       const { design, invariant, seed = defaultSeed, numRuns = defaultRuns } = options as BreaksOptions
       expectDesign(scenario, design)
@@ -91,7 +98,7 @@ export const matrix = (
   { seed = defaultSeed, numRuns = defaultMatrixRuns }: MatrixOptions = {},
 ): Promise<void> =>
   assertedBy(matrix, () =>
-    simulate(() => {
+    simulateWith(system, () => {
       const scenario = scenarioOf(system)
       const wrong = variantsOf(system).flatMap((variant) => {
         const name = spellDesign(variant.design) || "the default"

@@ -7,7 +7,7 @@ import { quote, withFaultLimits, withParameters } from "#run"
 import { listed } from "#text"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
-import { knownScenarios } from "../load/catalogue.ts"
+import { knownScenarios, setUp } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
 import { printShakeOutcome } from "../output/shake-result.ts"
 import { searchDefaults, shakeInPool } from "../pool/pool.ts"
@@ -38,6 +38,7 @@ export const merge = Command.make(
     const { batch, runs, of } = first
     const original = yield* accept(find("scenario", batch.scenario, scenarios))
     const scenario = withFaultLimits(yield* accept(withParameters(original, batch.parameters)), batch.faultLimits)
+    yield* setUp([scenario])
     const code = codeHash(load)
     for (const [nth, shard] of shards.entries()) {
       const file = quote(typed.files[nth] ?? "")

@@ -9,7 +9,7 @@ import { tokenOfRun } from "#run"
 import * as flags from "../flags.ts"
 import { refuseUntuned, seedOf, withDesign, withFaults, withUntil } from "../input.ts"
 import { runWithLimits } from "../limits.ts"
-import { knownScenarios } from "../load/catalogue.ts"
+import { knownScenarios, setUp } from "../load/catalogue.ts"
 import { printLines } from "../output/console.ts"
 import { checkOutputFlag } from "../output/files.ts"
 import { runJson } from "../output/json.ts"
@@ -47,6 +47,7 @@ export const run = Command.make(
     yield* checkOutputFlag(typed.save)
     const original = yield* accept(find("scenario", typed.scenario, scenarios))
     const scenario = yield* accept(parseParameters(original, typed.param))
+    yield* setUp([scenario])
     const seed = yield* seedOf(typed.seed)
     const designed = yield* withDesign(scenario, scenario.script(seed), typed.design)
     const ended = yield* withUntil(designed, typed.until)

@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
-import { knownScenarios } from "../load/catalogue.ts"
+import { knownScenarios, setUp } from "../load/catalogue.ts"
 import { accept, parseDuration, parseInteger, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
@@ -22,7 +22,7 @@ export const work = Command.make(
   Effect.fnUntraced(function* (typed) {
     const { load } = yield* root
     // Fail before taking any task if the scenarios do not load.
-    yield* knownScenarios(load)
+    yield* setUp(yield* knownScenarios(load))
     const url = flags.queueUrl(typed)
     if (url === undefined)
       return yield* refuse(`work needs --queue URL, or the URL in the environment variable ${flags.queueVariable}`)

@@ -11,7 +11,7 @@ import {
   sweep,
 } from "#explore"
 import { DefinitionError } from "#kit"
-import { inPart, replayCommand, run, type Scenario, withFaultLimits, withParameters } from "#run"
+import { inPart, replayCommand, run, type Scenario, setUpServers, withFaultLimits, withParameters } from "#run"
 import { loadScenarios } from "../load/catalogue.ts"
 import { OutcomeLog } from "./outcome-log.ts"
 import type { Batch, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"
@@ -97,6 +97,7 @@ export const taskExecutor = async (setup: WorkerSetup, alive: Heartbeat): Promis
     if (scenario === undefined) throw new Error(`There is no scenario ${name}.`)
     return scenario
   }
+  for (const [name, results] of setup.setupResults ?? []) await setUpServers(original(name), results)
   // Built once, because recordings and planned faults are cached per scenario.
   const batchScenario =
     batch &&

@@ -237,6 +237,11 @@ export interface RealServer {
   readonly protocol?: "redis"
   /** Whether the fault `evict` applies to it. */
   readonly evicts?: boolean
+  /**
+   * Does the work that needs the event loop, once, and returns its result. Another process can pass that result instead of repeating
+   * the work. After a failure it returns nothing, and `prepare` throws.
+   */
+  readonly setUp?: (result?: string) => Promise<string | undefined>
   /** Called before each run. It throws a `DefinitionError` if the server cannot start. */
   readonly prepare: () => void
   /** Names a statement of the runs so far whose result depends on the real machine, if there was one. */

@@ -2,6 +2,7 @@
 import { PostgresWire } from "#kit"
 import { Socket } from "../server/socket.ts"
 import { signal } from "../server/supervisor.ts"
+import { type StartupParameters, startupMessage } from "./messages.ts"
 import { poll, postgresError } from "./supervisor.ts"
 
 const { encode, fieldsOf, Frames, Reader, typeOf } = PostgresWire
@@ -16,8 +17,6 @@ export class SqlError extends Error {
   }
 }
 
-const protocolVersion = 3 << 16
-
 /** A backend that has sent nothing for this many milliseconds may be waiting for a lock. */
 const silenceMillis = 1
 
@@ -28,9 +27,9 @@ export class Backend {
   readonly #socket: Socket
   readonly #frames = new Frames()
 
-  constructor(socket: string, parameters: Readonly<Record<string, string>>) {
+  constructor(socket: string, parameters: StartupParameters) {
     this.#socket = new Socket(socket)
-    this.write(encode("", protocolVersion, ...Object.entries(parameters).flat(), ""))
+    this.write(startupMessage(parameters))
     for (const message of this.untilReady()) {
       this.greeting.push(message)
       if (typeOf(message) === "K") this.pid = message.readInt32BE(5)
@@ -74,10 +73,10 @@ export class Backend {
     }
   }
 
-  /** Executes SQL, and returns the first column of each row. Throws an `SqlError` if it fails. */
-  query(sql: string): string[] {
+  /** Executes SQL, and returns the first column of each row. Throws an `SqlError` if it fails. `copies` has the data of each COPY. */
+  query(sql: string, copies: readonly string[] = []): string[] {
     this.write(encode("Q", sql))
-    return this.#rows()
+    return this.#rows([...copies])
   }
 
   /** Like `query`, but keeps the unnamed statement and portal of a client. */
@@ -91,14 +90,17 @@ export class Backend {
     return this.#rows()
   }
 
-  #rows(): string[] {
+  #rows(copies: string[] = []): string[] {
     const rows: string[] = []
     let error: Error | undefined
     for (const message of this.untilReady()) {
       const type = typeOf(message)
       if (type === "D") rows.push(String(new Reader(message, 7).value() ?? ""))
       if (type === "E") error ??= new SqlError(message)
-      if (type === "G") this.write(encode("f", "use INSERT instead"))
+      if (type !== "G") continue
+      const data = copies.shift()
+      if (data === undefined) this.write(encode("f", "its data must follow as in a dump, and end with a line \\."))
+      else this.write(encode("d", Buffer.from(data)), encode("c"))
     }
     if (error !== undefined || !this.isOpen) throw error ?? postgresError("the server has ended unexpectedly")
     return rows

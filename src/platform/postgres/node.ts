@@ -1,17 +1,24 @@
 /** `postgres`, which defines a node, and the program of that node. */
+import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
 import { type Events, expectIn, facts, SqlStatement } from "#kit"
-import { outsideSandbox } from "#world"
+import { callerOf, outsideSandbox } from "#world"
 import { ServerNode } from "../node/server-node.ts"
+import { projectRoot } from "../node/source-files.ts"
 import { Connections } from "../tcp.ts"
 import { Lockstep, writingFunctionsOf } from "./lockstep.ts"
 import { Template } from "./server.ts"
 import { accept } from "./session.ts"
+import { resultOf } from "./setup.ts"
+import { postgresError } from "./supervisor.ts"
 
 /** The options of `postgres`. */
 export interface PostgresOptions {
-  /** The SQL that creates the initial state of every run. Each string of an array runs in its own transaction, like a migration. */
-  readonly setup?: string | readonly string[]
+  /**
+   * What creates the initial state of every run: SQL, the output of `pg_dump`, or a function. Each string of an array runs in its own
+   * transaction, like a migration. A function receives a connection URL, runs once outside the simulation, and has 60 s.
+   */
+  readonly setup?: string | readonly string[] | ((url: string) => unknown)
   /**
    * Queries on the committed state, by name. They run at the start and after each transaction. If the rows of one have changed, the
    * node records them as an array of JSON objects, which invariants read with `facts(name)`.
@@ -34,6 +41,8 @@ export const statements: Events<{ readonly connection: string; readonly sql: str
 /** The templates of this process. Nodes with the same SQL share one. */
 const templates = new Map<string, Template>()
 
+const notSetUp = "setup is a function, which a synchronous run cannot wait for; use holds, breaks or the command"
+
 const isText = (value: unknown): boolean => typeof value === "string"
 
 /**
@@ -52,26 +61,42 @@ export const postgres = (options: PostgresOptions = {}): ServerNode => {
   expect(typeof options === "object", 'the argument must be an object, such as { setup: "CREATE TABLE …" }')
   const { setup = [], watch = {}, hosts, port = 5432, keepAliveMillis = 5000, crashes = true, ...others } = options
   const [unknown] = Object.keys(others)
-  const scripts = [setup].flat()
   expect(
     unknown === undefined,
     `unknown option "${unknown}"; expected setup, watch, hosts, port, keepAliveMillis or crashes`,
   )
-  expect(scripts.every(isText), "setup must be SQL as a string, or an array of such strings")
+  /** The SQL of `setup`. For a function, it is known after `setUp`. */
+  let scripts: readonly string[] | Error = typeof setup === "function" ? postgresError(notSetUp) : [setup].flat()
+  expect(
+    scripts instanceof Error || scripts.every(isText),
+    "setup must be SQL as a string, an array of such strings, or a function that receives a connection URL",
+  )
+  expect(!String(setup).startsWith("PGDMP"), "setup is a dump in the custom format; use pg_dump --format=plain")
   expect(typeof watch === "object" && Object.values(watch).every(isText), "watch must map names to SQL queries")
   expect(Number.isInteger(port) && keepAliveMillis > 0, "port and keepAliveMillis must be positive numbers")
 
-  const key = JSON.stringify([scripts, watch])
+  const file = callerOf(postgres)
+  let known: Template | undefined
   const template = (): Template => {
-    const known = templates.get(key) ?? outsideSandbox(() => new Template(scripts, watch))
+    if (known !== undefined) return known
+    const [sql, key] = [scripts, JSON.stringify([scripts, watch])]
+    if (sql instanceof Error) throw sql
+    known = templates.get(key) ?? outsideSandbox(() => new Template(sql, watch))
     templates.set(key, known)
     return known
   }
   return new ServerNode({
     hosts,
+    ...(typeof setup === "function" && {
+      setUp: async (given) => {
+        const result = given ?? resultOf(setup, projectRoot(dirname(file ?? "")))
+        scripts = await Promise.all([result]).catch((error: Error) => error)
+        return scripts instanceof Error ? undefined : scripts[0]
+      },
+    }),
     prepare: template,
     nondeterminism: () => {
-      const suspect = templates.get(key)?.suspect
+      const suspect = known?.suspect
       return suspect && `\`${suspect}\` in SQL is the likely cause, because its result depends on the real machine`
     },
     atomicFunctions: writingFunctionsOf,

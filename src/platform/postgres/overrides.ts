@@ -67,6 +67,9 @@ const functions: Readonly<Record<string, readonly [returns: string, body: string
   "pg_blocking_pids(int)": ["int[] strict", sessionsOf("pg_blocking_pids")],
   "pg_cancel_backend(int)": ["bool strict", "snowglobe_signal('cancel', $1)"],
   "pg_terminate_backend(int, bigint default 0)": ["bool strict", "snowglobe_signal('terminate', $1)"],
+  "pg_database_size(name)": ["bigint strict", "real_pg_database_size('postgres'::name)"],
+  "has_database_privilege(text, text)": ["bool stable strict", "has_database_privilege(current_user, $1, $2)"],
+  "has_database_privilege(name, text, text)": ["bool stable strict", "real_has_database_privilege($1, 'postgres', $3)"],
   "set_config(text, text, bool)": ["text", `real_set_config(${settingName}, $2, $3)`],
   "current_setting(text)": ["text stable strict", `real_current_setting(${settingName})`],
   "current_setting(text, bool)": ["text stable strict", `real_current_setting(${settingName}, $2)`],
@@ -117,9 +120,26 @@ const replaceFunction = ([signature, [returns, body]]: readonly [string, readonl
 const replaceView = (name: string, hidden: string, condition: string) => `
   alter view ${name} rename to real_${name};
   create view ${name} as select shown.* from real_${name} real,
-    jsonb_populate_record(real, '{${hidden.replace(/\w+/g, '"$&": null')}}' || jsonb_build_object('pid', snowglobe_session(pid))) shown
+    jsonb_populate_record(real, '{${hidden.replace(/\w+/g, '"$&": null')}}' 
+      || jsonb_build_object('pid', snowglobe_session(pid), 'datname', current_database())) shown
     where (shown.pid is not null or real.pid is null) and ${condition} order by shown::text;
   grant select on ${name} to public;`
+
+/**
+ * All names lead to the one real database. A session has its own name in a setting, and the file `databases` lists all that were used.
+ * `current_database` keeps its OID, so the planner also inlines its new body in the views of `information_schema`.
+ */
+const databaseNames = `
+  create or replace function current_database() returns name stable language sql
+    as $$ select pg_catalog.real_current_setting('snowglobe.database')::pg_catalog.name $$;
+  create function "current_catalog"() returns name stable return current_database();
+  create function snowglobe_databases() returns setof text stable security definer language sql
+    as $$ select pg_catalog.string_to_table(pg_catalog.pg_read_file('databases', 0, 1000000, true), E'\\n') $$;
+  create view information_schema.pg_database as select * from pg_database union all
+    select named.* from pg_database real, snowglobe_databases() name,
+      jsonb_populate_record(real, jsonb_build_object('datname', name)) named
+    where real.datname = 'postgres' and name not in (select datname from pg_database);
+  grant select on information_schema.pg_database to public;`
 
 /** The SQL that installs the replacements. The file `backends` lists the process id of each session. */
 export const overrides = `
@@ -148,6 +168,7 @@ export const overrides = `
   end $$;
   ${Object.entries(functions).map(replaceFunction).join("\n")}
   ${Object.entries(timeKeywords).map(keywordFunction).join("\n")}
+  ${databaseNames}
   ${replaceView("pg_locks", "waitstart", `real.classid is distinct from ${gateClass}`)}
   ${replaceView("pg_stat_activity", "backend_start, xact_start, query_start, state_change, wait_event", "true")}
   create function snowglobe_extension() returns event_trigger language plpgsql security definer as $do$ declare each record; begin
@@ -169,13 +190,19 @@ const dayOffsets: Readonly<Record<string, number>> = { yesterday: -1, today: 0, 
 const timeLiteral = `'(?:now|${Object.keys(dayOffsets).join("|")})'`
 const timeType = String.raw`(?:timestamptz|timetz|date|time(?:stamp)?(?:\s+with(?:out)?\s+time\s+zone)?)\b`
 
+const identifier = String.raw`(?:"(?:[^"]|"")+"|[\w$\x80-\uffff]+)`
+const createDatabase = String.raw`\bcreate\s+database\s+(?<created>${identifier})[^;]*`
+
 /** What `rewrite` replaces, followed by what it skips: the SET of an UPDATE, comments, strings and quoted names. */
 const tokens = new RegExp(
   [
-    String.raw`(?<!\.|\bas\s+)\b(?<keyword>${Object.keys(timeKeywords).join("|")})\b(?<precision>\s*\()?`,
+    String.raw`(?<!\.|\bas\s+)\b(?<keyword>current_catalog|${Object.keys(timeKeywords).join("|")})\b(?<precision>\s*\()?`,
     String.raw`(?<cast>${timeLiteral})(?=\s*(?:::|as\s)\s*${timeType})`,
     String.raw`\b(?<type>${timeType})\s*(?<typed>${timeLiteral})`,
     String.raw`\b(?<command>(?:set(?:\s+local|\s+session)?|reset|show)\s+)"?(?<timeout>${anyTimeout})\b"?(?=(?:\s*(?:=|to)\s*(?<value>'[^']*'|\d+))?)`,
+    createDatabase,
+    String.raw`\b(?<database>alter\s+database\s+|(?:on|in)\s+database\s+(?=${identifier}\s+(?:to|from|is|set|reset)\b))${identifier}`,
+    String.raw`\b(?<catalog>(?:from|join)\s+)(?:"?pg_catalog"?\.)?(?:pg_database\b|"pg_database")`,
     String.raw`\b(?<before>(?:as|do|plpgsql)\s*)(?<delimiter>\$\w*\$)(?<body>[^]*?)\k<delimiter>`,
     String.raw`\bupdate\s+(?:[\w."]+\s+){0,3}set\b|--.*|/\*[^]*?\*/|\be'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"`,
     String.raw`(?<![\w$])(?<quote>\$(?:[a-z_]\w*)?\$)[^]*?\k<quote>`,
@@ -188,11 +215,17 @@ const timeOf = (literal: string): string => {
   return offset === undefined ? "now()" : `(now()::date + ${offset})`
 }
 
-/** Rewrites the keywords and literals for the current time, and the names of timeouts. `onSet` receives each timeout that is set. */
+/**
+ * Rewrites the keywords and literals for the current time, and the names of timeouts and databases. `onSet` receives each timeout
+ * that is set.
+ */
 export const rewrite = (sql: string, onSet?: (name: Timeout, value: string) => void): string =>
   sql.replace(tokens, (text: string, ...rest: unknown[]) => {
     const groups = rest.at(-1) as Readonly<Record<string, string | undefined>>
     const { keyword, precision, cast, type, typed, command, timeout, value, before, delimiter, body } = groups
+    if (groups.created !== undefined) return `do 'begin end'${text.replace(/[^\n]+/g, "")}`
+    if (groups.database !== undefined) return `${groups.database}postgres`
+    if (groups.catalog !== undefined) return `${groups.catalog}information_schema.pg_database`
     if (body !== undefined) return `${before}${delimiter}${rewrite(body, onSet)}${delimiter}`
     if (keyword !== undefined) return `"${keyword.toLowerCase()}"${precision ?? "()"}`
     if (cast !== undefined) return timeOf(cast)
@@ -202,6 +235,14 @@ export const rewrite = (sql: string, onSet?: (name: Timeout, value: string) => v
     if (value !== undefined) onSet?.(name, value)
     return /^show/i.test(text) ? `select current_setting('${name}') as ${name}` : `${command}snowglobe.${name}`
   })
+
+const databaseMentions = new RegExp(`${createDatabase}|datname"?\\)?\\s*=\\s*(?:lower\\()?'(?<sought>[^']+)'`, "gi")
+
+/** The databases that a statement creates, or looks up in `pg_database`. */
+export const databasesIn = (sql: string): readonly string[] =>
+  Array.from(sql.matchAll(databaseMentions), ([, created = "", sought]) =>
+    created.startsWith('"') ? created.slice(1, -1).replaceAll('""', '"') : (sought ?? created.toLowerCase()),
+  )
 
 /** Renames the timeouts in the parameters of a startup message, including those in `options`. */
 export const renameTimeouts = (text: string): string =>

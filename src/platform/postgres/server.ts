@@ -6,9 +6,11 @@ import fs from "node:fs"
 import { epochMillis } from "#world"
 import { signal } from "../server/supervisor.ts"
 import { Backend, SqlError } from "./backend.ts"
+import { scriptOf } from "./dump.ts"
 import { writingFunctionsIn } from "./function-log.ts"
+import type { StartupParameters } from "./messages.ts"
 import { encodeStep, gateClass, nondeterminismIn, overrides, rewrite, type Step } from "./overrides.ts"
-import { poll, postgresError, Supervisor } from "./supervisor.ts"
+import { logicalReplication, needsLogicalReplication, poll, postgresError, Supervisor } from "./supervisor.ts"
 
 const superuser = "postgres"
 const lockNotAvailable = "55P03"
@@ -21,6 +23,8 @@ export class Server {
   /** The backend of each session. Sessions are numbered from 1. */
   readonly #backends: Backend[] = []
   readonly #stepFile: number
+  /** The databases that clients have named. */
+  readonly #databases = new Set<string>()
   /** The gate at which the next `pg_sleep` waits. */
   #gate = 0
   #writingFunctions: readonly string[] = []
@@ -47,8 +51,18 @@ export class Server {
     return this.#supervisor.path(`${this.#name}/${file}`)
   }
 
-  #open(parameters: Readonly<Record<string, string>>): Backend {
-    return new Backend(this.#path(".s.PGSQL.5432"), { ...parameters, database: "postgres" })
+  /** Writes a file that SQL functions read. The server may run as another user. */
+  #share(file: string, text: string): void {
+    fs.writeFileSync(this.#path(file), text)
+    fs.chmodSync(this.#path(file), 0o644)
+  }
+
+  get socket(): string {
+    return this.#path(".s.PGSQL.5432")
+  }
+
+  #open(parameters: StartupParameters): Backend {
+    return new Backend(this.socket, { ...parameters, database: "postgres" })
   }
 
   /** Executes SQL on the node's own connection, and returns the first column of each row. */
@@ -63,10 +77,11 @@ export class Server {
   }
 
   /** Opens the next session. A user that is not a role of the database connects as the superuser. */
-  connect(parameters: Readonly<Record<string, string>>): { readonly backend: Backend; readonly number: number } {
-    const { user = superuser } = parameters
+  connect(parameters: StartupParameters): { readonly backend: Backend; readonly number: number } {
+    const { user = superuser, database = user } = parameters
+    this.addDatabase(database)
     const isRole = this.query("select rolname from pg_authid").includes(user)
-    const backend = this.#open({ ...parameters, user: isRole ? user : superuser })
+    const backend = this.#open({ ...parameters, user: isRole ? user : superuser, "snowglobe.database": database })
     const number = this.#backends.push(backend)
     this.listBackends()
     return { backend, number }
@@ -75,8 +90,12 @@ export class Server {
   /** Updates the file from which SQL functions and the supervisor read the process ids. */
   listBackends(): void {
     const pids = this.#backends.map(({ isOpen, pid }) => (isOpen ? pid : 0))
-    fs.writeFileSync(this.#path("backends"), pids.join(" "))
-    fs.chmodSync(this.#path("backends"), 0o644)
+    this.#share("backends", pids.join(" "))
+  }
+
+  /** Makes a name appear in `pg_database`. */
+  addDatabase(name: string): void {
+    if (!this.#databases.has(name)) this.#share("databases", [...this.#databases.add(name)].join("\n"))
   }
 
   /** The number of the session that has a process id, or 0. */
@@ -173,6 +192,22 @@ export class Server {
 const open = new Set<Server>()
 const maxOpen = 12
 
+export const openTransaction = "setup leaves a transaction open; end it with COMMIT"
+
+const maxErrorLength = 400
+
+/** An error of the user's definition in one line. Tools put the failed statement or command first, so a long text loses its middle. */
+export const setupError = (what: string, error: unknown): Error => {
+  const { message, cause } = Object(error) as Partial<Error>
+  const text = [message || String(error), (cause as Error | undefined)?.message ?? []].flat().join(": ")
+  if (needsLogicalReplication(text)) return postgresError(`${what}: ${logicalReplication}`)
+  const line = text.replace(/\s+/g, " ").trim()
+  const half = maxErrorLength / 2
+  return postgresError(
+    `${what}: ${line.length > maxErrorLength ? `${line.slice(0, half)}…${line.slice(-half)}` : line}`,
+  )
+}
+
 /** Runs SQL of the user's definition, and reports its failure in one line. */
 const expectToRun = (where: string, sql: string, run: () => unknown): void => {
   try {
@@ -181,7 +216,23 @@ const expectToRun = (where: string, sql: string, run: () => unknown): void => {
     if (!(error instanceof SqlError)) throw error
     const { P: position, C: code } = error.fields
     const line = position && sql ? ` in line ${sql.slice(0, Number(position)).split("\n").length}` : ""
-    throw postgresError(`${where} fails${line}: ${error.message.replace(/\s+/g, " ")} (SQLSTATE ${code})`)
+    throw setupError(`${where} fails${line}`, `${error.message} (SQLSTATE ${code})`)
+  }
+}
+
+/** Restores a dump, in one transaction. A dump does not create the roles that it mentions, so each is added when it is missed. */
+const restore = (backend: Backend, sql: string, copies: readonly string[]): void => {
+  try {
+    backend.query(`${sql}\n; reset all; reset session authorization`, copies)
+  } catch (error) {
+    const [, missing] = /^role "(.*)" does not exist$/.exec(error instanceof SqlError ? error.message : "") ?? []
+    if (missing === undefined) throw error
+    const role = `"${missing.replaceAll('"', '""')}"`
+    // The role may own the original database, which a dump does not always say.
+    backend.query(
+      `create role ${role} login createdb; grant all on database postgres to ${role}; grant all on schema public to ${role}`,
+    )
+    restore(backend, sql, copies)
   }
 }
 
@@ -199,12 +250,15 @@ export class Template {
       server.query(overrides)
       const { backend } = server.connect({})
       backend.query("select setseed(0)")
-      for (const [nth, sql] of setup.map((each) => rewrite(each)).entries())
-        expectToRun(setup.length === 1 ? "setup" : `setup[${nth}]`, sql, () => backend.query(sql))
-      if (backend.query("select pg_current_xact_id_if_assigned()")[0] !== "")
-        throw postgresError("setup leaves a transaction open; end it with COMMIT")
+      for (const [nth, { copies, isDump, ...script }] of setup.map(scriptOf).entries()) {
+        const sql = rewrite(script.sql)
+        const run = () => (isDump ? restore(backend, sql, copies) : backend.query(sql, copies))
+        expectToRun(setup.length === 1 ? "setup" : `setup[${nth}]`, sql, run)
+        this.inspect(sql)
+      }
+      if (backend.query("select pg_current_xact_id_if_assigned()")[0] !== "") throw postgresError(openTransaction)
       backend.terminate()
-      for (const sql of [...setup, ...Object.values(watch)]) this.inspect(rewrite(sql))
+      for (const sql of Object.values(watch)) this.inspect(rewrite(sql))
       for (const [name, sql] of Object.entries(watch)) expectToRun(`watch.${name}`, "", () => server.committedRows(sql))
       server.listBackends()
       this.#folder = server.keep()

@@ -9,10 +9,12 @@ import { type Cause, outsideSandbox } from "#world"
 import type { Connection } from "../tcp.ts"
 import type { Backend } from "./backend.ts"
 import type { Lockstep, Participant } from "./lockstep.ts"
-import { millisOf, renameTimeouts, requestCode, rewrite, type Timeout, timeouts } from "./overrides.ts"
+import { parametersOf, rewriteMessage } from "./messages.ts"
+import { databasesIn, millisOf, requestCode, rewrite, type Timeout, timeouts } from "./overrides.ts"
 import { Requests } from "./requests.ts"
+import { logicalReplication, needsLogicalReplication, postgresError } from "./supervisor.ts"
 
-const { encode, fieldsOf, Frames, openingOf, Reader, typeOf } = PostgresWire
+const { encode, fieldsOf, Frames, openingOf, typeOf } = PostgresWire
 
 /** The errors that the node raises in place of the server, with their SQLSTATE codes. */
 const errors = {
@@ -48,14 +50,15 @@ const timeoutNames = Object.keys(timeouts) as Timeout[]
 /** A cancelled backend that still waits after this many real milliseconds has caught the error, and waits for another lock. */
 const cancelMillis = 5000
 
-/** Accepts a connection. It declines encryption, and requests no password. */
+/** Accepts a connection. It accepts TLS, which the simulation treats as plain TCP, and requests no password. */
 export const accept = (node: Lockstep, connection: Connection): void => {
   const frames = new Frames()
   let session: Session | undefined
   const open = (message: Buffer, cause: Cause) => {
     const opening = openingOf(message)
     if (opening === "startup") session = new Session(node, connection, message, cause)
-    else if (opening === "encryption") node.fork(connection.write(Buffer.from("N")), cause)
+    else if (opening === "tls" || opening === "gss")
+      node.fork(connection.write(Buffer.from(opening === "tls" ? "S" : "N")), cause)
     else {
       if (opening === "cancel" && message.length >= 12) node.sessions.get(message.readInt32BE(8))?.cancel()
       connection.close("closed")
@@ -108,8 +111,8 @@ class Session implements Participant {
     this.#node = node
     this.#connection = connection
     this.#cause = cause
-    const pairs = [...startup.toString("utf8", 8).matchAll(/([^\0]+)\0([^\0]*)\0/g)]
-    const parameters = Object.fromEntries(pairs.map((pair) => pair.slice(1).map(renameTimeouts)))
+    const parameters = parametersOf(startup)
+    if (/^(?:database|true|on|yes|1)$/i.test(parameters.replication ?? "")) throw postgresError(logicalReplication)
     const { backend, number } = outsideSandbox(() => node.server.connect(parameters))
     this.backend = backend
     this.#number = number
@@ -166,14 +169,14 @@ class Session implements Participant {
     const sql = this.#conversation.onRequest(message) ?? ""
     this.#setsTimeouts ||= /_timeout/i.test(sql)
     this.#listens ||= /listen/i.test(sql)
-    const [type, reader] = [typeOf(message), new Reader(message)]
-    if (type === "B") this.#node.template.inspect(timeParameterIn(message))
-    if (type !== "Q" && type !== "P") return message
-    const [name, text] = [type === "P" ? [reader.string()] : [], reader.string()]
-    // A later statement of the same request may wait, before the settings can be read.
-    const rewritten = rewrite(text, (timeout, value) => this.#timeouts.set(timeout, millisOf(value)))
-    this.#node.template.inspect(rewritten)
-    return rewritten === text ? message : encode(type, ...name, rewritten, reader.bytes())
+    for (const name of databasesIn(sql)) outsideSandbox(() => this.#node.server.addDatabase(name))
+    if (typeOf(message) === "B") this.#node.template.inspect(timeParameterIn(message))
+    return rewriteMessage(message, (text) => {
+      // A later statement of the same request may wait, before the settings can be read.
+      const rewritten = rewrite(text, (timeout, value) => this.#timeouts.set(timeout, millisOf(value)))
+      this.#node.template.inspect(rewritten)
+      return rewritten
+    })
   }
 
   /** Replaces process ids by the numbers of sessions, and removes the random key for cancel requests. */
@@ -236,6 +239,7 @@ class Session implements Participant {
     if (action === "cancel" || action === "terminate")
       this.#node.after(0, this.#cause, () => this.#node.sessions.get(argument)?.[action]())
     if (action !== undefined) return
+    if (typeOf(message) === "E" && needsLogicalReplication(fieldsOf(message).M)) throw postgresError(logicalReplication)
     this.#responses.push(this.#outgoing(message))
     const completed = this.#conversation.onResponse(message)
     if (completed !== undefined) this.#record(completed.result, completed.sql)

@@ -8,6 +8,13 @@ import { timeouts } from "./overrides.ts"
 /** An error of the real server or of its installation. The command prints it as one line. */
 export const postgresError = (problem: string): Error => new DefinitionError(`postgres: ${problem}`)
 
+export const logicalReplication =
+  "logical replication (change data capture) is not supported; let the program poll a table or use LISTEN instead"
+
+/** Whether the server has sent this error because it cannot decode its WAL. */
+export const needsLogicalReplication = (text = ""): boolean =>
+  /logical decoding requires "?wal_level|replication slots can only be used if "?wal_level/.test(text)
+
 export const poll = poller(postgresError)
 
 /** The folders in which Debian, Red Hat and Homebrew install each major version, with the newest first. */
@@ -46,12 +53,15 @@ const settings = `listen_addresses='' fsync=off full_page_writes=off wal_level=m
   autovacuum=off bgwriter_lru_maxpages=0 checkpoint_timeout=1d deadlock_timeout=1d max_worker_processes=0 jit=off
   max_parallel_workers_per_gather=0 max_parallel_maintenance_workers=0 synchronize_seqscans=off max_prepared_transactions=20
   shared_buffers=16MB dynamic_shared_memory_type=mmap max_connections=100 max_wal_size=1GB timezone=UTC log_timezone=UTC
-  log_min_messages=fatal log_min_error_statement=panic log_checkpoints=off datestyle='iso,mdy' port=5432`
+  log_min_messages=fatal log_min_error_statement=panic log_checkpoints=off datestyle='iso,mdy' port=5432
+  snowglobe.database=postgres`
 
 const oldestVersion = 14
 
 export class Supervisor extends Shell {
   static #shared: Supervisor | undefined
+  /** The folder of Postgres's programs. */
+  readonly bin: string
 
   /** The supervisor of this process. The first use runs `initdb`. */
   static get shared(): Supervisor {
@@ -67,6 +77,7 @@ export class Supervisor extends Shell {
         `initdb was not found${chosen ? ` in ${chosen}` : ""}; install Postgres (apt install postgresql, or brew install postgresql@17), or set SNOWGLOBE_POSTGRES to its bin folder`,
       )
     super({ name: "pg", bin, script, error: postgresError })
+    this.bin = bin
     poll("initdb", () => {
       if (this.has("failed")) throw postgresError(`${bin}/initdb failed${asWhom}: ${this.firstLineOf("failed")}`)
       return this.has("empty") || undefined

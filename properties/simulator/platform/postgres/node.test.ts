@@ -7,26 +7,15 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, vi } from "vitest"
 import { determinismCheck, formatNondeterminism, inputOfRun, sweep, targetedRun } from "#explore"
-import { DefinitionError, formatPlainData, isSqlStatement } from "#kit"
+import { DefinitionError } from "#kit"
 import { formatPass, formatReport, reportOf } from "#report"
-import { entryFormatter, Run, type RunResult, run, type Scenario } from "#run"
+import { entryFormatter, Run, run } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { faultShape } from "#world"
 import { findPostgres } from "../../../../src/platform/postgres/supervisor.ts"
 import { runCli } from "../../../commands/cli/run-cli.ts"
 import { probing } from "../../../support/fixtures/postgres/system.ts"
-
-const simulate = (scenario: Scenario) => outsidePromises(() => run(scenario, scenario.script(1)))
-
-const responsesOf = ({ trace }: RunResult) =>
-  [...trace].flatMap(({ kind, value }) =>
-    kind === Kind.return ? [(value as { outcome: { value?: unknown } }).outcome.value] : [],
-  )
-
-const statementsOf = ({ trace }: RunResult) =>
-  [...trace].flatMap(({ value }) => (isSqlStatement(value) ? formatPlainData(value) : []))
-
-const fixture = (name: string) => join(import.meta.dirname, "../../../support/fixtures/postgres", name)
+import { fixture, responsesOf, simulate, statementsOf } from "./runs.ts"
 
 describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
   it.each(

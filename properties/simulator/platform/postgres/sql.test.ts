@@ -2,6 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { PostgresWire, SqlConversation } from "#kit"
 import { postgres } from "#platform/postgres"
+import { withoutRealTimes } from "../../../../src/platform/postgres/dump.ts"
 import { millisOf, nondeterminismIn, renameTimeouts, rewrite } from "../../../../src/platform/postgres/overrides.ts"
 import { Requests } from "../../../../src/platform/postgres/requests.ts"
 import { Supervisor } from "../../../../src/platform/postgres/supervisor.ts"
@@ -21,6 +22,7 @@ describe("rewriting SQL", () => {
   it.each([
     "SELECT 'it''s current_date', E'\\' current_date', $$current_date$$, \"current_date\", $1, $2",
     "SELECT 1 AS current_date, t.localtime, my_current_time -- current_date",
+    "SELECT * FROM a JOIN b ON database IS NULL, pg_database_size(1), 'CREATE DATABASE x'",
     "SELECT 'now', 'today' AS day /* SET lock_timeout = 1 */",
     "UPDATE jobs SET lock_timeout = 5, statement_timeout = $1 WHERE id = 1",
     "INSERT INTO jobs VALUES (1) ON CONFLICT (id) DO UPDATE SET statement_timeout = 3",
@@ -36,6 +38,21 @@ describe("rewriting SQL", () => {
       "-c snowglobe.lock_timeout=1s --search_path=lock_timeout",
     )
     expect(["250", "'1.5 s'", "2min", "0"].map(millisOf)).toEqual([250, 1500, 120_000, 0])
+  })
+})
+
+describe("the dump of a setup function", () => {
+  it("loses the real times of its setup in every format, and keeps all others", () => {
+    const from = Date.UTC(2031, 4, 6, 7, 8, 9)
+    const rowAt = (millis: number) => {
+      const json = new Date(millis).toJSON()
+      const text = `${json.replace("T", " ").replace(/\.?0*Z/, "")}+00`
+      return [text, `{"at": "${json}"}`, millis, millis / 1000, `${millis}000`].join("\t")
+    }
+    for (const passed of [0, 120, 4999])
+      expect(withoutRealTimes(rowAt(from + passed), from, from + 5000)).toBe(rowAt(Date.UTC(2026, 0)))
+    for (const other of [rowAt(from - 2001), rowAt(from + 7001)])
+      expect(withoutRealTimes(other, from, from + 5000)).toBe(other)
   })
 })
 

@@ -82,11 +82,12 @@ export class Frames {
   }
 }
 
-/** What a client's first message requests: a session, encryption, or that the statement of another session is cancelled. */
-export const openingOf = (message: Buffer): "startup" | "encryption" | "cancel" | undefined => {
+/** What a client's first message requests: a session, a kind of encryption, or that the statement of another session is cancelled. */
+export const openingOf = (message: Buffer): "startup" | "tls" | "gss" | "cancel" | undefined => {
   if (message.length < 8 || message.readInt16BE(0) !== 0) return undefined
   const code = message.readInt32BE(4)
   if (code >> 16 === 3) return "startup"
   if (code === 80_877_102) return "cancel"
-  return code === 80_877_103 || code === 80_877_104 ? "encryption" : undefined
+  if (code === 80_877_103) return "tls"
+  return code === 80_877_104 ? "gss" : undefined
 }

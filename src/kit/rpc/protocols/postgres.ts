@@ -3,7 +3,12 @@ import { formatStatement, SqlConversation } from "./postgres-statements.ts"
 import { Frames, Reader as MessageReader, openingOf, typeOf } from "./postgres-wire.ts"
 import type { Protocol, Reader } from "./protocol.ts"
 
-const openings = { startup: "opens a session", encryption: "requests TLS", cancel: "cancels a statement" }
+const openings = {
+  startup: "opens a session",
+  tls: "requests TLS",
+  gss: "requests GSSAPI",
+  cancel: "cancels a statement",
+}
 
 /** Reads all complete messages at once, because only some of them have a label. `fallback` describes data without any. */
 const readerOf =
@@ -44,6 +49,9 @@ export const postgres: Protocol = (opening) => {
       phase = openingOf(bytes)
       return phase && { length: Math.max(8, bytes.readInt32BE()), head: openings[phase] }
     },
-    fromServer: (bytes) => (phase === "encryption" ? { length: 1, head: "declines TLS" } : responses(bytes)),
+    fromServer: (bytes) =>
+      phase === "tls" || phase === "gss"
+        ? { length: 1, head: bytes.toString("latin1", 0, 1) === "N" ? "declines" : "accepts" }
+        : responses(bytes),
   }
 }

@@ -1,0 +1,63 @@
+/** The plain format of `pg_dump` and `pg_dumpall`, which is a script for `psql` and not only SQL. */
+import { epochMillis } from "#world"
+
+/** SQL that the server accepts as one request, and the data of each `COPY … FROM stdin` in it. */
+export interface Script {
+  readonly sql: string
+  readonly copies: readonly string[]
+  readonly isDump: boolean
+}
+
+/** What `scriptOf` removes, followed by what it skips: comments, strings and quoted names. */
+const tokens = new RegExp(
+  [
+    String.raw`^(?<copy>COPY [^;]* FROM stdin;\r?\n)(?<data>[^]*?)(?<=\n)\\\.$`,
+    String.raw`^(?<command>\\(?:(?:un)?restrict|connect|encoding)\b.*)`,
+    // `--clean` drops what does not exist here, and a dump has its large objects in a transaction of their own.
+    "^(?<needless>(?:DROP .*|ALTER .* DROP .*|BEGIN|COMMIT|CREATE ROLE postgres);)$",
+    String.raw`--.*|/\*[^]*?\*/|'[^']*'|"[^"]*"|(?<![\w$])(?<quote>\$(?:[A-Za-z_]\w*)?\$)[^]*?\k<quote>`,
+  ].join("|"),
+  "gm",
+)
+
+/** Separates the SQL of a script from its data and from the commands of `psql` that dumps contain. Lines keep their numbers. */
+export const scriptOf = (text: string): Script => {
+  const isDump = /^-- PostgreSQL database (?:cluster )?dump|^\\restrict /m.test(text)
+  const copies: string[] = []
+  const sql = text.replace(tokens, (token: string, ...rest: unknown[]) => {
+    const { copy, data, command, needless } = rest.at(-1) as Readonly<Record<string, string | undefined>>
+    if (data === undefined) return command !== undefined || (isDump && needless !== undefined) ? "" : token
+    copies.push(data)
+    return copy + data.replace(/[^\n]+/g, "")
+  })
+  return { sql, copies, isDump }
+}
+
+/** Matches the UUIDs of the versions that come from a clock or from random numbers. */
+export const generatedUuids = /\b[\da-f]{8}-[\da-f]{4}-[147][\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}\b/g
+
+/** Matches a date with a time, or else the seconds, milliseconds or microseconds since 1970. */
+const times = /\b\d{4}-\d\d-\d\d([ T])\d\d:\d\d:\d\d(\.\d+)?|\b(\d{10})((?:\d{3})*)(?:\.\d+)?\b/g
+
+/** Replaces the times between `from` and `to`, in UTC or in the local time zone, by the start of simulated time. */
+export const withoutRealTimes = (dump: string, from: number, to: number): string => {
+  const isReal = (millis: number) => millis >= from - 1000 && millis <= to + 1000
+  // @effect-diagnostics-next-line globalDate:off
+  const start = new Date(epochMillis).toJSON()
+  return dump.replace(times, (time: string, separator = "", fraction = "", seconds = "", smaller = "") => {
+    if (seconds !== "") return isReal(seconds * 1000) ? `${epochMillis / 1000}${"0".repeat(smaller.length)}` : time
+    if (!isReal(Date.parse(`${time}Z`)) && !isReal(Date.parse(time))) return time
+    // Postgres omits a fraction that happens to be 0, and JavaScript does not.
+    return start.slice(0, separator === "T" && fraction !== "" ? -1 : -5).replace("T", separator)
+  })
+}
+
+/** Replaces these UUIDs by numbered ones of the same version, which are sorted in the given order. */
+export const withNumberedUuids = (dump: string, uuids: readonly string[]): string => {
+  const numbers = new Map(uuids.map((uuid, nth) => [uuid, `${nth + 1}`.padStart(12, "0")]))
+  // Version 7 starts with its time.
+  const time = epochMillis.toString(16).padStart(12, "0").replace(/.{8}/, "$&-")
+  return dump.replace(generatedUuids, (uuid) =>
+    numbers.has(uuid) ? `${time}-${uuid[14]}000-8000-${numbers.get(uuid)}` : uuid,
+  )
+}

@@ -1,0 +1,27 @@
+/** Translates the messages of a client for the real server. */
+import { PostgresWire } from "#kit"
+import { renameTimeouts } from "./overrides.ts"
+
+const { encode, Reader, typeOf } = PostgresWire
+
+export type StartupParameters = Readonly<Record<string, string>>
+
+const protocolVersion = 3 << 16
+
+export const startupMessage = (parameters: StartupParameters): Buffer =>
+  encode("", protocolVersion, ...Object.entries(parameters).flat(), "")
+
+/** The parameters of a startup message, with its timeouts renamed. */
+export const parametersOf = (startup: Buffer): StartupParameters => {
+  const pairs = [...startup.toString("utf8", 8).matchAll(/([^\0]+)\0([^\0]*)\0/g)]
+  return Object.fromEntries(pairs.map((pair) => pair.slice(1).map(renameTimeouts)))
+}
+
+/** Applies `change` to the SQL in a Query or Parse message. */
+export const rewriteMessage = (message: Buffer, change: (sql: string) => string): Buffer => {
+  const [type, reader] = [typeOf(message), new Reader(message)]
+  if (type !== "Q" && type !== "P") return message
+  const [name, text] = [type === "P" ? [reader.string()] : [], reader.string()]
+  const changed = change(text)
+  return changed === text ? message : encode(type, ...name, changed, reader.bytes())
+}

@@ -1,0 +1,138 @@
+/**
+ * Runs a `setup` function on a server of its own, and returns the result as a dump. Runs start from the restored dump, so their
+ * transaction ids and OIDs do not depend on the timing of the function. Real times and random UUIDs in the dump are replaced.
+ */
+import { spawnSync } from "node:child_process"
+import { randomUUID } from "node:crypto"
+import { once } from "node:events"
+import { join } from "node:path"
+import { Worker } from "node:worker_threads"
+import { generatedUuids, withNumberedUuids, withoutRealTimes } from "./dump.ts"
+import { withFixedGlobals } from "./fixed-globals.ts"
+import { overrides } from "./overrides.ts"
+import { openTransaction, Server, setupError } from "./server.ts"
+import type { ProxyOptions } from "./setup-thread.ts"
+import { postgresError, Supervisor } from "./supervisor.ts"
+
+export type SetupFunction = (url: string) => unknown
+
+const limitSeconds = 60
+const tooSlow = `setup has not finished after ${limitSeconds} s; make sure that its promise settles, or pass a dump instead`
+
+/** Seeds each random number from one sequence, so that it does not matter which connection of a pool draws it. */
+const sharedRandomness = `
+  set search_path = pg_catalog;
+  set allow_system_table_mods = on;
+  create sequence snowglobe_draws;
+  create function snowglobe_seed() returns void security definer language sql as $$select setseed(sin(nextval('snowglobe_draws')))$$;
+  do $$ declare each record; begin
+    for each in select oid::regprocedure, proname, pg_get_function_arguments(oid) as parameters, prorettype::regtype,
+      array_to_string(array(select '$' || generate_series(1, pronargs)), ', ') as arguments
+      from pg_proc where proname in ('random', 'random_normal')
+    loop
+      execute format('alter function %s rename to real_%s; create function %2$s(%s) returns %s language sql
+        as ''select snowglobe_seed(); select real_%2$s(%s)''', each.oid, each.proname, each.parameters, each.prorettype, each.arguments);
+    end loop;
+  end $$;
+  reset all`
+
+/** Removes what must not be in the dump: the node's own trigger, and the times that migrations have taken. */
+const cleanUp = `
+  drop event trigger snowglobe;
+  do $$ declare statement text; begin
+    for statement in select format('update %I.%I set %I = ''0'' where %3$I is not null', table_schema, table_name, column_name)
+      from information_schema.columns where table_name ~* 'migrat|schema_' and column_name ~* 'duration|execution_?time|elapsed'
+      and is_updatable = 'YES' and data_type ~ 'int|numeric|double|real'
+    loop execute statement; end loop;
+  end $$`
+
+/** Calls the function with the URL of a proxy, and returns the UUIDs that it has sent. */
+const callThroughProxy = async (setup: SetupFunction, server: Server): Promise<readonly string[]> => {
+  const isSource = import.meta.url.endsWith(".ts")
+  const workerData: ProxyOptions = {
+    socket: server.socket,
+    password: randomUUID(),
+    killAfterMillis: (limitSeconds + 5) * 1000,
+    lastWords: `snowglobe: ${postgresError(tooSlow).message}`,
+  }
+  const execArgv = isSource ? ["--conditions=snowglobe-source"] : []
+  const proxy = new Worker(new URL(`setup-thread.${isSource ? "ts" : "js"}`, import.meta.url), { workerData, execArgv })
+  const [port] = await once(proxy, "message")
+  const url = `postgres://postgres:${workerData.password}@127.0.0.1:${port}/postgres?sslmode=disable`
+  const call = async () => {
+    try {
+      await setup(url)
+    } catch (error) {
+      throw setupError("setup fails", error)
+    }
+  }
+  const limit = Promise.withResolvers<never>()
+  // @effect-diagnostics-next-line globalTimers:off
+  const timer = setTimeout(() => limit.reject(postgresError(tooSlow)), limitSeconds * 1000)
+  try {
+    await withFixedGlobals(call, limit.promise)
+    const uncommitted =
+      "select from real_pg_stat_activity where state = 'idle in transaction' and backend_xid is not null"
+    if (server.query(`select exists (${uncommitted})`)[0] === "t") throw postgresError(openTransaction)
+  } finally {
+    clearTimeout(timer)
+    proxy.postMessage("finished")
+    proxy.unref()
+  }
+  const [uuids] = await once(proxy, "message")
+  return uuids
+}
+
+const dumpOf = (server: Server): string => {
+  const output = (name: string, ...args: readonly string[]): string => {
+    const program = join(Supervisor.shared.bin, name)
+    const env = { PGHOST: join(server.socket, ".."), PGUSER: "postgres", LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH }
+    const { status, stdout, stderr, error } = spawnSync(program, args, { env, encoding: "utf8", maxBuffer: 2 ** 29 })
+    if (status !== 0) throw setupError(`${program} cannot copy the result of setup`, error ?? stderr)
+    return stdout
+  }
+  return output("pg_dumpall", "--roles-only", "--no-role-passwords") + output("pg_dump", "--create")
+}
+
+/** The UUIDs that occur in no file of the project. The others are constants, which a program may rely on. */
+const notIn = (project: string, uuids: readonly string[]): readonly string[] => {
+  if (uuids.length === 0) return uuids
+  const args = ["-rhoiIF", "--exclude-dir=node_modules", "--exclude-dir=.git", "-f", "-", project]
+  const { stdout } = spawnSync("grep", args, { input: uuids.join("\n"), encoding: "utf8", maxBuffer: 2 ** 29 })
+  const constants = new Set(stdout.toLowerCase().split("\n"))
+  return uuids.filter((uuid) => !constants.has(uuid))
+}
+
+const runAlone = async (setup: SetupFunction, project: string): Promise<string> => {
+  const server = new Server(Supervisor.shared.start("empty"))
+  const now = () => performance.timeOrigin + performance.now()
+  try {
+    server.query(`${overrides}; ${sharedRandomness}`)
+    server.listBackends()
+    const from = now()
+    const sent = await callThroughProxy(setup, server)
+    server.query(cleanUp)
+    const dump = withoutRealTimes(dumpOf(server), from, now())
+    const stored = new Set(dump.match(generatedUuids))
+    return withNumberedUuids(
+      dump,
+      notIn(
+        project,
+        sent.filter((uuid) => stored.has(uuid)),
+      ),
+    )
+  } finally {
+    server.stop()
+  }
+}
+
+const dumps = new WeakMap<SetupFunction, Promise<string>>()
+let latest: Promise<unknown> = Promise.resolve()
+
+/** The dump of a function's result. Each function runs once, and after all earlier ones. `project` is the folder of its sources. */
+export const resultOf = (setup: SetupFunction, project: string): Promise<string> => {
+  const dump = dumps.get(setup) ?? latest.then(() => runAlone(setup, project))
+  dumps.set(setup, dump)
+  latest = Promise.allSettled([latest, dump])
+  return dump
+}
