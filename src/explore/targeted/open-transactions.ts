@@ -15,7 +15,7 @@ const handshake = /^(?:hello|auth|client|info|select|ping)\b/i
 
 /**
  * Where a fault can fall, with its weight in `openTransactions`. A response is the last moment before the client sends its next
- * statement. A single write is one outside a transaction.
+ * statement. A single write is one outside a transaction. The client of a commit on its way to a replica is that replica.
  */
 const places = {
   "before COMMIT": 4,
@@ -24,6 +24,7 @@ const places = {
   "after COMMIT": 1,
   "after a write": 2,
   "after a statement": 1,
+  "before a replica": 6,
   "before a command": 3,
   "after a command": 3,
 } as const
@@ -38,6 +39,7 @@ const followStatements = (run: Run) => {
   const open = new Set<string>()
 
   const placeOf = (connection: string, text: string, isResponse: boolean): Place | undefined => {
+    if (text.startsWith("WAL up to")) return "before a replica"
     const isOpen = open.has(connection)
     if (!isResponse && !isOpen) return writes.test(text) ? "before a single write" : undefined
     if (!isResponse) return ends.test(text) ? "before COMMIT" : "before a statement"

@@ -46,7 +46,8 @@ const formatWith = (value: unknown, formatPart: (part: unknown) => string): stri
   if (Array.isArray(value)) return value.length === 0 ? "nothing" : value.map(formatPart).join(" ")
   if (typeof value !== "object") return Object.is(value, -0) ? "-0" : String(value)
   if (isRedisCommand(value)) return `${value.connection}: ${value.command} → ${value.result}`
-  if (isSqlStatement(value)) return `${value.connection}: ${formatStatement(value.sql, value.result)}`
+  if (isSqlStatement(value))
+    return `${value.connection}${value.lag ? ` (${value.lag})` : ""}: ${formatStatement(value.sql, value.result)}`
   const known = formatLoadFact(value) ?? formatHttpOrTcp(value, formatPlainData)
   if (known !== undefined) return known
   const { _tag: tag = "", ...rest } = value as Readonly<Record<string, unknown>> & { readonly _tag?: string }

@@ -25,4 +25,9 @@ export class ServerNode {
   constructor(definition: Definition) {
     this.definition = definition
   }
+
+  /** This node as the role `name` among the nodes of one system, which it may refer to. */
+  among(_name: string, _nodes: Readonly<Record<string, unknown>>): ServerNode {
+    return this
+  }
 }

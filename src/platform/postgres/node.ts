@@ -1,12 +1,13 @@
 /** `postgres`, which defines a node, and the program of that node. */
 import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
-import { type Events, expectIn, facts, SqlStatement } from "#kit"
+import { type Events, type Expect, expectIn, facts, SqlStatement } from "#kit"
 import { callerOf, outsideSandbox } from "#world"
 import { ServerNode } from "../node/server-node.ts"
 import { projectRoot } from "../node/source-files.ts"
 import { Connections } from "../tcp.ts"
 import { Lockstep, writingFunctionsOf } from "./lockstep.ts"
+import { Receiver, Sender } from "./replication.ts"
 import { Template } from "./server.ts"
 import { accept } from "./session.ts"
 import { resultOf } from "./setup.ts"
@@ -26,6 +27,11 @@ export interface PostgresOptions {
   readonly watch?: Readonly<Record<string, string>>
   /** The node's host names besides its id, such as `db.example.com`. */
   readonly hosts?: readonly string[]
+  /**
+   * Makes this node a read-only hot standby of the `postgres()` node with this name. Each commit reaches it as a message, so faults
+   * of the network cause replication lag. It has no `setup` of its own.
+   */
+  readonly replicaOf?: string
   /** The simulated TCP port. Default: 5432. */
   readonly port?: number
   /** How often the server probes whether a client still has its connection, in milliseconds. Default: 5000. */
@@ -45,6 +51,85 @@ const notSetUp = "setup is a function, which a synchronous run cannot wait for; 
 
 const isText = (value: unknown): boolean => typeof value === "string"
 
+const expect: Expect = expectIn("postgres")
+
+/** The checked options of a node. */
+interface Settings extends Required<Omit<PostgresOptions, "replicaOf" | "hosts">> {
+  readonly replicaOf: string | undefined
+  readonly hosts: readonly string[] | undefined
+  /** The file that defines the node. */
+  readonly file: string
+  /** The SQL of `setup`. For a function, it is known after `setUp`. */
+  scripts: readonly string[] | Error
+}
+
+/** The definition of the node `own`, which is the primary or one of the replicas. They all start from one template. */
+const definitionOf = (own: Settings, primary: Settings, replicas: readonly Settings[]): ServerNode["definition"] => {
+  const { setup, file, watch, replicaOf, hosts, port, keepAliveMillis, crashes } = own
+  const watched = [primary, ...replicas].flatMap((each) => Object.entries(each.watch))
+  let known: Template | undefined
+  const template = (): Template => {
+    if (known !== undefined) return known
+    const { scripts } = primary
+    if (scripts instanceof Error) throw scripts
+    const key = JSON.stringify([scripts, watched, replicas.length > 0])
+    known = templates.get(key) ?? outsideSandbox(() => new Template(scripts, watched, replicas.length > 0))
+    templates.set(key, known)
+    return known
+  }
+  return {
+    hosts,
+    ...(typeof setup === "function" && {
+      setUp: async (given) => {
+        const result = given ?? resultOf(setup, projectRoot(dirname(file)))
+        own.scripts = await Promise.all([result]).catch((error: Error) => error)
+        return own.scripts instanceof Error ? undefined : own.scripts[0]
+      },
+    }),
+    prepare: template,
+    nondeterminism: () => {
+      const suspect = known?.suspect
+      return suspect && `\`${suspect}\` in SQL is the likely cause, because its result depends on the real machine`
+    },
+    atomicFunctions: writingFunctionsOf,
+    role: {
+      crashes,
+      program: Effect.fnUntraced(function* ({ id }) {
+        const node = yield* Lockstep.boot(id, template(), replicaOf === undefined ? "primary" : "standby", watch)
+        const connections = yield* Connections.own
+        if (replicaOf !== undefined) node.replication = new Receiver(node, connections, replicaOf, primary.port)
+        else if (replicas.length > 0) node.replication = new Sender(node)
+        connections.ports.set(port, (connection) => {
+          connection.keepAlive(keepAliveMillis)
+          accept(node, connection)
+        })
+        return yield* Effect.onInterrupt(Effect.never, () => Effect.sync(() => node.shutDown()))
+      }),
+    },
+  }
+}
+
+class PostgresNode extends ServerNode {
+  readonly #settings: Settings
+
+  constructor(settings: Settings) {
+    super(definitionOf(settings, settings, []))
+    this.#settings = settings
+  }
+
+  override among(name: string, nodes: Readonly<Record<string, unknown>>): ServerNode {
+    const { replicaOf } = this.#settings
+    const settingsOf = (node: unknown) => (node instanceof PostgresNode ? [node.#settings] : [])
+    const [primary] = settingsOf(nodes[replicaOf ?? name])
+    if (primary === undefined || primary.replicaOf !== undefined)
+      throw postgresError(`nodes.${name}.replicaOf is "${replicaOf}"; name a postgres() node that is not a replica`)
+    const replicas = Object.values(nodes)
+      .flatMap(settingsOf)
+      .filter((each) => each.replicaOf === (replicaOf ?? name))
+    return new ServerNode(definitionOf(this.#settings, primary, replicas))
+  }
+}
+
 /**
  * Defines a node of `defineNodeSystem` that is a real Postgres server. Drivers connect to the node's name, with any user, password
  * and database name. The first run starts a temporary server from the `initdb` of this machine. It throws a `DefinitionError` if
@@ -57,16 +142,23 @@ const isText = (value: unknown): boolean => typeof value === "string"
  * })
  */
 export const postgres = (options: PostgresOptions = {}): ServerNode => {
-  const expect = expectIn("postgres")
   expect(typeof options === "object", 'the argument must be an object, such as { setup: "CREATE TABLE …" }')
-  const { setup = [], watch = {}, hosts, port = 5432, keepAliveMillis = 5000, crashes = true, ...others } = options
+  const {
+    setup = [],
+    watch = {},
+    replicaOf,
+    hosts,
+    port = 5432,
+    keepAliveMillis = 5000,
+    crashes = true,
+    ...others
+  } = options
   const [unknown] = Object.keys(others)
   expect(
     unknown === undefined,
-    `unknown option "${unknown}"; expected setup, watch, hosts, port, keepAliveMillis or crashes`,
+    `unknown option "${unknown}"; expected setup, watch, replicaOf, hosts, port, keepAliveMillis or crashes`,
   )
-  /** The SQL of `setup`. For a function, it is known after `setUp`. */
-  let scripts: readonly string[] | Error = typeof setup === "function" ? postgresError(notSetUp) : [setup].flat()
+  const scripts = typeof setup === "function" ? postgresError(notSetUp) : [setup].flat()
   expect(
     scripts instanceof Error || scripts.every(isText),
     "setup must be SQL as a string, an array of such strings, or a function that receives a connection URL",
@@ -74,43 +166,8 @@ export const postgres = (options: PostgresOptions = {}): ServerNode => {
   expect(!String(setup).startsWith("PGDMP"), "setup is a dump in the custom format; use pg_dump --format=plain")
   expect(typeof watch === "object" && Object.values(watch).every(isText), "watch must map names to SQL queries")
   expect(Number.isInteger(port) && keepAliveMillis > 0, "port and keepAliveMillis must be positive numbers")
-
-  const file = callerOf(postgres)
-  let known: Template | undefined
-  const template = (): Template => {
-    if (known !== undefined) return known
-    const [sql, key] = [scripts, JSON.stringify([scripts, watch])]
-    if (sql instanceof Error) throw sql
-    known = templates.get(key) ?? outsideSandbox(() => new Template(sql, watch))
-    templates.set(key, known)
-    return known
-  }
-  return new ServerNode({
-    hosts,
-    ...(typeof setup === "function" && {
-      setUp: async (given) => {
-        const result = given ?? resultOf(setup, projectRoot(dirname(file ?? "")))
-        scripts = await Promise.all([result]).catch((error: Error) => error)
-        return scripts instanceof Error ? undefined : scripts[0]
-      },
-    }),
-    prepare: template,
-    nondeterminism: () => {
-      const suspect = known?.suspect
-      return suspect && `\`${suspect}\` in SQL is the likely cause, because its result depends on the real machine`
-    },
-    atomicFunctions: writingFunctionsOf,
-    role: {
-      crashes,
-      program: Effect.fnUntraced(function* ({ id }) {
-        const node = yield* Lockstep.boot(id, template(), watch)
-        const { ports } = yield* Connections.own
-        ports.set(port, (connection) => {
-          connection.keepAlive(keepAliveMillis)
-          accept(node, connection)
-        })
-        return yield* Effect.onInterrupt(Effect.never, () => Effect.sync(() => node.shutDown()))
-      }),
-    },
-  })
+  expect(replicaOf === undefined || isText(replicaOf), 'replicaOf must be the name of a node, such as "db"')
+  expect(replicaOf === undefined || options.setup === undefined, "a replica copies its primary; move setup there")
+  const file = callerOf(postgres) ?? ""
+  return new PostgresNode({ setup, scripts, file, watch, replicaOf, hosts, port, keepAliveMillis, crashes })
 }

@@ -22,12 +22,24 @@ export const millisOf = (value: string): number =>
   (Number.parseFloat(value.replace("'", "")) || 0) * (units[value.replace(/[^a-z]/g, "")] ?? 1)
 
 /** The file `step` has these numbers, with 20 characters each. Reading a file needs no snapshot and no lock. */
-const stepFields = ["transactionStart", "statementStart", "now", "gate"] as const
+const stepFields = ["transactionStart", "statementStart", "now", "gate", "written", "replayed", "replayedAt"] as const
 export type Step = Readonly<Record<(typeof stepFields)[number], number>>
 export const encodeStep = (step: Step): string => stepFields.map((name) => `${step[name]}`.padStart(20)).join("")
 
 const field = (name: keyof Step) => `snowglobe_step(${stepFields.indexOf(name)})`
 const time = (micros: string) => `timestamptz 'epoch' + ${micros} * interval '1 microsecond'`
+
+/** The LSN that clients see is the number of transactions that have ended, times this. A real one depends on the real clock. */
+const lsnStep = 0x100
+const lsn = (position: string) => `'0/0'::pg_lsn + ${position} * ${lsnStep}`
+export const formatLsn = (position: number): string => `0/${(position * lsnStep).toString(16).toUpperCase()}`
+
+/** The real function throws on a standby. A transaction may have an old snapshot, and a request may have committed in this step. */
+const writtenLsn = [
+  "pg_lsn",
+  `${lsn(`greatest(${field("written")}, snowglobe_ended())`)} from real_pg_current_wal_lsn()`,
+] as const
+const replayedLsn = ["pg_lsn", lsn(`nullif(${field("replayed")}, 0)`)] as const
 
 /** The SQLSTATE of the notices with which a function requests something from the node. */
 export const requestCode = "SG001"
@@ -56,6 +68,12 @@ const functions: Readonly<Record<string, readonly [returns: string, body: string
   "age(timestamp)": ["interval stable strict", "age(now()::date::timestamp, $1)"],
   "age(timestamptz)": ["interval stable strict", "age(now()::date::timestamptz, $1)"],
   "pg_postmaster_start_time()": ["timestamptz stable", "timestamptz '2026-01-01 UTC'"],
+  "pg_current_wal_lsn()": writtenLsn,
+  "pg_current_wal_insert_lsn()": writtenLsn,
+  "pg_current_wal_flush_lsn()": writtenLsn,
+  "pg_last_wal_receive_lsn()": replayedLsn,
+  "pg_last_wal_replay_lsn()": replayedLsn,
+  "pg_last_xact_replay_timestamp()": ["timestamptz", time(`nullif(${field("replayedAt")}, 0)`)],
   "gen_random_uuid()": ["uuid", uuidOf(randomHex, 4)],
   "uuidv4()": ["uuid", uuidOf(randomHex, 4)],
   "uuidv7()": ["uuid", timeOrderedUuid("clock_timestamp()")],
@@ -149,6 +167,10 @@ export const overrides = `
   create function snowglobe_backends() returns int[] stable security definer
     return string_to_array(pg_read_file('backends'), ' ')::int[];
   create function snowglobe_session(int) returns int stable return array_position(snowglobe_backends(), $1);
+  -- The number of transactions that have ended. A snapshot does not list its own transaction as running.
+  create function snowglobe_ended() returns bigint return (
+    select pg_snapshot_xmax(s)::text::bigint - (select count(*) from pg_snapshot_xip(s))
+      - coalesce((pg_current_xact_id_if_assigned() < pg_snapshot_xmax(s))::int, 0) from pg_current_snapshot() s);
   -- Within a step, each reading of the clock is 1 microsecond later than the one before.
   create function snowglobe_clock() returns bigint language plpgsql as $$
     declare now bigint = ${field("now")}; last bigint[] = nullif(real_current_setting('snowglobe.clock', true), ''); begin
@@ -253,7 +275,7 @@ export const renameTimeouts = (text: string): string =>
  * padding, and other servers.
  */
 const notReplaced =
-  /'(?:now|today|tomorrow|yesterday)'|(?<!["'])\b(?:current_(?:date|time|timestamp)|localtime(?:stamp)?|pg_stat(?:io)?_(?!activity)\w+|pg_\w+_(?:size|lsn)|pg_(?:control|ls|read)_\w+|pg_settings|pg_conf_load_time|explain\W+analy[sz]e|tablesample|array_(?:shuffle|sample)|pgp_\w+_encrypt\w*|dblink\w*|postgres_fdw|(?:from|to) program)\b/i
+  /'(?:now|today|tomorrow|yesterday)'|(?<!["'])\b(?:current_(?:date|time|timestamp)|localtime(?:stamp)?|pg_stat(?:io)?_(?!activity)\w+|pg_\w+_size|pg_switch_wal|pg_replication_slots|pg_(?:control|ls|read)_\w+|pg_settings|pg_conf_load_time|explain\W+analy[sz]e|tablesample|array_(?:shuffle|sample)|pgp_\w+_encrypt\w*|dblink\w*|postgres_fdw|(?:from|to) program)\b/i
 
 /** The part of a rewritten statement whose result may differ between two runs of the same input, if any. */
 export const nondeterminismIn = (rewritten: string): string | undefined => notReplaced.exec(rewritten)?.[0]

@@ -3,6 +3,7 @@
  * rows therefore do not depend on earlier runs, and several runs can be open at once.
  */
 import fs from "node:fs"
+import { PostgresWire } from "#kit"
 import { epochMillis } from "#world"
 import { signal } from "../server/supervisor.ts"
 import { Backend, SqlError } from "./backend.ts"
@@ -10,12 +11,21 @@ import { scriptOf } from "./dump.ts"
 import { writingFunctionsIn } from "./function-log.ts"
 import type { StartupParameters } from "./messages.ts"
 import { encodeStep, gateClass, nondeterminismIn, overrides, rewrite, type Step } from "./overrides.ts"
-import { logicalReplication, needsLogicalReplication, poll, postgresError, Supervisor } from "./supervisor.ts"
+import {
+  logicalReplication,
+  needsLogicalReplication,
+  poll,
+  postgresError,
+  type Role,
+  Supervisor,
+} from "./supervisor.ts"
 
 const superuser = "postgres"
 const lockNotAvailable = "55P03"
 
 export class Server {
+  /** What the LSN functions return: how many transactions it has written and replayed, and when the last replayed one ended. */
+  readonly positions = { written: 0, replayed: 0, replayedAt: 0 }
   readonly #supervisor = Supervisor.shared
   readonly #name: string
   /** The node's own connection. */
@@ -36,29 +46,30 @@ export class Server {
     poll("starting the server", () => {
       if (supervisor.has(`${name}.ended`))
         throw postgresError(`the server does not start: ${supervisor.firstLineOf(`${name}.ended`)}`)
-      const status = supervisor.has(`${name}/postmaster.pid`) && fs.readFileSync(this.#path("postmaster.pid"), "utf8")
+      const status = supervisor.has(`${name}/postmaster.pid`) && fs.readFileSync(this.path("postmaster.pid"), "utf8")
       return (status && /^ready/m.test(status)) || undefined
     })
-    this.#stepFile = fs.openSync(this.#path("step"), "w")
+    this.#stepFile = fs.openSync(this.path("step"), "w")
     fs.fchmodSync(this.#stepFile, 0o644)
     open.add(this)
     this.setTime({ transactionStart: epochMillis * 1000, statementStart: epochMillis * 1000, now: epochMillis * 1000 })
-    const options = "-c default_transaction_isolation=read\\ committed -c log_planner_stats=off"
+    const options =
+      "-c default_transaction_isolation=read\\ committed -c log_planner_stats=off -c synchronous_commit=on"
     this.#control = this.#open({ user: superuser, options })
   }
 
-  #path(file: string): string {
+  path(file: string): string {
     return this.#supervisor.path(`${this.#name}/${file}`)
   }
 
   /** Writes a file that SQL functions read. The server may run as another user. */
   #share(file: string, text: string): void {
-    fs.writeFileSync(this.#path(file), text)
-    fs.chmodSync(this.#path(file), 0o644)
+    fs.writeFileSync(this.path(file), text)
+    fs.chmodSync(this.path(file), 0o644)
   }
 
   get socket(): string {
-    return this.#path(".s.PGSQL.5432")
+    return this.path(".s.PGSQL.5432")
   }
 
   #open(parameters: StartupParameters): Backend {
@@ -72,7 +83,8 @@ export class Server {
   }
 
   #use(): void {
-    if (!open.delete(this)) throw postgresError(`more than ${maxOpen} runs are unfinished; finish or stop some`)
+    if (!open.delete(this))
+      throw postgresError(`more than ${maxOpen} servers belong to unfinished runs; finish or stop some`)
     open.add(this)
   }
 
@@ -120,9 +132,9 @@ export class Server {
   }
 
   /** Sets the times that SQL functions return, in microseconds since 1970. */
-  setTime(times: Omit<Step, "gate">): void {
+  setTime(times: Pick<Step, "transactionStart" | "statementStart" | "now">): void {
     this.#use()
-    fs.writeSync(this.#stepFile, encodeStep({ ...times, gate: this.#gate }), 0)
+    fs.writeSync(this.#stepFile, encodeStep({ ...times, ...this.positions, gate: this.#gate }), 0)
   }
 
   /** Closes a new gate for later calls of `pg_sleep`, and returns a function that opens the previous one. */
@@ -168,6 +180,21 @@ export class Server {
     end $$`)
   }
 
+  /**
+   * Has the lasting effect of `hot_standby_feedback`: a replication slot keeps the WAL, and all rows that a standby may still read.
+   * Only the protocol of replication can set the oldest transaction of a slot.
+   */
+  holdForStandbys(): void {
+    const [lsn] = this.query("select lsn from pg_create_physical_replication_slot('replica', true)")
+    const oldest = Number(this.query("select pg_snapshot_xmin(pg_current_snapshot())")[0])
+    const sender = this.#open({ user: superuser, replication: "true" })
+    const { encode } = PostgresWire
+    sender.write(encode("Q", `START_REPLICATION SLOT replica ${lsn}`))
+    sender.read()
+    sender.write(encode("d", Buffer.from("h"), 0, 0, oldest, 0, 0, 0), encode("X"))
+    while (sender.read() !== "closed");
+  }
+
   /** Ends the server, after which the supervisor removes its folder. SIGINT shuts it down cleanly. */
   stop(how: "SIGQUIT" | "SIGINT" = "SIGQUIT"): void {
     if (!open.delete(this)) return
@@ -181,7 +208,7 @@ export class Server {
 
   /** Shuts the server down, and returns the name of the template that its folder becomes. */
   keep(): string {
-    fs.writeFileSync(this.#path("keep"), "")
+    fs.writeFileSync(this.path("keep"), "")
     this.stop("SIGINT")
     const template = `template-${this.#name}`
     return poll("stopping the server", () => (this.#supervisor.has(template) ? template : undefined))
@@ -190,7 +217,7 @@ export class Server {
 
 /** The servers of unfinished runs, with the most recently used last. A caller may abandon a run, so their number is limited. */
 const open = new Set<Server>()
-const maxOpen = 12
+const maxOpen = 24
 
 export const openTransaction = "setup leaves a transaction open; end it with COMMIT"
 
@@ -236,15 +263,34 @@ const restore = (backend: Backend, sql: string, copies: readonly string[]): void
   }
 }
 
+/** A standby waits without a limit for the sessions in its way, because the node ends them in simulated time. */
+const replicationSettings = ["wal_level = replica", "max_wal_senders = 1", "max_standby_archive_delay = -1"]
+
+/** Restarts a server with the settings for replication, and returns the name of its template. */
+const keepForReplication = (first: Server): string => {
+  for (const setting of replicationSettings) first.query(`alter system set ${setting}`)
+  const server = new Server(Supervisor.shared.start(first.keep()))
+  try {
+    server.holdForStandbys()
+    return server.keep()
+  } finally {
+    server.stop()
+  }
+}
+
 /** A database in which `setup` has run, from which the server of each run starts. */
 export class Template {
   readonly #folder: string
   /** The latest part of a statement whose result may depend on the real machine. */
   suspect: string | undefined
-  /** The next server, which starts in the background while the current run proceeds. */
-  #spare: string | undefined
+  /** The servers of the next run, which start in the background while the current run proceeds. */
+  readonly #spares: Record<Role, string[]> = { primary: [], standby: [] }
 
-  constructor(setup: readonly string[], watch: Readonly<Record<string, string>>) {
+  constructor(
+    setup: readonly string[],
+    watch: readonly (readonly [name: string, sql: string])[],
+    hasReplicas: boolean,
+  ) {
     const server = new Server(Supervisor.shared.start("empty"))
     try {
       server.query(overrides)
@@ -258,10 +304,10 @@ export class Template {
       }
       if (backend.query("select pg_current_xact_id_if_assigned()")[0] !== "") throw postgresError(openTransaction)
       backend.terminate()
-      for (const sql of Object.values(watch)) this.inspect(rewrite(sql))
-      for (const [name, sql] of Object.entries(watch)) expectToRun(`watch.${name}`, "", () => server.committedRows(sql))
+      for (const [, sql] of watch) this.inspect(rewrite(sql))
+      for (const [name, sql] of watch) expectToRun(`watch.${name}`, "", () => server.committedRows(sql))
       server.listBackends()
-      this.#folder = server.keep()
+      this.#folder = hasReplicas ? keepForReplication(server) : server.keep()
     } finally {
       server.stop()
     }
@@ -271,12 +317,10 @@ export class Template {
     this.suspect = nondeterminismIn(rewritten) ?? this.suspect
   }
 
-  start(): Server {
+  start(role: Role): Server {
     const supervisor = Supervisor.shared
-    const name = this.#spare ?? supervisor.start(this.#folder)
-    this.#spare = undefined
-    const server = new Server(name)
-    this.#spare = supervisor.start(this.#folder)
+    const server = new Server(this.#spares[role].shift() ?? supervisor.start(this.#folder, role))
+    this.#spares[role].push(supervisor.start(this.#folder, role))
     server.query("select setseed(0)")
     server.nextGate()
     for (const abandoned of [...open].slice(0, -maxOpen)) abandoned.stop()

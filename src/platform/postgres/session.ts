@@ -14,7 +14,7 @@ import { databasesIn, millisOf, requestCode, rewrite, type Timeout, timeouts } f
 import { Requests } from "./requests.ts"
 import { logicalReplication, needsLogicalReplication, postgresError } from "./supervisor.ts"
 
-const { encode, fieldsOf, Frames, openingOf, typeOf } = PostgresWire
+const { encode, fieldsOf, Frames, openingOf, typeOf, walParameter } = PostgresWire
 
 /** The errors that the node raises in place of the server, with their SQLSTATE codes. */
 const errors = {
@@ -26,6 +26,7 @@ const errors = {
   idle_session_timeout: ["57P05", "terminating connection due to idle-session timeout"],
   cancel: ["57014", "canceling statement due to user request"],
   terminate: ["57P01", "terminating connection due to administrator command"],
+  conflict: ["40001", "terminating connection due to conflict with recovery"],
 } as const
 type Reason = keyof typeof errors
 
@@ -56,7 +57,9 @@ export const accept = (node: Lockstep, connection: Connection): void => {
   let session: Session | undefined
   const open = (message: Buffer, cause: Cause) => {
     const opening = openingOf(message)
-    if (opening === "startup") session = new Session(node, connection, message, cause)
+    const replayed = opening === "startup" ? parametersOf(message)[walParameter] : undefined
+    if (replayed !== undefined) node.replication?.serve?.(connection, Number(replayed))
+    else if (opening === "startup") session = new Session(node, connection, message, cause)
     else if (opening === "tls" || opening === "gss")
       node.fork(connection.write(Buffer.from(opening === "tls" ? "S" : "N")), cause)
     else {
@@ -246,7 +249,8 @@ class Session implements Participant {
   }
 
   #record(result: string, sql = this.#conversation.current): void {
-    this.#node.record(SqlStatement, { connection: this.name, sql, result })
+    const lag = this.#node.replication?.lag
+    this.#node.record(SqlStatement, { connection: this.name, sql, result, ...(lag && { lag }) })
   }
 
   /** Reads the timeout settings, after executing `first`. SHOW takes no snapshot, so it does not affect an open transaction. */
@@ -284,7 +288,8 @@ class Session implements Participant {
       return
     }
     const names = this.#blockersOf(this).map(({ name }) => name)
-    this.#record(`waits for ${names.join(", ") || "a prepared transaction"}`)
+    const other = this.#node.server.positions.replayed > 0 ? "the replay of the WAL" : "a prepared transaction"
+    this.#record(`waits for ${names.join(", ") || other}`)
     this.#onTimeout("lock_timeout", cancel)
     // Like Postgres, the node looks for a cycle only once in each wait.
     this.#onTimeout("deadlock_timeout", (reason) => {
@@ -339,8 +344,8 @@ class Session implements Participant {
     if (this.#state === "blocked" || this.#state === "sleeping") this.#step("cancel")
   }
 
-  terminate(): void {
-    this.#end("terminate")
+  terminate(reason: Reason = "terminate"): void {
+    this.#end(reason)
   }
 
   /** Ends the backend and closes the connection. With a reason, the client first receives a fatal error. */

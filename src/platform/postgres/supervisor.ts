@@ -40,10 +40,10 @@ quit() { kill -s QUIT $(head -n 1 $1/postmaster.pid); kill -s CONT $(cat $1/back
 if "$bin/initdb" -D new -U postgres -A trust -E UTF8 --no-locale --no-sync --wal-segsize=1 >/dev/null 2>log
 then rm -rf new/base/1 $(ls -d new/base/* | sort -t / -k 3 -n | sed -n 2p); mv new empty
 else mv log failed; fi
-while read -r from name; do
+while read -r from role name; do
   mkdir -m 700 $name
   {
-    cp -R $from/. $name && "$bin/postgres" -D $name -k "$root/$name"
+    cp -R $from/. $name && : >$name/$role.signal && "$bin/postgres" -D $name -k "$root/$name"
     if [ -e $name/keep ]; then rm $name/keep; mv $name template-$name; else mv $name.log $name.ended; rm -rf $name; fi
   } >$name.log 2>&1 &
 done`
@@ -57,6 +57,8 @@ const settings = `listen_addresses='' fsync=off full_page_writes=off wal_level=m
   snowglobe.database=postgres`
 
 const oldestVersion = 14
+
+export type Role = "primary" | "standby"
 
 export class Supervisor extends Shell {
   static #shared: Supervisor | undefined
@@ -86,5 +88,10 @@ export class Supervisor extends Shell {
     if (version < oldestVersion) throw postgresError(`${bin} has version ${version}; install ${oldestVersion} or newer`)
     const simulated = Object.entries(timeouts).map(([name, value]) => `snowglobe.${name}=${value}`)
     fs.writeFileSync(this.path("empty/postgresql.conf"), [...settings.split(/\s+/), ...simulated].join("\n"))
+  }
+
+  /** Starts a server on a copy of a folder. Postgres looks for the file `standby.signal`. */
+  override start(folder: string, role: Role = "primary"): string {
+    return super.start(`${folder} ${role}`)
   }
 }

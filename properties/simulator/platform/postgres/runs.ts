@@ -4,9 +4,9 @@ import { formatPlainData, isSqlStatement } from "#kit"
 import { type RunResult, run, type Scenario, setUpServers } from "#run"
 import { Kind, outsidePromises } from "#sim"
 
-export const simulate = async (scenario: Scenario) => {
+export const simulate = async (scenario: Scenario, input = scenario.script(1)) => {
   await setUpServers(scenario)
-  return outsidePromises(() => run(scenario, scenario.script(1)))
+  return outsidePromises(() => run(scenario, input))
 }
 
 /** The response to each call that has returned, or the reason for its failure. */

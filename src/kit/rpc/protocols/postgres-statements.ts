@@ -10,6 +10,8 @@ export const SqlStatement = Schema.TaggedStruct("SqlStatement", {
   sql: Schema.String,
   /** The rows, a command tag such as `UPDATE 1`, an error, or what the statement waits for. */
   result: Schema.String,
+  /** How far a replica was behind its primary, as in `12 ms behind db`. */
+  lag: Schema.optionalKey(Schema.String),
 })
 
 const maxRows = 3

@@ -82,6 +82,9 @@ export class Frames {
   }
 }
 
+/** The startup parameter with which a simulated replica requests the WAL. Each message of type `w` then has an LSN. */
+export const walParameter = "snowglobe.wal"
+
 /** What a client's first message requests: a session, a kind of encryption, or that the statement of another session is cancelled. */
 export const openingOf = (message: Buffer): "startup" | "tls" | "gss" | "cancel" | undefined => {
   if (message.length < 8 || message.readInt16BE(0) !== 0) return undefined

@@ -1,6 +1,6 @@
 /** The protocol of Postgres. A request is shown as its statements with their parameters, and a response as their results. */
 import { formatStatement, SqlConversation } from "./postgres-statements.ts"
-import { Frames, Reader as MessageReader, openingOf, typeOf } from "./postgres-wire.ts"
+import { Frames, Reader as MessageReader, openingOf, typeOf, walParameter } from "./postgres-wire.ts"
 import type { Protocol, Reader } from "./protocol.ts"
 
 const openings = {
@@ -36,10 +36,11 @@ export const postgres: Protocol = (opening) => {
     () => `prepares ${formatStatement(conversation.current)}`.trim(),
   )
   const responses = readerOf(
-    (message) =>
-      typeOf(message) === "A"
-        ? `NOTIFY ${new MessageReader(message, 9).string()}`
-        : conversation.onResponse(message)?.result,
+    (message) => {
+      if (typeOf(message) === "w") return `WAL up to ${new MessageReader(message).string()}`
+      if (typeOf(message) === "A") return `NOTIFY ${new MessageReader(message, 9).string()}`
+      return conversation.onResponse(message)?.result
+    },
     () => "ready",
   )
   return {
@@ -47,7 +48,8 @@ export const postgres: Protocol = (opening) => {
       if (phase === "startup") return requests(bytes)
       if (bytes.length < 8 || bytes.length < bytes.readInt32BE()) return undefined
       phase = openingOf(bytes)
-      return phase && { length: Math.max(8, bytes.readInt32BE()), head: openings[phase] }
+      const head = bytes.includes(walParameter) ? "requests the WAL" : phase && openings[phase]
+      return head === undefined ? undefined : { length: Math.max(8, bytes.readInt32BE()), head }
     },
     fromServer: (bytes) =>
       phase === "tls" || phase === "gss"

@@ -1,0 +1,147 @@
+/**
+ * Streaming replication between two Postgres nodes. The replica has a simulated TCP connection to the primary, on which each ended
+ * transaction is a message. The WAL itself is copied when the replica replays that message.
+ */
+import * as Effect from "effect/Effect"
+import { PostgresWire } from "#kit"
+import { type Cause, outsideSandbox } from "#world"
+import { Recorded } from "../node/server-node.ts"
+import type { Connection, Connections } from "../tcp.ts"
+import type { Lockstep, Replication } from "./lockstep.ts"
+import { startupMessage } from "./messages.ts"
+import { formatLsn } from "./overrides.ts"
+import type { Server } from "./server.ts"
+import { Standby, Wal } from "./wal.ts"
+
+const { encode, Frames, walParameter } = PostgresWire
+
+/** The state of replication survives the crashes of a node, as its server does. */
+const wals = new WeakMap<Server, Wal>()
+const standbys = new WeakMap<Server, Standby>()
+
+const ofServer = <A>(known: WeakMap<Server, A>, server: Server, State: new (server: Server) => A): A => {
+  const state = known.get(server) ?? outsideSandbox(() => new State(server))
+  known.set(server, state)
+  return state
+}
+
+/** How soon a replica notices that its connection is gone, and how often it tries to connect, in milliseconds. */
+const retryMillis = 1000
+/** The default of `max_standby_streaming_delay`: how long the replay waits for a session before it ends that session. */
+const conflictMillis = 30_000
+
+const formatMicros = (micros: number): string => `${Number((micros / 1000).toFixed(micros < 10_000 ? 1 : 0))} ms`
+
+export class Sender implements Replication {
+  readonly #node: Lockstep
+  readonly #wal: Wal
+  /** The number of shipments that each replica has been sent. */
+  readonly #sent = new Map<Connection, number>()
+
+  constructor(node: Lockstep) {
+    this.#node = node
+    this.#wal = ofServer(wals, node.server, Wal)
+    // The recovery from a crash has ended transactions.
+    node.after(0, node.cause, () => this.afterStep())
+  }
+
+  serve(connection: Connection, replayed: number): void {
+    this.#sent.set(connection, replayed)
+    this.afterStep()
+  }
+
+  afterStep(): void {
+    const [node, { shipments }] = [this.#node, this.#wal]
+    outsideSandbox(() => this.#wal.cut(node.simulation.now, node.now))
+    for (const [connection, sent] of this.#sent) {
+      const messages = shipments.slice(sent).map(({ position }) => encode("w", formatLsn(position)))
+      if (connection.isOpen) this.#sent.set(connection, shipments.length)
+      else this.#sent.delete(connection)
+      if (connection.isOpen && messages.length > 0) node.fork(connection.write(Buffer.concat(messages)), node.cause)
+    }
+  }
+}
+
+export class Receiver implements Replication {
+  readonly #node: Lockstep
+  readonly #standby: Standby
+  readonly #primary: string
+  /** The cause of each shipment that has arrived, and has not been replayed. */
+  readonly #arrived: Cause[] = []
+  #state: "idle" | "queued" | "blocked" = "idle"
+
+  constructor(node: Lockstep, connections: Connections, primary: string, port: number) {
+    this.#node = node
+    this.#standby = ofServer(standbys, node.server, Standby)
+    this.#primary = primary
+    const follow = Effect.flatMap(Effect.timeout(connections.connect(primary, port), retryMillis), (connection) =>
+      this.#receive(connection),
+    )
+    node.fork(
+      Effect.forever(Effect.all([Effect.ignore(follow), Effect.sleep(retryMillis)], { concurrency: 2 })),
+      node.cause,
+    )
+  }
+
+  get #wal(): Wal | undefined {
+    const server = this.#node.serverOf(this.#primary)
+    return server && wals.get(server)
+  }
+
+  /** Requests the shipments that are missing, and receives them until the connection ends. */
+  #receive(connection: Connection): Effect.Effect<unknown, unknown> {
+    const frames = new Frames()
+    const request = startupMessage({ [walParameter]: `${this.#standby.replayed + this.#arrived.length}` })
+    const add = (bytes: Uint8Array) => {
+      frames.add(bytes)
+      while (frames.take() !== undefined) this.#arrived.push(connection.cause)
+      this.#startNext()
+    }
+    connection.keepAlive(retryMillis)
+    return Effect.andThen(connection.write(request), Effect.forever(Effect.map(connection.read, add)))
+  }
+
+  #startNext(): void {
+    const [cause] = this.#arrived
+    if (cause === undefined || this.#state !== "idle") return
+    this.#state = "queued"
+    this.#node.soon(cause, () => this.#replay())
+  }
+
+  #replay(): void {
+    const [node, wal, nth] = [this.#node, this.#wal, this.#standby.replayed]
+    const shipment = wal?.shipments[nth]
+    if (wal === undefined || shipment === undefined) return
+    const lsn = formatLsn(shipment.position)
+    const record = (label: string) => node.record(Recorded, { name: "~replay", value: lsn, label })
+    if (outsideSandbox(() => this.#standby.replay(wal.server, shipment))) {
+      this.#arrived.shift()
+      this.#state = "idle"
+      record(`replays the WAL up to ${lsn}, ${formatMicros(node.simulation.now - shipment.at)} after ${this.#primary}`)
+      node.recordWatched()
+      this.#startNext()
+    } else {
+      this.#state = "blocked"
+      record(`the replay waits for ${this.#blockers.map(({ name }) => name).join(", ")}`)
+      node.after(conflictMillis, node.cause, () => {
+        if (this.#standby.replayed === nth) for (const session of this.#blockers) session.terminate("conflict")
+      })
+    }
+    node.afterStep()
+  }
+
+  get #blockers() {
+    return outsideSandbox(() => this.#standby.blockers()).flatMap((number) => this.#node.sessions.get(number) ?? [])
+  }
+
+  afterStep(): void {
+    if (this.#state !== "blocked" || this.#blockers.length > 0) return
+    this.#state = "idle"
+    this.#startNext()
+  }
+
+  get lag(): string | undefined {
+    const oldest = this.#wal?.shipments[this.#standby.replayed]
+    return oldest && `${formatMicros(this.#node.simulation.now - oldest.at)} behind ${this.#primary}`
+  }
+}
