@@ -1,4 +1,4 @@
-/** Exports a run as an interactive HTML page, its card as SVG or its sequence diagram as Mermaid, and terminal frames as SVG. */
+/** Exports a run as an interactive HTML page, its card as SVG, or its sequence diagram as Mermaid. */
 import * as Result from "effect/Result"
 import { lessons } from "#lessons"
 import { cardOf } from "#report"
@@ -12,9 +12,8 @@ import { renderCardSvg } from "./views/card.ts"
 export { boardAt, type LessonExport } from "./page/html.ts"
 export type { SiteLinks } from "./page/layout.ts"
 export { type HtmlDocument, renderDocument } from "./page/shell.ts"
-export { renderBoard, renderBoardSvg, viewBoxOf } from "./svg/board.ts"
-export { escapeXml } from "./svg/cells.ts"
-export { type Frame, renderSvg } from "./svg/svg.ts"
+export { renderBoard, viewBoxOf } from "./svg/board.ts"
+export { escapeXml } from "./svg/xml.ts"
 
 type Format = (run: RunExport) => Result.Result<string, string> | Promise<Result.Result<string, string>>
 

@@ -1,7 +1,7 @@
 /** Writes a sequence view as a Mermaid diagram, a text format that GitHub, GitLab and many editors render. */
 import type { Sequence, SequenceRow } from "#run"
 import { isMessage, rowsOf, signOf } from "#ui/views"
-import { printable } from "./svg/cells.ts"
+import { printable } from "./svg/xml.ts"
 
 /** Escapes the characters that Mermaid would parse as syntax, as numeric entities. */
 const escapeMermaid = (text: string): string =>

@@ -46,7 +46,6 @@ export {
   proveAnswers,
   proveLesson,
   provePar,
-  proveParIsMinimal,
   proveTrials,
 } from "./prove.ts"
 export { LessonRunner, type Runnable, type TrialResult } from "./runner.ts"

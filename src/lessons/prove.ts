@@ -8,7 +8,6 @@ import { type Fault, faultShape } from "#world"
 import { firstFailedTrial, formatTrialMarks } from "./format.ts"
 import { controlOf, correctAnswerIndex, formatScore, gradeAttempt, isPuzzle, pausesOf } from "./grading.ts"
 import type { Lesson, RunSpec } from "./lesson.ts"
-import { lettersOf } from "./progress.ts"
 import type { LessonRunner } from "./runner.ts"
 
 /** The fault kinds that the search tries. Each has a duration and targets one node. */
@@ -19,7 +18,7 @@ const startTimes = ({ calmAt }: Input, count: number): readonly number[] =>
   Array.from({ length: count }, (_, nth) => Math.floor((calmAt * ((nth * 7) % count)) / count / 1000) * 1000)
 
 /** Returns a function that tests whether faults reach the lesson's goal. */
-const goalPredicate = (runner: LessonRunner, lesson: Lesson) => {
+export const goalPredicate = (runner: LessonRunner, lesson: Lesson) => {
   const { challenge } = lesson
   if (isPuzzle(challenge)) return () => false
   const [measure, min] = challenge.reaches
@@ -31,7 +30,7 @@ const goalPredicate = (runner: LessonRunner, lesson: Lesson) => {
 }
 
 /** The single faults that the search tries, without their durations. */
-const candidateFaults = (runner: LessonRunner, lesson: Lesson, count = 48): readonly Fault[] => {
+export const candidateFaults = (runner: LessonRunner, lesson: Lesson, count = 48): readonly Fault[] => {
   const { challenge } = lesson
   const { input } = runner.input(lesson, challenge.on)
   if (isPuzzle(challenge)) return []
@@ -84,7 +83,7 @@ export interface ProofResult {
   readonly text: string
 }
 
-const proved = (holds: boolean, text: string): ProofResult => ({ holds, text })
+export const proved = (holds: boolean, text: string): ProofResult => ({ holds, text })
 
 /** Checks that each answer is right in its `rightIf` run, and that the answer without one is right in the lesson's own run. */
 export function* proveAnswers(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
@@ -122,48 +121,6 @@ export function* provePar(runner: LessonRunner, lesson: Lesson): Generator<Proof
     onFailure: (line) => proved(false, par === "" ? "it has no par yet" : `par ${par}: ${line}`),
     onSuccess: ({ isMet, reading, score }) => proved(isMet, `par, ${formatScore(score)}, reaches it: ${reading.text}`),
   })
-}
-
-/** All sequences of `length` distinct letters. */
-const permutations = (letters: readonly string[], length: number): readonly string[] =>
-  length === 0
-    ? [""]
-    : permutations(letters, length - 1).flatMap((word) =>
-        letters.flatMap((letter) => (word.includes(letter) ? [] : `${word}${letter}`)),
-      )
-
-/**
- * Checks that no single fault that is 20 % shorter than the best known solution reaches the goal, on any node and at `starts` start
- * times. For a puzzle, checks that no solution has one letter fewer.
- */
-export function* proveParIsMinimal(runner: LessonRunner, lesson: Lesson, starts: number): Generator<ProofResult> {
-  const { challenge } = lesson
-  const graded = gradeAttempt(runner, lesson, challenge.par)
-  if (Result.isFailure(graded)) return
-  if (isPuzzle(challenge)) {
-    const found = permutations(lettersOf(challenge.pieces), challenge.par.length - 1).find((word) => {
-      const fewer = gradeAttempt(runner, lesson, word)
-      return Result.isSuccess(fewer) && fewer.success.isMet
-    })
-    yield proved(
-      found === undefined,
-      found === undefined ? "no solution has fewer letters" : `${found} is better than par`,
-    )
-    return
-  }
-  const { score } = graded.success
-  const shorter = Math.floor(((score.micros ?? 0) * 0.8) / 1000) * 1000
-  if (shorter === 0) return
-  const reachesGoal = goalPredicate(runner, lesson)
-  const found = candidateFaults(runner, lesson, starts).find((candidate) =>
-    reachesGoal([{ ...candidate, for: shorter }]),
-  )
-  yield proved(
-    found === undefined,
-    found === undefined
-      ? `no fault of ${shorter / 1000} ms reaches the goal`
-      : `${formatFaults([{ ...found, for: shorter }])} is better than par`,
-  )
 }
 
 /** Checks that every repair that passes all trials is correct, and that some repairs pass and some fail. */

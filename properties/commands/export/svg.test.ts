@@ -1,14 +1,14 @@
 /**
- * Tests of the SVG export: text sits on its cells, font-dependent glyphs become shapes, and an animation shows the right frame at
+ * Tests of the screenshots: text sits on its cells, font-dependent glyphs become shapes, and an animation shows the right frame at
  * every time.
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { shapeOf } from "../../../src/export/svg/glyphs.ts"
-import { renderSvg } from "../../../src/export/svg/svg.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 import { glyphs, heights } from "../../../src/ui/terminal/glyphs.ts"
 import { type Style, style } from "../../../src/ui/terminal/theme.ts"
+import { shapeOf } from "../../tools/screenshots/glyphs.ts"
+import { renderSvg } from "../../tools/screenshots/terminal.ts"
 
 const still = (canvas: Canvas): string => renderSvg([{ canvas, millis: 0 }], "snowglobe")
 

@@ -1,8 +1,10 @@
 /** Checks of lessons that their proofs do not cover, and tests of the prover itself. proofs.test.ts proves every lesson. */
+
 import { describe, expect, it } from "vitest"
-import { type Lesson, LessonRunner, lessons, proveAnswers, provePar, proveParIsMinimal, proveTrials } from "#lessons"
+import { type Lesson, LessonRunner, lessons, proveAnswers, provePar, proveTrials } from "#lessons"
 import { scenarios } from "#scenarios"
 import { isThorough } from "../../support/thorough/scale.ts"
+import { proveParIsMinimal } from "./minimal-par.ts"
 
 /** How many start times are tried in the search for a fault that beats the lesson's best known solution (par). */
 const starts = 12

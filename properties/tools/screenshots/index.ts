@@ -1,6 +1,6 @@
 /** `npm run record [NAME…]` renders the pictures in demos/guide/pictures from real runs and UI sessions: all, or those that are named. */
 import { writeFileSync } from "node:fs"
-import { boardAt, type Frame, renderBoardSvg, renderSvg } from "#export"
+import { boardAt } from "#export"
 import { LessonRunner, lessons, noProgress } from "#lessons"
 import { findByName, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
@@ -14,7 +14,9 @@ import { Presenter } from "../../../src/ui/lesson/presenter.ts"
 import { Session } from "../../../src/ui/session/session.ts"
 import { style } from "../../../src/ui/terminal/theme.ts"
 import { frameOf, growingFrameOf, lessonFrameOf } from "../headless.ts"
+import { renderBoardSvg } from "./board.ts"
 import { recordSearch } from "./search.ts"
+import { type Frame, renderSvg } from "./terminal.ts"
 
 /** The size that a talk is laid out for, plus 2 rows for the speaker's notes. */
 const talkSize = { columns: 80, rows: 24, spoken: 2 }

@@ -1,8 +1,9 @@
 /** The recording of `shake --tui` in the guide: a search that fails after a few dozen runs, and the shrinking of that run. */
-import type { Frame } from "#export"
+
 import { findByName } from "#run"
 import { scenarios } from "#scenarios"
 import { playbackOf, searchFrameOf } from "../headless.ts"
+import type { Frame } from "./terminal.ts"
 
 const frameMillis = 40
 const readingMillis = 6000

@@ -13,7 +13,7 @@ import {
 import { type Input, parseTime, type Scenario, withLoadFlags } from "#run"
 import { Film, openingOf, storyOf } from "#ui/film"
 import { formatReplay, type RunExport } from "../summary.ts"
-import { escapeXml } from "../svg/cells.ts"
+import { escapeXml } from "../svg/xml.ts"
 import { headlineOf, renderCard } from "../views/card.ts"
 import { compactInput, type Demo, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
 import { demoRules, type LayoutParts, layoutRules, renderLayout, type SiteLinks } from "./layout.ts"

@@ -5,7 +5,7 @@
  */
 import type { PageLayout } from "#board"
 import { renderBoard, viewBoxOf } from "../svg/board.ts"
-import { escapeXml } from "../svg/cells.ts"
+import { escapeXml } from "../svg/xml.ts"
 import type { Headline } from "../views/card.ts"
 import { tools } from "./menus.ts"
 

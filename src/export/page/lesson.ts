@@ -19,7 +19,7 @@ import {
 import { withLoadFlags } from "#run"
 import { leadMicros } from "#ui/film"
 import type { Family } from "#world"
-import { escapeXml } from "../svg/cells.ts"
+import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
 import { shortestFault, type Viewer } from "./viewer.ts"

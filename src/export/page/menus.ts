@@ -1,7 +1,7 @@
 /** The contents of a page's menus: the faults that a click on a node injects, and the design choices. */
 import { type Input, inPart, type Scenario } from "#run"
 import type { FaultKind } from "#world"
-import { escapeXml } from "../svg/cells.ts"
+import { escapeXml } from "../svg/xml.ts"
 
 interface Tool {
   readonly kind: FaultKind

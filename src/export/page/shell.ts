@@ -1,7 +1,7 @@
 /** The frame of every exported HTML document: its head, its colours in a light and a dark theme, and its basic typography. */
 import { boardRules } from "../svg/board.ts"
-import { escapeXml } from "../svg/cells.ts"
-import { colours, svgRules } from "../svg/svg.ts"
+import { colours, svgRules } from "../svg/theme.ts"
+import { escapeXml } from "../svg/xml.ts"
 import { cardRules } from "../views/card.ts"
 import { viewRules } from "../views/view.ts"
 

@@ -10,7 +10,7 @@ import { type Card, formatTime, type Input, type Scenario, type View, withFaults
 import { Film, leadMicros, type Stop, type Story, storyOf } from "#ui/film"
 import { isTimed } from "#ui/views"
 import { formatDesign, formatReplay, formatSeconds, formatVerdict, verdictClass } from "../summary.ts"
-import { escapeXml } from "../svg/cells.ts"
+import { escapeXml } from "../svg/xml.ts"
 import { type Headline, headlineOf, renderCard } from "../views/card.ts"
 import { element, elementOf, inBackground, onButton, render } from "./dom.ts"
 import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"

@@ -1,8 +1,7 @@
 /** Draws the marks of a board as vector graphics. Colours are the theme's CSS classes, and the terminal draws the same layout. */
 import type { Mark, PageLayout } from "#board"
-import { escapeXml } from "./cells.ts"
 import { cellHeight, cellWidth, shapeOf } from "./glyphs.ts"
-import { colours, svgRules } from "./svg.ts"
+import { escapeXml } from "./xml.ts"
 
 type Of<Kind> = Mark & { readonly kind: Kind }
 
@@ -162,15 +161,3 @@ export const renderTargets = ({ targets }: PageLayout): string =>
 /** The `viewBox` of a layout. Its margin is for the border of a box in the first or last row. */
 export const viewBoxOf = ({ width, height }: PageLayout): string =>
   `0 -4 ${width * cellWidth} ${height * cellHeight + 8}`
-
-/** A board as an SVG file of its own. */
-export const renderBoardSvg = (layout: PageLayout, title: string): string => {
-  const [width, height] = [(layout.width + 2) * cellWidth, (layout.height + 1) * cellHeight]
-  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img">
-<title>${escapeXml(title)}</title>
-<style>${colours}${svgRules}${boardRules}</style>
-<rect class="border" width="${width}" height="${height}" rx="10" fill="var(--ground)" stroke="currentColor"/>
-<g class="board" transform="translate(${cellWidth} ${cellHeight / 2})">${renderBoard(layout.marks)}</g>
-</svg>
-`
-}

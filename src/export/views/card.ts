@@ -1,8 +1,8 @@
 /** Draws a card as HTML or as one SVG file: the problem and the fix side by side, or below each other on a phone. */
 import type { Card, CardLine, CardSide } from "#run"
 import { signOf, sum } from "#ui/views"
-import { escapeXml } from "../svg/cells.ts"
-import { colours, svgRules } from "../svg/svg.ts"
+import { colours, svgRules } from "../svg/theme.ts"
+import { escapeXml } from "../svg/xml.ts"
 import { Drawing, labelOf, markup, pinOf, pinSize } from "./drawing.ts"
 import { describeView, drawColumns, type Room, renderColumn, viewRules } from "./view.ts"
 

@@ -6,7 +6,7 @@ import type { Tone } from "#run"
 import { widthOf } from "#text"
 import type { Token } from "#ui/terminal"
 import { clamp, inkOf, range } from "#ui/views"
-import { escapeXml } from "../svg/cells.ts"
+import { escapeXml } from "../svg/xml.ts"
 
 export type Point = readonly [x: number, y: number]
 

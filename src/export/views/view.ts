@@ -5,7 +5,7 @@
 import type { Chart, Lanes, View } from "#run"
 import { listed } from "#text"
 import { clamp, formatTick, isMessage, rowsOf, sum } from "#ui/views"
-import { escapeXml } from "../svg/cells.ts"
+import { escapeXml } from "../svg/xml.ts"
 import { chartGutter, drawChart } from "./chart.ts"
 import { Drawing, fontSize, markup } from "./drawing.ts"
 import { drawLanes, lanesGutter } from "./lanes.ts"

@@ -5,7 +5,6 @@
  */
 
 import { deepEqual } from "../deep-equal.ts"
-import type { AnsiEncoder } from "./ansi.ts"
 import { type ColourLevel, hasBackgrounds } from "./ansi.ts"
 import { cellOf, glyphs } from "./glyphs.ts"
 import { type Style, type StyleId, showsOnBlank, styleId } from "./theme.ts"
@@ -258,40 +257,12 @@ export class Canvas {
 
   /** Returns the rows as plain text, without trailing blanks. */
   toString(): string {
-    return this.#rows((row) => String.fromCodePoint(...row.map(({ code }) => code)).trimEnd())
-  }
-
-  /** Returns the rows with ANSI escape sequences. Each row ends by resetting the style. */
-  toAnsi(encoder: AnsiEncoder): string {
-    return this.#rows((row) => {
-      let last = row.length
-      while (last > 0 && row[last - 1]?.code === space && row[last - 1]?.style === 0) last--
-      let line = ""
-      let style = 0
-      for (const cell of row.slice(0, last)) {
-        if (cell.code !== space || showsOnBlank(cell.style) || showsOnBlank(style)) {
-          line += encoder.change(style, cell.style)
-          style = cell.style
-        }
-        line += encoder.glyph(cell.code)
-      }
-      return line + encoder.change(style, 0)
-    })
-  }
-
-  #rows(lineOf: (row: readonly { readonly code: number; readonly style: number }[]) => string): string {
     const { grid, x, y } = this.#place
-    const lines: string[] = []
-    for (let row = y; row < y + this.height; row++) {
-      const cells = []
-      for (let column = x; column < x + this.width; column++) {
-        const inside = row >= 0 && row < grid.height && column >= 0 && column < grid.width
-        const at = row * grid.width + column
-        cells.push({ code: inside ? (grid.codes[at] ?? space) : space, style: inside ? (grid.styles[at] ?? 0) : 0 })
-      }
-      lines.push(lineOf(cells))
-    }
-    return lines.join("\n")
+    const codeAt = (column: number, row: number) =>
+      (column >= 0 && column < grid.width && grid.codes[row * grid.width + column]) || space
+    const lineOf = (row: number) =>
+      String.fromCodePoint(...Array.from({ length: this.width }, (_, nth) => codeAt(x + nth, row)))
+    return Array.from({ length: this.height }, (_, nth) => lineOf(y + nth).trimEnd()).join("\n")
   }
 
   #set(x: number, y: number, code: number, style: number): void {

@@ -1,5 +1,4 @@
-/** The entry point for rendering a canvas without a terminal. */
+/** The entry point for rendering without a terminal: the canvas and the colours. */
 
-export { attributesOf } from "./ansi.ts"
-export { Canvas, columnsOf } from "./canvas.ts"
-export { backgroundOf, hue, type StyleId, showsOnBlank, type Theme, type Token, themes, tokenOf } from "./theme.ts"
+export { Canvas } from "./canvas.ts"
+export { hue, type Theme, type Token, themes } from "./theme.ts"

@@ -1,7 +1,6 @@
 /** Tests of the canvas: clipping, truncation and each drawing primitive. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { ansiEncoder } from "../../../../src/ui/terminal/ansi.ts"
 import { Canvas, columnsOf, type Frame, type Rect } from "../../../../src/ui/terminal/canvas.ts"
 import { style } from "../../../../src/ui/terminal/theme.ts"
 
@@ -183,8 +182,6 @@ describe("bars and sparklines", () => {
 })
 
 describe("a canvas as text", () => {
-  const encoder = ansiEncoder({ theme: "dark", level: "16", ascii: false })
-
   it("is empty once it is cleared", () => {
     const canvas = new Canvas(4, 2)
     canvas.fill({ x: 0, y: 0, width: 4, height: 2 }, "x", style("bad", "inverse"))
@@ -196,14 +193,13 @@ describe("a canvas as text", () => {
     const canvas = new Canvas(6, 1)
     canvas.text(0, 0, "a b", style("bad", "bold"))
     canvas.text(4, 0, " ", style("ok", "inverse"))
-    expect(canvas.styles[1]).toBe(0)
-    expect(canvas.toAnsi(encoder)).toBe("\u001b[1;91ma b \u001b[0;7;92m \u001b[m")
+    expect([...canvas.styles]).toEqual([style("bad", "bold"), 0, style("bad", "bold"), 0, style("ok", "inverse"), 0])
   })
 
   it("omits trailing blanks from each row", () => {
     const canvas = new Canvas(6, 2)
     canvas.text(0, 0, "ab", "ok")
     canvas.text(0, 1, "cd")
-    expect(canvas.toAnsi(encoder)).toBe("\u001b[92mab\u001b[m\ncd")
+    expect(canvas.toString()).toBe("ab\ncd")
   })
 })

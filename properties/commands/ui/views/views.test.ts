@@ -1,9 +1,11 @@
 /** Tests of the views and the card: their frames, their contrast, and that they report whatever they cannot show. */
+
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Card, View } from "#run"
-import { ansiEncoder, type ColourLevel, to256 } from "../../../../src/ui/terminal/ansi.ts"
+import { type ColourLevel, to256 } from "../../../../src/ui/terminal/ansi.ts"
 import { Canvas } from "../../../../src/ui/terminal/canvas.ts"
+import { asciiOf } from "../../../../src/ui/terminal/glyphs.ts"
 import { backgroundOf, colourOf, has, type Token, themes, tokenOf } from "../../../../src/ui/terminal/theme.ts"
 import { paintCard, type SideName } from "../../../../src/ui/views/card.ts"
 import { lastChange, viewAt } from "../../../../src/ui/views/growing.ts"
@@ -34,7 +36,7 @@ describe.each(Object.entries(views))("the %s view", (name, view) => {
     for (const [columns, rows] of sizes) {
       const { canvas, omitted } = painted({ ...card, question: "" }, columns, rows, level)
       expect(omitted).toEqual([])
-      expect(canvas.toAnsi(ansiEncoder({ theme: "dark", level, ascii: true })).replace(/S\?o/g, "")).not.toContain("?")
+      expect(String.fromCodePoint(...canvas.codes.map(asciiOf)).replace(/S\?o/g, "")).not.toContain("?")
     }
   })
 

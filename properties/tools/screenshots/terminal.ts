@@ -4,32 +4,12 @@
  * Several frames become a CSS animation: each distinct mark is drawn once, and keyframes control its visibility. A
  * viewer who prefers reduced motion sees the last frame.
  */
-import { type Canvas, type Theme, themes } from "#ui/terminal"
-import { escapeXml, type Mark, marksOf, renderMarks } from "./cells.ts"
-import { cellHeight, cellWidth } from "./glyphs.ts"
 
-const hex = (rgb: number): string => `#${rgb.toString(16).padStart(6, "0")}`
-
-const variables = ({ background, foreground, colours }: Theme): string =>
-  Object.entries({ ground: background, plain: foreground, strong: foreground, ...colours })
-    .map(([token, colour]) => `--${token}:${hex(colour)}`)
-    .join(";")
-
-const classes = ["plain", "strong", ...Object.keys(themes.light.colours)]
-  .map((token) => `.${token}{color:var(--${token})}`)
-  .join("")
-
-const strokes = { thin: 1, heavy: 2.4, sign: 1.7, dot: 2.9, speck: 2 }
-
-/** The colour variables and classes, named after the theme's tokens. Print uses the light theme. */
-export const colours = `:root{color-scheme:light dark;${variables(themes.light)}}@media screen and (prefers-color-scheme:dark){:root{${variables(themes.dark)}}}${classes}.on{color:var(--ground)}`
-
-/** The font and stroke rules for SVG marks. Colours are CSS variables, so one file suits light themes, dark themes and print. */
-export const svgRules = `svg{font:15px ui-monospace,"JetBrains Mono","SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace}svg text{fill:currentColor;white-space:pre}svg path{fill:none;stroke:currentColor;stroke-linecap:round;stroke-linejoin:round}svg .fill{fill:currentColor;stroke:none}${Object.entries(
-  strokes,
-)
-  .map(([name, width]) => `.${name}{stroke-width:${width}px}`)
-  .join("")}.b{font-weight:700}.u{text-decoration:underline}`
+import { escapeXml } from "#export"
+import { cellHeight, cellWidth } from "../../../src/export/svg/glyphs.ts"
+import { colours, svgRules } from "../../../src/export/svg/theme.ts"
+import type { Canvas } from "../../../src/ui/terminal/canvas.ts"
+import { type Mark, marksOf, renderMarks } from "./cells.ts"
 
 export interface Frame {
   readonly canvas: Canvas

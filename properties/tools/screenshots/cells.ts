@@ -2,10 +2,15 @@
  * Converts the cells of a terminal canvas to SVG elements.
  *
  * Text is drawn in runs of one style, each stretched to its columns. Borders, bars, blocks, braille and symbols are drawn as paths,
- * because fonts render them inconsistently. Floating labels can sit between cells.
+ * because fonts render them inconsistently.
  */
-import { attributesOf, backgroundOf, type Canvas, columnsOf, type StyleId, showsOnBlank, tokenOf } from "#ui/terminal"
-import { cellHeight, cellWidth, shapeOf } from "./glyphs.ts"
+
+import { escapeXml } from "#export"
+import { cellHeight, cellWidth } from "../../../src/export/svg/glyphs.ts"
+import { attributesOf } from "../../../src/ui/terminal/ansi.ts"
+import { type Canvas, columnsOf } from "../../../src/ui/terminal/canvas.ts"
+import { backgroundOf, type StyleId, showsOnBlank, tokenOf } from "../../../src/ui/terminal/theme.ts"
+import { shapeOf } from "./glyphs.ts"
 
 /** The layers from back to front: backgrounds, shapes, and text. */
 const layers = ["behind", "shapes", "words"] as const
@@ -19,13 +24,6 @@ export interface Mark {
 
 const baseline = 13.5
 const space = 0x20
-
-/** Removes control characters and replaces lone surrogates, which XML does not allow. */
-export const printable = (text: string): string => text.toWellFormed().replace(/[^\P{Cc}\n\t]/gu, "")
-
-/** Escapes text for an HTML or SVG element or attribute. */
-export const escapeXml = (text: string): string =>
-  printable(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;")
 
 /** The CSS classes for text or a shape in a terminal style. */
 const lookOf = (style: StyleId): { readonly ink: string; readonly weight: string; readonly isInverse: boolean } => {

@@ -1,0 +1,101 @@
+/** SVG paths for the borders, blocks and braille of a terminal, in addition to the symbols that boards use. */
+import {
+  cellHeight,
+  cellWidth,
+  type Shape,
+  type Stroke,
+  single,
+  shapeOf as symbolOf,
+} from "../../../src/export/svg/glyphs.ts"
+
+const middleX = cellWidth / 2
+const middleY = cellHeight / 2
+
+/** A horizontal line, drawn as one segment across adjacent cells. */
+const across = (stroke: Stroke): Shape => ({
+  stroke,
+  path: (x, y, count) => `M${x} ${y + middleY}h${count * cellWidth}`,
+})
+
+const down = (stroke: Stroke): Shape => single(stroke, (x, y) => `M${x + middleX} ${y}v${cellHeight}`)
+
+/** Arms from the middle of the cell to its edges: up, right, down, left. */
+const arms = (stroke: Stroke, ...to: readonly ("up" | "right" | "down" | "left")[]): Shape => {
+  const ends = { up: `v${-middleY}`, right: `h${middleX}`, down: `v${middleY}`, left: `h${-middleX}` }
+  return single(stroke, (x, y) => to.map((arm) => `M${x + middleX} ${y + middleY}${ends[arm]}`).join(""))
+}
+
+/** A rounded corner, from the middle of one edge to the middle of another. */
+const corner = (upright: -1 | 1, sideways: -1 | 1): Shape =>
+  single("thin", (x, y) => {
+    const straight = upright * (middleY - middleX)
+    const bend = `q0 ${-upright * middleX} ${sideways * middleX} ${-upright * middleX}`
+    return `M${x + middleX} ${y + middleY + upright * middleY}v${-straight}${bend}`
+  })
+
+/** A block that fills the lowest `eighths` / 8 of the cell. */
+const block = (eighths: number): Shape => {
+  const height = (cellHeight * eighths) / 8
+  return {
+    stroke: "fill",
+    path: (x, y, count) => `M${x} ${y + cellHeight - height}h${count * cellWidth}v${height}h${-count * cellWidth}z`,
+  }
+}
+
+const shapes: Readonly<Record<string, Shape>> = {
+  "─": across("thin"),
+  "━": across("heavy"),
+  "│": down("thin"),
+  "┃": down("heavy"),
+  "╭": corner(1, 1),
+  "╮": corner(1, -1),
+  "╰": corner(-1, 1),
+  "╯": corner(-1, -1),
+  "┌": arms("thin", "right", "down"),
+  "┐": arms("thin", "left", "down"),
+  "└": arms("thin", "up", "right"),
+  "┘": arms("thin", "up", "left"),
+  "├": arms("thin", "up", "right", "down"),
+  "┤": arms("thin", "up", "down", "left"),
+  "┬": arms("thin", "right", "down", "left"),
+  "┴": arms("thin", "up", "right", "left"),
+  "┼": arms("thin", "up", "right", "down", "left"),
+  "┏": arms("heavy", "right", "down"),
+  "┓": arms("heavy", "left", "down"),
+  "┗": arms("heavy", "up", "right"),
+  "┛": arms("heavy", "up", "left"),
+  "╌": single("thin", (x, y) => `M${x + 1} ${y + middleY}h2.5M${x + 5.5} ${y + middleY}h2.5`),
+  "▀": {
+    stroke: "fill",
+    path: (x, y, count) => `M${x} ${y}h${count * cellWidth}v${middleY}h${-count * cellWidth}z`,
+  },
+  ...Object.fromEntries(Array.from("▁▂▃▄▅▆▇█", (glyph, index) => [glyph, block(index + 1)])),
+}
+
+const brailleFirst = 0x2800
+
+/** Column and row of each of a braille cell's eight dots, by its bit. */
+const dots = [
+  [0, 0],
+  [0, 1],
+  [0, 2],
+  [1, 0],
+  [1, 1],
+  [1, 2],
+  [0, 3],
+  [1, 3],
+] as const
+
+const braille = (bits: number): Shape =>
+  single("dot", (x, y) =>
+    dots
+      .filter((_, bit) => ((bits >> bit) & 1) === 1)
+      .map(([column, row]) => `M${x + 2.25 + column * 4.5} ${y + 2.25 + row * 4.5}h0`)
+      .join(""),
+  )
+
+/** The shape of a glyph, or undefined if it is drawn as text. */
+export const shapeOf = (glyph: string): Shape | undefined => {
+  const bits = (glyph.codePointAt(0) ?? 0) - brailleFirst
+  return bits >= 0 && bits < 0x100 ? braille(bits) : (shapes[glyph] ?? symbolOf(glyph))
+}

@@ -1,0 +1,8 @@
+/** Escaping of text for HTML and SVG. */
+
+/** Removes control characters and replaces lone surrogates, which XML does not allow. */
+export const printable = (text: string): string => text.toWellFormed().replace(/[^\P{Cc}\n\t]/gu, "")
+
+/** Escapes text for an HTML or SVG element or attribute. */
+export const escapeXml = (text: string): string =>
+  printable(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;")
