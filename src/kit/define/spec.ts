@@ -244,7 +244,7 @@ export interface SystemSpec<Parameters extends string, D extends Designs, Roles 
    * present moment as a tally and columns of boxes. Default: a column for each role, with each node's `state`, and a tally of calls.
    */
   readonly board?: BoardSpec
-  /** Views of node state that the storage helpers do not report automatically. */
+  /** Views of node state that the storage helpers do not report automatically. Only the default board shows them. */
   readonly state?: StateViews
   /**
    * Leadership changes: a short label such as `term 3` when a node becomes leader, and null when it steps down. The

@@ -207,8 +207,6 @@ export interface NodePicture {
   readonly role: string
   /** Whether the node is the leader, primary or coordinator. */
   readonly isLeader: boolean
-  /** The leader's term, in the system's terminology, such as an epoch or a generation. */
-  readonly term: string
   readonly holds?: readonly ShownState[]
 }
 

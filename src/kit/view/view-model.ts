@@ -256,7 +256,6 @@ class StatePicture implements Picture {
     return {
       role: term !== undefined ? "leader" : this.#followers.has(index) ? "follower" : "",
       isLeader: term !== undefined,
-      term: term ?? "",
       holds: (custom.length > 0 ? custom : all).map(({ shown }) => shown),
     }
   }

@@ -14,7 +14,6 @@ import { Calls, NodeRpcs } from "./messages.ts"
 import { nodeProgram } from "./node.ts"
 import { board } from "./view/board.ts"
 import { allLabels } from "./view/labels.ts"
-import { state } from "./view/state.ts"
 
 // Tests observe the store with these exports.
 export { Calls, RowsFile } from "./messages.ts"
@@ -57,7 +56,6 @@ export const dynamo = defineSystem({
     available: callsSucceed,
   },
   board,
-  state,
   labels: allLabels,
   metrics: {
     "reads with siblings": successes(Calls, "get").map(({ response }) => Number(response.length > 1)),

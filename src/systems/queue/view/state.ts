@@ -1,4 +1,4 @@
-/** What the board shows of the queue's nodes. */
+/** What the default board of a system that includes the queue shows of its nodes. */
 import { facts, itemSet, keyValueList } from "#kit"
 import {
   AttemptFailed,

@@ -1,4 +1,4 @@
-/** What the board shows of a replicated log: its primary and the entries of each node. */
+/** What a default board shows of a replicated log: its primary and the entries of each node. */
 import { cells, type Events, facts, type StateView } from "#kit"
 import {
   Appended,
