@@ -1,7 +1,6 @@
 /** Session guarantees (Terry et al., 1994) and bounded staleness, checked on the responses that clients receive. */
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { Memory, ownReads, ownWrites, type SessionRule } from "#consistency"
 import { Kind } from "#world"
 import { type At, calls, type Events, merge, traceEntries } from "./events.ts"
 import { always, type InvariantSpec, type Step, type Watch } from "./invariant.ts"
@@ -43,21 +42,26 @@ export interface SessionOptions<P extends Position> {
  * rule.
  */
 const sessionGuarantee = <P extends Position>(
-  { description, remembers }: SessionRule,
+  description: string,
+  verb: "writes" | "reads",
   accesses: Events<Access<P>>,
   { format = formatVersion, servedBy }: SessionOptions<P>,
 ): InvariantSpec =>
   always(description, (watch) => {
-    const newest = new Memory<VersionAt<P>>((known, next) => (isOlder(known.version, next.version) ? next : known))
+    /** The oldest version that each client may still read of each key. */
+    const newest = new Map<string, VersionAt<P>>()
+    const remember = (session: string, version: P, at: At) => {
+      const known = newest.get(session)
+      if (known === undefined || isOlder(known.version, version)) newest.set(session, { version, at })
+    }
     const requested = new Map<string, At>()
     const servedTo = servedBy?.(watch)
-    const verb = remembers(true) ? "writes" : "reads"
     watch.on(traceEntries(Kind.call), (_, at) => void requested.set(at.node, at))
     watch.on(accesses, ({ key, wrote, read }, at) => {
       const session = `${at.node} ${key}`
-      if (wrote !== undefined && remembers(true)) newest.remember(session, { version: wrote, at })
+      if (wrote !== undefined && verb === "writes") remember(session, wrote, at)
       if (read === undefined) return
-      const known = newest.at(session)
+      const known = newest.get(session)
       if (known !== undefined) {
         watch.check(!isOlder(read, known.version), () => {
           const before = `${at.node} ${verb} ${key} at ${format(known.version)}`
@@ -74,7 +78,7 @@ const sessionGuarantee = <P extends Position>(
           }
         })
       }
-      if (remembers(false)) newest.remember(session, { version: read, at })
+      if (verb === "reads") remember(session, read, at)
     })
   })
 
@@ -82,13 +86,25 @@ const sessionGuarantee = <P extends Position>(
 export const readYourWrites = <P extends Position>(
   accesses: Events<Access<P>>,
   options: SessionOptions<P> = {},
-): InvariantSpec => sessionGuarantee(ownWrites, accesses, options)
+): InvariantSpec =>
+  sessionGuarantee(
+    "A client never reads a version of a key older than its own acknowledged write.",
+    "writes",
+    accesses,
+    options,
+  )
 
 /** Monotonic reads: a client never reads a version of a key older than one that it has already read. */
 export const monotonicReads = <P extends Position>(
   accesses: Events<Access<P>>,
   options: SessionOptions<P> = {},
-): InvariantSpec => sessionGuarantee(ownReads, accesses, options)
+): InvariantSpec =>
+  sessionGuarantee(
+    "A client never reads a version of a key older than one that it has already read.",
+    "reads",
+    accesses,
+    options,
+  )
 
 /** A read and its staleness. */
 export interface Staleness {
