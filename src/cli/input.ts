@@ -19,13 +19,10 @@ import {
 import { scenarios as builtIn } from "#scenarios"
 import { listed } from "#text"
 import { setUp } from "./load/catalogue.ts"
-import { accept, find, note, parseDesign, parseDuration, parseInteger, refuse } from "./usage.ts"
+import { accept, acceptOr, find, note, parseDesign, parseDuration, parseInteger, refuse } from "./usage.ts"
 
 export const seedOf = (text: Option.Option<string>) =>
-  Option.match(text, {
-    onNone: () => Effect.succeed(1),
-    onSome: (typed) => accept(parseInteger("seed", typed, 0, 0xffff_ffff)),
-  })
+  acceptOr(text, 1, (typed) => parseInteger("seed", typed, 0, 0xffff_ffff))
 
 /** Applies the `CHOICE=VALUE` pairs of `--design` to an input. */
 export const withDesign = Effect.fnUntraced(function* (scenario: Scenario, input: Input, pairs: readonly string[]) {
@@ -36,7 +33,7 @@ export const withDesign = Effect.fnUntraced(function* (scenario: Scenario, input
 
 /** Adds the faults of `--faults` to an input. The value `none` removes all faults. */
 export const withFaults = (scenario: Scenario, input: Input, spelled: Option.Option<string>, endIsGiven: boolean) =>
-  Option.isNone(spelled) ? Effect.succeed(input) : accept(withSpelledFaults(scenario, input, spelled.value, endIsGiven))
+  acceptOr(spelled, input, (text) => withSpelledFaults(scenario, input, text, endIsGiven))
 
 /** Applies `--until`. The run then continues after it has settled, and its recovery phase starts no later than the new end. */
 export const withUntil = Effect.fnUntraced(function* (input: Input, text: Option.Option<string>) {

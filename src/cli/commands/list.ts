@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { asciiOnly } from "#run"
 import { systems, topics } from "#scenarios"
-import { beside, listed, printable, widthOf, wrap } from "#text"
+import { beside, fill, listed, printable, widthOf, wrap } from "#text"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { listJson } from "../output/json.ts"
@@ -26,15 +26,8 @@ export const scenariosOf = (scenarios: readonly ListedScenario[], name: string):
   scenarios.filter(({ system }) => system.split("+")[0] === name)
 
 /** Wraps items into indented lines, without splitting an item. */
-const rows = (items: readonly string[], indent: number, width: number): readonly string[] => {
-  const lines: string[] = []
-  for (const item of items.map(printable)) {
-    const longer = `${lines.at(-1)}  ${item}`
-    if (lines.length > 0 && widthOf(longer) <= width) lines[lines.length - 1] = longer
-    else lines.push(`${" ".repeat(indent)}${item}`)
-  }
-  return lines
-}
+const rows = (items: readonly string[], indent: number, width: number): readonly string[] =>
+  fill(items.map(printable), "  ", width - indent).map((line) => `${" ".repeat(indent)}${line}`)
 
 const paragraph = (text: string, indent: number, width: number): readonly string[] =>
   wrap(printable(text), width - indent).map((line) => `${" ".repeat(indent)}${line}`)

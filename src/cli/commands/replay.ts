@@ -6,7 +6,6 @@
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import * as Option from "effect/Option"
 import { findDivergence, formatRun } from "#report"
 import {
   describeVersionChange,
@@ -31,7 +30,7 @@ import { runJson } from "../output/json.ts"
 import { buildPassCard, buildReport, save, styledRun, withTimeLimit } from "../output/report.ts"
 import { exitWithRunError, exitWithVerdict } from "../process/invocation.ts"
 import { requireTui } from "../terminal-ui.ts"
-import { accept, note, parseDuration, refuse } from "../usage.ts"
+import { acceptOr, note, parseDuration, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
 export const replay = Command.make(
@@ -55,7 +54,7 @@ export const replay = Command.make(
     yield* checkOutputFlag(file, [what])
     const { scenario, ...recorded } = yield* loadRecorded(what, scenarios)
     const input = yield* withDesign(scenario, recorded.input, design)
-    const instant = Option.isNone(at) ? undefined : yield* accept(parseDuration("at", at.value, 0))
+    const instant = yield* acceptOr(at, undefined, (text) => parseDuration("at", text, 0))
     if (tui) {
       const seen = instant === undefined ? {} : { at: instant }
       if (instant !== undefined && instant > input.until)

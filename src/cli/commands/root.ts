@@ -2,14 +2,16 @@
  * `snowglobe` without a command opens the terminal UI. Without a terminal it prints an introduction: a crash loses an acknowledged write, and
  * another design survives the same crash. The introduction exits with 0 despite the violation.
  */
+
 import * as Console from "effect/Console"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import { spellDesign } from "#kit"
 import { formatTimeline } from "#report"
 import { asciiOnly, type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
-import { save } from "../flags.ts"
+import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
 import { openTui, supportsTui } from "../terminal-ui.ts"
@@ -18,11 +20,6 @@ import { accept, find, refuse } from "../usage.ts"
 const seed = 1
 const crash = "crash:n1@3s"
 const correctDesign = { ack: "quorum", promote: "fenced" }
-
-const formatDesign = (chosen: Readonly<Record<string, string>>): string =>
-  Object.entries(chosen)
-    .map(([choice, value]) => `${choice}=${value}`)
-    .join(" ")
 
 const formatMetric = (result: RunResult, name: string): string => {
   const found = result.metrics.find((each) => each.name === name)
@@ -48,7 +45,7 @@ const formatIntroduction = (
   "SNOWGLOBE  a distributed system you can hold in your hand, and shake.",
   "",
   "The primary n1 replicates a log to n2 and n3. Client c1 writes, and c2 reads.",
-  `n1 acknowledges a write as soon as it is on its own disk (${formatDesign(scenario.parts[""]?.design ?? {})}).`,
+  `n1 acknowledges a write as soon as it is on its own disk (${spellDesign(scenario.parts[""]?.design ?? {})}).`,
   "",
   ...formatTimeline(before, 3_000_000),
   "",
@@ -58,7 +55,7 @@ const formatIntroduction = (
   "",
   ...formatVerdict(violated, scenario.about[0]),
   "",
-  `The same crash, but n1 now waits for a quorum (${formatDesign(correctDesign)}):`,
+  `The same crash, but n1 now waits for a quorum (${spellDesign(correctDesign)}):`,
   "",
   ...formatTimeline(survived),
   "",
@@ -70,13 +67,9 @@ const formatIntroduction = (
   "  npx snowglobe list",
 ]
 
-export const root = Command.make("snowglobe", { save }).pipe(
+export const root = Command.make("snowglobe", { save: flags.save }).pipe(
   Command.withSharedFlags({
-    ascii: Flag.Boolean("ascii").pipe(
-      Flag.withoutNegation,
-      Flag.withDefault(false),
-      Flag.withDescription("Print only ASCII characters"),
-    ),
+    ascii: flags.toggle("ascii", "Print only ASCII characters"),
     load: Flag.String("load").pipe(
       Flag.withMetavar("FILE"),
       Flag.withDescription("Load the systems, scenarios, lessons and models that your module exports (repeatable)"),

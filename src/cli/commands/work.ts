@@ -3,11 +3,10 @@ import { availableParallelism } from "node:os"
 import * as Command from "effect/cli/Command"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import * as Option from "effect/Option"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios, setUp } from "../load/catalogue.ts"
-import { accept, parseDuration, parseInteger, refuse } from "../usage.ts"
+import { acceptOr, parseDuration, parseInteger, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
 const defaultLease = 30_000_000
@@ -16,7 +15,7 @@ export const work = Command.make(
   "work",
   {
     queue: flags.queue,
-    jobs: flags.text("jobs", "N", "Use N processes (default: one per CPU core)"),
+    jobs: flags.jobs,
     lease: flags.text("lease", "TIME", "Reassign the tasks of an unresponsive worker after this time (default 30s)"),
   },
   Effect.fnUntraced(function* (typed) {
@@ -26,12 +25,8 @@ export const work = Command.make(
     const url = flags.queueUrl(typed)
     if (url === undefined)
       return yield* refuse(`work needs --queue URL, or the URL in the environment variable ${flags.queueVariable}`)
-    const jobs = Option.isNone(typed.jobs)
-      ? availableParallelism()
-      : yield* accept(parseInteger("jobs", typed.jobs.value, 1, 64))
-    const lease = Option.isNone(typed.lease)
-      ? defaultLease
-      : yield* accept(parseDuration("lease", typed.lease.value, 2_000_000))
+    const jobs = yield* acceptOr(typed.jobs, availableParallelism(), (text) => parseInteger("jobs", text, 1, 64))
+    const lease = yield* acceptOr(typed.lease, defaultLease, (text) => parseDuration("lease", text, 2_000_000))
     // Loaded on demand, because other commands do not need the SQL modules.
     const { work: begin } = yield* Effect.promise(() => import("../queue/remote-worker.ts"))
     yield* begin({ url, code: codeHash(load), load, jobs, lease: Duration.micros(BigInt(lease)) })
