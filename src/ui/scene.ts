@@ -1,6 +1,7 @@
 /** The `Scene`: all the data that one frame shows. Panels are pure functions of it, so any moment can be painted without a terminal. */
 
 import type { LayoutOptions } from "#board"
+import type { Hint } from "#lessons"
 import type { Card, Run, View as ViewModel } from "#run"
 import type { Entry } from "#sim"
 import type { DesignRunLabel } from "./session/design-runs.ts"
@@ -63,11 +64,6 @@ export type Overlay =
       readonly scroll: number
       readonly hint: string
     }
-
-export interface Hint {
-  readonly keys: string
-  readonly label: string
-}
 
 export interface Scene {
   readonly mode: "live" | "paused" | "past" | "replay" | "working" | "over" | "broken"

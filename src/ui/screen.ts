@@ -7,10 +7,8 @@ import { paintOverlay } from "./panels/overlays.ts"
 import { trace } from "./panels/trace.ts"
 import { view } from "./panels/view.ts"
 import type { Scene } from "./scene.ts"
-import { type Canvas, columnsOf, type Rect } from "./terminal/canvas.ts"
+import { type Canvas, columnsOf, type Rect, type Size } from "./terminal/canvas.ts"
 import { paintCard } from "./views/card.ts"
-
-type Size = Pick<Rect, "width" | "height">
 
 /** The smallest supported terminal. */
 const minSize = { columns: 80, rows: 24 } as const

@@ -1,10 +1,12 @@
 /** Tests of the SVG painters of views and cards, and of Mermaid diagrams. `formats.test.ts` checks real fonts in a browser. */
+
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import type { Rect } from "#board"
 import type { Card, View } from "#run"
 import { toMermaid } from "../../../src/export/mermaid.ts"
 import { headlineOf, renderCard, renderCardSvg } from "../../../src/export/views/card.ts"
-import type { Box } from "../../../src/export/views/drawing.ts"
+import type {} from "../../../src/export/views/drawing.ts"
 import { describeView, drawColumns, drawView } from "../../../src/export/views/view.ts"
 import { type Token, themes } from "../../../src/ui/terminal/theme.ts"
 import { contrast } from "../ui/terminal/contrast.ts"
@@ -34,7 +36,7 @@ const lengthened = (view: View, suffixes: readonly string[]): View => {
   )
 }
 
-const overlap = (a: Box, b: Box): boolean =>
+const overlap = (a: Rect, b: Rect): boolean =>
   Math.min(a.x + a.width, b.x + b.width) - Math.max(a.x, b.x) > 0.5 &&
   Math.min(a.y + a.height, b.y + b.height) - Math.max(a.y, b.y) > 0.5
 

@@ -135,5 +135,3 @@ export const strongComponents = (graph: Graph, mask: number): Components => {
   }
   return { of, members, order }
 }
-
-// A graph whose edges carry reasons. A cycle in it is a contradiction, and a short cycle gives the best explanation.

@@ -1,7 +1,8 @@
 /** Draws stacked areas over time as SVG. Each area carries its own label, so there is no legend. */
+import type { Point } from "#board"
 import type { Chart, ChartLayer } from "#run"
 import { clamp, formatTick, maxOf, range, roundStep, sum } from "#ui/views"
-import { type Drawing, labelOf, lineHeight, markup, type Point, pinOf, pinSize, textWidth } from "./drawing.ts"
+import { type Drawing, labelOf, lineHeight, markup, pinOf, pinSize, textWidth } from "./drawing.ts"
 import { TimeAxis } from "./time-axis.ts"
 
 const plotHeight = { min: 72, max: 300 }

@@ -2,20 +2,12 @@
  * What the SVG painters share: a drawing that keeps its labels from overlapping, and text measurement without a browser. All
  * lengths are in CSS pixels, and `y` is the top of a label.
  */
+import type { Point, Rect } from "#board"
 import type { Tone } from "#run"
 import { widthOf } from "#text"
 import type { Token } from "#ui/terminal"
 import { clamp, inkOf, range } from "#ui/views"
 import { escapeXml } from "../svg/xml.ts"
-
-export type Point = readonly [x: number, y: number]
-
-export interface Box {
-  readonly x: number
-  readonly y: number
-  readonly width: number
-  readonly height: number
-}
 
 /** A colour of the theme. `on` is the page's background, for text on a filled shape. */
 export type Ink = Token | "on"
@@ -110,14 +102,14 @@ const rounded = (value: number): number => Math.round(value * 10) / 10
 export const markup = (texts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
   String.raw({ raw: texts }, ...values.map((value) => (typeof value === "number" ? rounded(value) : value)))
 
-const overlap = (a: Box, b: Box): boolean =>
+const overlap = (a: Rect, b: Rect): boolean =>
   a.x < b.x + b.width + 2 && b.x < a.x + a.width + 2 && a.y < b.y + b.height && b.y < a.y + a.height
 
 export class Drawing {
   readonly width: number
   /** The boxes of the labels. */
-  readonly labels: Box[] = []
-  readonly #reserved: Box[] = []
+  readonly labels: Rect[] = []
+  readonly #reserved: Rect[] = []
   readonly #layers = { back: "", shapes: "", text: "" }
   readonly #footnotes: Label[] = []
   #bottom = 0
@@ -140,7 +132,7 @@ export class Drawing {
   }
 
   /** Draws a rectangle. `classes` are a colour and either `fill` or `outline`. */
-  rect({ x, y, width, height }: Box, classes: string, radius = 0, layer: "back" | "shapes" = "shapes"): void {
+  rect({ x, y, width, height }: Rect, classes: string, radius = 0, layer: "back" | "shapes" = "shapes"): void {
     this.add(
       markup`<rect class="${classes}" x="${x}" y="${y}" width="${width}" height="${height}" rx="${radius}"/>`,
       layer,
@@ -153,18 +145,18 @@ export class Drawing {
   }
 
   /** Keeps the labels that `place` positions out of a box. */
-  reserve(box: Box): void {
+  reserve(box: Rect): void {
     this.#reserved.push(box)
     this.#bottom = Math.max(this.#bottom, box.y + box.height)
   }
 
-  isFree(box: Box): boolean {
+  isFree(box: Rect): boolean {
     const isInside = box.x >= 0 && box.y >= 0 && box.x + box.width <= this.width + 0.01
     return isInside && !this.#reserved.some((other) => overlap(box, other))
   }
 
   /** Returns the left edge of something that is centred on `x`, or as close to that as the drawing allows. */
-  centred(x: number, { width }: Pick<Box, "width">, min = 0): number {
+  centred(x: number, { width }: Pick<Rect, "width">, min = 0): number {
     return clamp(x - width / 2, min, this.width - width)
   }
 

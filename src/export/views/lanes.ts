@@ -1,7 +1,8 @@
 /** Draws states over time as SVG, as bars in one lane for each actor. */
+import type { Rect } from "#board"
 import type { Lanes } from "#run"
 import { clamp, inkOf, isPoint, type Span, tracksOf } from "#ui/views"
-import { type Box, chipOf, type Drawing, labelOf, markup, widestOf } from "./drawing.ts"
+import { chipOf, type Drawing, labelOf, markup, widestOf } from "./drawing.ts"
 import { TimeAxis } from "./time-axis.ts"
 
 const barHeight = 20
@@ -14,7 +15,7 @@ const nameOf = (name: string, width: number) => labelOf(name, { isBold: true }, 
 export const lanesGutter = ({ lanes }: Lanes, width: number): number =>
   widestOf(lanes.map(({ name }) => nameOf(name, width))) + 8
 
-type Bar = Span & Box
+type Bar = Span & Rect
 
 const paintBar = (drawing: Drawing, bar: Bar): void => {
   const { x, y, width, tone } = bar

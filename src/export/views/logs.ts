@@ -1,7 +1,8 @@
 /** Draws logs below each other as SVG, with one column for each index. */
+import type { Rect } from "#board"
 import type { LogRow, Logs } from "#run"
 import { clamp, inkOf, legendOf, range, sum } from "#ui/views"
-import { type Box, chipOf, type Drawing, labelOf, markup, pinOf, pinSize, textWidth, widestOf } from "./drawing.ts"
+import { chipOf, type Drawing, labelOf, markup, pinOf, pinSize, textWidth, widestOf } from "./drawing.ts"
 
 const entryHeight = 20
 const gap = { min: 3, max: 18 }
@@ -11,7 +12,7 @@ const nameOf = ({ name }: LogRow, width: number) => labelOf(name, { isBold: true
 const roleOf = ({ role, tone }: LogRow, maxWidth?: number) => labelOf(role, { ink: inkOf(tone) }, maxWidth)
 
 /** Draws an entry: filled if it is committed, and otherwise as an outline. */
-const paintEntry = (drawing: Drawing, box: Box, entry: LogRow["entries"][number]): void => {
+const paintEntry = (drawing: Drawing, box: Rect, entry: LogRow["entries"][number]): void => {
   if (entry === null) {
     drawing.path(markup`M${box.x + box.width / 2} ${box.y + box.height / 2}h0`, "dim dot")
     return
@@ -82,7 +83,7 @@ export const drawLogs = (drawing: Drawing, logs: Logs, peers: readonly Logs[], h
   const space = clamp((height - top) / (groups.length * lines + Number(hasLegend)) - entryHeight, gap.min, gap.max)
 
   for (const group of groups) {
-    const boxOf = (nth: number, y: number): Box => {
+    const boxOf = (nth: number, y: number): Rect => {
       const x = left + sum(widths.slice(group[0], nth))
       return { x: x + 1, y, width: (widths[nth] ?? 0) - 3, height: entryHeight }
     }

@@ -1,7 +1,8 @@
 /** Draws regions, their users and the traffic between them on a world map, as SVG. */
+import type { Point, Rect } from "#board"
 import type { WorldMap } from "#run"
 import { clamp, coastlines, inkOf, mapBounds, range } from "#ui/views"
-import { type Box, type Drawing, labelOf, markup, type Point } from "./drawing.ts"
+import { type Drawing, labelOf, markup } from "./drawing.ts"
 
 const { north, south, west } = mapBounds
 /** Islands with fewer corners than this are left out. */
@@ -14,7 +15,7 @@ const margin = 30
 const project = (longitude: number, latitude: number): Point => [(longitude - west + 360) % 360, north - latitude]
 
 /** The part of the world that contains all points, in degrees. It has the proportions of the drawing, as far as the world allows. */
-const regionOf = (points: readonly Point[], aspect: number): Box => {
+const regionOf = (points: readonly Point[], aspect: number): Rect => {
   const [xs, ys] = [points.map(([x]) => x), points.map(([, y]) => y)]
   const extent = (all: readonly number[]) => Math.max(...all) - Math.min(...all) + 2 * margin
   const start = (all: readonly number[], size: number, max: number) =>
@@ -26,7 +27,7 @@ const regionOf = (points: readonly Point[], aspect: number): Box => {
 }
 
 /** The land in a region as a path in degrees. Corners outside the region move to its edge, and most of them are then left out. */
-const landPath = ({ x, y, width, height }: Box): string => {
+const landPath = ({ x, y, width, height }: Rect): string => {
   const thinning = Math.ceil(width / 130)
   const outlines = coastlines.filter(({ length }) => length >= minCorners)
   const paths = outlines.map((outline) => {

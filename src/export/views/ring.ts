@@ -1,9 +1,10 @@
 /** Draws a hash ring as SVG, with its owners' arcs and a table of their shares. */
+import type { Point } from "#board"
 import type { Ring } from "#run"
 import { plural } from "#text"
 import { hue } from "#ui/terminal"
 import { clamp, maxLabelledPoints } from "#ui/views"
-import { type Drawing, labelOf, markup, type Point, pinOf, pinSize, textWidth, widestOf } from "./drawing.ts"
+import { type Drawing, labelOf, markup, pinOf, pinSize, textWidth, widestOf } from "./drawing.ts"
 
 const thickness = 18
 const radii = { min: 62, max: 150 }

@@ -38,8 +38,8 @@ export interface SessionOptions<P extends Position> {
 }
 
 /**
- * Checks that a client never reads a version older than the newest one that it has written or read, as selected by the
- * rule.
+ * Checks that a client never reads a version older than the newest one that it has written or read, as selected by
+ * `verb`.
  */
 const sessionGuarantee = <P extends Position>(
   description: string,

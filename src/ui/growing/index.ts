@@ -17,7 +17,7 @@ export const showGrowing = async (
   options: ShowOptions,
   show: (options: ShowOptions) => Promise<ShowResult>,
 ): Promise<ShowResult> => {
-  const { stdin, stdout, process, ascii, scenario, scenarios, session } = options
+  const { stdout, process, ascii, scenario, scenarios, session } = options
   const script = scenario.script(session.seed ?? 1)
   const design = { ...script.design, ...session.design }
   const game = new Game(scenario, addFaults({ ...script, design, faults: [] }, session.faults ?? script.faults))
@@ -25,10 +25,7 @@ export const showGrowing = async (
   for (;;) {
     const player = new Player(game, scenarios)
     const ended = await openScreen({
-      stdin,
-      stdout,
-      process,
-      ascii,
+      ...options,
       theme: player.theme,
       fps,
       paint: (canvas) => {

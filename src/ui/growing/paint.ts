@@ -1,4 +1,5 @@
 /** Paints the growing-site game: the grid of days and hours, the site's components, the remedies and the status text. */
+import type { Hint } from "#lessons"
 import {
   type Cause,
   type DayStats,
@@ -14,7 +15,7 @@ import { plural, wrapHard } from "#text"
 import { faultKeys } from "../controls/menus.ts"
 import { paintHints } from "../panels/bars.ts"
 import { formatInteger } from "../panels/format.ts"
-import type { Hint } from "../scene.ts"
+import type {} from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs, heights } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"

@@ -1,7 +1,8 @@
 /** The controller of the growing-site game: it handles keys and builds each frame's state. It never reads the wall clock. */
+import { type Hint, hint } from "#lessons"
 import type { Scenario } from "#run"
 import { faultKeys } from "../controls/menus.ts"
-import type { Hint } from "../scene.ts"
+import type {} from "../scene.ts"
 import type { ThemeName } from "../terminal/theme.ts"
 import type { Game } from "./game.ts"
 import { type GameTime, gameFaults } from "./game.ts"
@@ -75,7 +76,6 @@ export class Player {
 
   #hints(): readonly Hint[] {
     const { step, built } = this.game
-    const hint = (keys: string, label: string): Hint => ({ keys, label })
     const leave = hint("q", "quit")
     if (this.#view === "faults")
       return [

@@ -33,18 +33,7 @@ const coresOf = ["4", "8", "16", "32"] as const
 
 /** Returns the design that includes the given remedies. */
 export const designOf = (built: readonly Remedy[]): SiteDesign => {
-  const has = (remedy: Remedy) => (built.includes(remedy) ? "yes" : "no")
-  return {
-    index: has("index"),
-    cores: coresOf[built.filter((each) => each === "cores").length] ?? "32",
-    servers: has("servers"),
-    rolling: has("rolling"),
-    cdn: has("cdn"),
-    queue: has("queue"),
-    cache: has("cache"),
-    replicas: has("replicas"),
-    pooler: has("pooler"),
-    shards: has("shards"),
-    regions: has("regions"),
-  }
+  const cores = coresOf[built.filter((each) => each === "cores").length] ?? "32"
+  const choices = remedies.map((remedy) => [remedy, built.includes(remedy) ? "yes" : "no"])
+  return { ...Object.fromEntries(choices), cores }
 }

@@ -21,11 +21,9 @@ import { bindingOf } from "../controls/keys.ts"
 import { Sliced } from "../controls/sliced.ts"
 import type { Scene } from "../scene.ts"
 import { Session } from "../session/session.ts"
-import type { Rect } from "../terminal/canvas.ts"
+import type { Size } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { showsBothSides } from "../views/card.ts"
-
-type Size = Pick<Rect, "width" | "height">
 
 interface GuideOptions extends Omit<TutorOptions, "display"> {
   readonly number: number

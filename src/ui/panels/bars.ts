@@ -1,6 +1,8 @@
 /** The rows around a page: the header, the timeline and the keys. They leave out the least important items if space is short. */
+
 import { formatTime } from "#board"
-import type { Hint, Scene } from "../scene.ts"
+import type { Hint } from "#lessons"
+import type { Scene } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"

@@ -1,4 +1,5 @@
 /** Paints a frame of a search: the runs or the progress of shrinking, a caption, the input's timeline, and the invariants. */
+import { spellDesign } from "#kit"
 import { builtInInvariants, inPart, textSanitizer } from "#run"
 import { beside, plural } from "#text"
 import { paintHints } from "../panels/bars.ts"
@@ -109,8 +110,7 @@ export const paintSearch = (canvas: Canvas, playback: Playback, canReturn = fals
   const end = width - 3 - canvas.right(width - 1, 0, status, isPaused && !isAtEnd ? "warn" : "dim")
   let x = 3 + canvas.text(1, 0, title, style(colour, "bold"))
   x += 2 + canvas.text(x, 0, scenario.name, "strong", end - x)
-  const choices = Object.entries(design).map(([choice, value]) => `${choice}=${value}`)
-  canvas.text(x, 0, choices.join(" "), "plain", end - x)
+  canvas.text(x, 0, spellDesign(design), "plain", end - x)
   const hints = {
     ...(moment?.phase === "violated" && { enter: "open the counterexample" }),
     ...(isAtEnd ? { r: "replay" } : { space: isPaused ? "play" : "pause", enter: "skip" }),

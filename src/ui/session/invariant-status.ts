@@ -1,5 +1,3 @@
-/** The status of each invariant at a point in a run, and the causal chains of violations. */
-import type { EvidenceStep } from "#consistency"
 import { formatUntolerated, type InvariantResult, inPart } from "#run"
 import type { Trace } from "#sim"
 
@@ -26,14 +24,12 @@ export interface InvariantStatus {
 /** A violated invariant, with the entries that led to it. */
 export interface ViolationInfo {
   readonly name: string
-  readonly description: string
   readonly because: string
   /** See `InvariantStatus.untolerated`. */
   readonly untolerated: string | undefined
   readonly at: number
   readonly entry: number
-  /** The checker's explanation, and the entries that it cites. */
-  readonly steps: readonly EvidenceStep[]
+  /** The entries that the checker's explanation cites. */
   readonly evidence: readonly number[]
   /** The evidence, its transitive causes, and the faults in between. */
   readonly chain: ReadonlySet<number>
@@ -81,18 +77,18 @@ export const violationsOf = (
   faultEntries: readonly number[],
 ): readonly ViolationInfo[] =>
   broken
-    .flatMap(({ part, name, description, violation, untolerated: faults }): readonly ViolationInfo[] => {
+    .flatMap(({ part, name, violation, untolerated: faults }): readonly ViolationInfo[] => {
       if (violation === undefined) return []
       const chain = new Set<number>()
       // Visit entries in ascending order, because reading a dropped entry reruns the input.
       for (const from of [...violation.evidence, violation.entry].sort((a, b) => a - b)) {
         for (let entry = from; entry >= 0 && !chain.has(entry); entry = trace.entry(entry).cause) chain.add(entry)
       }
-      const { because, at, entry, steps = [], evidence } = violation
+      const { because, at, entry, evidence } = violation
       // Include the faults between the first evidence and the violation.
       const first = Math.min(...violation.evidence, entry)
       for (const each of faultEntries) if (each >= first && each < entry) chain.add(each)
       const untolerated = faults && formatUntolerated(faults)
-      return [{ name: inPart(part, name), description, because, untolerated, at, entry, steps, evidence, chain }]
+      return [{ name: inPart(part, name), because, untolerated, at, entry, evidence, chain }]
     })
     .sort((a, b) => a.entry - b.entry)

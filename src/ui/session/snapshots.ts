@@ -15,20 +15,11 @@ const maxSyncMicros = 10_000_000
 /** The rerun advances in slices of this many microseconds, so that old entries are dropped as it goes. */
 const slice = 100_000
 
-/** The part of `Snapshots` that this file uses. */
-interface SnapshotSource {
-  readonly run: Run
-  readonly trace: Trace
-  /** The oldest point that is still in memory. */
-  readonly from: { readonly index: number; readonly at: number }
-  readonly follow: () => void
-}
-
 /**
  * Recovers dropped history by running the same input again. The second run keeps its own window of snapshots and restarts only for
  * times before that window, so stepping backwards does not restart it at each step.
  */
-class HistoryRerun<Snapshots extends SnapshotSource> implements Recall {
+class HistoryRerun implements Recall {
   readonly #run: Run
   readonly #follow: (run: Run) => Snapshots
   #rerun: Snapshots | undefined
@@ -135,7 +126,7 @@ const [crossingSeconds, maxScriptSeconds] = [0.4, 45]
 export class Snapshots {
   readonly run: Run
   readonly #window: Window
-  readonly #history: HistoryRerun<Snapshots>
+  readonly #history: HistoryRerun
   readonly #kept: View[] = []
   readonly #marks: Mark[] = []
   readonly #faultEntries: number[] = []

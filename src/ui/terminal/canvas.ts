@@ -4,18 +4,15 @@
  * canvas's top left corner.
  */
 
+import type { Rect } from "#board"
 import { deepEqual } from "../deep-equal.ts"
 import { type ColourLevel, hasBackgrounds } from "./ansi.ts"
 import { cellOf, glyphs } from "./glyphs.ts"
 import { type Style, type StyleId, showsOnBlank, styleId } from "./theme.ts"
 
-/** A rectangle of cells. */
-export interface Rect {
-  readonly x: number
-  readonly y: number
-  readonly width: number
-  readonly height: number
-}
+export type { Rect }
+
+export type Size = Pick<Rect, "width" | "height">
 
 /** The labels and style of a box's border: `╭ nodes ────── term 7 ╮`. */
 export interface Frame {

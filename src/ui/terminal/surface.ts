@@ -167,16 +167,16 @@ const maxDivisor = 4
  * double it again.
  */
 class FrameRate {
-  readonly #nextStyle: number
+  readonly #target: number
   #divisor = 1
   #inTime = 0
 
   constructor(framesPerSecond: number) {
-    this.#nextStyle = framesPerSecond
+    this.#target = framesPerSecond
   }
 
   get fps(): number {
-    return Math.ceil(this.#nextStyle / this.#divisor)
+    return Math.ceil(this.#target / this.#divisor)
   }
 
   /** Records that the terminal was busy. */

@@ -1,4 +1,5 @@
 /** A world map of any size, in braille dots: decoding the coastlines, projecting places, rasterizing land, and drawing arcs. */
+import { memoized } from "../../deep-equal.ts"
 import type { Style } from "../../terminal/theme.ts"
 import { Dots, dotsPerColumn, dotsPerRow } from "../braille.ts"
 import { coast } from "./coast.ts"
@@ -73,18 +74,8 @@ const rasterize = (extent: Extent): Land => {
   return [inside, coast]
 }
 
-/** An LRU cache of maps by size, because many frames are drawn at the same size. */
-const cache = new Map<string, Land>()
-const cacheSize = 4
-
-export const landOf = (extent: Extent): Land => {
-  const size = `${extent.width} ${extent.height}`
-  const land = cache.get(size) ?? rasterize(extent)
-  cache.delete(size)
-  cache.set(size, land)
-  if (cache.size > cacheSize) cache.delete(cache.keys().next().value as string)
-  return land
-}
+/** Many frames are drawn at the same size. */
+export const landOf = memoized(rasterize)
 
 // Arcs between places. They bend north, as great circles do in this projection.
 
