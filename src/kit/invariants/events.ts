@@ -119,6 +119,10 @@ export interface Events<out A> {
   readonly map: <B>(read: (value: A, at: At) => B | undefined) => Events<B>
   /** Keeps the values for which `keep` returns true. */
   readonly filter: (keep: (value: A, at: At) => boolean) => Events<A>
+  /** Transforms each value into zero or more values. */
+  readonly flatMap: <B>(read: (value: A, at: At) => readonly B[]) => Events<B>
+  /** Folds the values, and emits the result after each one, such as a running total. `step` must not mutate its state. */
+  readonly scan: <S>(initial: S, step: (state: S, value: A) => S) => Events<S>
   /** A stateful map from each value to zero or more values. Each subscriber has its own state. */
   readonly mapAccum: <S, B>(
     initial: () => S,
@@ -127,43 +131,47 @@ export interface Events<out A> {
 }
 
 /** Creates a stream from its subscribe function. */
-export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: readonly string[]): Events<A> => ({
-  kinds,
-  facts,
-  to,
-  map: (read) =>
-    events(
-      kinds,
-      (emit, keep) =>
-        to((value, cursor) => {
-          const next = read(value, cursor.at)
-          if (next !== undefined) emit(next, cursor)
-        }, keep),
-      facts,
-    ),
-  filter: (isWanted) =>
-    events(
-      kinds,
-      (emit, keep) =>
-        to((value, cursor) => {
-          if (isWanted(value, cursor.at)) emit(value, cursor)
-        }, keep),
-      facts,
-    ),
-  mapAccum: (initial, read) =>
-    events(
-      kinds,
-      (emit, keep = (state) => state) => {
-        const own = keep({ state: initial() })
-        return to((value, cursor) => {
-          const [next, values] = read(own.state, value, cursor.at)
-          own.state = next
-          for (const each of values) emit(each, cursor)
-        }, keep)
-      },
-      facts,
-    ),
-})
+export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: readonly string[]): Events<A> => {
+  /** A stream whose `handlerOf` turns the values of this one into its own. It is called once for each subscriber. */
+  const derive = <B>(handlerOf: (emit: Emit<B>, keep: Keep) => Emit<A>): Events<B> =>
+    events(kinds, (emit, keep = (state) => state) => to(handlerOf(emit, keep), keep), facts)
+  const mapAccum: Events<A>["mapAccum"] = (initial, read) =>
+    derive((emit, keep) => {
+      const own = keep({ state: initial() })
+      return (value, cursor) => {
+        const [next, values] = read(own.state, value, cursor.at)
+        own.state = next
+        for (const each of values) emit(each, cursor)
+      }
+    })
+  return {
+    kinds,
+    facts,
+    to,
+    map: (read) =>
+      derive((emit) => (value, cursor) => {
+        const next = read(value, cursor.at)
+        if (next !== undefined) emit(next, cursor)
+      }),
+    filter: (isWanted) =>
+      derive((emit) => (value, cursor) => {
+        if (isWanted(value, cursor.at)) emit(value, cursor)
+      }),
+    flatMap: (read) =>
+      derive((emit) => (value, cursor) => {
+        for (const each of read(value, cursor.at)) emit(each, cursor)
+      }),
+    scan: (initial, step) =>
+      mapAccum(
+        () => initial,
+        (state, value) => {
+          const next = step(state, value)
+          return [next, [next]]
+        },
+      ),
+    mapAccum,
+  }
+}
 
 /** The raw trace entries of the given kinds. Entry objects are reused, so copy any data that you keep. */
 export const traceEntries = (...kinds: readonly Kind[]): Events<Entry> => events(kinds, (emit) => emit)

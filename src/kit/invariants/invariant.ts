@@ -328,6 +328,15 @@ export const timeSinceFault = (
   return () => (inForce.size > 0 ? 0 : Math.max(0, now() - since))
 }
 
+/** Returns a function that gives the latest event of a stream, or undefined before the first one. */
+export const latest = <A>(on: Watch["on"], events: Events<A>): (() => Seen<A> | undefined) => {
+  let last: Seen<A> | undefined
+  on(events, (value, at) => {
+    last = { value, at }
+  })
+  return () => last
+}
+
 // Final checks
 
 /** One attempt of a final check. A failure with a string is a violation, and any other failure is retried. */
@@ -397,7 +406,8 @@ export const atEnd = <R extends Rpc.Any>(
 /** Whether a call runs a final check. */
 export const isCheck = (call: unknown): boolean => (call as { readonly _tag?: string } | null)?._tag === "check"
 
-interface Point<A> {
+/** The value of an event, and where and when it occurred. */
+export interface Seen<A> {
   readonly value: A
   readonly at: At
 }
@@ -405,7 +415,7 @@ interface Point<A> {
 /** Keeps the last 3 values of a quantity, as steps for the explanation of a violation. */
 export class Evidence<A> {
   readonly #format: (value: A, node: string) => string
-  #points: readonly Point<A>[] = []
+  #points: readonly Seen<A>[] = []
 
   constructor(format: (value: A, node: string) => string) {
     this.#format = format

@@ -9,13 +9,10 @@ import {
   type Explanation,
   eventually,
   type InvariantSpec,
+  latest,
+  type Seen,
   type Watch,
 } from "./invariant.ts"
-
-interface Seen<A> {
-  readonly value: A
-  readonly at: At
-}
 
 /**
  * A safety invariant over all pairs of events. `conflict` returns an explanation if the later event contradicts the
@@ -218,10 +215,7 @@ export const recovers = (
       let last: At | undefined
       let wrong: Seen<string> | undefined
       const evidence = new Evidence<string>((value) => value)
-      let wasActive = false
-      on(events, () => {
-        wasActive = true
-      })
+      const lastEvent = latest(on, events)
       on(calm, (_, at) => {
         over = at
         since = at.time
@@ -235,7 +229,8 @@ export const recovers = (
       })
       return () => {
         // If there are no events at all, the invariant was not exercised. If they only stop, the system has not recovered.
-        if (now() - since >= millis && (last === undefined ? !wasActive : last.time > since)) return undefined
+        if (now() - since >= millis && (last === undefined ? lastEvent() === undefined : last.time > since))
+          return undefined
         return wrong === undefined
           ? "there is too little activity to show a recovery"
           : { because: wrong.value, steps: [[over, "the faults have stopped"], ...evidence.steps] }

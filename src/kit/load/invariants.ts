@@ -2,7 +2,7 @@
 import type { At, Events } from "../invariants/events.ts"
 import { always, type InvariantSpec } from "../invariants/invariant.ts"
 import { recovers } from "../invariants/library.ts"
-import { gauge, type MetricsByName } from "../view/metrics.ts"
+import { gauge, type MetricsByName, maximum } from "../view/metrics.ts"
 import { add, percentile } from "./histogram.ts"
 import { attempts, sliceResults } from "./users.ts"
 
@@ -66,14 +66,6 @@ const total = sliceResults.mapAccum(
     return [all, [all]]
   },
 )
-/** The peak number of attempts per second so far. */
-const peakAttempts = rolling(attempts, ["first", "again"], 1000).mapAccum(
-  () => 0,
-  (peak, { first, again }) => {
-    const now = Math.max(peak, first + again)
-    return [now, [now]]
-  },
-)
 const inSeconds = (millis: number): number => Math.round(millis / 100) / 10
 
 /**
@@ -83,7 +75,7 @@ const inSeconds = (millis: number): number => Math.round(millis / 100) / 10
 export const loadMetrics: MetricsByName = {
   requests: attempts.map(({ first }) => first),
   retries: attempts.map(({ again }) => again),
-  "most attempts": gauge(peakAttempts, (peak) => peak, "/s"),
+  "most attempts": maximum(rolling(attempts, ["first", "again"], 1000), ({ first, again }) => first + again, "/s"),
   "answered in time": gauge(total, ({ first, inTime }) => Math.round((1000 * inTime) / Math.max(1, first)) / 10, "%"),
   "response p50": gauge(total, ({ took }) => percentile(took, 50), "ms"),
   "response p99": gauge(total, ({ took }) => percentile(took, 99), "ms"),

@@ -61,18 +61,20 @@ export const gauge = <A>(events: Events<A>, read: (value: A) => number, unit: st
   unit,
 })
 
+/** A metric whose value is the largest `read` of any event, and at least 0. It is omitted if there was no event. */
+export const maximum = <A>(events: Events<A>, read: (value: A) => number, unit: string): Latest =>
+  gauge(
+    events.scan(0, (max, value) => Math.max(max, read(value))),
+    (max) => max,
+    unit,
+  )
+
 type Share = readonly [part: number, whole: number]
 
 /** A metric over events of the form `[part, whole]`: the sum of all parts as a percentage of the sum of all wholes. */
 export const percentage = (events: Events<Share>): Latest =>
   gauge(
-    events.mapAccum<Share, Share>(
-      () => [0, 0],
-      (before, [part, whole]) => {
-        const now: Share = [before[0] + part, before[1] + whole]
-        return [now, [now]]
-      },
-    ),
+    events.scan<Share>([0, 0], (sums, [part, whole]) => [sums[0] + part, sums[1] + whole]),
     ([part, whole]) => Math.round((100 * part) / whole),
     "%",
   )

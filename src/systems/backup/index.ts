@@ -1,6 +1,6 @@
 /** The definition of the `backup` system: its parameters, designs, nodes and metrics. */
 
-import { client, defineSystem, facts, gauge, labelFor } from "#kit"
+import { client, defineSystem, facts, gauge, labelFor, maximum } from "#kit"
 import { counterexamples } from "./counterexamples.ts"
 import { baseBackups, commits, invariants, outages, primaryLog } from "./invariants.ts"
 import {
@@ -17,10 +17,6 @@ import {
 } from "./point-in-time-recovery.ts"
 
 const finishedBackups = baseBackups.filter(({ hours }) => hours !== undefined)
-const peakConcurrentBackups = baseBackups.mapAccum(
-  () => 0,
-  (peak, { running }) => [Math.max(peak, running), [Math.max(peak, running)]],
-)
 /** The number of committed transactions before and after each restart of the primary. */
 const recovered = primaryLog
   .filter(({ isStart }) => isStart)
@@ -112,7 +108,7 @@ export const backup = defineSystem({
   }),
   invariants,
   metrics: {
-    "concurrent base backups": gauge(peakConcurrentBackups, (peak) => peak, ""),
+    "concurrent base backups": maximum(baseBackups, ({ running }) => running, ""),
     "last base backup": gauge(finishedBackups, ({ hours = 0 }) => Math.round(hours), "hours"),
     "last base backup, share of a day": gauge(finishedBackups, ({ hours = 0 }) => Math.round((100 * hours) / 24), "%"),
     "transactions before the last restart": gauge(recovered, ({ before }) => before, ""),

@@ -7,6 +7,7 @@ import {
   calls,
   facts,
   faults,
+  latest,
   merge,
   responses,
   returns,
@@ -109,10 +110,7 @@ export const invariants = {
        * load its keys.
        */
       let soleCall: string | undefined
-      let hasFaults = false
-      on(faults, () => {
-        hasFaults = true
-      })
+      const lastFault = latest(on, faults)
       on(calls(Site), ({ id }) => {
         soleCall = started++ === ended ? id : undefined
       })
@@ -124,7 +122,7 @@ export const invariants = {
           if (tag === "browse")
             check(hits >= 0.25 * ideal * requests, () => `${summary}, although its keys are popular`)
           if (hits > requests) check(false, () => summary)
-          if (hasFaults || soleCall !== id) return
+          if (lastFault() !== undefined || soleCall !== id) return
           if (started === 1)
             check(tag === "browse" ? hits < requests : hits === 0, () => `${summary}, although the cache was empty`)
           if (tag === "scan") check(hits <= capacity, () => `${summary}, although the capacity is ${capacity}`)

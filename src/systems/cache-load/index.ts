@@ -1,6 +1,6 @@
 /** The definition of the `cache-load` system: its designs, parameters, nodes and metrics. */
 import * as fc from "fast-check"
-import { client, defineSystem, facts, gauge, loadMetrics, percentage } from "#kit"
+import { client, defineSystem, facts, loadMetrics, maximum, percentage } from "#kit"
 import { cacheNode, clientTimeoutMillis, database, Lookups, Site, webServer } from "./cache-tier.ts"
 import { invariants } from "./invariants.ts"
 
@@ -82,14 +82,7 @@ export const cacheLoad = defineSystem({
     "hits before 10 s": hitRate(0, 10_000),
     "hits until 12 s": hitRate(10_000, 12_000),
     "hits from 75 s on": hitRate(75_000),
-    "most queries at once": gauge(
-      facts(Lookups).mapAccum(
-        () => 0,
-        (max, { queries }) => [Math.max(max, queries), [Math.max(max, queries)]],
-      ),
-      (max) => max,
-      "",
-    ),
+    "most queries at once": maximum(facts(Lookups), ({ queries }) => queries, ""),
   },
   hasWork: true,
   tolerates: { drift: 100_000, jump: 10_000_000 },

@@ -1,5 +1,17 @@
 /** The invariants of the `cache-load` system. */
-import { type At, always, available, bounded, calls, exits, facts, faults, recoversUnderLoad, successes } from "#kit"
+import {
+  type At,
+  always,
+  available,
+  bounded,
+  calls,
+  exits,
+  facts,
+  faults,
+  latest,
+  recoversUnderLoad,
+  successes,
+} from "#kit"
 import { clientTimeoutMillis, databaseValue, Placement, QueueDelay, Site } from "./cache-tier.ts"
 
 export const invariants = {
@@ -12,10 +24,7 @@ export const invariants = {
     "A key moves only away from a cache node that failed, or to one that has returned.",
     ({ on, check }) => {
       const history: { readonly placement: typeof Placement.Type; readonly at: At }[] = []
-      let lastCrash: At | undefined
-      on(exits, (_, at) => {
-        lastCrash = at
-      })
+      const lastCrash = latest(on, exits)
       on(facts(Placement), (current, at) => {
         for (const { placement: previous, at: before } of history) {
           const key = previous.owners.findIndex((owner, index) => {
@@ -26,7 +35,7 @@ export const invariants = {
             because: `key ${key} moves from ${previous.owners[key]} to ${current.owners[key]}, although both are up`,
             steps: [
               [before, `key ${key} is on ${previous.owners[key]}`],
-              [lastCrash, `${lastCrash?.node} goes down`],
+              [lastCrash()?.at, `${lastCrash()?.at.node} goes down`],
               [at, `key ${key} now maps to ${current.owners[key]}`],
             ],
           }))
@@ -51,14 +60,11 @@ export const invariants = {
     ({ on, check }) => {
       const missed = new Map<number, At>()
       const missedBefore = new Map<string, At | undefined>()
-      let hasFaults = false
-      on(faults, () => {
-        hasFaults = true
-      })
+      const lastFault = latest(on, faults)
       on(calls(Site, "read"), ({ id, call: { key } }) => void missedBefore.set(id, missed.get(key)))
       on(successes(Site, "read"), ({ id, call: { key }, response: { hit } }, at) => {
         const miss = missedBefore.get(id)
-        if (!hasFaults && miss !== undefined && at.time - miss.time <= 10_000)
+        if (lastFault() === undefined && miss !== undefined && at.time - miss.time <= 10_000)
           check(
             hit,
             () =>

@@ -1,6 +1,6 @@
 /** The definition of the `cache` system: its designs, parameters, nodes and metrics. */
 import * as Effect from "effect/Effect"
-import { client, defineSystem, facts, gauge, labelFor, labels, percentage, staleness } from "#kit"
+import { client, defineSystem, facts, gauge, labelFor, labels, maximum, percentage, staleness } from "#kit"
 import { cacheNode, openSession, webServer } from "./cache-aside.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { database, replica } from "./database.ts"
@@ -127,14 +127,7 @@ const metrics = {
       return [last.set(client, isStale), [Number(before !== isStale)]]
     },
   ),
-  "longest out of date": gauge(
-    reads.mapAccum(
-      () => 0,
-      (max, { age }) => [Math.max(max, age), [Math.max(max, age)]],
-    ),
-    (millis) => Math.round(millis / 1000),
-    "s",
-  ),
+  "longest out of date": maximum(reads, ({ age }) => Math.round(age / 1000), "s"),
 }
 
 const formatWrite = ({ wrote }: { readonly wrote: number }) => `version ${wrote}`

@@ -7,6 +7,7 @@ import {
   calls,
   eventually,
   facts,
+  latest,
   memoryChanges,
   merge,
   monotonicReads,
@@ -98,17 +99,15 @@ export const invariants = {
     "After the faults end, every cached row matches the database.",
     memoryChanges(CachedRows),
     ({ on }) => {
-      let stale: StaleEntry | undefined
       const queried = new Map<string, At>()
       const requested = new Map<string, At>()
       const started = new Map<string, At>()
       on(calls(Site), ({ id }, at) => void requested.set(id, at))
       on(starts, (_, at) => void started.set(at.node, at))
       on(facts(Query), ({ phase }, at) => void (phase === "start" && queried.set(at.operation, at)))
-      on(staleEntries, ([first]) => {
-        stale = first
-      })
+      const lastStale = latest(on, staleEntries)
       return () => {
+        const [stale] = lastStale()?.value ?? []
         if (stale === undefined) return undefined
         const { node, key, cached, row } = stale
         const client = requested.get(cached.at.operation)

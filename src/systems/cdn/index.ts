@@ -1,6 +1,16 @@
 /** The definition of the `cdn` system: its designs, parameters, nodes and metrics. */
 import * as fc from "fast-check"
-import { defineSystem, type Events, facts, gauge, labels, type MetricsByName, sliceResults, successes } from "#kit"
+import {
+  defineSystem,
+  type Events,
+  facts,
+  gauge,
+  labels,
+  type MetricsByName,
+  maximum,
+  sliceResults,
+  successes,
+} from "#kit"
 import { everyCity, everyRegion } from "#systems/geodns"
 import { backgroundTraffic, edge, origin, user } from "./cdn.ts"
 import { invariants, pages } from "./invariants.ts"
@@ -13,27 +23,11 @@ const images = successes(Site, "images").map(({ call, response: answer }) => ({ 
 type Images = typeof images extends Events<infer A> ? A : never
 const loadTime = (matches: (images: Images) => boolean) => gauge(images.filter(matches), ({ millis }) => millis, "ms")
 
-/** The peak load per second on an origin so far, and the longest queueing delay. */
-const peakLoad = facts(OriginLoad).mapAccum(
-  () => ({ edges: 0, users: 0, queueDelay: 0 }),
-  (peak, { edges, users, queueDelay }) => {
-    const next = {
-      edges: Math.max(peak.edges, edges),
-      users: Math.max(peak.users, users),
-      queueDelay: Math.max(peak.queueDelay, queueDelay),
-    }
-    return [next, [next]]
-  },
-)
-
 /** The running totals of background requests: sent, and served in time. */
-const backgroundTotals = sliceResults.mapAccum(
-  () => ({ sent: 0, inTime: 0 }),
-  (before, { first, inTime }) => {
-    const next = { sent: before.sent + first, inTime: before.inTime + inTime }
-    return [next, [next]]
-  },
-)
+const backgroundTotals = sliceResults.scan({ sent: 0, inTime: 0 }, (before, { first, inTime }) => ({
+  sent: before.sent + first,
+  inTime: before.inTime + inTime,
+}))
 
 const metrics: MetricsByName = {
   "purged pages are shown for": gauge(
@@ -51,9 +45,9 @@ const metrics: MetricsByName = {
     ({ sent, inTime }) => Math.round((1000 * inTime) / sent) / 10,
     "%",
   ),
-  "peak load from edges": gauge(peakLoad, ({ edges }) => edges, "/s"),
-  "peak load from users": gauge(peakLoad, ({ users }) => users, "/s"),
-  "longest wait at an origin": gauge(peakLoad, ({ queueDelay }) => queueDelay, "ms"),
+  "peak load from edges": maximum(facts(OriginLoad), ({ edges }) => edges, "/s"),
+  "peak load from users": maximum(facts(OriginLoad), ({ users }) => users, "/s"),
+  "longest wait at an origin": maximum(facts(OriginLoad), ({ queueDelay }) => queueDelay, "ms"),
 }
 
 const cityOf = (index: number): string => everyCity[index % everyCity.length]?.name ?? ""

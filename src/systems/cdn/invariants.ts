@@ -8,6 +8,7 @@ import {
   Evidence,
   facts,
   faults,
+  latest,
   merge,
   returns,
   sliceResults,
@@ -29,11 +30,8 @@ const startupMillis = 2000
  * outlive a fault.
  */
 const beforeFaults = (on: Watch["on"]): (() => boolean) => {
-  let isFaultless = true
-  on(faults, () => {
-    isFaultless = false
-  })
-  return () => isFaultless
+  const lastFault = latest(on, faults)
+  return () => lastFault() === undefined
 }
 
 /** When each call began, by its id. */
@@ -103,10 +101,7 @@ export const invariants = {
     "An asset's URL returns the same bytes at every edge and at any time.",
     ({ on, check }) => {
       const first = new Map<string, { readonly logo: string; readonly at: At }>()
-      let published: At | undefined
-      on(calls(Site, "publish"), (_, at) => {
-        published = at
-      })
+      const published = latest(on, calls(Site, "publish"))
       on(successes(Site, "page"), ({ response: { url, logo } }, at) => {
         if (logo === null) return
         const known = first.get(url) ?? { logo, at }
@@ -117,7 +112,7 @@ export const invariants = {
             because: `${earlier}, and ${later}`,
             reason: "they disagree",
             steps: [
-              [published, "a page with a new logo is published"],
+              [published()?.at, "a page with a new logo is published"],
               [known.at, `${earlier}`],
               [at, `${later}`],
             ],

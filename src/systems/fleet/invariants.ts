@@ -12,6 +12,7 @@ import {
   exits,
   facts,
   faults,
+  latest,
   linearizable,
   merge,
   requests,
@@ -214,15 +215,12 @@ const onStop = ({ on }: Watch, handle: (stop: Stop, steps: readonly Step[]) => v
   const servingSince = new Map<string, At>()
   const assignedAt = new Map<string, At>()
   const crashedAt = new Map<string, number>()
-  /** `lastPoll` is the time of the orchestrator's latest poll. `decidedAt` has its value at each machine's latest assignment. */
-  let lastPoll = 0
   const decidedAt = new Map<string, number>()
-  on(polls, (time) => {
-    lastPoll = time
-  })
+  /** `lastPoll` is the time of the orchestrator's latest poll. `decidedAt` has its value at each machine's latest assignment. */
+  const lastPoll = latest(on, polls)
   on(assignmentChanges, ({ machine: id }, at) => {
     assignedAt.set(id, at)
-    decidedAt.set(id, lastPoll)
+    decidedAt.set(id, lastPoll()?.value ?? 0)
   })
   on(exits, (_, { node, time }) => void (crashedAt.has(node) || crashedAt.set(node, time)))
   on(facts(Serving), (_, at) => {
@@ -251,20 +249,22 @@ export const invariants = {
     "After the faults end, every machine runs its desired release, and the last rollout is complete or rolled back.",
     successes(Fleet, "release"),
     ({ on }) => {
-      let plan: Plan | null = null
       let declared = 0
       on(successes(Fleet, "release"), ({ response }) => {
         declared = Math.max(declared, response)
       })
       const releaseOf = new Map<string, number>()
-      on(stored(StoredPlan), ({ value }) => {
-        plan = value
-      })
+      const plan = latest(on, stored(StoredPlan))
       on(facts(Serving), ({ release }, { node }) => void releaseOf.set(node, release.number))
       on(facts(Stopped), (_, { node }) => void releaseOf.delete(node))
       on(exits, (_, { node }) => void releaseOf.delete(node))
       return () => {
-        const { next, newest, stable, orders } = plan ?? { next: null, newest: 0, stable: firstRelease, orders: {} }
+        const { next, newest, stable, orders } = plan()?.value.value ?? {
+          next: null,
+          newest: 0,
+          stable: firstRelease,
+          orders: {},
+        }
         if (newest < declared) return `the rollout of release ${declared} has not begun`
         if (next !== null)
           return {

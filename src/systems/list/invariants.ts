@@ -7,6 +7,7 @@ import {
   calls,
   deliveries,
   eventually,
+  latest,
   merge,
   requests,
   responses,
@@ -120,17 +121,14 @@ export const invariants = {
     "Every pushed event is always in a list or in the table, and is never stored twice.",
     ({ on, check }) => {
       const before = new Map<string, readonly [At, string]>()
-      let read: At | undefined
-      on(reads, (_, at) => {
-        read = at
-      })
+      const lastRead = latest(on, reads)
       on(transitions, ({ event, state }, at) => {
         const step = [at, `${event} is ${state}`] as const
         if (state !== "pushed")
           check(state === "stored" || state === "gone", () => ({
             because:
               state === "lost" ? `${event} was removed from the list, but never stored` : `${event} is stored twice`,
-            steps: [before.get(event) ?? step, [read, "a job reads a batch with LRANGE"], step],
+            steps: [before.get(event) ?? step, [lastRead()?.at, "a job reads a batch with LRANGE"], step],
           }))
         before.set(event, step)
       })

@@ -8,6 +8,7 @@ import {
   deliveries,
   Evidence,
   facts,
+  latest,
   leadsTo,
   requests,
   returns,
@@ -163,11 +164,8 @@ export const logs = successes(Monitoring, "log").map(({ response }) => response)
 
 /** Returns a function that gives the time of the last call with this tag. */
 const lastCall = (on: Watch["on"], tag: "order" | "log" | "p99"): (() => At | undefined) => {
-  let last: At | undefined
-  on(calls(Monitoring, tag), (_, at) => {
-    last = at
-  })
-  return () => last
+  const last = latest(on, calls(Monitoring, tag))
+  return () => last()?.at
 }
 
 export const invariants = {

@@ -64,10 +64,7 @@ export const restarts: Events<string> = facts(Recovered).map(({ part }) => part)
 /** The facts that components recover from their disks. */
 export const recovered = <const S extends readonly PastSchema[]>(...wanted: S): Events<S[number]["Type"]> => {
   const tags: readonly string[] = wanted.map(tagOf)
-  return facts(Recovered).mapAccum(
-    () => null,
-    (_, { past }) => [null, past.filter(({ _tag }) => tags.includes(_tag))],
-  )
+  return facts(Recovered).flatMap(({ past }) => past.filter(({ _tag }) => tags.includes(_tag)))
 }
 
 /** Emits facts when they are recorded, and again when they are recovered after a restart. */

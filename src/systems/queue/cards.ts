@@ -13,11 +13,7 @@ import {
 } from "./messages.ts"
 
 /** The number of events so far. */
-const countOf = (stream: Events<unknown>): Events<number> =>
-  stream.mapAccum(
-    () => 0,
-    (count) => [count + 1, [count + 1]],
-  )
+const countOf = (stream: Events<unknown>): Events<number> => stream.scan(0, (count) => count + 1)
 
 /** The messages in each broker's log when a new leader is elected, and the acknowledged ones that it lacks. */
 const failoverOf = (run: Recording) => {

@@ -4,13 +4,7 @@ import { type CardSpec, chart, lanes, mark, prose, type Recording } from "#run"
 import { Blocked, Counted, Granted, Store } from "./row-locks.ts"
 
 /** The number of transactions that wait for a lock, after each change. */
-const waiting = facts(Blocked, Granted).mapAccum(
-  () => 0,
-  (before, { _tag }) => {
-    const count = before + (_tag === "Blocked" ? 1 : -1)
-    return [count, [count]]
-  },
-)
+const waiting = facts(Blocked, Granted).scan(0, (count, { _tag }) => count + (_tag === "Blocked" ? 1 : -1))
 
 const commitTimesOf = (run: Recording) => new Map(run.events(facts(Counted)).map(({ at, value }) => [value.id, at]))
 

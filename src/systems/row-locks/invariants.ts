@@ -5,10 +5,7 @@ import { Aborted, Blocked, Calls, Counted, countersOf, Granted, Recovered } from
 const restarts = facts(Recovered)
 /** Emits each commit when it happens, and again when the store recovers it. */
 const commits = merge(
-  restarts.mapAccum(
-    () => null,
-    (_, fact) => [null, fact.commits],
-  ),
+  restarts.flatMap((fact) => fact.commits),
   facts(Counted),
 )
 

@@ -8,6 +8,7 @@ import {
   type Forward,
   type Forwarded,
   faults,
+  latest,
   leadsTo,
   returns,
   sends,
@@ -181,13 +182,10 @@ export const invariants = {
   available: always(
     "Without faults, a customer's call fails only if another system has failed a correct request.",
     (watch) => {
-      let hadFault = false
-      watch.on(faults, () => {
-        hadFault = true
-      })
+      const lastFault = latest(watch.on, faults)
       const exchange = exchanges(watch.on)
       watch.on(returns(Shop), ({ id, call, outcome }, at) => {
-        if (hadFault) return
+        if (lastFault() !== undefined) return
         const hasFailed = (backendCall: Exchange | undefined) =>
           backendCall !== undefined &&
           (backendCall.isOk === false || (backendCall.received ?? at.time) - backendCall.sent > backendDeadline)

@@ -10,6 +10,7 @@ import {
   facts,
   faults,
   type InvariantSpec,
+  latest,
   merge,
   starts,
   successes,
@@ -82,10 +83,8 @@ const requestsAreAccountedFor = always(
   "Without faults, each request for a page or a search is served once, or is counted as lost to a bottleneck.",
   ({ on, check }) => {
     const recent: { readonly time: number; readonly requests: number }[] = []
-    let [sent, due, served, lost, hadFault] = [0, 0, 0, 0, false]
-    on(faults, () => {
-      hadFault = true
-    })
+    let [sent, due, served, lost] = [0, 0, 0, 0]
+    const lastFault = latest(on, faults)
     on(facts(HourEnded), ({ pages, searches }) => {
       served += pages + searches
     })
@@ -93,7 +92,7 @@ const requestsAreAccountedFor = always(
       if (cause !== "faults") lost += requests
     })
     on(facts(RequestsSent), ({ requests: all, images, orders }, { time }) => {
-      if (hadFault) return
+      if (lastFault() !== undefined) return
       const requests = all - images - orders
       sent += requests
       recent.push({ time, requests })

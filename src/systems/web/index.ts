@@ -1,19 +1,13 @@
 /** The definition of the `web` system: its designs, parameters, nodes and metrics. */
-import { client, defineSystem, facts, gauge, labels, loadMetrics } from "#kit"
+import { client, defineSystem, facts, labels, loadMetrics, maximum } from "#kit"
 import { counterexamples } from "./counterexamples.ts"
 import { invariants } from "./invariants.ts"
 import { backgroundLoad, clientTimeoutMillis, database, Server, Site, WorkerWait, webServer } from "./web-server.ts"
 
 export { openOrders, ordersAreNumbered, Receipt } from "./orders.ts"
 
-/** The longest time that a static page has waited for a worker so far, in milliseconds. */
-const longestPageWait = facts(WorkerWait).mapAccum(
-  () => 0,
-  (max, { request, millis }) => {
-    const next = request === "page" ? Math.max(max, millis) : max
-    return [next, [next]]
-  },
-)
+/** How long a request has waited for a worker, in whole milliseconds. It is 0 unless the request is for a static page. */
+const pageWaits = facts(WorkerWait).map(({ request, millis }) => (request === "page" ? Math.round(millis) : 0))
 
 export const web = defineSystem({
   name: "web",
@@ -116,7 +110,7 @@ export const web = defineSystem({
   labels: labels(Site, { report: ({ parts }) => `run a report in ${parts} parts` }),
   metrics: {
     ...loadMetrics,
-    "a page waited for": gauge(longestPageWait, Math.round, "ms"),
+    "a page waited for": maximum(pageWaits, (millis) => millis, "ms"),
   },
   hasWork: true,
   tolerates: { drift: 100_000, jump: 10_000_000 },

@@ -1,5 +1,17 @@
 /** The invariants of the failure detector. They compare its reports with the crashes and faults that really occur. */
-import { type At, always, eventually, exits, facts, faults, type Step, sentRequests, starts, type Watch } from "#kit"
+import {
+  type At,
+  always,
+  eventually,
+  exits,
+  facts,
+  faults,
+  latest,
+  type Step,
+  sentRequests,
+  starts,
+  type Watch,
+} from "#kit"
 import { Detected } from "../facts.ts"
 import { NodeRpcs } from "../messages.ts"
 
@@ -24,17 +36,14 @@ export const failuresAreDetected = always(
     const down = new Set<string>()
     /** The probe of a crashed node that each node is waiting for. */
     const probes = new Map<string, { readonly target: string; readonly at: At }>()
-    let isUndisturbed = true
-    on(faults, () => {
-      isUndisturbed = false
-    })
+    const lastFault = latest(on, faults)
     on(exits, (_, { node }) => void down.add(node))
     on(starts, (_, { node }) => {
       down.delete(node)
       for (const [prober, { target }] of probes) if (prober === node || target === node) probes.delete(prober)
     })
     on(facts(Detected), ({ member, status }, { node }) => {
-      check(!isUndisturbed, () => `${node} considers ${member} ${status}, although no fault has occurred`)
+      check(lastFault() !== undefined, () => `${node} considers ${member} ${status}, although no fault has occurred`)
       if (probes.get(node)?.target === member) probes.delete(node)
     })
     on(ownPings, ({ from, request: { target } }, at) => {

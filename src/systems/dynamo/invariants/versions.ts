@@ -10,9 +10,8 @@ import { copies, formatWrite, Writes, watchDisks } from "./observations.ts"
 type StoredSibling = Row["siblings"][number] & { readonly key: string; readonly at: At }
 
 /** Each value on a disk, with its dot. */
-const siblings = copies.mapAccum<null, StoredSibling>(
-  () => null,
-  (_, { key, row, at }) => [null, row.siblings.map((sibling) => ({ ...sibling, key, at }))],
+const siblings = copies.flatMap<StoredSibling>(({ key, row, at }) =>
+  row.siblings.map((sibling) => ({ ...sibling, key, at })),
 )
 
 /** The horizons on disk, and each counter that a node has accepted for its next horizon. */

@@ -8,6 +8,7 @@ import {
   eventually,
   facts,
   faults,
+  latest,
   merge,
   requests,
   responses,
@@ -108,13 +109,11 @@ const selectedBy = (
 const checkRejections = (on: Watch["on"], parameters: Parameters, check: Watch["check"]): void => {
   const busyUntil = new Map<string, number>()
   const capacityAt = capacitiesOf(parameters)
-  let [unmatchedRejections, hadFault] = [0, false]
-  on(faults, () => {
-    hadFault = true
-  })
+  let unmatchedRejections = 0
+  const lastFault = latest(on, faults)
   on(facts(Admission), ({ decision }, { node, time }) => {
     if (decision === "rejected") unmatchedRejections++
-    if (hadFault) return
+    if (lastFault() !== undefined) return
     const { queueLimit, serviceTime } = capacityAt(node)
     const backlog = Math.max(0, (busyUntil.get(node) ?? 0) - time)
     // A worker's timer is rounded up to a whole millisecond.

@@ -8,6 +8,7 @@ import {
   exits,
   facts,
   faults,
+  latest,
   leadsTo,
   merge,
   requests,
@@ -366,12 +367,9 @@ const workersGetResponses = eventually(
     const open = new Map<number, { readonly what: string; readonly at: At }>()
     // Requests sent after the faults stop are not tracked, because one of them may be in progress whenever the run
     // ends.
-    let haveFaultsStopped = false
-    on(traceEntries(Kind.calm), () => {
-      haveFaultsStopped = true
-    })
+    const faultsStopped = latest(on, traceEntries(Kind.calm))
     on(requests(BrokerApi, ...consumerRequests), ({ from, request: { _tag, id } }, at) => {
-      if (haveFaultsStopped || !core.includes(at.node)) return
+      if (faultsStopped() !== undefined || !core.includes(at.node)) return
       open.set(at.entry, { what: `the ${_tag} request of ${from} for ${id}`, at })
     })
     on(responses(BrokerApi, ...consumerRequests), ({ arrived }) => void open.delete(arrived.entry))

@@ -1,5 +1,5 @@
 /** The metrics of the queue: latency, depth, attempts and throughput. */
-import { appended, type Events, facts, gauge, type MetricsByName, merge } from "#kit"
+import { appended, type Events, facts, gauge, type MetricsByName, maximum, merge } from "#kit"
 import { AttemptFailed, AttemptStarted, Effects, Enqueued, StateChanged } from "../messages.ts"
 
 /** After each effect: all latencies from enqueue to effect so far, and the time since the first enqueue, in milliseconds. */
@@ -25,6 +25,8 @@ const latencyQuantile = (quantile: number) =>
     "ms",
   )
 
+const depths = facts(StateChanged).map(({ counts: [ready = 0, leased = 0, delayed = 0] }) => ready + leased + delayed)
+
 /** Emits 1 for each message that reaches a final state, although every broker records the change. */
 const finishedAs = (state: "dead" | "dropped"): Events<number> =>
   facts(StateChanged).mapAccum(
@@ -38,14 +40,8 @@ const finishedAs = (state: "dead" | "dropped"): Events<number> =>
 export const metrics: MetricsByName = {
   "end-to-end latency p50": latencyQuantile(0.5),
   "end-to-end latency p99": latencyQuantile(0.99),
-  "max depth": gauge(
-    facts(StateChanged).mapAccum(
-      () => 0,
-      (max, { counts: [ready = 0, leased = 0, delayed = 0] }) => {
-        const depth = ready + leased + delayed
-        return depth > max ? [depth, [depth]] : [max, []]
-      },
-    ),
+  "max depth": maximum(
+    depths.filter((depth) => depth > 0),
     (depth) => depth,
     "messages",
   ),

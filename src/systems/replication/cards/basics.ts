@@ -427,10 +427,7 @@ export const expiredLease: CardSpec = {
 const backlogOfN2 = merge(
   facts(Appended).map((_, { node }) => (node === "n1" ? 1 : undefined)),
   facts(Applied).map((_, { node }) => (node === "n2" ? -1 : undefined)),
-).mapAccum(
-  () => 0,
-  (backlog, change) => [backlog + change, [backlog + change]],
-)
+).scan(0, (backlog, change) => backlog + change)
 
 export const backlog: CardSpec = {
   concept: "Backpressure",

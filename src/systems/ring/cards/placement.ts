@@ -109,12 +109,7 @@ const hotLoadOf = (run: Recording) => {
     arrivals.map(() => 1),
     responses(ShardRpcs, "read", "update").map(() => -1),
   ).filter((_, { node }) => node === owner)
-  const pending = run.events(
-    changes.mapAccum(
-      () => 0,
-      (count, change) => [count + change, [count + change]],
-    ),
-  )
+  const pending = run.events(changes.scan(0, (count, change) => count + change))
   return {
     owner,
     hot: arrivalsOf(run, (shard, key) => shard === owner && key === hottestKey),

@@ -1,7 +1,6 @@
 /** Invariants of the shards' state while a key moves. They fail when a rule of resharding is broken, before a client reads the key. */
 import { isBefore } from "#consistency"
-import { type At, always, facts, type Watch } from "#kit"
-import type { PlacementName } from "../cluster.ts"
+import { type At, always, facts, latest, type Watch } from "#kit"
 import { shardOf } from "../config.ts"
 import { Adopted, Published, Served, Stored } from "../facts.ts"
 import { type Layout, unwritten, type Version } from "../messages.ts"
@@ -12,11 +11,8 @@ type OwnerIn = (layout: Layout, key: string) => string
 
 /** Returns the run's placement function. */
 const watchPlacement = ({ on }: Watch): OwnerIn => {
-  let name: PlacementName = "ring"
-  on(facts(Published), ({ placement }) => {
-    name = placement
-  })
-  return (layout, key) => ownerIn(name, layout, key)
+  const published = latest(on, facts(Published))
+  return (layout, key) => ownerIn(published()?.value.placement ?? "ring", layout, key)
 }
 
 /** Calls `verify` for each stored key that a shard takes over, when the first node of that shard opens the new map. */
