@@ -92,9 +92,7 @@ const untested = defineScenario({
 const backupStorm = defineScenario({
   // Keep the default disk speed: at 1 s per hour, a slow disk would take simulated minutes per write.
   system: backup,
-  name: "backup/storm",
   summary: "A database, its standby and its archive run under random faults for 2 simulated days.",
-  expects: "holds",
   script: {
     calls: [
       every(2000, 23, (at) => ({ at, client: 1, call: { _tag: "transfer" } }), 1000),

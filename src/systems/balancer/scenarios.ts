@@ -9,18 +9,19 @@ const slowDisks: Partial<Topology> = { sync: [1000, 20_000] }
 
 const browsers = 40
 
+const common = { system: balancer, topology: slowDisks, storm: { operations: 200 } } as const
+
 /**
  * Article 004 (line 82) expects health checks to hide a crash from users. Three probes at 5 s intervals take 10 to 15
  * s. Until then, half of the requests try the dead server first, which delays each by 200 ms. The server restarts 12 s
  * later with cold caches.
  */
 const deadServer = defineScenario({
-  system: balancer,
+  ...common,
   name: "balancer/dead-server",
   summary: "Slow health checks: one of two servers crashes, and it gets requests until 3 probes have failed.",
   design: { health: "probes" },
   parameters: { servers: 2, clients: browsers },
-  topology: slowDisks,
   expects: "violated",
   about: ["unresponsive-servers-are-avoided"],
   opening: {
@@ -35,7 +36,6 @@ const deadServer = defineScenario({
     calmAt: 30_000,
     until: 55_000,
   },
-  storm: { operations: 200 },
 })
 
 /**
@@ -43,12 +43,11 @@ const deadServer = defineScenario({
  * a typical handwritten test, in which only one pair of the 6 additions is concurrent on the same cart.
  */
 const lostCartUpdate = defineScenario({
-  system: balancer,
+  ...common,
   name: "balancer/lost-cart-update",
   summary: "Lost update: two browser tabs fill two carts, and once they add to the same cart concurrently.",
   design: { cart: "last-write-wins" },
   parameters: { servers: 2, clients: 2 },
-  topology: slowDisks,
   expects: "violated",
   about: ["cart-changes-are-kept"],
   opening: { at: 2_900_000, question: "Tabs c1 and c2 add 6 items to 2 carts. Is any item lost?", selects: "c1" },
@@ -67,17 +66,15 @@ const lostCartUpdate = defineScenario({
     calmAt: 5000,
     until: 12_000,
   },
-  storm: { operations: 200 },
 })
 
 /** The balancer routes a user's next request to a server that lacks the session (article 004, line 347). */
 const lostSession = defineScenario({
-  system: balancer,
+  ...common,
   name: "balancer/lost-session",
   summary: "Lost session: the cart is in one server's memory, and the next request goes to another server.",
   design: { cart: "local" },
   parameters: { servers: 2 },
-  topology: slowDisks,
   expects: "violated",
   about: ["cart-changes-are-kept"],
   opening: { at: 0, question: "Browser c1 fills a cart on one server. Does the next server have it?", selects: "c1" },
@@ -90,7 +87,6 @@ const lostSession = defineScenario({
     calmAt: 10_500,
     until: 20_000,
   },
-  storm: { operations: 200 },
 })
 
 const calls = [

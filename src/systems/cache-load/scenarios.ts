@@ -60,11 +60,9 @@ const stampede = defineScenario({
 /** Random faults against caches under load. The matrix uses this scenario. */
 const cacheLoadStorm = defineScenario({
   system: cacheLoad,
-  name: "cache-load/storm",
   summary: "Caches protect a database from heavy load under random faults.",
   // Keys can move only if there is a second cache.
   parameters: { caches: 2 },
-  expects: "holds",
   script: {
     calls: [
       // A key that the load never requests misses and then hits.

@@ -103,17 +103,18 @@ const dualWrite = defineScenario({
 
 const second = 1000
 
+const common = { system: cache, topology: slowDisks, storm: { operations: 200, parameters: [] } } as const
+
 /**
  * A permission is cached for 300 s (article 002, lines 45 to 48) and revoked right afterwards. Another is revoked 1 minute before
  * its entry expires. If misses go to a lagging replica, that old permission is cached again.
  */
 const revokedPermission = defineScenario({
-  system: cache,
+  ...common,
   name: "cache/revoked-permission",
   summary: "Stale permission: a permission is revoked just after it is cached, and works until its TTL expires.",
   design: { update: "ttl" },
   parameters: { players: 2, caches: 1, servers: 1, ttl: 300 * second },
-  topology: slowDisks,
   expects: "violated",
   about: ["revocations-take-effect"],
   opening: {
@@ -132,7 +133,6 @@ const revokedPermission = defineScenario({
     calmAt: 660 * second,
     until: 970 * second,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 const readers = 100
@@ -145,12 +145,11 @@ const readRow = { _tag: "read", player: 0 }
  * versions.
  */
 const missedInvalidation = defineScenario({
-  system: cache,
+  ...common,
   name: "cache/missed-invalidation",
   summary: "Missed invalidation: 10 servers cache a row locally, and 2 miss the broadcast that it has changed.",
   design: { near: "broadcast" },
   parameters: { players: 1, clients: readers, servers: 10, ttl: 60_000 },
-  topology: slowDisks,
   expects: "violated",
   about: ["monotonic-reads"],
   opening: {
@@ -169,7 +168,6 @@ const missedInvalidation = defineScenario({
     calmAt: 8500,
     until: 30_000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 const players = 100
@@ -192,12 +190,11 @@ const write = (at: number, nth: number) => {
  * rows forever.
  */
 const missedWhileDown = defineScenario({
-  system: cache,
+  ...common,
   name: "cache/missed-while-down",
   summary: "Stale snapshot: a cache restarts from its snapshot, and misses the changes made while it was down.",
   design: { restart: "snapshot-only" },
   parameters: { players, clients, caches: 10 },
-  topology: slowDisks,
   expects: "violated",
   about: ["no-stale-entry-remains"],
   opening: {
@@ -216,7 +213,6 @@ const missedWhileDown = defineScenario({
     calmAt: 6500,
     until: 12_000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 const rankedPlayers = 8
@@ -226,12 +222,11 @@ const rankedPlayers = 8
  * Scores that changed during the rebuild are lost until they change again.
  */
 const replacedLeaderboard = defineScenario({
-  system: cache,
+  ...common,
   name: "cache/replaced-leaderboard",
   summary: "Rebuild race: a rebuilt leaderboard replaces the live one, and loses the latest score changes.",
   design: { leaderboard: "replace" },
   parameters: { players: rankedPlayers },
-  topology: slowDisks,
   expects: "violated",
   about: ["leaderboard-matches-scores"],
   opening: {
@@ -250,7 +245,6 @@ const replacedLeaderboard = defineScenario({
     calmAt: 3200,
     until: 10_000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 const stormPlayers = 3
@@ -263,10 +257,9 @@ const spectatorCall = (player: number, nth: number) =>
 
 /** Random faults against the correct caches. The matrix uses this scenario. */
 const cacheStorm = defineScenario({
-  system: cache,
+  ...common,
   summary: "Caches follow the database's change feed under random faults.",
   parameters: { players: stormPlayers, ttl: 1500 },
-  topology: slowDisks,
   script: {
     calls: [
       every(80, 45, (at, nth) => ({ at, client: 1, call: spectatorCall((nth >> 2) % stormPlayers, nth) }), 50),
@@ -283,7 +276,6 @@ const cacheStorm = defineScenario({
     calmAt: 3700,
     until: 30_000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 export const scenarios: readonly Scenario[] = [

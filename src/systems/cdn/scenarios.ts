@@ -30,17 +30,18 @@ const request = (
   payload: object = {},
 ): ScriptCall<typeof cdn.call.Type> => ({ at, client: users[user], call: { _tag, ...payload } })
 
+const common = { system: cdn, topology: worldwide, storm: { operations: 200, parameters: [] } } as const
+
 /**
  * An old page is in flight to an edge during a purge, and is cached afterwards (article 004, line 312). Users in Tokyo
  * see it until its TTL expires. The TTL is 20 s here; the article uses 1 hour for pages and 30 days for images.
  */
 const purgeRace = defineScenario({
-  system: cdn,
+  ...common,
   name: "cdn/purge-race",
   summary: "Purge race: an old page is in flight to an edge during a purge, and the edge caches it afterwards.",
   design: { purge: "delete" },
   parameters: { ttl: 20_000 },
-  topology: worldwide,
   expects: "violated",
   about: ["purged-content-is-gone"],
   opening: {
@@ -59,7 +60,6 @@ const purgeRace = defineScenario({
     calmAt: 31_000,
     until: 32_000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 /**
@@ -67,11 +67,10 @@ const purgeRace = defineScenario({
  * other returns the old file for the new URL, and the edge caches it.
  */
 const staleOrigin = defineScenario({
-  system: cdn,
+  ...common,
   name: "cdn/stale-origin",
   summary: "Cache busting: an outdated origin serves the old logo for the new URL, and an edge caches it.",
   design: { assets: "query-version" },
-  topology: worldwide,
   expects: "violated",
   about: ["urls-are-immutable"],
   opening: {
@@ -85,18 +84,16 @@ const staleOrigin = defineScenario({
     calmAt: 10_000,
     until: 11_000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 /**
  * The cache key omits the user's session (article 004, line 279), so one user's personal page is cached for all users.
  */
 const leakedPage = defineScenario({
-  system: cdn,
+  ...common,
   name: "cdn/leaked-page",
   summary: "Wrong cache key: an edge caches one user's account page and serves it to the next user.",
   design: { personal: "by-path" },
-  topology: worldwide,
   expects: "violated",
   about: ["personal-pages-stay-private"],
   opening: {
@@ -110,7 +107,6 @@ const leakedPage = defineScenario({
     calmAt: 3000,
     until: 4000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 /**
@@ -119,12 +115,11 @@ const leakedPage = defineScenario({
  * request waits for 15 s.
  */
 const outage = defineScenario({
-  system: cdn,
+  ...common,
   name: "cdn/outage",
   summary: "CDN outage: the edges are unreachable for 2 s, and the fallback traffic overloads the origins.",
   design: { fallback: "origin" },
   parameters: { crowds: 4, load: 500 },
-  topology: worldwide,
   expects: "violated",
   about: ["origin-is-not-overloaded"],
   opening: {
@@ -139,7 +134,6 @@ const outage = defineScenario({
     calmAt: 30_000,
     until: 31_000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 const image = { count: 1, connections: 1 }
@@ -149,10 +143,9 @@ const image = { count: 1, connections: 1 }
  * miss, so only the next user benefits.
  */
 const coldEdge = defineScenario({
-  system: cdn,
+  ...common,
   name: "cdn/cold-edge",
   summary: "Cold cache: users in Tokyo load an image from a cold edge, a warm edge and the origin.",
-  topology: worldwide,
   about: ["origin-is-not-overloaded"],
   opening: {
     at: 950_000,
@@ -169,7 +162,6 @@ const coldEdge = defineScenario({
     calmAt: 4000,
     until: 5000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 const images = { count: 50, from: "origin" }
@@ -179,10 +171,9 @@ const images = { count: 50, from: "origin" }
  * opens 6 connections. The article uses Sydney, and this scenario uses Tokyo, which is on the map.
  */
 const fiftyImages = defineScenario({
-  system: cdn,
+  ...common,
   name: "cdn/fifty-images",
   summary: "Round trips: a user in Tokyo loads 50 images without a CDN, serially and then over 6 connections.",
-  topology: worldwide,
   about: ["origin-is-not-overloaded"],
   opening: {
     at: 950_000,
@@ -198,7 +189,6 @@ const fiftyImages = defineScenario({
     calmAt: 25_000,
     until: 26_000,
   },
-  storm: { operations: 200, parameters: [] },
 })
 
 /** Random faults against the correct edges and origins. The matrix uses this scenario. */

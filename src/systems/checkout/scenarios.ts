@@ -64,13 +64,11 @@ const declined = ["", "charge", "", "ship"]
 /** Random faults against the correct checkout. The matrix uses this scenario. */
 const checkoutStorm = defineScenario({
   system: checkout,
-  name: "checkout/storm",
   summary: "The outbox, the saga and the payments run under random faults.",
   // Slow disks make crashes likely to interrupt a write. Low stock and a short timeout exercise rejections and
   // retries.
   parameters: { work: 30, stock: 4, timeout: 100 },
   topology: { sync: [2000, 20_000] },
-  expects: "holds",
   script: {
     calls: [
       every(250, 12, (at, nth) => ({ at, client: 1, call: { _tag: "order", declines: declined[nth % 4] } }), 110),

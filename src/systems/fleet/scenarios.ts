@@ -14,14 +14,15 @@ const release = (failsPercent: number) => ({ at: 10 * second, client: 1, call: {
 /** Random runs keep each scenario's parameters. */
 const stormOptions = { operations: 200, parameters: [] }
 
+const common = { system: fleet, topology: slowDisks, storm: stormOptions } as const
+
 /** "The restart took 28 seconds, during which the server returned 502s" (article 000, line 49). */
 const restart = defineScenario({
-  system: fleet,
+  ...common,
   name: "fleet/restart",
   summary: "Deploy downtime: the only server restarts with a new release, and takes 28 s to start.",
   design: { surge: "none" },
   parameters: { machines: 2, demand: 50, boot: 28 },
-  topology: slowDisks,
   expects: "violated",
   about: ["service-stays-up", "no-overload-during-deploys"],
   opening: {
@@ -29,7 +30,6 @@ const restart = defineScenario({
     question: "The only server restarts for a release. What happens to requests?",
   },
   script: { calls: [release(0)], calmAt: 2 * minute, until: 5 * minute },
-  storm: stormOptions,
   card: cards.restart,
 })
 
@@ -38,12 +38,11 @@ const restart = defineScenario({
  * the whole load.
  */
 const noHeadroom = defineScenario({
-  system: fleet,
+  ...common,
   name: "fleet/no-headroom",
   summary: "Rolling deploy: two servers at 60 % load restart in turn, and the remaining one is overloaded.",
   design: { surge: "none" },
   parameters: { machines: 3, demand: 60, boot: 28 },
-  topology: slowDisks,
   expects: "violated",
   about: ["no-overload-during-deploys"],
   opening: {
@@ -52,7 +51,6 @@ const noHeadroom = defineScenario({
     selects: "machine2",
   },
   script: { calls: [release(0)], calmAt: 4 * minute, until: 8 * minute },
-  storm: stormOptions,
   card: cards.noHeadroom,
 })
 
@@ -61,12 +59,11 @@ const noHeadroom = defineScenario({
  * whole fleet.
  */
 const badRelease = defineScenario({
-  system: fleet,
+  ...common,
   name: "fleet/bad-release",
   summary: "No canary: a release that fails 50 % of its requests is rolled out across 6 servers.",
   design: { rollout: "everywhere" },
   parameters: { machines: 7, demand: 77, boot: 28 },
-  topology: slowDisks,
   expects: "violated",
   about: ["bad-releases-stop-at-the-canary"],
   opening: {
@@ -75,7 +72,6 @@ const badRelease = defineScenario({
     selects: "machine7",
   },
   script: { calls: [release(50)], calmAt: 310 * second, until: 6 * minute },
-  storm: stormOptions,
   card: cards.badRelease,
 })
 
@@ -84,12 +80,11 @@ const badRelease = defineScenario({
  * still booting at the next check.
  */
 const overshoot = defineScenario({
-  system: fleet,
+  ...common,
   name: "fleet/autoscaler-overshoot",
   summary: "Autoscaler overshoot: one more server is needed, but many start during its 3-minute boot.",
   design: { autoscale: "running-only" },
   parameters: { machines: 31, demand: 26, boot: 180, look: 10 },
-  topology: slowDisks,
   expects: "violated",
   about: ["fleet-size-fits-the-load"],
   opening: {
@@ -101,7 +96,6 @@ const overshoot = defineScenario({
     calmAt: 9 * minute,
     until: 10 * minute,
   },
-  storm: stormOptions,
   card: cards.autoscalerOvershoot,
 })
 
@@ -110,12 +104,11 @@ const overshoot = defineScenario({
  * 300 ms instead of 10 ms. Customers hardly notice, but the health check times out after 200 ms.
  */
 const selfHealing = defineScenario({
-  system: fleet,
+  ...common,
   name: "fleet/self-healing-outage",
   summary: "Cascading failure: a slow database fails every health check, and all servers are replaced at once.",
   design: { heal: "unlimited" },
   parameters: { machines: 21, demand: 80, boot: 180, look: 10 },
-  topology: slowDisks,
   expects: "violated",
   about: ["disruption-budget-is-respected", "service-stays-up"],
   opening: {
@@ -124,7 +117,6 @@ const selfHealing = defineScenario({
     selects: "database",
   },
   script: { calls: [], faults: "slow-cpu:database=30x@1m+1m", calmAt: 7 * minute, until: 8 * minute },
-  storm: stormOptions,
   card: cards.selfHealingOutage,
 })
 
@@ -133,12 +125,11 @@ const selfHealing = defineScenario({
  * backlog.
  */
 const backlog = defineScenario({
-  system: fleet,
+  ...common,
   name: "fleet/backlog",
   summary: "Queue backlog: 10,000 images wait for 10 servers, because the autoscaler sees only requests.",
   design: { measure: "requests" },
   parameters: { machines: 61, least: 10, demand: 0, boot: 28 },
-  topology: slowDisks,
   expects: "violated",
   about: ["autoscaler-covers-the-backlog"],
   opening: {
@@ -155,7 +146,6 @@ const backlog = defineScenario({
     calmAt: 13 * minute,
     until: 15 * minute,
   },
-  storm: stormOptions,
   card: cards.backlog,
 })
 

@@ -30,6 +30,8 @@ const look = (at: number, client: number, what: DocumentKind) => ({
 
 const buy = (at: number, client: number) => ({ at, client, call: { _tag: "buy" } })
 
+const common = { system: geodns, topology: worldwide } as const
+
 /**
  * "Scenario: US-East data center experiences a power outage" (article 004, line 462). The articles call the failover
  * instant. In fact, it takes 30 s until most probers have seen 3 failures, and up to 60 s more until a user's DNS cache
@@ -37,11 +39,10 @@ const buy = (at: number, client: number) => ({ at, client, call: { _tag: "buy" }
  * region.
  */
 const regionLost = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/region-lost",
   summary: "DNS failover: a region with 40 % of the users fails, and cached records still point to it.",
   parameters: { users: 40, pace: 2000, warm: 60_000, orders: 1 },
-  topology: worldwide,
   expects: "holds",
   about: ["users-reach-a-live-region"],
   opening: {
@@ -72,11 +73,10 @@ const [firstOutage, downtime, interval] = [20, 25, 55]
  * hold.
  */
 const drill = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/drill",
   summary: "Failover drill: each region is shut down in turn, and the other regions serve its users.",
   parameters: { users: 20, pace: 1000, room: 300, probe: 2000, ttl: 10_000, warm: 10_000, orders: 1 },
-  topology: worldwide,
   expects: "holds",
   about: ["users-reach-a-live-region", "failback-is-gradual", "regions-converge"],
   opening: {
@@ -103,12 +103,11 @@ const drill = defineScenario({
  * region.
  */
 const ignoredTtl = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/ignored-ttl",
   summary: "Ignored TTL: one resolver keeps sending its users to a failed region for 10 minutes.",
   design: { cache: "ignore-ttl" },
   parameters: { users: 20, pace: 4000, room: 300 },
-  topology: worldwide,
   expects: "violated",
   about: ["users-reach-a-live-region"],
   opening: {
@@ -131,12 +130,11 @@ const ignoredTtl = defineScenario({
  * the address. Here a region's routers keep announcing it although its servers are down.
  */
 const anycastBlackHole = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/anycast-black-hole",
   summary: "Anycast black hole: a region's servers are down, but its routers still announce the address.",
   design: { address: "static-anycast" },
   parameters: { users: 20, pace: 1000, timeout: 500, probe: 1000, ttl: 5000, warm: 5000 },
-  topology: worldwide,
   expects: "violated",
   about: ["users-reach-a-live-region"],
   opening: {
@@ -159,12 +157,11 @@ const anycastBlackHole = defineScenario({
  * forth.
  */
 const flapping = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/flapping",
   summary: "Flapping: a link loses 50 % of the health probes, so DNS moves users back and forth.",
   design: { health: "each-probe" },
   parameters: { ttl: 10_000, probe: 5000, warm: 5000 },
-  topology: worldwide,
   expects: "violated",
   about: ["no-flapping"],
   opening: {
@@ -190,12 +187,11 @@ const flapping = defineScenario({
  * region.
  */
 const cascadingFailure = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/cascading-failure",
   summary: "Cascading failure: a failed region's users overload the next region, which has no load shedding.",
   design: { overload: "queue" },
   parameters: { users: 40, pace: 1000, ttl: 10_000, probe: 2000, warm: 10_000 },
-  topology: worldwide,
   expects: "violated",
   about: ["no-region-is-overrun"],
   opening: {
@@ -219,12 +215,11 @@ const cascadingFailure = defineScenario({
  * history survives.
  */
 const splitBrain = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/split-brain",
   summary: "Split brain: during a partition, regions promote themselves and take orders at the same time.",
   design: { promote: "at-once", ack: "async" },
   parameters: { users: 0, clients: 4, orders: 1 },
-  topology: worldwide,
   expects: "violated",
   about: ["one-active-region-per-epoch"],
   opening: {
@@ -247,12 +242,11 @@ const splitBrain = defineScenario({
  * writes silently overwrite writes that other regions make up to 200 ms later.
  */
 const lastWriteWins = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/last-write-wins",
   summary: "Last-write-wins: one region's clock is 200 ms fast, so the later of 2 writes is discarded.",
   design: { merge: "wall-clock" },
   parameters: { users: 0, documents: 1 },
-  topology: worldwide,
   expects: "violated",
   about: ["replaced-values-never-return"],
   opening: {
@@ -279,12 +273,11 @@ const lastWriteWins = defineScenario({
  * the old profile.
  */
 const staleProfile = defineScenario({
-  system: geodns,
+  ...common,
   name: "geodns/stale-profile",
   summary: "Stale read after failover: a user moves to a region that lacks their latest profile update.",
   design: { session: "local" },
   parameters: { users: 0, documents: 1, ttl: 1000, probe: 500, timeout: 1000 },
-  topology: worldwide,
   expects: "violated",
   about: ["sessions-see-their-own-changes"],
   opening: {
@@ -313,7 +306,6 @@ const kinds: readonly DocumentKind[] = ["status", "profile", "cart", "likes"]
 /** Random faults against the correct GeoDNS design. The matrix uses this scenario. */
 const geodnsStorm = defineScenario({
   system: geodns,
-  name: "geodns/storm",
   summary: "GeoDNS and multi-region replication run under random faults.",
   // Scale minutes down to tenths of a second, and distances to 10 %.
   parameters: {
@@ -339,7 +331,6 @@ const geodnsStorm = defineScenario({
     remote: [500, 1500],
     earth: { ...earth, microsPerKilometre: earth.microsPerKilometre / 10 },
   },
-  expects: "holds",
   script: {
     calls: [
       every(

@@ -33,12 +33,10 @@ const trimRace = defineScenario({
 /** Random faults against the correct flush of a list. The matrix uses this scenario. */
 const listStorm = defineScenario({
   system: list,
-  name: "list/storm",
   summary: "Two jobs flush a list under random faults.",
   // Slow disks make crashes likely to interrupt a write.
   parameters: { flushers: 2 },
   topology: { sync: [2000, 20_000] },
-  expects: "holds",
   script: {
     calls: [
       every(100, 30, (at, nth) => ({ at, client: 1 + (nth % 2), call: { _tag: "push", count: 1 } }), 40),

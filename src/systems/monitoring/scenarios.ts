@@ -98,10 +98,8 @@ const calls = ["order", "order", "log", "order", "p99"]
 /** Random faults against monitoring. They last for 30 minutes, because alerts take minutes to fire. */
 const monitoringStorm = defineScenario({
   system: monitoring,
-  name: "monitoring/storm",
   summary: "The monitoring system runs under random faults for 30 simulated minutes.",
   topology: { sync: [1000, 20_000] },
-  expects: "holds",
   script: {
     calls: [
       every(20_000, 80, (at, nth) => ({ at, client: 1 + (nth % 3), call: { _tag: calls[nth % calls.length] ?? "" } })),

@@ -111,12 +111,10 @@ const rebalance = defineScenario({
 /** Random faults against the correct partitioned log. The matrix uses this scenario. */
 const partitionedLogStorm = defineScenario({
   system: partitionedLog,
-  name: "partitioned-log/storm",
   summary: "The partitioned log runs under random faults.",
   // Slow disks make crashes likely to interrupt a write.
   parameters: { clients: 3, readers: 3, work: 30 },
   topology: { sync: [2000, 20_000] },
-  expects: "holds",
   script: {
     calls: [
       every(80, 35, (at, nth) => ({ at, client: 1 + (nth % 2), call: { _tag: "append", key: nth % 5 } }), 60),

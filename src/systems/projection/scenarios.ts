@@ -212,12 +212,10 @@ const nightlySummary = defineScenario({
 /** Random faults against the correct event store and its consumers. The matrix uses this scenario. */
 const projectionStorm = defineScenario({
   system: projection,
-  name: "projection/storm",
   summary: "The event store and its subscribers run under random faults.",
   parameters: { clients: 4, views: 2, work: 4, sink: 1, catalogue: 1, query: 1, report: 400 },
   // Slow disks make crashes likely to interrupt a write.
   topology: { sync: [2000, 20_000] },
-  expects: "holds",
   script: {
     calls: [
       every(70, 30, (at, nth) =>

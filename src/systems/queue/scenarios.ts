@@ -207,13 +207,11 @@ const directCall = defineScenario({
 /** Random faults against the correct queue. The matrix uses this scenario. */
 const queueStorm = defineScenario({
   system: queue,
-  name: "queue/storm",
   summary: "The message queue runs under random faults.",
   // Slow disks make crashes likely to interrupt a write. There are 2 consumer groups, a small queue limit, and
   // replication lag.
   parameters: { groups: 2, depth: 5, work: 30, lag: 30 },
   topology: { sync: [2000, 20_000] },
-  expects: "holds",
   script: {
     calls: [
       every(150, 20, (at, nth) => publish(at, 1, { poison: nth === 1 }), 20),

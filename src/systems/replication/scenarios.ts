@@ -530,12 +530,10 @@ const figure8 = defineScenario({
 /** Random faults against the correct replicated log. The matrix uses this scenario. */
 const oneKey = defineScenario({
   system: replication,
-  name: "replication/storm",
   summary: "The replicated log runs under random faults.",
   // Slow disks make crashes likely to interrupt a write. With one key, every read depends on the latest write.
   parameters: { keys: 1 },
   topology: { sync: [2000, 20_000] },
-  expects: "holds",
   script: {
     calls: [
       every(150, 24, (at) => write(at, 1), 20),

@@ -38,9 +38,11 @@ const scriptOptions = { sorted: true, extend }
 /** Random runs keep the cluster size fixed. They test moving keys, and idle nodes only cost time. */
 const stormOptions = { millis: 2000, operations: 50, faults: 16, parameters: ["pace"] }
 
+const common = { system: ring, storm: { ...stormOptions, parameters: [] } } as const
+
 /** A shard joins while clients keep writing. Keys move while they are in use, and no request is rejected. */
 const joinUnderLoad = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/join-under-load",
   summary: "Live resharding: a shard joins the consistent-hashing ring while clients read and write.",
   parameters: { shards: 4, spare: 1, keys: 96, pace: 150, clients: 4 },
@@ -58,7 +60,6 @@ const joinUnderLoad = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 const store = (placement: string) => ({
@@ -91,6 +92,7 @@ const onlyTo =
  */
 export const fourTo = (shards: number): Scenario => {
   const scenario = defineScenario({
+    ...common,
     name: "ring/four-to-eight",
     summary: "Modulo and consistent hashing both move 50 % of the keys when 4 shards become 8.",
     parts: { modulo: store("modulo"), ring: store("ring") },
@@ -107,7 +109,6 @@ export const fourTo = (shards: number): Scenario => {
       until: 20_000,
       ...scriptOptions,
     },
-    storm: { ...stormOptions, parameters: [] },
   })
   return { ...scenario, inputs: scenario.inputs.map(onlyTo(shards)) }
 }
@@ -119,7 +120,7 @@ const fourToEight: Scenario = { ...fourTo(8), card: cards.fourToEight }
  * last two steps, reads of a moving key go to a shard that does not have it yet.
  */
 const flipFirst = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/flip-first",
   summary: "Early cutover: the shard map changes before the data moves, so reads miss acknowledged writes.",
   design: { reshard: "flip-first" },
@@ -142,7 +143,6 @@ const flipFirst = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -150,7 +150,7 @@ const flipFirst = defineScenario({
  * reaches both shards, and then the batch arrives and overwrites the new value with the old one.
  */
 const staleCopy = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/stale-copy",
   summary: "Resharding race: without versions, a late copy overwrites a newer write on the new shard.",
   design: { reshard: "unversioned" },
@@ -175,7 +175,6 @@ const staleCopy = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -183,7 +182,7 @@ const staleCopy = defineScenario({
  * them.
  */
 const cachedDirectory = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/cached-directory",
   summary: "Stale routing: routers cache the shard directory, and the old owner still serves moved keys.",
   design: { placement: "directory", check: "cached" },
@@ -207,7 +206,6 @@ const cachedDirectory = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -215,7 +213,7 @@ const cachedDirectory = defineScenario({
  * sent.
  */
 const transfer = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/transfer",
   summary: "Cross-shard transfer: without two-phase commit or a saga, a failure between 2 updates loses money.",
   design: { transfer: "naive" },
@@ -252,7 +250,6 @@ const transfer = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -260,7 +257,7 @@ const transfer = defineScenario({
  * down at the time. Afterwards, readers support the new format and the next one, but not that shard's old format.
  */
 const migration = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/migration",
   summary: "Schema migration: a script migrates all shards but misses one that is down.",
   design: { migrate: "one-script" },
@@ -285,12 +282,11 @@ const migration = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /** Each shard has 3 nodes. The script wipes one disk just after a resharding, and random runs also damage disks while keys move. */
 const lostDisk = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/lost-disk",
   summary: "Replicated shards: one of a shard's 3 nodes loses its disk after resharding, and no key is lost.",
   parameters: { shards: 2, spare: 1, replicas: 3, keys: 24, pace: 60, clients: 4 },
@@ -309,7 +305,6 @@ const lostDisk = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -319,7 +314,7 @@ const lostDisk = defineScenario({
  * so the fix is to send fewer requests for it.
  */
 const hotKey = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/hot-key",
   summary: "Hot key: one key gets 15 % of all requests and overloads its shard, however many shards exist.",
   design: { hot: "none" },
@@ -347,7 +342,6 @@ const hotKey = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /** The ranges divide the whole id space, of which 75 % is already in use. */
@@ -359,7 +353,7 @@ const taken = 750
  * line 22). Hashing the id spreads users over all 4 shards, but loses their order.
  */
 const hotShard = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/hot-shard",
   summary: "Hot shard: with range sharding and sequential ids, the last shard gets every new user.",
   design: { placement: "range" },
@@ -379,7 +373,6 @@ const hotShard = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -388,7 +381,7 @@ const hotShard = defineScenario({
  * memory, and a shard crashes.
  */
 const celebrity = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/celebrity",
   summary: "Fan-out on write: a worker keeps its cursor in memory, so followers miss posts after a crash.",
   design: { fanout: "memory-cursor" },
@@ -412,7 +405,6 @@ const celebrity = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -420,7 +412,7 @@ const celebrity = defineScenario({
  * that has the list uses a shard that is still empty, while the other routers keep writing to the old shard.
  */
 const celebrityList = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/celebrity-list",
   summary: "Dedicated shard: one router sends a celebrity key to a new shard, and the other routers do not.",
   design: { route: "router-list" },
@@ -445,7 +437,6 @@ const celebrityList = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 const scan = (at: number, client: number) => ({ at, client, call: { _tag: "scan" } as const })
@@ -455,7 +446,7 @@ const scan = (at: number, client: number) => ({ at, client, call: { _tag: "scan"
  * nearly half do (article 004, line 1201). A router that silently omits an unresponsive shard returns a wrong result.
  */
 const scatterGather = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/scatter-gather",
   summary: "Scatter-gather: one shard does not respond, and a scan returns a partial result as if complete.",
   design: { gather: "silent" },
@@ -476,7 +467,6 @@ const scatterGather = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -484,7 +474,7 @@ const scatterGather = defineScenario({
  * is the reason for live resharding.
  */
 const offlineReshard = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/offline-reshard",
   summary: "Offline resharding: 2 shards become 3, and reads of moving keys wait until all keys have moved.",
   design: { reshard: "offline" },
@@ -508,7 +498,6 @@ const offlineReshard = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /**
@@ -516,7 +505,7 @@ const offlineReshard = defineScenario({
  * time. An audit that sums the balances in between sees only one half. This needs no fault.
  */
 const readSkew = defineScenario({
-  system: ring,
+  ...common,
   name: "ring/read-skew",
   summary: "Read skew: an audit sums balances during cross-shard transfers and finds the wrong total.",
   design: { audit: "balances" },
@@ -549,17 +538,14 @@ const readSkew = defineScenario({
     until: 20_000,
     ...scriptOptions,
   },
-  storm: { ...stormOptions, parameters: [] },
 })
 
 /** Random faults against the correct sharded store during resharding. The matrix uses this scenario. */
 const ringStorm = defineScenario({
   system: ring,
-  name: "ring/storm",
   summary: "The sharded store reshards under random faults.",
   parameters: { shards: 3, spare: 2, keys: 5 },
   topology: { sync: [1000, 6000] },
-  expects: "holds",
   script: {
     calls: [
       every(40, 60, (at, nth) => put(at, 1, nth % 5), 400),

@@ -61,12 +61,10 @@ const deadlock = defineScenario({
 
 const storm = defineScenario({
   system: rowLocks,
-  name: "row-locks/storm",
   summary: "Transactions increment sharded counters under random faults.",
   parameters: { clients: 4, hold: 20 },
   // Slow disks make crashes likely to interrupt a commit.
   topology: { sync: [2000, 20_000] },
-  expects: "holds",
   script: {
     calls: [every(300, 7, (at, nth) => act(at, 1, 2 + (nth % 4)), 20), every(450, 5, (at) => act(at, 2, 2), 50)],
     faults: "crash:store@1400+150,loss:*->*=15%@1600+500",

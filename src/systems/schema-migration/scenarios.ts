@@ -97,13 +97,11 @@ const sharedTable = defineScenario({
 
 const storm = defineScenario({
   system: schemaMigration,
-  name: "schema-migration/storm",
   summary: "A table is migrated under random faults, while 2 releases and another service use it.",
   // A scan of the whole table takes longer than a request's timeout.
   parameters: { clients: 4, fill: 60 },
   // Slow disks make crashes likely to interrupt a write.
   topology: { sync: [2000, 20_000] },
-  expects: "holds",
   script: {
     calls: [
       every(60, 30, (at, nth) => request(at, 3, { _tag: "price", order: nth % 4, euros: 10 + nth }), 10),

@@ -47,9 +47,7 @@ const eightCounters = defineScenario({
 
 const tableStorm = defineScenario({
   system: table,
-  name: "table/storm",
   summary: "A table with one secondary index serves requests under random faults.",
-  expects: "holds",
   script: {
     calls: [repeated("act", 50, 50, 1), repeated("find", 60, 40, 2)],
     faults: "crash:db=torn@900+200,loss:*->*=10%@1500+500",

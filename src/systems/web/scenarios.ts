@@ -7,14 +7,14 @@ import { web } from "./index.ts"
 const pages = (times: number) => every(500, times, (at, nth) => ({ at, client: 1 + (nth % 4), call: { _tag: "page" } }))
 
 /** Random runs keep the scenario's load. */
-const stormOptions = { parameters: [] }
+const common = { system: web, storm: { parameters: [] } } as const
 
 /**
  * Queries that take 100 ms instead of 5 ms exhaust the connection pool and then the worker pool, which also blocks
  * static pages (article 003, line 92; article 001, line 59).
  */
 const slowQuery = defineScenario({
-  system: web,
+  ...common,
   name: "web/slow-query",
   summary: "Pool exhaustion: queries take 100 ms instead of 5 ms, and even static pages wait for seconds.",
   design: { pool: "no-timeout", overload: "queue" },
@@ -28,7 +28,6 @@ const slowQuery = defineScenario({
   },
   card: cards.slowQuery,
   script: { calls: [pages(44)], faults: "slow-cpu:db=8x@2s+20s", calmAt: 22_000, until: 50_000 },
-  storm: stormOptions,
 })
 
 /**
@@ -36,7 +35,7 @@ const slowQuery = defineScenario({
  * recovers.
  */
 const tooManyConnections = defineScenario({
-  system: web,
+  ...common,
   name: "web/too-many-connections",
   summary: "No connection pool: the database pauses for 1 s, and 500 connections keep it from catching up.",
   design: { pool: "per-request" },
@@ -46,12 +45,11 @@ const tooManyConnections = defineScenario({
   opening: { at: 4_900_000, question: "db pauses for 1 s. Does it catch up afterwards?", selects: "db" },
   card: cards.tooManyConnections,
   script: { calls: [pages(12)], faults: "pause:db@5s+1s", calmAt: 6000, until: 40_000 },
-  storm: stormOptions,
 })
 
 /** A failed query never returns its connection. After 20 failures the pool is empty, and only a restart helps. */
 const leakedConnections = defineScenario({
-  system: web,
+  ...common,
   name: "web/leaked-connections",
   summary: "Connection leak: the network drops responses for 5 s, and each failed query keeps its connection.",
   design: { pool: "leaky" },
@@ -69,7 +67,6 @@ const leakedConnections = defineScenario({
     calmAt: 10_000,
     until: 40_000,
   },
-  storm: stormOptions,
 })
 
 /**
@@ -77,7 +74,7 @@ const leakedConnections = defineScenario({
  * down after the fault has ended (article 001, line 67).
  */
 const retryStorm = defineScenario({
-  system: web,
+  ...common,
   name: "web/retry-storm",
   summary: "Retry storm: the database is 3× slower for 10 s, and retries keep the site down afterwards.",
   design: { retry: "immediate", overload: "queue" },
@@ -87,12 +84,11 @@ const retryStorm = defineScenario({
   opening: { at: 9_900_000, question: "db is slow for 10 s. Does the site recover afterwards?", selects: "db" },
   card: cards.retryStorm,
   script: { calls: [pages(40)], faults: "slow-cpu:db=3x@10s+10s", calmAt: 20_000, until: 60_000 },
-  storm: stormOptions,
 })
 
 /** A report occupies the workers that all other requests need (article 000, lines 79 to 87). */
 const heavyReport = defineScenario({
-  system: web,
+  ...common,
   name: "web/heavy-report",
   summary: "Missing bulkhead: a report occupies every worker for 10 s, and customers wait.",
   design: { reports: "shared" },
@@ -109,7 +105,6 @@ const heavyReport = defineScenario({
     calmAt: 20_000,
     until: 50_000,
   },
-  storm: stormOptions,
 })
 
 /**
@@ -117,7 +112,7 @@ const heavyReport = defineScenario({
  * it, overload fails arbitrary requests.
  */
 const liveAnalytics = defineScenario({
-  system: web,
+  ...common,
   name: "web/live-analytics",
   summary: "Overload: every request also feeds live analytics, and the total exceeds the database's capacity.",
   design: { analytics: "always" },
@@ -127,15 +122,12 @@ const liveAnalytics = defineScenario({
   opening: { at: 100_000, question: "Live analytics raise db's load to 144 %. Do customers notice?", selects: "db" },
   card: cards.liveAnalytics,
   script: { calls: [pages(16)], calmAt: 8000, until: 32_000 },
-  storm: stormOptions,
 })
 
 /** Random faults against the correct web server. The matrix uses this scenario. */
 const webStorm = defineScenario({
   system: web,
-  name: "web/storm",
   summary: "A busy web server runs under random faults.",
-  expects: "holds",
   script: {
     calls: [
       pages(16),
