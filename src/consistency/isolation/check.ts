@@ -15,7 +15,7 @@ import { type Anomaly, type AnomalyName, anomalyNames } from "./anomaly.ts"
 import { cycleOf, eventsOf, findCycles } from "./cycles.ts"
 import { type DependencyGraph, dependenciesOf, EdgeKind } from "./dependencies.ts"
 import { anomaliesOfReads, anomaliesOfTransactions } from "./direct-anomalies.ts"
-import { Edges, type Graph, strongComponents } from "./graph.ts"
+import { Graph, strongComponents } from "./graph.ts"
 import { forbiddenAt, type IsolationLevel, impliedBy, isolationLevels } from "./level.ts"
 import { isValidWitness, type WitnessEvent } from "./replay.ts"
 import type { TransactionHistory } from "./transaction.ts"
@@ -207,13 +207,9 @@ const serialOrder = (orders: VersionOrders, graph: DependencyGraph, others: numb
 
 /** Reverses the edges of a graph, and renumbers its nodes with `place`. */
 const reverseGraph = (graph: Graph, place: (node: number) => number): Graph => {
-  const edges = new Edges(graph.nodes, graph.targets.length)
-  for (let node = 0; node < graph.nodes; node++) {
-    for (let edge = graph.starts[node] as number; edge < (graph.starts[node + 1] as number); edge++) {
-      edges.edge(place(graph.targets[edge] as number), place(node), graph.kinds[edge] as number)
-    }
-  }
-  return edges.graph()
+  const reversed = new Graph(graph.nodes)
+  for (const { from, to, kind } of graph.edges) reversed.edge(place(to), place(from), kind)
+  return reversed
 }
 
 /**

@@ -14,7 +14,7 @@
 
 import type { Cycle, CycleName, Dependency } from "./anomaly.ts"
 import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
-import { type Components, Edges, type Graph, strongComponents } from "./graph.ts"
+import { type Components, type Edge, Graph, strongComponents } from "./graph.ts"
 import type { Element } from "./transaction.ts"
 import {
   type Append,
@@ -27,12 +27,7 @@ import {
 } from "./version-order.ts"
 
 /** One edge of a cycle. `from` and `to` are indexes into the history, and `label` is the index of a key. */
-export interface CycleStep {
-  readonly from: number
-  readonly to: number
-  readonly kind: number
-  readonly label: number
-}
+type CycleStep = Edge
 
 const data = EdgeKind.ww | EdgeKind.wr | EdgeKind.rw
 
@@ -50,21 +45,15 @@ const maxEdgeVisits = 4_000_000
  * Builds the graph of begins (node 2n) and commits (node 2n + 1). Each auxiliary (relay) node is split too: one copy
  * leads to begins, the other to commits.
  */
-export const eventsOf = ({ nodes, transactions, starts, targets, kinds, labels }: DependencyGraph): Graph => {
-  const relays = kinds.filter((kind) => kind === EdgeKind.relay).length
-  const edges = new Edges(nodes * 2, transactions + targets.length + relays)
-  for (let node = 0; node < nodes; node++) {
-    if (node < transactions) edges.edge(2 * node, 2 * node + 1, EdgeKind.relay)
-    for (let edge = starts[node] as number; edge < (starts[node + 1] as number); edge++) {
-      const target = targets[edge] as number
-      const kind = kinds[edge] as number
-      const label = labels[edge] as number
-      if (kind !== EdgeKind.rw) edges.edge(2 * node + (kind === EdgeKind.relay ? 0 : 1), 2 * target, kind, label)
-      if (kind === EdgeKind.rw) edges.edge(2 * node, 2 * target + 1, kind, label)
-      if (kind === EdgeKind.relay) edges.edge(2 * node + 1, 2 * target + 1, kind, label)
-    }
+export const eventsOf = ({ nodes, transactions, edges }: DependencyGraph): Graph => {
+  const events = new Graph(2 * nodes)
+  for (let node = 0; node < transactions; node++) events.edge(2 * node, 2 * node + 1, EdgeKind.relay)
+  for (const { from, to, kind, label } of edges) {
+    if (kind === EdgeKind.rw) events.edge(2 * from, 2 * to + 1, kind, label)
+    else events.edge(2 * from + (kind === EdgeKind.relay ? 0 : 1), 2 * to, kind, label)
+    if (kind === EdgeKind.relay) events.edge(2 * from + 1, 2 * to + 1, kind, label)
   }
-  return edges.graph()
+  return events
 }
 
 /** The subgraph of nodes that are on cycles, and their numbers in the whole graph. */
@@ -72,24 +61,13 @@ const cyclicPart = (
   graph: DependencyGraph,
   { of }: Components,
 ): { part: DependencyGraph; names: readonly number[] } => {
-  const names: number[] = []
-  const place = new Int32Array(graph.nodes)
-  let transactions = 0
-  for (let node = 0; node < graph.nodes; node++) {
-    if ((of[node] as number) < 0) continue
-    place[node] = names.length
-    names.push(node)
-    if (node < graph.transactions) transactions++
-  }
-  const edges = new Edges(names.length)
-  for (const [nth, node] of names.entries()) {
-    for (let edge = graph.starts[node] as number; edge < (graph.starts[node + 1] as number); edge++) {
-      const target = graph.targets[edge] as number
-      if (of[target] !== of[node]) continue
-      edges.edge(nth, place[target] as number, graph.kinds[edge] as number, graph.labels[edge] as number)
-    }
-  }
-  return { part: { ...edges.graph(), transactions, dependencies: graph.dependencies }, names }
+  const names = [...of.keys()].filter((node) => (of[node] as number) >= 0)
+  const places = new Map(names.map((node, nth) => [node, nth]))
+  const part = new Graph(names.length)
+  for (const { from, to, kind, label } of names.flatMap((node) => graph.edgesFrom(node)))
+    if (of[from] === of[to]) part.edge(places.get(from) as number, places.get(to) as number, kind, label)
+  const transactions = names.filter((node) => node < graph.transactions).length
+  return { part: Object.assign(part, { transactions, dependencies: graph.dependencies }), names }
 }
 
 /**
@@ -103,17 +81,14 @@ const backEdges = (
   { mask, enter }: Bounds,
   place: (node: number) => number | undefined,
 ): readonly Edge[] => {
-  const edges: { readonly from: number; readonly edge: number; readonly span: number }[] = []
-  for (const from of nodes) {
-    for (let edge = graph.starts[from] as number; edge < (graph.starts[from + 1] as number); edge++) {
-      const target = graph.targets[edge] as number
-      if (((graph.kinds[edge] as number) & mask & data) === 0 || !enter(target)) continue
-      const back = place(target)
-      const span = back === undefined ? 0 : (place(from) ?? 0) - back
-      if (span >= 0) edges.push({ from, edge, span })
-    }
+  const spanOf = ({ from, to }: Edge) => {
+    const back = place(to)
+    return back === undefined ? 0 : (place(from) ?? 0) - back
   }
-  return edges.sort((a, b) => a.span - b.span || a.from - b.from)
+  return nodes
+    .flatMap((node) => graph.edgesFrom(node))
+    .filter((edge) => (edge.kind & mask & data) !== 0 && enter(edge.to) && spanOf(edge) >= 0)
+    .sort((a, b) => spanOf(a) - spanOf(b) || a.from - b.from)
 }
 
 /** Finds the cycles to report, in a graph whose nodes are all on cycles. */
@@ -121,36 +96,29 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
   const { transactions } = graph
   const events = eventsOf(graph)
   const effort: SearchBudget = { left: maxEdgeVisits }
-  const search = new PathSearch(graph, effort)
-  const eventSearch = new PathSearch(events, effort)
 
-  const stepsOf = (
-    of: Graph,
-    edges: readonly Edge[],
-    transactionOf: (node: number) => number,
-  ): readonly CycleStep[] => {
-    const direct = edges.filter(({ edge }) => of.kinds[edge] !== EdgeKind.relay)
-    return direct.map(({ from, edge }, nth) => ({
-      from: transactionOf(from),
+  const stepsOf = (cycle: readonly Edge[], transactionOf = (node: number) => node): readonly CycleStep[] => {
+    const direct = cycle.filter(({ kind }) => kind !== EdgeKind.relay)
+    return direct.map((edge, nth) => ({
+      ...edge,
+      from: transactionOf(edge.from),
       to: transactionOf((direct[(nth + 1) % direct.length] as Edge).from),
-      kind: of.kinds[edge] as number,
-      label: of.labels[edge] as number,
     }))
   }
 
   const any = (members: readonly number[], bounds: Bounds): readonly CycleStep[] | undefined => {
     const own = members.filter((node) => node < transactions)
     const candidates = backEdges(graph, own, bounds, (node) => (node < transactions ? node : undefined))
-    const cycle = search.cycle(candidates, () => bounds)
-    return cycle && stepsOf(graph, cycle, (node) => node)
+    const cycle = shortestCycle(graph, effort, candidates, () => bounds)
+    return cycle && stepsOf(cycle)
   }
 
   /** Finds a cycle without two consecutive rw edges, in the graph of begins and commits. */
   const nonadjacent = (members: readonly number[], bounds: Bounds): readonly CycleStep[] | undefined => {
     const own = members.filter((event) => event >> 1 < transactions)
     const candidates = backEdges(events, own, bounds, (event) => (event >> 1 < transactions ? event >> 1 : undefined))
-    const cycle = eventSearch.cycle(candidates, () => bounds)
-    return cycle && stepsOf(events, cycle, (event) => event >> 1)
+    const cycle = shortestCycle(events, effort, candidates, () => bounds)
+    return cycle && stepsOf(cycle, (event) => event >> 1)
   }
 
   /** Finds a cycle with exactly one rw edge. `places` is a topological order of the graph without rw edges. */
@@ -162,11 +130,11 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
       node < transactions ? place(node) : undefined,
     )
     const mask = bounds.mask & ~EdgeKind.rw
-    const cycle = search.cycle(candidates, ({ from }) => ({
+    const cycle = shortestCycle(graph, effort, candidates, ({ from }) => ({
       mask,
       enter: (node) => enter(node) && place(node) <= place(from),
     }))
-    return cycle && stepsOf(graph, cycle, (node) => node)
+    return cycle && stepsOf(cycle)
   }
 
   const found: { readonly steps: readonly CycleStep[]; readonly graph: number }[] = []
@@ -328,12 +296,6 @@ export const cycleOf = (orders: VersionOrders, found: readonly CycleStep[]): Cyc
 // Shortest cycles, by breadth-first search from the target of an edge back to its source. Edges of auxiliary (relay)
 // nodes have length 0.
 
-interface Edge {
-  readonly from: number
-  /** The index of the edge in the graph. */
-  readonly edge: number
-}
-
 /** The edges and nodes that a search may use. */
 interface Bounds {
   /** The allowed edge kinds. */
@@ -346,87 +308,61 @@ interface SearchBudget {
   left: number
 }
 
-/** Runs repeated searches on one graph, reusing its buffers. */
-class PathSearch {
-  readonly #graph: Graph
-  readonly #effort: SearchBudget
-  readonly #round: Int32Array
-  readonly #distance: Int32Array
-  /** The edge and the node from which each node was reached. */
-  readonly #edge: Int32Array
-  readonly #from: Int32Array
-  #rounds = 0
-
-  constructor(graph: Graph, effort: SearchBudget) {
-    this.#graph = graph
-    this.#effort = effort
-    this.#round = new Int32Array(graph.nodes)
-    this.#distance = new Int32Array(graph.nodes)
-    this.#edge = new Int32Array(graph.nodes)
-    this.#from = new Int32Array(graph.nodes)
+/** The shortest cycle that starts with one of the candidates, within the budget. The first candidate is always tried. */
+const shortestCycle = (
+  graph: Graph,
+  effort: SearchBudget,
+  candidates: readonly Edge[],
+  boundsOf: (candidate: Edge) => Bounds,
+): readonly Edge[] | undefined => {
+  let shortest: readonly Edge[] | undefined
+  let length = Number.POSITIVE_INFINITY
+  for (const [nth, candidate] of candidates.entries()) {
+    if (length <= 2 || (nth > 0 && effort.left <= 0)) break
+    const path = shortestPathBack(graph, effort, candidate, length - 2, boundsOf(candidate))
+    if (path === undefined) continue
+    shortest = [candidate, ...path]
+    length = shortest.filter(({ kind }) => kind !== EdgeKind.relay).length
   }
+  return shortest
+}
 
-  /**
-   * The shortest cycle that starts with one of the candidates, within the budget. The first candidate is always tried.
-   */
-  cycle(candidates: readonly Edge[], boundsOf: (candidate: Edge) => Bounds): readonly Edge[] | undefined {
-    const { kinds, targets } = this.#graph
-    let shortest: readonly Edge[] | undefined
-    let length = Number.POSITIVE_INFINITY
-    for (const [nth, candidate] of candidates.entries()) {
-      if (length <= 2 || (nth > 0 && this.#effort.left <= 0)) break
-      const start = targets[candidate.edge] as number
-      const path = this.path(start, candidate.from, length - 2, boundsOf(candidate))
-      if (path === undefined) continue
-      shortest = [candidate, ...path]
-      length = shortest.filter(({ edge }) => kinds[edge] !== EdgeKind.relay).length
-    }
-    return shortest
+/** A shortest path of at most `limit` steps from the target of an edge to its source, or undefined. */
+const shortestPathBack = (
+  graph: Graph,
+  effort: SearchBudget,
+  { from: goal, to: start }: Edge,
+  limit: number,
+  { mask, enter }: Bounds,
+): readonly Edge[] | undefined => {
+  const distances = new Map([[start, 0]])
+  /** The edge by which each node was reached. */
+  const via = new Map<number, Edge>()
+  const pathTo = (node: number): readonly Edge[] => {
+    const path: Edge[] = []
+    for (let edge = via.get(node); edge !== undefined; edge = via.get(edge.from)) path.push(edge)
+    return path.reverse()
   }
-
-  /** A shortest path of at most `limit` steps, or undefined. */
-  path(from: number, to: number, limit: number, { mask, enter }: Bounds): readonly Edge[] | undefined {
-    const { starts, targets, kinds } = this.#graph
-    this.#rounds++
-    this.#reach(from, 0, -1, -1)
-    let level = [from]
-    for (let steps = 0; level.length > 0; steps++) {
-      const later: number[] = []
-      // `level` grows during this loop, because edges of length 0 add their targets to it.
-      for (const node of level) {
-        if (node === to) return this.#walk(to)
-        for (let edge = starts[node] as number; edge < (starts[node + 1] as number); edge++) {
-          this.#effort.left--
-          const target = targets[edge] as number
-          if (((kinds[edge] as number) & mask) === 0 || !enter(target)) continue
-          const relayed = kinds[edge] === EdgeKind.relay
-          const distance = relayed ? steps : steps + 1
-          if (distance > limit || !this.#reach(target, distance, node, edge)) continue
-          if (!relayed) later.push(target)
-          else if (target === to) return this.#walk(to)
-          else level.push(target)
-        }
+  let level = [start]
+  for (let steps = 0; level.length > 0; steps++) {
+    const later: number[] = []
+    // `level` grows during this loop, because edges of length 0 add their targets to it.
+    for (const node of level) {
+      if (node === goal) return pathTo(goal)
+      for (const edge of graph.edgesFrom(node)) {
+        const { to, kind } = edge
+        effort.left--
+        if ((kind & mask) === 0 || !enter(to)) continue
+        const distance = kind === EdgeKind.relay ? steps : steps + 1
+        if (distance > limit || distance >= (distances.get(to) ?? Number.POSITIVE_INFINITY)) continue
+        distances.set(to, distance)
+        via.set(to, edge)
+        if (kind !== EdgeKind.relay) later.push(to)
+        else if (to === goal) return pathTo(goal)
+        else level.push(to)
       }
-      level = later
     }
-    return undefined
+    level = later
   }
-
-  /** Records how a node was reached, or returns false if it was already reached at most as far away. */
-  #reach(node: number, distance: number, from: number, edge: number): boolean {
-    if (this.#round[node] === this.#rounds && (this.#distance[node] as number) <= distance) return false
-    this.#round[node] = this.#rounds
-    this.#distance[node] = distance
-    this.#from[node] = from
-    this.#edge[node] = edge
-    return true
-  }
-
-  #walk(to: number): readonly Edge[] {
-    const edges: Edge[] = []
-    for (let node = to; (this.#edge[node] as number) >= 0; node = this.#from[node] as number) {
-      edges.push({ from: this.#from[node] as number, edge: this.#edge[node] as number })
-    }
-    return edges.reverse()
-  }
+  return undefined
 }

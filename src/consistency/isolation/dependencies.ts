@@ -6,7 +6,7 @@
  * order, and when many transactions read a key before many unread appends.
  */
 import type { History } from "../history.ts"
-import { Edges, type Graph } from "./graph.ts"
+import { Graph } from "./graph.ts"
 import { type Append, type Key, Status, type VersionOrders } from "./version-order.ts"
 
 /**
@@ -32,7 +32,7 @@ export interface DependencyGraph extends Graph {
  * version.
  */
 const linkLater = (
-  edges: Edges,
+  graph: Graph,
   label: number,
   writer: number | undefined,
   unread: readonly number[],
@@ -41,20 +41,20 @@ const linkLater = (
   const place = new Map(unread.map((transaction, nth) => [transaction, nth]))
   // Two chains of auxiliary nodes avoid self-edges: `onwards[i]` reaches the writers from i on, and `backwards[i]`
   // those up to i.
-  const onwards = unread.map(() => edges.node())
-  const backwards = unread.map(() => edges.node())
+  const onwards = unread.map(() => graph.node())
+  const backwards = unread.map(() => graph.node())
   for (const [nth, transaction] of unread.entries()) {
-    edges.edge(onwards[nth] as number, transaction, EdgeKind.relay)
-    edges.edge(backwards[nth] as number, transaction, EdgeKind.relay)
+    graph.edge(onwards[nth] as number, transaction, EdgeKind.relay)
+    graph.edge(backwards[nth] as number, transaction, EdgeKind.relay)
     if (nth === 0) continue
-    edges.edge(onwards[nth - 1] as number, onwards[nth] as number, EdgeKind.relay)
-    edges.edge(backwards[nth] as number, backwards[nth - 1] as number, EdgeKind.relay)
+    graph.edge(onwards[nth - 1] as number, onwards[nth] as number, EdgeKind.relay)
+    graph.edge(backwards[nth] as number, backwards[nth - 1] as number, EdgeKind.relay)
   }
   const linkAllBut = (from: number, kind: number): void => {
     const nth = place.get(from)
     const after = nth === undefined ? 0 : nth + 1
-    if (after < unread.length) edges.edge(from, onwards[after] as number, kind, label)
-    if (nth !== undefined && nth > 0) edges.edge(from, backwards[nth - 1] as number, kind, label)
+    if (after < unread.length) graph.edge(from, onwards[after] as number, kind, label)
+    if (nth !== undefined && nth > 0) graph.edge(from, backwards[nth - 1] as number, kind, label)
   }
   if (writer !== undefined) linkAllBut(writer, EdgeKind.ww)
   for (const reader of readers) {
@@ -63,12 +63,12 @@ const linkLater = (
   }
 }
 
-const linkKey = (edges: Edges, key: Key, statuses: Uint8Array): void => {
+const linkKey = (graph: Graph, key: Key, statuses: Uint8Array): void => {
   const { chain, next, index } = key
   for (let nth = 1; nth < chain.length; nth++) {
     const from = (chain[nth - 1] as Append).by
     const to = (chain[nth] as Append).by
-    if (from !== to) edges.edge(from, to, EdgeKind.ww, index)
+    if (from !== to) graph.edge(from, to, EdgeKind.ww, index)
   }
   const latest: number[] = []
   for (const { by, seen, isPrefix } of key.reads) {
@@ -77,23 +77,23 @@ const linkKey = (edges: Edges, key: Key, statuses: Uint8Array): void => {
     // A transaction's read of its own append adds no dependency.
     if (writer?.by === by) continue
     if (writer !== undefined && !writer.shared && statuses[writer.by] === Status.committed) {
-      edges.edge(writer.by, by, EdgeKind.wr, index)
+      graph.edge(writer.by, by, EdgeKind.wr, index)
     }
     if (!isPrefix) continue
     const lacked = chain[next[seen.length] as number]
     if (lacked === undefined) latest.push(by)
-    else if (lacked.by !== by) edges.edge(by, lacked.by, EdgeKind.rw, index)
+    else if (lacked.by !== by) graph.edge(by, lacked.by, EdgeKind.rw, index)
   }
   const unread = [...new Set(key.unread.map(({ by }) => by))]
   // Committed appends that were never read come after all appends that were read.
-  if (unread.length > 0) linkLater(edges, index, chain.at(-1)?.by, unread, [...new Set(latest)])
+  if (unread.length > 0) linkLater(graph, index, chain.at(-1)?.by, unread, [...new Set(latest)])
 }
 
 /**
  * Adds session or real-time edges among `members`, which must be in call order. A transaction precedes those called
  * after its return, and within a session also those called at the same time. One without a response precedes nothing.
  */
-const linkTime = (edges: Edges, history: History, members: readonly number[], kind: number): void => {
+const linkTime = (graph: Graph, history: History, members: readonly number[], kind: number): void => {
   const calledAt = (member: number): number => history[member]?.calledAt ?? 0
   const returnedAt = (member: number): number => Math.max(history[member]?.returnedAt ?? 0, calledAt(member))
   const returns = members.filter((member) => history[member]?.outcome._tag === "ok")
@@ -106,14 +106,14 @@ const linkTime = (edges: Edges, history: History, members: readonly number[], ki
   for (const member of members) {
     const first = returns[over]
     if (first !== undefined && precedes(first, member)) {
-      const later = edges.node()
-      if (relay !== undefined) edges.edge(relay, later, EdgeKind.relay)
+      const later = graph.node()
+      if (relay !== undefined) graph.edge(relay, later, EdgeKind.relay)
       relay = later
       for (; over < returns.length && precedes(returns[over] as number, member); over++) {
-        edges.edge(returns[over] as number, relay, kind)
+        graph.edge(returns[over] as number, relay, kind)
       }
     }
-    if (relay !== undefined) edges.edge(relay, member, EdgeKind.relay)
+    if (relay !== undefined) graph.edge(relay, member, EdgeKind.relay)
   }
 }
 
@@ -124,11 +124,10 @@ const sessionsOf = (history: History, members: readonly number[]): readonly (rea
 
 export const dependenciesOf = (orders: VersionOrders): DependencyGraph => {
   const { history, statuses } = orders
-  const edges = new Edges(history.length)
-  for (const key of orders.keys) linkKey(edges, key, statuses)
-  for (const session of sessionsOf(history, [...history.keys()])) linkTime(edges, history, session, EdgeKind.process)
-  linkTime(edges, history, [...history.keys()], EdgeKind.realtime)
-  const graph = edges.graph()
-  const dependencies = graph.kinds.filter((kind) => (kind & (EdgeKind.ww | EdgeKind.wr | EdgeKind.rw)) !== 0).length
-  return { ...graph, transactions: history.length, dependencies }
+  const graph = new Graph(history.length)
+  for (const key of orders.keys) linkKey(graph, key, statuses)
+  for (const session of sessionsOf(history, [...history.keys()])) linkTime(graph, history, session, EdgeKind.process)
+  linkTime(graph, history, [...history.keys()], EdgeKind.realtime)
+  const dependencies = graph.edges.filter(({ kind }) => (kind & (EdgeKind.ww | EdgeKind.wr | EdgeKind.rw)) !== 0).length
+  return Object.assign(graph, { transactions: history.length, dependencies })
 }

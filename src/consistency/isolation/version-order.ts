@@ -27,7 +27,6 @@ export interface Append {
 /** A read by a committed transaction. */
 export interface Read {
   readonly by: number
-  readonly key: Key
   readonly seen: readonly Element[]
   /** Whether the list is a prefix of the version order. */
   isPrefix: boolean
@@ -202,7 +201,7 @@ export const versionOrdersOf = (history: TransactionHistory): VersionOrders => {
         const { element, shared } = recordAppend(key, by, operation.element, at, statuses)
         if (shared) ambiguous ??= { key: key.name, element }
       } else if (operation.seen !== undefined && outcome._tag === "ok") {
-        key.reads.push({ by, key, seen: operation.seen, isPrefix: false })
+        key.reads.push({ by, seen: operation.seen, isPrefix: false })
       }
     }
   }

@@ -12,12 +12,9 @@ type Name = keyof typeof EdgeKind
 /** The direct dependencies between transactions. A path through helper nodes (relays) counts as one dependency. */
 const directOf = (graph: DependencyGraph): readonly { from: number; to: number; kind: Name }[] => {
   const behind = (node: number): readonly number[] =>
-    node < graph.transactions
-      ? [node]
-      : Array.from(graph.targets.slice(graph.starts[node], graph.starts[node + 1])).flatMap(behind)
+    node < graph.transactions ? [node] : graph.edgesFrom(node).flatMap(({ to }) => behind(to))
   return Array.from({ length: graph.transactions }, (_, from) =>
-    Array.from(graph.targets.slice(graph.starts[from], graph.starts[from + 1])).flatMap((target, nth) => {
-      const bit = graph.kinds[(graph.starts[from] as number) + nth]
+    graph.edgesFrom(from).flatMap(({ to: target, kind: bit }) => {
       const kind = (Object.keys(EdgeKind) as Name[]).find((name) => EdgeKind[name] === bit) as Name
       return behind(target).map((to) => ({ from, to, kind }))
     }),

@@ -1,7 +1,7 @@
 /** Tests the strongly connected components against the transitive closure. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Edges, strongComponents } from "../../../../src/consistency/isolation/graph.ts"
+import { Graph, strongComponents } from "../../../../src/consistency/isolation/graph.ts"
 
 const size = 9
 const links = fc.array(fc.record({ from: fc.nat(size - 1), to: fc.nat(size - 1), kind: fc.constantFrom(1, 2, 4) }), {
@@ -19,9 +19,9 @@ const reachOf = (edges: readonly { from: number; to: number; kind: number }[], m
 }
 
 const graphOf = (edges: readonly { from: number; to: number; kind: number }[]) => {
-  const graph = new Edges(size)
+  const graph = new Graph(size)
   for (const { from, to, kind } of edges) graph.edge(from, to, kind)
-  return graph.graph()
+  return graph
 }
 
 describe("strongly connected components", () => {
@@ -59,9 +59,9 @@ describe("strongly connected components", () => {
 
   it("are found in a graph far deeper than the call stack", () => {
     const many = 300_000
-    const edges = new Edges(many)
-    for (let node = 0; node < many; node++) edges.edge(node, (node + 1) % many, 1)
-    const { members } = strongComponents(edges.graph(), 1)
+    const graph = new Graph(many)
+    for (let node = 0; node < many; node++) graph.edge(node, (node + 1) % many, 1)
+    const { members } = strongComponents(graph, 1)
     expect(members.map(({ length }) => length)).toEqual([many])
   })
 })
