@@ -73,7 +73,7 @@ describe("a still SVG", () => {
     const drawn = [...Object.values(glyphs), ...heights, ..."╭╮╰╯│┌┐└┘├┤┬┴┼┏┓┗┛▀╌", "⠁", "⣿"].filter(
       (glyph) => shapeOf(glyph) === undefined,
     )
-    expect(new Set(drawn)).toEqual(new Set(["…", "→", "←", "↑"]))
+    expect(new Set(drawn)).toEqual(new Set(["…", "→", "↑"]))
   })
 
   it("draws a bar as one line, a block from the bottom, and braille as dots", () => {
