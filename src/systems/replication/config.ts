@@ -32,7 +32,7 @@ export const timing = {
   status: 200,
   /** The primary rejects writes while a live node has this many committed entries left to apply. */
   backlog: 4,
-  /** A follower that has missed this many heartbeats does not count as live. */
+  /** A replica that has missed this many heartbeats does not count as live. */
   missedHeartbeats: 5,
   /** The maximum number of entries in one message. */
   batch: 64,

@@ -73,24 +73,24 @@ export const AppendEntries = Schema.TaggedStruct("AppendEntries", {
   last: Lsn,
   /** The primary's latest round of heartbeats (extensions/reads.ts). */
   round: Schema.Int,
-  /** Echoes a rebuilding follower's nonce once its barrier is committed (extensions/rebuild.ts). */
+  /** Echoes a rebuilding replica's nonce once its barrier is committed (extensions/rebuild.ts). */
   nonce: Schema.Int,
-  /** Whether the follower must reply even if the message has no new entries. */
+  /** Whether the replica must reply even if the message has no new entries. */
   heartbeat: Schema.Boolean,
 })
 
 export const AppendEntriesReply = Schema.TaggedStruct("AppendEntriesReply", {
   epoch: Epoch,
-  /** Whether the follower accepted the message. */
+  /** Whether the replica accepted the message. */
   success: Schema.Boolean,
-  /** After a success, the last matching entry on the follower's disk. After a rejection, the `prevLsn` to try next. */
+  /** After a success, the last matching entry on the replica's disk. After a rejection, the `prevLsn` to try next. */
   lsn: Lsn,
   applied: Lsn,
-  /** The number of committed entries that the follower has not applied yet (extensions/flow-control.ts). */
+  /** The number of committed entries that the replica has not applied yet (extensions/flow-control.ts). */
   backlog: Schema.Int,
   /** Echoes the primary's round. It is 0 in a rejection. */
   round: Schema.Int,
-  /** Whether the follower has lost its disk, so that it must not count towards a quorum. */
+  /** Whether the replica has lost its disk, so that it must not count towards a quorum. */
   rebuilding: Schema.Boolean,
   /** The random number that identifies a rebuild, or 0. */
   nonce: Schema.Int,

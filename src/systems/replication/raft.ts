@@ -24,11 +24,11 @@ import type {
   WriteResult,
 } from "./messages.ts"
 
-/** The primary's record of one follower. */
+/** The primary's record of one replica. */
 export interface Progress {
   /** The next entry to send (`nextIndex`). */
   next: number
-  /** The last entry that is known to be on the follower's disk (`matchIndex`). */
+  /** The last entry that is known to be on the replica's disk (`matchIndex`). */
   match: number
   /** True while the primary searches for the point where the logs match. It then does not pipeline entries. */
   probing: boolean
@@ -44,15 +44,15 @@ export class Raft {
   votedFor = ""
   readonly log: RaftLog
 
-  // Volatile state
+  // Volatile state. The code keeps the paper's word `follower` for a replica.
   role: "follower" | "candidate" | "primary" = "follower"
   /** The primary of this epoch, or "" if it is unknown. */
   primary = ""
   commit = 0
   applied = 0
-  /** Follower: its log is known to match the primary's up to this LSN. */
+  /** Replica: its log is known to match the primary's up to this LSN. */
   matched = 0
-  /** Follower: whether it has received AppendEntries or granted a vote since its election timer started. */
+  /** Replica: whether it has received AppendEntries or granted a vote since its election timer started. */
   contacted = false
   /** Candidate: the nodes that have voted for it. */
   readonly votes = new Set<string>()
@@ -97,7 +97,7 @@ export class Raft {
 
   // Rules for all nodes (§5.1)
 
-  /** A message of a later epoch first makes this node a follower in that epoch. */
+  /** A message of a later epoch first makes this node a replica in that epoch. */
   receive(message: RaftMessage, from: string): Effect.Effect<void> {
     // This handler enters the epoch itself, so that one disk write stores both the epoch and the vote.
     if (message._tag === "RequestVote") return this.onRequestVote(message, from)
@@ -172,7 +172,7 @@ export class Raft {
   /** Extensions can react to an entry as soon as it is in the log, before it is committed. */
   onAppended(_entry: LogEntry): void {}
 
-  /** After a disk write, a primary may have more to commit, and a follower has more to acknowledge. */
+  /** After a disk write, a primary may have more to commit, and a replica has more to acknowledge. */
   onSynced(): Effect.Effect<void> {
     if (this.role === "primary") this.advanceCommit()
     else this.acknowledge()
@@ -307,7 +307,7 @@ export class Raft {
     return lsn
   }
 
-  /** Sends a new entry to the followers, in parallel with the primary's own disk write. */
+  /** Sends a new entry to the replicas, in parallel with the primary's own disk write. */
   replicate(_lsn: number): Effect.Effect<void> {
     this.broadcast({ heartbeat: false })
     return Effect.void
@@ -322,7 +322,7 @@ export class Raft {
     }
   }
 
-  /** Heartbeats prevent elections. A follower that has missed entries rejects them, which starts a retransmission. */
+  /** Heartbeats prevent elections. A replica that has missed entries rejects them, which starts a retransmission. */
   heartbeat(): void {
     this.broadcast({ heartbeat: true })
   }
@@ -333,8 +333,8 @@ export class Raft {
   }
 
   /**
-   * Builds a follower's next message. `next` advances before the reply arrives, so messages are pipelined. Raft itself
-   * ignores `round` (the heartbeat round, set by extensions/reads.ts) and `nonce` (the id of a follower's recovery from
+   * Builds a replica's next message. `next` advances before the reply arrives, so messages are pipelined. Raft itself
+   * ignores `round` (the heartbeat round, set by extensions/reads.ts) and `nonce` (the id of a replica's recovery from
    * a lost disk, set by extensions/rebuild.ts).
    */
   appendEntries(_peer: string, progress: Progress, heartbeat: boolean): AppendEntries {
@@ -366,7 +366,7 @@ export class Raft {
     return reply.epoch === this.epoch
   }
 
-  /** Notes what a follower has acknowledged. Every quorum of replies, also in an extension, gets its data only here. */
+  /** Notes what a replica has acknowledged. Every quorum of replies, also in an extension, gets its data only here. */
   countReply(_peer: string, progress: Progress, reply: AppendEntriesReply): void {
     if (reply.success) progress.match = Math.max(progress.match, reply.lsn)
   }
@@ -386,7 +386,7 @@ export class Raft {
     return true
   }
 
-  /** Commits what can be committed, responds to the waiting clients, and sends the new commit index to the followers. */
+  /** Commits what can be committed, responds to the waiting clients, and sends the new commit index to the replicas. */
   advanceCommit(): void {
     assert(this.role === "primary", "only a primary decides what is committed")
     const lsn = this.committable()
@@ -407,7 +407,7 @@ export class Raft {
     return this.reachedBy(this.majority, this.log.synced, ({ match }) => match)
   }
 
-  /** The highest value that `count` members have reached, given this node's value and that of each follower. */
+  /** The highest value that `count` members have reached, given this node's value and that of each replica. */
   reachedBy(count: number, own: number, ofFollower: (progress: Progress, peer: string) => number): number {
     const values = this.members.map((member) => {
       if (member === this.host.id) return own
@@ -417,7 +417,7 @@ export class Raft {
     return values.sort((a, b) => b - a)[count - 1] ?? 0
   }
 
-  // Log replication: a follower (§5.3)
+  // Log replication: a replica (§5.3)
 
   /** The receiver of AppendEntries. The numbers are those of Figure 2. */
   onAppendEntries(message: AppendEntries, from: string): Effect.Effect<void> {
@@ -469,7 +469,7 @@ export class Raft {
     return heartbeat && this.log.isIdle
   }
 
-  /** The LSN that a follower may acknowledge: the entries match the primary's, and are on disk. */
+  /** The LSN that a replica may acknowledge: the entries match the primary's, and are on disk. */
   get stored(): number {
     return Math.min(this.matched, this.log.synced)
   }
@@ -485,7 +485,7 @@ export class Raft {
 
   /**
    * Builds a reply. Raft itself reads only `epoch`, `success` and `lsn`. The other fields serve the extensions:
-   * `applied` and `backlog` report the lag, `round` confirms a read, and `rebuilding` and `nonce` mark a follower that
+   * `applied` and `backlog` report the lag, `round` confirms a read, and `rebuilding` and `nonce` mark a replica that
    * has lost its disk.
    */
   reply(success: boolean, lsn: number): AppendEntriesReply {

@@ -251,7 +251,7 @@ const twoOfFive = defineScenario({
   },
 })
 
-/** A follower that was isolated returns with a later epoch. It cannot win an election, but it forces one. */
+/** A replica that was isolated returns with a later epoch. It cannot win an election, but it forces one. */
 const disruptiveFollower = defineScenario({
   system: replication,
   name: "replication/disruptive-follower",
@@ -427,7 +427,7 @@ const tornTail = defineScenario({
   },
 })
 
-/** A follower is down while the others compact their logs, so the entries that it needs no longer exist. */
+/** A replica is down while the others compact their logs, so the entries that it needs no longer exist. */
 const installSnapshot = defineScenario({
   system: replication,
   name: "replication/install-snapshot",

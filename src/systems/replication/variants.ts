@@ -26,7 +26,7 @@ export const waitForApply = variant(
         )
         return super.mayAcknowledge(lsn) && applied >= lsn
       }
-      // Followers report what they have applied, without waiting for the next heartbeat.
+      // Replicas report what they have applied, without waiting for the next heartbeat.
       override commitTo(lsn: number) {
         this.#hasNewCommit = lsn > this.commit
         super.commitTo(lsn)
@@ -99,7 +99,7 @@ export const inMemory = variant(
 
 /**
  * `ack=unsynced-primary`: the primary counts a copy that is only in its memory. It may commit before its own disk write
- * completes (Ongaro 2014, "Consensus: Bridging Theory and Practice", §10.2.1), but only if the followers alone are a majority.
+ * completes (Ongaro 2014, "Consensus: Bridging Theory and Practice", §10.2.1), but only if the replicas alone are a majority.
  */
 export const unsyncedPrimary = variant(
   Raft,
@@ -163,7 +163,7 @@ export const volatileVote = variant(
     },
 )
 
-// What a follower does with entries
+// What a replica does with entries
 
 /** `fence=none`: a node returns to the epoch of a deposed primary, instead of rejecting its entries. */
 export const noFencing = variant(
@@ -177,7 +177,7 @@ export const noFencing = variant(
     },
 )
 
-/** `rejoin=resume`: a follower compares only the lengths of the logs, so a log that has diverged is never repaired. */
+/** `rejoin=resume`: a replica compares only the lengths of the logs, so a log that has diverged is never repaired. */
 export const noTruncation = variant(
   Raft,
   (Base) =>
@@ -192,7 +192,7 @@ export const noTruncation = variant(
     },
 )
 
-/** `apply=on-arrival`: a follower applies each entry when it first arrives, even if it is uncommitted or out of order. */
+/** `apply=on-arrival`: a replica applies each entry when it first arrives, even if it is uncommitted or out of order. */
 export const applyOnArrival = variant(
   Raft,
   (Base) =>

@@ -368,7 +368,7 @@ export const staleness: CardSpec = {
   read: "Bailis et al., Probabilistically Bounded Staleness for Practical Partial Quorums (2012)",
 }
 
-/** When the lease of n1 ends: it starts with the last heartbeat that a follower receives. */
+/** When the lease of n1 ends: it starts with the last heartbeat that a replica receives. */
 const leaseEnd = (run: Recording) => {
   const heartbeats = sends.filter(({ message }) => isAppendEntries(message) && message.heartbeat)
   return run.last(heartbeats, run.first(faults).at).at + (run.parameter("election") * driftMargin) / 1000

@@ -9,10 +9,10 @@ import { explainedEntries } from "./observed-logs.ts"
 import { observeLostDisks, observeQuorums, type Quorum } from "./quorums.ts"
 import { votes } from "./votes.ts"
 
-/** A follower has accepted the primary of `epoch` at some time between `since` and `at`. */
+/** A replica has accepted the primary of `epoch` at some time between `since` and `at`. */
 interface Support {
   readonly epoch: number
-  /** When the primary began the round of heartbeats that the follower acknowledges. */
+  /** When the primary began the round of heartbeats that the replica acknowledges. */
   readonly since: At
   readonly at: At
 }
@@ -39,7 +39,7 @@ const shortestPromise = ({ election = ranges.election.default }: Watch["paramete
 /** The time by which clocks that count whole microseconds may differ, in ms. */
 const rounding = 0.01
 
-/** The follower's half of a lease. It also holds across a restart and a disk loss. */
+/** The replica's half of a lease. It also holds across a restart and a disk loss. */
 export const promisesAreKept = always(
   "A node that has renewed a primary's lease votes for no candidate, not even for itself, until that lease has ended.",
   ({ on, check, parameters }) => {
@@ -78,7 +78,7 @@ export const readsHaveAQuorum = always(
   "A primary serves a read only if a majority with intact disks has confirmed it since, or has promised not to vote.",
   ({ on, check, parameters }) => {
     const quorumOf = observeQuorums(on, parameters.nodes ?? 1)
-    /** For each primary, when the latest round began that each follower has acknowledged. */
+    /** For each primary, when the latest round began that each replica has acknowledged. */
     const primaries = new Map<string, { readonly epoch: number; readonly followers: Map<string, At> }>()
     /** The reads by the index of their delivery, which is the cause of the response. */
     const pending = new Map<number, PendingRead>()
