@@ -18,7 +18,7 @@ export type Verdict = "holds" | "violated" | "unknown"
 export type Assumption = "absence" | "amnesia" | "damage" | "time"
 
 /** One step of the explanation of a violation. */
-export interface EvidenceStep {
+interface EvidenceStep {
   /** The index of the trace entry for this step. */
   readonly entry: number
   /** One sentence that names the actor, the action and its consequence, without a timestamp. */
