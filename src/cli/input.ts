@@ -109,9 +109,7 @@ export const warnOfUntuned = (original: Scenario, scenario: Scenario) => {
 export const loadRecorded = Effect.fnUntraced(function* (what: string, scenarios: readonly Scenario[]) {
   const recorded = yield* accept(/^\s*sg\d+\./.test(what) ? decodeToken(what, scenarios) : readSaved(what))
   const scenario = yield* accept(find("scenario", recorded.input.scenario, scenarios))
-  // `applyDesign` updates design values that were renamed since the recording. `validateInput` rejects an invalid design.
-  const renamed = applyDesign(scenario, recorded.input, recorded.input.design)
-  const input = { ...(renamed._tag === "ok" ? renamed.input : recorded.input), scenario: scenario.name }
+  const input = { ...recorded.input, scenario: scenario.name }
   const wrong = validateInput(scenario, input)
   if (wrong !== undefined) return yield* refuse(wrong)
   yield* setUp([scenario])
