@@ -1,5 +1,5 @@
 /** The metrics of the queue: latency, depth, attempts and throughput. */
-import { appended, type Events, facts, gauge, type MetricsByName, maximum, merge } from "#kit"
+import { appended, type Events, facts, gauge, hundredths, type MetricsByName, maximum, merge } from "#kit"
 import { AttemptFailed, AttemptStarted, Effects, Enqueued, StateChanged } from "../messages.ts"
 
 /** After each effect: all latencies from enqueue to effect so far, and the time since the first enqueue, in milliseconds. */
@@ -15,15 +15,9 @@ const latencies = merge(facts(Enqueued), appended(Effects)).mapAccum(
   },
 )
 
-const roundTo2Decimals = (value: number): number => Math.round(value * 100) / 100
-
 /** A quantile of the latency, such as 0.99 for p99. */
 const latencyQuantile = (quantile: number) =>
-  gauge(
-    latencies,
-    ({ all }) => roundTo2Decimals(all.toSorted((a, b) => a - b)[Math.floor(all.length * quantile)] ?? 0),
-    "ms",
-  )
+  gauge(latencies, ({ all }) => hundredths(all.toSorted((a, b) => a - b)[Math.floor(all.length * quantile)] ?? 0), "ms")
 
 const depths = facts(StateChanged).map(({ counts: [ready = 0, leased = 0, delayed = 0] }) => ready + leased + delayed)
 
@@ -49,10 +43,10 @@ export const metrics: MetricsByName = {
   failures: facts(AttemptFailed).map(() => 1),
   "dead letters": finishedAs("dead"),
   dropped: finishedAs("dropped"),
-  "drained after": gauge(latencies, ({ elapsed }) => roundTo2Decimals(elapsed), "ms"),
+  "drained after": gauge(latencies, ({ elapsed }) => hundredths(elapsed), "ms"),
   throughput: gauge(
     latencies,
-    ({ all, elapsed }) => roundTo2Decimals((1000 * all.length) / Math.max(1, elapsed)),
+    ({ all, elapsed }) => hundredths((1000 * all.length) / Math.max(1, elapsed)),
     "messages/s",
   ),
 }
