@@ -118,6 +118,8 @@ export class Receiver implements Replication {
       this.#arrived.shift()
       this.#state = "idle"
       record(`replays the WAL up to ${lsn}, ${formatMicros(node.simulation.now - shipment.at)} after ${this.#primary}`)
+      const { now } = node
+      outsideSandbox(() => node.server.setTime({ transactionStart: now, statementStart: now, now }))
       node.recordWatched()
       this.#startNext()
     } else {

@@ -43,6 +43,11 @@ describe.skipIf(findPostgres() === undefined)("a replica", () => {
       },
       "clog:db->replica@500ms+1s",
     )
+    const watched = [...result.trace].filter(({ value }) => Object(value).name === "copied")
+    expect(watched.map(({ at, value }) => [at > 1_500_000, Object(value).value])).toEqual([
+      [false, [{ n: 0 }]],
+      [true, [{ n: 1 }]],
+    ])
     expect(statementsOf(result)).toContainEqual(
       expect.stringMatching(/ \(\d+ ms behind db\): SELECT count.* → count=0$/),
     )
