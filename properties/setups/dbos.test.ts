@@ -1,8 +1,8 @@
 /** Runs DBOS with its own migrations as the `setup` of a Postgres node. */
 import { join } from "node:path"
 import { beforeAll, describe, expect, it } from "vitest"
-import { defineScenario } from "../../src/run/index.ts"
 import { findPostgres } from "../../src/platform/postgres/supervisor.ts"
+import { defineScenario } from "../../src/run/index.ts"
 import { simulate, statementsOf } from "../simulator/platform/postgres/runs.ts"
 import { installSetups, setupsFolder } from "./install.ts"
 

@@ -1,7 +1,7 @@
 /** A node of `defineNodeSystem` that is backed by a real server, such as Postgres, instead of a program. */
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import type { Machine, RealServer } from "#kit"
+import type { Designs, Machine, NodeContext, RealServer } from "#kit"
 
 /** A named value that a program or a server has recorded. Invariants read it with `facts(name)`. */
 export const Recorded = Schema.TaggedStruct("Recorded", {
@@ -14,7 +14,7 @@ interface Definition extends RealServer {
   /** The node's host names besides its id, as the user gave them. `defineNodeSystem` validates them. */
   readonly hosts?: readonly string[] | undefined
   readonly role: {
-    readonly program: (node: { readonly id: string }) => Effect.Effect<unknown, never, Machine>
+    readonly program: (node: NodeContext<string, Designs, string>) => Effect.Effect<unknown, never, Machine>
     readonly crashes: boolean
   }
 }

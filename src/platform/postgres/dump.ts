@@ -2,7 +2,7 @@
 import { epochMillis } from "#world"
 
 /** SQL that the server accepts as one request, and the data of each `COPY … FROM stdin` in it. */
-export interface Script {
+interface Script {
   readonly sql: string
   readonly copies: readonly string[]
   readonly isDump: boolean

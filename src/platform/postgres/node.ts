@@ -94,10 +94,11 @@ const definitionOf = (own: Settings, primary: Settings, replicas: readonly Setti
     atomicFunctions: writingFunctionsOf,
     role: {
       crashes,
-      program: Effect.fnUntraced(function* ({ id }) {
+      program: Effect.fnUntraced(function* ({ id, nodes }) {
         const node = yield* Lockstep.boot(id, template(), replicaOf === undefined ? "primary" : "standby", watch)
         const connections = yield* Connections.own
-        if (replicaOf !== undefined) node.replication = new Receiver(node, connections, replicaOf, primary.port)
+        const [followed] = replicaOf === undefined ? [] : (nodes[replicaOf] ?? [])
+        if (followed !== undefined) node.replication = new Receiver(node, connections, followed, primary.port)
         else if (replicas.length > 0) node.replication = new Sender(node)
         connections.ports.set(port, (connection) => {
           connection.keepAlive(keepAliveMillis)

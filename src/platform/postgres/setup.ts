@@ -14,7 +14,7 @@ import { openTransaction, Server, setupError } from "./server.ts"
 import type { ProxyOptions } from "./setup-thread.ts"
 import { postgresError, Supervisor } from "./supervisor.ts"
 
-export type SetupFunction = (url: string) => unknown
+type SetupFunction = (url: string) => unknown
 
 const limitSeconds = 60
 const tooSlow = `setup has not finished after ${limitSeconds} s; make sure that its promise settles, or pass a dump instead`

@@ -8,7 +8,7 @@ import type { Server } from "./server.ts"
 import { poll } from "./supervisor.ts"
 
 /** The WAL up to the end of a transaction. */
-export interface Shipment {
+interface Shipment {
   /** The position that clients see, as a number of ended transactions. Real positions depend on real time. */
   readonly position: number
   /** The real position, in bytes. */
