@@ -42,7 +42,6 @@ const times = /\b\d{4}-\d\d-\d\d([ T])\d\d:\d\d:\d\d(\.\d+)?|\b(\d{10})((?:\d{3}
 /** Replaces the times between `from` and `to`, in UTC or in the local time zone, by the start of simulated time. */
 export const withoutRealTimes = (dump: string, from: number, to: number): string => {
   const isReal = (millis: number) => millis >= from - 1000 && millis <= to + 1000
-  // @effect-diagnostics-next-line globalDate:off
   const start = new Date(epochMillis).toJSON()
   return dump.replace(times, (time: string, separator = "", fraction = "", seconds = "", smaller = "") => {
     if (seconds !== "") return isReal(seconds * 1000) ? `${epochMillis / 1000}${"0".repeat(smaller.length)}` : time

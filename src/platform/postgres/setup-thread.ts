@@ -61,7 +61,6 @@ const serve = (client: Socket): void => {
 const proxy = createServer({ noDelay: true }, serve)
 proxy.listen(0, "127.0.0.1", () => parentPort?.postMessage((proxy.address() as AddressInfo).port))
 
-// @effect-diagnostics-next-line globalTimers:off
 const killer = setTimeout(() => {
   writeSync(2, `${lastWords}\n`)
   process.kill(process.pid, "SIGKILL")

@@ -67,7 +67,6 @@ const callThroughProxy = async (setup: SetupFunction, server: Server): Promise<r
     }
   }
   const limit = Promise.withResolvers<never>()
-  // @effect-diagnostics-next-line globalTimers:off
   const timer = setTimeout(() => limit.reject(postgresError(tooSlow)), limitSeconds * 1000)
   try {
     await withFixedGlobals(call, limit.promise)
