@@ -1,0 +1,34 @@
+/** Two instances migrate an empty database with Knex. An instance that fails is restarted, as by a container runtime. */
+import { eventually } from "snowglobe"
+import { defineNodeSystem } from "snowglobe/node"
+import { postgres } from "snowglobe/postgres"
+
+export const migrations = defineNodeSystem({
+  name: "migrations",
+  description: "Two instances of a service run Knex's migrations when they start.",
+  designs: {
+    lock: {
+      values: {
+        advisory: "An instance takes an advisory lock before it calls Knex.",
+        table: { description: "The instances rely on Knex's lock table.", breaks: ["migrates"] },
+      },
+    },
+  },
+  nodes: { db: postgres({}), app: { program: "./app.js", count: 2, restart: true } },
+  // The driver has no timeouts here, so it could wait forever for a server that has lost power.
+  faults: { exclude: ["power-loss"] },
+  invariants: ({ facts }) => ({
+    migrates: eventually(
+      "An instance finishes the migration.",
+      facts("starts"),
+      ({ on }) => {
+        let isMigrated = false
+        on(facts("migrated"), () => {
+          isMigrated = true
+        })
+        return () => (isMigrated ? undefined : "no instance has finished the migration")
+      },
+      { within: "10 seconds" },
+    ),
+  }),
+})

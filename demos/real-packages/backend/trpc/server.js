@@ -1,0 +1,3 @@
+import { serve } from "./router.js"
+
+serve({ port: 3000 })
