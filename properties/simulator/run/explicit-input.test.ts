@@ -169,6 +169,7 @@ describe("the library", () => {
     [{ faults: "crash:server@500+600" }, "crash:server@500ms+600ms outlasts calmAt"],
     [{ faults: "bounce:server@2s" }, "bounce:server@2s outlasts calmAt"],
     [{ faults: "crash:sever@500" }, "unknown node 'sever'"],
+    [{ calmAt: undefined as never }, "calmAt is undefined; give a time in milliseconds"],
     [{ until: 900 }, "before calmAt"],
     [{ calls: [{ at: 2000, client: 1, call: { _tag: "read" } }] }, "the call at 2000 ms comes after calmAt"],
   ])("refuses a script with %j", (change, message) => {

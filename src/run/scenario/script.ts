@@ -95,6 +95,10 @@ const callsOf = <Call>(script: Script<Call>, heldUntil: number | undefined): rea
 const checkedFaults = <Call>(scenario: Pick<Scenario, "name" | "parts">, script: Script<Call>): Input["faults"] => {
   const invalid = (problem: string) => new DefinitionError(`${scenario.name}: the script is invalid: ${problem}`)
   const { calmAt, until } = script
+  // Plain JavaScript can omit a time, and a run would then never end.
+  for (const [field, millis] of Object.entries({ calmAt, until }))
+    if (typeof millis !== "number" || Number.isNaN(millis))
+      throw invalid(`${field} is ${millis}; give a time in milliseconds`)
   if (until < calmAt) throw invalid(`until is ${until} ms, which is before calmAt at ${calmAt} ms; raise until`)
   const late = expand(script).find(({ at }) => at > calmAt)
   if (late !== undefined)
