@@ -145,7 +145,11 @@ const signatureOf = (name: string, { source, declaration }: Declared): string | 
   const type = id?.typeAnnotation?.typeAnnotation
   if (type?.type === "TSTypeLiteral" && type.members.every((each) => each.type === "TSCallSignatureDeclaration"))
     return type.members.map((overload) => `function ${name}${source.code(overload)}`).join("\n")
-  if (id?.typeAnnotation) return `const ${name}${source.code(id.typeAnnotation)}`
+  // An interface that the file does not export tells a reader less than the function's own parameters.
+  const isPrivate = source.statements.some(
+    (each) => each.type === "TSInterfaceDeclaration" && type && each.id.name === source.code(type),
+  )
+  if (id?.typeAnnotation && !isPrivate) return `const ${name}${source.code(id.typeAnnotation)}`
   const defined = functionIn(init)
   if (defined === undefined) return undefined
   const [generics, result] = [defined.typeParameters, defined.returnType].map((node) => (node ? source.code(node) : ""))

@@ -164,6 +164,17 @@ export interface ServeOptions {
   readonly refuses?: () => unknown
 }
 
+interface Serve {
+  // No call matches this signature. Trying it makes TypeScript resolve a first argument such as `Calls.merge(Peer)`, which it would
+  // otherwise put off until it has typed the handlers, because a group has a constructor.
+  (group: never, handlers: never, options?: never): unknown
+  <R extends Rpc.Any, E = never, Services = never>(
+    group: RpcGroup.RpcGroup<R>,
+    handlers: NoInfer<Handlers<R>> | Effect.Effect<NoInfer<Handlers<R>>, E, Services>,
+    options?: ServeOptions,
+  ): Effect.Effect<never, E, Services | Machine>
+}
+
 /**
  * Serves the requests of a group forever, in addition to any groups that the node already serves. If `handlers` is an
  * Effect, it runs once first, and can recover state from disk or fork background loops with `Effect.forkScoped`.
@@ -173,7 +184,7 @@ export interface ServeOptions {
  * @example
  * const server = serve(Echo, { echo: ({ text }) => Effect.succeed(text) }, { concurrency: 1 })
  */
-export const serve = <R extends Rpc.Any, E = never, Services = never>(
+export const serve: Serve = <R extends Rpc.Any, E = never, Services = never>(
   group: RpcGroup.RpcGroup<R>,
   handlers: NoInfer<Handlers<R>> | Effect.Effect<NoInfer<Handlers<R>>, E, Services>,
   { concurrency = "unbounded", refuses = () => undefined }: ServeOptions = {},

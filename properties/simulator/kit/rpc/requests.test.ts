@@ -2,7 +2,7 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
-import { describe, expect, it } from "vitest"
+import { describe, expect, expectTypeOf, it } from "vitest"
 import {
   calls,
   client,
@@ -382,4 +382,24 @@ describe("a node that receives one-way messages", () => {
     expect(outcomes(result)).toMatchObject({ o1: { _tag: "ok" }, o2: { _tag: "ok", value: 6 } })
     expect(verdictOf(result, "rung")).toBe("holds")
   })
+})
+
+it("serve types the handlers of a group that is merged or made in its call", () => {
+  const Write = Rpc.make("write", { payload: { value: Schema.Int } })
+  const Ping = Rpc.make("ping")
+  serve(
+    RpcGroup.make(Write).merge(RpcGroup.make(Ping)),
+    Effect.gen(function* () {
+      yield* Effect.void
+      return {
+        write: Effect.fn(function* ({ value }) {
+          expectTypeOf(value).toEqualTypeOf<number>()
+          yield* Effect.void
+        }),
+        ping: () => Effect.void,
+      }
+    }),
+  ).pipe(Effect.isEffect)
+  // @ts-expect-error: the handler of `ping` is missing.
+  serve(RpcGroup.make(Write, Ping), Effect.succeed({ write: () => Effect.void })).pipe(Effect.isEffect)
 })
