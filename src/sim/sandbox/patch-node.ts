@@ -34,14 +34,8 @@ import {
   writing,
 } from "./node-builtins.ts"
 import { cryptoFunctions, cryptoMethods, exportKey } from "./seeded-crypto.ts"
-import {
-  compressionStream,
-  compressionStreams,
-  subtle,
-  subtleHint,
-  threadPoolModules,
-  viaSynchronous,
-} from "./thread-pool.ts"
+import { subtle, subtleHint } from "./subtle.ts"
+import { compressionStream, compressionStreams, threadPoolModules, viaSynchronous } from "./thread-pool.ts"
 import { fill, random, runningRuntime, uuid, VirtualDate } from "./virtual-globals.ts"
 
 type Owner = Record<string, unknown>

@@ -152,6 +152,16 @@ const withoutThreadPool =
     }
   }
 
+/** Refuses functions if their first argument makes them draw random numbers. */
+const refusedIf = (names: readonly string[], what: string, isRandom: (first: unknown) => boolean) =>
+  Object.fromEntries(
+    names.map((name): [string, Replacement] => [
+      name,
+      (real, args, { refuse }) =>
+        isRandom(args[0]) ? refuse(`${name} of node:crypto with ${what}`, unseededHint) : Reflect.construct(real, args),
+    ]),
+  )
+
 /** Replacements for functions of `node:crypto`. Each first calls the real one, which validates the arguments. */
 export const cryptoFunctions: Readonly<Record<string, Replacement>> = {
   publicEncrypt,
@@ -167,10 +177,9 @@ export const cryptoFunctions: Readonly<Record<string, Replacement>> = {
   diffieHellman: withoutThreadPool(),
   encapsulate: (_real, _args, { refuse }) => refuse("encapsulate of node:crypto", unseededHint),
   decapsulate: withoutThreadPool(),
-  createDiffieHellman: (real, args, { refuse }) =>
-    typeof args[0] === "number"
-      ? refuse("createDiffieHellman of node:crypto with the length of a prime", unseededHint)
-      : real(...(args as never[])),
+  ...refusedIf(["createDiffieHellman", "DiffieHellman"], "the length of a prime", (prime) => typeof prime === "number"),
+  // This cipher draws its own initialization vector (RFC 3217).
+  ...refusedIf(["createCipheriv", "Cipheriv"], "des3-wrap", (cipher) => /des.*wrap/i.test(String(cipher))),
 }
 
 /** Replaces `export` of a private key. */

@@ -2,7 +2,6 @@
  * Replacements for the functions of `node:crypto` and `node:zlib` that use Node's thread pool, and would therefore finish after the run.
  * Each does the same work synchronously, and delivers its result in a later task at the same simulated time.
  */
-import type { webcrypto } from "node:crypto"
 import type { Transform } from "node:stream"
 import type { AnyFunction, Replacement } from "./node-builtins.ts"
 
@@ -70,9 +69,6 @@ export const compressionStream =
       (name.startsWith("create") ? real(...(args as never[])) : Reflect.construct(real, args)) as ZlibStream,
     )
 
-const hashName = (algorithm: unknown): string =>
-  String((algorithm as { readonly name?: string }).name ?? algorithm).replace("-", "")
-
 export const asBytes = (data: unknown): Uint8Array =>
   ArrayBuffer.isView(data)
     ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
@@ -80,24 +76,3 @@ export const asBytes = (data: unknown): Uint8Array =>
 
 /** Loaded on first use, because browsers have no such module. */
 export const nodeCrypto = () => process.getBuiltinModule("node:crypto")
-
-const hmac = (method: string, [, key, ...rest]: readonly unknown[], refuse: (name: string) => never): Buffer => {
-  const { name, hash } = (key as webcrypto.CryptoKey).algorithm as { readonly name: string; readonly hash?: unknown }
-  if (name !== "HMAC") refuse(`crypto.subtle.${method} with ${name}`)
-  const { createHmac, KeyObject } = nodeCrypto()
-  return createHmac(hashName(hash), KeyObject.from(key as webcrypto.CryptoKey))
-    .update(asBytes(rest.at(-1)))
-    .digest()
-}
-
-export const subtleHint = "use a synchronous function of node:crypto"
-
-/** The methods of `crypto.subtle` that hashes, signed cookies and tokens need. */
-export const subtle: Readonly<Record<string, Replacement>> = {
-  importKey: (real, args) => real(...(args as never[])),
-  digest: async (_, [algorithm, data]) =>
-    new Uint8Array(nodeCrypto().createHash(hashName(algorithm)).update(asBytes(data)).digest()).buffer,
-  sign: async (_, args, { refuse }) => new Uint8Array(hmac("sign", args, (name) => refuse(name, subtleHint))).buffer,
-  verify: async (_, args, { refuse }) =>
-    hmac("verify", args, (name) => refuse(name, subtleHint)).equals(asBytes(args[2])),
-}
