@@ -89,6 +89,13 @@ export const callSiteHere = (): string => {
   return callSiteIn(stack) || onHost(sitesIn(stack).find((site) => programFiles.has(fileOf(site))) ?? "")
 }
 
+/** The package through which a plain Node program has reached the running code, if any. */
+export const packageHere = (): string | undefined => {
+  const sites = sitesIn(withStackTraces(() => String(new Error().stack))).filter((it) => programFiles.has(fileOf(it)))
+  const user = sites.findIndex(isUserCode)
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/s.exec(sites.at(user < 0 ? -1 : Math.max(0, user - 1)) ?? "")?.[1]
+}
+
 /** The file of the nearest caller in user code, or undefined if only libraries are on the stack. */
 export const callingFile = (): string | undefined =>
   fileOf(callSiteIn(withStackTraces(() => new Error().stack ?? ""))) || undefined

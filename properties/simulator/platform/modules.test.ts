@@ -240,6 +240,83 @@ describe("the loader", () => {
     expect(() => systemIn(folder, "main.mjs")).toThrow(`test: client: ${message.replaceAll("FOLDER", () => folder)}`)
   })
 
+  it.each(["main.mjs", "main.ts", "main.cts"])(
+    "ignores a missing file in a branch that never runs: %s",
+    async (main) => {
+      const body =
+        'if (process.env.NEVER) { await import("./missing.js"); await import("missing"); require("missing") } return 1'
+      expect(await responseOf(systemIn(project({ [main]: client(body) }), main))).toBe(1)
+    },
+  )
+
+  it.each(["main.mjs", "main.ts"])(
+    "gives the folder of a caller to packages that read call sites: %s",
+    async (main) => {
+      const folder = project({
+        "node_modules/caller/index.js": `exports.load = (name) => {
+        const format = Error.prepareStackTrace
+        Error.prepareStackTrace = (_, frames) => frames
+        const [, caller] = new Error().stack
+        Error.prepareStackTrace = format
+        return require("node:module").createRequire(caller.getFileName())(name)
+      }`,
+        "sibling.cjs": "module.exports = 1",
+        [main]: client('return load("./sibling.cjs")', 'import { load } from "caller"'),
+      })
+      expect(await responseOf(systemIn(folder, main))).toBe(1)
+    },
+  )
+
+  it("lets a package replace a global that it has first inspected, any number of times", async () => {
+    const body = `if (Object.getOwnPropertyDescriptor(globalThis, "fetch")?.configurable)
+      for (const value of [() => 1, () => 2]) Object.defineProperty(globalThis, "fetch", { value })
+    for (const value of [3, 4]) globalThis.escape = () => value
+    return [fetch(), escape(), Object.hasOwn(globalThis, "missing")]`
+    expect(await responseOf(systemIn(project({ "main.mjs": client(body) }), "main.mjs"))).toEqual([2, 4, false])
+  })
+
+  it("names the package through which a program has reached something that is refused", async () => {
+    const folder = project({
+      "node_modules/@scope/outer/index.js": 'exports.start = () => require("inner").start()',
+      "node_modules/inner/index.js": 'exports.start = () => new BroadcastChannel("")',
+      "main.mjs": client("start()", 'import { start } from "@scope/outer"'),
+    })
+    expect(await responseOf(systemIn(folder, "main.mjs"))).toMatch(
+      /^c1 used BroadcastChannel through @scope\/outer at .*main\.mjs:/,
+    )
+  })
+
+  describe("with emitDecoratorMetadata", () => {
+    const options = (isOn: boolean) =>
+      `"compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": ${isOn} }`
+    const files = {
+      "tsconfig.json": `{ // A comment.\n ${options(true)}, }`,
+      "on.json": `{ ${options(true)} }`,
+      "node_modules/base/tsconfig.json": `{ ${options(true)} }`,
+      "decorated.ts": client("return 1", "const mark = () => {}\n@mark class Marked {}"),
+      "plain.ts": client("return 1", "/** @mark */ class Plain {}"),
+      "compiled.mjs": client("return 1", "var __decorateClass = () => {}"),
+    }
+
+    it.each([files["tsconfig.json"], '{ "extends": "./on" }', '{ "extends": ["base"] }'])(
+      "refuses a file with decorators in one line: %j",
+      (tsconfig) => {
+        const folder = project({ ...files, "tsconfig.json": tsconfig })
+        expect(() => systemIn(folder, "decorated.ts")).toThrow(
+          /^test: client: compile the program with tsc .*decorated\.ts$/,
+        )
+      },
+    )
+
+    it.each([
+      ["plain.ts", files["tsconfig.json"]],
+      ["compiled.mjs", files["tsconfig.json"]],
+      ["decorated.ts", `{ "extends": "./on.json", ${options(false)} }`],
+    ])("runs a file that the option does not affect: %s", async (main, tsconfig) => {
+      expect(await responseOf(systemIn(project({ ...files, "tsconfig.json": tsconfig }), main))).toBe(1)
+    })
+  })
+
   it("refuses asynchronous hooks with their line, but only if an import would use them", async () => {
     const withHooks = (body: string) => {
       const folder = project({

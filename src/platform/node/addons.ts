@@ -2,7 +2,8 @@
  * Native addons cannot run in a simulation. Loading one throws, as under `node --no-addons`, because many packages then fall back to
  * JavaScript. If the process fails instead, the run ends with the addon's name, because that is no defect of the program.
  */
-import { callSiteHere, type Process } from "#world"
+import { callSiteHere, type Process, refuse } from "#world"
+import type { Code } from "./project.ts"
 import { isInPackage } from "./source-files.ts"
 
 interface Attempt {
@@ -13,6 +14,16 @@ interface Attempt {
 
 const hintFor = (path: string): string =>
   /sqlite/.test(path) ? "use node:sqlite in the test" : "use a package that is written in JavaScript or WebAssembly"
+
+/** Since nock 15, the library below nock and msw replaces the native handles of sockets, which simulated sockets do not have. */
+const refuseSocketMocks = ({ path, code }: Code): void => {
+  if (path.includes("/node_modules/@mswjs/interceptors/") && code.includes("._handle.getpeername"))
+    refuse(
+      "the socket mocks of nock or msw",
+      'they need real sockets, so replace the mock by a node with hosts: ["api.example.com"]',
+      callSiteHere() || path,
+    )
+}
 
 /** The attempts of one process to load an addon. */
 export class Addons {
@@ -34,10 +45,11 @@ export class Addons {
   }
 
   /** Runs the body of a module. A package that gets to its end has a fallback for the addons that it has tried. */
-  evaluate<A>(path: string, body: () => A): A {
+  evaluate<A>(file: Code, body: () => A): A {
+    refuseSocketMocks(file)
     const before = this.#unresolved
     const result = body()
-    if (isInPackage(path)) this.#unresolved = before
+    if (isInPackage(file.path)) this.#unresolved = before
     return result
   }
 

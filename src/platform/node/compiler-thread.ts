@@ -9,7 +9,7 @@ import { existsSync } from "node:fs"
 import { dirname, extname } from "node:path"
 import { type MessagePort, workerData } from "node:worker_threads"
 import { type BuildFailure, build, type Loader, type PluginBuild, type ResolveResult, transform } from "esbuild"
-import { assignmentsIn, dynamicImport, isInPackage, tsconfigOf } from "./source-files.ts"
+import { assignmentsIn, compilerOption, dynamicImport, isInPackage, tsconfigOf } from "./source-files.ts"
 
 /** An `import` or `export … from` statement. */
 export interface Import {
@@ -88,7 +88,14 @@ const firstPass = async (file: string, source: string, format: "esm" | "cjs"): P
     outfile: "compiled",
     write: false,
   })
-  return outputFiles[0]?.text ?? ""
+  const code = outputFiles[0]?.text ?? ""
+  // The metadata has the types of a class, which esbuild does not know. Without it, NestJS starts and then fails every call.
+  const hasDecorators = loader !== "js" && /^var __decorateClass = /m.test(code)
+  if (tsconfig && hasDecorators && compilerOption(tsconfig, "emitDecoratorMetadata") === true)
+    throw new Error(
+      "compile the program with tsc and give the path of its JavaScript, because only tsc implements emitDecoratorMetadata for the decorators",
+    )
+  return code
 }
 
 const string = String.raw`"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'`

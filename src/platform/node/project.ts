@@ -8,6 +8,7 @@ import { compile, compiler, processScope, type Script } from "./compiler.ts"
 import type { Outline } from "./compiler-thread.ts"
 import {
   assignmentsIn,
+  attempt,
   dynamicImport,
   hostPath,
   isCommonJs,
@@ -57,14 +58,6 @@ const remember = <Key, Value>(known: Map<Key, Value>, key: Key, compute: () => V
   return known.get(key) as Value
 }
 
-const attempt = <A>(call: () => A): A | undefined => {
-  try {
-    return call()
-  } catch {
-    return undefined
-  }
-}
-
 /** Appends a source map to the code of a user's file, so that a debugger finds the file's breakpoints. By default, no line has moved. */
 const forDebugger = (code: string, file: string, map?: string): string => {
   if (isInPackage(file)) return code
@@ -79,7 +72,8 @@ const forDebugger = (code: string, file: string, map?: string): string => {
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(json).toString("base64")}`
 }
 
-let scripts = 0
+/** The number of generated scripts for each path. Several projects, or a loader hook, can give one path several sources. */
+const scripts = new Map<string, number>()
 
 /** Its methods take and return the paths that programs see. */
 export class Project {
@@ -160,7 +154,7 @@ export class Project {
     const response = compiler()("compile", file, source)
     if ("failure" in response) return failing(response.failure.text, response.failure.position)
     const { code, map, outline, assigned } = response.value
-    const filename = this.#addScript(file, map)
+    const filename = this.#addScript(path, map)
     const mapped = forDebugger(code, file, map)
     if (outline === undefined) return { path, code, assigned, script: compile(mapped, filename, commonJsScope) }
     const { type, sideEffects } = manifestOf(file)
@@ -169,9 +163,12 @@ export class Project {
     return { path, code, assigned, outline, isPure, isTranspiled, script: compile(mapped, filename, esScope) }
   }
 
-  /** Returns a name for the script that was generated from `file`, under which stack traces find its source map. */
-  #addScript(file: string, text: string): string {
-    const filename = `/compiled-${++scripts}.js`
+  /** Returns a name for the script that was generated from a file, under which stack traces find its source map. */
+  #addScript(original: string, text: string): string {
+    const [file, nth] = [this.onHost(original), (scripts.get(original) ?? 0) + 1]
+    scripts.set(original, nth)
+    // The name keeps the folder, because packages such as pino resolve modules from the file of their caller.
+    const filename = `${original}?${nth}`
     let map: SourceMap | undefined
     addSourceMap(filename, (line, column) => {
       map ??= new SourceMap(JSON.parse(text))

@@ -221,10 +221,19 @@ export class Runtime implements NodeRuntime {
     })
     const isOwn = (name: string | symbol): name is symbol =>
       typeof name === "symbol" || name.startsWith("~effect/") || Object.hasOwn(own, name)
+    const descriptorOf = (name: string | symbol): PropertyDescriptor | undefined => {
+      if (isOwn(name)) return Reflect.getOwnPropertyDescriptor(own, name)
+      const value: unknown = Reflect.get(globalThis, name)
+      return value === undefined ? undefined : { value, writable: true, configurable: true, enumerable: true }
+    }
     const globals = new Proxy<Exports>(own, {
       get: (_, name) => (isOwn(name) ? own[name] : Reflect.get(globalThis, name)),
       has: (_, name) => (isOwn(name) ? name in own : Reflect.get(globalThis, name) !== undefined),
-      defineProperty: (_, name, descriptor) => {
+      // Packages such as nock replace a global only if it is configurable.
+      getOwnPropertyDescriptor: (_, name) => descriptorOf(name),
+      defineProperty: (_, name, given) => {
+        const isAccessor = "get" in given || "set" in given
+        const descriptor = isOwn(name) || isAccessor ? given : { ...descriptorOf(name), ...given }
         // Other modules may refer to the new global by its bare name.
         if (typeof name === "string" && /^[\w$]+$/.test(name) && !(name in globalThis))
           this.#builtIns.asHost(() => makeGlobalPerProcess(name))
@@ -289,7 +298,7 @@ export class Runtime implements NodeRuntime {
       require: this.require,
       evaluate: (code, body) => {
         this.#builtIns.onEvaluate(code)
-        return this.#addons.evaluate(code.path, body)
+        return this.#addons.evaluate(code, body)
       },
       loadAddon: (addon) => this.#addons.load(addon),
     })

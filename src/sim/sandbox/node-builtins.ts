@@ -35,6 +35,12 @@ const compressionHint = "use the functions or streams of node:zlib"
 /** Replaces the hints that recommend Effect's services, which a plain Node program does not have. */
 export const plainNodeHint = "it is not simulated for plain Node programs, so turn that feature off in the test"
 
+/** Hints for packages whose first refused call does not show the real obstacle. */
+export const packageHints: Readonly<Record<string, string>> = {
+  "@grpc/grpc-js": "gRPC needs HTTP/2, which is not simulated, so use another transport in the test",
+  pino: "a transport needs a thread, which is not simulated, so log to standard output in the test",
+}
+
 /** The modules whose functions are all forbidden, each with a hint on what to use instead. */
 export const forbiddenModules: Readonly<Record<string, string>> = {
   fs: diskHint,

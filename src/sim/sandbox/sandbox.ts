@@ -6,9 +6,9 @@
  * because a step is one synchronous call.
  */
 
-import { callSiteHere, callSiteIn, countProgramFiles, onHost } from "../call-site.ts"
+import { callSiteHere, callSiteIn, countProgramFiles, onHost, packageHere } from "../call-site.ts"
 import type { Kernel } from "../interfaces.ts"
-import type { SandboxState } from "./node-builtins.ts"
+import { packageHints, type SandboxState } from "./node-builtins.ts"
 import { setActiveSandbox } from "./patch-node.ts"
 import { mayWait, Promises, watchPromises } from "./promises.ts"
 import {
@@ -79,7 +79,9 @@ export class Sandbox {
   constructor(simulation: Kernel) {
     this.#simulation = simulation
     const refuse = (name: string, instead: string, site = callSiteHere()): never => {
-      this.escaped(name, instead, site)
+      const through = packageHere()
+      if (through === undefined) this.escaped(name, instead, site)
+      else this.escaped(`${name} through ${through}`, packageHints[through] ?? instead, site)
       throw new Error(`${name} cannot be used in a simulation`)
     }
     this.#state = {
