@@ -1,5 +1,7 @@
 /** The public API is small and documented, each thing has one name, and the main entry point loads only what a user's test needs. */
+
 import { execFileSync } from "node:child_process"
+import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { publicModules } from "../tools/docs/api.ts"
 
@@ -32,6 +34,14 @@ describe("the public API", () => {
     const main = "defineSystem defineScenario serve client always eventually record facts holds breaks matrix run shake"
     const withExample = exported.filter(({ example }) => example !== undefined).map(({ name }) => name)
     expect(main.split(" ").filter((name) => !withExample.includes(name))).toEqual([])
+  })
+
+  it("has the same conditions for each entry point, so that Jest and Bun find theirs", () => {
+    const { exports } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"))
+    for (const files of Object.values<Record<string, string>>(exports)) {
+      expect(Object.keys(files)).toEqual(Object.keys(exports["."]))
+      expect(files["module-sync"]).toBe(files.default)
+    }
   })
 
   it.each(["origin", "name"] as const)("has no two exports with the same %s", (field) => {

@@ -28,6 +28,7 @@ const modules = {
   input: {
     ...Object.fromEntries(entryPoints.map((file) => [file.replace(/^\.\/src\/|\.ts$/g, ""), file])),
     "cli/bin": "src/cli/bin.ts",
+    "cli/assert": "src/cli/assert.ts",
     "cli/pool/worker": "src/cli/pool/worker.ts",
     "cli/process/loop-detector-thread": "src/cli/process/loop-detector-thread.ts",
     "platform/node/compiler-thread": "src/platform/node/compiler-thread.ts",

@@ -14,6 +14,7 @@ import {
   withLoadFlags,
 } from "#run"
 import { assertedBy, expectDesign, searchedScenario, simulate } from "./holds.ts"
+import { assertInChild, isInJest } from "./jest.ts"
 
 /** The replay command for an input, as an extra line of an error message. */
 const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
@@ -55,8 +56,9 @@ export const breaks = <Subject extends Scenario | AnySystem>(
   subject: Subject,
   options: BreaksOptions<DesignOf<Subject>>,
 ): Promise<void> =>
-  assertedBy(breaks, () =>
-    simulateWith(subject, () => {
+  assertedBy(breaks, () => {
+    if (isInJest(subject)) return assertInChild("breaks", subject, options)
+    return simulateWith(subject, () => {
       const scenario = searchedScenario(subject, options)
       const { design, invariant, seed = defaultSeed, numRuns = defaultRuns } = options as BreaksOptions
       expectDesign(scenario, design)
@@ -73,8 +75,8 @@ export const breaks = <Subject extends Scenario | AnySystem>(
       throw new Error(
         `${scenario.name}: expected a violation, but ${invariant} holds in ${runs} runs, ${exercised[invariant] ?? 0} of which checked it`,
       )
-    }),
-  )
+    })
+  })
 
 /** The options of `matrix`. */
 export interface MatrixOptions {
@@ -97,8 +99,9 @@ export const matrix = (
   system: AnySystem,
   { seed = defaultSeed, numRuns = defaultMatrixRuns }: MatrixOptions = {},
 ): Promise<void> =>
-  assertedBy(matrix, () =>
-    simulateWith(system, () => {
+  assertedBy(matrix, () => {
+    if (isInJest(system)) return assertInChild("matrix", system, { seed, numRuns })
+    return simulateWith(system, () => {
       const scenario = scenarioOf(system)
       const wrong = variantsOf(system).flatMap((variant) => {
         const name = spellDesign(variant.design) || "the default"
@@ -116,5 +119,5 @@ export const matrix = (
       })
       if (wrong.length > 0)
         throw new Error([`${system.name}: some designs do not behave as declared`, ...wrong].join("\n"))
-    }),
-  )
+    })
+  })

@@ -1,4 +1,5 @@
 /** Assertions for any test runner: `holds`, `breaks` and `matrix`. */
 export { type BreaksOptions, breaks, type MatrixOptions, matrix } from "./designs.ts"
 export { type HoldsOptions, holds } from "./holds.ts"
+export type { AssertionRequest } from "./jest.ts"
 export { run } from "./run.ts"

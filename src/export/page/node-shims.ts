@@ -144,7 +144,8 @@ const refused = (): never => {
 export const [inflateRawSync, readFileSync, writeFileSync, openSync, closeSync, fstatSync, mkdirSync, readdirSync] =
   Array<typeof refused>(8).fill(refused)
 export const [existsSync, statSync] = Array<typeof refused>(2).fill(refused)
-export const [join, basename, relative, fileURLToPath, spawnSync] = Array<typeof refused>(5).fill(refused)
+export const [join, basename, relative, fileURLToPath, pathToFileURL, serialize, spawnSync] =
+  Array<typeof refused>(7).fill(refused)
 export const constants = {}
 export const promiseHooks = { createHook: () => () => {} }
 export const createRequire = () => () => ({})

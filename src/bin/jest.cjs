@@ -1,0 +1,16 @@
+/**
+ * Every entry point of the library for a CommonJS test in Jest, whose own `require` cannot load ES modules. Node's loader loads them
+ * instead, outside Jest's context. testing/jest.ts explains how the assertions run.
+ */
+const host = require("node:vm").runInThisContext("globalThis")
+const load = host.process.getBuiltinModule("node:module").createRequire(__filename)
+
+if (typeof jest !== "undefined") {
+  host[Symbol.for("snowglobe/jest-require")] = require
+  // The file that defines a system imports these packages, which are ES modules too.
+  for (const name of ["fast-check", "effect", "effect/rpc"]) jest.doMock(name, () => load(name))
+}
+
+// No two entry points export the same name.
+for (const path of Object.keys(load("../../package.json").exports))
+  Object.assign(exports, load(`snowglobe${path.slice(1)}`))
