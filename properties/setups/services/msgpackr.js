@@ -1,3 +1,4 @@
-import { isNativeAccelerationEnabled, pack, unpack } from "msgpackr"
+import { pack, unpack } from "msgpackr"
+import { charge, serve } from "./shop.js"
 
-export default () => ({ call: () => [isNativeAccelerationEnabled, unpack(pack({ id: 1 }))] })
+serve(async (order) => unpack(pack(await charge(order))))

@@ -1,4 +1,5 @@
 /** The generated parts of the README and the guide. Each function returns Markdown. */
+
 import { globSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { inputOfBatch, shake } from "#explore"
@@ -8,6 +9,7 @@ import { versions } from "#run"
 import { scenarioNamed, scenarios } from "#scenarios"
 import { wrap } from "#text"
 import { helpLines } from "../../../src/ui/controls/keys.ts"
+import { runners, type Setup, setups } from "../../setups/table.ts"
 import type { Article } from "../claims/claim.ts"
 
 const fenced = (language: string, lines: readonly string[]): string => [`\`\`\`${language}`, ...lines, "```"].join("\n")
@@ -110,5 +112,22 @@ export const articleSection = ({ number, claims }: Article): string => {
     "| Line | Claim | Verdict | Reason | Scenario |",
     "|---|---|---|---|---|",
     ...rows,
+  ].join("\n")
+}
+
+/** The setups of Node services that work, by topic, and those that are refused. */
+export const setupTables = (): string => {
+  const working = (all: readonly Pick<Setup, "name" | "refused">[]) =>
+    all.flatMap(({ name, refused }) => (refused ? [] : name)).join("; ")
+  return [
+    "| Topic | These work |",
+    "|---|---|",
+    ...Object.entries({ ...setups, "Test runners": runners }).map(([topic, all]) => `| ${topic} | ${working(all)} |`),
+    "",
+    "| Refused in one line | What to do |",
+    "|---|---|",
+    ...Object.values(setups)
+      .flat()
+      .flatMap(({ name, refused }) => (refused ? `| ${name} | ${refused.advice} |` : [])),
   ].join("\n")
 }

@@ -1,0 +1,3 @@
+import { serve } from "./shop.js"
+
+serve(async (order) => (await fetch("https://api.payments.example/charges", { method: "POST", body: order })).json())

@@ -1,0 +1,3 @@
+import { charge, serve } from "./shop.js"
+
+serve(charge)

@@ -1,0 +1,9 @@
+import pino from "pino"
+import { charge, serve } from "./shop.js"
+
+const log = pino()
+
+serve((order) => {
+  log.info({ order }, "received")
+  return charge(order)
+})

@@ -1,0 +1,5 @@
+import Stripe from "stripe"
+import { serve } from "./shop.js"
+
+const stripe = new Stripe("not-a-key", { host: "payments", port: 4000, protocol: "http" })
+serve((order) => stripe.charges.create({ amount: 1, currency: "usd", description: order }))
