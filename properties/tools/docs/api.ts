@@ -145,7 +145,7 @@ const signatureOf = (name: string, { source, declaration }: Declared): string | 
   const type = id?.typeAnnotation?.typeAnnotation
   if (type?.type === "TSTypeLiteral" && type.members.every((each) => each.type === "TSCallSignatureDeclaration"))
     return type.members.map((overload) => `function ${name}${source.code(overload)}`).join("\n")
-  // An interface that the file does not export tells a reader less than the function's own parameters.
+  // An interface that the file does not export is less useful to a reader than the function's own parameters.
   const isPrivate = source.statements.some(
     (each) => each.type === "TSInterfaceDeclaration" && type && each.id.name === source.code(type),
   )
