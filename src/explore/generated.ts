@@ -1,5 +1,20 @@
-/** The last step of every generated input, which adapts it to the scenario's fault limits. */
-import { addFaults, type Input, limitFault, noLimits, type Scenario, stretched, targetsOf } from "#run"
+/** The last step of every generated input, which adapts it to the scenario's fault limits, and to how its programs start and use files. */
+import {
+  addFaults,
+  type Input,
+  limitFault,
+  noLimits,
+  postponed,
+  readyAt,
+  resolve,
+  rolesWithoutFiles,
+  type Scenario,
+  stretched,
+  targetsOf,
+  whenReady,
+} from "#run"
+import { draw, hashText } from "#sim"
+import { type Fault, faultShape } from "#world"
 
 /** Applies the fault limits. The recovery phase is postponed until the longest fault has ended. */
 const withinLimits = (scenario: Scenario, drawn: Input): Input => {
@@ -12,5 +27,44 @@ const withinLimits = (scenario: Scenario, drawn: Input): Input => {
   return limits.duration === undefined ? { ...whole, faults } : addFaults({ ...whole, faults: [] }, faults)
 }
 
-/** Prepares a generated input for its run. */
-export const prepared = (scenario: Scenario, drawn: Input): Input => withinLimits(scenario, drawn)
+/** Drops the disk faults of programs without files, unless the user has asked for them by name. */
+const withoutIdleDisks = (scenario: Scenario, input: Input): Input => {
+  const isOnDisk = ({ kind }: Fault) => faultShape(kind).family === "disk"
+  if (scenario.faultLimits?.isExplicit || !input.faults.some(isOnDisk)) return input
+  const roles = rolesWithoutFiles(scenario, input)
+  const idle = resolve(scenario, input).flatMap(({ nodes }) =>
+    nodes.flatMap(({ id, role }) => (roles.includes(role) ? id : [])),
+  )
+  return { ...input, faults: input.faults.filter((fault) => !(isOnDisk(fault) && idle.includes(fault.target))) }
+}
+
+/** 1 in this many runs has faults while the nodes start, and up to this many of its generated faults are moved there. */
+const [startupPeriod, maxStartupFaults] = [5, 2]
+
+/**
+ * Prepares a generated input for its run. Its calls begin when the nodes are ready, and its faults at `faultsFrom` microseconds.
+ * Without `mayRun`, it makes no trial runs, which could hang, and so takes the nodes to be ready at once.
+ */
+export const prepared = (
+  scenario: Scenario,
+  drawn: Input,
+  mayRun = true,
+): { readonly input: Input; readonly faultsFrom: number } => {
+  const limited = withinLimits(scenario, drawn)
+  if (!mayRun) return { input: limited, faultsFrom: 0 }
+  const start = readyAt(scenario, limited)
+  const input = postponed(withoutIdleDisks(scenario, limited), start)
+  if (start === 0 || (draw(input.seed, hashText("startup"), 0) >>> 0) % startupPeriod !== 0)
+    return { input, faultsFrom: start }
+  const early = (fault: Fault) => ({ ...fault, at: Math.floor(((fault.at - start) * start) / limited.calmAt) })
+  return {
+    input: { ...input, faults: input.faults.map((fault, nth) => (nth < maxStartupFaults ? early(fault) : fault)) },
+    faultsFrom: 0,
+  }
+}
+
+/** Prepares the scenario's script for a search. It loses its excluded faults, and the others keep their times. */
+export const preparedScript = (scenario: Scenario, script: Input, mayRun = true): Input => {
+  const faults = script.faults.filter(({ kind }) => scenario.faultLimits?.excluded.includes(kind) !== true)
+  return mayRun ? whenReady(scenario, { ...script, faults }) : { ...script, faults }
+}

@@ -154,10 +154,10 @@ export const kindsNeverFired = (scenario: Scenario, fired: Readonly<Record<strin
       scenario.faultLimits?.excluded.includes(kind) !== true,
   )
 
-/** Says which kinds of faults the search left out, and how long the others lasted. A script or a saved input can still have such a kind. */
+/** Says which kinds of faults the search left out, and how long the others lasted. A saved input can still have such a kind. */
 const limitLines = ({ scenario: { faultLimits }, faultsFired, every }: PassedBatch): readonly string[] => {
   const { excluded = [], duration } = faultLimits ?? {}
-  const names = excluded.map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (unless scripted or saved)" : ""}`)
+  const names = excluded.map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (except in saved inputs)" : ""}`)
   const range = duration && [...new Set([duration.min, duration.max])].map(formatDuration).join(" to ")
   return [
     ...(names.length === 0 ? [] : [`left out: ${names.join(", ")}`]),

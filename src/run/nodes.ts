@@ -31,10 +31,11 @@ export const nodesOf = (
   const neighbours = neighboursOf(parts, part)
   const others = parts.flatMap((each) => (each === part ? [] : each.nodes.map(({ id }) => id)))
   return [
-    ...part.nodes.map(({ id, hosts, region, survivesDefects = false }) => ({
+    ...part.nodes.map(({ id, hosts, region, gracePeriod, survivesDefects = false }) => ({
       id,
       hosts,
       region,
+      gracePeriod,
       survivesDefects,
       topology,
       disk: system.disk,

@@ -21,6 +21,8 @@ const recoveryRank = 0x1000_0000
 const endRank = recoveryRank + 1
 
 const swizzleShare = 0.4
+/** How often a rolling restart checks whether a node is back, in microseconds. */
+const readinessInterval = 10_000
 
 export class FaultInjector {
   readonly #simulation: Simulation
@@ -297,7 +299,7 @@ export class FaultInjector {
     }
   }
 
-  /** A rolling restart: stops and restarts the nodes one at a time. */
+  /** A rolling restart: stops and restarts the nodes one at a time. It waits until a node with TCP is up and listens again. */
   #upgrade(fault: Fault, entry: number): () => void {
     const simulation = this.#simulation
     const servers = this.#directory.nodes.filter((node) => !node.client).map((node) => node.id)
@@ -310,15 +312,31 @@ export class FaultInjector {
       if (stopped !== undefined) this.#lifecycle.up(stopped)
       stopped = undefined
     }
-    this.fired.add(fault)
-    nodes.forEach((node, nth) => {
-      simulation.at(start + nth * slice, () => {
-        restart()
-        if (over) return
+    /** The numbers of nodes whose turn has come and that have been stopped, and whether the last of those is back. */
+    let [due, done, isBack] = [0, 0, () => true]
+    const proceed = (): void => {
+      if (done === due) return
+      restart()
+      if (over) return
+      if (isBack()) {
+        const node = nodes[done++] as Node
+        const { incarnation: old } = node
+        const listened = old?.tcp?.isListening()
+        isBack = () =>
+          listened === undefined ||
+          (node.up && node.incarnation !== old && (!listened || node.incarnation?.tcp?.isListening() === true))
         stopped = node
         this.#lifecycle.stop(node, entry)
+      }
+      if (done < due) simulation.at(simulation.now + readinessInterval, proceed)
+    }
+    this.fired.add(fault)
+    for (const nth of nodes.keys()) {
+      simulation.at(start + nth * slice, () => {
+        due++
+        proceed()
       })
-    })
+    }
     return () => {
       over = true
       restart()

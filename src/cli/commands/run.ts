@@ -5,15 +5,16 @@ import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { formatRun } from "#report"
-import { tokenOfRun } from "#run"
+import { tokenOfRun, whenReady } from "#run"
 import * as flags from "../flags.ts"
 import { refuseUntuned, seedOf, withDesign, withFaults, withUntil } from "../input.ts"
-import { runWithLimits } from "../limits.ts"
+import { isDebugged, runWithLimits } from "../limits.ts"
 import { knownScenarios, setUp } from "../load/catalogue.ts"
 import { printLines } from "../output/console.ts"
 import { checkOutputFlag } from "../output/files.ts"
 import { runJson } from "../output/json.ts"
 import { buildPassCard, buildReport, save, styledRun } from "../output/report.ts"
+import { nextMacrotask } from "../process/events.ts"
 import { exitWithVerdict } from "../process/invocation.ts"
 import { requireTui } from "../terminal-ui.ts"
 import { accept, find, parseParameters } from "../usage.ts"
@@ -50,7 +51,10 @@ export const run = Command.make(
     yield* setUp([scenario])
     const seed = yield* seedOf(typed.seed)
     const designed = yield* withDesign(scenario, scenario.script(seed), typed.design)
-    const ended = yield* withUntil(designed, typed.until)
+    yield* nextMacrotask
+    // The terminal UI repeats the script's calls anyway, and a debugger would stop in the trial runs.
+    const ready = typed.tui || isDebugged() ? designed : whenReady(scenario, designed)
+    const ended = yield* withUntil(ready, typed.until)
     const input = yield* withFaults(scenario, ended, typed.faults, Option.isSome(typed.until))
     if (typed.tui) {
       yield* refuseUntuned(original, scenario, seed)

@@ -16,6 +16,7 @@ import {
   normalise,
   type RunOptions,
   type RunResult,
+  readyAt,
   run,
   type Scenario,
   unmetConstraints,
@@ -93,6 +94,8 @@ export class Reduction {
   readonly invariant: string
   /** The parameters that vary between the scenario's random inputs. Shrinking changes no others. */
   readonly parameters: ReadonlySet<string>
+  /** No call is moved before this time, in microseconds. It would fail only because the nodes are not ready. */
+  readonly earliest: number
   /** How many candidates were accepted, and how many were tried. */
   steps = 0
   tried = 0
@@ -127,6 +130,8 @@ export class Reduction {
     this.scenario = scenario
     this.invariant = invariant
     this.parameters = new Set(variedIn(scenario, inputOfRun(scenario, 0, 1)))
+    this.earliest =
+      input.operations.length === 0 ? 0 : Math.min(readyAt(scenario, input), ...input.operations.map(({ at }) => at))
     this.#smallest = input
     this.#isStrict = isStrict
     this.#maxCandidates = maxCandidates
@@ -175,6 +180,7 @@ export class Reduction {
     // Parameters that violate a further constraint would replace the bug by a flawed configuration.
     const known = unmetConstraints(this.scenario, this.#smallest.size).map(({ rule }) => rule)
     if (unmetConstraints(this.scenario, input.size).some(({ rule }) => !known.includes(rule))) return false
+    if (input.operations.some(({ at }) => at < this.earliest)) return false
     // A saved input may already exceed the fault limits, but no candidate adds a fault that does.
     const excessIn = ({ faults }: Input) =>
       faults.filter((fault) => exceedsLimits(this.scenario.faultLimits ?? noLimits, fault))

@@ -32,7 +32,7 @@ export const shiftEarlier = (reduction: Reduction): void => {
   const first = Math.min(...[...input.faults, ...input.operations].map(({ at }) => at))
   if (!Number.isFinite(first)) return
   for (const start of [0, 100_000, 500_000, 1_000_000]) {
-    const by = first - start
+    const by = first - reduction.earliest - start
     if (by <= 0) return
     const sooner = <A extends { readonly at: number }>(each: A): A => ({ ...each, at: each.at - by })
     const taken = reduction.tryCandidate({
@@ -50,7 +50,7 @@ export const shiftEarlier = (reduction: Reduction): void => {
 export const roundTimes = (reduction: Reduction): void => {
   for (let i = 0; i < reduction.smallest.operations.length; i++) {
     const at = reduction.smallest.operations[i]?.at ?? 0
-    for (const other of at === 0 ? [] : [0, ...rounder(at)]) {
+    for (const other of at === 0 ? [] : [reduction.earliest, ...rounder(at)]) {
       if (reduction.tryCandidate(withOperation(reduction.smallest, i, other))) break
     }
   }

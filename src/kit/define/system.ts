@@ -90,6 +90,10 @@ export interface NodeSpec {
   readonly crashes?: boolean
   /** Its host names besides the id, in lower case. */
   readonly hosts?: readonly string[] | undefined
+  /** When a plain Node program is ready: at a line of output, or after this many microseconds. By default, when it listens. */
+  readonly ready?: RegExp | number | undefined
+  /** How long a clean stop may take, in microseconds. */
+  readonly gracePeriod?: number
   /** The real server behind the node. Its data is not on the simulated disk. */
   readonly server?: RealServer
 }
@@ -158,7 +162,7 @@ export interface FaultOptions {
   readonly exclude?: readonly (FaultKind | keyof typeof faultGroups)[]
   /**
    * How long each fault lasts, from 1 ms to 1 hour: exactly, or as a range. A plain number is in milliseconds. The run grows to fit the
-   * longest fault. By default, faults last at most 4 s.
+   * longest fault. By default, most faults last less than 4 s.
    */
   readonly duration?: Duration.Input | { readonly min?: Duration.Input; readonly max: Duration.Input }
 }

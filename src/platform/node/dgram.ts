@@ -66,8 +66,9 @@ class Socket extends EventEmitter {
     this.#expectOpen()
     if (this.#port !== undefined) throw nodeError("ERR_SOCKET_ALREADY_BOUND", "Socket is already bound")
     const [first] = args
-    const port =
-      Number(typeof first === "object" ? (first as { port?: number } | null)?.port : first) || this.#freePort()
+    const given = Number(typeof first === "object" ? (first as { port?: number } | null)?.port : first)
+    const port = given || this.#freePort()
+    this.#os.connections.servesDatagrams ||= port === given
     if (this.#ports.has(port)) {
       this.#later(() => this.emit("error", networkError("bind", "EADDRINUSE", "0.0.0.0", port)))
       return this

@@ -1,4 +1,4 @@
-/** Variations of a scenario that apply to its scripted run and to every random run: fixed parameters, and limits on faults. */
+/** Variations of a scenario for one search: fixed parameters, and limits on faults. */
 import * as Result from "effect/Result"
 import type { ParameterValues } from "#kit"
 import { drawValues } from "../draw.ts"
@@ -117,7 +117,7 @@ export const withParameters = (scenario: Scenario, fixed: ParameterValues = {}):
   })
 }
 
-/** The scenario for a search with its own limits on faults. The script loses the faults that these exclude. */
+/** The scenario for a search with its own limits on faults. */
 export const withFaultLimits = (scenario: Scenario, limits: FaultLimits | undefined): Scenario => {
   if (limits === undefined) return scenario
   const { inputs } = scenario
@@ -125,10 +125,6 @@ export const withFaultLimits = (scenario: Scenario, limits: FaultLimits | undefi
   return {
     ...scenario,
     faultLimits,
-    script: (seed, heldUntil) => {
-      const script = scenario.script(seed, heldUntil)
-      return { ...script, faults: script.faults.filter(({ kind }) => !limits.excluded.includes(kind)) }
-    },
     inputs: inputs instanceof StormArbitrary ? inputs.with({ faultLimits }) : inputs,
   }
 }

@@ -42,6 +42,8 @@ export interface Exchange {
 
 /** The part of a node's operating system that keeps its TCP connections. */
 export interface TcpStack {
+  /** Whether a program listens on a port. */
+  readonly isListening: () => boolean
   /** The number of open connections to a node. */
   readonly countTo: (peer: string) => number
   /** Ends this side of all connections to a node with `ECONNRESET`, without notifying that node. */

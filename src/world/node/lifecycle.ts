@@ -5,8 +5,6 @@ import type { Transport } from "../network/transport.ts"
 import type { Node } from "./directory.ts"
 import { Incarnation, type IncarnationHost } from "./incarnation.ts"
 
-/** The grace period of a clean stop, in microseconds. After it, the process is killed. */
-const graceMicros = 1_000_000
 /** The delay before a failed program is restarted, in microseconds. */
 const restartMicros = 1_000_000
 
@@ -83,7 +81,7 @@ export class NodeLifecycle {
       main.addObserver(finish)
       main.interruptUnsafe()
     })
-    simulation.at(simulation.now + graceMicros, finish)
+    simulation.at(simulation.now + node.gracePeriod, finish)
   }
 
   /** Ends a process without a power loss, so the operating system writes back the page cache. */

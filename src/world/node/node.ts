@@ -31,6 +31,8 @@ export interface NodeOptions {
   readonly program: Program
   /** Whether a defect also restarts the program. By default, a defect is treated as a bug and ends the run. */
   readonly survivesDefects?: boolean
+  /** How long a clean stop may take before the process is killed, in microseconds. Default: 1 s. */
+  readonly gracePeriod?: number | undefined
 }
 
 export class Node<Running extends End = End> {
@@ -43,6 +45,7 @@ export class Node<Running extends End = End> {
   readonly topology: Topology
   readonly program: Program
   readonly survivesDefects: boolean
+  readonly gracePeriod: number
   /** The hash of the id, which keys random draws. */
   readonly name: number
   readonly clock = new HardwareClock()
@@ -77,6 +80,7 @@ export class Node<Running extends End = End> {
     this.topology = options.topology
     this.program = options.program
     this.survivesDefects = options.survivesDefects === true
+    this.gracePeriod = options.gracePeriod ?? 1_000_000
     this.name = hashText(options.id)
     this.disk = disk
   }

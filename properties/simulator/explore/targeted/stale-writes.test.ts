@@ -36,11 +36,11 @@ it.skipIf(findPostgres() === undefined)("finds a write that an uncommitted takeo
   outsidePromises(() => {
     // Like `shake`, this runs the script first, because the first run of a process only finds out that promises are needed.
     run(lease, lease.script(1))
-    // Targeted runs 2, 6, 10 and so on use the strategy.
+    // Targeted runs 2, 6, 10 and so on use the strategy, unless one for services takes over.
     const isFound = Array.from({ length: 20 }, (_, nth) => 4 * nth + 2).some((nth) => {
       const next = targetedRun(lease, (input) => input, 1, nth)
-      expect(next.how).toBe("late writes from paused nodes")
-      return executeBatchRun(lease, next).verdict === "violated"
+      const { verdict } = executeBatchRun(lease, next)
+      return next.how === "late writes from paused nodes" && verdict === "violated"
     })
     expect(isFound).toBe(true)
   }),

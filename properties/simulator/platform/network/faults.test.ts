@@ -119,7 +119,7 @@ describe("a search", () => {
     for (const inputs of [random, targeted]) expect(faultsOf(inputs)).toMatch(/reset:[^=,]*@.*one-sided@/)
     for (const inputs of [random, targeted, ...exhaustive]) {
       expect(faultsOf(inputs)).toMatch(/(crash|bounce):other/)
-      expect(faultsOf(inputs)).not.toMatch(/(crash|bounce|stop|wipe):server|upgrade:|power:east/)
+      expect(faultsOf(inputs)).not.toMatch(/(crash|bounce|stop|wipe):server|upgrade:[^@]*(\*|server)|power:east/)
     }
   })
 

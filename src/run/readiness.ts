@@ -1,0 +1,157 @@
+/**
+ * Finds out when the nodes of plain Node programs are ready, and which of them use files. Trial runs without faults measure that. They
+ * are deterministic, so every process gets the same result, and the inputs that are built from it have ordinary absolute times.
+ */
+import { DefinitionError } from "#kit"
+import { canRetryWithPromises, type Entry, Kind, withoutStack } from "#sim"
+import type { Fault } from "#world"
+import { drawValues } from "./draw.ts"
+import type { Input } from "./input/input.ts"
+import { targetsOf } from "./resolve.ts"
+import { endedInError } from "./result.ts"
+import { maxStartup, Run } from "./run.ts"
+import type { Scenario } from "./scenario/scenario.ts"
+import type { Supervised } from "./supervisor.ts"
+import { formatDuration } from "./text/format-fault.ts"
+
+/** A busy system gets less time to start, because waiting for a worker that never listens would take long. */
+const isLongEnough = ({ now, world }: Run): boolean => now >= 10_000_000 && world.simulation.events > 30_000
+/** Start times are rounded up to this, in microseconds. */
+const grain = 100_000
+
+/** Runs a trial. Returns undefined if it ends in an error, which the runs of the search will report. */
+const trial = <A>(scenario: Scenario, input: Input, watch: (run: Run) => A): A | undefined => {
+  const whole = { ...input, core: targetsOf(scenario, input).nodes }
+  const run = new Run(scenario, whole, { keep: "nothing", digest: false, metrics: false, only: "" })
+  const value = watch(run)
+  const { outcome } = run.result()
+  run.stop()
+  if (outcome === "escape" && canRetryWithPromises()) return trial(scenario, input, watch)
+  // A run that has no events left is idle.
+  return outcome !== "quiescent" && endedInError({ outcome, verdict: "unknown" }) ? undefined : value
+}
+
+/** When all nodes were ready, in microseconds, and the roles that went idle without listening. */
+interface Startup {
+  readonly at: number
+  readonly workers: readonly string[]
+}
+
+const neverReady = ({ scenario, now }: Run, { spec: { id, ready }, failure }: Supervised): DefinitionError => {
+  const why =
+    failure === undefined
+      ? `it has not met its option ready${ready instanceof RegExp ? `, because no line of its output matches ${ready}` : ""}`
+      : `it fails at every start: ${withoutStack(failure.text).replace(/\s+/g, " ")}`
+  return new DefinitionError(`${scenario.name}: ${id} is not ready after ${formatDuration(now)} without faults; ${why}`)
+}
+
+/** Measures a start. Only time can tell a worker from a server that listens late, so known `workers` make it much shorter. */
+const measure = (scenario: Scenario, input: Input, workers: readonly string[] = []): Startup | undefined =>
+  trial(scenario, { ...input, operations: [], faults: [], calmAt: maxStartup + 1, until: maxStartup + 1 }, (run) => {
+    for (let next = 1; ; next += Math.max(10_000, Math.floor(next / 20))) {
+      run.advance(Math.min(next, maxStartup))
+      const nodes = run.supervisor?.nodes ?? []
+      const isLast = run.ended || next >= maxStartup
+      const mayBeIdle = ({ spec }: Supervised) =>
+        spec.ready === undefined && (isLast || isLongEnough(run) || workers.includes(spec.role))
+      const timeOf = (node: Supervised) => {
+        const { spec, start, failure, idleAt } = node
+        if (failure !== undefined) return undefined
+        if (typeof spec.ready === "number") return start.at + spec.ready
+        return start.readyAt ?? (mayBeIdle(node) ? (idleAt ?? (isLast ? start.quietSince : undefined)) : undefined)
+      }
+      const late = nodes.find((node) => timeOf(node) === undefined)
+      if (late === undefined) {
+        const idle = nodes.filter(({ start }) => start.readyAt === undefined).map(({ spec }) => spec.role)
+        return { at: Math.max(0, ...nodes.map((node) => timeOf(node) ?? 0)), workers: idle }
+      }
+      if (!isLast) continue
+      // A failure that is a defect gets a report from the first run.
+      const isReported = run.world.defects.length > 0 || (late.failure !== undefined && !late.spec.survivesDefects)
+      if (isReported || run.world.simulation.sandbox.firstEscape !== undefined) return undefined
+      run.stop()
+      throw neverReady(run, late)
+    }
+  })
+
+const cache = new WeakMap<Scenario["parts"], Map<string, unknown>>()
+
+/** Remembers a measurement for a design, unless it has failed. */
+const cached = <A>({ parts }: Scenario, key: readonly unknown[], measured: () => A | undefined): A | undefined => {
+  const known = cache.get(parts) ?? new Map<string, unknown>()
+  const name = JSON.stringify(key)
+  cache.set(parts, known.set(name, known.get(name) ?? measured()))
+  return known.get(name) as A | undefined
+}
+
+const isSupervised = ({ parts }: Scenario): boolean => Object.values(parts).some(({ system }) => system.needsPromises)
+
+/**
+ * The time by which the nodes of an input are ready without faults, in microseconds. It is 0 for systems that are not plain Node programs.
+ * Throws a `DefinitionError` if a node never gets ready. Call it only where `run` may be called.
+ */
+export const readyAt = (scenario: Scenario, input: Input): number => {
+  if (!isSupervised(scenario)) return 0
+  const { design, size } = input
+  const samples = cached(scenario, ["start", design], () => {
+    const sample = (seed: number, workers?: readonly string[]) =>
+      measure(scenario, { ...input, seed, size: {}, strategy: "fifo" }, workers)
+    const first = sample(1)
+    return first && [first, ...[2, 3].flatMap((seed) => sample(seed, first.workers) ?? [])]
+  })
+  if (samples === undefined) return 0
+  const times = samples.map(({ at }) => at)
+  const spread = Math.max(...times) - Math.min(...times)
+  // The samples stand for all runs, unless the start depends on chance or may depend on a parameter.
+  const isTypical = spread <= 10_000 + Math.max(...times) / 10 && Object.keys(size).length === 0
+  const at = isTypical ? Math.max(...times) + 2 * spread : (measure(scenario, input, samples[0]?.workers)?.at ?? 0)
+  return at <= 1 ? 0 : Math.ceil((1.05 * at + 10_000) / grain) * grain
+}
+
+/** Moves all times of an input later, by `micros` microseconds. The recovery phase grows as much, because a restart takes that long too. */
+export const postponed = (input: Input, micros: number): Input => {
+  const later = <A extends { readonly at: number }>(each: A): A => ({ ...each, at: each.at + micros })
+  const { operations, faults, calmAt, until } = input
+  return {
+    ...input,
+    operations: operations.map(later),
+    faults: faults.map(later),
+    calmAt: calmAt + micros,
+    until: until + 2 * micros,
+  }
+}
+
+/** Starts the default script when the nodes are ready. A script that the user has written keeps its times. */
+export const whenReady = (scenario: Scenario, script: Input): Input =>
+  scenario.hasDefaultScript ? postponed(script, readyAt(scenario, script)) : script
+
+const callsPerKind = 5
+
+/** The roles that neither write files nor read them once they are ready, in a run with every kind of call and a graceful stop. */
+export const rolesWithoutFiles = (scenario: Scenario, { design }: Input): readonly string[] => {
+  const measured = () => {
+    const drawn = drawValues(scenario.inputs, { seed: 1, numRuns: 8 }).reduce((most, each) =>
+      each.operations.length > most.operations.length ? each : most,
+    )
+    const kinds = Map.groupBy(drawn.operations, ({ call }) => (call as { readonly _tag?: string })._tag)
+    const operations = [...kinds.values()].flatMap((all) => all.slice(0, callsPerKind))
+    const stopsAt = drawn.calmAt - 1
+    const faults = targetsOf(scenario, drawn).nodes.map((id): Fault => ({ id, kind: "stop", target: id, at: stopsAt }))
+    const input = { ...drawn, design, operations, faults }
+    const start = readyAt(scenario, input)
+    return trial(scenario, postponed(input, start), (run) => {
+      const roles = new Set(run.nodeInfos.map(({ role }) => role))
+      run.breakpoint = ({ kind, node, at }: Entry) => {
+        if (kind === Kind.write || (kind === Kind.read && at > start && at < start + stopsAt))
+          roles.delete(run.nodeInfos[node]?.role ?? "")
+        return false
+      }
+      run.advance(run.input.calmAt + 1_000_000)
+      return [...roles]
+    })
+  }
+  return (
+    (isSupervised(scenario) && cached(scenario, ["files", design, scenario.fixed, scenario.faultLimits], measured)) ||
+    []
+  )
+}
