@@ -27,7 +27,9 @@ export const redis = async ({ runs, rounds }: Effort): Promise<Table> => {
   if (found instanceof Error) return { title: found.message, unit: "", rows: [] }
   if (!existsSync(join(folder, "node_modules/ioredis")))
     execFileSync("npm", ["ci", "--prefer-offline", "--ignore-scripts", "--no-audit"], { cwd: folder, stdio: "pipe" })
-  const scenario = (await loadScenarios([join(folder, "ioredis/system.js")])).findLast(({ name }) => name.endsWith("/storm")) as Scenario
+  const scenario = (await loadScenarios([join(folder, "ioredis/system.js")])).findLast(({ name }) =>
+    name.endsWith("/storm"),
+  ) as Scenario
   const pass = async () => {
     const before = cpuSeconds()
     const { tally, findings } = await outsidePromises(() => sweep(scenario, { seed: 1 }, 0, runs))

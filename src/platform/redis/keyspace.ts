@@ -2,9 +2,8 @@
 import type * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Scheduler from "effect/Scheduler"
-import { type Machine, recorder } from "#kit"
+import { type Machine, RedisLoss, recorder } from "#kit"
 import type { Process } from "#world"
-import { Recorded } from "../node/server-node.ts"
 import { Stepper } from "../server/stepper.ts"
 import { Server } from "./server.ts"
 import { contextOf, deadlineShift } from "./shim.ts"
@@ -124,7 +123,8 @@ export class Keyspace extends Stepper {
     this.#draw = Math.random()
     const { why } = persistences[this.settings.persistence]
     const writes = lost.length === 1 ? "1 write" : `${lost.length} writes`
-    if (lost.length > 0) this.#note("lost", lost.length, `has lost ${writes} ${why}: ${this.formatWrites(lost)}`)
+    if (lost.length > 0)
+      this.record(RedisLoss, { how: "crashed", text: `has lost ${writes} ${why}: ${this.formatWrites(lost)}` })
     this.server.restore(log.join(""))
     this.#follow(commandsIn(log.join("")))
   }
@@ -138,10 +138,6 @@ export class Keyspace extends Stepper {
     const reply = this.server.control.query("EVALSHA", String(this.server.load(script)), "0", ...words, this.context())
     if (reply instanceof Error) throw reply
     return reply
-  }
-
-  #note(event: string, value: unknown, label: string): void {
-    this.record(Recorded, { name: `redis:${event}`, value, label })
   }
 
   /** Formats the first few writes for a report, with deadlines as the times that are left. */
@@ -248,7 +244,7 @@ export class Keyspace extends Stepper {
     control.send([announce(""), ...commands, announce(flags), ["SELECT", "0"]].map(encode).join(""))
     const names = keys.map(([, key]) => key)
     const verb = event === "evicted" ? "evicts" : "deletes the expired"
-    this.#note(event, names, `${verb} ${names.length === 1 ? "key" : "keys"} ${format(names)}`)
+    this.record(RedisLoss, { how: event, text: `${verb} ${names.length === 1 ? "key" : "keys"} ${format(names)}` })
     this.takeWrites()
     this.afterStep(true)
   }

@@ -10,7 +10,7 @@ import { evaluating, streamOptionsOf, timeoutOf } from "./commands.ts"
 import type { Keyspace } from "./keyspace.ts"
 import { type Link, refusal } from "./server.ts"
 import { type Client, digestOf, patched, translate } from "./translate.ts"
-import { type Command, encode, format, framesOf, mapElements, parseRequest, sortPushes, toText } from "./wire.ts"
+import { type Command, encode, format, framesOf, mapElements, parseRequest, sortPushes } from "./wire.ts"
 
 /** A command that has arrived. Without one, the client has closed the connection, and `farewell` is the last reply. */
 interface Request {
@@ -254,10 +254,7 @@ export class Session implements Client {
     const [name = "", ...words] = command
     if (!evaluating.has(name.toLowerCase())) return format([name.toUpperCase(), ...words])
     const comment = /^(?:#!.*)?\s*--(?:\[\[)?\s*(.+)/.exec(this.#scriptOf(command) ?? "")?.[1]
-    if (comment !== undefined)
-      return `script “${toText(comment)
-        .replace(/^(.{1,40})(?:[\s,.:].*|$)/s, "$1")
-        .replace(/[,.:]$/, "")}”`
+    if (comment !== undefined) return `script “${format(comment.trim().replace(/[.:]$/, ""))}”`
     return Number(words[1]) > 0 ? `script on ${format(words[2])}` : "script"
   }
 

@@ -3,11 +3,19 @@
  * they apply to any system.
  */
 import type { Called, Returned } from "#consistency"
-import { isStateFact, isStatement, isUnevenRead } from "#kit"
+import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, entryFormatter, fileOperationOf, neverSucceeds, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { listed } from "#text"
-import { changesData, connectionsAt, describeConnections, halfOpen, quoteOf, unansweredIn } from "./connections.ts"
+import {
+  changesData,
+  connectionsAt,
+  describeConnections,
+  halfOpen,
+  quoteOf,
+  silentAmong,
+  unansweredIn,
+} from "./connections.ts"
 import { pathOf } from "./context.ts"
 import { longTransit } from "./fault-attribution.ts"
 import { causalChainOf, deliveryBefore, proofOf, type ViolatedInvariant } from "./happened-before.ts"
@@ -58,6 +66,8 @@ export class Clues {
   readonly connections: readonly string[]
   /** The entry at which a crash loop begins, if there is one. */
   readonly loopStart: number
+  /** The commands of healthy Redis connections, after another connection of their node has gone silent. */
+  readonly healthy: ReadonlySet<number>
   readonly #result: RunResult
   readonly #format: (entry: Entry) => string
   readonly #entries: readonly Entry[]
@@ -78,6 +88,13 @@ export class Clues {
     this.loopStart = loop[0]?.entry ?? Number.POSITIVE_INFINITY
     const stuck = isLiveness && loop.length === 0 ? this.#stuckNodes(proof, violated) : []
     this.connections = describeConnections(result, connections, at, stuck)
+    const silent = [...silentAmong(connections, at, stuck)].slice(0, few)
+    const silenced = new Map(silent.toReversed().map(([{ nodes }, { index }]) => [nodes[0], index]))
+    const isHealthy = (entry: Entry) =>
+      isRedisCommand(entry.value) &&
+      entry.index > (silenced.get(this.#actorOf(entry)) ?? last) &&
+      !silent.some(([, { index }]) => index === entry.index)
+    this.healthy = new Set(silent.length === 0 ? [] : this.#entries.filter(isHealthy).map(({ index }) => index))
     const held = connections.flatMap(({ ends, name, transaction, advisoryLock }) => {
       const since = ends[1] === undefined ? (advisoryLock ?? transaction?.begin) : undefined
       const what = advisoryLock ? "takes an advisory lock, and keeps it" : "begins a transaction, which stays open"
@@ -96,9 +113,16 @@ export class Clues {
         const what = `${server} handles ${this.#quote(entry)}${tag ? ` (${tag})` : ""}, but the response never reaches ${client}`
         return { entry: entry.index, what }
       }),
+      ...this.#lossesOfRedis(isLiveness),
       ...held.slice(0, few),
+      ...silent.map(([{ name }, entry]) => ({
+        entry: entry.index,
+        rank: 0,
+        what: `${name} sends ${this.#quote(entry)}, and then goes silent`,
+      })),
       ...abandoned.slice(0, 1),
       ...stuck
+        .filter((node) => !silenced.has(node))
         .flatMap((node) => this.#lastEventsOf(node, stuck.length === 1))
         // The steps of a checker are more to the point.
         .map((clue) => (steps.length > 1 ? { entry: clue.entry, more: clue.more ?? 0, rank: 4 } : clue)),
@@ -128,6 +152,17 @@ export class Clues {
   shapeOf(entry: Entry): string {
     const own = isFate(entry) ? this.#result.trace.entry(entry.cause) : entry
     return `${own.node} ${own.peer} ${this.#format(own).replace(/(?<![a-z])\d+/gi, "")}`
+  }
+
+  /** The last data that Redis has lost or evicted. Keys expire all the time, so that gets no sentence, and no row in a long wait. */
+  #lossesOfRedis(isLiveness: boolean): readonly Clue[] {
+    const all = this.#entries.flatMap(({ index, node, value }) => (isRedisLoss(value) ? { index, node, ...value } : []))
+    const faulty = all.filter(({ how }) => how !== "expired").slice(-few)
+    const expired = isLiveness ? [] : all.filter(({ how }) => how === "expired").slice(-2)
+    return [
+      ...faulty.map(({ index, node, text }) => ({ entry: index, what: `${this.#id(node)} ${text}` })),
+      ...expired.map(({ index }) => ({ entry: index, rank: 2 })),
+    ]
   }
 
   /** For programs that keep stopping with the same error until `now`: the first such stop of each, and the last writes before. */

@@ -26,8 +26,9 @@ export interface Connection {
   blockers?: readonly string[] | undefined
   transaction?: { readonly begin: Entry; writes: number } | undefined
   advisoryLock?: Entry | undefined
-  /** The fact of its last Redis command. */
+  /** The facts of its last Redis command, and of the last one that may block. */
   command?: Entry
+  blocking?: Entry
 }
 
 /** Whether a fact is a Redis command or an SQL statement that changed data. A write inside `WITH` has the result of a query. */
@@ -70,6 +71,7 @@ const onStatement = (connection: Connection, entry: Entry): void => {
   if (isRedisCommand(entry.value)) {
     connection.name = entry.value.connection
     connection.command = entry
+    if (/^(B[LRZ]\w*(POP|MOVE)|XREAD.* BLOCK )/i.test(entry.value.command)) connection.blocking = entry
     if (connection.pending !== undefined && entry.value.hasWritten) connection.pending.effect = entry
     return
   }
@@ -170,6 +172,33 @@ export const halfOpen = ({ world }: RunResult, { nodes, ends }: Connection, now:
   }
 }
 
+/** A loop that has not repeated its blocking command for this many microseconds has stopped. */
+const longSilence = 2_000_000
+
+/** Whether a Redis connection works, and its last command waits for data. */
+const isListening = ({ ends, command }: Connection): boolean =>
+  ends.length === 0 && isRedisCommand(command?.value) && command.value.result === "waits"
+
+/**
+ * The Redis connections of the `stuck` nodes that have gone silent, each with its last command that matters. Such a connection still
+ * awaits a reply after the server has lost it, or its node no longer repeats its blocking command on any connection.
+ */
+export const silentAmong = (connections: readonly Connection[], now: number, stuck: readonly number[]) => {
+  const shapeOf = ({ nodes, blocking }: Connection) =>
+    isRedisCommand(blocking?.value) && `${nodes} ${blocking.value.command.replace(/[\d$.-]+/g, "")}`
+  const silent = connections.flatMap((connection) => {
+    const { nodes, ends, pending, blocking, command } = connection
+    const isAbandoned = ends[0] === undefined && ends[1] !== undefined && pending?.isAwaited
+    const last = isAbandoned ? command : blocking
+    if (last === undefined || !stuck.includes(nodes[0]) || now - last.at < longSilence || isListening(connection))
+      return []
+    const isRepeated = (other: Connection) =>
+      shapeOf(other) === shapeOf(connection) && (other.blocking?.index ?? 0) > last.index
+    return isAbandoned || !connections.some(isRepeated) ? [[connection, last] as const] : []
+  })
+  return new Map(silent)
+}
+
 /**
  * One line for each connection that is in a transaction, holds or awaits a lock, awaits a response, or is open at a `stuck` node. One
  * more line counts the others.
@@ -184,6 +213,7 @@ export const describeConnections = (
   const idOf = (node: number | undefined) => result.world.nodes[node ?? -1]?.id
   const time = ({ at }: Entry) => `${formatInstant(at)} ms`
   const quote = (entry: Entry) => `${quoteOf(format, entry)} at ${time(entry)}`
+  const silent = silentAmong(connections, now, stuck)
   const lines = connections.map((connection) => {
     const { nodes, ends, sent, received, pending, name, blockers, transaction, advisoryLock } = connection
     const waiters = connections.filter((other) => other.ends[1] === undefined && other.blockers?.includes(name ?? ""))
@@ -194,8 +224,14 @@ export const describeConnections = (
       waiters.length > 0 && `holds a lock that blocks ${waiters.map((each) => each.name).join(", ")}`,
       blockers && `awaits a lock of ${blockers.join(", ")}`,
     ]
-    const awaits = ends[0] === undefined && pending?.isAwaited && `awaits the response to ${quote(pending.request)}`
+    // A Redis command that blocks or has just been sent is no sign of trouble.
+    const isNormal =
+      connection.command && (isListening(connection) || now - (pending?.request.at ?? now) <= longTransit)
+    const awaits =
+      ends[0] === undefined && pending?.isAwaited && !isNormal && `awaits the response to ${quote(pending.request)}`
     const states = [...(ends[1] === undefined ? atServer : []), awaits].filter(Boolean)
+    const last = silent.get(connection)
+    if (last !== undefined && !awaits) states.push(`has not repeated ${quoteOf(format, last)} since ${time(last)}`)
     const side = [0, 1].find((each) => ends[each] === undefined && stuck.includes(nodes[each] as number)) ?? -1
     const half = states.length > 0 || side >= 0 ? halfOpen(result, connection, now) : undefined
     if (half !== undefined) states.push(`half-open, because ${half.what}`)

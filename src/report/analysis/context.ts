@@ -95,8 +95,8 @@ export const writesOf = (
 export const pathOf = ({ value }: Entry): string => (value as { readonly path: string }).path
 const processOf = (entry: Entry): string | undefined => fileOperationOf(entry)?.match(/^process \d+:/)?.[0]
 
-/** Libraries look for these paths to inspect the machine, or to quote the source of a stack frame. */
-const ofRuntime = /^\/(proc|sys)\/|(^|\/)node:/
+/** Libraries look for these paths to inspect the machine, to find a native addon, or to quote the source of a stack frame. */
+const ofRuntime = /^\/(proc|sys|usr\/bin)\/|(^|\/)node:|\/node_modules\//
 
 /** For the last crash that lost changes, the write that was waiting for its sync. Plain Node programs show their system calls instead. */
 export const unsyncedWriteIn = (result: RunResult, past: CausalPast): number | undefined => {

@@ -9,7 +9,7 @@
  * Repetition, polling and start-up get one row each.
  */
 import type { Called } from "#consistency"
-import { isStateFact, isStatement, isUnevenRead } from "#kit"
+import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import { type Fault, targetsOneMessage } from "#world"
@@ -272,6 +272,7 @@ export class RowSelector {
           return undefined
         if (isUpkeep(trace, entry) && !this.#isSingledOut(entry)) return undefined
         if (isStatement(entry.value)) {
+          if (this.#clues.healthy.has(index)) return undefined
           if ((trail.has(entry.cause) && isFromCall) || context.has(entry.cause)) return essentialRank
           if (entry.at < this.#start) return undefined
           return changesData(entry.value) ? 2 : isFromCall || trail.has(entry.cause) ? 3 : backgroundRank
@@ -440,6 +441,8 @@ export class RowSelector {
       const isSql = isStatement(first.entry.value)
       const hasLast = !isSql && (first.entry.kind === Kind.deliver || first.entry.kind === Kind.fact)
       if (group.length <= (isRefused ? 1 : isSql ? 2 : maxRepeats)) kept.push(...group)
+      // Redis commands are small steps of a loop, whose last round is the one that has gone wrong.
+      else if (isRedisCommand(last.entry.value)) kept.push({ ...last, more: group.length - 1 })
       else if (!hasLast) kept.push({ ...first, more: group.length - 1 })
       else kept.push({ ...first, more: group.length - 2 }, { ...last, rank: last.rank + 1 })
     }
@@ -455,7 +458,8 @@ export class RowSelector {
     const { index, at, kind, node, detail, cause } = entry
     const isDiscarded = this.#clues.discarded.has(index)
     const drawn = isDiscarded ? "dies" : (drawnAs.get(kind) ?? "did")
-    const isLong = isStatement(entry.value) || isStateFact(entry.value) || index === this.#unsynced
+    const isLong =
+      isStatement(entry.value) || isRedisLoss(entry.value) || isStateFact(entry.value) || index === this.#unsynced
     const isFate = kind === Kind.drop || kind === Kind.hold
     const sent = isFate || kind === Kind.deliver ? trace.entry(cause) : undefined
     const behind = this.#attribution.behind(this.#clues.discarded.get(index) ?? entry)

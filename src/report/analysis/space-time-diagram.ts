@@ -78,13 +78,16 @@ class Diagram {
     return chars
   }
 
-  /** The lines of a row. SQL or stored state takes up to 2 lines and a result 1, on the side of its lane that has more room. */
+  /** The lines of a row. SQL, stored state or the writes of a script take up to 2 lines and a result 1, on the side of its lane that has more room. */
   lines(row: ReportRow): readonly string[] {
     const at = this.at(row.node)
     const [after, before] = [this.#columns - at - 2, at - left - 1]
     const [whole, room] = [`${row.text}${more(row)}`, Math.max(after, before)]
     const isWrapped = row.wraps === true && widthOf(whole) > room
-    const [sql = "", result] = row.text.split(/ (→ .*)/)
+    const [statement = "", writes = ""] = row.text.split(/; (writes .*)/)
+    const [sql = "", result] = statement.split(/ (→ .*)/)
+    const [firstWrites = "", ...moreWrites] = wrapHard(writes, room)
+    const written = [firstWrites, cut(moreWrites.join(" "), room)].filter(Boolean)
     const [first = "", ...rest] = wrapHard(sql, room - widthOf(more(row)))
     // The end of a statement has its conditions and locks.
     const end =
@@ -97,7 +100,7 @@ class Diagram {
           ]
         : rest
     const below = [
-      ...(isWrapped ? [...end, ...(result ? [cut(result, room)] : [])] : []),
+      ...(isWrapped ? [...end, ...(result ? [cut(result, room)] : []), ...written] : []),
       ...(row.isUnanswered ? [unanswered] : []),
     ]
     const continued = below.map((text) => {

@@ -7,11 +7,13 @@ import { connect } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { targetedRun } from "#explore"
 import { formatPlainData, isRedisCommand } from "#kit"
 import { redis } from "#platform/redis"
 import { entryFormatter, Run, type RunResult } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { findRedis, Server } from "../../../../src/platform/redis/server.ts"
+import { runCliInline } from "../../../commands/cli/run-cli.ts"
 import {
   clientOf,
   converse,
@@ -334,6 +336,27 @@ describe.skipIf(!hasRedis)("the faults of a Redis node", () => {
       setup,
     })
     expect(replies).toEqual([left, Math.min(left, 1), expect.stringContaining(`maxmemory_policy:${evicts}-random`)])
+  })
+
+  it("is searched with evictions, which shrink to one and can be excluded", async () => {
+    const load = ["--load", join(import.meta.dirname, "../../../support/fixtures/redis/payments.ts")]
+    const shake = (...flags: readonly string[]) =>
+      runCliInline("shake", "payments/storm", ...load, "--runs", "20", "--jobs", "1", ...flags)
+    const { code, out } = await shake()
+    expect(code).toBe(1)
+    expect(out).toMatch(/2 db evicts key paid.*to 0\s+operations, 1 fault.*① eviction db.*SET paid 1 NX EX 3600 → OK/s)
+    expect((await shake("--exclude", "evict")).code).toBe(0)
+  })
+
+  it("is searched with faults before and after its commands", async () => {
+    const scenario = scenarioOf(async () => {
+      for (const send = open(); ; await sleep(500)) await send("INCR", "n")
+    })
+    await repliesTo([])
+    const runs = await outsidePromises(() => [0, 2, 4, 6].map((nth) => targetedRun(scenario, (input) => input, 1, nth)))
+    for (const { begun } of runs) begun?.stop()
+    expect(new Set(runs.map(({ how }) => how))).toEqual(new Set(["faults before and after Redis commands"]))
+    expect(runs.flatMap(({ input }) => input.faults.map(({ kind }) => kind))).toContain("late")
   })
 
   it("evicts only if its options allow it", () =>

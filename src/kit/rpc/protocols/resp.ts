@@ -13,6 +13,15 @@ export const RedisCommand = Schema.TaggedStruct("RedisCommand", {
   hasWritten: Schema.Boolean,
 })
 
+/** The fact that a Redis node records when data disappears without a command. `text` says which data. */
+export const RedisLoss = Schema.TaggedStruct("RedisLoss", {
+  how: Schema.Literals(["expired", "evicted", "crashed"]),
+  text: Schema.String,
+})
+
+export const isRedisLoss = (value: unknown): value is typeof RedisLoss.Type =>
+  (value as { readonly _tag?: string } | null)?._tag === "RedisLoss"
+
 export const isRedisCommand = (value: unknown): value is typeof RedisCommand.Type =>
   (value as { readonly _tag?: string } | null)?._tag === "RedisCommand"
 
