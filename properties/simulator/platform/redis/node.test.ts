@@ -353,7 +353,7 @@ describe.skipIf(!hasRedis)("the faults of a Redis node", () => {
       for (const send = open(); ; await sleep(500)) await send("INCR", "n")
     })
     await repliesTo([])
-    const runs = await outsidePromises(() => [0, 2, 4, 6].map((nth) => targetedRun(scenario, (input) => input, 1, nth)))
+    const runs = await outsidePromises(() => [0, 2, 4, 8].map((nth) => targetedRun(scenario, (input) => input, 1, nth)))
     for (const { begun } of runs) begun?.stop()
     expect(new Set(runs.map(({ how }) => how))).toEqual(new Set(["faults before and after Redis commands"]))
     expect(runs.flatMap(({ input }) => input.faults.map(({ kind }) => kind))).toContain("late")
