@@ -14,7 +14,8 @@ export const migrations = defineNodeSystem({
       },
     },
   },
-  nodes: { db: postgres({}), app: { program: "./app.js", count: 2, restart: true } },
+  // The start is what this system tests, so the search must not wait for it.
+  nodes: { db: postgres({}), app: { program: "./app.js", count: 2, restart: true, ready: "0 seconds" } },
   // The driver has no timeouts here, so it could wait forever for a server that has lost power.
   faults: { exclude: ["power-loss"] },
   invariants: ({ facts }) => ({
