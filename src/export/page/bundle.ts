@@ -1,14 +1,8 @@
-/**
- * Bundles the script of a page: the simulator, the viewer and the page's scenarios.
- *
- * Built-in scenarios share one script per system, which is built on first use. The published package includes all of these. A page
- * for a user's own files is bundled each time.
- */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
-import { dirname, join, resolve } from "node:path"
+/** Bundles the script of a page: the simulator, the viewer and the page's scenarios. Built-in scenarios share one script per system. */
+import { dirname, resolve } from "node:path"
 import { fileURLToPath } from "node:url"
-import { stripVTControlCharacters } from "node:util"
 import * as Result from "effect/Result"
+import type { BuildFailure, Plugin } from "esbuild"
 import * as course from "#lessons/course"
 import type { Scenario } from "#run"
 import { folderOf } from "#scenarios"
@@ -16,58 +10,48 @@ import { folderOf } from "#scenarios"
 /** Resolves a `#…` import to its file, in the sources or in the build. */
 const resolveImport = (specifier: string): string => fileURLToPath(import.meta.resolve(specifier))
 
-/** The id of the virtual entry module. */
-const entry = "\0page"
-const isEntry = RegExp(`^${entry}$`)
-
 const needsNode = "a browser cannot run plain Node programs; share the replay command instead"
 
 /** Bundles the source text `program` and its imports as one browser script. `page` is the path of the browser entry point. */
 const bundle = async (program: string, page: string): Promise<string> => {
-  const { build } = await import("rolldown")
-  const node = page.replace(/index(\.\w+)$/, "node-shims$1")
-  const { output } = await build({
-    input: entry,
+  const { build } = await import("esbuild")
+  const shims = page.replace(/index(\.\w+)$/, "node-shims$1")
+  const resolveDir = dirname(page)
+  const browser: Plugin = {
+    name: "browser",
+    setup: ({ onResolve, onLoad }) => {
+      onResolve({ filter: /^node:/ }, () => ({ path: shims }))
+      onResolve({ filter: /^snowglobe\/(node|postgres)$/ }, () => ({ errors: [{ text: needsNode }] }))
+      onResolve({ filter: /^node-globals$/ }, ({ path }) => ({ path, namespace: "globals" }))
+      onLoad({ filter: /^/, namespace: "globals" }, () => ({
+        contents: `export { Buffer, process, setImmediate } from ${quoted(shims)}`,
+        resolveDir,
+      }))
+    },
+  }
+  const { outputFiles } = await build({
+    stdin: { contents: program, resolveDir },
+    bundle: true,
     write: false,
-    platform: "browser",
     logLevel: "silent",
-    resolve: {
-      conditionNames: [...(page.endsWith(".ts") ? ["snowglobe-source"] : []), "import", "browser"],
-      extensionAlias: { ".js": [".ts", ".js"] },
-    },
-    transform: {
-      define: { "import.meta.url": '"file:///page/page/page"', "import.meta": "{}" },
-      inject: Object.fromEntries(["Buffer", "process", "setImmediate"].map((name) => [name, [node, name]])),
-    },
-    plugins: [
-      {
-        name: "page",
-        // Without the filters, the bundler would call into JavaScript for each of thousands of imports.
-        resolveId: {
-          filter: { id: [isEntry, /^node:/, /^snowglobe\/(node|postgres)$/] },
-          handler: (id) => {
-            if (id.startsWith("snowglobe/")) throw new Error(needsNode)
-            return id === entry ? entry : node
-          },
-        },
-        load: { filter: { id: isEntry }, handler: () => program },
-      },
-    ],
-    output: { format: "iife", minify: true },
+    conditions: page.endsWith(".ts") ? ["snowglobe-source"] : [],
+    define: { "import.meta.url": '"file:///page/page/page"' },
+    inject: ["node-globals"],
+    plugins: [browser],
+    format: "iife",
+    charset: "utf8",
+    minify: true,
   })
-  return output[0].code
+  return outputFiles.map(({ text }) => text).join("")
 }
 
 const quoted = (file: string): string => JSON.stringify(file)
 
-/** The scripts that this process has already bundled or read. */
+/** The scripts that this process has already bundled. */
 const scripts = new Map<string, Promise<string>>()
 
-/** The script for the built-in scenarios of one system. A build caches it on disk. */
-const makeScript = async (folder: string, isMonitored: boolean, page: string): Promise<string> => {
-  const isBuilt = page.endsWith(".js")
-  const cached = join(dirname(page), "scripts", `${folder}${isMonitored ? "+monitoring" : ""}.js`)
-  if (isBuilt && existsSync(cached)) return readFileSync(cached, "utf8")
+/** The script for the built-in scenarios of one system. */
+const makeScript = (folder: string, isMonitored: boolean, page: string): Promise<string> => {
   // Import the lessons by name, so that the bundler can drop the others.
   const lessonNames = Object.entries(course).flatMap(([name, each]) =>
     "scenario" in each && folderOf(each.scenario) === folder ? name : [],
@@ -84,15 +68,7 @@ const makeScript = async (folder: string, isMonitored: boolean, page: string): P
             `teach(scenarios, [${lessonNames}])`,
           ]),
   ]
-  const script = await bundle(program.join("\n"), page)
-  if (isBuilt) {
-    mkdirSync(dirname(cached), { recursive: true })
-    // Write and rename, because another process may read the file at the same time.
-    const temporary = `${cached}.${process.pid}`
-    writeFileSync(temporary, script)
-    renameSync(temporary, cached)
-  }
-  return script
+  return bundle(program.join("\n"), page)
 }
 
 /** Matches test files, which only a test runner can load. */
@@ -100,16 +76,10 @@ const testFile = /\.(?:test|spec)\.\w+$/
 
 /** Formats a bundler error as one line. */
 const formatBundlerError = (error: unknown): string => {
-  const {
-    code,
-    errors: [first] = [],
-    message,
-  } = error as NodeJS.ErrnoException & { readonly errors?: readonly Error[] }
-  if (code === "ERR_MODULE_NOT_FOUND")
-    return "a page for your own system needs rolldown (vitest includes it): npm i -D rolldown"
-  if (message.includes(needsNode)) return needsNode
-  const [line = ""] = stripVTControlCharacters(first?.message ?? message).split("\n")
-  return line
+  const { errors: [first] = [], message } = error as Partial<BuildFailure> & Error
+  if (first === undefined) return message.split("\n")[0] ?? ""
+  const { text, location } = first
+  return location === null || text === needsNode ? text : `${location.file}:${location.line}: ${text}`
 }
 
 /** The script for the user's files, plus the built-in scenarios of `folder` if it is given. */
