@@ -3,8 +3,9 @@ import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { scenarios, systems } from "#scenarios"
-import { formatOverview, formatSystem, scenariosOf } from "../../../../src/cli/commands/list.ts"
+import { groups } from "../../../../src/cli/commands/list.ts"
 import { listJson } from "../../../../src/cli/output/json.ts"
+import { formatOverview, formatSystem, scenariosOf } from "../../../../src/cli/output/listing.ts"
 import { runCli, runCliJson } from "../run-cli.ts"
 
 const all = listJson(scenarios, systems)
@@ -12,7 +13,7 @@ const flat = (text: string): string => text.replace(/\s+/g, " ")
 
 describe("list", () => {
   it("shows every scenario once, with its mark, on two screens", () => {
-    const lines = formatOverview(all, 120)
+    const lines = formatOverview(all, groups, 120)
     expect(lines.length).toBeLessThanOrEqual(80)
     const shown = lines.flatMap((line) => line.match(/[✔✗*] \S+\/\S+/g) ?? [])
     expect(shown.map((each) => each.slice(2)).sort()).toEqual(scenarios.map(({ name }) => name).sort())
@@ -34,7 +35,7 @@ describe("list", () => {
     for (const system of all.systems) {
       const own = scenariosOf(all.scenarios, system.name)
       const lines = formatSystem(system, own, width)
-      expect([...lines, ...formatOverview(all, width)].filter((line) => line.length > width)).toEqual([])
+      expect([...lines, ...formatOverview(all, groups, width)].filter((line) => line.length > width)).toEqual([])
       const values = system.designs.flatMap((design) => design.values)
       const texts = [system, ...system.invariants, ...system.parameters, ...values].map((each) => each.description)
       const page = flat(lines.join(" "))

@@ -1,0 +1,145 @@
+/** The text of `snowglobe list`. It is formatted from plain data, so it can be printed without loading a system. */
+import { beside, fill, listed, printable, widthOf, wrap } from "#text"
+import type { listJson } from "./json.ts"
+
+export type Listing = ReturnType<typeof listJson>
+type ListedScenario = Listing["scenarios"][number]
+type ListedSystem = Listing["systems"][number]
+/** The title of each topic, with the names of its systems. */
+export type Groups = readonly (readonly [title: string, systems: readonly string[]])[]
+
+const legend = ["✗ violates an invariant", "✔ holds", "* fails only after a fault that you inject"]
+
+const markOf = ({ expects, needsFault }: ListedScenario): string => (needsFault ? "*" : expects === "holds" ? "✔" : "✗")
+
+/** A scenario with several parts is listed under the system of its first part. */
+export const scenariosOf = (scenarios: readonly ListedScenario[], name: string): readonly ListedScenario[] =>
+  scenarios.filter(({ system }) => system.split("+")[0] === name)
+
+/** Wraps items into indented lines, without splitting an item. */
+const rows = (items: readonly string[], indent: number, width: number): readonly string[] =>
+  fill(items.map(printable), "  ", width - indent).map((line) => `${" ".repeat(indent)}${line}`)
+
+const paragraph = (text: string, indent: number, width: number): readonly string[] =>
+  wrap(printable(text), width - indent).map((line) => `${" ".repeat(indent)}${line}`)
+
+/** The minimum width of the text beside a name, in columns. */
+const minTextWidth = 36
+
+/** Names with their text beside them, or below them where the terminal is too narrow. */
+const table = (entries: readonly (readonly [string, string])[], indent: number, width: number): readonly string[] => {
+  const all = entries.map(([name, text]) => [`${" ".repeat(indent)}${printable(name)}`, printable(text)] as const)
+  const left = Math.max(0, ...all.map(([name]) => widthOf(name))) + 2
+  return all.flatMap(([name, text]) =>
+    width - left < minTextWidth ? [name, ...paragraph(text, indent + 4, width)] : beside(name, text, width, left),
+  )
+}
+
+/** Every system with its scenarios, in lines of `width` columns. */
+export const formatOverview = ({ scenarios, systems }: Listing, groups: Groups, width: number): readonly string[] => {
+  const builtIn = new Set(groups.flatMap(([, names]) => names))
+  const loaded = [...new Set(systems.map(({ name }) => name))].filter((name) => !builtIn.has(name))
+  const section = (name: string): readonly string[] => [
+    ...paragraph(`${name}: ${systems.find((each) => each.name === name)?.description}`, 2, width),
+    ...rows(
+      scenariosOf(scenarios, name).map((each) => `${markOf(each)} ${each.name}`),
+      4,
+      width,
+    ),
+  ]
+  return [
+    ...[...groups, ...(loaded.length === 0 ? [] : [["Loaded systems", loaded] as const])].flatMap(([title, names]) => [
+      ...paragraph(title.toUpperCase(), 0, width),
+      ...names.flatMap(section),
+      "",
+    ]),
+    ...rows([`${scenarios.length} scenarios:`, ...legend], 0, width),
+    ...table(
+      [
+        ["snowglobe list SYSTEM", "Show a system's scenarios, designs, invariants and parameters."],
+        ["snowglobe run SCENARIO", "Run a scenario. Add --tui to watch it, or append +monitoring for a dashboard."],
+      ],
+      0,
+      width,
+    ),
+  ]
+}
+
+const describeChoice = (design: ListedSystem["designs"][number], width: number): readonly string[] => [
+  ...paragraph(`${design.choice}: ${design.description}`, 2, width),
+  ...table(
+    design.values
+      .toSorted((a, b) => Number(b.name === design.default) - Number(a.name === design.default))
+      .map(({ name, description, sound, breaks, canBreak, reasons }) => [
+        `${sound ? "✔" : "✗"} ${name}${name === design.default ? " (default)" : ""}`,
+        [
+          description,
+          ...(breaks.length === 0 ? [] : [`Violates ${listed(breaks)}.`]),
+          ...(Object.keys(canBreak).length === 0
+            ? []
+            : [`Can ${breaks.length === 0 ? "" : "also "}break ${listed(Object.keys(canBreak))}.`]),
+          ...Object.entries(reasons).map(
+            ([invariant, reason]) => `The invariant ${invariant} does not apply. ${reason}`,
+          ),
+        ].join(" "),
+      ]),
+    4,
+    width,
+  ),
+]
+
+/** One system with its scenarios, designs, invariants and parameters, in lines of `width` columns. */
+export const formatSystem = (system: ListedSystem, scenarios: readonly ListedScenario[], width: number) => {
+  const section = (title: readonly string[], lines: readonly string[]) =>
+    lines.length === 0 ? [] : ["", ...rows(title, 0, width), ...lines]
+  return [
+    ...paragraph(`${system.name}: ${system.description}`, 0, width),
+    ...section(
+      ["SCENARIOS", ...legend],
+      table(
+        scenarios.map((each) => [`${markOf(each)} ${each.name}`, each.summary]),
+        2,
+        width,
+      ),
+    ),
+    ...section(
+      ["DESIGNS", "Choose one with --design CHOICE=VALUE.", "A flawed design may violate more than is listed."],
+      [
+        ...system.designs.flatMap((design) => describeChoice(design, width)),
+        ...system.pairs.flatMap(({ values, breaks, canBreak }) => {
+          const together = listed(Object.entries(values).map(([choice, value]) => `${choice}=${value}`))
+          const effects = [
+            ...(breaks.length === 0 ? [] : [`violate ${listed(breaks)}`]),
+            ...(Object.keys(canBreak).length === 0 ? [] : [`can break ${listed(Object.keys(canBreak))}`]),
+          ]
+          return effects.length === 0 ? [] : paragraph(`Together, ${together} ${effects.join(", and ")}.`, 2, width)
+        }),
+      ],
+    ),
+    ...section(
+      ["INVARIANTS"],
+      table(
+        system.invariants.map(({ name, kind, description }) => [name, `(${kind}) ${description}`]),
+        2,
+        width,
+      ),
+    ),
+    ...section(
+      ["PARAMETERS", "Set one with --param NAME=N.", "A scenario may have its own defaults."],
+      table(
+        system.parameters.map(({ name, description, min, max, default: defaultValue }) => [
+          name,
+          `(${min} to ${max}, default ${defaultValue}) ${description}`,
+        ]),
+        2,
+        width,
+      ),
+    ),
+  ]
+}
+
+/** The minimum and maximum output width, in columns. */
+const [minWidth, maxWidth] = [40, 120]
+
+/** The width of the terminal, or the maximum if the output is not a terminal. */
+export const listingWidth = (): number => Math.max(minWidth, Math.min(maxWidth, process.stdout.columns || maxWidth))

@@ -1,0 +1,30 @@
+/** Prints `--version`, `--help` and `list` from data that was recorded when the package was packed, which saves loading 800 modules. */
+import { existsSync, readFileSync } from "node:fs"
+import type { Groups, Listing } from "./output/listing.ts"
+
+interface Prebuilt {
+  readonly version: string
+  readonly help: string
+  readonly colouredHelp: string
+  readonly listing: Listing
+  readonly groups: Groups
+}
+
+const file = new URL("prebuilt.json", import.meta.url)
+
+/** Returns false, and prints nothing, for any other command line, and in a clone. */
+export const printPrebuilt = async (args: readonly string[]): Promise<boolean> => {
+  const [only = ""] = args
+  if (args.length !== 1 || !["--version", "--help", "list"].includes(only) || !existsSync(file)) return false
+  const { version, help, colouredHelp, listing, groups }: Prebuilt = JSON.parse(readFileSync(file, "utf8"))
+  const { stdout } = process
+  const list = async () => {
+    const { formatOverview, listingWidth } = await import("./output/listing.ts")
+    return `${formatOverview(listing, groups, listingWidth()).join("\n")}\n`
+  }
+  const helpText = stdout.isTTY && stdout.hasColors() ? colouredHelp : help
+  const text = only === "list" ? await list() : only === "--help" ? helpText : version
+  // A reader such as `head` may close the pipe early.
+  await new Promise((resolve) => stdout.on("error", resolve).write(text, resolve))
+  return true
+}
