@@ -22,7 +22,10 @@ interface Lock {
 }
 const own = read("package.json") as Package
 const lock = read("package-lock.json") as Lock
-const expected = { ...own.dependencies, ...own.devDependencies }
+// The one package that is not from the registry is this project's own command.
+const expected = Object.fromEntries(
+  Object.entries({ ...own.dependencies, ...own.devDependencies }).filter(([, version]) => version !== "file:src/bin"),
+)
 
 describe("the toolchain", () => {
   it("lists every package with an install script in allowScripts", () => {
@@ -53,12 +56,13 @@ describe("the toolchain", () => {
   })
 })
 
-describe("the linters", () => {
+// On Windows, the linters are batch files, which only a shell can start.
+describe.skipIf(process.platform === "win32")("the linters", () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-guards-"))
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
   mkdirSync(join(folder, "src/systems/planted"), { recursive: true })
   mkdirSync(join(folder, "node_modules"))
-  symlinkSync(join(root, "node_modules/effect"), join(folder, "node_modules/effect"))
+  symlinkSync(join(root, "node_modules/effect"), join(folder, "node_modules/effect"), "junction")
   // Biome does not read types through a symbolic link.
   cpSync(join(root, "node_modules/fast-check"), join(folder, "node_modules/fast-check"), { recursive: true })
   writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module", devDependencies: expected }))

@@ -1,6 +1,6 @@
 /** Compiles the command if the sources have changed since the last build. */
 import { spawnSync } from "node:child_process"
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
+import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 
@@ -29,9 +29,25 @@ export const isBuiltOf = (wanted) => {
   return existsSync(file) && readFileSync(file, "utf8") === wanted
 }
 
+export const isWritable = () => {
+  try {
+    accessSync(root, constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}
+
 /** Builds if needed. If compiling fails, exits this process after the compiler has printed its errors. */
 export const build = () => {
   if (isBuiltOf(sources())) return
+  if (!isWritable()) {
+    // Copying a clone, as into a container image, changes the times of its files.
+    const exists = existsSync(join(built, stamp))
+    const problem = exists ? "the build may be out of date" : "the command is not built"
+    console.error(`snowglobe: ${problem}, and you cannot write to ${root}; its owner must run npm install there`)
+    return exists ? undefined : process.exit(3)
+  }
   console.error("snowglobe: compiling changed sources …")
   // Use a child process, because the compiler retains 600 MB and the terminal UI may stay open all day.
   const { status } = spawnSync(process.execPath, [join(root, "src/setup/compile.js")], { stdio: ["ignore", 2, 2] })

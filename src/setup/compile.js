@@ -1,15 +1,6 @@
 /** Compiles the command into a temporary folder, then renames that to `dist`. An interrupted build leaves the previous one intact. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs"
+import { randomUUID } from "node:crypto"
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { isAbsolute, join } from "node:path"
 import { build } from "rolldown"
 import { extractSystem } from "../explain/extract.ts"
@@ -45,7 +36,7 @@ const modules = {
 /** The command bundled with its dependencies, which loads 5× faster. Only a clone uses it, and it is not published. */
 const bundle = {
   input: { bin: "src/cli/bin.ts", worker: "src/cli/pool/worker.ts" },
-  external: ["react-devtools-core", "rolldown", /^tsx\//],
+  external: ["react-devtools-core", "esbuild", /^tsx\//],
   output: { minify: { mangle: { keepNames: true } }, chunkFileNames: "[name].js" },
 }
 
@@ -64,8 +55,9 @@ const explain = {
   name: "explain",
   load: { filter: { id: /src[\\/]explain[\\/]sources\.ts$/ }, handler: () => extracted },
 }
-mkdirSync(scratch, { recursive: true })
-const fresh = mkdtempSync(join(scratch, "build-"))
+// `mkdtemp` would create a folder that other users cannot read.
+const fresh = join(scratch, `build-${randomUUID()}`)
+mkdirSync(fresh, { recursive: true })
 for (const [folder, { output, ...options }] of [
   ["", modules],
   ["bundle", bundle],
@@ -89,5 +81,6 @@ rmSync(join(built, "before"), { recursive: true, force: true })
 // Remove abandoned builds.
 for (const name of readdirSync(scratch)) {
   const left = join(scratch, name)
-  if (Date.now() - statSync(left).mtimeMs > abandonedAfterMillis) rmSync(left, { recursive: true, force: true })
+  const changedAt = statSync(left, { throwIfNoEntry: false })?.mtimeMs ?? 0
+  if (Date.now() - changedAt > abandonedAfterMillis) rmSync(left, { recursive: true, force: true })
 }

@@ -1,0 +1,55 @@
+/** The first command in a fresh clone installs the dependencies, once. These tests replace npm with a script that only pretends to. */
+import { execFile } from "node:child_process"
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, utimesSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it, onTestFinished } from "vitest"
+import { awkwardFolder, writeFiles } from "../support/folders.ts"
+
+const root = join(import.meta.dirname, "../..")
+
+const fakeNpm = `
+import { appendFileSync, cpSync } from "node:fs"
+appendFileSync("installs", "npm " + process.argv[2] + "\\n")
+await new Promise((resolve) => setTimeout(resolve, 500))
+if (process.env.FAILS) process.exit(7)
+cpSync("package-lock.json", "node_modules/.package-lock.json")
+`
+
+const freshClone = () => {
+  const folder = awkwardFolder("fresh")
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const path of ["package.json", "package-lock.json", "src/setup"])
+    cpSync(join(root, path), join(folder, path), { recursive: true })
+  writeFiles(folder, { "npm-cli.js": fakeNpm })
+  /** Returns the exit code, and whether the dependencies were there when the script ended. */
+  const install = (env: object = {}) =>
+    new Promise((resolve) => {
+      const options = { env: { ...process.env, npm_execpath: join(folder, "npm-cli.js"), ...env } }
+      const child = execFile(process.execPath, [join(folder, "src/setup/install.js")], options, () =>
+        resolve([child.exitCode, existsSync(join(folder, "node_modules/.package-lock.json"))]),
+      )
+    })
+  return { folder, install, installs: () => readFileSync(join(folder, "installs"), "utf8") }
+}
+
+it("installs once if several commands start together, and each waits for that", async () => {
+  const { install, installs } = freshClone()
+  expect(await Promise.all([install(), install(), install()])).toEqual(Array(3).fill([0, true]))
+  expect(installs()).toBe("npm ci\n")
+})
+
+it("installs again after an install that failed or was killed", async () => {
+  const { folder, install } = freshClone()
+  expect(await install({ FAILS: "yes" })).toEqual([7, false])
+  const lock = join(folder, ".snowglobe/installing")
+  mkdirSync(lock)
+  utimesSync(lock, 0, 0)
+  expect(await install()).toEqual([0, true])
+})
+
+it("installs before every npm script", () => {
+  const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
+  const without = Object.keys(scripts).filter((name) => !name.startsWith("pre") && !scripts[`pre${name}`])
+  // Only `prepack` starts this script, after it has installed.
+  expect(without).toEqual(["package"])
+})
