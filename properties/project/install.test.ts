@@ -16,6 +16,7 @@ import {
 import { delimiter, dirname, join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { runCli } from "../commands/cli/run-cli.ts"
 import { awkwardFolder } from "../support/folders.ts"
 import { isThorough } from "../support/thorough/scale.ts"
 
@@ -96,13 +97,18 @@ beforeAll(async () => {
       symlinkSync(join(root, "node_modules", name), join(clone, "node_modules", name))
 }, timeout)
 
-/** Runs the README's install command for a package manager. The first call packs the tarball. */
+/** The path of the tarball. The first call packs it. */
+const tarball = async (): Promise<string> => {
+  packed ??= run(clone, "npm", "pack")
+  await packed
+  return join(clone, `snowglobe-${version}.tgz`)
+}
+
+/** Runs the README's install command for a package manager. */
 const installAsInReadme = async (folder: string, manager: string): Promise<void> => {
   const [, flags] = RegExp(`\`${manager} ([^\`]+) CLONE/snowglobe-${version}\\.tgz\``).exec(readme) ?? []
   if (flags === undefined) throw new Error(`The README has no ${manager} command that installs version ${version}.`)
-  packed ??= run(clone, "npm", "pack")
-  await packed
-  await run(folder, manager, ...flags.split(" "), join(clone, `snowglobe-${version}.tgz`))
+  await run(folder, manager, ...flags.split(" "), await tarball())
 }
 
 /** The folders of Effect in a project, as npm nests them and as pnpm stores them. Links are left out. */
@@ -143,6 +149,13 @@ const expectToWork = async (folder: string): Promise<void> => {
   const { digest } = await runWith("--load", "entry-points.ts")
   expect(digest).toMatch(/^[0-9a-f]+$/)
 
+  for (const only of ["--version", "--help", "list"]) {
+    const installed = await run(folder, "node", "node_modules/snowglobe/src/bin/snowglobe", only)
+    expect(installed).toBe(`${(await runCli(only)).out}\n`)
+  }
+  await runWith("--load", "entry-points.ts", "--save", "page.html")
+  expect(readFileSync(join(folder, "page.html"), "utf8").length).toBeGreaterThan(200_000)
+
   // Mark the project's copy of Effect, to check that the command uses that copy and not one of its own.
   const file = join(folder, "node_modules/effect/dist/internal/version.js")
   // pnpm links the file to its store, so it is replaced, not edited.
@@ -164,7 +177,13 @@ describe.concurrent("an install", { timeout }, () => {
     const options = ["--module", "nodenext", "--noEmit", "--allowImportingTsExtensions", "--strict", "--skipLibCheck"]
     await run(folder, "node", join(root, "node_modules/typescript/bin/tsc"), ...options, "register.test.ts")
     await run(folder, "npx", "--no", "--", "snowglobe", "run", "register/storm", "--load", "register.ts")
-    expect(readdirSync(join(folder, "node_modules/snowglobe/dist/export/page/scripts"))).toContain("replication.js")
+  })
+
+  it.runIf(isThorough).each([
+    ["publint@0.3.25", "publint", "run", "--strict"],
+    ["@arethetypeswrong/cli@0.18.5", "attw"],
+  ])("from the tarball passes %s", async (tool, ...command) => {
+    await run(clone, "npx", "--yes", "--package", tool, "--", ...command, await tarball())
   })
 
   describe.each([

@@ -1,8 +1,10 @@
 // @module-tag slow
 /** The commands that open the terminal UI, in a pseudo-terminal: the first frame, the summary after quitting, and the text fallback. */
+
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { encodeToken, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
 import { scenarios } from "#scenarios"
@@ -12,7 +14,7 @@ import { openPty, type PtyOptions } from "../../tools/pty.ts"
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-screen-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-const bin = new URL("../../../src/bin/snowglobe", import.meta.url).pathname
+const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
 const open = (args: readonly string[], options: PtyOptions = {}) =>
   openPty([process.execPath, bin, ...args], { columns: 100, rows: 30, ...options })
 

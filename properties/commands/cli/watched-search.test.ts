@@ -1,11 +1,12 @@
 // @module-tag slow
 /** `shake --tui` and the key `s` in a pseudo-terminal of 80×24: what they show, and that they report what plain `shake` does. */
+import { fileURLToPath } from "node:url"
 import { stripVTControlCharacters } from "node:util"
 import { describe, expect, it } from "vitest"
 import { openPty } from "../../tools/pty.ts"
 import { runCliInline } from "./run-cli.ts"
 
-const bin = new URL("../../../src/bin/snowglobe", import.meta.url).pathname
+const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
 
 /** A report as one line, without its duration. */
 const comparable = (report: string): string =>

@@ -3,12 +3,14 @@
  * An end-to-end test of the full shop in a real terminal. It traces an order through every system, cuts a link on its path to violate
  * an invariant, switches to a design that holds, and replays the violation from the printed token.
  */
+
 import { execFile } from "node:child_process"
+import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { expect, it } from "vitest"
 import { openPty } from "../../tools/pty.ts"
 
-const bin = new URL("../../../src/bin/snowglobe", import.meta.url).pathname
+const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
 const shown = "confirmed-orders-are-shown"
 const keys = {
   up: "\u001b[A",

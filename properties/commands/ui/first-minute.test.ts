@@ -3,7 +3,9 @@
  * Tests of a new user's first minute: one key violates an invariant, the UI shows the cause, another design survives the same fault,
  * and the printed token reproduces the violation.
  */
+
 import { execFile } from "node:child_process"
+import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -14,7 +16,7 @@ import { runs } from "../../support/thorough/scale.ts"
 import { openPty } from "../../tools/pty.ts"
 import { lasts } from "./scenes.ts"
 
-const bin = new URL("../../../src/bin/snowglobe", import.meta.url).pathname
+const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
 const invariant = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
 const survives = "acknowledged-writes-survive"
 

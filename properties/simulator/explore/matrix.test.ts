@@ -1,6 +1,7 @@
 /**
  * Tests that the matrix compares declared with observed verdicts, and flags a wrong declaration in either direction.
  */
+import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import type { Invariant } from "#consistency"
 import { type Cell, checkVariant, type Variant, variantsOf } from "#explore"
@@ -141,7 +142,7 @@ describe("the matrix", () => {
   })
 
   it("gives the same result with any number of processes", { tags: ["slow", "thorough"] }, async () => {
-    const load = new URL("../../../demos/register.ts", import.meta.url).pathname
+    const load = fileURLToPath(new URL("../../../demos/register.ts", import.meta.url))
     const args = ["matrix", "register", "--load", load, "--runs", "40"]
     const outputs = [await runCliInlineJson(...args, "--jobs", "1"), await runCliJson(...args, "--jobs", "2")]
     expect(outputs[0]?.json).toMatchObject({ agrees: true, runs: 40 })

@@ -1,5 +1,7 @@
 /** Generates the API reference from the docstrings of the package's entry points. It parses the sources, and does not infer types. */
+
 import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import { type ESTree, parseSync } from "rolldown/utils"
 import { wrap } from "#text"
 
@@ -45,7 +47,7 @@ class Source {
   private constructor(url: URL) {
     this.url = url
     this.#text = readFileSync(url, "utf8")
-    const { program, comments } = parseSync(url.pathname, this.#text)
+    const { program, comments } = parseSync(fileURLToPath(url), this.#text)
     this.statements = program.body
     this.#docstrings = comments
       .filter(({ type, value }) => type === "Block" && value.startsWith("*"))
@@ -105,7 +107,7 @@ const findDeclaration = (source: Source, name: string): Declared => {
     if (specifier !== undefined && from !== null)
       return findDeclaration(source.resolve(from.value), nameOf(specifier.local))
   }
-  throw new Error(`${source.url.pathname} neither declares ${name} nor re-exports it with \`export { … } from\`.`)
+  throw new Error(`${fileURLToPath(source.url)} neither declares ${name} nor re-exports it with \`export { … } from\`.`)
 }
 
 /** The function that an initializer defines, also inside a wrapper such as `Effect.fnUntraced`. */
@@ -203,7 +205,7 @@ const modulesIn = (source: Source, name: string, prefix = ""): readonly ApiModul
   )
   const namespaces = source.statements.flatMap((statement) => {
     if (statement.type !== "ExportAllDeclaration") return []
-    if (statement.exported === null) throw new Error(`${source.url.pathname} must list its exports by name.`)
+    if (statement.exported === null) throw new Error(`${fileURLToPath(source.url)} must list its exports by name.`)
     const namespace = nameOf(statement.exported)
     return modulesIn(source.resolve(statement.source.value), namespace, `${namespace}.`)
   })
