@@ -4,7 +4,7 @@
  * deadlocks use simulated time.
  */
 import * as Effect from "effect/Effect"
-import { PostgresWire, SqlConversation, SqlStatement } from "#kit"
+import { connectionEnded, PostgresWire, SqlConversation, SqlStatement } from "#kit"
 import { type Cause, outsideSandbox } from "#world"
 import type { Connection } from "../tcp.ts"
 import type { Backend } from "./backend.ts"
@@ -351,7 +351,7 @@ class Session implements Participant {
   /** Ends the backend and closes the connection. With a reason, the client first receives a fatal error. */
   #end(reason?: Reason): void {
     if (this.#state === "ended") return
-    const why = reason === undefined ? "the connection has ended" : errors[reason][1]
+    const why = reason === undefined ? connectionEnded : errors[reason][1]
     if (this.#conversation.status !== "I" || this.isStopped) this.#record(why, "ROLLBACK")
     this.#enter("ended")
     outsideSandbox(() => {

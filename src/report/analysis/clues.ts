@@ -6,7 +6,7 @@ import type { Called, Returned } from "#consistency"
 import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, entryFormatter, fileOperationOf, neverSucceeds, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
-import { listed } from "#text"
+import { listed, plural } from "#text"
 import {
   changesData,
   connectionsAt,
@@ -100,6 +100,12 @@ export class Clues {
       const what = advisoryLock ? "takes an advisory lock, and keeps it" : "begins a transaction, which stays open"
       return since === undefined || at - since.at <= longTransit ? [] : { entry: since.index, what: `${name} ${what}` }
     })
+    const forgotten = connections.flatMap(({ name, rolledBack }) => {
+      if (rolledBack === undefined) return []
+      const { begin, writes, end } = rolledBack
+      const what = `${name} begins a transaction and never ends it, so the server rolls back its ${plural(writes, "write")}`
+      return writes > 0 && end.at - begin.at > longTransit ? { entry: begin.index, what } : []
+    })
     const abandoned = connections.flatMap((connection) => {
       const { side = -1, end, what = "" } = halfOpen(result, connection, at) ?? {}
       const isInUse = connection.name === undefined || connection.pending?.isAwaited
@@ -114,7 +120,7 @@ export class Clues {
         return { entry: entry.index, what }
       }),
       ...this.#lossesOfRedis(isLiveness),
-      ...held.slice(0, few),
+      ...[...held, ...forgotten].slice(0, few),
       ...silent.map(([{ name }, entry]) => ({
         entry: entry.index,
         rank: 0,
@@ -137,7 +143,9 @@ export class Clues {
   }
 
   #quote(entry: Entry): string {
-    return quoteOf(this.#format, entry)
+    // The text of a message that was held or lost also says why, which is not part of the message.
+    const isStopped = entry.kind === Kind.hold || entry.kind === Kind.drop
+    return quoteOf(this.#format, isStopped ? this.#result.trace.entry(entry.cause) : entry)
   }
 
   /** The node whose program has caused an entry: the sender of a message or of an SQL statement. */

@@ -2,7 +2,7 @@
  * Reconstructs the state of TCP connections from the trace: transactions, locks, half-open ends, and requests that took effect although
  * their response never arrived.
  */
-import { isRedisCommand, isSqlStatement, isStatement, isUnevenRead, type Segment } from "#kit"
+import { connectionEnded, isRedisCommand, isSqlStatement, isStatement, isUnevenRead, type Segment } from "#kit"
 import { callOf, entryFormatter, formatInstant, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { cutMiddle, plural } from "#text"
@@ -25,6 +25,8 @@ export interface Connection {
   /** The connections for whose locks its statement waits. */
   blockers?: readonly string[] | undefined
   transaction?: { readonly begin: Entry; writes: number } | undefined
+  /** The transaction that was open when the connection ended, with the server's rollback. */
+  rolledBack?: { readonly begin: Entry; readonly writes: number; readonly end: Entry }
   advisoryLock?: Entry | undefined
   /** The facts of its last Redis command, and of the last one that may block. */
   command?: Entry
@@ -80,6 +82,8 @@ const onStatement = (connection: Connection, entry: Entry): void => {
   connection.blockers = /^waits for (.*)/.exec(result)?.[1]?.split(", ")
   if (connection.blockers !== undefined) return
   const tags = result.split("; ").filter((tag) => /^(BEGIN|START TRANSACTION|COMMIT|ROLLBACK)$/.test(tag))
+  if (sql === "ROLLBACK" && result === connectionEnded && connection.transaction !== undefined)
+    connection.rolledBack = { ...connection.transaction, end: entry }
   if (/^(commit|rollback)\b(?!.*\bto\b)/i.test(sql) || tags.includes("COMMIT")) connection.transaction = undefined
   if (/^(BEGIN|START)/.test(tags.at(-1) ?? "")) connection.transaction ??= { begin: entry, writes: 0 }
   if (connection.transaction !== undefined && changesData(entry.value)) connection.transaction.writes++
@@ -108,9 +112,9 @@ export const connectionsAt = (trace: Trace, last: number): readonly Connection[]
     if (all.size === 0) continue
     const [own, causing] = [all.get(keyOf(segment)), all.get(keyOf(segmentAt(cause)))]
     if (own !== undefined && (kind === Kind.send || kind === Kind.deliver)) onSegment(own, entry, segment)
-    // A blocked Redis command ends because of another connection's command.
+    // A blocked Redis command ends because of another connection's command, and a rollback may follow a reset or a timer.
     const woken =
-      isRedisCommand(value) &&
+      (isRedisCommand(value) || (isSqlStatement(value) && value.result === connectionEnded)) &&
       [...all.values()].find((each) => each.name === value.connection && each.nodes[1] === node)
     if (isStatement(value) && (woken || causing)) onStatement((woken || causing) as Connection, entry)
     else if (causing?.pending?.arrival?.index === cause && causing.name === undefined && isAction(entry)) {

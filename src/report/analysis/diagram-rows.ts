@@ -442,8 +442,10 @@ export class RowSelector {
       const hasLast = !isSql && (first.entry.kind === Kind.deliver || first.entry.kind === Kind.fact)
       if (group.length <= (isRefused ? 1 : isSql ? 2 : maxRepeats)) kept.push(...group)
       // Redis commands are small steps of a loop, whose last round is the one that has gone wrong.
-      else if (isRedisCommand(last.entry.value)) kept.push({ ...last, more: group.length - 1 })
-      else if (!hasLast) kept.push({ ...first, more: group.length - 1 })
+      else if (isRedisCommand(last.entry.value)) {
+        const more = group.filter(({ entry }) => format(entry) === format(last.entry)).length - 1
+        kept.push({ ...last, ...(more > 0 && { more }) })
+      } else if (!hasLast) kept.push({ ...first, more: group.length - 1 })
       else kept.push({ ...first, more: group.length - 2 }, { ...last, rank: last.rank + 1 })
     }
     return kept

@@ -112,7 +112,8 @@ export const formatCause = (
     fault !== undefined && others.length === 0
       ? quoted((isAmbiguous(fault) ? describeFaultWithTime : describeFault)(fault))
       : `${many} ${others.length + 1} faults`
-  if (kept.length > 0 && !isMinimal) return `Fails with ${name(kept, "these")}. Fewer may suffice.`
+  if (kept.length > 0 && !isMinimal)
+    return `Fails with ${name(kept, "these")}. ${kept.length > 1 ? "Fewer may suffice" : "It may also fail without it"}.`
   // A removed fault may suffice too, so the whole input need not pass without a kept one.
   if (kept.length > 0 && kept.length < all.length)
     return kept.length === 1

@@ -9,10 +9,11 @@ import { describe, expect, it, vi } from "vitest"
 import { determinismCheck, formatNondeterminism, inputOfRun, sweep, targetedRun } from "#explore"
 import { DefinitionError } from "#kit"
 import { formatPass, formatReport, reportOf } from "#report"
-import { entryFormatter, Run, run } from "#run"
+import { entryFormatter, type InvariantResult, Run, run } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { faultShape } from "#world"
 import { findPostgres } from "../../../../src/platform/postgres/supervisor.ts"
+import { Clues } from "../../../../src/report/analysis/clues.ts"
 import { runCli } from "../../../commands/cli/run-cli.ts"
 import { probing } from "../../../support/fixtures/postgres/system.ts"
 import { fixture, responsesOf, simulate, statementsOf } from "./runs.ts"
@@ -83,6 +84,16 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
     expect((await reportAt(1500)).connections).toEqual([])
     const { rows } = (await reportAt(1500, "clog:db->c1@500+400,reset:c1->db@800")).diagram
     expect(rows.filter(({ isUnanswered }) => isUnanswered).map(({ text }) => text)).toContain("c1#1: COMMIT")
+  })
+
+  it("names a transaction that a connection never ended, and whose writes the server rolled back", async () => {
+    const result = await simulate(probing(["transfer"], "reset:c1->db@550ms"))
+    const entry = result.trace.length - 1
+    const violation = { because: "it is lost", evidence: [entry], entry, at: result.virtualMicros }
+    const violated = { ...(result.invariants.find(({ name }) => name === "small") as InvariantResult), violation }
+    expect(new Clues(result, violated).all.map(({ what }) => what)).toContain(
+      "c1#1 begins a transaction and never ends it, so the server rolls back its 1 write",
+    )
   })
 
   it.each([

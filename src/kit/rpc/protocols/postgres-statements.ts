@@ -2,6 +2,9 @@
 import * as Schema from "effect/Schema"
 import { fieldsOf, Reader, typeOf } from "./postgres-wire.ts"
 
+/** The result of the `ROLLBACK` that a Postgres node records if a connection ends inside a transaction. */
+export const connectionEnded = "the connection has ended"
+
 /** The fact that a Postgres node records when a statement ends, or starts to wait. */
 export const SqlStatement = Schema.TaggedStruct("SqlStatement", {
   /** The client's node and the number of its connection, as in `c1#2`. */
