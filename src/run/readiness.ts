@@ -45,8 +45,15 @@ const neverReady = ({ scenario, now }: Run, { spec: { id, ready }, failure }: Su
   return new DefinitionError(`${scenario.name}: ${id} is not ready after ${formatDuration(now)} without faults; ${why}`)
 }
 
-/** Measures a start. Only time can tell a worker from a server that listens late, so known `workers` make it much shorter. */
-const measure = (scenario: Scenario, input: Input, workers: readonly string[] = []): Startup | undefined =>
+/**
+ * Measures a start, or returns the error for a node that does not get ready. Only time can tell a worker from a server that listens late,
+ * so known `workers` make it much shorter.
+ */
+const measure = (
+  scenario: Scenario,
+  input: Input,
+  workers: readonly string[] = [],
+): Startup | DefinitionError | undefined =>
   trial(scenario, { ...input, operations: [], faults: [], calmAt: maxStartup + 1, until: maxStartup + 1 }, (run) => {
     for (let next = 1; ; next += Math.max(10_000, Math.floor(next / 20))) {
       run.advance(Math.min(next, maxStartup))
@@ -69,8 +76,7 @@ const measure = (scenario: Scenario, input: Input, workers: readonly string[] = 
       // A failure that is a defect gets a report from the first run.
       const isReported = run.world.defects.length > 0 || (late.failure !== undefined && !late.spec.survivesDefects)
       if (isReported || run.world.simulation.sandbox.firstEscape !== undefined) return undefined
-      run.stop()
-      throw neverReady(run, late)
+      return neverReady(run, late)
     }
   })
 
@@ -88,23 +94,31 @@ const isSupervised = ({ parts }: Scenario): boolean => Object.values(parts).some
 
 /**
  * The time by which the nodes of an input are ready without faults, in microseconds. It is 0 for systems that are not plain Node programs.
- * Throws a `DefinitionError` if a node never gets ready. Call it only where `run` may be called.
+ * Throws a `DefinitionError` if no trial gets ready. Call it only where `run` may be called.
  */
 export const readyAt = (scenario: Scenario, input: Input): number => {
   if (!isSupervised(scenario)) return 0
   const { design, size } = input
   const samples = cached(scenario, ["start", design], () => {
-    const sample = (seed: number, workers?: readonly string[]) =>
-      measure(scenario, { ...input, seed, size: {}, strategy: "fifo" }, workers)
-    const first = sample(1)
-    return first && [first, ...[2, 3].flatMap((seed) => sample(seed, first.workers) ?? [])]
+    const started: Startup[] = []
+    let error: DefinitionError | undefined
+    for (const seed of [1, 2, 3]) {
+      const sample = measure(scenario, { ...input, seed, size: {}, strategy: "fifo" }, started[0]?.workers)
+      if (sample === undefined && seed === 1) return undefined
+      // A start that fails only with some seeds has a race, which is for the search to find and report.
+      if (sample instanceof DefinitionError) error ??= sample
+      else if (sample !== undefined) started.push(sample)
+    }
+    if (started.length === 0) throw error
+    return started
   })
   if (samples === undefined) return 0
   const times = samples.map(({ at }) => at)
   const spread = Math.max(...times) - Math.min(...times)
   // The samples stand for all runs, unless the start depends on chance or may depend on a parameter.
   const isTypical = spread <= 10_000 + Math.max(...times) / 10 && Object.keys(size).length === 0
-  const at = isTypical ? Math.max(...times) + 2 * spread : (measure(scenario, input, samples[0]?.workers)?.at ?? 0)
+  const own = isTypical ? undefined : measure(scenario, input, samples[0]?.workers)
+  const at = isTypical || own instanceof DefinitionError ? Math.max(...times) + 2 * spread : (own?.at ?? 0)
   return at <= 1 ? 0 : Math.ceil((1.05 * at + 10_000) / grain) * grain
 }
 

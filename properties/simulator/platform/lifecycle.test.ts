@@ -1,5 +1,5 @@
 /** How plain Node programs start and stop: readiness, restarts during start-up, deploys, and the faults that suit them. */
-import { writeFileSync } from "node:fs"
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { connect, createServer, type Socket } from "node:net"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -89,6 +89,17 @@ describe("a node is ready", () => {
     const ready = await readyMillis(scenarioWith(nodes))
     expect(ready).toBeGreaterThanOrEqual(millis)
     expect(ready).toBeLessThanOrEqual(millis === 0 ? 0 : 1.15 * millis + 200)
+  })
+
+  it.each([1, 2, 3])("in the other trials, if trial %i cannot start because of a race", async (unlucky) => {
+    let trials = 0
+    const program = () => {
+      // Only a node's first start counts as a trial, and the file makes the failure last.
+      if (!existsSync("/tmp/trial")) writeFileSync("/tmp/trial", String(++trials))
+      if (readFileSync("/tmp/trial", "utf8") === String(unlucky)) throw new Error("the lock is stuck")
+      return sleep(1000).then(() => void echo())
+    }
+    expect(await readyMillis(scenarioWith({ app: { program, restart: true } }))).toBe(1100)
   })
 
   it("after 5 s if it polls without a pause", { tags: ["slow", "thorough"] }, async () => {
