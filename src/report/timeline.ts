@@ -13,6 +13,7 @@ import {
   resolve,
   textSanitizer,
   unknownHostsAdvice,
+  usesTcp,
   withNamesOf,
 } from "#run"
 import { type Entry, Kind, reasons } from "#sim"
@@ -114,6 +115,16 @@ export const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY)
   return lines.map(textSanitizer(result.input))
 }
 
+/** How many lines of a timeline come before the report of a plain Node system. A crash loop or a polling worker has hundreds. */
+const maxLinesBeforeReport = 12
+
+const shortened = (timeline: readonly string[]): readonly string[] => {
+  const omitted = timeline.length - maxLinesBeforeReport
+  if (omitted <= 1) return timeline
+  const note = `${" ".repeat(12)}· ${omitted} lines omitted; --trace shows every event`
+  return timeline.toSpliced(maxLinesBeforeReport / 2, omitted, note)
+}
+
 /** One line per trace entry, with its time, node and label, and the peer of a message. */
 const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): readonly string[] => {
   const format = entryFormatter(result)
@@ -162,12 +173,14 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
   const fired = Object.entries(result.faultsFired)
   const servers = world.nodes.filter(({ client }) => !client).map(({ id }) => id)
   const clients = world.nodes.filter(({ client }) => client).length
+  const events = (options.trace === true ? formatTrace : formatTimeline)(result, options.at)
+  const isShort = options.reported !== undefined && options.trace !== true && usesTcp(scenario)
   const lines = [
     `${scenario.name} · seed ${input.seed} · ${few(servers)} and ${plural(clients, "client")}`,
     `${scenario.summary}`,
     ...(design.length > 0 ? [`design: ${design.join(" ")}`] : []),
     "",
-    ...withNamesOf(input, (options.trace === true ? formatTrace : formatTimeline)(result, options.at)),
+    ...withNamesOf(input, isShort ? shortened(events) : events),
     "",
     ...withNamesOf(input, invariantLines(result, options.reported).map(textSanitizer(input))),
     "",

@@ -23,8 +23,8 @@ import {
   traceEntries,
 } from "#kit"
 import { defineNodeSystem } from "#platform/node"
-import { formatReport, invariantToExplain, reportOf } from "#report"
-import { defineScenario, run, type ScriptCall } from "#run"
+import { formatReport, formatRun, invariantToExplain, reportOf } from "#report"
+import { defineScenario, run, type ScriptCall, scenarioOf } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { runs } from "../../support/thorough/scale.ts"
 
@@ -305,6 +305,9 @@ describe("a liveness violation", () => {
     expect(report.match(/already running/g)).toHaveLength(1)
     expect(diagramOf(report).match(/stops with an error ×\d+/g)).toHaveLength(count)
     expect(diagramOf(report)).toMatch(/create \/tmp\/pid.*stops with an error/s)
+    const scenario = scenarioOf(system)
+    const result = await outsidePromises(() => run(scenario, scenario.script(1)))
+    expect(formatRun(result, { reported: "done" }).length).toBeLessThan(30)
   })
 })
 
