@@ -135,6 +135,12 @@ describe("a request that took effect without a response", () => {
       expect(report).toMatch(/STDERR +server at [\d.]+ ms: card is slow$/m)
     },
   )
+
+  it("does not blame the server for closing a connection that its caller had closed", async () => {
+    const report = await reportOfScript(payments, [call(100, "pay", { input: null })], "clog:server->c1@200+400")
+    expect(report).toContain("the response never reaches c1.")
+    expect(report.replace(/\s+/g, " ")).not.toContain("after server has closed")
+  })
 })
 
 it.each([

@@ -13,6 +13,9 @@ const segmentOf = ({ value }: Entry): Segment | undefined => (value ?? undefined
 
 const isData = (entry: Entry): boolean => entry.kind === Kind.deliver && segmentOf(entry)?._tag === "~bytes"
 
+const isClose = (entry: Entry): boolean =>
+  entry.kind === Kind.send && ["~end", "~reset"].includes(segmentOf(entry)?._tag ?? "")
+
 /** Whether the fate of a message is about TCP's own segments, which would crowd out the data. A failure to connect is not. */
 export const isUpkeep = (trace: Trace, { kind, cause }: Entry): boolean => {
   if (kind !== Kind.deliver && kind !== Kind.drop && kind !== Kind.hold) return false
@@ -39,9 +42,8 @@ export const lateArrivalsIn = (trace: Trace, entries: readonly number[]): readon
     let [close, overtaker]: (Entry | undefined)[] = []
     for (let between = trace.since(sent.at + longTransit); between < index; between++) {
       const entry = trace.entry(between)
-      const { _tag, id } = segmentOf(entry) ?? {}
-      const isOwn = id === segmentOf(sent)?.id
-      if (entry.kind === Kind.send && isOwn && (_tag === "~end" || _tag === "~reset")) close ??= entry
+      const isOwn = segmentOf(entry)?.id === segmentOf(sent)?.id
+      if (isOwn && isClose(entry)) close ??= entry
       const isOnLink = entry.node === arrival.node && entry.peer === arrival.peer
       if (isData(entry) && isOnLink && !isOwn && close !== undefined && entry.cause > close.index) overtaker = entry
     }
@@ -77,7 +79,14 @@ export const tcpStepOf = (
     const earlier = Array.from({ length: arrival.cause }, (_, index) => trace.entry(index))
     return earlier.filter((entry) => isData(entry) && format(entry) === text).length >= heartbeatRepeats
   }
-  const late = lateArrivalsIn(trace, past).findLast((each) => !isHeartbeat(each))
+  // If the receiver closed first, as a caller does after its timeout, the sender has only followed it.
+  const hasFollowed = ({ arrival, close }: LateArrival): boolean => {
+    const keyOf = (entry: Entry) => `${segmentOf(entry)?.id}`.replace("'", "")
+    return Array.from({ length: close.index }, (_, index) => trace.entry(index)).some(
+      (entry) => isClose(entry) && entry.node === arrival.node && keyOf(entry) === keyOf(close),
+    )
+  }
+  const late = lateArrivalsIn(trace, past).findLast((each) => !isHeartbeat(each) && !hasFollowed(each))
   if (late !== undefined) {
     const { arrival, close, overtaker } = late
     const when = `${formatDuration(arrival.at - close.at)} after ${idOf(close.node)} has closed the connection`
