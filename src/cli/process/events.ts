@@ -23,3 +23,7 @@ export const awaitSignal = Effect.callback<void>((resume) => {
 export const nextMacrotask: Effect.Effect<void> = Effect.callback((resume) => {
   setImmediate(() => resume(Effect.void))
 })
+
+/** Whether Node was started with `--inspect`. A command then runs its input only once, and without a default time limit. */
+export const isDebugged = (): boolean =>
+  process.features.inspector && process.getBuiltinModule("node:inspector").url() !== undefined

@@ -2,11 +2,12 @@
  * Keeps the process in the command's hands. A `--load` module is ordinary code that runs outside the simulation, and may start timers,
  * leave rejected promises, listen for signals or call `process.exit`. None of that decides when or with which code the command ends.
  */
+import { closeSync } from "node:fs"
 import { flushCompileCache } from "node:module"
 import { fileURLToPath } from "node:url"
 import { callSiteIn, withStackTraces } from "#sim"
 import { escapeControls, printable } from "#text"
-import { signals } from "./events.ts"
+import { isDebugged, signals } from "./events.ts"
 
 const events: NodeJS.EventEmitter = process
 
@@ -44,6 +45,8 @@ export const exit = (code: number): never => {
     }
   }
   flushCompileCache()
+  // The loop detector may be inspecting this thread, and Node would then print that it is waiting for the debugger.
+  if (!isDebugged()) closeSync(2)
   // This is the last step of `process.exit`, which would run the listeners again and then use their `process.exitCode`.
   return (process as unknown as { reallyExit(code: number): never }).reallyExit(code)
 }
