@@ -3,7 +3,9 @@
  * instead, outside Jest's context. testing/jest.ts explains how the assertions run.
  */
 const host = require("node:vm").runInThisContext("globalThis")
-const load = host.process.getBuiltinModule("node:module").createRequire(__filename)
+// In a clone, this folder is a package of its own, from which the name `snowglobe` would not resolve.
+const manifest = require("node:path").join(__dirname, "../../package.json")
+const load = host.process.getBuiltinModule("node:module").createRequire(manifest)
 
 if (typeof jest !== "undefined") {
   host[Symbol.for("snowglobe/jest-require")] = require
@@ -12,5 +14,4 @@ if (typeof jest !== "undefined") {
 }
 
 // No two entry points export the same name.
-for (const path of Object.keys(load("../../package.json").exports))
-  Object.assign(exports, load(`snowglobe${path.slice(1)}`))
+for (const path of Object.keys(load(manifest).exports)) Object.assign(exports, load(`snowglobe${path.slice(1)}`))
