@@ -5,6 +5,7 @@ import { promisify } from "node:util"
 import { beforeAll, describe, expect, it } from "vitest"
 import { findPostgres } from "../../src/platform/postgres/supervisor.ts"
 import { runCli, runCliInlineJson, runCliJson } from "../commands/cli/run-cli.ts"
+import { isThorough } from "../support/thorough/scale.ts"
 import { install } from "./install.ts"
 
 const folder = join(import.meta.dirname, "../../demos/real-packages/backend")
@@ -37,7 +38,7 @@ const findings = [
 ]
 
 describe.each(["transactions", "migrations", "trpc"])("the demo %s", { tags: "thorough" }, (system) => {
-  const test = it.skipIf(system !== "trpc" && findPostgres() === undefined)
+  const test = it.runIf(isThorough && (system === "trpc" || findPostgres() !== undefined))
   const load = ["--load", join(folder, system, "system.js")]
   beforeAll(() => install(folder))
 

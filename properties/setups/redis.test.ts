@@ -3,9 +3,10 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import { runCliJson } from "../commands/cli/run-cli.ts"
 import { hasRedis } from "../support/fixtures/redis/conversation.ts"
+import { isThorough } from "../support/thorough/scale.ts"
 import { installSetups, setupsFolder } from "./install.ts"
 
-it.runIf(hasRedis)("node-redis works over rediss: in RESP 2 and 3", { tags: "thorough" }, async () => {
+it.runIf(isThorough && hasRedis)("node-redis works over rediss: in RESP 2 and 3", { tags: "thorough" }, async () => {
   await installSetups()
   const { code, json } = await runCliJson(
     "run",
