@@ -46,7 +46,7 @@ const neverReady = ({ scenario, now }: Run, { spec: { id, ready }, failure }: Su
 }
 
 /**
- * Measures a start, or returns the error for a node that does not get ready. Only time can tell a worker from a server that listens late,
+ * Measures a start, or returns the error for a node that does not get ready. Only time distinguishes a worker from a slow server,
  * so known `workers` make it much shorter.
  */
 const measure = (

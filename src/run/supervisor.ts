@@ -1,6 +1,6 @@
 /**
  * Follows how plain Node programs start, and restarts one that fails because a peer is unreachable then, as systemd or Kubernetes would.
- * The failure is only set aside: it becomes a defect after all, unless the node goes on to start.
+ * The failure is only set aside: it counts as a defect unless a later start of the node succeeds.
  */
 import * as Cause from "effect/Cause"
 import type { NodeSpec, Segment } from "#kit"

@@ -1,4 +1,4 @@
-/** What most services promise once the faults have stopped: no acknowledged write is lost, and work goes on. */
+/** What most services promise once the faults have stopped: no acknowledged write is lost, and work continues. */
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -66,7 +66,7 @@ export const noLostWrites = (
     ({ on }) => {
       const writes = new Map<string, At>()
       let last: { readonly keys: ReadonlySet<string>; readonly at: At } | undefined
-      // Nodes may acknowledge writes for ever, and a client's read cannot have the later ones.
+      // Nodes may keep acknowledging writes after the final read, which cannot contain those.
       on(counted, (write, at) => void ((last && lists !== stored) || writes.set(keyOf(write), at)))
       on(lists, (list, at) => {
         last = { keys: new Set(list.map(keyOf)), at }
