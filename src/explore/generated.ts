@@ -41,17 +41,9 @@ const withoutIdleDisks = (scenario: Scenario, input: Input): Input => {
 /** 1 in this many runs has faults while the nodes start, and up to this many of its generated faults are moved there. */
 const [startupPeriod, maxStartupFaults] = [5, 2]
 
-/**
- * Prepares a generated input for its run. Its calls begin when the nodes are ready, and its faults at `faultsFrom` microseconds.
- * Without `mayRun`, it makes no trial runs, which could hang, and so takes the nodes to be ready at once.
- */
-export const prepared = (
-  scenario: Scenario,
-  drawn: Input,
-  mayRun = true,
-): { readonly input: Input; readonly faultsFrom: number } => {
+/** Prepares a generated input for its run. Its calls begin when the nodes are ready, and its faults at `faultsFrom` microseconds. */
+export const prepared = (scenario: Scenario, drawn: Input): { readonly input: Input; readonly faultsFrom: number } => {
   const limited = withinLimits(scenario, drawn)
-  if (!mayRun) return { input: limited, faultsFrom: 0 }
   const start = readyAt(scenario, limited)
   const input = postponed(withoutIdleDisks(scenario, limited), start)
   if (start === 0 || (draw(input.seed, hashText("startup"), 0) >>> 0) % startupPeriod !== 0)
@@ -64,7 +56,7 @@ export const prepared = (
 }
 
 /** Prepares the scenario's script for a search. It loses its excluded faults, and the others keep their times. */
-export const preparedScript = (scenario: Scenario, script: Input, mayRun = true): Input => {
+export const preparedScript = (scenario: Scenario, script: Input): Input => {
   const faults = script.faults.filter(({ kind }) => scenario.faultLimits?.excluded.includes(kind) !== true)
-  return mayRun ? whenReady(scenario, { ...script, faults }) : { ...script, faults }
+  return whenReady(scenario, { ...script, faults })
 }

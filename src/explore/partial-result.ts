@@ -2,6 +2,7 @@
  * Combines the partial results of a batch. A chunk is the result of a range of runs, from any process, machine or CI
  * job. Chunks are added in the order of the runs, so the total does not depend on how the batch was split.
  */
+import type { Input } from "#run"
 import { addTallies, distinct, emptyTally, type SweepFinding, type SweepOptions, type SweepResult } from "./sweep.ts"
 
 export interface Chunk {
@@ -12,12 +13,14 @@ export interface Chunk {
 }
 
 /** The chunk for a run that hung or whose process died. */
-export const lostRun = (run: number, why: string): Chunk => ({
+export const lostRun = (run: number, why: string, input?: Input): Chunk => ({
   from: run,
   to: run + 1,
   swept: {
     tally: emptyTally,
-    findings: [{ _tag: "defect", run, line: `run ${run + 1} did not finish: ${why}`, hung: true }],
+    findings: [
+      { _tag: "defect", run, line: `run ${run + 1} did not finish: ${why}`, hung: true, ...(input && { input }) },
+    ],
   },
 })
 

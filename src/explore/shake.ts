@@ -121,7 +121,7 @@ export const toShakeResult = (
   const error = findings.find((each) => each._tag === "defect")
   const defect = error && {
     run: error.run,
-    input: inputOfBatch(scenario, options, error.run, !error.hung),
+    input: error.input ?? inputOfBatch(scenario, options, error.run, !error.hung),
     line: error.line,
     hung: error.hung,
   }

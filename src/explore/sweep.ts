@@ -9,7 +9,7 @@ import {
   builtInInvariants,
   endedWithoutVerdict,
   firstViolated,
-  type Input,
+  Input,
   type InvariantResult,
   inPart,
   type RunOptions,
@@ -89,6 +89,8 @@ const SweepFinding = Schema.Union([
     line: Schema.String,
     /** Whether the run never finished, and its process was killed. */
     hung: Schema.Boolean,
+    /** The input that the killed process was executing, if it had reported one. */
+    input: Schema.optionalKey(Input),
   }),
 ])
 export type SweepFinding = typeof SweepFinding.Type

@@ -29,6 +29,7 @@ export const startInlineWorker = (setup: WorkerSetup, listener: Listener): Worke
   const worker: Worker = {
     task: undefined,
     currentRun: undefined,
+    currentInput: undefined,
     send: (task) => {
       worker.task = task
       // A task starts in a macrotask of its own, where simulated programs can await promises.

@@ -6,7 +6,16 @@ import { describe, expect, it } from "vitest"
 import { executeBatchRun, inputOfBatch, runOfBatch, shrink, targetedRun } from "#explore"
 import { always } from "#kit"
 import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
-import { defineScenario, firstViolated, readyAt, run, type Scenario, withFaults } from "#run"
+import {
+  defineScenario,
+  firstViolated,
+  type Input,
+  observingInputs,
+  readyAt,
+  run,
+  type Scenario,
+  withFaults,
+} from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { faultShape } from "#world"
 import { runs } from "../../support/thorough/scale.ts"
@@ -89,6 +98,21 @@ describe("a node is ready", () => {
     const ready = await readyMillis(scenarioWith(nodes))
     expect(ready).toBeGreaterThanOrEqual(millis)
     expect(ready).toBeLessThanOrEqual(millis === 0 ? 0 : 1.15 * millis + 200)
+  })
+
+  it("after trials that each count as progress, as does each fault that a strategy then chooses", async () => {
+    const scenario = scenarioWith({ db, app: migrating(400) })
+    const seen: Input[] = []
+    const { input, begun } = await outsidePromises(() =>
+      observingInputs(
+        (each) => seen.push(each),
+        () => targetedRun(scenario, (drawn) => drawn, 1, 1, "connections"),
+      ),
+    )
+    begun?.stop()
+    expect(new Set(seen.slice(0, -1).map(({ seed }) => seed))).toEqual(new Set([1, 2, 3, input.seed]))
+    expect(input.faults).not.toEqual([])
+    expect(seen.at(-1)).toEqual(input)
   })
 
   it.each([1, 2, 3])("in the other trials, if trial %i cannot start because of a race", async (unlucky) => {

@@ -40,7 +40,7 @@ interface Scheduler {
   next(workers: number): Task | undefined
   onMessage(task: Task, message: FromWorker): void
   /** Called when a worker dies or times out in `run` of its task. The pool replaces the worker. */
-  onLost?(task: Task, run: number, why: string): void
+  onLost?(task: Task, run: number, why: string, input?: Input): void
   /** Called when `next` has no task. If it returns true, the pool calls `next` again for each idle worker. */
   startNextPhase?(running: readonly Task[]): boolean
   /** Whether the pool must wait for a running task before it ends. Default: true. */
@@ -102,7 +102,7 @@ const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }
               resume(Effect.die(new Error(`A worker process was lost: ${why}.`)))
               return
             }
-            scheduler.onLost?.(from.task, from.currentRun, why)
+            scheduler.onLost?.(from.task, from.currentRun, why, from.currentInput)
             spawn()
           },
         })
@@ -292,12 +292,12 @@ class ShakeScheduler implements Scheduler {
     this.#accepted.set(task.found.run, [...accepted, event.step.input])
   }
 
-  onLost(task: Task, lastRun: number, why: string): void {
+  onLost(task: Task, lastRun: number, why: string, input?: Input): void {
     if (!this.isNeeded(task)) return
     if (task._tag === "sweep") {
       // Until a worker reports the first run of a chunk, `lastRun` is still from its previous chunk.
       const at = Math.max(task.from, lastRun)
-      this.#options.sum.add(lostRun(at, why))
+      this.#options.sum.add(lostRun(at, why, input))
       this.#reportProgress()
       if (task.from < at) this.#requeued.push({ ...task, to: at })
       if (at + 1 < task.to) this.#requeued.push({ ...task, from: at + 1 })

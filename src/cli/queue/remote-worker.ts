@@ -7,7 +7,7 @@ import { hostname } from "node:os"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import { Aggregate, lostRun } from "#explore"
-import { withLoadFlags } from "#run"
+import { type Input, withLoadFlags } from "#run"
 import { plural } from "#text"
 import { type FromWorker, type Task, WorkerProcess } from "../pool/worker-process.ts"
 import { awaitSignal } from "../process/events.ts"
@@ -27,6 +27,7 @@ interface Lost {
   readonly _tag: "lost"
   readonly at: number
   readonly why: string
+  readonly input: Input | undefined
 }
 
 /** Runs one task at a time in a worker process, so a run that hangs or exhausts memory costs only that process. */
@@ -58,12 +59,12 @@ class TaskRunner {
         onMessage: (_, message) => {
           if (message._tag !== "alive") this.#resume(Effect.succeed(message))
         },
-        onLost: ({ currentRun }, why) => {
+        onLost: ({ currentRun, currentInput }, why) => {
           this.#worker = undefined
           this.#resume(
             currentRun === undefined
               ? Effect.fail(new UsageError({ line: `a worker process was lost: ${why}` }))
-              : Effect.succeed({ _tag: "lost", at: currentRun, why }),
+              : Effect.succeed({ _tag: "lost", at: currentRun, why, input: currentInput }),
           )
         },
       },
@@ -124,7 +125,7 @@ class TaskRunner {
       } else if (response._tag === "lost") {
         // Until a worker reports the first run of a task, its run number is still from the previous task.
         const at = Math.max(task.from, response.at)
-        if (at === suspect) sum.add(lostRun(at, response.why))
+        if (at === suspect) sum.add(lostRun(at, response.why, response.input))
         // First repeat the runs before the one in which the process died, and then retry that run.
         end = at > task.from && at !== suspect ? at : to
         suspect = at

@@ -1,7 +1,14 @@
 // @module-tag slow
-/** The watchdog does not count the time for which the command is suspended, as between Ctrl-Z and `fg`. */
+/** The watchdog: which time it counts, and which input it reports. */
+import { join } from "node:path"
+import * as Effect from "effect/Effect"
 import { expect, it, onTestFinished, vi } from "vitest"
+import { Aggregate, inputOfBatch } from "#explore"
+import { scenarioOf } from "#run"
+import { outsidePromises } from "#sim"
+import { StartWorker, shakeInPool } from "../../../../src/cli/pool/pool.ts"
 import { WorkerProcess } from "../../../../src/cli/pool/worker-process.ts"
+import { slowStart } from "../../../support/fixtures/slow-start.ts"
 
 it("a worker times out after 60 s of silence, but not after the command was suspended for a day", async () => {
   const onLost = vi.fn()
@@ -24,4 +31,22 @@ it("a worker times out after 60 s of silence, but not after the command was susp
   expect(onLost).not.toHaveBeenCalled()
   watchAfter(2)
   expect(onLost).toHaveBeenCalledWith(worker, "it timed out after 60 s")
+})
+
+it("a killed run of plain Node programs is reported with its input, whose calls wait for the nodes to be ready", async () => {
+  class KilledAfterTrials extends WorkerProcess {
+    override checkTimeout(): void {
+      if (this.currentInput?.operations.length) super.checkTimeout(0)
+    }
+  }
+  const scenario = scenarioOf(slowStart)
+  const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
+  const load = [join(import.meta.dirname, "../../../support/fixtures/slow-start.ts")]
+  const options = { batch, load, sum: new Aggregate(batch, 0, 1), jobs: 1, watchdogMillis: 200, onProgress: () => {} }
+  const { result } = await Effect.runPromise(
+    Effect.provideService(shakeInPool(scenario, options), StartWorker, (...args) => new KilledAfterTrials(...args)),
+  )
+  const input = await outsidePromises(() => inputOfBatch(scenario, batch, 0))
+  expect(input.operations[0]?.at).toBeGreaterThan(3_000_000)
+  expect(result.defect).toMatchObject({ hung: true, input })
 })
