@@ -97,9 +97,9 @@ export const chat = defineSystem({
       "A reader sees each message after all the messages that its author had seen (causal order).",
       ({ on, check }) => {
         // `seen` has the messages that each client has seen, and when. `behind` has those that each message's author had seen.
-        const seen = new Map<string, ReadonlyMap<string, Events.At>>()
-        const behind = new Map<string, ReadonlyMap<string, Events.At>>()
-        const sees = (messages: readonly string[], at: Events.At) =>
+        const seen = new Map<string, ReadonlyMap<string, Events.EventOrigin>>()
+        const behind = new Map<string, ReadonlyMap<string, Events.EventOrigin>>()
+        const sees = (messages: readonly string[], at: Events.EventOrigin) =>
           void seen.set(at.node, new Map([...messages.map((id) => [id, at] as const), ...(seen.get(at.node) ?? [])]))
         on(Events.calls(Chat, "post"), ({ id }, { node }) => void behind.set(id, seen.get(node) ?? new Map()))
         on(Events.successes(Chat, "post"), ({ id }, at) => sees([id], at))

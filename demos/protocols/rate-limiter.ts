@@ -111,7 +111,7 @@ export const rateLimiter = defineSystem({
   client: ({ index, nodes }) => client(Visits, nodes.gateway[index % 2], { timeout: "1 second" }),
   invariants: {
     "within-limit": always("No user is admitted more often than the limit in any 1 s window.", (watch) => {
-      const admitted = new Map<string, { readonly user: number; readonly at: Events.At }>()
+      const admitted = new Map<string, { readonly user: number; readonly at: Events.EventOrigin }>()
       watch.on(facts(Admitted), ({ user }, at) => {
         if (admitted.has(at.operation)) return
         admitted.set(at.operation, { user, at })

@@ -3,7 +3,7 @@
  * the invariants that it declares.
  */
 import { describe, expect, it } from "vitest"
-import { checkVariant, replayCounterexample, scriptsOfVariant, shake, variantsOf } from "#explore"
+import { checkMatrixRow, matrixRowsOf, replayCounterexample, scriptsOfMatrixRow, shake } from "#explore"
 import { declarationOf, spellDesign, violatedBy } from "#kit"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
@@ -20,7 +20,7 @@ const systems = scenarios.flatMap((storm) => {
 })
 
 describe.each(systems)("$name", ({ system, storm }) => {
-  const [, ...others] = variantsOf(system)
+  const [, ...others] = matrixRowsOf(system)
 
   // The specification of a main system has this test.
   it.skipIf(isMain(storm.name))("satisfies every invariant in random runs with many faults", { tags: "slow" }, () => {
@@ -66,8 +66,8 @@ describe.each(systems)("$name", ({ system, storm }) => {
       // A flawed design gets up to 300 runs, because its search stops at the violation. A correct design uses all of
       // its runs, so it gets fewer.
       const isUnsound = Object.values(variant.declared).includes("violated")
-      const known = scriptsOfVariant(scenarios, storm, variant)
-      const { cells, defect } = checkVariant(storm, variant, {
+      const known = scriptsOfMatrixRow(scenarios, storm, variant)
+      const { cells, defect } = checkMatrixRow(storm, variant, {
         seed: 1,
         runs: isThorough || isUnsound ? 300 : 20,
         known,

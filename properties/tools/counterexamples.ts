@@ -16,16 +16,16 @@ import { parseArgs } from "node:util"
 import * as Result from "effect/Result"
 import {
   executeBatchRun,
+  matrixRowOf,
+  matrixRowsOf,
   replayCounterexample,
   runOfBatch,
-  scriptsOfVariant,
+  scriptsOfMatrixRow,
   shrink,
-  variantOf,
-  variantsOf,
   withBatchDesign,
 } from "#explore"
 import { type Counterexamples, type Design, parseDesign, type System, spellDesign } from "#kit"
-import { decodeToken, type Input, type RunResult, resolve, run, type Scenario, tokenOfRun } from "#run"
+import { decodeToken, type Input, type RunResult, resolveParts, run, type Scenario, tokenOfRun } from "#run"
 import { scenarios } from "#scenarios"
 import { inBatch } from "#sim"
 
@@ -62,7 +62,7 @@ class Collection {
     this.#system = system
     this.#tokens = structuredClone(stored)
     for (const [spelled, tokens] of Object.entries(this.#tokens)) {
-      const { declared } = variantOf(system, parseDesign(spelled))
+      const { declared } = matrixRowOf(system, parseDesign(spelled))
       for (const [invariant, token] of Object.entries(tokens)) {
         const input = declared[invariant] === "can-break" ? replayCounterexample(storm, token, invariant) : undefined
         // Encode the token again, because it includes the run's digest, which changes when the system does.
@@ -79,7 +79,7 @@ class Collection {
 
   /** The values of an input that differ from the defaults, in the order of the system's choices. */
   #designOf(input: Input): Design {
-    const chosen = Object.entries(resolve(this.#storm, input)[0]?.design ?? {})
+    const chosen = Object.entries(resolveParts(this.#storm, input)[0]?.design ?? {})
     return Object.fromEntries(chosen.filter(([choice, value]) => value !== this.#system.designs[choice]?.default))
   }
 
@@ -87,7 +87,7 @@ class Collection {
   add({ input, invariants }: RunResult): void {
     const design = this.#designOf(input)
     const spelled = spellDesign(design)
-    const { declared } = variantOf(this.#system, design)
+    const { declared } = matrixRowOf(this.#system, design)
     for (const { name, verdict } of invariants) {
       const isKnown =
         (declared[name] !== "holds" && declared[name] !== "undeclared") || this.#tokens[spelled]?.[name] !== undefined
@@ -107,7 +107,7 @@ class Collection {
 
   search(design: Design, seed: number, runs: number): void {
     const storm = this.#storm
-    for (const scripted of scriptsOfVariant(scenarios, storm, variantOf(this.#system, design)))
+    for (const scripted of scriptsOfMatrixRow(scenarios, storm, matrixRowOf(this.#system, design)))
       this.add(executeBatchRun(storm, { input: withBatchDesign(storm, scripted, design) }))
     const hasStale = () =>
       Object.keys(this.#tokens[spellDesign(design)] ?? {}).some((name) =>
@@ -156,7 +156,7 @@ const update = async (name: string): Promise<void> => {
       else if (decoded.success.input.scenario !== storm.name) fail(`--add needs a token of ${storm.name}`)
       else collection.add(executeBatchRun(storm, decoded.success))
     }
-    const others = flags.add === undefined ? variantsOf(system).slice(1) : []
+    const others = flags.add === undefined ? matrixRowsOf(system).slice(1) : []
     for (const design of flags.design?.map(parseDesign) ?? others.map((each) => each.design))
       collection.search(design, Number(flags.seed), Number(flags.runs))
     collection.save(file)

@@ -1,6 +1,5 @@
 /** Ready-made invariants for safety, liveness, availability and consistency, and the types for writing your own. */
 export {
-  type Access,
   type AtEndOptions,
   type AvailableOptions,
   agreement,
@@ -13,6 +12,7 @@ export {
   type EventuallyOptions,
   type Explanation,
   type InvariantSpec,
+  type KeyAccess,
   leadsTo,
   linearizable,
   monotonicReads,

@@ -5,4 +5,4 @@ import { wrapPlatform } from "#sim"
 // function of `fs`.
 wrapPlatform()
 
-export { type Lesson, lessons, type Measure, readMetric, violations } from "#lessons"
+export { type Lesson, type LessonMeasure, lessons, readMetric, violations } from "#lessons"

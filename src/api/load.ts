@@ -7,7 +7,7 @@ export {
   Cohorts,
   loadMetrics,
   occupyWorker,
-  type Retry,
+  type RetryPolicy,
   recoversUnderLoad,
   releaseWorker,
   retriesStayWithinBudget,

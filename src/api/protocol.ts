@@ -3,8 +3,8 @@
  * that every simulated node has.
  */
 export {
-  type Machine,
   makeSteps,
+  type NodeServices,
   type Notifier,
   notify,
   type StepLog,

@@ -1,11 +1,11 @@
 /** The layout of a column: its boxes with their rows, or its dial. */
-import type { Box, Cell, Colour, Dial, Row, Span, Text } from "#kit"
+import type { BoardCell, BoardRow, BoardText, Box, Colour, Dial, TextSpan } from "#kit"
 import { wrap } from "#text"
 import type { Cluster } from "./cluster.ts"
-import { formFor, type Rect, type Sheet, shortened, widthOf } from "./marks.ts"
+import { formFor, type Rect, type Sheet, shortened, widthOfSpans } from "./marks.ts"
 
 /** What the boxes of a board are drawn with. `selected` is the name of a member. */
-export interface Scene {
+export interface BoxContext {
   readonly sheet: Sheet
   readonly cluster: Cluster
   readonly selected: string | undefined
@@ -15,26 +15,26 @@ const nodesOf = ({ id, nodes }: Box, { members }: Cluster): readonly string[] =>
 
 const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
 const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "FROZEN" ? "‖" : "!")
-const badgeOf = (trouble: string, count = ""): Span => [
+const badgeOf = (trouble: string, count = ""): TextSpan => [
   [` ${count}${trouble} `, `${count}${trouble}`, `${count}${signOf(trouble)}`],
   colourOf(trouble),
   "chip",
 ]
 
 /** The forms of a label on a border: the longest and the shortest between spaces, and the shortest without them. */
-const formsOf = (text: Text = ""): Text => {
+const formsOf = (text: BoardText = ""): BoardText => {
   const [long = "", short = long] = [text].flat()
   return long === "" ? "" : [` ${long} `, ` ${short} `, short]
 }
 
-const target = ({ sheet, cluster }: Scene, name: string | undefined, rect: Rect): void => {
+const target = ({ sheet, cluster }: BoxContext, name: string | undefined, rect: Rect): void => {
   const node = cluster.members.get(name ?? "")?.id
   if (node !== undefined) sheet.targets.push({ ...rect, node })
 }
 
-const drawCells = (scene: Scene, { cells: given = [], order }: Row, { x, y, width, height }: Rect): void => {
+const drawCells = (scene: BoxContext, { cells: given = [], order }: BoardRow, { x, y, width, height }: Rect): void => {
   const { sheet, cluster, selected } = scene
-  const cells = given.map((cell): Cell => {
+  const cells = given.map((cell): BoardCell => {
     const trouble = cell.node === undefined ? undefined : cluster.troubleOf(cell.node)
     if (cell.node === undefined) return cell
     return {
@@ -58,33 +58,33 @@ const drawCells = (scene: Scene, { cells: given = [], order }: Row, { x, y, widt
     const offset = (nth % across) * step
     const at = { x: order === "right" ? x + width - size - offset : x + offset, y: y + Math.floor(nth / across) }
     const isSelected = node !== undefined && node === selected
-    const span: Span =
+    const span: TextSpan =
       isSelected || isMarked ? [glyph.trimEnd(), isSelected ? "mark" : colour, "chip"] : [glyph, colour]
     sheet.write(at.x, at.y, [span], 0, size)
     target(scene, node, { ...at, width: size, height: 1 })
   }
-  const more: Span[] = [[[`+${cells.length - fit}`, "+"], "dim"]]
+  const more: TextSpan[] = [[[`+${cells.length - fit}`, "+"], "dim"]]
   if (isOver) sheet.line(x, y + height - 1, width, order === "right" ? more : [], order === "right" ? [] : more)
 }
 
 /** The right part of a line of text, wrapped beside the left part. */
-const linesOf = ({ left = [], right = [] }: Row, width: number): readonly string[] => {
+const linesOf = ({ left = [], right = [] }: BoardRow, width: number): readonly string[] => {
   const [text] = right[0] ?? []
-  const room = width - widthOf(left, 0) - 2
+  const room = width - widthOfSpans(left, 0) - 2
   return typeof text === "string" && right.length === 1 && room > 4 ? wrap(text, room) : [""]
 }
 
-const drawList = (scene: Scene, { list: all = [], isUncounted }: Row, rect: Rect): void => {
+const drawList = (scene: BoxContext, { list: all = [], isUncounted }: BoardRow, rect: Rect): void => {
   const { x, width, height } = rect
   const rows = all.filter(({ drop = 0 }, nth) => drop === 0 || nth < height)
   const fit = rows.length > height && height > 2 && !isUncounted ? height - 1 : height
-  const isFirst = ({ isPinned, node }: Row) => isPinned === true || (node !== undefined && node === scene.selected)
+  const isFirst = ({ isPinned, node }: BoardRow) => isPinned === true || (node !== undefined && node === scene.selected)
   const ranked = [...rows.filter(isFirst), ...rows.filter((row) => !isFirst(row))].slice(0, fit)
   /** The first rows by rank, in the order of the list, with a line for each jump in their positions. */
-  const linesFor = (count: number): readonly Row[] => {
+  const linesFor = (count: number): readonly BoardRow[] => {
     const chosen = new Set(ranked.slice(0, count))
     const shown = rows.filter((row) => chosen.has(row))
-    const lines = shown.flatMap((row, nth): Row[] => {
+    const lines = shown.flatMap((row, nth): BoardRow[] => {
       const gap = Math.abs((row.position ?? Number.NaN) - (shown[nth - 1]?.position ?? Number.NaN)) - 1
       return gap > 0 ? [{ left: [[[`… ${gap} not shown`, `… ${gap} more`, "…"], "dim"]] }, row] : [row]
     })
@@ -100,12 +100,13 @@ const drawList = (scene: Scene, { list: all = [], isUncounted }: Row, rect: Rect
   if (fit < height) scene.sheet.line(x, y, width, [[[`+${rows.length - fit} more`, `+${rows.length - fit}`], "dim"]])
 }
 
-const drawRow = (scene: Scene, row: Row, rect: Rect): void => {
+const drawRow = (scene: BoxContext, row: BoardRow, rect: Rect): void => {
   const { sheet, cluster, selected } = scene
   const { x, y, width, height } = rect
   const { node, meter, levels, list } = row
   const trouble = node === undefined ? undefined : cluster.troubleOf(node)
-  const left: readonly Span[] = node !== undefined && node === selected ? [[node, "mark", "chip"]] : (row.left ?? [])
+  const left: readonly TextSpan[] =
+    node !== undefined && node === selected ? [[node, "mark", "chip"]] : (row.left ?? [])
   const right = trouble === undefined ? (row.right ?? []) : [badgeOf(trouble)]
   const form = formFor([...left, ...right], width - 5) ?? formFor([...left, ...right], width - 2)
   target(scene, node, rect)
@@ -116,12 +117,12 @@ const drawRow = (scene: Scene, row: Row, rect: Rect): void => {
     for (const [nth, share] of levels.filter((_, index) => index % stride === 0).entries())
       sheet.marks.push({ kind: "level", x: x + nth, y, width: 1, height, share })
   } else if (meter !== undefined && form !== undefined) {
-    const [before, after] = [widthOf(left, form), widthOf(right, form)]
+    const [before, after] = [widthOfSpans(left, form), widthOfSpans(right, form)]
     sheet.write(x, y, left, form)
     sheet.marks.push({ kind: "meter", x: x + before, y, width: width - before - after, height: 1, shares: meter })
     sheet.write(x + width - after, y, right, form)
   } else if (height > 1 && linesOf(row, width).length > 1) {
-    const [lines, indent] = [linesOf(row, width), widthOf(left, 0) + 2]
+    const [lines, indent] = [linesOf(row, width), widthOfSpans(left, 0) + 2]
     sheet.write(x, y, left)
     for (const [nth, text] of [...lines.slice(0, height - 1), lines.slice(height - 1).join(" ")].entries())
       sheet.line(x + indent, y + nth, width - indent, [
@@ -131,7 +132,7 @@ const drawRow = (scene: Scene, row: Row, rect: Rect): void => {
 }
 
 /** Draws a box with those of its rows that fit, each with its height. A box of one line has no border. */
-const drawBox = (scene: Scene, box: Box, rect: Rect, rows: readonly (readonly [Row, number])[]): void => {
+const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readonly [BoardRow, number])[]): void => {
   const { sheet, cluster, selected = "" } = scene
   const { x, y, width, height } = rect
   const nodes = nodesOf(box, cluster)
@@ -147,27 +148,27 @@ const drawBox = (scene: Scene, box: Box, rect: Rect, rows: readonly (readonly [R
   const isUnnamed = isSelected && nodes.length > 1 && !items.some(({ node }) => node === selected)
   const names = [isUnnamed ? selected : (box.title ?? box.id)].flat()
   const ink = trouble === "DOWN" ? "bad" : (box.colour ?? (isLeader ? "leader" : "strong"))
-  const title: Span[] = [
+  const title: TextSpan[] = [
     [isSelected ? (height > 1 ? [" ▸", "▸"] : "▸") : "", "mark", height > 1 ? "bold" : "chip"],
     height > 1 ? [formsOf(names), ink, "bold"] : isSelected ? [names, "mark", "chip"] : [names, ink, "bold"],
   ]
   // A note such as "idle" or "replica" describes a running process.
   const noted = formsOf(trouble === "DOWN" ? "" : box.note)
-  const note: Span = isLeader ? [noted, "leader", "bold"] : [noted, "dim"]
+  const note: TextSpan = isLeader ? [noted, "leader", "bold"] : [noted, "dim"]
   /** Whether each node has a line, which has its own badge. */
   const isListed = rows.some(
     ([{ list = [] }, lines]) => list.length <= lines && nodes.every((id) => list.some(({ node }) => node === id)),
   )
   const badge = worst === undefined || isListed ? [] : [badgeOf(worst, trouble === undefined ? `${affected} ` : "")]
   // Only the shortest form of a badge is not a word.
-  const fits = (spans: readonly Span[]) =>
-    widthOf([...title, ...spans], spans.some((each) => each !== note) ? 1 : 2) < width - 2
+  const fits = (spans: readonly TextSpan[]) =>
+    widthOfSpans([...title, ...spans], spans.some((each) => each !== note) ? 1 : 2) < width - 2
   target(scene, nodes[0], rect)
   if (height === 1) {
-    const right = badge.length > 0 ? badge : widthOf([...title, note]) < width ? [note] : []
+    const right = badge.length > 0 ? badge : widthOfSpans([...title, note]) < width ? [note] : []
     const shares = box.rows.find(({ meter }) => meter !== undefined)?.meter
-    const indent = Math.max(5, widthOf(title, 0) + 1)
-    const spare = width - indent - Math.max(6, widthOf(right, 0))
+    const indent = Math.max(5, widthOfSpans(title, 0) + 1)
+    const spare = width - indent - Math.max(6, widthOfSpans(right, 0))
     sheet.line(x, y, width, title, right)
     if (shares && spare > 2) sheet.marks.push({ kind: "meter", x: x + indent, y, width: spare, height, shares })
     return
@@ -197,13 +198,13 @@ const shrinking = [
 ]
 
 /** Draws boxes from top to bottom, and returns the rectangle of each box and of each of its nodes. */
-export const drawBoxes = (scene: Scene, boxes: readonly Box[], area: Rect): ReadonlyMap<string, Rect> => {
+export const drawBoxes = (scene: BoxContext, boxes: readonly Box[], area: Rect): ReadonlyMap<string, Rect> => {
   const { sheet, cluster, selected = "" } = scene
   const rowsAt = ([most, maxLines]: readonly [number, number]) =>
     boxes.map(({ rows }) =>
       rows.filter(({ drop = 0 }) => drop <= most).map((row) => [row, Math.min(row.lines ?? 1, maxLines)] as const),
     )
-  const heightOf = (rows: readonly (readonly [Row, number])[] = []) =>
+  const heightOf = (rows: readonly (readonly [BoardRow, number])[] = []) =>
     rows.reduce((sum, [, lines]) => sum + lines, rows.length === 0 ? 1 : 2)
   const needs = (all: ReturnType<typeof rowsAt>) => all.reduce((sum, rows) => sum + heightOf(rows), 0)
   const level = shrinking.find((each) => needs(rowsAt(each)) <= area.height)
@@ -241,7 +242,7 @@ export const drawDial = (sheet: Sheet, { items, centre, legend }: Dial, area: Re
   const hole = radius - thickness
   const hasLabels = hole > 15
   const taken = new Set<string>()
-  const put = (nth: number, distance: number, span: Span, width: number) => {
+  const put = (nth: number, distance: number, span: TextSpan, width: number) => {
     const angle = ((nth + 0.5) / items.length) * 2 * Math.PI
     const left = Math.floor(x + radius + distance * Math.sin(angle) - (width - 1) / 2)
     const top = Math.floor(y + (radius - distance * Math.cos(angle)) / 2)

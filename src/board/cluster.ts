@@ -1,8 +1,16 @@
 /** What the boards of all systems share: the health of nodes, faults, leaders, calls, recent messages and captions. */
-import type { Returned } from "#consistency"
-import { type ClusterState, type Colour, type Flow, isAnswered, type Picture, type Span, type Tally } from "#kit"
+import type { Completion } from "#consistency"
+import {
+  type BoardTally,
+  type ClusterState,
+  type ClusterViewModel,
+  type Colour,
+  isAnswered,
+  type MessageStyle,
+  type TextSpan,
+} from "#kit"
 import { describeFault, type NodeInfo, nameOfFault } from "#run"
-import { type Entry, Kind, reasons } from "#sim"
+import { dropReasons, type Entry, Kind } from "#sim"
 import { listed } from "#text"
 import { type Fault, faultShape, groupsOf, linkEnds } from "#world"
 
@@ -14,7 +22,7 @@ export interface Caption {
 }
 
 /** A recent message, sent at a time in microseconds. */
-export interface Sent extends Flow {
+export interface SentMessage extends MessageStyle {
   readonly from: string
   readonly to: string
   readonly at: number
@@ -44,7 +52,7 @@ export const initialState = () => ({
   clients: new Map<string, { succeeded: number; since?: number | undefined; isOk?: boolean }>(),
   calls: { started: 0, succeeded: 0, failed: 0, areRequests: false },
   /** By message number, oldest first. */
-  sent: new Map<number, Sent>(),
+  sent: new Map<number, SentMessage>(),
   captions: [] as Caption[],
   calmEntry: Number.NaN,
   micros: 0,
@@ -53,9 +61,9 @@ export const initialState = () => ({
 export class Cluster implements ClusterState {
   readonly members: ReadonlyMap<string, Member>
   readonly state: ReturnType<typeof initialState>
-  readonly picture: Picture | undefined
+  readonly picture: ClusterViewModel | undefined
 
-  constructor(members: ReadonlyMap<string, Member>, state: Cluster["state"], picture: Picture | undefined) {
+  constructor(members: ReadonlyMap<string, Member>, state: Cluster["state"], picture: ClusterViewModel | undefined) {
     this.members = members
     this.state = state
     this.picture = picture
@@ -85,7 +93,7 @@ export class Cluster implements ClusterState {
     })
   }
 
-  readonly client = (id: string): { readonly succeeded: number; readonly status: Span } => {
+  readonly client = (id: string): { readonly succeeded: number; readonly status: TextSpan } => {
     const { succeeded = 0, since = this.state.micros, isOk } = this.state.clients.get(id) ?? {}
     const waited = this.state.micros - since
     if (waited > slowCall) return { succeeded, status: [[`waits ${(waited / 1e6).toFixed(1)} s`, "waits"], "warn"] }
@@ -114,16 +122,16 @@ export class Cluster implements ClusterState {
   }
 
   /** The tallies that any system has. A board falls back on them while its own counts nothing. */
-  get tallies(): readonly [calls: Tally, servers: Tally] {
+  get tallies(): readonly [calls: BoardTally, servers: BoardTally] {
     const { started, succeeded, failed, areRequests } = this.state.calls
     const servers = [...this.members.values()].filter(({ client }) => !client)
     const down = servers.filter(({ name }) => this.state.health.get(name) === "down").length
-    const calls: Tally["terms"] = [
+    const calls: BoardTally["terms"] = [
       { count: succeeded, label: "succeeded", colour: "ok" },
       { count: started - succeeded - failed, label: "waiting", colour: "accent" },
       { count: failed, label: "failed", colour: "bad" },
     ]
-    const health: Tally["terms"] = [
+    const health: BoardTally["terms"] = [
       { count: servers.length - down, label: "up", colour: "ok" },
       { count: down, label: "down", colour: "bad" },
     ]
@@ -151,7 +159,7 @@ export class Cluster implements ClusterState {
   }
 
   /** Remembers a message until it is older than `memory` microseconds. */
-  send(number: number, message: Sent, memory: number): void {
+  send(number: number, message: SentMessage, memory: number): void {
     const { sent } = this.state
     sent.set(number, message)
     for (const [old, { at }] of sent) {
@@ -166,7 +174,8 @@ export class Cluster implements ClusterState {
     const { faults, sent } = this.state
     if (kind === Kind.deliver || kind === Kind.drop) {
       const message = sent.get(n)
-      if (message) message.fate = kind === Kind.drop && reasons[detail] !== "answer too late" ? "dropped" : "delivered"
+      if (message)
+        message.fate = kind === Kind.drop && dropReasons[detail] !== "answer too late" ? "dropped" : "delivered"
     } else if (kind === Kind.fault) {
       const fault = value as Fault
       if (!faultShape(fault.kind).instant) faults.set(index, fault)
@@ -210,7 +219,7 @@ export class Cluster implements ClusterState {
       calls.started++
       clients.set(name, { succeeded: 0, ...clients.get(name), since: at })
     } else if (kind === Kind.return) {
-      const isOk = (value as Returned).outcome._tag === "ok"
+      const isOk = (value as Completion).outcome._tag === "ok"
       calls[isOk ? "succeeded" : "failed"]++
       clients.set(name, { succeeded: (clients.get(name)?.succeeded ?? 0) + Number(isOk), isOk })
     } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {

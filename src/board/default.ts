@@ -1,14 +1,14 @@
 /** The board of a system that defines none: a column for each role in call order, the state of each node, and a tally of calls. */
 import {
+  type BoardCell,
+  type BoardColumn,
+  type BoardRow,
   type BoardWatch,
   type Box,
-  type Cell,
-  type Column,
   clientsBox,
   entryOf,
   isTcpUpkeep,
   type LiveBoard,
-  type Row,
   type ShownItem,
   type ShownState,
   type System,
@@ -20,7 +20,7 @@ import { MessageKind } from "#world"
 import type { Cluster, Member } from "./cluster.ts"
 
 /** What the start of a run without faults shows about a scenario. It fixes the columns in advance, so that boxes never move. */
-export interface Survey {
+export interface BaselineSurvey {
   /** The distance of each role from the clients, in requests. A role is qualified by its part. */
   readonly depths: ReadonlyMap<string, number>
   /** The roles whose nodes have reported any state. */
@@ -33,11 +33,11 @@ const surveyedEntries = 3000
 const maxColumns = 4
 /** In a column with more nodes than this, the nodes of a role without state share a box. */
 const maxBoxes = 4
-const surveys = new WeakMap<Scenario, { readonly key: string; readonly survey: Survey }>()
+const surveys = new WeakMap<Scenario, { readonly key: string; readonly survey: BaselineSurvey }>()
 
 const roleOf = ({ part, role, client }: Omit<Member, "name" | "index">) => inPart(part, client ? "client" : role)
 
-export const surveyOf = (scenario: Scenario, input: Input): Survey => {
+export const surveyOf = (scenario: Scenario, input: Input): BaselineSurvey => {
   const key = JSON.stringify([input.seed, input.size])
   const known = surveys.get(scenario)
   if (known?.key === key) return known.survey
@@ -85,19 +85,22 @@ const looks = {
 const maxCellLabel = 7
 
 /** The rows of one of a node's collections. `isStale` is true if another node has a newer version of an item. */
-const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => boolean): readonly Row[] => {
+const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => boolean): readonly BoardRow[] => {
   const recent = items.slice(-60)
   if (as === "pile") {
     const stale = items.filter(isStale).length
     const cells = items.map((item) => looks[isStale(item) ? "stale" : item.is])
-    const count: Row = { left: [[name]], right: [[`${items.length}`], [stale > 0 ? `, ${stale} stale` : "", "bad"]] }
+    const count: BoardRow = {
+      left: [[name]],
+      right: [[`${items.length}`], [stale > 0 ? `, ${stale} stale` : "", "bad"]],
+    }
     return [count, { cells, lines: 3 }]
   }
   if (as === "cells" && recent.every(({ label }) => label.length <= maxCellLabel)) {
     const cells = items.map(({ is, label }) => ({ ...looks[is], glyph: `${looks[is].glyph}${label}` }))
     return [{ cells, order: "log", lines: 4 }]
   }
-  return (as === "cells" ? items.toReversed() : items).map((item): Row => {
+  return (as === "cells" ? items.toReversed() : items).map((item): BoardRow => {
     const { key, label, is, share, holder } = item
     if (holder !== undefined)
       return { left: [[[`${key} waits for ${label}, held by ${holder}`, `${key} waits for ${holder}`], "warn"]] }
@@ -109,7 +112,7 @@ const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => b
       }
     const look = as === "list" && isStale(item) ? "stale" : is
     const { glyph, colour } = looks[look]
-    const value: Row["right"] = [look === "kept" ? [label, "strong"] : [`${glyph} ${label}`, colour]]
+    const value: BoardRow["right"] = [look === "kept" ? [label, "strong"] : [`${glyph} ${label}`, colour]]
     return {
       left: [[as === "cells" ? [`${name} ${key}`, key] : key, "dim"]],
       right: value,
@@ -123,7 +126,7 @@ export const defaultBoard = (
   { on, keep, parameters }: BoardWatch,
   cluster: Cluster,
   system: Pick<System, "format">,
-  { depths, stateful, duration }: Survey,
+  { depths, stateful, duration }: BaselineSurvey,
 ): LiveBoard => {
   /** For each node: how many messages it has received and sent, and the latest requests that it has received. */
   const traffic = keep(new Map<string, { received: number; sent: number; latest: readonly unknown[] }>())
@@ -134,11 +137,11 @@ export const defaultBoard = (
     if (kind === Kind.deliver && detail !== MessageKind.answer)
       own.latest = Object.freeze([value, ...own.latest.slice(0, 7)])
   })
-  const trafficRows = (id: string): readonly Row[] => {
+  const trafficRows = (id: string): readonly BoardRow[] => {
     const { received = 0, sent = 0, latest = [] } = traffic.get(id) ?? {}
     const requests = new Set(latest.map((message) => system.format(message, undefined, parameters)))
     const counts = [`${received} received, ${sent} sent`, `${received} in, ${sent} out`, `${sent} out`]
-    return [{ left: [[counts, "dim"]] }, ...[...requests].map((text): Row => ({ left: [[text]], drop: 1 }))]
+    return [{ left: [[counts, "dim"]] }, ...[...requests].map((text): BoardRow => ({ left: [[text]], drop: 1 }))]
   }
   const servers = [...cluster.members.values()].filter(({ client }) => !client)
   const hasClients = cluster.nodes("client").length > 0
@@ -175,17 +178,17 @@ export const defaultBoard = (
     }
     const groupOf = (role: string, members: readonly Member[]): Box => {
       const nodes = members.map(({ name }) => name)
-      const cells = nodes.map((node): Cell => ({ node, glyph: node.replace(role, "") || node, colour: "dim" }))
+      const cells = nodes.map((node): BoardCell => ({ node, glyph: node.replace(role, "") || node, colour: "dim" }))
       return { id: role, nodes, rows: [{ cells, lines: Math.ceil(nodes.length / 4) }] }
     }
-    const columns = stages.flatMap((depth): Column[] => {
+    const columns = stages.flatMap((depth): BoardColumn[] => {
       const own = byDepth.get(depth) ?? []
       const clients = depth === 0 && hasClients ? [clientsBox(cluster)] : []
       const byRole = [...Map.groupBy(own, ({ role }) => role)]
       const isCrowded = own.length + clients.length > maxBoxes && byRole.length + clients.length > 1
       const isMinor = ([, members]: (typeof byRole)[number]) =>
         isCrowded && members.length > 1 && !members.some((each) => stateful.has(roleOf(each)))
-      const columnOf = (roles: typeof byRole, first: readonly Box[]): Column => {
+      const columnOf = (roles: typeof byRole, first: readonly Box[]): BoardColumn => {
         // A role such as `n` only names its nodes.
         const names = [...first.map(({ id }) => id), ...roles.map(([role]) => (role.length > 1 ? role : "servers"))]
         const boxes = roles.flatMap((each) => (isMinor(each) ? groupOf(...each) : each[1].map(boxOf)))

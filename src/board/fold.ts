@@ -1,25 +1,25 @@
 /** The fold of a trace into boards. It reads nothing but entries, so a board is the same after any rewind. */
 import {
   type Board,
+  type BoardTally,
   type BoardWatch,
+  type ClusterViewModel,
   type Colour,
   clone,
   isTcpUpkeep,
   type LiveBoard,
   listen,
-  type Picture,
-  type Tally,
 } from "#kit"
 import { type NodeInfo, type ResolvedPart, type Run, withNamesOf } from "#run"
 import { type Entry, Kind } from "#sim"
 import { MessageKind } from "#world"
 import { type Caption, Cluster, initialState, type Member } from "./cluster.ts"
-import { defaultBoard, type Survey, surveyOf } from "./default.ts"
+import { type BaselineSurvey, defaultBoard, surveyOf } from "./default.ts"
 
 /** A wire stays drawn for this many crossings after its last message. */
 export const crossingsRemembered = 4
 
-export const totalOf = ({ terms }: Tally): number => terms.reduce((sum, { count }) => sum + count, 0)
+export const totalOf = ({ terms }: BoardTally): number => terms.reduce((sum, { count }) => sum + count, 0)
 
 /** What the copies of a part's fold share. */
 interface Setting {
@@ -27,14 +27,14 @@ interface Setting {
   readonly members: ReadonlyMap<string, Member>
   /** The name of each node of the run, by index. A node of another part has a name that no member has. */
   readonly names: readonly string[]
-  readonly survey: () => Survey
+  readonly survey: () => BaselineSurvey
   readonly run: Pick<Run, "input">
 }
 
 /** The state of a part's fold: the objects that were passed to `keep`, in order, and the view model. */
 interface Saved {
   readonly kept: readonly object[]
-  readonly picture: Picture | undefined
+  readonly picture: ClusterViewModel | undefined
 }
 
 /** The board of one part of a scenario. */
@@ -133,7 +133,7 @@ export class Boards {
       const all = run.nodeInfos.map((node, index) => ({ ...node, index, name: nameOf(node) }))
       const members = new Map(all.flatMap((each) => (each.part === part.as ? [[each.name, each] as const] : [])))
       const { scenario, input } = run
-      let survey: Survey | undefined
+      let survey: BaselineSurvey | undefined
       const names = all.map(({ name }) => name)
       return new PartBoard({ part, members, names, run, survey: () => (survey ??= surveyOf(scenario, input)) })
     }

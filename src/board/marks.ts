@@ -1,5 +1,5 @@
 /** The marks of a layout, and the fitting of text. Positions are in cells, which are twice as tall as they are wide. */
-import type { Cell, Colour, Share, Span, Text } from "#kit"
+import type { BoardCell, BoardText, Colour, ColouredShare, TextSpan } from "#kit"
 
 export interface Rect {
   readonly x: number
@@ -11,15 +11,15 @@ export type Point = readonly [x: number, y: number]
 
 type Shape =
   /** Text, with one character in each cell. On a frame or a wire, it interrupts the line. */
-  | { readonly kind: "text"; readonly text: string; readonly colour: Colour; readonly look: Span[2] }
+  | { readonly kind: "text"; readonly text: string; readonly colour: Colour; readonly look: TextSpan[2] }
   /** The border of a box, through the middle of its outermost cells. A `wall` surrounds a node that is cut off. */
   | { readonly kind: "frame"; readonly colour: Colour; readonly line: "thin" | "thick" | "wall" }
   /** A horizontal stacked bar on a faint track. */
-  | { readonly kind: "tally" | "meter"; readonly shares: readonly Share[] }
+  | { readonly kind: "tally" | "meter"; readonly shares: readonly ColouredShare[] }
   /** An upright bar. */
-  | { readonly kind: "level"; readonly share: Share }
+  | { readonly kind: "level"; readonly share: ColouredShare }
   /** A ring that fills its rectangle, with equal segments clockwise from the top. `thickness` is in cell widths. */
-  | { readonly kind: "ring"; readonly thickness: number; readonly segments: readonly Cell[] }
+  | { readonly kind: "ring"; readonly thickness: number; readonly segments: readonly BoardCell[] }
   /** A message on a wire: a dot, or its label. `id` is the same in every frame, and `exact` is the unrounded position. */
   | {
       readonly kind: "message"
@@ -35,15 +35,15 @@ export type Mark = (Shape & Rect) | { readonly kind: "wire"; readonly path: read
 const maxForms = 3
 
 /** The alternative of a text with this index, or its shortest. */
-const formOf = (text: Text, form: number): string =>
+const formOf = (text: BoardText, form: number): string =>
   typeof text === "string" ? text : (text[form] ?? text.at(-1) ?? "")
 
-export const widthOf = (spans: readonly Span[], form = maxForms - 1): number =>
+export const widthOfSpans = (spans: readonly TextSpan[], form = maxForms - 1): number =>
   spans.reduce((sum, [text]) => sum + formOf(text, form).length, 0)
 
 /** The first alternative with which the spans fit in `room` cells, if any. */
-export const formFor = (spans: readonly Span[], room: number): number | undefined =>
-  [0, 1, 2].find((form) => widthOf(spans, form) <= room)
+export const formFor = (spans: readonly TextSpan[], room: number): number | undefined =>
+  [0, 1, 2].find((form) => widthOfSpans(spans, form) <= room)
 
 /** Shortens text by whole words. Only a word that starts its line and is wider than the line is cut, such as a long key. */
 export const shortened = (text: string, room: number, startsLine = true): string => {
@@ -56,7 +56,7 @@ export const shortened = (text: string, room: number, startsLine = true): string
 }
 
 /** An area in which a click selects a node. A tab selects the first node of its `part`. */
-export interface Target extends Rect {
+export interface ClickTarget extends Rect {
   readonly node: string
   readonly part?: string
 }
@@ -64,12 +64,12 @@ export interface Target extends Rect {
 /** Collects marks, and the areas in which a click selects a node. */
 export class Sheet {
   readonly marks: Mark[] = []
-  readonly targets: Target[] = []
+  readonly targets: ClickTarget[] = []
   /** While it is set, only trouble keeps its colour. */
   isDimmed = false
 
   /** Writes spans in one of their alternatives. */
-  write(x: number, y: number, spans: readonly Span[], form = 0, room = Number.POSITIVE_INFINITY): void {
+  write(x: number, y: number, spans: readonly TextSpan[], form = 0, room = Number.POSITIVE_INFINITY): void {
     let used = 0
     for (const [alternatives, own = "plain", look] of spans) {
       const whole = formOf(alternatives, form)
@@ -83,14 +83,14 @@ export class Sheet {
   }
 
   /** Writes a line with a left and a right part. If no alternative fits, it shortens the right part, and then the left. */
-  line(x: number, y: number, width: number, left: readonly Span[], right: readonly Span[] = []): void {
-    const gap = widthOf(left) > 0 && widthOf(right) > 0 ? 1 : 0
+  line(x: number, y: number, width: number, left: readonly TextSpan[], right: readonly TextSpan[] = []): void {
+    const gap = widthOfSpans(left) > 0 && widthOfSpans(right) > 0 ? 1 : 0
     const form = formFor([...left, ...right], width - gap)
     const leftForm = form ?? formFor(left, width) ?? maxForms - 1
     this.write(x, y, left, leftForm, width)
-    if (form !== undefined) this.write(x + width - widthOf(right, form), y, right, form)
+    if (form !== undefined) this.write(x + width - widthOfSpans(right, form), y, right, form)
     else {
-      const room = width - widthOf(left, leftForm) - 1
+      const room = width - widthOfSpans(left, leftForm) - 1
       const [alternatives = "", colour = "plain"] = right[0] ?? []
       const text = shortened(formOf(alternatives, maxForms - 1), room, false)
       if (room > 0) this.write(x + width - text.length, y, [[text, colour]])
@@ -98,8 +98,8 @@ export class Sheet {
   }
 
   /** Writes centred spans, or nothing if they do not fit. */
-  centre(x: number, y: number, width: number, spans: readonly Span[]): void {
+  centre(x: number, y: number, width: number, spans: readonly TextSpan[]): void {
     const form = formFor(spans, width)
-    if (form !== undefined) this.write(x + Math.floor((width - widthOf(spans, form)) / 2), y, spans, form)
+    if (form !== undefined) this.write(x + Math.floor((width - widthOfSpans(spans, form)) / 2), y, spans, form)
   }
 }

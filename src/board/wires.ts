@@ -1,6 +1,6 @@
 /** The layout of wires and messages. They use only the gutters between the columns, so they cannot touch a box or its text. */
 import type { Colour } from "#kit"
-import type { Sent } from "./cluster.ts"
+import type { SentMessage } from "./cluster.ts"
 import { crossingsRemembered, type PartBoard } from "./fold.ts"
 import type { Point, Rect, Sheet } from "./marks.ts"
 
@@ -26,7 +26,7 @@ interface Wire {
   /** Whether the latest message was dropped, and how many recent ones were. */
   isBroken: boolean
   drops: number
-  readonly moving: (readonly [id: number, message: Sent, progress: number])[]
+  readonly moving: (readonly [id: number, message: SentMessage, progress: number])[]
 }
 
 const maxMessagesOnWire = 3

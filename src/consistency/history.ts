@@ -23,20 +23,20 @@ export const unknown = (reason: string): Outcome => ({ _tag: "unknown", reason }
 export const operationName = (id: string): string => id.replace(/^c(?=\d)/, "call ")
 
 /** The value of a `call` entry in the trace. */
-export interface Called {
+export interface Invocation {
   readonly id: string
   readonly call: unknown
 }
 
 /** The value of a `return` entry in the trace. */
-export interface Returned {
+export interface Completion {
   readonly id: string
   readonly call: unknown
   readonly outcome: Outcome
 }
 
 /** One operation of a history, from its call to its return. */
-export interface Recorded<Input = unknown, Output = unknown> {
+export interface HistoryEntry<Input = unknown, Output = unknown> {
   /** The name of the operation in explanations. It is unique in its history. */
   readonly id: string
   /** The client session that called the operation. A session calls one operation at a time. */
@@ -53,4 +53,4 @@ export interface Recorded<Input = unknown, Output = unknown> {
 }
 
 /** The operations of a history, in call order. */
-export type History<Input = unknown, Output = unknown> = readonly Recorded<Input, Output>[]
+export type History<Input = unknown, Output = unknown> = readonly HistoryEntry<Input, Output>[]

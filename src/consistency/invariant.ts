@@ -15,7 +15,7 @@ export type InvariantKind = "always" | "eventually" | "sometimes"
 export type Verdict = "holds" | "violated" | "unknown"
 
 /** The fault classes that an invariant can assume to be bounded. */
-export type Assumption = "absence" | "amnesia" | "damage" | "time"
+export type FaultAssumption = "absence" | "amnesia" | "damage" | "time"
 
 /** One step of the explanation of a violation. */
 interface EvidenceStep {
@@ -26,7 +26,7 @@ interface EvidenceStep {
 }
 
 /** The details that a checker can report about a violation. */
-export interface Proof {
+export interface ViolationDetails {
   /** The indexes of the trace entries that prove the violation, in order. */
   readonly evidence: readonly number[]
   /** What the invariant required, and what the checker observed instead. */
@@ -44,13 +44,13 @@ export interface Proof {
 }
 
 /** A violation of an invariant, with its explanation. */
-export interface Violation extends Proof {
+export interface Violation extends ViolationDetails {
   /** One sentence for the report, such as which node acknowledged a write and where the write was lost. */
   readonly because: string
 }
 
 /** How close an invariant that held came to a violation. */
-export interface Margin {
+export interface SafetyMargin {
   /** A smaller value is closer to a violation. */
   readonly value: number
   /** The unit of `value`. */
@@ -82,9 +82,9 @@ export interface Checker {
    */
   waits?(): string | undefined
   /** For `eventually`: the evidence that the condition is still unmet. */
-  pending?(): Proof
+  pending?(): ViolationDetails
   /** The closest that the run came to a violation so far, if the checker measures that. */
-  closest?(): Margin | undefined
+  closest?(): SafetyMargin | undefined
 }
 
 /** The information that a checker gets about its system, in addition to the trace. */
@@ -112,7 +112,7 @@ export interface Invariant {
   /** The invariant in one sentence. Test titles, the terminal UI and the README all show this text. */
   readonly description: string
   /** The invariant is checked only while faults of these classes stay within the design's budget. */
-  readonly assumes: readonly Assumption[]
+  readonly assumes: readonly FaultAssumption[]
   /** For `eventually`: the time limit after faults stop, in microseconds. Default: until the run ends. */
   readonly within?: number
   readonly checker: (context: CheckerContext) => Checker

@@ -1,13 +1,13 @@
 /** The text of `snowglobe explain`: the overview of a system, and the explanation of one design value. */
 import { type System, violatedBy } from "#kit"
 import { type Scenario, withLoadFlags } from "#run"
-import { fill, printable, wrap } from "#text"
+import { fillLines, printable, wrap } from "#text"
 import { exampleOf } from "./example.ts"
 import type { Excerpt, SystemSource } from "./extract.ts"
-import { type Line, listings, type Style, variantListing } from "./listing.ts"
+import { type ListingStyle, listings, type StyledLine, variantListing } from "./listing.ts"
 
 /** A system with its scenarios. Only a built-in system has a `source`. */
-export interface Subject {
+export interface ExplainedSystem {
   readonly system: System
   readonly scenarios: readonly Scenario[]
   readonly source: SystemSource | undefined
@@ -18,10 +18,10 @@ export interface Subject {
 /** Prose is hard to read in longer lines, whatever the width of the terminal. */
 const maxProseWidth = 120
 
-const paragraph = (text: string, width: number, indent = 0, style: Style = "plain"): readonly Line[] =>
+const paragraph = (text: string, width: number, indent = 0, style: ListingStyle = "plain"): readonly StyledLine[] =>
   wrap(printable(text), Math.min(width, maxProseWidth) - indent).map((line) => [[style, " ".repeat(indent) + line]])
 
-const section = (heading: string, lines: readonly Line[]): readonly Line[] =>
+const section = (heading: string, lines: readonly StyledLine[]): readonly StyledLine[] =>
   lines.length === 0 ? [] : [[], [["heading", heading]], ...lines]
 
 const withoutMarkup = (markdown: string): string =>
@@ -31,10 +31,10 @@ const withoutMarkup = (markdown: string): string =>
     .replace(/\s*\n\s*/g, " ")
 
 /** Formats a title, paragraphs, lists and code blocks. Code blocks hold diagrams, so they are not wrapped. */
-const formatMarkdown = (markdown: string, width: number): readonly Line[] =>
+const formatMarkdown = (markdown: string, width: number): readonly StyledLine[] =>
   markdown
     .split(/^```.*\n?/m)
-    .flatMap((part, nth): readonly (readonly Line[])[] => {
+    .flatMap((part, nth): readonly (readonly StyledLine[])[] => {
       if (nth % 2 === 1)
         return [
           part
@@ -52,14 +52,14 @@ const formatMarkdown = (markdown: string, width: number): readonly Line[] =>
     .flatMap((block, nth) => (nth === 0 ? block : [[], ...block]))
 
 /** The overview of a system and the names of its designs, in lines of at most `width` columns, except for the diagram. */
-export const formatOverview = ({ system, source, load }: Subject, width: number): readonly Line[] => {
+export const formatOverview = ({ system, source, load }: ExplainedSystem, width: number): readonly StyledLine[] => {
   const choices = Object.entries(system.designs).flatMap(([choice, { description, default: defaultValue, values }]) => {
     const names = Object.entries(values).map(
       ([value, declared]) =>
         `${violatedBy(declared).length > 0 ? "✗" : "✔"} ${choice}=${value}${value === defaultValue ? " (default)" : ""}`,
     )
-    const rows = fill(names.map(printable), "  ", Math.min(width, maxProseWidth) - 4)
-    return [...paragraph(description, width, 2), ...rows.map((row): Line => [["plain", `    ${row}`]])]
+    const rows = fillLines(names.map(printable), "  ", Math.min(width, maxProseWidth) - 4)
+    return [...paragraph(description, width, 2), ...rows.map((row): StyledLine => [["plain", `    ${row}`]])]
   })
   const next = [
     ...(choices.length === 0
@@ -82,7 +82,12 @@ export const formatOverview = ({ system, source, load }: Subject, width: number)
 }
 
 /** The code of a design value. For a default that has no code of its own, it is the methods that the other values override. */
-const formatCode = ({ system, source }: Subject, choice: string, value: string, width: number): readonly Line[] => {
+const formatCode = (
+  { system, source }: ExplainedSystem,
+  choice: string,
+  value: string,
+  width: number,
+): readonly StyledLine[] => {
   const sourcesOf = (value: string) => source?.designs[`${choice}=${value}`] ?? []
   const own = sourcesOf(value)
   const { values = {}, default: defaultValue } = system.designs[choice] ?? {}
@@ -107,7 +112,12 @@ const formatCode = ({ system, source }: Subject, choice: string, value: string, 
  * Explains a design value: its description, the invariants that it violates, a command that shows it, and its code. Lines have at
  * most `width` columns, except for the command. Throws if the system has no such value.
  */
-export const formatDesign = (subject: Subject, choice: string, value: string, width: number): readonly Line[] => {
+export const formatDesign = (
+  subject: ExplainedSystem,
+  choice: string,
+  value: string,
+  width: number,
+): readonly StyledLine[] => {
   const { system, scenarios, load } = subject
   const question = system.designs[choice]
   const declared = question?.values[value]

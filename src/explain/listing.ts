@@ -3,12 +3,12 @@ import jsTokens from "js-tokens"
 import { widthOf, wrap } from "#text"
 import type { DesignSource, Excerpt } from "./extract.ts"
 
-export type Style = "plain" | "heading" | "faint" | "comment" | "keyword" | "literal" | "added" | "removed"
+export type ListingStyle = "plain" | "heading" | "faint" | "comment" | "keyword" | "literal" | "added" | "removed"
 
 /** A line of output, as pieces of styled text. */
-export type Line = readonly (readonly [style: Style, text: string])[]
+export type StyledLine = readonly (readonly [style: ListingStyle, text: string])[]
 
-export const textOf = (line: Line): string => line.map(([, text]) => text).join("")
+export const textOf = (line: StyledLine): string => line.map(([, text]) => text).join("")
 
 const keywords = new Set(
   (
@@ -17,15 +17,15 @@ const keywords = new Set(
   ).split(" "),
 )
 
-const styleOf = ({ type, value }: { type: string; value: string }, previous: string): Style => {
+const styleOf = ({ type, value }: { type: string; value: string }, previous: string): ListingStyle => {
   if (type.endsWith("Comment")) return "comment"
   if (/Literal|Template/.test(type) || ["true", "false", "undefined"].includes(value)) return "literal"
   return keywords.has(value) && previous !== "." ? "keyword" : "plain"
 }
 
 /** Highlights TypeScript. The result has one line for each line of the input. */
-const highlight = (lines: readonly string[]): readonly Line[] => {
-  const result: Line[number][][] = [[]]
+const highlight = (lines: readonly string[]): readonly StyledLine[] => {
+  const result: StyledLine[number][][] = [[]]
   let previous = ""
   for (const token of jsTokens(lines.join("\n"))) {
     for (const [nth, text] of token.value.split("\n").entries()) {
@@ -38,7 +38,7 @@ const highlight = (lines: readonly string[]): readonly Line[] => {
 }
 
 /** Breaks a line at spaces. The following lines are indented further, or continue the comment. */
-const wrapCode = (line: Line, width: number): readonly Line[] => {
+const wrapCode = (line: StyledLine, width: number): readonly StyledLine[] => {
   const text = textOf(line)
   if (widthOf(text) <= width) return [line]
   const [, indent = "", opening] = /^( *)(\/\/|\/\*\*|\*)?/.exec(text) ?? []
@@ -46,7 +46,7 @@ const wrapCode = (line: Line, width: number): readonly Line[] => {
   const styles = line.flatMap(([style, piece]) => Array.from({ length: piece.length }, () => style))
   let offset = indent.length
   return wrap(text.slice(offset), width - hanging.length).map((part, nth) => {
-    const pieces: [Style, string][] = [[opening ? "comment" : "plain", nth === 0 ? indent : hanging]]
+    const pieces: [ListingStyle, string][] = [[opening ? "comment" : "plain", nth === 0 ? indent : hanging]]
     for (const character of part.split("")) {
       const [last, style = "plain"] = [pieces.at(-1), styles[offset++]]
       if (last?.[0] === style) last[1] += character
@@ -67,7 +67,7 @@ const numbered = (
   { line, lines }: Excerpt,
   width: number,
   signOf: (row: number) => Sign,
-): readonly (readonly Line[])[] =>
+): readonly (readonly StyledLine[])[] =>
   highlight(lines).map((code, row) =>
     wrapCode(code, width - gutter).map((part, nth) => [
       ["faint", (nth === 0 ? String(line + row) : "").padStart(gutter - 3)],
@@ -76,7 +76,7 @@ const numbered = (
     ]),
   )
 
-const title = (role: string, file: string): Line => [
+const title = (role: string, file: string): StyledLine => [
   ["heading", role],
   ["faint", ` ${file}`],
 ]
@@ -85,11 +85,11 @@ const title = (role: string, file: string): Line => [
 const minColumnWidth = 78
 const divider = " │ "
 
-const sideBySide = ({ overrides, ...variant }: DesignSource, width: number): readonly Line[] => {
+const sideBySide = ({ overrides, ...variant }: DesignSource, width: number): readonly StyledLine[] => {
   const column = Math.floor((width - divider.length) / 2)
   const right = numbered(variant, column, () => "+")
-  const join = (left: readonly Line[], right: readonly Line[]) =>
-    Array.from({ length: Math.max(left.length, right.length) }, (_, nth): Line => {
+  const join = (left: readonly StyledLine[], right: readonly StyledLine[]) =>
+    Array.from({ length: Math.max(left.length, right.length) }, (_, nth): StyledLine => {
       const [one = [], other = []] = [left[nth], right[nth]]
       return [...one, ["faint", " ".repeat(Math.max(0, column - widthOf(textOf(one)))) + divider], ...other]
     })
@@ -109,7 +109,7 @@ export const listings = (
   excerpts: readonly (Excerpt & Partial<DesignSource>)[],
   width: number,
   sign: Sign = " ",
-): readonly Line[] =>
+): readonly StyledLine[] =>
   excerpts.flatMap((each, nth) => [
     ...(nth === 0 ? [] : [[]]),
     ...(each.file === excerpts[nth - 1]?.file ? [] : [title(role, each.file)]),
@@ -117,7 +117,7 @@ export const listings = (
   ])
 
 /** A design's code and the methods that it overrides: side by side in a wide terminal, and otherwise one below the other. */
-export const variantListing = (source: DesignSource, width: number): readonly Line[] => {
+export const variantListing = (source: DesignSource, width: number): readonly StyledLine[] => {
   if (source.overrides.length === 0) return listings("THE VARIANT", [source], width, "+")
   if (width >= 2 * minColumnWidth) return sideBySide(source, width)
   return [

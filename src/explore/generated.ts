@@ -4,22 +4,22 @@ import {
   type Input,
   limitFault,
   noLimits,
-  postponed,
+  postponeInput,
   readyAt,
-  resolve,
+  resolveParts,
   rolesWithoutFiles,
   type Scenario,
-  stretched,
+  stretchFaultPhase,
   targetsOf,
   whenReady,
 } from "#run"
-import { draw, hashText } from "#sim"
+import { hashText, randomBits } from "#sim"
 import { type Fault, faultShape } from "#world"
 
 /** Applies the fault limits. The recovery phase is postponed until the longest fault has ended. */
 const withinLimits = (scenario: Scenario, drawn: Input): Input => {
   const { faultLimits: limits = noLimits } = scenario
-  const input = stretched(limits, drawn)
+  const input = stretchFaultPhase(limits, drawn)
   const faults = input.faults.flatMap((fault) => limitFault(limits, fault, input.calmAt) ?? [])
   if (limits.duration === undefined && !limits.excluded.includes("crash")) return { ...input, faults }
   // A node outside the core would crash for good.
@@ -32,7 +32,7 @@ const withoutIdleDisks = (scenario: Scenario, input: Input): Input => {
   const isOnDisk = ({ kind }: Fault) => faultShape(kind).family === "disk"
   if (scenario.faultLimits?.isExplicit || !input.faults.some(isOnDisk)) return input
   const roles = rolesWithoutFiles(scenario, input)
-  const idle = resolve(scenario, input).flatMap(({ nodes }) =>
+  const idle = resolveParts(scenario, input).flatMap(({ nodes }) =>
     nodes.flatMap(({ id, role }) => (roles.includes(role) ? id : [])),
   )
   return { ...input, faults: input.faults.filter((fault) => !(isOnDisk(fault) && idle.includes(fault.target))) }
@@ -42,11 +42,14 @@ const withoutIdleDisks = (scenario: Scenario, input: Input): Input => {
 const [startupPeriod, maxStartupFaults] = [5, 2]
 
 /** Prepares a generated input for its run. Its calls begin when the nodes are ready, and its faults at `faultsFrom` microseconds. */
-export const prepared = (scenario: Scenario, drawn: Input): { readonly input: Input; readonly faultsFrom: number } => {
+export const prepareInput = (
+  scenario: Scenario,
+  drawn: Input,
+): { readonly input: Input; readonly faultsFrom: number } => {
   const limited = withinLimits(scenario, drawn)
   const start = readyAt(scenario, limited)
-  const input = postponed(withoutIdleDisks(scenario, limited), start)
-  if (start === 0 || (draw(input.seed, hashText("startup"), 0) >>> 0) % startupPeriod !== 0)
+  const input = postponeInput(withoutIdleDisks(scenario, limited), start)
+  if (start === 0 || (randomBits(input.seed, hashText("startup"), 0) >>> 0) % startupPeriod !== 0)
     return { input, faultsFrom: start }
   const early = (fault: Fault) => ({ ...fault, at: Math.floor(((fault.at - start) * start) / limited.calmAt) })
   return {
@@ -56,7 +59,7 @@ export const prepared = (scenario: Scenario, drawn: Input): { readonly input: In
 }
 
 /** Prepares the scenario's script for a search. It loses its excluded faults, and the others keep their times. */
-export const preparedScript = (scenario: Scenario, script: Input): Input => {
+export const prepareScript = (scenario: Scenario, script: Input): Input => {
   const faults = script.faults.filter(({ kind }) => scenario.faultLimits?.excluded.includes(kind) !== true)
   return whenReady(scenario, { ...script, faults })
 }

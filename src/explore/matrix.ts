@@ -24,13 +24,13 @@ type AnySystem = System<any, any>
 type Declared = "holds" | "violated" | "can-break" | "unspecified" | "undeclared"
 
 /** A row of the matrix: a design, and what it declares about each invariant. */
-export interface Variant {
+export interface MatrixRow {
   /** Overrides of the default design; empty for the default itself. */
   readonly design: Design
   readonly declared: Readonly<Record<string, Declared>>
 }
 
-export interface Cell {
+export interface MatrixCell {
   readonly system: string
   readonly design: Design
   readonly invariant: string
@@ -49,13 +49,13 @@ export interface Cell {
 }
 
 /** The cells of a variant. There are none if a run ended in an error. */
-export interface VariantResult {
-  readonly cells: readonly Cell[]
+export interface MatrixRowResult {
+  readonly cells: readonly MatrixCell[]
   readonly defect?: { readonly input: Input; readonly line: string }
 }
 
 /** A design with what it declares about each invariant of its system. */
-export const variantOf = (system: AnySystem, design: Design): Variant => {
+export const matrixRowOf = (system: AnySystem, design: Design): MatrixRow => {
   const declaration = declarationOf(system, design)
   const { breaks, canBreak, unspecified } = declaration
   const declared = (name: string): Declared => {
@@ -68,14 +68,14 @@ export const variantOf = (system: AnySystem, design: Design): Variant => {
 }
 
 /** Every variant of a system, the default first. */
-export const variantsOf = (system: AnySystem): readonly Variant[] =>
+export const matrixRowsOf = (system: AnySystem): readonly MatrixRow[] =>
   [
     {},
     ...Object.entries(system.designs).flatMap(([choice, { default: defaults, values }]) =>
       Object.keys(values).flatMap((value) => (value === defaults ? [] : [{ [choice]: value }])),
     ),
     ...(system.pairs ?? []).map(({ values }) => values),
-  ].map((design) => variantOf(system, design))
+  ].map((design) => matrixRowOf(system, design))
 
 /** The input of a stored counterexample, if it still violates the invariant under faults that the design tolerates. */
 export const replayCounterexample = (storm: Scenario, token: string, invariant: string): Input | undefined => {
@@ -94,10 +94,10 @@ export const defaultMatrixRuns = 80
 const maxRunsFactor = 15
 
 /** The scripts of the scenarios that use exactly this design, converted to inputs of `SYSTEM/storm`. */
-export const scriptsOfVariant = (
+export const scriptsOfMatrixRow = (
   scenarios: readonly Scenario[],
   storm: Scenario,
-  { design }: Variant,
+  { design }: MatrixRow,
 ): readonly Input[] => {
   const [system] = Object.values(storm.parts).map((part) => part.system)
   return scenarios.flatMap((scenario) => {
@@ -148,11 +148,11 @@ export interface VariantOptions {
  * Checks a design under random faults. It stops once every declared violation was found and the other invariants were checked often
  * enough. A correct design gets at least `runs` runs.
  */
-export const checkVariant = (
+export const checkMatrixRow = (
   scenario: Scenario,
-  { design, declared }: Variant,
+  { design, declared }: MatrixRow,
   { seed, runs, known = [], keepGoing = false, shrinksLongInputs = false, onRun }: VariantOptions,
-): VariantResult => {
+): MatrixRowResult => {
   const part = scenario.parts[""]
   const system = part?.system.name ?? scenario.name
   const { canBreak, unspecified } = declarationOf(part?.system ?? { designs: {} }, design)
@@ -201,7 +201,7 @@ export const checkVariant = (
       }
     }
     return {
-      cells: names.map((invariant): Cell => {
+      cells: names.map((invariant): MatrixCell => {
         const expected = declared[invariant] as Declared
         const cell = { system, design, invariant, declared: expected }
         if (expected === "unspecified") {

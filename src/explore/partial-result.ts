@@ -5,7 +5,7 @@
 import type { Input } from "#run"
 import { addTallies, distinct, emptyTally, type SweepFinding, type SweepOptions, type SweepResult } from "./sweep.ts"
 
-export interface Chunk {
+export interface SweepChunk {
   readonly from: number
   /** The exclusive end of the range. */
   readonly to: number
@@ -13,7 +13,7 @@ export interface Chunk {
 }
 
 /** The chunk for a run that hung or whose process died. */
-export const lostRun = (run: number, why: string, input?: Input): Chunk => ({
+export const lostRun = (run: number, why: string, input?: Input): SweepChunk => ({
   from: run,
   to: run + 1,
   swept: {
@@ -25,7 +25,7 @@ export const lostRun = (run: number, why: string, input?: Input): Chunk => ({
 })
 
 /** Accepts chunks in any order, and tracks the first missing run. */
-export class Aggregate {
+export class SweepAggregator {
   readonly #options: Pick<SweepOptions, "keepGoing" | "every">
   readonly #to: number
   /** Every run before this one is counted. */
@@ -33,7 +33,7 @@ export class Aggregate {
   #counted = emptyTally
   readonly #findings: SweepFinding[] = []
   /** Chunks that arrived before an earlier chunk, by their first run. */
-  readonly #early = new Map<number, Chunk>()
+  readonly #early = new Map<number, SweepChunk>()
   /** The total of all chunks so far, including those after the first finding. */
   tally = emptyTally
   /** The first finding of each kind so far. */
@@ -66,7 +66,7 @@ export class Aggregate {
   }
 
   /** Adds a chunk. Duplicates are ignored. */
-  add(chunk: Chunk): void {
+  add(chunk: SweepChunk): void {
     if (chunk.from < this.next || chunk.from === chunk.to || this.#early.has(chunk.from)) return
     this.#early.set(chunk.from, chunk)
     this.tally = addTallies(this.tally, chunk.swept.tally)

@@ -4,12 +4,12 @@
  */
 
 import { drawValues, type Input, type Scenario } from "#run"
-import { draw, hashText } from "#sim"
+import { hashText, randomBits } from "#sim"
 
 const stream = hashText("run")
 
 /** The fast-check seed of a run. */
-const seedOfRun = (seed: number, run: number): number => draw(seed, stream, run) | 0
+const seedOfRun = (seed: number, run: number): number => randomBits(seed, stream, run) | 0
 
 /** The input of a run, before a design is applied. */
 export const inputOfRun = (scenario: Scenario, seed: number, run: number): Input =>

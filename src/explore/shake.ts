@@ -14,9 +14,9 @@ import { type Counterexample, type ShrinkOptions, shrink } from "./shrink/shrink
 import {
   distinct,
   type SweepFinding,
+  type SweepTally,
   signatureOf,
   sweep,
-  type Tally,
   toShrink,
   type ViolationFinding,
   whyInconclusive,
@@ -61,7 +61,7 @@ export interface ViolationFound {
  * The result of `shake`. It also counts the `runs`, the runs that `exercised` each invariant, and the `faultsFired` by
  * kind.
  */
-export interface ShakeResult extends Tally {
+export interface ShakeResult extends SweepTally {
   /** It is `violated` if there is a `violation` or a `defect`. */
   readonly verdict: Verdict
   /** The kind of fault, if the search was exhaustive. */
@@ -114,7 +114,7 @@ export const shrinkFound = (
 export const toShakeResult = (
   scenario: Scenario,
   options: BatchOptions,
-  tally: Tally,
+  tally: SweepTally,
   findings: readonly SweepFinding[],
   violations: readonly ViolationFound[],
 ): ShakeResult => {
@@ -166,7 +166,7 @@ export const shake = (subject: Scenario, options: ShakeOptions): ShakeResult => 
   const scenario = withFaultLimits(subject, options.faults && faultLimitsOf(options.faults, subject.name))
   const { runs, timeMillis, keepGoing = false, onProgress, corpus = [] } = options
   const started = performance.now()
-  const onRun = (_: number, { runs: done }: Tally): boolean => {
+  const onRun = (_: number, { runs: done }: SweepTally): boolean => {
     if (done > 0) onProgress?.({ runs: done, shrinks: 0 })
     return timeMillis === undefined || performance.now() - started < timeMillis
   }

@@ -3,7 +3,7 @@
  * order and in several processes, and their results add up to the same total.
  */
 import * as Schema from "effect/Schema"
-import type { Margin, Verdict } from "#consistency"
+import type { SafetyMargin, Verdict } from "#consistency"
 import { DefinitionError } from "#kit"
 import {
   builtInInvariants,
@@ -26,7 +26,7 @@ import type { BatchRun } from "./targeted/targeted.ts"
 const Counts = Schema.Record(Schema.String, Schema.Int)
 
 /** The verdicts and coverage of a set of runs. */
-export const Tally = Schema.Struct({
+export const SweepTally = Schema.Struct({
   runs: Schema.Int,
   verdicts: Schema.Struct({ holds: Schema.Int, violated: Schema.Int, unknown: Schema.Int }),
   /** The number of runs that checked each invariant. */
@@ -70,7 +70,7 @@ export const Tally = Schema.Struct({
   /** The total number of runs of an exhaustive batch. */
   planned: Schema.optionalKey(Schema.Int),
 })
-export type Tally = typeof Tally.Type
+export type SweepTally = typeof SweepTally.Type
 
 /** A run that violated an invariant. */
 const ViolationFinding = Schema.TaggedStruct("violation", {
@@ -96,13 +96,13 @@ const SweepFinding = Schema.Union([
 export type SweepFinding = typeof SweepFinding.Type
 
 export const SweepResult = Schema.Struct({
-  tally: Tally,
+  tally: SweepTally,
   /** In the order of the runs. */
   findings: Schema.Array(SweepFinding),
 })
 export type SweepResult = typeof SweepResult.Type
 
-export const emptyTally: Tally = {
+export const emptyTally: SweepTally = {
   runs: 0,
   verdicts: { holds: 0, violated: 0, unknown: 0 },
   exercised: {},
@@ -132,14 +132,14 @@ const sumCounts = <Name extends string>(
  * Whether `a` is closer to a violation than `b`. The order is total, so the result does not depend on the order of the
  * chunks.
  */
-const isNearer = (a: Margin, b: Margin): boolean =>
+const isNearer = (a: SafetyMargin, b: SafetyMargin): boolean =>
   a.value !== b.value ? a.value < b.value : a.at !== b.at ? a.at < b.at : a.what < b.what
 
 const nearestOf = (
-  left: Readonly<Record<string, Margin>>,
-  right: Readonly<Record<string, Margin>>,
-): Record<string, Margin> => {
-  const nearest: Record<string, Margin> = { ...left }
+  left: Readonly<Record<string, SafetyMargin>>,
+  right: Readonly<Record<string, SafetyMargin>>,
+): Record<string, SafetyMargin> => {
+  const nearest: Record<string, SafetyMargin> = { ...left }
   for (const [name, margin] of Object.entries(right)) {
     const known = nearest[name]
     if (known === undefined || isNearer(margin, known)) nearest[name] = margin
@@ -147,13 +147,13 @@ const nearestOf = (
   return nearest
 }
 
-const sumUnchecked = (left: Tally["unchecked"], right: Tally["unchecked"]): Tally["unchecked"] => {
+const sumUnchecked = (left: SweepTally["unchecked"], right: SweepTally["unchecked"]): SweepTally["unchecked"] => {
   const sum = { ...left }
   for (const [name, reasons] of Object.entries(right)) sum[name] = sumCounts(sum[name] ?? {}, reasons)
   return sum
 }
 
-export const addTallies = (left: Tally, right: Tally): Tally => {
+export const addTallies = (left: SweepTally, right: SweepTally): SweepTally => {
   const planned = left.planned ?? right.planned
   const calls = sumCounts(left.calls, right.calls)
   const hasOnlyFailures = calls.succeeded === 0 && (left.failures ?? right.failures) !== undefined
@@ -203,7 +203,7 @@ export interface RarelyChecked {
 /** The invariants that a batch must check: `invariant` if it is given, or else those of the scenario that apply to the design. */
 export const requiredIn = (
   scenario: Pick<Scenario, "about">,
-  { exercised, runs }: Pick<Tally, "exercised" | "runs">,
+  { exercised, runs }: Pick<SweepTally, "exercised" | "runs">,
   invariant?: string,
 ): readonly string[] =>
   invariant === undefined ? scenario.about.filter((name) => runs === 0 || Object.hasOwn(exercised, name)) : [invariant]
@@ -211,7 +211,7 @@ export const requiredIn = (
 /** Those of the named invariants that a batch checked in too few runs. */
 export const rarelyChecked = (
   scenario: Scenario,
-  { exercised, runs }: Pick<Tally, "exercised" | "runs">,
+  { exercised, runs }: Pick<SweepTally, "exercised" | "runs">,
   names: readonly string[],
 ): readonly RarelyChecked[] =>
   names
@@ -222,13 +222,16 @@ export const rarelyChecked = (
  * Names a check of a batch that could not finish, as one clause; undefined if all finished. That happens most often in the very runs
  * that are broken, so the other runs cannot make up for it.
  */
-export const whyUndecided = ({ runs, undecided = {} }: Pick<Tally, "runs" | "undecided">): string | undefined => {
+export const whyUndecided = ({ runs, undecided = {} }: Pick<SweepTally, "runs" | "undecided">): string | undefined => {
   const [first] = Object.entries(undecided).sort(([a], [b]) => (a < b ? -1 : 1))
   return first && `${first[1]} of ${runs} runs could not decide ${first[0]}`
 }
 
 /** The warning for a pass in which calls stopped succeeding, if the user's system has no invariant about that. */
-const stallWarning = ({ parts }: Scenario, { runs, stalled }: Pick<Tally, "runs" | "stalled">): string | undefined => {
+const stallWarning = (
+  { parts }: Scenario,
+  { runs, stalled }: Pick<SweepTally, "runs" | "stalled">,
+): string | undefined => {
   const system = Object.values(parts)
     .map((part) => part.system)
     .find(({ file, checksRecovery }) => file !== undefined && checksRecovery !== true)
@@ -240,7 +243,7 @@ const stallWarning = ({ parts }: Scenario, { runs, stalled }: Pick<Tally, "runs"
 /** The signs that a pass may be wrong, each as a paragraph. */
 export const warningsOf = (
   scenario: Scenario,
-  tally: Pick<Tally, "runs" | "stalled" | "retriedChecks" | "unrecordedFacts" | "unknownHosts">,
+  tally: Pick<SweepTally, "runs" | "stalled" | "retriedChecks" | "unrecordedFacts" | "unknownHosts">,
 ): readonly string[] => {
   const { runs, retriedChecks, unrecordedFacts } = tally
   const [retried] = Object.entries(retriedChecks).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
@@ -261,7 +264,7 @@ export const warningsOf = (
  */
 export const whyInconclusive = (
   scenario: Scenario,
-  tally: Pick<Tally, "exercised" | "runs" | "planned" | "calls" | "failures" | "undecided">,
+  tally: Pick<SweepTally, "exercised" | "runs" | "planned" | "calls" | "failures" | "undecided">,
   invariant?: string,
 ): string | undefined => {
   const { runs, planned, calls } = tally
@@ -290,10 +293,10 @@ export const whyInconclusive = (
 /** The first line of an error, without the numbers that differ between runs. */
 const summarise = (error: string): string => (error.split("\n")[0] ?? "").replace(/\b\d+\b/g, "N").slice(0, 120)
 
-const tallyOf = (result: RunResult): Tally => {
+const tallyOf = (result: RunResult): SweepTally => {
   const { calls, lastFailure } = result
   const exercised: Record<string, number> = {}
-  const closest: Record<string, Margin> = {}
+  const closest: Record<string, SafetyMargin> = {}
   const undecided: Record<string, number> = {}
   const unchecked: Record<string, Record<string, number>> = {}
   for (const each of result.invariants) {
@@ -378,7 +381,7 @@ export interface CheckedRun {
   readonly how: string
   readonly verdict: Verdict | "error"
   /** For each invariant, 1 if the run checked it, and otherwise 0. */
-  readonly exercised: Tally["exercised"]
+  readonly exercised: SweepTally["exercised"]
   /** The invariant that was violated first, if any. */
   readonly violated?: string
 }
@@ -392,7 +395,7 @@ export interface SweepOptions extends BatchOptions {
   /** Continues after a finding. */
   readonly keepGoing?: boolean
   /** Called before each run. Returning false skips the remaining runs. */
-  readonly onRun?: (run: number, so: Tally) => boolean
+  readonly onRun?: (run: number, so: SweepTally) => boolean
   /** Called after each run. */
   readonly onChecked?: ((run: CheckedRun) => void) | undefined
 }

@@ -1,5 +1,5 @@
 /** Writes a sequence view as a Mermaid diagram, a text format that GitHub, GitLab and many editors render. */
-import type { Sequence, SequenceRow } from "#run"
+import type { SequenceRow, SequenceView } from "#run"
 import { isMessage, rowsOf, signOf } from "#ui/views"
 import { printable } from "./svg/xml.ts"
 
@@ -8,7 +8,7 @@ const escapeMermaid = (text: string): string =>
   printable(text).replace(/[^\p{L}\p{N} :.,()'“”…→±×✔✗/=*+_-]|-(?=[->x)])/gu, (each) => `#${each.codePointAt(0)};`)
 
 /** The Mermaid source of a sequence view. `notes` are sentences that follow the diagram, such as the numbered steps. */
-export const toMermaid = (sequence: Sequence, notes: readonly string[]): string => {
+export const toMermaid = (sequence: SequenceView, notes: readonly string[]): string => {
   const { actors } = sequence
   const everyActor = actors.length > 1 ? `p0,p${actors.length - 1}` : "p0"
   const lineOf = (row: SequenceRow): string => {

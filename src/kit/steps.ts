@@ -8,7 +8,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
-import type { Machine } from "./define/system.ts"
+import type { NodeServices } from "./define/system.ts"
 import { type Fact, record } from "./invariants/events.ts"
 import { notify } from "./rpc/client.ts"
 import type { Durable } from "./storage/durable.ts"
@@ -40,7 +40,7 @@ export interface Steps {
    * Runs `change` as one step, and returns its result once the step has ended. The step writes its changes to disk, file by file in
    * the order of their first change, and then sends its messages. No other step runs in between.
    */
-  readonly run: <A>(change: () => A) => Effect.Effect<A, never, Machine>
+  readonly run: <A>(change: () => A) => Effect.Effect<A, never, NodeServices>
   /** Opens a `Storage.durable` value for use in steps. */
   readonly value: <A, R>(file: Effect.Effect<Durable<A>, never, R>) => Effect.Effect<StepValue<A>, never, R>
   /** Opens a `Storage.journal` for use in steps. */
@@ -55,12 +55,12 @@ export interface Steps {
   readonly every: (
     delay: Duration.Input | Effect.Effect<Duration.Input>,
     change: () => void,
-  ) => Effect.Effect<void, never, Machine>
+  ) => Effect.Effect<void, never, NodeServices>
   /** Waits until `condition` is true. It is tested between steps, so it sees only state that is on disk. */
   readonly until: (condition: () => boolean) => Effect.Effect<void>
 }
 
-type Action = Effect.Effect<unknown, never, Machine>
+type Action = Effect.Effect<unknown, never, NodeServices>
 
 interface Waiter {
   readonly condition: () => boolean

@@ -7,7 +7,7 @@ import { type RunResult, replayCommand } from "#run"
 import { beside, wrap } from "#text"
 import { byChapter } from "./course/index.ts"
 import {
-  type Attempt,
+  type ChallengeAttempt,
   formatScore,
   type GradedAnswer,
   gradeAnswer,
@@ -17,10 +17,10 @@ import {
   parOf,
   scoreOf,
 } from "./grading.ts"
-import type { Lesson, Question, Reading, Repair } from "./lesson.ts"
-import { formatStepName, type LessonProgress, letterOf, noProgress, type Step } from "./progress.ts"
+import type { Lesson, Measurement, Question, Repair } from "./lesson.ts"
+import { formatStepName, type LessonProgress, type LessonStep, letterOf, noProgress } from "./progress.ts"
 import { isPassed, type LessonRunner, type TrialResult, withoutFaults } from "./runner.ts"
-import type { Line } from "./tutor/step.ts"
+import type { TutorLine } from "./tutor/step.ts"
 
 /** Says whether an answer is right, and gives the reason. */
 export const formatGrade = ({ isRight, right, reading }: GradedAnswer): string => {
@@ -33,7 +33,7 @@ export const formatAlternative = ({ refuted }: GradedAnswer): string | undefined
   refuted && `“${refuted.answer.text}” is right ${refuted.answer.because}: ${refuted.reading.text}.`
 
 /** Measures the cost of a repair in a run without faults. Returns undefined if the lesson defines no cost. */
-export const costOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): Reading | undefined =>
+export const costOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): Measurement | undefined =>
   lesson.cost?.(runner.run(lesson, withoutFaults(lesson, repair)))
 
 /** The labels of the verify step. They depend on whether the repairs are designs or tests. */
@@ -68,10 +68,10 @@ export const firstFailedTrial = (
 }
 
 /** The definitions of a lesson's terms, and what its summary adds to the rule. */
-export const definitionsOf = ({ concepts }: Lesson): readonly Line[] =>
+export const definitionsOf = ({ concepts }: Lesson): readonly TutorLine[] =>
   Object.entries(concepts).map(([term, text]) => ({ lead: `${term}:`, text, isInline: true }))
 
-export const referencesOf = ({ example, read, file }: Lesson): readonly Line[] =>
+export const referencesOf = ({ example, read, file }: Lesson): readonly TutorLine[] =>
   Object.entries({ "In practice": example, Read: read, Code: file }).flatMap(([lead, text]) =>
     text === undefined ? [] : { lead, text },
   )
@@ -132,7 +132,7 @@ export const formatLessonMenu = (
     }),
   ])
 
-export const formatStepHeading = (step: Step): Lines => ["", formatStepName(step)]
+export const formatStepHeading = (step: LessonStep): Lines => ["", formatStepName(step)]
 
 const formatOptions = (options: Lines): Lines =>
   options.flatMap((text, nth) => beside(`  ${letterOf(nth)}  `, text, width, 5))
@@ -168,7 +168,7 @@ export const formatChallenge = (runner: LessonRunner, lesson: Lesson): Lines => 
   ]
 }
 
-export const formatAttempt = ({ solution, score, reading, isMet }: Attempt): Lines =>
+export const formatAttempt = ({ solution, score, reading, isMet }: ChallengeAttempt): Lines =>
   beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.text} (${formatScore(score)})`, width, 4)
 
 export const formatRepairs = (lesson: Lesson): Lines => [
@@ -195,7 +195,7 @@ export const formatRepairResult = (runner: LessonRunner, lesson: Lesson, nth: nu
 export const formatRepairResults = (runner: LessonRunner, lesson: Lesson): Lines =>
   lesson.repairs.flatMap((_, nth) => formatRepairResult(runner, lesson, nth))
 
-const stepFormatters = (runner: LessonRunner, lesson: Lesson): Readonly<Record<Step, () => Lines>> => ({
+const stepFormatters = (runner: LessonRunner, lesson: Lesson): Readonly<Record<LessonStep, () => Lines>> => ({
   predict: () => lesson.questions.flatMap(formatQuestion),
   watch: () => [
     ...formatReplayCommand(runner.run(lesson, {})),
@@ -224,7 +224,7 @@ const stepFormatters = (runner: LessonRunner, lesson: Lesson): Readonly<Record<S
 export function* formatLesson(runner: LessonRunner, lessonNumber: number, lesson: Lesson): Generator<Lines> {
   yield formatLessonTitle(lessonNumber, lesson)
   for (const [step, format] of Object.entries(stepFormatters(runner, lesson)))
-    yield [...formatStepHeading(step as Step), ...format()]
+    yield [...formatStepHeading(step as LessonStep), ...format()]
 }
 
 /** Adds ANSI styles: bold headings, a red ✗ and a green ✔. The styles carry no extra information. */

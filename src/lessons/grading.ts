@@ -4,12 +4,12 @@ import { DefinitionError } from "#kit"
 import { formatFaults, parseTime, withFaults } from "#run"
 import { plural } from "#text"
 import { type Fault, faultKinds, faultShape } from "#world"
-import type { Answer, Challenge, Lesson, Puzzle, Question, Reading, RunSpec } from "./lesson.ts"
+import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, RunSpec } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"
-import type { LessonRunner, Runnable } from "./runner.ts"
+import type { LessonRunner, RunnableInput } from "./runner.ts"
 
 /** The index of the answer whose value is closest to the measured one. */
-export const correctAnswerIndex = ({ answers }: Question, { value }: Reading): number => {
+export const correctAnswerIndex = ({ answers }: Question, { value }: Measurement): number => {
   const distances = answers.map(({ value: expected }) => Math.abs(expected - value))
   return distances.indexOf(Math.min(...distances))
 }
@@ -18,10 +18,10 @@ export interface GradedAnswer {
   /** Undefined if no answer was given. */
   readonly isRight: boolean | undefined
   /** The answer that is right in the lesson's own run. `reading` is the value measured there. */
-  readonly right: Answer
-  readonly reading: Reading
+  readonly right: QuestionAnswer
+  readonly reading: Measurement
   /** For a wrong answer: that answer, and the value measured in the run in which it is right. */
-  readonly refuted?: { readonly answer: Answer; readonly reading: Reading }
+  readonly refuted?: { readonly answer: QuestionAnswer; readonly reading: Measurement }
 }
 
 export const gradeAnswer = (
@@ -68,11 +68,11 @@ export const formatScore = ({ count, micros }: Score): string =>
     ? plural(count, "choice")
     : `${plural(count, "fault")}, ${micros < 10_000_000 ? `${Math.ceil(micros / 1000)} ms` : `${Math.round(micros / 1_000_000)} s`}`
 
-export interface Attempt {
+export interface ChallengeAttempt {
   /** Faults in the syntax of `--faults`, or the letters of a puzzle. */
   readonly solution: string
   readonly score: Score
-  readonly reading: Reading
+  readonly reading: Measurement
   readonly isMet: boolean
 }
 
@@ -91,7 +91,7 @@ export const withStudentFaults = (
   lesson: Lesson,
   solution: string,
   on: RunSpec = lesson.challenge.on,
-): Result.Result<Runnable & { readonly faults: readonly Fault[] }, string> => {
+): Result.Result<RunnableInput & { readonly faults: readonly Fault[] }, string> => {
   const { challenge } = lesson
   const { scenario, input } = runner.input(lesson, on)
   if (isPuzzle(challenge)) return Result.fail("this challenge takes letters, not faults")
@@ -133,7 +133,7 @@ export const gradeAttempt = (
   runner: LessonRunner,
   lesson: Lesson,
   solution: string,
-): Result.Result<Attempt, string> => {
+): Result.Result<ChallengeAttempt, string> => {
   const { challenge } = lesson
   if (isPuzzle(challenge))
     return Result.map(parseChoices(challenge, solution), (chosen) => {

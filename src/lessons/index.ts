@@ -27,19 +27,19 @@ export {
   parOf,
   pausesOf,
 } from "./grading.ts"
-export type { Chapter, Lesson, Measure, Question } from "./lesson.ts"
+export type { Chapter, Lesson, LessonMeasure, Question } from "./lesson.ts"
 export { lessonsIn, readMetric, violations } from "./lesson.ts"
 export {
   formatStepName,
   indexOfLetter,
   isValidSubmission,
   type LessonProgress,
+  type LessonStep,
+  lessonSteps,
   letterOf,
   lettersOf,
   noProgress,
-  type Step,
   type Submission,
-  steps,
   submissionCommand,
 } from "./progress.ts"
 export {
@@ -48,6 +48,6 @@ export {
   provePar,
   proveTrials,
 } from "./prove.ts"
-export { LessonRunner, type Runnable, type TrialResult } from "./runner.ts"
-export { type Display, gap, type Hint, hint, type Line, legSeconds } from "./tutor/step.ts"
+export { LessonRunner, type RunnableInput, type TrialResult } from "./runner.ts"
+export { blankLine, hint, type KeyHint, legSeconds, type RunDisplay, type TutorLine } from "./tutor/step.ts"
 export { Tutor, type TutorOptions } from "./tutor/tutor.ts"

@@ -8,7 +8,7 @@
 
 import type { Design, ParameterValues } from "#kit"
 import { endedInError, formatDuration, formatInstant, inPart, type RunResult } from "#run"
-import { type Family, type Fault, Kind } from "#world"
+import { type Fault, type FaultFamily, Kind } from "#world"
 
 /** Describes a run by its differences from the lesson's own run. */
 export interface RunSpec {
@@ -22,15 +22,15 @@ export interface RunSpec {
 }
 
 /** A value measured in a run, and its description. */
-export interface Reading {
+export interface Measurement {
   readonly value: number
   readonly text: string
 }
 
 /** Measures a run for a lesson. It returns a number and a description of that number. */
-export type Measure = (result: RunResult) => Reading
+export type LessonMeasure = (result: RunResult) => Measurement
 
-export interface Answer {
+export interface QuestionAnswer {
   readonly text: string
   /** The measured value that makes this answer right. The answer closest to the measurement wins. */
   readonly value: number
@@ -44,8 +44,8 @@ export interface Question {
   readonly prompt: string
   /** The time at which the run pauses for the question, such as `3s`. */
   readonly at: string
-  readonly measure: Measure
-  readonly answers: readonly Answer[]
+  readonly measure: LessonMeasure
+  readonly answers: readonly QuestionAnswer[]
 }
 
 /** A goal that the student reaches by injecting faults, as few and as short as possible. */
@@ -61,7 +61,7 @@ export interface Challenge {
   /** The time at which an attempt is graded, when its outcome is visible. The grade is that of the whole run. */
   readonly until: string
   /** The goal is reached if the measure is at least `min`. */
-  readonly reaches: readonly [measure: Measure, min: number]
+  readonly reaches: readonly [measure: LessonMeasure, min: number]
   /** Says why a run with the student's `faults` misses the goal. It continues the measure's text and the word "because". */
   readonly whyMissed?: (result: RunResult, faults: readonly Fault[]) => string
   /**
@@ -70,7 +70,7 @@ export interface Challenge {
    */
   readonly control: RunSpec & { readonly when: string }
   /** Restricts the allowed faults to one family. */
-  readonly family?: Family
+  readonly family?: FaultFamily
   /** The best known solution, in the syntax of `--faults`. */
   readonly par: string
   readonly hints: readonly [where: string, what: string]
@@ -86,7 +86,7 @@ export interface Puzzle {
   /** The run for the chosen pieces, if they change the run. */
   readonly runFor?: (chosen: readonly number[]) => RunSpec
   /** Evaluates the chosen pieces, in their order. A value of 1 means that the puzzle is solved. */
-  readonly evaluate: (chosen: readonly number[], result: RunResult) => Reading
+  readonly evaluate: (chosen: readonly number[], result: RunResult) => Measurement
   /** The shortest known solution, as letters. */
   readonly par: string
   readonly hints: readonly [where: string, what: string]
@@ -103,7 +103,7 @@ export interface Repair extends Omit<RunSpec, "scenario"> {
  */
 type Requirement = { readonly text: string } & (
   | { readonly invariant: string; readonly measure?: undefined }
-  | { readonly measure: Measure; readonly max: number; readonly invariant?: undefined }
+  | { readonly measure: LessonMeasure; readonly max: number; readonly invariant?: undefined }
 )
 
 /** A run that tests every fix. `text` names its circumstances, such as `n1 crashes`. The settings of the fix override its own. */
@@ -133,7 +133,7 @@ export interface Lesson extends RunSpec {
   /** Whether the repairs are tests. Each trial is then a flawed design, and a test passes the trial if it finds a violation. */
   readonly repairsAreTests?: boolean
   /** Measures the cost of a repair in a run without faults. */
-  readonly cost?: Measure
+  readonly cost?: LessonMeasure
   /** The rule to remember, in one sentence. */
   readonly rule: string
   /** A real system or incident to which the rule applies. */
@@ -168,7 +168,7 @@ export const lessonsIn = (module: object): readonly Lesson[] => Object.values(mo
  * keys moved`. `format` overrides the description, and `none` is the value if the run lacks the metric.
  */
 export const readMetric =
-  (name: string, format?: (value: number) => string, none = Number.NaN): Measure =>
+  (name: string, format?: (value: number) => string, none = Number.NaN): LessonMeasure =>
   ({ metrics }) => {
     const found = metrics.find((each) => each.name === name || each.name.endsWith(`: ${name}`))
     if (found === undefined) return { value: none, text: format?.(none) ?? `${name}: nothing to measure` }
@@ -178,7 +178,7 @@ export const readMetric =
 
 /** Measures 1 if the invariant is violated, and otherwise 0. */
 export const violations =
-  (invariant: string): Measure =>
+  (invariant: string): LessonMeasure =>
   (result) => {
     const { violation, exercised } = invariantOf(result, invariant)
     const state = exercised === 0 ? "was never checked" : endedInError(result) ? "has no verdict" : "holds"
@@ -189,7 +189,7 @@ export const violations =
 
 /** Like `violations`, but describes both outcomes in a lesson's own words. */
 export const outcome =
-  (invariant: string, ifViolated: string, otherwise: string): Measure =>
+  (invariant: string, ifViolated: string, otherwise: string): LessonMeasure =>
   (result) => {
     const { value } = violations(invariant)(result)
     return { value, text: value === 1 ? ifViolated : otherwise }

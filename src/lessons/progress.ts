@@ -14,7 +14,7 @@ export interface Submission {
 /** The saved state of a lesson: the submission so far, and where to resume. */
 export interface LessonProgress extends Submission {
   /** The step to resume at. It is absent before the lesson starts and after it ends. */
-  readonly next?: Step
+  readonly next?: LessonStep
   readonly isOver: boolean
   /** The wall-clock time spent on the lesson. */
   readonly seconds: number
@@ -27,8 +27,8 @@ export const startingProgress = (notes: LessonProgress): LessonProgress =>
   notes.isOver ? { ...noProgress, ...(notes.solution !== undefined && { solution: notes.solution }) } : notes
 
 /** The progress after `step` is completed. */
-export const completeStep = (step: Step, { next: _, ...notes }: LessonProgress): LessonProgress => {
-  const next = steps[steps.indexOf(step) + 1]
+export const completeStep = (step: LessonStep, { next: _, ...notes }: LessonProgress): LessonProgress => {
+  const next = lessonSteps[lessonSteps.indexOf(step) + 1]
   return next === undefined ? { ...notes, isOver: true } : { ...notes, next }
 }
 
@@ -37,10 +37,10 @@ export const letterOf = (nth: number): string => String.fromCharCode(0x61 + nth)
 export const indexOfLetter = (letter: string): number => (/^[a-z]$/.test(letter) ? letter.charCodeAt(0) - 0x61 : -1)
 
 /** The names of the steps, in order. */
-export const steps = ["predict", "watch", "break it", "repair it", "verify", "summary"] as const
-export type Step = (typeof steps)[number]
+export const lessonSteps = ["predict", "watch", "break it", "repair it", "verify", "summary"] as const
+export type LessonStep = (typeof lessonSteps)[number]
 
-export const formatStepName = (step: Step): string => `${steps.indexOf(step) + 1} ${step.toUpperCase()}`
+export const formatStepName = (step: LessonStep): string => `${lessonSteps.indexOf(step) + 1} ${step.toUpperCase()}`
 
 /** The letters that label `options`. */
 export const lettersOf = (options: readonly unknown[]): readonly string[] => options.map((_, nth) => letterOf(nth))

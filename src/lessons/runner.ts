@@ -7,7 +7,7 @@ import {
   findByName,
   type Input,
   type RunResult,
-  resolve,
+  resolveParts,
   runInSteps,
   type Scenario,
   unmetConstraints,
@@ -18,7 +18,7 @@ import { invariantOf, type Lesson, type Repair, type RunSpec } from "./lesson.ts
 const seed = 1
 
 /** An input with its scenario. */
-export interface Runnable {
+export interface RunnableInput {
   readonly scenario: Scenario
   readonly input: Input
 }
@@ -82,7 +82,7 @@ export const withoutFaults = (lesson: Lesson, { design, parameters, operations }
 export class LessonRunner {
   readonly #scenarios: readonly Scenario[]
   /** Inputs are cached too, because the UI requests them in every frame. */
-  readonly #inputs = new Map<string, Runnable>()
+  readonly #inputs = new Map<string, RunnableInput>()
   readonly #runs = new Map<string, RunResult>()
   readonly #trialResults = new Map<string, TrialResult>()
 
@@ -96,7 +96,7 @@ export class LessonRunner {
     return found
   }
 
-  #cached(key: readonly unknown[], make: () => Runnable): Runnable {
+  #cached(key: readonly unknown[], make: () => RunnableInput): RunnableInput {
     const name = JSON.stringify(key)
     const playable = this.#inputs.get(name) ?? make()
     this.#inputs.set(name, playable)
@@ -104,18 +104,18 @@ export class LessonRunner {
   }
 
   /** Builds the input for a `RunSpec`. Throws if its scenario or its faults are invalid. */
-  input(lesson: Subject, spec: RunSpec): Runnable {
+  input(lesson: Subject, spec: RunSpec): RunnableInput {
     return this.#cached([lesson.title, spec], () => this.#input(lesson, spec))
   }
 
-  #input(lesson: Subject, spec: RunSpec): Runnable {
+  #input(lesson: Subject, spec: RunSpec): RunnableInput {
     const scenario = this.#named(lesson, spec.scenario ?? lesson.scenario)
     const size = { ...lesson.parameters, ...spec.parameters }
     const input: Input = {
       ...scenario.script(seed),
       design: { ...lesson.design, ...spec.design },
       size,
-      core: resolve(scenario, { design: {}, size }).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
+      core: resolveParts(scenario, { design: {}, size }).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
     }
     const keptIds = spec.operations ?? lesson.operations
     const operations = input.operations.filter(({ id }) => keptIds?.includes(id) ?? true)
@@ -130,12 +130,12 @@ export class LessonRunner {
     return this.execute(this.input(lesson, spec))
   }
 
-  execute(playable: Runnable): RunResult {
+  execute(playable: RunnableInput): RunResult {
     return runToEnd(this.executeInSlices(playable))
   }
 
   /** Like `execute`, but yields between slices of events, so that a UI stays responsive. */
-  *executeInSlices({ scenario, input }: Runnable): Generator<void, RunResult> {
+  *executeInSlices({ scenario, input }: RunnableInput): Generator<void, RunResult> {
     const key = JSON.stringify(input)
     const cached = this.#runs.get(key)
     if (cached !== undefined) return cached
@@ -168,7 +168,7 @@ export class LessonRunner {
    */
   isCorrect(lesson: Lesson, repair: Repair): boolean {
     const { scenario, input } = this.input(lesson, repair)
-    const parts = resolve(scenario, input)
+    const parts = resolveParts(scenario, input)
     if (lesson.repairsAreTests !== true)
       return (
         parts.every(({ system, design }) => isCorrect(declarationOf(system, design))) &&
@@ -181,7 +181,7 @@ export class LessonRunner {
   }
 
   /** The runs that test a repair. */
-  trials(lesson: Lesson, repair: Repair): readonly Runnable[] {
+  trials(lesson: Lesson, repair: Repair): readonly RunnableInput[] {
     return lesson.trials.map((trial) =>
       this.input(lesson, {
         ...trial,
@@ -198,16 +198,16 @@ export class LessonRunner {
   }
 
   /** Runs a trial, and checks the lesson's requirements. */
-  runTrial(lesson: Lesson, trial: Runnable): TrialResult {
+  runTrial(lesson: Lesson, trial: RunnableInput): TrialResult {
     return runToEnd(this.#runTrialInSlices(lesson, trial))
   }
 
   /** The result of a trial, if it has already run. */
-  cachedTrial({ name }: Lesson, { input }: Runnable): TrialResult | undefined {
+  cachedTrial({ name }: Lesson, { input }: RunnableInput): TrialResult | undefined {
     return this.#trialResults.get(JSON.stringify([name, input]))
   }
 
-  *#runTrialInSlices(lesson: Lesson, trial: Runnable): Generator<void, TrialResult> {
+  *#runTrialInSlices(lesson: Lesson, trial: RunnableInput): Generator<void, TrialResult> {
     const cached = this.cachedTrial(lesson, trial)
     if (cached !== undefined) return cached
     const { scenario, input } = trial

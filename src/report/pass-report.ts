@@ -3,7 +3,7 @@
  * close a violation came. An invariant that was checked too rarely is reported as unknown.
  */
 
-import type { Margin, Verdict } from "#consistency"
+import type { SafetyMargin, Verdict } from "#consistency"
 import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, warningsOf } from "#explore"
 import {
   asciiOnly,
@@ -46,7 +46,7 @@ export interface PassedBatch {
   /** The design overrides, as for `--design`. */
   readonly design: Readonly<Record<string, string>>
   /** How close each invariant came to a violation, if its checker measures that. */
-  readonly closest?: Readonly<Record<string, Margin>>
+  readonly closest?: Readonly<Record<string, SafetyMargin>>
   /** How many faults each type of event triggered, such as `sends Vote granted=true`. */
   readonly steps?: Readonly<Record<string, number>>
   /** The stored functions that wrote, each with its number of runs. */
@@ -64,7 +64,7 @@ const uncheckedIndent = 16
 const signs = { holds: "✔", unknown: "?" } as const
 
 /** Formats how close an invariant came to a violation. */
-const formatMargin = (name: string, { what, at }: Margin): string => `${name}: ${what} (${formatInstant(at)} ms)`
+const formatMargin = (name: string, { what, at }: SafetyMargin): string => `${name}: ${what} (${formatInstant(at)} ms)`
 
 interface PassOptions {
   readonly ascii?: boolean

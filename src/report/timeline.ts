@@ -10,14 +10,14 @@ import {
   nameOfFault,
   type RunResult,
   replayLine,
-  resolve,
+  resolveParts,
   textSanitizer,
   unknownHostsAdvice,
   usesTcp,
   withNamesOf,
 } from "#run"
-import { type Entry, Kind, reasons } from "#sim"
-import { few, padEnd, plural, printable, widthOf } from "#text"
+import { dropReasons, type Entry, Kind } from "#sim"
+import { firstFew, padEnd, plural, printable, widthOf } from "#text"
 
 export interface FormatOptions {
   readonly ascii?: boolean
@@ -35,14 +35,15 @@ const signs = { holds: "✔", violated: "✗", unknown: "?" } as const
 
 /** The choices of a design that differ from the system's defaults. */
 const designOf = ({ scenario, input }: RunResult): readonly string[] =>
-  resolve(scenario, input).flatMap(({ as, system, design }) =>
+  resolveParts(scenario, input).flatMap(({ as, system, design }) =>
     Object.entries(design)
       .filter(([choice, value]) => system.designs[choice]?.default !== value)
       .map(([choice, value]) => `${inPart(as, choice)}=${value}`),
   )
 
 /** Whether a response arrived after its caller timed out. */
-const isLateResponse = ({ kind, detail }: Entry): boolean => kind === Kind.drop && reasons[detail] === "answer too late"
+const isLateResponse = ({ kind, detail }: Entry): boolean =>
+  kind === Kind.drop && dropReasons[detail] === "answer too late"
 
 /** Counts the outcomes of calls and the lost messages between two lines of the timeline. */
 class Tally {
@@ -176,7 +177,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
   const events = (options.trace === true ? formatTrace : formatTimeline)(result, options.at)
   const isShort = options.reported !== undefined && options.trace !== true && usesTcp(scenario)
   const lines = [
-    `${scenario.name} · seed ${input.seed} · ${few(servers)} and ${plural(clients, "client")}`,
+    `${scenario.name} · seed ${input.seed} · ${firstFew(servers)} and ${plural(clients, "client")}`,
     `${scenario.summary}`,
     ...(design.length > 0 ? [`design: ${design.join(" ")}`] : []),
     "",

@@ -3,9 +3,9 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
 import type { Outcome } from "#consistency"
-import { Forward, Forwarded, type Machine } from "#kit"
-import { Cause, hashText, join, Kind, type Simulation } from "#sim"
-import { Network, named, type World, type WorldOptions, withCause } from "#world"
+import { Forward, Forwarded, type NodeServices } from "#kit"
+import { Cause, hashPair, hashText, Kind, type Simulation } from "#sim"
+import { Network, type World, type WorldOptions, withCause, withOwnRandom } from "#world"
 import { neighboursOf, type ResolvedPart } from "./resolve.ts"
 
 type Program = ReturnType<ResolvedPart["system"]["boot"]>
@@ -16,7 +16,7 @@ const withAgents = (parts: readonly ResolvedPart[], part: ResolvedPart, id: stri
     if (system.agent === undefined || as === part.as) return whole
     const peers = nodes.map((node) => node.id)
     const agent = system.agent({ id, peers, bootstrap: false, replaced: false, parameters, design })
-    return Effect.andThen(Effect.forkDetach(named(`${as} agent`, agent)), whole)
+    return Effect.andThen(Effect.forkDetach(withOwnRandom(`${as} agent`, agent)), whole)
   }, program)
 
 /** The nodes of a part. `world` is called only after the run has started; `ordinal` numbers the calls of proxies. */
@@ -110,7 +110,7 @@ const proxy = ({ part, id, simulation, node, ordinal }: ProxyOptions): Effect.Ef
   const outcomes = new Map<string, Outcome>()
   const lock = Semaphore.makeUnsafe(1)
 
-  const make = (request: Forward): Effect.Effect<Outcome, never, Machine> =>
+  const make = (request: Forward): Effect.Effect<Outcome, never, NodeServices> =>
     Effect.suspend(() => {
       const { trace } = simulation
       const index = node()
@@ -118,7 +118,7 @@ const proxy = ({ part, id, simulation, node, ordinal }: ProxyOptions): Effect.Ef
       const { call } = request
       const caused = simulation.runningCause().parent
       const entry = trace.append(simulation.now, Kind.call, 0, index, -1, nth, caused, { id: request.id, call })
-      const cause = new Cause(join(hashText(part.as), hashText(request.id)), entry, request.id)
+      const cause = new Cause(hashPair(hashText(part.as), hashText(request.id)), entry, request.id)
       return Effect.map(withCause(cause)(system.perform(call, session, request.id)), (outcome) => {
         const returned = { id: request.id, call, outcome }
         trace.append(simulation.now, Kind.return, 0, index, -1, nth, entry, returned)

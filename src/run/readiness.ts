@@ -11,7 +11,7 @@ import { targetsOf } from "./resolve.ts"
 import { endedInError } from "./result.ts"
 import { maxStartup, Run } from "./run.ts"
 import type { Scenario } from "./scenario/scenario.ts"
-import type { Supervised } from "./supervisor.ts"
+import type { SupervisedNode } from "./supervisor.ts"
 import { formatDuration } from "./text/format-fault.ts"
 
 /** A busy system gets less time to start, because waiting for a worker that never listens would take long. */
@@ -37,7 +37,7 @@ interface Startup {
   readonly workers: readonly string[]
 }
 
-const neverReady = ({ scenario, now }: Run, { spec: { id, ready }, failure }: Supervised): DefinitionError => {
+const neverReady = ({ scenario, now }: Run, { spec: { id, ready }, failure }: SupervisedNode): DefinitionError => {
   const why =
     failure === undefined
       ? `it has not met its option ready${ready instanceof RegExp ? `, because no line of its output matches ${ready}` : ""}`
@@ -59,9 +59,9 @@ const measure = (
       run.advance(Math.min(next, maxStartup))
       const nodes = run.supervisor?.nodes ?? []
       const isLast = run.ended || next >= maxStartup
-      const mayBeIdle = ({ spec }: Supervised) =>
+      const mayBeIdle = ({ spec }: SupervisedNode) =>
         spec.ready === undefined && (isLast || isLongEnough(run) || workers.includes(spec.role))
-      const timeOf = (node: Supervised) => {
+      const timeOf = (node: SupervisedNode) => {
         const { spec, start, failure, idleAt } = node
         if (failure !== undefined) return undefined
         if (typeof spec.ready === "number") return start.at + spec.ready
@@ -123,7 +123,7 @@ export const readyAt = (scenario: Scenario, input: Input): number => {
 }
 
 /** Moves all times of an input later, by `micros` microseconds. The recovery phase grows as much, because a restart takes that long too. */
-export const postponed = (input: Input, micros: number): Input => {
+export const postponeInput = (input: Input, micros: number): Input => {
   const later = <A extends { readonly at: number }>(each: A): A => ({ ...each, at: each.at + micros })
   const { operations, faults, calmAt, until } = input
   return {
@@ -137,7 +137,7 @@ export const postponed = (input: Input, micros: number): Input => {
 
 /** Starts the default script when the nodes are ready. A script that the user has written keeps its times. */
 export const whenReady = (scenario: Scenario, script: Input): Input =>
-  scenario.hasDefaultScript ? postponed(script, readyAt(scenario, script)) : script
+  scenario.hasDefaultScript ? postponeInput(script, readyAt(scenario, script)) : script
 
 const callsPerKind = 5
 
@@ -153,7 +153,7 @@ export const rolesWithoutFiles = (scenario: Scenario, { design }: Input): readon
     const faults = targetsOf(scenario, drawn).nodes.map((id): Fault => ({ id, kind: "stop", target: id, at: stopsAt }))
     const input = { ...drawn, design, operations, faults }
     const start = readyAt(scenario, input)
-    return trial(scenario, postponed(input, start), (run) => {
+    return trial(scenario, postponeInput(input, start), (run) => {
       const roles = new Set(run.nodeInfos.map(({ role }) => role))
       run.breakpoint = ({ kind, node, at }: Entry) => {
         if (kind === Kind.write || (kind === Kind.read && at > start && at < start + stopsAt))

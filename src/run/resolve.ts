@@ -1,7 +1,7 @@
 /** Resolves a scenario and an input to concrete parts: their systems, designs, parameters and node names. */
 import type { Design, Neighbours, NodeSpec, ParameterValues, RealServer, System } from "#kit"
 import type { Topology } from "#world"
-import { formatUnknownName, type Targets } from "./input/fault-syntax.ts"
+import { type FaultTargets, formatUnknownName } from "./input/fault-syntax.ts"
 import type { Input } from "./input/input.ts"
 import type { Scenario } from "./scenario/scenario.ts"
 
@@ -38,7 +38,7 @@ const ofPart = <A>(as: string, all: Readonly<Record<string, A>>): Record<string,
 }
 
 /** The parts of a scenario, with an input's overrides of the design and the parameters applied. */
-export const resolve = (
+export const resolveParts = (
   scenario: Pick<Scenario, "parts">,
   input: Pick<Input, "design" | "size">,
 ): readonly ResolvedPart[] =>
@@ -95,8 +95,8 @@ export const setUpServers = (scenario: Pick<Scenario, "parts">, results: readonl
   Promise.all(realServersOf(scenario).map((server, nth) => server.setUp?.(results[nth])))
 
 /** The valid fault targets for an input. */
-export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, "design" | "size">): Targets => {
-  const parts = resolve(scenario, input)
+export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, "design" | "size">): FaultTargets => {
+  const parts = resolveParts(scenario, input)
   const nodes = parts.flatMap((part) => part.nodes)
   return {
     nodes: nodes.map(({ id }) => id),
@@ -144,7 +144,7 @@ export const validateDesignAndSize = (scenario: Scenario, input: Input): string 
     if (value < parameter.min || value > parameter.max)
       return `parameter ${name} is ${value}, but it must be from ${parameter.min} to ${parameter.max}`
   }
-  for (const { as, system, parameters: values } of resolve(scenario, input)) {
+  for (const { as, system, parameters: values } of resolveParts(scenario, input)) {
     const unmet = system.constraints?.find(({ holds, otherwise }) => otherwise === undefined && !holds(values))
     if (unmet !== undefined)
       return `${unmet.rule}, but the parameters are ${unmet.on.map((name) => `${inPart(as, name)}=${values[name]}`).join(" ")}`

@@ -1,5 +1,5 @@
 /** The result of a run, and of each of its invariants. */
-import type { Invariant, Margin, Verdict, Violation } from "#consistency"
+import type { Invariant, SafetyMargin, Verdict, Violation } from "#consistency"
 import type { Metric } from "#kit"
 import type { Trace } from "#sim"
 import type { Fault } from "#world"
@@ -26,7 +26,7 @@ export interface InvariantResult {
   /** Why the check did not apply to the run, if so, as a clause that is the same for all such runs. */
   readonly skipped?: string
   /** How close the run came to a violation, if the checker measures that. */
-  readonly closest?: Margin
+  readonly closest?: SafetyMargin
 }
 
 /** Whether a run ended by a sandbox escape, the event limit, a deadlock or a defect, and not with a verdict. */

@@ -3,7 +3,7 @@
  * The failure is only set aside: it counts as a defect unless a later start of the node succeeds.
  */
 import * as Cause from "effect/Cause"
-import type { NodeSpec, Segment } from "#kit"
+import type { NodeSpec, TcpSegment } from "#kit"
 import { type Entry, Kind } from "#sim"
 import { type Fault, messageDelayOf, type World } from "#world"
 
@@ -42,7 +42,7 @@ interface Failure {
 }
 
 /** What is known about a node. */
-export interface Supervised {
+export interface SupervisedNode {
   readonly spec: NodeSpec
   start: Start
   wasReady: boolean
@@ -53,7 +53,7 @@ export interface Supervised {
 
 export class Supervisor {
   readonly #world: World
-  readonly #nodes: ReadonlyMap<number, Supervised>
+  readonly #nodes: ReadonlyMap<number, SupervisedNode>
 
   constructor(world: World, specs: readonly NodeSpec[]) {
     this.#world = world
@@ -62,7 +62,7 @@ export class Supervisor {
   }
 
   /** The current state of each node. */
-  get nodes(): readonly Supervised[] {
+  get nodes(): readonly SupervisedNode[] {
     for (const index of this.#nodes.keys()) this.#update(index)
     return [...this.#nodes.values()]
   }
@@ -86,7 +86,7 @@ export class Supervisor {
       if ((value as { readonly words: readonly string[] }).words.join(" ").search(spec.ready) >= 0) start.readyAt ??= at
     }
     if (kind !== Kind.send && kind !== Kind.deliver) return
-    const tag = (value as Segment | null)?._tag
+    const tag = (value as TcpSegment | null)?._tag
     start.quietSince = Math.max(start.quietSince, at)
     start.hasReceivedLast = kind === Kind.deliver
     start.hasDialed ||= kind === Kind.send && tag === "~connect"
@@ -96,7 +96,7 @@ export class Supervisor {
 
   /** Notices what has no entry in the trace: a port that has opened, and a pause of at least `minPause`. */
   #update(index: number, minPause = minSilence): void {
-    const node = this.#nodes.get(index) as Supervised
+    const node = this.#nodes.get(index) as SupervisedNode
     const { start, spec, failure } = node
     const { simulation, faults, nodes } = this.#world
     const { incarnation } = nodes[index] ?? {}

@@ -1,5 +1,5 @@
 /** Adds monitoring to any scenario: `web/retry-storm+monitoring` is `web/retry-storm` with a dashboard. */
-import type { Input, Operation, Part, Scenario } from "#run"
+import type { Input, Operation, Scenario, ScenarioPart } from "#run"
 import { monitoring } from "#systems/monitoring"
 import { defaultTopology } from "#world"
 
@@ -39,7 +39,7 @@ export const monitored = (scenario: Scenario): Scenario => {
     get parts() {
       const interval = pause(scenario.script(1)) / soonest
       const parameters = { servers: 0, clients: 1, keeps: 1000, interval }
-      const part: Part = { system: monitoring, design: {}, parameters, topology: defaultTopology }
+      const part: ScenarioPart = { system: monitoring, design: {}, parameters, topology: defaultTopology }
       // Put monitoring right after the first part, because the UI cannot show many parts at once.
       const [first, ...others] = Object.entries(scenario.parts)
       return Object.fromEntries([...(first === undefined ? [] : [first]), [as, part], ...others])

@@ -11,7 +11,7 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
-import { hashText, join, Stream } from "./prng.ts"
+import { hashPair, hashText, RandomStream } from "./prng.ts"
 
 export class Cause {
   /** The key of this cause's random stream. It is unique within a run, except for hash collisions. */
@@ -46,12 +46,12 @@ export class Cause {
 
   /** Creates the cause of a new fiber. Its key derives from the forking cause and that cause's position in its stream. */
   fork(forkedBy: Cause): Cause {
-    return new Cause(join(this.key ^ Stream.fiber, forkedBy.next()), this.parent, this.operation, this.root)
+    return new Cause(hashPair(this.key ^ RandomStream.fiber, forkedBy.next()), this.parent, this.operation, this.root)
   }
 
   /** The key of the next random draw. */
   next(): number {
-    return join(this.key, Math.imul(this.wakes, 0x10001) + this.draws++)
+    return hashPair(this.key, Math.imul(this.wakes, 0x10001) + this.draws++)
   }
 
   /** The key of the next message on a link. Each link is counted separately, so messages on other links do not change it. */
@@ -61,7 +61,7 @@ export class Cause {
       this.#link = link
       nth = this.#onLink++
     } else nth = this.#nthOnOtherLink(link)
-    return join(join(link, this.key), Math.imul(this.wakes, 0x10001) + nth)
+    return hashPair(hashPair(link, this.key), Math.imul(this.wakes, 0x10001) + nth)
   }
 
   #nthOnOtherLink(link: number): number {
@@ -106,12 +106,12 @@ export const withCause: (cause: Cause) => <A, E, R>(self: Effect.Effect<A, E, R>
     Effect.provideService(self, CurrentCause, cause)
 
 /** Gives an effect, typically a background loop, its own random stream, so that the node's other loops do not change its draws. */
-export const named = <A, E, R>(name: string, self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
+export const withOwnRandom = <A, E, R>(name: string, self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.withFiber((fiber) => {
     const cause = causeOf(fiber)
     return Effect.provideService(
       self,
       CurrentCause,
-      new Cause(join(cause.key, hashText(name)), cause.parent, cause.operation),
+      new Cause(hashPair(cause.key, hashText(name)), cause.parent, cause.operation),
     )
   })

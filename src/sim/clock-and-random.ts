@@ -6,10 +6,10 @@ import * as Fiber from "effect/Fiber"
 import type * as Random from "effect/Random"
 import { type Cause, causeOf } from "./cause.ts"
 import { epochMillis, type HardwareClock } from "./hardware-clock.ts"
-import { join, Stream } from "./prng.ts"
+import { hashPair, RandomStream } from "./prng.ts"
 import type { Process } from "./scheduler.ts"
 import type { Simulation } from "./simulation.ts"
-import type { Callback, Timer } from "./timeline.ts"
+import type { Timer, TimerCallback } from "./timeline.ts"
 
 const million = 1_000_000
 const longSleepMicros = 100_000
@@ -19,7 +19,7 @@ interface Sleeper {
   readonly resume: (effect: Effect.Effect<void>) => void
 }
 
-const wake: Callback = {
+const wake: TimerCallback = {
   run(payload) {
     const sleeper = payload as Sleeper
     sleeper.cause.nextRound()
@@ -99,11 +99,11 @@ export class NodeRandom implements Random.Random {
   /** `name` is the hash of the node's id. */
   constructor(simulation: Simulation, name: number) {
     this.#simulation = simulation
-    this.#salt = join(join(simulation.seed, Stream.random), name)
+    this.#salt = hashPair(hashPair(simulation.seed, RandomStream.random), name)
   }
 
   #nextBits(): number {
-    return join(this.#salt, this.#simulation.runningCause().next()) >>> 0
+    return hashPair(this.#salt, this.#simulation.runningCause().next()) >>> 0
   }
 
   nextIntUnsafe(): number {

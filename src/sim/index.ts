@@ -13,21 +13,21 @@ export {
   withoutStack,
   withStackTraces,
 } from "./call-site.ts"
-export { Cause, CurrentCause, causeOf, named, noCause, withCause } from "./cause.ts"
+export { Cause, CurrentCause, causeOf, noCause, withCause, withOwnRandom } from "./cause.ts"
 export { NodeClock, NodeRandom } from "./clock-and-random.ts"
 export { epochMillis, HardwareClock } from "./hardware-clock.ts"
 export type { NodeRuntime } from "./interfaces.ts"
 export {
-  below,
-  between,
-  draw,
   exponential,
+  hashPair,
   hashText,
-  join,
-  mix,
+  mixBits,
   Prng,
   pareto,
-  Stream,
+  RandomStream,
+  randomBits,
+  uniformBelow,
+  uniformBetween,
   withProbability,
 } from "./prng.ts"
 export {
@@ -41,18 +41,18 @@ export {
 export { canRetryWithPromises, outsidePromises } from "./sandbox/promises.ts"
 
 export { formatLogValue, random, runningRuntime } from "./sandbox/virtual-globals.ts"
-export { Process, type Strategy, strategies, withCausePerFiber } from "./scheduler.ts"
-export { type Outcome, Simulation } from "./simulation.ts"
-export { type Callback, Timeline, Timer } from "./timeline.ts"
+export { Process, type SchedulingStrategy, schedulingStrategies, withCausePerFiber } from "./scheduler.ts"
+export { type AdvanceResult, Simulation } from "./simulation.ts"
+export { Timeline, Timer, type TimerCallback } from "./timeline.ts"
 export {
   chunkRows,
+  type DropReason,
+  dropReasons,
   type Entry,
-  type Keep,
   Kind,
   kindName,
-  type Reason,
-  type Recall,
   reasonCode,
-  reasons,
   Trace,
+  type TraceRecovery,
+  type TraceRetention,
 } from "./trace.ts"

@@ -19,7 +19,7 @@ export interface NodeRuntime {
 }
 
 /** Gives each process of a plain Node program its own version of the objects that all nodes share. */
-export interface Isolation {
+export interface GlobalsIsolation {
   /** Called before code of a process runs. `runtime` is undefined for other programs. */
   switchTo(runtime: NodeRuntime | undefined): void
   /** Called before the host continues. */
@@ -27,7 +27,7 @@ export interface Isolation {
 }
 
 /** A process of a node, which owns tasks and timers. */
-export interface Owner {
+export interface TaskOwner {
   /** The index of the process's node. */
   readonly node: number
   readonly clock: HardwareClock | undefined
@@ -51,13 +51,13 @@ export interface Kernel {
   ambientCause: Cause
   /** Whether a program has awaited a promise. */
   awaitsPromises: boolean
-  readonly isolation: Isolation | undefined
+  readonly isolation: GlobalsIsolation | undefined
   readonly uncaught: (error: unknown, promise?: Promise<unknown>) => void
   /** Called when a program reaches outside the sandbox. */
   readonly escaped: () => void
   readonly hostname: (node: number) => string
   /** The process that is running, if any. */
-  runningProcess(): Owner | undefined
+  runningProcess(): TaskOwner | undefined
   /** The index of the running node, or -1. */
   runningNode(): number
   /** The cause of the running code. */

@@ -12,18 +12,23 @@ import * as Supervisor from "effect/Supervisor"
 import { type Cause, CurrentCause, causeOf } from "./cause.ts"
 import type { HardwareClock } from "./hardware-clock.ts"
 import type { NodeRuntime } from "./interfaces.ts"
-import { below, join, Stream } from "./prng.ts"
+import { hashPair, RandomStream, uniformBelow } from "./prng.ts"
 import type { Simulation } from "./simulation.ts"
-import type { Callback } from "./timeline.ts"
+import type { TimerCallback } from "./timeline.ts"
 
 /** The scheduling strategies. `yield/n` preempts a fiber at 1 in n operations on average, to expose races inside a node. */
-export const strategies = ["fifo", "yield/32", "yield/8", "yield/2"] as const
-export type Strategy = (typeof strategies)[number]
+export const schedulingStrategies = ["fifo", "yield/32", "yield/8", "yield/2"] as const
+export type SchedulingStrategy = (typeof schedulingStrategies)[number]
 
 /** Effect's default number of operations between two yields. */
 const operationsBeforeYield = 2048
 
-const yieldsPerThousand: Record<Strategy, number> = { fifo: 0, "yield/32": 31, "yield/8": 125, "yield/2": 500 }
+const yieldsPerThousand: Record<SchedulingStrategy, number> = {
+  fifo: 0,
+  "yield/32": 31,
+  "yield/8": 125,
+  "yield/2": 500,
+}
 
 type AnyFiber = Fiber.Fiber<unknown, unknown>
 
@@ -57,12 +62,12 @@ export class Process implements Scheduler.Scheduler, Scheduler.SchedulerDispatch
   #held: (() => void)[] = []
 
   /** `name` is a hash that keys the scheduling decisions. It must not change when other nodes are added or removed. */
-  constructor(simulation: Simulation, node: number, name: number, strategy: Strategy, clock?: HardwareClock) {
+  constructor(simulation: Simulation, node: number, name: number, strategy: SchedulingStrategy, clock?: HardwareClock) {
     this.simulation = simulation
     this.clock = clock
     this.node = node
     this.#permille = yieldsPerThousand[strategy]
-    this.#salt = join(simulation.seed, name)
+    this.#salt = hashPair(simulation.seed, name)
   }
 
   makeDispatcher(): Scheduler.SchedulerDispatcher {
@@ -75,7 +80,10 @@ export class Process implements Scheduler.Scheduler, Scheduler.SchedulerDispatch
     let ahead = 0
     if (this.#permille > 0 && this.waiting > 0) {
       const cause = this.simulation.runningCause()
-      ahead = below(join(join(this.#salt ^ Stream.pick, cause.key), cause.steps++), this.waiting + 1)
+      ahead = uniformBelow(
+        hashPair(hashPair(this.#salt ^ RandomStream.pick, cause.key), cause.steps++),
+        this.waiting + 1,
+      )
     }
     this.simulation.enqueue(this, task, ahead)
   }
@@ -93,7 +101,8 @@ export class Process implements Scheduler.Scheduler, Scheduler.SchedulerDispatch
     // Never preempt the first operation after a resumption. Otherwise one yield leads to the next, and a `yield/2` run never ends.
     if (this.#permille === 0 || fiber.currentOpCount <= 1 || this.#isAlone(fiber)) return false
     const cause = causeOf(fiber)
-    const yields = below(join(join(this.#salt ^ Stream.yield, cause.key), cause.steps++), 1000) < this.#permille
+    const yields =
+      uniformBelow(hashPair(hashPair(this.#salt ^ RandomStream.yield, cause.key), cause.steps++), 1000) < this.#permille
     if (yields) this.#yielded.add(fiber)
     return yields
   }
@@ -134,7 +143,7 @@ export class Process implements Scheduler.Scheduler, Scheduler.SchedulerDispatch
   }
 
   /** Calls `target` after `micros` microseconds, unless the process has ended by then. */
-  after(micros: number, target: Callback, payload: unknown): void {
+  after(micros: number, target: TimerCallback, payload: unknown): void {
     this.simulation.timeline.set(this.simulation.now + micros, this, target, payload)
   }
 

@@ -6,12 +6,12 @@
  */
 
 /** Called when a timer fires. */
-export interface Callback {
+export interface TimerCallback {
   run(payload: unknown): void
 }
 
 /** The owner of a timer. Timers of a dead owner never fire, and those of a paused owner fire when it resumes. */
-export interface Owner {
+export interface TimerOwner {
   readonly alive: boolean
 }
 
@@ -19,8 +19,8 @@ export class Timer {
   /** The due time in microseconds. The initial value is a fraction, so that V8 stores the field as a double from the start. */
   at = 0.5
   seq = 0
-  owner: Owner | undefined = undefined
-  target: Callback | undefined = undefined
+  owner: TimerOwner | undefined = undefined
+  target: TimerCallback | undefined = undefined
   payload: unknown = undefined
 }
 
@@ -38,16 +38,16 @@ export class Timeline {
   }
 
   /** Sets a timer. Timers with the same time fire in the order in which they were set. */
-  set(at: number, owner: Owner | undefined, target: Callback, payload: unknown): Timer {
+  set(at: number, owner: TimerOwner | undefined, target: TimerCallback, payload: unknown): Timer {
     return this.#set(at, this.#seq++, owner, target, payload)
   }
 
   /** Sets a timer that fires before the ordinary ones of its time, in order of `rank`, an integer from 0 to 2^30 - 2. */
-  setWithPriority(at: number, rank: number, target: Callback, payload: unknown): Timer {
+  setWithPriority(at: number, rank: number, target: TimerCallback, payload: unknown): Timer {
     return this.#set(at, firstRank + rank, undefined, target, payload)
   }
 
-  #set(at: number, seq: number, owner: Owner | undefined, target: Callback, payload: unknown): Timer {
+  #set(at: number, seq: number, owner: TimerOwner | undefined, target: TimerCallback, payload: unknown): Timer {
     const timer = this.#pool.pop() ?? new Timer()
     timer.at = at
     timer.seq = seq
@@ -67,7 +67,7 @@ export class Timeline {
   }
 
   /** The times and owners of all pending timers that have a live owner, in no particular order. */
-  due(): readonly { readonly at: number; readonly owner: Owner }[] {
+  due(): readonly { readonly at: number; readonly owner: TimerOwner }[] {
     return this.#heap.flatMap(({ at, target, owner }) =>
       target !== undefined && owner?.alive === true ? [{ at, owner }] : [],
     )

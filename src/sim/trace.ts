@@ -60,7 +60,7 @@ const names = new Map<number, keyof typeof Kind>(
 export const kindName = (kind: Kind): keyof typeof Kind => names.get(kind) as keyof typeof Kind
 
 /** The reasons why a message is dropped or delayed. The index is the `detail` of a `drop` or `hold` entry. */
-export const reasons = [
+export const dropReasons = [
   "none",
   "lost",
   "cut",
@@ -76,8 +76,8 @@ export const reasons = [
   "dropped by hand",
   "region cut",
 ] as const
-export type Reason = (typeof reasons)[number]
-export const reasonCode = (reason: Reason): number => reasons.indexOf(reason)
+export type DropReason = (typeof dropReasons)[number]
+export const reasonCode = (reason: DropReason): number => dropReasons.indexOf(reason)
 
 /** One event in the trace of a run. */
 export interface Entry {
@@ -100,7 +100,7 @@ export interface Entry {
 }
 
 /** How much a trace keeps: everything, the entries without their values (`rows`), or only the digest (`nothing`). */
-export type Keep = "everything" | "rows" | "nothing"
+export type TraceRetention = "everything" | "rows" | "nothing"
 
 /** The number of entries in a chunk. A trace discards only whole chunks. */
 export const chunkRows = 8192
@@ -124,7 +124,7 @@ const recycle = (chunk: Chunk): void => {
 const dropped: Chunk = { at: new Float64Array(0), words: new Int32Array(0), values: [] }
 
 /** Recovers discarded entries by executing the run again, which is possible because runs are deterministic. */
-export interface Recall {
+export interface TraceRecovery {
   readonly entry: (index: number) => Entry
   readonly since: (at: number) => number
   /** See `Trace.keptBefore`. */
@@ -159,7 +159,7 @@ const scratch = new Float64Array(1)
 const scratchWords = new Int32Array(scratch.buffer)
 
 export class Trace {
-  readonly #keep: Keep
+  readonly #keep: TraceRetention
   readonly #chunks: Chunk[] = []
   readonly #watched: Entry = {
     index: 0,
@@ -185,9 +185,9 @@ export class Trace {
   /** Whether entries are added to the digest. A search turns this off, because it does not need the digest. */
   digesting = true
   /** The source of discarded entries. */
-  recall: Recall | undefined = undefined
+  recall: TraceRecovery | undefined = undefined
 
-  constructor(keep: Keep = "everything") {
+  constructor(keep: TraceRetention = "everything") {
     this.#keep = keep
   }
 

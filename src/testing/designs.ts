@@ -1,6 +1,6 @@
 /** Assertions about designs: `breaks` for one flawed design, and `matrix` for all designs of a system. */
 
-import { checkVariant, defaultMatrixRuns, emptyTally, filesToLoad, inputOfBatch, sweep, variantsOf } from "#explore"
+import { checkMatrixRow, defaultMatrixRuns, emptyTally, filesToLoad, inputOfBatch, matrixRowsOf, sweep } from "#explore"
 import { type Design, type FaultOptions, spellDesign } from "#kit"
 import {
   type AnySystem,
@@ -103,9 +103,9 @@ export const matrix = (
     if (isInJest(system)) return assertInChild("matrix", system, { seed, numRuns })
     return simulateWith(system, () => {
       const scenario = scenarioOf(system)
-      const wrong = variantsOf(system).flatMap((variant) => {
+      const wrong = matrixRowsOf(system).flatMap((variant) => {
         const name = spellDesign(variant.design) || "the default"
-        const { cells, defect } = checkVariant(scenario, variant, { seed, runs: numRuns })
+        const { cells, defect } = checkMatrixRow(scenario, variant, { seed, runs: numRuns })
         if (defect !== undefined) return [`${name}: ${defect.line}${replaySuffix(scenario, defect.input)}`]
         return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) =>
           agrees

@@ -2,7 +2,7 @@
 import { cut, padEnd, widthOf } from "./width.ts"
 
 /** Joins items with a separator into lines of at most `width` columns. An item that is longer than a line stays whole. */
-export const fill = (items: readonly string[], separator: string, width: number): string[] => {
+export const fillLines = (items: readonly string[], separator: string, width: number): string[] => {
   const lines: string[] = []
   for (const item of items) {
     const line = lines.at(-1)
@@ -14,12 +14,12 @@ export const fill = (items: readonly string[], separator: string, width: number)
 }
 
 /** Wraps text at spaces to `width` columns. A word that is longer than a line stays whole. */
-export const wrap = (text: string, width: number): readonly string[] => fill(text.split(" "), " ", width)
+export const wrap = (text: string, width: number): readonly string[] => fillLines(text.split(" "), " ", width)
 
 /** Like `wrap`, but splits a word that is longer than a line. Empty text has no lines. */
 export const wrapHard = (text: string, width: number): readonly string[] => {
   const pieces = new RegExp(`\\S{1,${Math.max(1, width)}}|(?<= ) `, "gu")
-  return fill(text.match(pieces)?.map((piece) => piece.trim()) ?? [], " ", width)
+  return fillLines(text.match(pieces)?.map((piece) => piece.trim()) ?? [], " ", width)
 }
 
 /** Wraps text beside a heading that is `left` columns wide. An optional limit truncates the number of lines. */
@@ -41,9 +41,9 @@ export const plural = (count: number, noun: string, format: (count: number) => s
 export const listed = (text: readonly string[]): string =>
   text.length < 2 ? text.join("") : `${text.slice(0, -1).join(", ")} and ${text.at(-1)}`
 
-/** The maximum number of names that `few` lists in full. */
+/** The maximum number of names that `firstFew` lists in full. */
 const maxNames = 12
 
 /** Joins names with spaces. A long list becomes its first 3 names and a count. */
-export const few = (names: readonly string[]): string =>
+export const firstFew = (names: readonly string[]): string =>
   names.length <= maxNames ? names.join(" ") : `${names.slice(0, 3).join(" ")} and ${names.length - 3} more`

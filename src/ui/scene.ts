@@ -1,14 +1,14 @@
 /** The `Scene`: all the data that one frame shows. Panels are pure functions of it, so any moment can be painted without a terminal. */
 
 import type { LayoutOptions } from "#board"
-import type { Hint } from "#lessons"
-import type { Card, Run, View as ViewModel } from "#run"
+import type { KeyHint } from "#lessons"
+import type { Card, CardView, Run } from "#run"
 import type { Entry } from "#sim"
 import type { DesignRunLabel } from "./session/design-runs.ts"
 import type { InvariantStatus, ViolationInfo } from "./session/session.ts"
-import type { Mark, Mood } from "./session/snapshots.ts"
-import type { View } from "./session/view.ts"
-import type { Token } from "./terminal/theme.ts"
+import type { FaultMarker, TallyColour } from "./session/snapshots.ts"
+import type { ClusterView } from "./session/view.ts"
+import type { ColourRole } from "./terminal/theme.ts"
 import type { SideName } from "./views/card.ts"
 
 /** What the middle of the screen shows. */
@@ -40,7 +40,7 @@ export interface MenuItem {
 /** A line of a page that has its own style. */
 export interface StyledLine {
   readonly text: string
-  readonly look: Token
+  readonly look: ColourRole
 }
 
 /** A line of a page: plain, in one style, or in several. */
@@ -75,13 +75,13 @@ export interface Scene {
   /** The status of each invariant, violated ones first, and the index of the selected one. */
   readonly statuses: readonly InvariantStatus[]
   readonly invariant: number
-  readonly view: View
+  readonly view: ClusterView
   readonly parts: Run["parts"]
   /** The latest simulated time, and the end of the timeline, in microseconds. */
   readonly head: number
   readonly horizon: number
-  readonly marks: readonly Mark[]
-  readonly moods: readonly Mood[]
+  readonly marks: readonly FaultMarker[]
+  readonly moods: readonly TallyColour[]
   readonly violations: readonly ViolationInfo[]
   /** The violation at which the run has paused. */
   readonly violation: ViolationInfo | undefined
@@ -89,7 +89,7 @@ export interface Scene {
   readonly card: { readonly card: Card; readonly side: SideName } | undefined
   readonly page: PageName
   /** The views of that page, the most important one first. They still include what is after the displayed time. */
-  readonly views: readonly ViewModel[]
+  readonly views: readonly CardView[]
   /** The selection, and what the captions show in addition to the board's events. */
   readonly board: LayoutOptions
   /** Returns a limited number of trace rows up to the displayed time, newest first. */
@@ -104,5 +104,5 @@ export interface Scene {
   readonly showsAll: boolean
   readonly overlay: Overlay | undefined
   /** The enabled keys, most useful first. */
-  readonly hints: readonly Hint[]
+  readonly hints: readonly KeyHint[]
 }

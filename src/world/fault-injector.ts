@@ -1,9 +1,9 @@
 /** The fault injector: it applies each fault to nodes, disks, clocks or links at its start time, and undoes it at its end. */
-import { below, between, Cause, hashText, join, Kind, type Simulation, Stream } from "#sim"
+import { Cause, hashPair, hashText, Kind, RandomStream, type Simulation, uniformBelow, uniformBetween } from "#sim"
 import { endOf, type Fault, faultShape, nodesOf, plannedLength, targetsOneMessage } from "./fault.ts"
 import { linksOf } from "./network/message-faults.ts"
 import type { Transport } from "./network/transport.ts"
-import type { Directory, Node } from "./node/directory.ts"
+import type { Node, NodeDirectory } from "./node/directory.ts"
 import type { NodeLifecycle } from "./node/lifecycle.ts"
 
 /** An active fault, with its position in injection order and the function that ends it. */
@@ -26,7 +26,7 @@ const readinessInterval = 10_000
 
 export class FaultInjector {
   readonly #simulation: Simulation
-  readonly #directory: Directory
+  readonly #directory: NodeDirectory
   readonly #lifecycle: NodeLifecycle
   readonly #transport: Transport
   readonly #calmAt: number
@@ -41,7 +41,7 @@ export class FaultInjector {
   /** `calmAt` is the start of the recovery phase in microseconds. Faults without a duration end then. */
   constructor(
     simulation: Simulation,
-    directory: Directory,
+    directory: NodeDirectory,
     lifecycle: NodeLifecycle,
     transport: Transport,
     calmAt: number,
@@ -131,7 +131,7 @@ export class FaultInjector {
     if (fault.kind === "upgrade") return this.#upgrade(fault, entry)
     if (node === undefined) return nothing
     this.fired.add(fault)
-    const salt = join(join(simulation.seed, Stream.fault), hashText(fault.id))
+    const salt = hashPair(hashPair(simulation.seed, RandomStream.fault), hashText(fault.id))
     switch (fault.kind) {
       case "crash":
         this.#lifecycle.down(node, fault, entry)
@@ -163,7 +163,7 @@ export class FaultInjector {
           node.disk.lying = false
         })
       case "rot": {
-        const spot = node.disk.rot((n) => join(salt, n))
+        const spot = node.disk.rot((n) => hashPair(salt, n))
         if (spot === undefined) this.fired.delete(fault)
         else {
           simulation.trace.append(simulation.now, Kind.damage, 0, node.index, -1, spot.offset, entry, {
@@ -251,7 +251,7 @@ export class FaultInjector {
           entry,
           undefined,
         )
-        const cause = new Cause(join(hashText(fault.id), join(node.name, peer.name)), reset)
+        const cause = new Cause(hashPair(hashText(fault.id), hashPair(node.name, peer.name)), reset)
         simulation.runAs(process, () => tcp.reset(peer.id, cause))
       }
     }
@@ -272,16 +272,16 @@ export class FaultInjector {
     const simulation = this.#simulation
     const start = simulation.now
     const length = plannedLength(fault, this.#calmAt)
-    const salt = join(join(simulation.seed, Stream.fault), hashText(fault.id))
+    const salt = hashPair(hashPair(simulation.seed, RandomStream.fault), hashText(fault.id))
     const servers = this.#directory.nodes.filter((node) => !node.client).map((node) => node.id)
     const releases: (() => void)[] = []
     let over = false
     for (const id of nodesOf(fault.target, servers)) {
-      const bits = join(salt, hashText(id))
-      if (below(bits, 2) === 0) continue
+      const bits = hashPair(salt, hashText(id))
+      if (uniformBelow(bits, 2) === 0) continue
       const share = Math.floor(length * swizzleShare)
-      const from = start + between(join(bits, 1), 0, share)
-      const until = start + length - between(join(bits, 2), 0, share)
+      const from = start + uniformBetween(hashPair(bits, 1), 0, share)
+      const until = start + length - uniformBetween(hashPair(bits, 2), 0, share)
       let release: (() => void) | undefined
       simulation.at(from, () => {
         if (!over) release = this.#activate(fault, id)

@@ -7,7 +7,7 @@
  */
 import * as Schema from "effect/Schema"
 
-export type Family = "network" | "node" | "disk" | "clock" | "region"
+export type FaultFamily = "network" | "node" | "disk" | "clock" | "region"
 
 /** The classes of faults. An invariant may assume a bound on each, and a design declares which ones it tolerates. */
 type FaultClass = "absence" | "amnesia" | "damage" | "time"
@@ -19,13 +19,13 @@ type FaultClass = "absence" | "amnesia" | "damage" | "time"
 export type TargetKind = "link" | "node" | "nodes" | "groups" | "message" | "region"
 
 /** The unit of a fault's integer value: microseconds, thousandths, a factor, or parts per million. */
-export type Unit = "none" | "micros" | "signed micros" | "permille" | "factor" | "ppm"
+export type FaultUnit = "none" | "micros" | "signed micros" | "permille" | "factor" | "ppm"
 
 interface Shape {
-  readonly family: Family
+  readonly family: FaultFamily
   readonly class: FaultClass
   readonly targetKind: TargetKind
-  readonly unit: Unit
+  readonly unit: FaultUnit
   /** Named variants, the default first. */
   readonly modes: readonly string[]
   /** Whether the fault happens at one point in time, and so has no duration. */
@@ -36,12 +36,12 @@ interface Shape {
 }
 
 const shape = (
-  family: Family,
+  family: FaultFamily,
   faultClass: FaultClass,
   targetKind: TargetKind,
   description: string,
   more: {
-    readonly unit?: Unit
+    readonly unit?: FaultUnit
     readonly modes?: readonly string[]
     readonly instant?: boolean
     readonly optional?: boolean
@@ -113,7 +113,7 @@ export type FaultKind = keyof typeof faultKinds
 
 export const faultShape = (kind: FaultKind): Shape => faultKinds[kind]
 
-const kindsOf = (family: Family, ...more: readonly FaultKind[]): readonly FaultKind[] => [
+const kindsOf = (family: FaultFamily, ...more: readonly FaultKind[]): readonly FaultKind[] => [
   ...(Object.keys(faultKinds) as FaultKind[]).filter((kind) => faultShape(kind).family === family),
   ...more,
 ]
@@ -153,7 +153,7 @@ export const Fault = Schema.Struct({
   at: Micros,
   /** The duration in microseconds. The recovery phase ends every fault, and a fault without a duration lasts until then. */
   for: Schema.optionalKey(Micros),
-  /** The magnitude of the fault, in the `Unit` of its kind. */
+  /** The magnitude of the fault, in the `FaultUnit` of its kind. */
   value: Schema.optionalKey(Schema.Int),
   /** One of the kind's modes. The default is the first. */
   mode: Schema.optionalKey(Schema.String),

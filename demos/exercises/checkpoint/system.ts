@@ -80,7 +80,7 @@ const totalsMatch = always("The totals are those of the log up to the projection
   on(Events.stored(Stored), ({ value }) => {
     sales[value.position - 1] = value
   })
-  const steps: [Events.At, string][] = []
+  const steps: [Events.EventOrigin, string][] = []
   on(writes, (write, at) => steps.push([at, `the projection ${write}`]))
   on(facts(Resumed, Applied), ({ _tag, position, totals }, at) => {
     const included = sales.slice(0, position)

@@ -143,7 +143,7 @@ const replica = (commitIndex: CommitRule, peers: readonly string[]) =>
 
 const commitsSurvive = always("A node that lacks a committed entry cannot win an election.", (watch) => {
   const nodes = Array.from({ length: watch.parameters.nodes ?? 0 }, (_, index) => `n${index + 1}`)
-  const disks = new Map<string, { log: Terms; at: Events.At }>()
+  const disks = new Map<string, { log: Terms; at: Events.EventOrigin }>()
   const logOf = (node: string) => disks.get(node)?.log ?? []
   const votersFor = (node: string) => nodes.filter((voter) => isUpToDate(logOf(node), logOf(voter)))
   watch.on(Events.stored(Log), ({ value }, at) => disks.set(at.node, { log: value, at }))

@@ -55,7 +55,7 @@ const dns = (startMonitor: StartMonitor) =>
 interface Streak {
   readonly isHealthy: boolean
   readonly count: number
-  readonly at: Events.At
+  readonly at: Events.EventOrigin
 }
 
 /** Calls `handle` for each decision of the monitor, with the streaks since the DNS server started. */

@@ -81,7 +81,7 @@ const show = (deposits: readonly Deposit[]) =>
 const observe = ({ on }: Invariant.Watch, onBalance?: (account: string, balance: number) => void) => {
   const received = new Map<number, Deposit>()
   const balances = new Map<string, number>()
-  const steps: [Events.At, string][] = []
+  const steps: [Events.EventOrigin, string][] = []
   on(facts(Handling), (deposit, at) => {
     steps.push([at, `the consumer handles message ${deposit.id}${received.has(deposit.id) ? " again" : ""}`])
     received.set(deposit.id, deposit)

@@ -28,7 +28,7 @@ const firstServers = ["A", "B"]
 const Servers = Storage.durable("/servers", Names, firstServers)
 /** A router's results for all keys. An owner that is not one of the servers is "?". */
 const Built = Schema.TaggedStruct("Built", { servers: Names, owners: Schema.String })
-type Ring = typeof Built.Type & { readonly at: Events.At }
+type Ring = typeof Built.Type & { readonly at: Events.EventOrigin }
 
 /** The hash of the last key is so high that its lookup has to wrap around the ring. */
 const keys = [...Array.from({ length: 599 }, (_, index) => `user${index}`), "user456799"]

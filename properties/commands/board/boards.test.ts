@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Boards, layOut, type Mark } from "#board"
 import { declarationOf, isCorrect } from "#kit"
-import { drawValues, type Input, inPart, normalise, type Run, resolve, type Scenario } from "#run"
+import { drawValues, type Input, inPart, normaliseInput, type Run, resolveParts, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { isMain, isThorough, runs, sample, seed } from "../../support/thorough/scale.ts"
 import { faults, withoutStacks } from "../../systems/play.ts"
@@ -25,7 +25,7 @@ const designsOf = ({ parts }: Scenario): fc.Arbitrary<Input["design"]> =>
 /** The script with what a speaker does: one server fails, and another is partitioned from the rest. Both begin before `early` µs. */
 const improvised = (scenario: Scenario, early: number): fc.Arbitrary<Input> => {
   const script = scenario.script(1)
-  const servers = resolve(scenario, script).flatMap(({ nodes }) => nodes.map(({ id }) => id))
+  const servers = resolveParts(scenario, script).flatMap(({ nodes }) => nodes.map(({ id }) => id))
   const [server, time] = [fc.constantFrom(...servers), fc.integer({ min: 1, max: Math.ceil(early / 1000) })]
   const kind = fc.constantFrom("crash", "pause", "isolate", "stop")
   return fc
@@ -37,7 +37,7 @@ const improvised = (scenario: Scenario, early: number): fc.Arbitrary<Input> => {
         ...fault,
         id: `by-hand-${fault.id}`,
       }))
-      return normalise(scenario, { ...script, design, faults: [...script.faults, ...added] })
+      return normaliseInput(scenario, { ...script, design, faults: [...script.faults, ...added] })
     })
 }
 

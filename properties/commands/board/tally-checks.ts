@@ -1,7 +1,7 @@
 /** Compares the numbers of a card with the tally of the same run. */
 import { expect } from "vitest"
 import { Boards } from "#board"
-import { type Card, type RunResult, resolve } from "#run"
+import { type Card, type RunResult, resolveParts } from "#run"
 
 /** By scenario: where the card states a number, and the term of the tally that counts the same thing. */
 const shared: Readonly<Record<string, readonly [sentence: RegExp, term: string, when: "at the end" | "at most"]>> = {
@@ -19,7 +19,7 @@ const shared: Readonly<Record<string, readonly [sentence: RegExp, term: string, 
 export const expectTallyAgrees = ({ scenario, input, world, trace }: RunResult, card: Card): void => {
   const [sentence, term, when] = shared[scenario.name] ?? []
   if (sentence === undefined) return
-  const boards = Boards.of({ scenario, input, parts: resolve(scenario, input), nodeInfos: world.nodes })
+  const boards = Boards.of({ scenario, input, parts: resolveParts(scenario, input), nodeInfos: world.nodes })
   const count = () => boards.parts[0]?.board.tally.terms.find(({ label }) => [label].flat()[0] === term)?.count ?? -1
   // The peaks coincide with captions, so the tally is read only there.
   let [most, caption] = [-1, boards.parts[0]?.cluster.state.captions.at(-1)]

@@ -10,7 +10,7 @@ import {
   type Input,
   inPart,
   maxRunMicros,
-  normalise,
+  normaliseInput,
   type Scenario,
   storm,
 } from "#run"
@@ -98,7 +98,7 @@ const extreme = (scenario: Scenario): fc.Arbitrary<string> =>
         )
       }
       const own = script === "scripted" ? scenario.script(drawn.seed).operations : drawn.operations
-      const input = normalise(scenario, { ...drawn, operations: own, size: rest.size })
+      const input = normaliseInput(scenario, { ...drawn, operations: own, size: rest.size })
       const operations = repeated(input.operations, times).map((operation) => ({
         ...operation,
         at: atOnce ? 0 : operation.at,

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { exampleOf, formatDesign, formatOverview, loadSource, type Subject, textOf } from "#explain"
+import { type ExplainedSystem, exampleOf, formatDesign, formatOverview, loadSource, textOf } from "#explain"
 import { type System, violatedBy } from "#kit"
 import { scenarios, systems, topics } from "#scenarios"
 import { replication } from "#systems/replication"
@@ -13,7 +13,7 @@ import { runCli } from "../cli/run-cli.ts"
 
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
 
-const subjectOf = async (system: System): Promise<Subject> => ({
+const subjectOf = async (system: System): Promise<ExplainedSystem> => ({
   system,
   scenarios,
   source: await loadSource(system.name),

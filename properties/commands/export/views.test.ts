@@ -3,12 +3,12 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Rect } from "#board"
-import type { Card, View } from "#run"
+import type { Card, CardView } from "#run"
 import { toMermaid } from "../../../src/export/mermaid.ts"
 import { headlineOf, renderCard, renderCardSvg } from "../../../src/export/views/card.ts"
 import type {} from "../../../src/export/views/drawing.ts"
 import { describeView, drawColumns, drawView } from "../../../src/export/views/view.ts"
-import { type Token, themes } from "../../../src/ui/terminal/theme.ts"
+import { type ColourRole, themes } from "../../../src/ui/terminal/theme.ts"
 import { contrast } from "../ui/terminal/contrast.ts"
 import { cardWith, views } from "../ui/views/models.ts"
 
@@ -18,7 +18,7 @@ const textsIn = (svg: string): readonly string[] =>
 const isText = (key: string): boolean => ["title", "label", "name", "role"].includes(key)
 
 /** The words of all texts in a view. The role of a place on a map is not a text. */
-const wordsOf = (view: View): readonly string[] => {
+const wordsOf = (view: CardView): readonly string[] => {
   const words: string[] = []
   JSON.stringify(view, (key, value: unknown) => {
     const isShown = isText(key) && !(view.kind === "map" && key === "role")
@@ -29,7 +29,7 @@ const wordsOf = (view: View): readonly string[] => {
 }
 
 /** Appends the suffixes in turn to the texts of a view. */
-const lengthened = (view: View, suffixes: readonly string[]): View => {
+const lengthened = (view: CardView, suffixes: readonly string[]): CardView => {
   let count = 0
   return JSON.parse(JSON.stringify(view), (key, value: unknown) =>
     isText(key) && key !== "role" ? `${value}${suffixes[count++ % suffixes.length]}` : value,
@@ -81,9 +81,9 @@ it.each(Object.entries(themes))(
   "text has a contrast of 4.5:1 in the %s theme",
   (_, { colours, foreground, background }) => {
     const rgb = { ...colours, plain: foreground, strong: foreground, on: background }
-    const hues = Object.keys(colours).filter((token) => token.startsWith("hue")) as Token[]
-    const inks: readonly Token[] = ["plain", "dim", "ok", "bad", "warn", "info", ...hues]
-    const pairs: readonly (readonly [ink: Token | "on", behind: Token | "on"])[] = [
+    const hues = Object.keys(colours).filter((token) => token.startsWith("hue")) as ColourRole[]
+    const inks: readonly ColourRole[] = ["plain", "dim", "ok", "bad", "warn", "info", ...hues]
+    const pairs: readonly (readonly [ink: ColourRole | "on", behind: ColourRole | "on"])[] = [
       ...inks.flatMap((ink) => [[ink, "on"] as const, [ink, "band"] as const]),
       ...(["plain", "dim", "ok", "bad", "warn", "focus"] as const).map((ink) => [ink, "panel"] as const),
       ...(["note", "badFill", "badFill2", "infoFill", "infoFill2"] as const).map((fill) => ["plain", fill] as const),

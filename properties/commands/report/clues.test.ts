@@ -6,12 +6,12 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
-  type At,
   always,
   atMostOnce,
   client,
   defineSystem,
   durable,
+  type EventOrigin,
   eventually,
   formatPlainData,
   leadsTo,
@@ -218,7 +218,7 @@ describe("state on disk", () => {
     client: () => client(Notes, "app"),
     invariants: {
       once: always("A note is added once.", ({ on, check }) => {
-        const steps: [At, string][] = []
+        const steps: [EventOrigin, string][] = []
         on(traceEntries(Kind.fact), ({ value }, at) => {
           if (at.time < 1000) return
           steps.push([at, "the node continues"])

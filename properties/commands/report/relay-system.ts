@@ -4,7 +4,7 @@
  */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
-import type { Invariant, Proof, Returned } from "#consistency"
+import type { Completion, Invariant, ViolationDetails } from "#consistency"
 import { defineSystem, Refused } from "#kit"
 import type { Finding } from "#report"
 import { defineScenario, type Input, parseFaults, run, type Scenario } from "#run"
@@ -22,7 +22,7 @@ const delivered = (proves: boolean): Invariant => ({
   checker: ({ name }) => {
     const open: number[] = []
     let posted = 0
-    const proof: Proof = { evidence: open }
+    const proof: ViolationDetails = { evidence: open }
     return {
       see: ({ kind, index, node }) => {
         if (kind === Kind.call) posted = open.push(index)
@@ -49,7 +49,7 @@ const empty: Invariant = {
     return {
       see: ({ kind, index, value }) => {
         if (kind !== Kind.return) return undefined
-        const { outcome } = value as Returned
+        const { outcome } = value as Completion
         if (outcome._tag !== "ok") return undefined
         answers++
         return outcome.value === 0 ? undefined : { because: "it has letters", evidence: [index] }

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { type Finding, formatReport, formatRun, type Report, reportOf } from "#report"
 import { replayCommand, run, withOperationNames } from "#run"
-import { reasons } from "#sim"
+import { dropReasons } from "#sim"
 import { faultKinds } from "#world"
 import { type FlawedDesign, findingOf, flawedDesigns, scenarioOf, smallestOf, stormsOf } from "./findings.ts"
 import { effectiveWidth, isToPaste } from "./line-width.ts"
@@ -116,9 +116,9 @@ describe("the report of the smallest counterexample", () => {
       const report = reportOn(design)
       const dead = report.diagram.rows.filter(({ drawn }) => drawn === "dies")
       expect(dead.length).toBeGreaterThan(1)
-      for (const { reason } of dead) expect(reasons).toContain(reason)
+      for (const { reason } of dead) expect(dropReasons).toContain(reason)
       const lines = formatReport(report).filter((line) => line.includes("╳") && !line.includes("╳ lost"))
-      for (const line of lines) expect(line).toMatch(new RegExp(reasons.slice(1).join("|")))
+      for (const line of lines) expect(line).toMatch(new RegExp(dropReasons.slice(1).join("|")))
     }
     expect(formatReport(reportOn("ack=local")).join("\n")).toContain("╳①")
   })

@@ -5,7 +5,7 @@ import { run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { Game, gameFaults } from "../../../src/ui/growing/game.ts"
 import { paintGrowing } from "../../../src/ui/growing/paint.ts"
-import { Player } from "../../../src/ui/growing/player.ts"
+import { GamePlayer } from "../../../src/ui/growing/player.ts"
 import type { Remedy } from "../../../src/ui/growing/remedies.ts"
 import { symptomText } from "../../../src/ui/growing/text.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
@@ -101,7 +101,7 @@ describe("the growing site", () => {
 })
 
 describe("the game's UI", () => {
-  const player = new Player(new Game(scenario), scenarios)
+  const player = new GamePlayer(new Game(scenario), scenarios)
   const seen = (columns: number, rows: number): string => {
     const canvas = new Canvas(columns, rows)
     paintGrowing(canvas, player.scene(true))

@@ -4,8 +4,15 @@
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import type { Invariant } from "#consistency"
-import { type Cell, checkVariant, type Variant, variantsOf } from "#explore"
-import { type Choice, type Declaration, type DesignValue, declarationOf, isCorrect, spellDesign } from "#kit"
+import { checkMatrixRow, type MatrixCell, type MatrixRow, matrixRowsOf } from "#explore"
+import {
+  type DesignChoice,
+  type DesignDeclaration,
+  type DesignValue,
+  declarationOf,
+  isCorrect,
+  spellDesign,
+} from "#kit"
 import { type Input, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
 import { scenarios } from "#scenarios"
 import { oneNode } from "../../../demos/register.ts"
@@ -17,22 +24,22 @@ const storm = scenarioOf(oneNode)
 const [part] = Object.values(storm.parts)
 if (part === undefined) throw new Error("The storm has no part.")
 const { system } = part
-const cellsOf = (variant: Variant, runs = 60, scenario: Scenario = storm): readonly Cell[] =>
-  checkVariant(scenario, variant, { seed: 1, runs }).cells
+const cellsOf = (variant: MatrixRow, runs = 60, scenario: Scenario = storm): readonly MatrixCell[] =>
+  checkMatrixRow(scenario, variant, { seed: 1, runs }).cells
 
 describe("the matrix", () => {
   it("has rows for the default, each changed choice, and each declared pair", () => {
-    expect(variantsOf(system)).toEqual([
+    expect(matrixRowsOf(system)).toEqual([
       { design: {}, declared: { linearizable: "holds" } },
       { design: { write: "in-memory" }, declared: { linearizable: "violated" } },
     ])
     const values = { write: "in-memory" }
     const paired = { ...system, pairs: [{ values, breaks: [], canBreak: {}, unspecified: { linearizable: "No." } }] }
-    expect(variantsOf(paired).at(-1)).toEqual({ design: values, declared: { linearizable: "unspecified" } })
+    expect(matrixRowsOf(paired).at(-1)).toEqual({ design: values, declared: { linearizable: "unspecified" } })
   })
 
   it("agrees if the observed verdict is the declared one", () => {
-    for (const variant of variantsOf(system)) {
+    for (const variant of matrixRowsOf(system)) {
       const [cell] = cellsOf(variant)
       expect(cell).toMatchObject({ agrees: true, observed: cell?.declared })
       if (cell?.declared !== "violated") expect(cell).toMatchObject({ runs: 60 })
@@ -46,24 +53,24 @@ describe("the matrix", () => {
   it("disagrees on an undeclared violation, and on a declared violation that is not found", {
     tags: ["slow", "thorough"],
   }, () => {
-    const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
+    const boast: MatrixRow = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
     expect(cellsOf(boast)).toMatchObject([{ observed: "violated", agrees: false }])
-    const shy: Variant = { design: {}, declared: { linearizable: "violated" } }
+    const shy: MatrixRow = { design: {}, declared: { linearizable: "violated" } }
     expect(cellsOf(shy)).toMatchObject([{ observed: "holds", runs: 900, agrees: false }])
   })
 
   /** The register, with another declaration for its flawed design. */
-  const declaring = (declaration: Partial<Declaration>): Scenario => {
-    const write = system.designs.write as Choice
+  const declaring = (declaration: Partial<DesignDeclaration>): Scenario => {
+    const write = system.designs.write as DesignChoice
     const flawed = { ...(write.values["in-memory"] as DesignValue), breaks: [], ...declaration }
     const designs = { write: { ...write, values: { ...write.values, "in-memory": flawed } } }
     return { ...storm, parts: { "": { ...part, system: { ...system, designs } } } }
   }
   const cellOf = (scenario: Scenario) =>
-    cellsOf(variantsOf(scenario.parts[""]?.system ?? system)[1] as Variant, 5, scenario)[0]
+    cellsOf(matrixRowsOf(scenario.parts[""]?.system ?? system)[1] as MatrixRow, 5, scenario)[0]
 
   it("replays the token of a cell that can break, and disagrees if the token shows no violation", () => {
-    const [{ input = storm.script(1) } = {}] = cellsOf(variantsOf(system)[1] as Variant)
+    const [{ input = storm.script(1) } = {}] = cellsOf(matrixRowsOf(system)[1] as MatrixRow)
     const withToken = (input: Input) => declaring({ canBreak: { linearizable: tokenOfRun(run(storm, input)) ?? "" } })
     expect(cellOf(withToken(input))).toMatchObject({ declared: "can-break", observed: "violated", agrees: true, input })
     expect(cellOf(withToken({ ...input, faults: [] }))).toMatchObject({ declared: "can-break", agrees: false })
@@ -80,7 +87,7 @@ describe("the matrix", () => {
     const quiet = { ...linearizable, name: "quiet", checker: () => ({ see: () => undefined, exercised: () => 1 }) }
     const wider = { ...system, invariants: [linearizable, { ...linearizable, name: "same" }, quiet] }
     const scenario = { ...storm, parts: { "": { ...part, system: wider } } }
-    const cells = variantsOf(wider).flatMap((variant) => cellsOf(variant, 10, scenario))
+    const cells = matrixRowsOf(wider).flatMap((variant) => cellsOf(variant, 10, scenario))
     expect(cells.slice(3)).toMatchObject([
       { declared: "violated", observed: "violated", agrees: true },
       { declared: "undeclared", observed: "violated", agrees: true, input: expect.anything() },
@@ -96,26 +103,26 @@ describe("the matrix", () => {
 
   it("declares that an invariant holds only for the correct built-in designs", () => {
     for (const each of new Set(scenarios.flatMap(({ parts }) => parts[""]?.system ?? [])))
-      for (const { design, declared } of variantsOf(each))
+      for (const { design, declared } of matrixRowsOf(each))
         expect(Object.values(declared).includes("holds"), spellDesign(design)).toBe(
           isCorrect(declarationOf(each, design)),
         )
   })
 
   it("needs no further checks of an invariant that was violated", () => {
-    const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
+    const boast: MatrixRow = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
     const [{ input } = { input: undefined }] = cellsOf(boast)
     const brokenAtOnce = { ...storm, script: (seed: number) => input ?? storm.script(seed) }
     const executed: number[] = []
-    checkVariant(brokenAtOnce, boast, { seed: 1, runs: 2, onRun: (run) => executed.push(run) })
+    checkMatrixRow(brokenAtOnce, boast, { seed: 1, runs: 2, onRun: (run) => executed.push(run) })
     expect(executed).toEqual([0, 1])
   })
 
   it("executes all runs of a flawed design with keepGoing, to find other violations", () => {
     const executed = (keepGoing: boolean) => {
       let runs = 0
-      const [, flawed] = variantsOf(system) as readonly [Variant, Variant]
-      checkVariant(storm, flawed, {
+      const [, flawed] = matrixRowsOf(system) as readonly [MatrixRow, MatrixRow]
+      checkMatrixRow(storm, flawed, {
         seed: 1,
         runs: 40,
         keepGoing,
@@ -130,7 +137,7 @@ describe("the matrix", () => {
   })
 
   it("continues until every invariant was checked often enough, and is unknown for one that never was", () => {
-    const correct: Variant = { design: {}, declared: { linearizable: "holds" } }
+    const correct: MatrixRow = { design: {}, declared: { linearizable: "holds" } }
     expect(cellsOf(correct, 2)).toMatchObject([{ observed: "holds", exercised: 3 }])
     const idle = (input: Input): Input => ({ ...input, operations: [] })
     const withoutCalls = {

@@ -6,15 +6,15 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Invariant, ok, type Returned } from "#consistency"
+import { type Completion, type Invariant, ok } from "#consistency"
 import {
-  Aggregate,
-  type Chunk,
   distinct,
   inputOfBatch,
   lostRun,
   minExercisedRuns,
   type ShakeResult,
+  SweepAggregator,
+  type SweepChunk,
   shake,
   sweep,
 } from "#explore"
@@ -38,7 +38,7 @@ const atMost = (name: string, side: Side, times: number): Invariant => ({
     return {
       exercised: () => seen,
       see: ({ kind, value, index }) => {
-        if (kind !== Kind.return || (value as Returned).call !== side) return undefined
+        if (kind !== Kind.return || (value as Completion).call !== side) return undefined
         return ++seen > times ? { because: `${seen} ${side}`, evidence: [index] } : undefined
       },
     }
@@ -167,14 +167,14 @@ describe("shake on a coin", () => {
       await fc.assert(
         fc.property(cuts, fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }), (inside, order) => {
           const bounds = [from, ...inside.sort((a, b) => a - b), to]
-          const pieces = bounds.slice(1).map((end, nth): Chunk => {
+          const pieces = bounds.slice(1).map((end, nth): SweepChunk => {
             const start = bounds[nth] as number
             return { from: start, to: end, swept: sweep(scenario, batch, start, end) }
           })
-          const sum = new Aggregate(batch, from, to)
+          const sum = new SweepAggregator(batch, from, to)
           const left = [...pieces]
           while (left.length > 0) {
-            const [piece] = left.splice((order.next().value as number) % left.length, 1) as [Chunk]
+            const [piece] = left.splice((order.next().value as number) % left.length, 1) as [SweepChunk]
             // A chunk can arrive twice, if a worker that was presumed lost had finished it.
             for (const each of [piece, piece]) sum.add(each)
           }
@@ -189,8 +189,12 @@ describe("shake on a coin", () => {
 
   it("tracks the first missing run, and lets no later run stand in for it", () => {
     const scenario = tossing({ edge: 20 }, [fewHeads])
-    const piece = (from: number, to: number): Chunk => ({ from, to, swept: sweep(scenario, { seed: 1 }, from, to) })
-    const sum = new Aggregate({}, 0, 30)
+    const piece = (from: number, to: number): SweepChunk => ({
+      from,
+      to,
+      swept: sweep(scenario, { seed: 1 }, from, to),
+    })
+    const sum = new SweepAggregator({}, 0, 30)
     for (const each of [piece(0, 10), piece(20, 30)]) sum.add(each)
     expect(sum).toMatchObject({ isComplete: false, next: 10, tally: { runs: 20 }, swept: { tally: { runs: 10 } } })
     sum.add(lostRun(10, "it is gone"))

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { expect, test } from "vitest"
 import { declarationOf, violatedBy } from "#kit"
-import { decodeToken, findByName, inPart, type ResolvedPart, readSaved, resolve, run, type Scenario } from "#run"
+import { decodeToken, findByName, inPart, type ResolvedPart, readSaved, resolveParts, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
@@ -126,7 +126,7 @@ test.for(readdirSync(folder).filter((file) => file.endsWith(".json")))(
     const broken = invariants
       .filter(({ verdict }) => verdict === "violated")
       .map(({ part, name }) => inPart(part, name))
-    const may = resolve(scenario, input).flatMap(declared)
+    const may = resolveParts(scenario, input).flatMap(declared)
     expect(broken.filter((name) => !may.includes(name))).toEqual([])
     expect(outcome).toBe("done")
   },

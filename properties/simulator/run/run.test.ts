@@ -4,7 +4,7 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Called } from "#consistency"
+import type { Invocation } from "#consistency"
 import { formatRun } from "#report"
 import {
   applyDesign,
@@ -180,7 +180,7 @@ describe("a client", () => {
           if (kind === Kind.call) {
             const operation = requested[nth++]
             expect(open).toBe(false)
-            expect((value as Called).id).toBe(operation?.id)
+            expect((value as Invocation).id).toBe(operation?.id)
             // Early calls wait until the nodes serve requests.
             if (at > 100_000) expect(at).toBe(Math.max(operation?.at ?? 0, free))
             if (at === free && nth > 1) waited++

@@ -11,8 +11,8 @@ import {
   drawValues,
   faultsOverBudget,
   Input,
-  normalise,
-  resolve,
+  normaliseInput,
+  resolveParts,
   type Scenario,
   storm,
   targetsOf,
@@ -20,7 +20,7 @@ import {
   withinBudget,
 } from "#run"
 import { scenarios } from "#scenarios"
-import { hashText, strategies } from "#sim"
+import { hashText, schedulingStrategies } from "#sim"
 import { endOf, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#world"
 import { checkFault } from "../../../src/run/input/fault-syntax.ts"
 import { checked } from "../../support/checked.ts"
@@ -32,7 +32,9 @@ const decode = Schema.decodeUnknownSync(Input)
 const isCall = Schema.is(part.system.call)
 
 const classesBeyond = (input: Input): ReadonlySet<string> =>
-  new Set(resolve(correct, input).flatMap((each) => [...faultsOverBudget(each, input.faults, input.calmAt).keys()]))
+  new Set(
+    resolveParts(correct, input).flatMap((each) => [...faultsOverBudget(each, input.faults, input.calmAt).keys()]),
+  )
 
 const ids = (all: readonly { readonly id: string }[]) => all.map(({ id }) => id)
 
@@ -109,7 +111,7 @@ describe("a storm", () => {
     const faults = drawn.flatMap((input) => input.faults)
     expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(kinds))
     expect(new Set(faults.map(({ kind }) => faultShape(kind).family)).size).toBe(5)
-    expect(new Set(drawn.map(({ strategy }) => strategy))).toEqual(new Set(strategies))
+    expect(new Set(drawn.map(({ strategy }) => strategy))).toEqual(new Set(schedulingStrategies))
     expect(faults.length / drawn.length).toBeGreaterThan(4)
   })
 
@@ -125,8 +127,8 @@ describe("a storm", () => {
     let hit = 0
     for (const input of drawn) {
       if (classesBeyond(input).size > 0) continue
-      const [{ nodes, parameters: size, system, design }] = resolve(correct, input) as [
-        ReturnType<typeof resolve>[number],
+      const [{ nodes, parameters: size, system, design }] = resolveParts(correct, input) as [
+        ReturnType<typeof resolveParts>[number],
       ]
       const away = (fault: Fault, at: number) =>
         taken.has(fault.kind) && fault.at <= at && at <= endOf(fault, input.calmAt)
@@ -162,11 +164,11 @@ describe("the fault budget", () => {
     let dropped = 0
     for (const input of excessive) {
       for (const mode of ["survivable", "any-outage"] as const) {
-        const faults = withinBudget(resolve(correct, input), input, mode)
+        const faults = withinBudget(resolveParts(correct, input), input, mode)
         const beyond = classesBeyond({ ...input, faults })
         expect([...beyond].filter((each) => mode === "survivable" || each !== "absence")).toEqual([])
         expect(input.faults.filter((fault) => faults.includes(fault))).toEqual(faults)
-        expect(withinBudget(resolve(correct, input), { ...input, faults }, mode)).toEqual(faults)
+        expect(withinBudget(resolveParts(correct, input), { ...input, faults }, mode)).toEqual(faults)
         dropped += input.faults.length - faults.length
         if (classesBeyond(input).size === 0) expect(faults).toEqual(input.faults)
       }
@@ -217,8 +219,8 @@ describe("normalise", () => {
           calmAt,
           core: input.core.slice(1),
         }
-        const once = normalise(correct, messy)
-        expect(normalise(correct, once)).toEqual(once)
+        const once = normaliseInput(correct, messy)
+        expect(normaliseInput(correct, once)).toEqual(once)
         dropped += messy.faults.length - once.faults.length
         const targets = targetsOf(correct, once)
         for (const fault of once.faults) expect(checkFault(fault, targets)).toBeUndefined()
@@ -234,7 +236,7 @@ describe("normalise", () => {
   })
 
   it("does not change a generated input", () => {
-    for (const input of drawn.slice(0, 100)) expect(normalise(correct, input)).toEqual(input)
+    for (const input of drawn.slice(0, 100)) expect(normaliseInput(correct, input)).toEqual(input)
   })
 })
 

@@ -8,7 +8,7 @@ import * as Result from "effect/Result"
 import type * as Schema from "effect/Schema"
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
-import { hashText, strategies } from "#sim"
+import { hashText, schedulingStrategies } from "#sim"
 import { type Fault, type FaultKind, faultKinds } from "#world"
 import { type Input, versions } from "../../../src/run/input/input.ts"
 import { decodeToken, encodeToken, readSaved, saveInput } from "../../../src/run/input/token.ts"
@@ -62,7 +62,7 @@ const inputs: fc.Arbitrary<Input> = fc.record({
   seed: fc.nat(0xffff_ffff),
   design: fc.dictionary(key, word, { maxKeys: 3, noNullPrototype: true }),
   size: fc.dictionary(key, fc.nat(), { maxKeys: 3, noNullPrototype: true }),
-  strategy: fc.constantFrom(...strategies),
+  strategy: fc.constantFrom(...schedulingStrategies),
   operations: fc.array(fc.record({ id, client: word, at: micros, call: json }), { maxLength: 5 }),
   faults: fc.array(
     fc.record(

@@ -8,13 +8,13 @@ import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Simulation, type Strategy, strategies } from "#sim"
+import { type SchedulingStrategy, Simulation, schedulingStrategies } from "#sim"
 import { eventBudget, testNode } from "./test-node.ts"
 
 const forever = Number.MAX_SAFE_INTEGER
 
 /** Whether two concurrent read-modify-write increments on one node lose an update. */
-const lostUpdate = (seed: number, strategy: Strategy): boolean => {
+const lostUpdate = (seed: number, strategy: SchedulingStrategy): boolean => {
   const simulation = new Simulation({ seed })
   let balance = 0
   const deposit = Effect.gen(function* () {
@@ -33,8 +33,8 @@ const seeds = Array.from({ length: 400 }, (_, seed) => seed)
 describe("scheduling", () => {
   it("exposes a lost update only with preemption, and more often with more of it", () => {
     const found = Object.fromEntries(
-      strategies.map((strategy) => [strategy, seeds.filter((seed) => lostUpdate(seed, strategy)).length]),
-    ) as Record<Strategy, number>
+      schedulingStrategies.map((strategy) => [strategy, seeds.filter((seed) => lostUpdate(seed, strategy)).length]),
+    ) as Record<SchedulingStrategy, number>
     expect(found.fifo).toBe(0)
     expect(found["yield/32"]).toBeGreaterThan(0)
     expect(found["yield/8"]).toBeGreaterThan(found["yield/32"])
@@ -42,7 +42,7 @@ describe("scheduling", () => {
   })
 
   it("finishes a long program under every strategy, including yield/2", () => {
-    for (const strategy of strategies) {
+    for (const strategy of schedulingStrategies) {
       const simulation = new Simulation({ seed: 3 })
       const long = Effect.gen(function* () {
         for (let i = 0; i < 5000; i++) yield* Effect.sync(() => i)
@@ -54,7 +54,7 @@ describe("scheduling", () => {
   })
 
   /** The order in which 6 fibers of a node finish, while `others` other nodes do the same work. */
-  const finish = (seed: number, strategy: Strategy, others: number): readonly number[] => {
+  const finish = (seed: number, strategy: SchedulingStrategy, others: number): readonly number[] => {
     const simulation = new Simulation({ seed })
     const order: number[] = []
     const walk = (name: number) =>
@@ -84,7 +84,7 @@ describe("scheduling", () => {
   }
 
   it("depends only on the seed, and not on earlier runs", () => {
-    for (const strategy of strategies) {
+    for (const strategy of schedulingStrategies) {
       const once = seeds.slice(0, 20).map((seed) => finish(seed, strategy, 0))
       expect(seeds.slice(0, 20).map((seed) => finish(seed, strategy, 0))).toEqual(once)
       expect(new Set(once.map(String)).size > 1).toBe(strategy !== "fifo")
@@ -92,13 +92,17 @@ describe("scheduling", () => {
   })
 
   it("within a node does not depend on the work of other nodes", () => {
-    for (const strategy of strategies) {
+    for (const strategy of schedulingStrategies) {
       for (const seed of seeds.slice(0, 20)) expect(finish(seed, strategy, 3)).toEqual(finish(seed, strategy, 0))
     }
   })
 
   /** The order in which 3 fibers that wait for one latch finish, when `open` opens it after 1 ms. */
-  const woken = (seed: number, strategy: Strategy, open: (gate: Latch.Latch) => Effect.Effect<unknown>): string => {
+  const woken = (
+    seed: number,
+    strategy: SchedulingStrategy,
+    open: (gate: Latch.Latch) => Effect.Effect<unknown>,
+  ): string => {
     const simulation = new Simulation({ seed })
     const { run } = testNode(simulation, "n1", strategy)
     const gate = Latch.makeUnsafe(false)
@@ -121,7 +125,7 @@ describe("scheduling", () => {
     ["a task", (gate: Latch.Latch) => gate.open],
     ["a timer", (gate: Latch.Latch) => Effect.sync(() => setTimeout(() => gate.openUnsafe(), 1))],
   ])("explores every order of the fibers that wait for a latch that %s opens", (_, open) => {
-    const orders = (strategy: Strategy) => new Set(seeds.map((seed) => woken(seed, strategy, open)))
+    const orders = (strategy: SchedulingStrategy) => new Set(seeds.map((seed) => woken(seed, strategy, open)))
     expect(orders("fifo")).toEqual(new Set(["123"]))
     expect(orders("yield/8").size).toBe(6)
   })
@@ -250,7 +254,7 @@ describe("a run", () => {
 describe("a crashed process", () => {
   it("runs nothing more, not even finalizers", async () => {
     await fc.assert(
-      fc.property(fc.nat(20_000), fc.constantFrom(...strategies), (instant, strategy) => {
+      fc.property(fc.nat(20_000), fc.constantFrom(...schedulingStrategies), (instant, strategy) => {
         const simulation = new Simulation({ seed: 5 })
         const { process, run } = testNode(simulation, "n1", strategy)
         const done: [string, number][] = []

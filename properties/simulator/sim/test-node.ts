@@ -13,8 +13,8 @@ import {
   NodeClock,
   NodeRandom,
   Process,
+  type SchedulingStrategy,
   type Simulation,
-  type Strategy,
 } from "#sim"
 
 export interface TestNode {
@@ -24,7 +24,12 @@ export interface TestNode {
   readonly run: <A, E>(program: Effect.Effect<A, E>, cause?: string) => Fiber.Fiber<A, E>
 }
 
-export const testNode = (simulation: Simulation, name = "n1", strategy: Strategy = "fifo", node = 0): TestNode => {
+export const testNode = (
+  simulation: Simulation,
+  name = "n1",
+  strategy: SchedulingStrategy = "fifo",
+  node = 0,
+): TestNode => {
   const process = new Process(simulation, node, hashText(name), strategy)
   const hardware = new HardwareClock()
   const context = Context.makeUnsafe<never>(

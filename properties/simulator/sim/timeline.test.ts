@@ -1,7 +1,7 @@
 /** Tests the timer heap against a sorted list as a model. Timers are pooled, so a stale handle must not affect a reused timer. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Callback, Timeline, type Timer } from "#sim"
+import { Timeline, type Timer, type TimerCallback } from "#sim"
 
 /** A timer in the model. */
 interface Planned {
@@ -23,7 +23,7 @@ const action = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant("kill" as const), at: fc.nat(), which: fc.nat(3) }) },
 )
 
-const noop: Callback = { run: () => {} }
+const noop: TimerCallback = { run: () => {} }
 
 /** The next timer to fire: by time, then by rank, then by insertion order. */
 const first = (planned: readonly Planned[]): Planned | undefined =>

@@ -4,14 +4,14 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Entry, type Keep, Kind, kindName, reasonCode, reasons, Trace } from "#sim"
+import { dropReasons, type Entry, Kind, kindName, reasonCode, Trace, type TraceRetention } from "#sim"
 
 type Row = Omit<Entry, "index">
 
 const append = (trace: Trace, row: Row): number =>
   trace.append(row.at, row.kind, row.detail, row.node, row.peer, row.n, row.cause, row.value)
 
-const traceOf = (rows: readonly Row[], keep: Keep = "everything"): Trace => {
+const traceOf = (rows: readonly Row[], keep: TraceRetention = "everything"): Trace => {
   const trace = new Trace(keep)
   for (const row of rows) append(trace, row)
   return trace
@@ -282,6 +282,6 @@ describe("the trace", () => {
   it("has a name for every kind and a number for every reason", () => {
     expect(Object.entries(Kind).every(([name, kind]) => kindName(kind) === name)).toBe(true)
     expect(new Set(Object.values(Kind)).size).toBe(Object.keys(Kind).length)
-    expect(reasons.map(reasonCode)).toEqual(reasons.map((_, code) => code))
+    expect(dropReasons.map(reasonCode)).toEqual(dropReasons.map((_, code) => code))
   })
 })

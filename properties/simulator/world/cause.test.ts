@@ -14,7 +14,7 @@ import { describe, expect, it } from "vitest"
 import { defineSystem } from "#kit"
 import { defaultStormOptions, type Input, Run, storm } from "#run"
 import { scenarios } from "#scenarios"
-import { Kind, kindName, reasons, strategies } from "#sim"
+import { dropReasons, Kind, kindName, schedulingStrategies } from "#sim"
 import { Facts, type Fault, faultShape, Network, type Program } from "#world"
 import {
   entriesOf,
@@ -126,7 +126,7 @@ const simulate = (
   silent: string | undefined,
   faults: readonly Fault[],
   seed: number,
-  strategy: (typeof strategies)[number],
+  strategy: (typeof schedulingStrategies)[number],
 ) => {
   const programs: Record<string, Program> = {}
   for (const pair of shown) {
@@ -141,7 +141,7 @@ const simulate = (
 
 describe("independent pairs of a client and its server", () => {
   const others = (pair: string) => pairs.filter((each) => each !== pair).flatMap(ends)
-  const setting = [fc.constantFrom(...pairs), fc.nat(0xffff_ffff), fc.constantFrom(...strategies)] as const
+  const setting = [fc.constantFrom(...pairs), fc.nat(0xffff_ffff), fc.constantFrom(...schedulingStrategies)] as const
 
   it("are unaffected by removing another client's program, under every strategy", async () => {
     await fc.assert(
@@ -229,7 +229,12 @@ describe("a service that does not propagate causes", () => {
     boot({ id: "asker", peers: ["asker"], bootstrap, replaced, parameters: {}, design: {} })
 
   /** The facts that the service's fibers record, except those of the fiber that calls `server`. */
-  const beside = (server: string, faults: readonly Fault[], seed: number, strategy: (typeof strategies)[number]) => {
+  const beside = (
+    server: string,
+    faults: readonly Fault[],
+    seed: number,
+    strategy: (typeof schedulingStrategies)[number],
+  ) => {
     const programs = { ...Object.fromEntries(servers.map((each) => [each, echoServer])), asker }
     const world = testWorld(programs, { seed, strategy, faults: [...everywhere, ...faults] })
     world.advance(300 * millis, eventBudget)
@@ -244,13 +249,18 @@ describe("a service that does not propagate causes", () => {
     const faultKind = fc.constantFrom("crash", "isolate", "pause", "stall" as const)
     const drawn = [fc.constantFrom(...servers), faultKind, fc.nat(30)] as const
     await fc.assert(
-      fc.property(...drawn, fc.nat(0xffff_ffff), fc.constantFrom(...strategies), (server, kind, at, seed, strategy) => {
-        const baseline = beside(server, [], seed, strategy)
-        expect(baseline.length).toBeGreaterThan(20)
-        expect(beside(server, [fault(kind, server, at * millis, { for: 40 * millis })], seed, strategy)).toEqual(
-          baseline,
-        )
-      }),
+      fc.property(
+        ...drawn,
+        fc.nat(0xffff_ffff),
+        fc.constantFrom(...schedulingStrategies),
+        (server, kind, at, seed, strategy) => {
+          const baseline = beside(server, [], seed, strategy)
+          expect(baseline.length).toBeGreaterThan(20)
+          expect(beside(server, [fault(kind, server, at * millis, { for: 40 * millis })], seed, strategy)).toEqual(
+            baseline,
+          )
+        },
+      ),
       { numRuns: 25 },
     )
   })
@@ -312,7 +322,7 @@ describe("a replicated log under random faults", () => {
       }
       const first = requested.get(n)
       if (first === undefined) continue
-      const outcomeOf = kind === Kind.drop ? reasons[detail] : kindName(kind)
+      const outcomeOf = kind === Kind.drop ? dropReasons[detail] : kindName(kind)
       if (kind === Kind.hold || outcomeOf === "receiver down" || outcomeOf === "no handler") astray.add(first.name)
       if (kind !== Kind.deliver && kind !== Kind.drop && kind !== Kind.duplicate) continue
       outcomes.set(first.name, `${outcomes.get(first.name) ?? ""} ${outcomeOf} after ${at - first.at}`)

@@ -4,7 +4,7 @@
 import { describe, expect, it } from "vitest"
 import { drawValues, type Input, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { type Entry, Kind, kindName, strategies, Trace } from "#sim"
+import { type Entry, Kind, kindName, schedulingStrategies, Trace } from "#sim"
 import { runs } from "../../support/thorough/scale.ts"
 import { withoutStackTraces } from "./test-world.ts"
 
@@ -26,7 +26,7 @@ const each = runs(2)
 const cases: readonly (readonly [Scenario, Input])[] = storms.flatMap((scenario) =>
   drawValues(scenario.inputs, { seed: 60, numRuns: each }).map((input, nth): readonly [Scenario, Input] => [
     scenario,
-    { ...input, strategy: strategies[nth % strategies.length] as Input["strategy"] },
+    { ...input, strategy: schedulingStrategies[nth % schedulingStrategies.length] as Input["strategy"] },
   ]),
 )
 

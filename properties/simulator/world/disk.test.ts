@@ -10,7 +10,7 @@ import type { PlatformError } from "effect/PlatformError"
 import type * as Scope from "effect/Scope"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { below, draw, hashText } from "#sim"
+import { hashText, randomBits, uniformBelow } from "#sim"
 import { Disk } from "#world"
 
 type DiskHost = Parameters<Disk["fileSystem"]>[0]
@@ -19,7 +19,7 @@ type PowerLoss = Parameters<Disk["powerLoss"]>[0]
 const modes: readonly PowerLoss[] = ["lost", "torn", "scattered", "kept"]
 const mode = fc.constantFrom(...modes)
 const seed = fc.nat(0xffff_ffff)
-const randomOf = (seed: number) => (n: number) => draw(seed, 1, n)
+const randomOf = (seed: number) => (n: number) => randomBits(seed, 1, n)
 
 type Note = Parameters<DiskHost["note"]>
 
@@ -28,7 +28,7 @@ const live = (disk: Disk, seed = 0, notes: Note[] = []) => {
   let n = 0
   return disk.fileSystem({
     after: (_, task) => task(),
-    random: () => draw(seed, 0, n++),
+    random: () => randomBits(seed, 0, n++),
     now: () => 0,
     note: (...note) => notes.push(note),
   })
@@ -594,7 +594,7 @@ describe("disk", () => {
       const events: { at: number; task: () => void }[] = []
       const fs = disk.fileSystem({
         after: (micros, task) => void events.push({ at: now + micros, task }),
-        random: () => draw(7, 0, n++),
+        random: () => randomBits(7, 0, n++),
         now: () => now,
         note: () => {},
       })
@@ -876,7 +876,7 @@ describe("disk", () => {
     let acked: string[] = []
     let disk = quick()
     for (let incarnation = 0; incarnation < crashes; incarnation++) {
-      const die = (n: number) => draw(hashText(mode), incarnation, n)
+      const die = (n: number) => randomBits(hashText(mode), incarnation, n)
       if (incarnation % 20 === 0) {
         acked = []
         disk = quick()
@@ -887,13 +887,14 @@ describe("disk", () => {
           const { records, append, log } = yield* openLog(syncs)
           if (acked.some((record, i) => records[i] !== record)) missing++
           acked = records
-          for (let n = below(die(0), 6); n > 0; n--) {
-            const record = `${incarnation}.${n}`.repeat(1 + below(die(n), 30))
+          for (let n = uniformBelow(die(0), 6); n > 0; n--) {
+            const record = `${incarnation}.${n}`.repeat(1 + uniformBelow(die(n), 30))
             yield* append(record)
             acked.push(record)
           }
           // The last writes are unsynced when the power fails.
-          for (let n = below(die(9), 3); n > 0; n--) yield* log.writeAll(new Uint8Array(below(die(9 + n), 900)).fill(n))
+          for (let n = uniformBelow(die(9), 3); n > 0; n--)
+            yield* log.writeAll(new Uint8Array(uniformBelow(die(9 + n), 900)).fill(n))
         }).pipe(Effect.provideService(FileSystem.FileSystem, fs)),
       )
       disk.powerLoss(mode, (n) => die(100 + n))

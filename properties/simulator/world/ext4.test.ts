@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import { describe, expect, it } from "vitest"
-import { draw } from "#sim"
+import { randomBits } from "#sim"
 import { Disk, type DiskModel } from "#world"
 
 type PowerLoss = Parameters<Disk["powerLoss"]>[0]
@@ -31,7 +31,7 @@ const outcomes = (program: Program, mode: PowerLoss = "lost", model: DiskModel =
   const states = Array.from({ length: mode === "lost" ? 1 : 150 }, (_, seed) => {
     const on = machine(model)
     program(on)
-    on.disk.powerLoss(mode, (n) => draw(seed, 1, n))
+    on.disk.powerLoss(mode, (n) => randomBits(seed, 1, n))
     return [...on.disk.cached()].map(([path, bytes]) => `${path}=${Buffer.from(bytes)}`).join(" ")
   })
   return [...new Set(states)].sort()

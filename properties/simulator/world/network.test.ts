@@ -8,7 +8,16 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { run } from "#run"
 import { scenarios } from "#scenarios"
-import { epochMillis, HardwareClock, hashText, join, Kind, type Reason, reasons, strategies } from "#sim"
+import {
+  type DropReason,
+  dropReasons,
+  epochMillis,
+  HardwareClock,
+  hashPair,
+  hashText,
+  Kind,
+  schedulingStrategies,
+} from "#sim"
 import {
   CallTimeout,
   type Fault,
@@ -222,7 +231,7 @@ describe("a fault", () => {
   }
 
   /** The links that delivered no message sent during the fault, with the drop reasons. */
-  const closed = (histories: readonly MessageHistory[]): Record<string, readonly Reason[]> => {
+  const closed = (histories: readonly MessageHistory[]): Record<string, readonly DropReason[]> => {
     const links = new Map<string, MessageHistory[]>()
     for (const each of histories.filter(inFaultWindow))
       links.set(linkOf(each), [...(links.get(linkOf(each)) ?? []), each])
@@ -238,7 +247,7 @@ describe("a fault", () => {
     )
   }
 
-  const severing: readonly (readonly [FaultKind, string, Record<string, readonly Reason[]>])[] = [
+  const severing: readonly (readonly [FaultKind, string, Record<string, readonly DropReason[]>])[] = [
     ["cut", "*->b", { "a->b": ["cut"], "c->b": ["cut"] }],
     ["cut", "c->*", { "c->a": ["cut"], "c->b": ["cut"] }],
     ["partition", "a|b", { "a->b": ["partitioned"], "b->a": ["partitioned"] }],
@@ -307,9 +316,12 @@ describe("a fault", () => {
 
   it("drop loses only the message with its key, on its link", () => {
     // The key of a program's n-th message derives from the seed, the link, the incarnation and n.
-    const boot = join(join(hashText("a"), hashText("boot")), 0)
+    const boot = hashPair(hashPair(hashText("a"), hashText("boot")), 0)
     const key = (round: number, seed = 1) =>
-      (join(seed, join(join(join(hashText("a"), hashText("b")), boot), Math.imul(round, 0x10001))) >>> 0).toString(16)
+      (
+        hashPair(seed, hashPair(hashPair(hashPair(hashText("a"), hashText("b")), boot), Math.imul(round, 0x10001))) >>>
+        0
+      ).toString(16)
     for (const round of [1, 42]) {
       const histories = hundred({ faults: [fault("drop", `a->b#${key(round)}`, 0)] })
       const lost = histories.filter(({ dropped }) => dropped.length > 0)
@@ -324,10 +336,10 @@ describe("a fault", () => {
   })
 
   it("late and twice affect the message with their key, whether it is unsent or being held", () => {
-    const boot = join(join(hashText("a"), hashText("boot")), 0)
-    const key = (join(1, join(join(join(hashText("a"), hashText("b")), boot), Math.imul(42, 0x10001))) >>> 0).toString(
-      16,
-    )
+    const boot = hashPair(hashPair(hashText("a"), hashText("boot")), 0)
+    const key = (
+      hashPair(1, hashPair(hashPair(hashPair(hashText("a"), hashText("b")), boot), Math.imul(42, 0x10001))) >>> 0
+    ).toString(16)
     const target = `a->b#${key}`
     const nth = (histories: ReturnType<typeof hundred>) =>
       histories.find(
@@ -576,12 +588,12 @@ describe("every message", () => {
   it("is either delivered or dropped with a reason, once per copy", {
     tags: "slow",
   }, async () => {
-    const seen = new Set<Reason>()
+    const seen = new Set<DropReason>()
     await fc.assert(
       fc.property(
         fc.array(anyFault, { maxLength: 8, size: "max" }),
         fc.nat(0xffff_ffff),
-        fc.constantFrom(...strategies),
+        fc.constantFrom(...schedulingStrategies),
         (faults, seed, strategy) => {
           const world = testWorld(programs, { seed, strategy, faults, calmAt, regions: { c: "west", d: "west" } })
           world.faults.startRecovery(calmAt, ids)
@@ -607,7 +619,7 @@ describe("every message", () => {
       ),
       { numRuns: 40, examples: [[[...oneOfEach], 1, "fifo"]] },
     )
-    const common: readonly Reason[] = [
+    const common: readonly DropReason[] = [
       "lost",
       "cut",
       "partitioned",
@@ -633,7 +645,7 @@ it("a drop fault with a key from a run's trace drops only that message", () => {
   const [from, to] = [quiet.world.nodes[sent?.node ?? 0]?.id, quiet.world.nodes[sent?.peer ?? 0]?.id]
   const drop: Fault = { id: "f1", kind: "drop", target: `${from}->${to}#${key}`, at: 0 }
   const lost = [...run(scenario, { ...input, faults: [drop] }).trace].filter(
-    (entry) => entry.kind === Kind.drop && reasons[entry.detail] === "dropped by hand",
+    (entry) => entry.kind === Kind.drop && dropReasons[entry.detail] === "dropped by hand",
   )
   expect(lost.map(({ n, at }) => [n, at])).toEqual([[sent?.n, sent?.at]])
 })

@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { epochMillis, Kind, kindName, strategies } from "#sim"
+import { epochMillis, Kind, kindName, schedulingStrategies } from "#sim"
 import { type Fault, type FaultKind, Network, type Program, type World } from "#world"
 import {
   eventBudget,
@@ -77,7 +77,7 @@ describe("a node that crashes", () => {
       fc.property(
         fc.nat(150_000),
         fc.integer({ min: 1, max: 150_000 }),
-        fc.constantFrom(...strategies),
+        fc.constantFrom(...schedulingStrategies),
         (at, lasts, strategy) => {
           const { world, actions, words } = simulate([fault("crash", "a", at, { for: lasts })], { strategy })
           down(actions, at, at + lasts)
@@ -162,7 +162,7 @@ describe("a node that is paused", () => {
       fc.property(
         fc.nat(150_000),
         fc.integer({ min: 1, max: 150_000 }),
-        fc.constantFrom(...strategies),
+        fc.constantFrom(...schedulingStrategies),
         (at, lasts, strategy) => {
           const { world, actions, words } = simulate([fault("pause", "a", at, { for: lasts })], { strategy })
           down(actions, at, at + lasts)
@@ -450,35 +450,40 @@ describe("the recovery phase", () => {
     })
     const cores = fc.subarray(["a", "b", "c", "d"], { minLength: 1 })
     await fc.assert(
-      fc.property(fc.array(one, { maxLength: 8 }), cores, fc.constantFrom(...strategies), (drawn, core, strategy) => {
-        const faults = drawn.map(({ kind, node, at, lasts }, i) =>
-          fault(kind, kind === "power" ? "east" : kind === "upgrade" ? "*" : node, at * millis, {
-            id: `f${i}`,
-            ...(lasts !== undefined && kind !== "bounce" && { for: lasts * millis }),
-          }),
-        )
-        const talk = sender(["a", "b", "c", "d"], 150, 10)
-        const programs = { a: talk, b: talk, c: talk, d: talk, client: talk }
-        const calmAt = 200 * millis
-        const world = testWorld(programs, { faults, calmAt, strategy, clients: ["client"], regions: { d: "west" } })
-        world.faults.startRecovery(calmAt, core)
-        // A fault that starts during the recovery phase is ignored.
-        world.faults.inject(fault("crash", core[0] as string, 300 * millis, { id: "late" }))
-        // A clean stop that is in progress may use its grace period of 1 s.
-        world.advance(1500 * millis, eventBudget)
-        expect(world.defects).toEqual([])
-        for (const { id, up, incarnation, client } of world.nodes) {
-          expect(up).toBe(client || core.includes(id))
-          expect(incarnation?.process.paused ?? false).toBe(false)
-        }
-        expect(world.transport.faults.isEmpty).toBe(true)
-        for (const { from, to, sent, delivered, dropped } of messages(world)) {
-          if (sent < 1250 * millis || sent > 1490 * millis) continue
-          expect(client(from) || core.includes(from)).toBe(true)
-          if (client(to) || core.includes(to)) expect(delivered).toHaveLength(1)
-          else expect(dropped).toMatchObject([{ reason: "receiver down" }])
-        }
-      }),
+      fc.property(
+        fc.array(one, { maxLength: 8 }),
+        cores,
+        fc.constantFrom(...schedulingStrategies),
+        (drawn, core, strategy) => {
+          const faults = drawn.map(({ kind, node, at, lasts }, i) =>
+            fault(kind, kind === "power" ? "east" : kind === "upgrade" ? "*" : node, at * millis, {
+              id: `f${i}`,
+              ...(lasts !== undefined && kind !== "bounce" && { for: lasts * millis }),
+            }),
+          )
+          const talk = sender(["a", "b", "c", "d"], 150, 10)
+          const programs = { a: talk, b: talk, c: talk, d: talk, client: talk }
+          const calmAt = 200 * millis
+          const world = testWorld(programs, { faults, calmAt, strategy, clients: ["client"], regions: { d: "west" } })
+          world.faults.startRecovery(calmAt, core)
+          // A fault that starts during the recovery phase is ignored.
+          world.faults.inject(fault("crash", core[0] as string, 300 * millis, { id: "late" }))
+          // A clean stop that is in progress may use its grace period of 1 s.
+          world.advance(1500 * millis, eventBudget)
+          expect(world.defects).toEqual([])
+          for (const { id, up, incarnation, client } of world.nodes) {
+            expect(up).toBe(client || core.includes(id))
+            expect(incarnation?.process.paused ?? false).toBe(false)
+          }
+          expect(world.transport.faults.isEmpty).toBe(true)
+          for (const { from, to, sent, delivered, dropped } of messages(world)) {
+            if (sent < 1250 * millis || sent > 1490 * millis) continue
+            expect(client(from) || core.includes(from)).toBe(true)
+            if (client(to) || core.includes(to)) expect(delivered).toHaveLength(1)
+            else expect(dropped).toMatchObject([{ reason: "receiver down" }])
+          }
+        },
+      ),
       { numRuns: 20 },
     )
   })

@@ -1,13 +1,13 @@
 /** Two systems in one world are independent: each part has its own nodes, design and verdicts. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Input, inputFormat, type Part, type RunResult, run, type Scenario, storm } from "#run"
-import { strategies } from "#sim"
+import { type Input, inputFormat, type RunResult, run, type Scenario, type ScenarioPart, storm } from "#run"
+import { schedulingStrategies } from "#sim"
 import { replication } from "#systems/replication"
 import { defaultTopology, type Fault } from "#world"
 import { entriesOf, fault, millis, second, withoutStackTraces } from "./test-world.ts"
 
-const log: Part = { system: replication, parameters: {}, design: {}, topology: defaultTopology }
+const log: ScenarioPart = { system: replication, parameters: {}, design: {}, topology: defaultTopology }
 
 const scenario = (...names: readonly string[]): Scenario => {
   const parts = Object.fromEntries(names.map((as) => [as, log]))
@@ -88,24 +88,29 @@ describe("two parts of one world", () => {
 
   it("each have the same trace as when run alone, whatever faults affect the other", async () => {
     await fc.assert(
-      fc.property(fc.nat(0xffff_ffff), fc.constantFrom(...strategies), fc.boolean(), (seed, strategy, flawed) => {
-        const design = flawed ? { "b.ack": "local" } : {}
-        const more = { seed, strategy, faults: losePrimary("b") }
-        // A run may end early, so compare the runs only up to the earliest end.
-        const until = 5 * second
-        const side = withoutStackTraces(() => run(both, input(["a", "b"], { ...more, design, until })))
-        const alone = withoutStackTraces(() => run(scenario("a"), input(["a"], { seed, strategy, until })))
-        const unhurt = withoutStackTraces(() => run(both, input(["a", "b"], { ...more, design, until, faults: [] })))
-        const shared = Math.min(side.virtualMicros, alone.virtualMicros, unhurt.virtualMicros)
-        const upTo = (lines: readonly unknown[]) => lines.filter((line) => (line as [number])[0] <= shared)
-        expect(shared).toBeGreaterThanOrEqual(3 * second)
-        expect(upTo(slice(side, "a")).length).toBeGreaterThan(500)
-        expect(upTo(slice(side, "a"))).toEqual(upTo(slice(alone, "a")))
-        expect(upTo(slice(unhurt, "a"))).toEqual(upTo(slice(alone, "a")))
-        expect(verdicts(side, "a").map(({ name, verdict }) => [name, verdict])).toEqual(
-          verdicts(alone, "a").map(({ name, verdict }) => [name, verdict]),
-        )
-      }),
+      fc.property(
+        fc.nat(0xffff_ffff),
+        fc.constantFrom(...schedulingStrategies),
+        fc.boolean(),
+        (seed, strategy, flawed) => {
+          const design = flawed ? { "b.ack": "local" } : {}
+          const more = { seed, strategy, faults: losePrimary("b") }
+          // A run may end early, so compare the runs only up to the earliest end.
+          const until = 5 * second
+          const side = withoutStackTraces(() => run(both, input(["a", "b"], { ...more, design, until })))
+          const alone = withoutStackTraces(() => run(scenario("a"), input(["a"], { seed, strategy, until })))
+          const unhurt = withoutStackTraces(() => run(both, input(["a", "b"], { ...more, design, until, faults: [] })))
+          const shared = Math.min(side.virtualMicros, alone.virtualMicros, unhurt.virtualMicros)
+          const upTo = (lines: readonly unknown[]) => lines.filter((line) => (line as [number])[0] <= shared)
+          expect(shared).toBeGreaterThanOrEqual(3 * second)
+          expect(upTo(slice(side, "a")).length).toBeGreaterThan(500)
+          expect(upTo(slice(side, "a"))).toEqual(upTo(slice(alone, "a")))
+          expect(upTo(slice(unhurt, "a"))).toEqual(upTo(slice(alone, "a")))
+          expect(verdicts(side, "a").map(({ name, verdict }) => [name, verdict])).toEqual(
+            verdicts(alone, "a").map(({ name, verdict }) => [name, verdict]),
+          )
+        },
+      ),
       { numRuns: 4 },
     )
   })

@@ -1,11 +1,11 @@
 /** Helpers for tests of small worlds: a builder, minimal node programs, and queries on the trace. */
 import * as Effect from "effect/Effect"
-import { Kind, kindName, type Reason, reasons, type Strategy, type Trace } from "#sim"
+import { type DropReason, dropReasons, Kind, kindName, type SchedulingStrategy, type Trace } from "#sim"
 import { defaultTopology, type Fault, type FaultKind, Network, type Program, type Topology, World } from "#world"
 
 export interface TestWorldOptions {
   readonly seed?: number
-  readonly strategy?: Strategy
+  readonly strategy?: SchedulingStrategy
   readonly calmAt?: number
   readonly faults?: readonly Fault[]
   readonly topology?: Partial<Topology>
@@ -83,8 +83,8 @@ export interface MessageHistory {
   readonly message: unknown
   readonly sent: number
   readonly delivered: number[]
-  readonly dropped: { readonly at: number; readonly reason: Reason; readonly where: string }[]
-  readonly held: { readonly at: number; readonly reason: Reason }[]
+  readonly dropped: { readonly at: number; readonly reason: DropReason; readonly where: string }[]
+  readonly held: { readonly at: number; readonly reason: DropReason }[]
   copies: number
 }
 
@@ -101,7 +101,7 @@ export const messages = (world: World): readonly MessageHistory[] => {
     if (kind !== Kind.deliver && kind !== Kind.drop && kind !== Kind.hold && kind !== Kind.duplicate) continue
     const message = histories.get(n)
     if (message === undefined) throw new Error(`No node sent message ${n}.`)
-    const reason = reasons[detail] as Reason
+    const reason = dropReasons[detail] as DropReason
     if (kind === Kind.deliver) message.delivered.push(at)
     else if (kind === Kind.drop) message.dropped.push({ at, reason, where: name(node) })
     else if (kind === Kind.hold) message.held.push({ at, reason })

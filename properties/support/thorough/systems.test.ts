@@ -6,12 +6,12 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
   type BatchOptions,
-  checkVariant,
+  checkMatrixRow,
   defaultMatrixRuns,
-  scriptsOfVariant,
+  matrixRowsOf,
+  scriptsOfMatrixRow,
   sizeOfBatch,
   sweep,
-  variantsOf,
 } from "#explore"
 import { drawValues, type Scenario } from "#run"
 import { scenarios, systems } from "#scenarios"
@@ -61,10 +61,10 @@ function* designs(storm: Scenario | undefined, isOver: () => boolean): Check {
   const onRun = () => {
     if (isOver()) throw outOfTime
   }
-  for (const variant of shuffled(variantsOf(system))) {
-    const options = { runs: defaultMatrixRuns, known: scriptsOfVariant(scenarios, storm, variant), onRun }
+  for (const variant of shuffled(matrixRowsOf(system))) {
+    const options = { runs: defaultMatrixRuns, known: scriptsOfMatrixRow(scenarios, storm, variant), onRun }
     const disagreements = (seed: number) => {
-      const { cells, defect } = checkVariant(storm, variant, { ...options, seed })
+      const { cells, defect } = checkMatrixRow(storm, variant, { ...options, seed })
       expect(defect, `npx snowglobe matrix ${system.name} --seed ${seed}`).toBeUndefined()
       return cells.filter(
         ({ agrees, declared, observed }) => !agrees || (declared === "undeclared" && observed === "violated"),

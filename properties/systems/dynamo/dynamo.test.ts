@@ -3,7 +3,7 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { inputOfBatch, inputOfRun } from "#explore"
 import { cardOf } from "#report"
-import { type Input, resolve, run, validateInput, withParameters } from "#run"
+import { type Input, resolveParts, run, validateInput, withParameters } from "#run"
 import { Reduction } from "../../../src/explore/shrink/reduction.ts"
 import { runCliInline } from "../../commands/cli/run-cli.ts"
 import { figure, playing, violated } from "../play.ts"
@@ -12,7 +12,7 @@ const { named, play } = playing("dynamo")
 const storm = named("storm")
 
 const quorumsOf = (input: Input) => {
-  const { nodes = 0, n = 0, r = 0, w = 0 } = resolve(storm, input)[0]?.parameters ?? {}
+  const { nodes = 0, n = 0, r = 0, w = 0 } = resolveParts(storm, input)[0]?.parameters ?? {}
   return { nodes, n, r, w }
 }
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Monitoring added to other scenarios: the dashboard alone identifies the faulty server. */
 import { expect, it } from "vitest"
-import type { Returned } from "#consistency"
+import type { Completion } from "#consistency"
 import { run } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { Kind } from "#sim"
@@ -25,7 +25,7 @@ const dashboardsOf = (name: string, faultText: string): readonly (readonly Serve
   })
   return [...trace].flatMap(({ kind, value }) => {
     if (kind !== Kind.return) return []
-    const { call, outcome } = value as Returned
+    const { call, outcome } = value as Completion
     return (call as { readonly _tag: string })._tag === "servers" && outcome._tag === "ok"
       ? [outcome.value as readonly ServerRow[]]
       : []

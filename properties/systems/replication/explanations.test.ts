@@ -1,6 +1,6 @@
 /** The explanations and safety margins that the log's invariants report: they match the trace and its order. */
 import { describe, expect, it } from "vitest"
-import type { Returned } from "#consistency"
+import type { Completion } from "#consistency"
 import { run } from "#run"
 import { type Entry, Kind } from "#sim"
 import { readsOwnWrites } from "../../../src/systems/replication/invariants/clients.ts"
@@ -109,7 +109,7 @@ describe("the safety margin of acknowledged writes", () => {
     for (const { index, kind, node, value } of result.trace) {
       if (index >= crash.index) break
       if (kind === Kind.return) {
-        const { id, outcome } = value as Returned
+        const { id, outcome } = value as Completion
         if (outcome._tag === "ok" && (outcome.value as { wrote?: unknown }).wrote !== undefined) acknowledged.push(id)
       }
       if (kind !== Kind.fact) continue

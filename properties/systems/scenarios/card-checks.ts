@@ -1,7 +1,7 @@
 /** Checks the card of a scenario against independent reruns. */
 import { expect } from "vitest"
 import { isCorrect, parseDesign } from "#kit"
-import { type Card, type Input, inPart, parseFaults, run, type Scenario, type View } from "#run"
+import { type Card, type CardView, type Input, inPart, parseFaults, run, type Scenario } from "#run"
 import { cardInSteps, pinsOf } from "../../../src/report/card/card.ts"
 import { neededFaults } from "../../../src/report/card/cause.ts"
 import { choicesOf, withChange } from "../../../src/report/card/fix.ts"
@@ -20,7 +20,7 @@ const inputOf = (scenario: Scenario): Input => {
   return added === undefined ? script : { ...script, faults: [...script.faults, ...added.success] }
 }
 
-const isEmpty = (view: View): boolean => {
+const isEmpty = (view: CardView): boolean => {
   switch (view.kind) {
     case "chart":
       return !(view.max > 0) || view.layers.every(({ values }) => values.length === 0)
@@ -37,7 +37,7 @@ const isEmpty = (view: View): boolean => {
   }
 }
 
-const scaleOf = (view: View) => ({
+const scaleOf = (view: CardView) => ({
   kind: view.kind,
   ...("from" in view && { from: view.from, to: view.to }),
   ...(view.kind === "chart" && { every: view.every, max: view.max }),

@@ -4,7 +4,7 @@
  * and every correct design survives its declared fault tolerance right after any step.
  */
 import { describe, expect, it } from "vitest"
-import { type BatchOptions, inputOfBatch, sizeOfBatch, variantsOf } from "#explore"
+import { type BatchOptions, inputOfBatch, matrixRowsOf, sizeOfBatch } from "#explore"
 import { run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { isLong, isThorough, sample } from "../../support/thorough/scale.ts"
@@ -46,7 +46,7 @@ describe("the maximum number of tolerated faults, right after a step", () => {
   const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
   const correct = storms.flatMap((storm) =>
     Object.values(storm.parts)
-      .flatMap(({ system }) => variantsOf(system))
+      .flatMap(({ system }) => matrixRowsOf(system))
       .filter(({ declared }) => !Object.values(declared).includes("violated"))
       .map(({ design, declared }) => ({
         name: `${storm.name} ${

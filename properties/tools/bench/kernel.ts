@@ -8,7 +8,7 @@ import * as Fiber from "effect/Fiber"
 import * as Queue from "effect/Queue"
 import * as Ref from "effect/Ref"
 import * as TestClock from "effect/testing/TestClock"
-import { Network, named, type Program, World } from "#world"
+import { Network, type Program, World, withOwnRandom } from "#world"
 import { inFlight, maxDelay, sleepMillis } from "./baselines.ts"
 import { assertCount, type Workload } from "./measure.ts"
 
@@ -72,7 +72,7 @@ export const sleepersOnKernel: Workload = {
         countdown.count(world)
       }
     })
-    const program = Effect.forEach(sleepers, (nth) => named(`sleeper ${nth}`, sleeper(nth)), {
+    const program = Effect.forEach(sleepers, (nth) => withOwnRandom(`sleeper ${nth}`, sleeper(nth)), {
       concurrency: "unbounded",
       discard: true,
     })

@@ -3,7 +3,7 @@
  * article's own conditions. Advice, anecdotes and arithmetic are not claims.
  */
 
-import type { Measure, RunSpec } from "../../../src/lessons/lesson.ts"
+import type { LessonMeasure, RunSpec } from "../../../src/lessons/lesson.ts"
 
 /** The condition that a measured value must meet for a claim to be right. */
 export interface Expected {
@@ -23,7 +23,7 @@ export const about = (expected: number, tolerance: number): Expected => ({
 export interface Experiment extends RunSpec {
   readonly scenario: string
   /** Overrides the claim's measure. */
-  readonly measure?: Measure
+  readonly measure?: LessonMeasure
 }
 
 /** A claim is right if all its runs agree with it, imprecise if only the variation disagrees, and otherwise wrong. */
@@ -34,7 +34,7 @@ export interface Claim {
   readonly at: string
   /** A faithful paraphrase of that line, with its conditions. */
   readonly claims: string
-  readonly measure: Measure
+  readonly measure: LessonMeasure
   readonly expects: Expected
   /** The run under the article's own conditions. */
   readonly asStated: Experiment

@@ -1,6 +1,6 @@
 /** Generates the tables in the README of each system, and the index of the systems. */
 import { exampleOf, loadSource } from "#explain"
-import { type Declaration, type Design, type System, spellDesign, violatedBy } from "#kit"
+import { type Design, type DesignDeclaration, type System, spellDesign, violatedBy } from "#kit"
 import type { Scenario } from "#run"
 import { scenarios, systems } from "#scenarios"
 import { targetedFaults } from "../../systems/scenarios/targeted-faults.ts"
@@ -19,7 +19,7 @@ const invariantTable = ({ invariants }: System): string =>
   )
 
 /** Lists the main invariants that a design violates, and counts the others. */
-const formatViolations = (declared: Declaration): string => {
+const formatViolations = (declared: DesignDeclaration): string => {
   const all = violatedBy(declared)
   const main = declared.breaks.length > 0 ? declared.breaks : all.slice(0, 2)
   return all.length === 0
@@ -36,7 +36,7 @@ const designTable = async (system: System): Promise<string> => {
       .map(
         ({ file, lines }) => `[${/^(?:export )?(?:const|class) (\w+)/m.exec(lines.join("\n"))?.[1] ?? file}](${file})`,
       )
-  const row = (design: Design, description: string, declared: Declaration) => {
+  const row = (design: Design, description: string, declared: DesignDeclaration) => {
     const name = spellDesign(design)
     const { command } = exampleOf(scenarios, system, design)
     const links = linksOf(name)

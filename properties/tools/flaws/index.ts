@@ -13,7 +13,7 @@ import { parseArgs } from "node:util"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
-import { variantsOf } from "#explore"
+import { matrixRowsOf } from "#explore"
 import { spellDesign } from "#kit"
 import { systems } from "#scenarios"
 import * as published from "../../../demos/published-bugs/index.ts"
@@ -90,7 +90,7 @@ const mutantFlaws = systems.flatMap(({ name: system }) =>
 )
 
 const designFlaws = (flags.published ? Object.values(published) : systems).flatMap((system) =>
-  variantsOf(system).flatMap(({ design, declared }) =>
+  matrixRowsOf(system).flatMap(({ design, declared }) =>
     Object.keys(declared)
       .filter((invariant) => declared[invariant] === "violated")
       .map(

@@ -13,8 +13,8 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
 import * as Effect from "effect/Effect"
-import { checkLinearizable, ok, type Recorded, type RegisterInput, register } from "#consistency"
-import { applyDesign, resolve, scenarioOf } from "#run"
+import { checkLinearizable, type HistoryEntry, ok, type RegisterInput, register } from "#consistency"
+import { applyDesign, resolveParts, scenarioOf } from "#run"
 import { replication } from "#systems/replication"
 import type { Response } from "../../../src/systems/replication/messages.ts"
 import { machine, type Ports } from "./machine.ts"
@@ -41,7 +41,7 @@ const scenario = scenarioOf(replication)
 // Reads that a majority confirms must be linearizable, so any anomaly is a bug.
 const chosen = { read: "confirmed", ...Object.fromEntries(values.design.map((each) => each.split("="))) }
 const applied = applyDesign(scenario, { ...scenario.script(1), size: { clients: 3 } }, chosen)
-const [part] = applied._tag === "bad" ? usageError(applied.line) : resolve(scenario, applied.input)
+const [part] = applied._tag === "bad" ? usageError(applied.line) : resolveParts(scenario, applied.input)
 if (part === undefined) throw new Error("The replicated log has no nodes.")
 const { parameters, design, nodes, clients } = part
 const peers = nodes.map(({ id }) => id)
@@ -87,7 +87,7 @@ process.on("exit", () => {
 
 let isOver = false
 let completed = 0
-const history: Recorded<RegisterInput>[] = []
+const history: HistoryEntry<RegisterInput>[] = []
 
 /** Writes and reads until the test ends, and then reads each key a last time. */
 const client = (id: string): Promise<void> => {

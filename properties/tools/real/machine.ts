@@ -7,8 +7,8 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as FileSystem from "effect/FileSystem"
 import * as Layer from "effect/Layer"
-import type { Machine } from "#kit"
-import { CallTimeout, type Conclude, CurrentCause, Facts, type Handler, Network, Processor } from "#world"
+import type { NodeServices } from "#kit"
+import { CallTimeout, CurrentCause, type ExitToResponse, Facts, type MessageHandler, Network, Processor } from "#world"
 
 /** The local UDP port of each machine. */
 export type Ports = Readonly<Record<string, number>>
@@ -32,8 +32,8 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
       )
       const waiting = new Map<number, (response: unknown) => void>()
       let nextRequest = 0
-      let handler: Handler<unknown> | undefined
-      let concluding: Conclude = (ended) => ended as Exit.Exit<unknown>
+      let handler: MessageHandler<unknown> | undefined
+      let concluding: ExitToResponse = (ended) => ended as Exit.Exit<unknown>
       const post = (to: string, packet: Omit<Packet, "from">): void =>
         socket.send(JSON.stringify({ from: self, ...packet } satisfies Packet), ports[to], "127.0.0.1")
       const handle = ({ from, request, message }: Packet): void => {
@@ -82,7 +82,7 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
         installTcp: () => {},
         trace: () => {},
         isServing: () => handler !== undefined,
-        serve: (serving: Handler<unknown>, conclude: Conclude = concluding) =>
+        serve: (serving: MessageHandler<unknown>, conclude: ExitToResponse = concluding) =>
           Effect.sync(() => {
             handler = serving
             concluding = conclude
@@ -113,7 +113,7 @@ const disk = (folder: string): Layer.Layer<FileSystem.FileSystem> =>
     ),
   ).pipe(Layer.provide(NodeFileSystem.layer))
 
-export const machine = (self: string, ports: Ports, folder: string): Layer.Layer<Machine> =>
+export const machine = (self: string, ports: Ports, folder: string): Layer.Layer<NodeServices> =>
   Layer.mergeAll(
     network(self, ports),
     disk(folder),

@@ -2,7 +2,7 @@
 import {
   cellHeight,
   cellWidth,
-  type Shape,
+  type GlyphShape,
   type Stroke,
   single,
   shapeOf as symbolOf,
@@ -12,21 +12,21 @@ const middleX = cellWidth / 2
 const middleY = cellHeight / 2
 
 /** A horizontal line, drawn as one segment across adjacent cells. */
-const across = (stroke: Stroke): Shape => ({
+const across = (stroke: Stroke): GlyphShape => ({
   stroke,
   path: (x, y, count) => `M${x} ${y + middleY}h${count * cellWidth}`,
 })
 
-const down = (stroke: Stroke): Shape => single(stroke, (x, y) => `M${x + middleX} ${y}v${cellHeight}`)
+const down = (stroke: Stroke): GlyphShape => single(stroke, (x, y) => `M${x + middleX} ${y}v${cellHeight}`)
 
 /** Arms from the middle of the cell to its edges: up, right, down, left. */
-const arms = (stroke: Stroke, ...to: readonly ("up" | "right" | "down" | "left")[]): Shape => {
+const arms = (stroke: Stroke, ...to: readonly ("up" | "right" | "down" | "left")[]): GlyphShape => {
   const ends = { up: `v${-middleY}`, right: `h${middleX}`, down: `v${middleY}`, left: `h${-middleX}` }
   return single(stroke, (x, y) => to.map((arm) => `M${x + middleX} ${y + middleY}${ends[arm]}`).join(""))
 }
 
 /** A rounded corner, from the middle of one edge to the middle of another. */
-const corner = (upright: -1 | 1, sideways: -1 | 1): Shape =>
+const corner = (upright: -1 | 1, sideways: -1 | 1): GlyphShape =>
   single("thin", (x, y) => {
     const straight = upright * (middleY - middleX)
     const bend = `q0 ${-upright * middleX} ${sideways * middleX} ${-upright * middleX}`
@@ -34,7 +34,7 @@ const corner = (upright: -1 | 1, sideways: -1 | 1): Shape =>
   })
 
 /** A block that fills the lowest `eighths` / 8 of the cell. */
-const block = (eighths: number): Shape => {
+const block = (eighths: number): GlyphShape => {
   const height = (cellHeight * eighths) / 8
   return {
     stroke: "fill",
@@ -42,7 +42,7 @@ const block = (eighths: number): Shape => {
   }
 }
 
-const shapes: Readonly<Record<string, Shape>> = {
+const shapes: Readonly<Record<string, GlyphShape>> = {
   "─": across("thin"),
   "━": across("heavy"),
   "│": down("thin"),
@@ -86,7 +86,7 @@ const dots = [
   [1, 3],
 ] as const
 
-const braille = (bits: number): Shape =>
+const braille = (bits: number): GlyphShape =>
   single("dot", (x, y) =>
     dots
       .filter((_, bit) => ((bits >> bit) & 1) === 1)
@@ -95,7 +95,7 @@ const braille = (bits: number): Shape =>
   )
 
 /** The shape of a glyph, or undefined if it is drawn as text. */
-export const shapeOf = (glyph: string): Shape | undefined => {
+export const shapeOf = (glyph: string): GlyphShape | undefined => {
   const bits = (glyph.codePointAt(0) ?? 0) - brailleFirst
   return bits >= 0 && bits < 0x100 ? braille(bits) : (shapes[glyph] ?? symbolOf(glyph))
 }

@@ -8,7 +8,7 @@ import { Canvas } from "#ui/terminal"
 import { parseTalk, tenMinutes } from "../../../src/cli/lesson/talk.ts"
 import { Controller } from "../../../src/ui/controls/controller.ts"
 import { Game } from "../../../src/ui/growing/game.ts"
-import { Player } from "../../../src/ui/growing/player.ts"
+import { GamePlayer } from "../../../src/ui/growing/player.ts"
 import { Guide } from "../../../src/ui/lesson/guide.ts"
 import { Presenter } from "../../../src/ui/lesson/presenter.ts"
 import { Session } from "../../../src/ui/session/session.ts"
@@ -178,7 +178,7 @@ const pictures: Readonly<Record<string, () => string>> = {
   search: () => renderSvg(recordSearch(), "snowglobe"),
   // The growing site after 4 decisions, showing the fifth symptom.
   "growing-site": () => {
-    const player = new Player(new Game(scenarioOf("site/growing-up")), scenarios)
+    const player = new GamePlayer(new Game(scenarioOf("site/growing-up")), scenarios)
     for (const key of ["space", "a", "c", "d", "g"]) {
       player.press(key)
       while (player.game.step === "play") player.game.proceed()

@@ -4,7 +4,7 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import { formatDesign, formatOverview, type Line, loadSource, type Style, textOf } from "#explain"
+import { formatDesign, formatOverview, type ListingStyle, loadSource, type StyledLine, textOf } from "#explain"
 import type { System } from "#kit"
 import { asciiOnly, formatUnknownName, quote } from "#run"
 import { systems } from "#scenarios"
@@ -14,7 +14,7 @@ import { accept, find } from "../usage.ts"
 import { root } from "./root.ts"
 
 /** The terminal's own 16 colours, which suit both dark and light themes. */
-const colours: Readonly<Record<Style, Parameters<typeof styleText>[0]>> = {
+const colours: Readonly<Record<ListingStyle, Parameters<typeof styleText>[0]>> = {
   plain: [],
   heading: "bold",
   faint: "dim",
@@ -25,7 +25,7 @@ const colours: Readonly<Record<Style, Parameters<typeof styleText>[0]>> = {
   removed: "red",
 }
 
-const paint = (line: Line): Styled =>
+const paint = (line: StyledLine): Styled =>
   new Styled(line.map(([style, text]) => styleText(colours[style], text, { validateStream: false })).join(""))
 
 /** Parses `CHOICE=VALUE`. */
@@ -79,7 +79,7 @@ export const explain = Command.make(
             ...formatDesign(subject, choice, value, width),
           ])
     const lines = ascii
-      ? all.map((line): Line => line.map(([style, text]) => [style, asciiOnly([text]).join("")]))
+      ? all.map((line): StyledLine => line.map(([style, text]) => [style, asciiOnly([text]).join("")]))
       : all
     yield* printLines(lines.map((line) => (wantsColour() ? paint(line) : textOf(line).trimEnd())))
   }),

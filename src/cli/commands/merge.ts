@@ -2,7 +2,7 @@
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { Aggregate } from "#explore"
+import { SweepAggregator } from "#explore"
 import { quote, withFaultLimits, withParameters } from "#run"
 import { listed } from "#text"
 import { codeHash } from "../code-hash.ts"
@@ -53,7 +53,7 @@ export const merge = Command.make(
         )
       }
     }
-    const sum = new Aggregate(batch, runRangeOf({ ...first, nth: 1 }).from, runs)
+    const sum = new SweepAggregator(batch, runRangeOf({ ...first, nth: 1 }).from, runs)
     for (const shard of shards) sum.add(chunkOf(shard))
     if (!sum.isComplete) {
       const missing = Array.from({ length: of }, (_, nth) => nth + 1).filter(

@@ -17,11 +17,11 @@ import {
   type Lesson,
   type LessonProgress,
   type LessonRunner,
+  lessonSteps,
   lettersOf,
   noProgress,
   parOf,
   type Submission,
-  steps,
 } from "#lessons"
 import { quote } from "#run"
 import { writeState } from "../output/files.ts"
@@ -75,7 +75,7 @@ export const gradeAnswers = (
 }
 
 const Entry = Schema.Struct({
-  next: Schema.optionalKey(Schema.Literals(steps)),
+  next: Schema.optionalKey(Schema.Literals(lessonSteps)),
   isOver: Schema.Boolean,
   answers: Schema.optionalKey(Schema.String),
   solution: Schema.optionalKey(Schema.String),

@@ -12,7 +12,6 @@ import * as RcRef from "effect/RcRef"
 import * as Result from "effect/Result"
 import * as Terminal from "effect/Terminal"
 import {
-  type Display,
   formatAttempt,
   formatChallenge,
   formatGradedAnswer,
@@ -32,6 +31,7 @@ import {
   type LessonProgress,
   type LessonRunner,
   lettersOf,
+  type RunDisplay,
   submissionCommand,
   Tutor,
   wrapLessonText,
@@ -62,11 +62,11 @@ const makeLineReader = Effect.fnUntraced(function* (ascii: boolean) {
   return readLine
 })
 
-export type Print = (lines: readonly string[]) => Effect.Effect<void>
+export type PrintLines = (lines: readonly string[]) => Effect.Effect<void>
 
 export interface LineIo {
   readonly prompt: ReadLine
-  readonly print: Print
+  readonly print: PrintLines
 }
 
 /** Prompts for the letter of an option. Returns undefined if the learner skips the question. */
@@ -105,7 +105,7 @@ const runChallenge = Effect.fnUntraced(function* ({ prompt, print }: LineIo, run
 
 export interface LineModeOptions {
   readonly ascii: boolean
-  readonly print: Print
+  readonly print: PrintLines
   readonly runner: LessonRunner
   readonly lessons: readonly Lesson[]
   readonly notesOf: (lesson: Lesson) => LessonProgress
@@ -128,7 +128,7 @@ const pickLesson = Effect.fnUntraced(function* (
 })
 
 /** A display that draws nothing and reports every run as finished, because line mode has no animation. */
-const noDisplay: Display = {
+const noDisplay: RunDisplay = {
   show: () => {},
   showBreak: () => {},
   turn: () => {},

@@ -3,9 +3,9 @@
  * after a space and `#` is a speaker note.
  */
 import * as Result from "effect/Result"
-import { type Lesson, type Step, steps } from "#lessons"
+import { type Lesson, type LessonStep, lessonSteps } from "#lessons"
 import { applyDesign, quote, type Scenario, withFaults } from "#run"
-import type { Beat } from "#ui"
+import type { TalkStep } from "#ui"
 import { find, parseDesign } from "../usage.ts"
 import { findLesson } from "./answers.ts"
 
@@ -42,7 +42,8 @@ dns-failover summary         # The outage is the detection time plus the rest of
 title Your turn | Break these systems yourself: npx snowglobe lesson # Each failure in this talk is also a lesson.
 `
 
-const stepOf = (word: string): Step | undefined => steps.find((step) => step === word || step.split(" ")[0] === word)
+const stepOf = (word: string): LessonStep | undefined =>
+  lessonSteps.find((step) => step === word || step.split(" ")[0] === word)
 
 /** The values of all occurrences of a flag. */
 const flagValues = (words: readonly string[], flag: string): readonly string[] =>
@@ -82,8 +83,8 @@ const parseBeat = (lessons: readonly Lesson[], scenarios: readonly Scenario[], w
     const lesson = yield* findLesson(lessons, first)
     const step = stepOf(words.join(" "))
     if (step === undefined)
-      return yield* Result.fail(`${quote(words.join(" "))} is not a lesson step; choose from ${steps.join(", ")}`)
-    const note = notes.join(" #") || (lesson.notes?.[steps.indexOf(step)] ?? "")
+      return yield* Result.fail(`${quote(words.join(" "))} is not a lesson step; choose from ${lessonSteps.join(", ")}`)
+    const note = notes.join(" #") || (lesson.notes?.[lessonSteps.indexOf(step)] ?? "")
     return { _tag: "step", line, note, lesson, number: lessons.indexOf(lesson) + 1, step } as const
   })
 
@@ -92,9 +93,9 @@ export const parseTalk = (
   text: string,
   lessons: readonly Lesson[],
   scenarios: readonly Scenario[],
-): Result.Result<readonly Beat[], string> =>
+): Result.Result<readonly TalkStep[], string> =>
   Result.gen(function* () {
-    const beats: Beat[] = []
+    const beats: TalkStep[] = []
     for (const [nth, written] of text.split("\n").entries()) {
       if (/^\s*(#|$)/.test(written)) continue
       beats.push(yield* Result.mapError(parseBeat(lessons, scenarios, written), (why) => `line ${nth + 1}: ${why}`))

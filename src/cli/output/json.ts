@@ -2,7 +2,7 @@
 import type { InvariantKind, Verdict } from "#consistency"
 import type { ShakeResult, ViolationFound } from "#explore"
 import { type Design, isCorrect, type System } from "#kit"
-import { endedWithoutVerdict, formatFault, inPart, type RunResult, resolve, type Scenario } from "#run"
+import { endedWithoutVerdict, formatFault, inPart, type RunResult, resolveParts, type Scenario } from "#run"
 
 /** The exit code of a verdict. */
 export const exitCodes: Readonly<Record<Verdict, number>> = { holds: 0, violated: 1, unknown: 2 }
@@ -16,7 +16,7 @@ export const exitCodeOf = (result: Pick<RunResult, "verdict" | "outcome">): numb
 /** The effective value of every design choice. The input overrides the scenario, which overrides the system's default. */
 export const designOf = (scenario: Scenario, design: Design): Design =>
   Object.fromEntries(
-    resolve(scenario, { design, size: {} }).flatMap((part) =>
+    resolveParts(scenario, { design, size: {} }).flatMap((part) =>
       Object.entries(part.design).map(([choice, value]) => [inPart(part.as, choice), value]),
     ),
   )

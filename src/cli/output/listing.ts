@@ -1,5 +1,5 @@
 /** The text of `snowglobe list`. It is formatted from plain data, so it can be printed without loading a system. */
-import { beside, fill, listed, printable, widthOf, wrap } from "#text"
+import { beside, fillLines, listed, printable, widthOf, wrap } from "#text"
 import type { listJson } from "./json.ts"
 
 export type Listing = ReturnType<typeof listJson>
@@ -18,7 +18,7 @@ export const scenariosOf = (scenarios: readonly ListedScenario[], name: string):
 
 /** Wraps items into indented lines, without splitting an item. */
 const rows = (items: readonly string[], indent: number, width: number): readonly string[] =>
-  fill(items.map(printable), "  ", width - indent).map((line) => `${" ".repeat(indent)}${line}`)
+  fillLines(items.map(printable), "  ", width - indent).map((line) => `${" ".repeat(indent)}${line}`)
 
 const paragraph = (text: string, indent: number, width: number): readonly string[] =>
   wrap(printable(text), width - indent).map((line) => `${" ".repeat(indent)}${line}`)

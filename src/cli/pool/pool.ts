@@ -8,15 +8,15 @@ import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import {
-  type Aggregate,
   lostRun,
+  type MatrixRowResult,
   runOfBatch,
   type ShakeResult,
   type ShrinkStep,
-  type Tally,
+  type SweepAggregator,
+  type SweepTally,
   toShakeResult,
   toShrink,
-  type VariantResult,
   type ViolationFinding,
   type ViolationFound,
 } from "#explore"
@@ -128,7 +128,7 @@ const untilInterrupted = (pool: Effect.Effect<void>, stop: Effect.Effect<void> =
 export const maxJobs = 64
 
 export interface Progress {
-  readonly tally: Tally
+  readonly tally: SweepTally
   /** How many of the tally's runs an earlier command completed. */
   readonly resumedRuns?: number
   /** The number of distinct violations and errors. */
@@ -150,7 +150,7 @@ export interface PoolShakeOptions {
   /** The files of `--load`. */
   readonly load: readonly string[]
   /** The range of runs, with the results that are already known. The pool adds its results to it. */
-  readonly sum: Aggregate
+  readonly sum: SweepAggregator
   /** A shard does not shrink its findings, because `merge` does that. */
   readonly isShard?: boolean
   readonly jobs: number
@@ -352,7 +352,7 @@ export const shakeInPool = Effect.fnUntraced(function* (
 export type RowTask = Task & { readonly _tag: "checkRow" }
 
 /** A row of the matrix, or the reason why its worker was lost. */
-export type MatrixRow = VariantResult | { readonly lost: string }
+export type MatrixRow = MatrixRowResult | { readonly lost: string }
 
 export interface MatrixOptions {
   readonly setup: WorkerSetup

@@ -4,7 +4,7 @@ import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import { Aggregate, type Chunk, SweepResult } from "#explore"
+import { SweepAggregator, type SweepChunk, SweepResult } from "#explore"
 import { canonicalJson, formatFileError, quote, type Scenario, writeOutput } from "#run"
 import { plural } from "#text"
 import { codeHash } from "../code-hash.ts"
@@ -53,7 +53,7 @@ export const runRangeOf = ({ batch, runs, nth, of }: ShardPosition) => ({
   to: Math.floor((runs * nth) / of),
 })
 
-export const chunkOf = (shard: Shard): Chunk => ({ ...runRangeOf(shard), swept: shard.swept })
+export const chunkOf = (shard: Shard): SweepChunk => ({ ...runRangeOf(shard), swept: shard.swept })
 
 const writeShard = (path: string, shard: Omit<Shard, "format">): Result.Result<void, string> => {
   const json = canonicalJson(Schema.encodeSync(ShardJson)({ format: shardFormat, ...shard }))
@@ -68,7 +68,7 @@ export const runShard = Effect.fnUntraced(function* (
   path: string,
 ) {
   const { from, to } = runRangeOf(position)
-  const sum = new Aggregate(options.batch, from, to)
+  const sum = new SweepAggregator(options.batch, from, to)
   const { isInterrupted, isRepeatable } = yield* shakeInPool(scenario, { ...options, sum, isShard: true })
   if (isInterrupted)
     return yield* Effect.andThen(note(`interrupted, so ${quote(path)} was not written`), exitWith(exitCodes.unknown))

@@ -2,11 +2,11 @@
 import * as Result from "effect/Result"
 import {
   type CheckedRun,
-  checkVariant,
+  checkMatrixRow,
   determinismCheck,
   inputOfBatch,
   type ShrinkStep,
-  scriptsOfVariant,
+  scriptsOfMatrixRow,
   shrinkFound,
   sweep,
 } from "#explore"
@@ -43,10 +43,10 @@ const execute = (
     const { keepGoing, variant, seed, runs } = task
     alive(0)
     const storm = named(task.scenario)
-    const known = scriptsOfVariant(scenarios, storm, variant)
+    const known = scriptsOfMatrixRow(scenarios, storm, variant)
     return {
       _tag: "checkedRow",
-      result: checkVariant(storm, variant, {
+      result: checkMatrixRow(storm, variant, {
         seed,
         runs,
         known,

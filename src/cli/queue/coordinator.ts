@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import { type Aggregate, type SweepFinding, toShakeResult } from "#explore"
+import { type SweepAggregator, type SweepFinding, toShakeResult } from "#explore"
 import { canonicalJson, type Scenario } from "#run"
 import { printable } from "#text"
 import { codeHash } from "../code-hash.ts"
@@ -135,7 +135,7 @@ interface SweepOptions extends QueueOptions {
   readonly batch: Batch
   readonly runs: number
   /** Accumulates the results. */
-  readonly sum: Aggregate
+  readonly sum: SweepAggregator
   /** The time limit, in real milliseconds. */
   readonly timeMillis?: number
   readonly onProgress: (workers: WorkerCount) => void

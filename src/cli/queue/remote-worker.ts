@@ -6,7 +6,7 @@
 import { hostname } from "node:os"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import { Aggregate, lostRun } from "#explore"
+import { lostRun, SweepAggregator } from "#explore"
 import { type Input, withLoadFlags } from "#run"
 import { plural } from "#text"
 import { type FromWorker, type Task, WorkerProcess } from "../pool/worker-process.ts"
@@ -113,7 +113,7 @@ class TaskRunner {
     setting: RunSettings,
     { from, to }: Task & { readonly _tag: "sweep" },
   ) {
-    const sum = new Aggregate(setting.batch ?? {}, from, to)
+    const sum = new SweepAggregator(setting.batch ?? {}, from, to)
     let end = to
     let suspect: number | undefined
     while (!sum.isComplete) {

@@ -2,7 +2,7 @@
  * The types of transactional anomalies and their evidence. The names are from Adya (1999) and Elle (2020), and
  * fractured reads from Bailis et al. (2014). Transactions are identified by their operation ids.
  */
-import type { Element } from "./transaction.ts"
+import type { ListElement } from "./transaction.ts"
 
 /** One edge of a cycle: the reason why transaction `from` precedes transaction `to`. */
 export type Dependency =
@@ -12,8 +12,8 @@ export type Dependency =
       readonly from: string
       readonly to: string
       readonly key: string
-      readonly earlier: Element
-      readonly later: Element
+      readonly earlier: ListElement
+      readonly later: ListElement
       /** A transaction that read `earlier` before `later`, or without it. */
       readonly seenBy: string
     }
@@ -26,7 +26,7 @@ export type Dependency =
       readonly from: string
       readonly to: string
       readonly key: string
-      readonly element: Element
+      readonly element: ListElement
     }
   | {
       /** `from` returned before `to` was called, in the same session (process) or in any session (realtime). */
@@ -55,18 +55,18 @@ export type DirectAnomaly = { readonly operations: readonly string[]; readonly k
        * `expected`.
        */
       readonly name: "internal"
-      readonly expected: readonly Element[]
+      readonly expected: readonly ListElement[]
       readonly whole: boolean
     }
   | {
       /** A transaction read an element before appending it. */
       readonly name: "future-read"
-      readonly element: Element
+      readonly element: ListElement
     }
   | {
       /** An element was read but never appended, or occurs twice in a read although it was appended once. */
       readonly name: "garbage-read" | "duplicate-elements"
-      readonly element: Element
+      readonly element: ListElement
     }
   | {
       /**
@@ -74,13 +74,13 @@ export type DirectAnomaly = { readonly operations: readonly string[]; readonly k
        * (G1b).
        */
       readonly name: "G1a" | "G1b"
-      readonly element: Element
+      readonly element: ListElement
     }
   | {
       /** `operations` has a reader, an aborted writer, and a committed writer that appended after the aborted one. */
       readonly name: "dirty-update"
-      readonly aborted: Element
-      readonly committed: Element
+      readonly aborted: ListElement
+      readonly committed: ListElement
     }
   | {
       /**
@@ -94,8 +94,8 @@ export type DirectAnomaly = { readonly operations: readonly string[]; readonly k
        * and a reader that shows the order. If there is no reader, both writers read the same version.
        */
       readonly name: "lost-update"
-      readonly element: Element
-      readonly lost: Element
+      readonly element: ListElement
+      readonly lost: ListElement
     }
   | {
       /**
@@ -104,8 +104,8 @@ export type DirectAnomaly = { readonly operations: readonly string[]; readonly k
        */
       readonly name: "fractured-read"
       readonly seenKey: string
-      readonly seen: Element
-      readonly element: Element
+      readonly seen: ListElement
+      readonly element: ListElement
     }
 )
 

@@ -15,12 +15,12 @@
 import type { Cycle, CycleName, Dependency } from "./anomaly.ts"
 import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
 import { type Components, type Edge, Graph, strongComponents } from "./graph.ts"
-import type { Element } from "./transaction.ts"
+import type { ListElement } from "./transaction.ts"
 import {
   type Append,
   idOf,
   isPrefix,
-  type Key,
+  type KeyHistory,
   microOperationsOf,
   type Read,
   type VersionOrders,
@@ -180,7 +180,7 @@ export const findCycles = (graph: DependencyGraph): readonly (readonly CycleStep
 // order.
 
 /** The appends of a transaction to a key. */
-const appendsOf = (orders: VersionOrders, by: number, key: Key): readonly Append[] =>
+const appendsOf = (orders: VersionOrders, by: number, key: KeyHistory): readonly Append[] =>
   microOperationsOf(orders.history, by).flatMap((operation) => {
     if (operation._tag !== "append" || operation.key !== key.name) return []
     const written = key.appends.get(operation.element)
@@ -188,7 +188,7 @@ const appendsOf = (orders: VersionOrders, by: number, key: Key): readonly Append
   })
 
 /** The lists that a completed transaction read from a key. */
-const readsOf = (orders: VersionOrders, by: number, key: Key): readonly (readonly Element[])[] =>
+const readsOf = (orders: VersionOrders, by: number, key: KeyHistory): readonly (readonly ListElement[])[] =>
   orders.history[by]?.outcome._tag !== "ok"
     ? []
     : microOperationsOf(orders.history, by).flatMap((operation) =>
@@ -202,7 +202,7 @@ const readsOf = (orders: VersionOrders, by: number, key: Key): readonly (readonl
 class Observers {
   readonly #orders: VersionOrders
   /** For each key, the longest read by a member of the cycle that is a prefix of the version order. */
-  readonly #longest = new Map<Key, { readonly by: number; readonly length: number }>()
+  readonly #longest = new Map<KeyHistory, { readonly by: number; readonly length: number }>()
   /** All transactions in the evidence. */
   readonly operations: Set<number>
 
@@ -221,7 +221,7 @@ class Observers {
   }
 
   /** The id of a transaction that read this append. */
-  of(key: Key, { place }: Append): string {
+  of(key: KeyHistory, { place }: Append): string {
     const longest = this.#longest.get(key)
     const observer = longest !== undefined && longest.length > place ? longest.by : (key.seenBy[place] as Read).by
     this.operations.add(observer)
@@ -235,7 +235,7 @@ const reasonOf = (orders: VersionOrders, step: CycleStep, observers: Observers):
   const ends = { from: idOf(orders, from), to: idOf(orders, to) }
   if (kind === EdgeKind.process) return { kind: "process", ...ends }
   if (kind === EdgeKind.realtime) return { kind: "realtime", ...ends }
-  const key = orders.keys[label] as Key
+  const key = orders.keys[label] as KeyHistory
   const { chain, next, name } = key
   const of = { ...ends, key: name }
   if (kind === EdgeKind.ww) {

@@ -7,7 +7,7 @@
  */
 import type { History } from "../history.ts"
 import { Graph } from "./graph.ts"
-import { type Append, type Key, Status, type VersionOrders } from "./version-order.ts"
+import { type Append, type KeyHistory, Status, type VersionOrders } from "./version-order.ts"
 
 /**
  * The edge kinds, as bits. An `update` is an rw edge from a transaction that also appended to the key. If neither
@@ -63,7 +63,7 @@ const linkLater = (
   }
 }
 
-const linkKey = (graph: Graph, key: Key, statuses: Uint8Array): void => {
+const linkKey = (graph: Graph, key: KeyHistory, statuses: Uint8Array): void => {
   const { chain, next, index } = key
   for (let nth = 1; nth < chain.length; nth++) {
     const from = (chain[nth - 1] as Append).by

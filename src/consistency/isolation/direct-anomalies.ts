@@ -3,13 +3,13 @@
  * An element that many reads show is reported once.
  */
 import type { DirectAnomaly } from "./anomaly.ts"
-import type { Element } from "./transaction.ts"
+import type { ListElement } from "./transaction.ts"
 import {
   type Append,
   distinct,
   idOf,
   isPrefix,
-  type Key,
+  type KeyHistory,
   microOperationsOf,
   type Read,
   Status,
@@ -17,7 +17,7 @@ import {
 } from "./version-order.ts"
 
 /** Yields each distinct element that was read, with one of its readers. */
-function* elementsRead(key: Key): Generator<readonly [element: Element, reader: number]> {
+function* elementsRead(key: KeyHistory): Generator<readonly [element: ListElement, reader: number]> {
   for (const [place, element] of key.order.entries()) yield [element, (key.seenBy[place] as Read).by]
   const known = new Set(key.order)
   for (const { by, seen, isPrefix: fits } of key.reads) {
@@ -31,7 +31,7 @@ function* elementsRead(key: Key): Generator<readonly [element: Element, reader: 
 }
 
 /** Finds elements that were read although they were never appended, or their writer aborted. */
-function* garbageAndAbortedReads(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* garbageAndAbortedReads(orders: VersionOrders, key: KeyHistory): Generator<DirectAnomaly> {
   for (const [element, reader] of elementsRead(key)) {
     const written = key.appends.get(element)
     if (written === undefined) {
@@ -43,10 +43,10 @@ function* garbageAndAbortedReads(orders: VersionOrders, key: Key): Generator<Dir
   }
 }
 
-function* duplicates(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
-  const reported = new Set<Element>()
+function* duplicates(orders: VersionOrders, key: KeyHistory): Generator<DirectAnomaly> {
+  const reported = new Set<ListElement>()
   for (const { by, seen, isPrefix: fits } of key.reads) {
-    const once = new Set<Element>()
+    const once = new Set<ListElement>()
     for (const element of fits ? [] : seen) {
       const twice = once.has(element) && !reported.has(element)
       once.add(element)
@@ -58,10 +58,10 @@ function* duplicates(orders: VersionOrders, key: Key): Generator<DirectAnomaly> 
 }
 
 /** Finds intermediate reads (G1b): the list ends with an append that is not its writer's last one to the key. */
-function* intermediate(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* intermediate(orders: VersionOrders, key: KeyHistory): Generator<DirectAnomaly> {
   const reported = new Set<Append>()
   for (const { by, seen } of key.reads) {
-    const written = seen.length === 0 ? undefined : key.appends.get(seen.at(-1) as Element)
+    const written = seen.length === 0 ? undefined : key.appends.get(seen.at(-1) as ListElement)
     if (written === undefined || written.by === by || written.shared || reported.has(written)) continue
     if (orders.statuses[written.by] === Status.refused || key.finals.get(written.by) === written) continue
     reported.add(written)
@@ -71,7 +71,7 @@ function* intermediate(orders: VersionOrders, key: Key): Generator<DirectAnomaly
 }
 
 /** Finds committed appends on top of aborted ones. Appends with unknown outcomes may lie in between. */
-function* dirtyUpdates(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* dirtyUpdates(orders: VersionOrders, key: KeyHistory): Generator<DirectAnomaly> {
   let aborted: Append | undefined
   for (const [place, element] of key.order.entries()) {
     const written = key.appends.get(element)
@@ -95,7 +95,7 @@ const findReorderedAppends = ({
   chain,
   unread,
   seenBy,
-}: Key): readonly [reader: number, writer: number] | undefined => {
+}: KeyHistory): readonly [reader: number, writer: number] | undefined => {
   const latest = new Map<number, Append>()
   for (const written of [...chain, ...unread]) {
     const before = latest.get(written.by)
@@ -109,7 +109,7 @@ const findReorderedAppends = ({
 }
 
 /** Finds a read that diverges from the version order, or from the order of a transaction's appends. */
-function* incompatible(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* incompatible(orders: VersionOrders, key: KeyHistory): Generator<DirectAnomaly> {
   const other = key.reads.find(({ seen, isPrefix: fits }) => !fits && !isPrefix(distinct(seen), key.order))
   const pair = other === undefined ? findReorderedAppends(key) : [other.by, (key.seenBy.at(-1) as Read).by]
   if (pair === undefined) return
@@ -134,8 +134,8 @@ export function* anomaliesOfReads(orders: VersionOrders): Generator<DirectAnomal
 // - fractured read: it saw one append of another transaction and missed a second (Bailis et al., 2014).
 
 type ProgramStep =
-  | { readonly key: Key; readonly read: Read }
-  | { readonly key: Key; readonly read?: undefined; readonly appended: Element }
+  | { readonly key: KeyHistory; readonly read: Read }
+  | { readonly key: KeyHistory; readonly read?: undefined; readonly appended: ListElement }
 
 interface Program {
   readonly by: number
@@ -161,12 +161,12 @@ function* programsOf({ history, statuses, key, keys }: VersionOrders): Generator
 const contains = ({ seen, isPrefix }: Read, { place, element }: Append): boolean =>
   isPrefix ? place >= 0 && place < seen.length : seen.includes(element)
 
-const endsIn = (list: readonly Element[], end: readonly Element[]): boolean =>
+const endsIn = (list: readonly ListElement[], end: readonly ListElement[]): boolean =>
   list.length >= end.length && end.every((element, nth) => list[list.length - end.length + nth] === element)
 
 /** The first read that contradicts the transaction's own earlier reads and appends. */
 const internal = (orders: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
-  const known = new Map<Key, { read: readonly Element[] | undefined; readonly own: Element[] }>()
+  const known = new Map<KeyHistory, { read: readonly ListElement[] | undefined; readonly own: ListElement[] }>()
   for (const step of steps) {
     const { key } = step
     const before = known.get(key)
@@ -193,7 +193,7 @@ const internal = (orders: VersionOrders, { by, steps }: Program): DirectAnomaly 
 
 /** The first append of an element that the transaction had already read. */
 const futureRead = (orders: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
-  const reads = new Map<Key, Read[]>()
+  const reads = new Map<KeyHistory, Read[]>()
   for (const step of steps) {
     const { key, read } = step
     const before = reads.get(key)
@@ -211,7 +211,7 @@ const futureRead = (orders: VersionOrders, { by, steps }: Program): DirectAnomal
 
 /** Finds a writer whose append to one key this transaction read, while missing its last append to another key. */
 const fracturedRead = (orders: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
-  const reads = new Map<Key, Read>()
+  const reads = new Map<KeyHistory, Read>()
   for (const { key, read } of steps) if (read !== undefined && !reads.has(key)) reads.set(key, read)
   const others = new Set<number>()
   for (const { key: seenKey, read } of steps) {
@@ -245,8 +245,8 @@ interface Update {
 }
 
 /** Yields the transaction's first append to each key that it had read before. */
-function* updatesOf({ by, steps }: Program): Generator<readonly [Key, Update]> {
-  const first = new Map<Key, Read | undefined>()
+function* updatesOf({ by, steps }: Program): Generator<readonly [KeyHistory, Update]> {
+  const first = new Map<KeyHistory, Read | undefined>()
   for (const step of steps) {
     const { key } = step
     if (step.read !== undefined) {
@@ -262,7 +262,7 @@ function* updatesOf({ by, steps }: Program): Generator<readonly [Key, Update]> {
 }
 
 /** Finds updates of a version that another transaction had overwritten. It reports each version once. */
-function* lostUpdates(orders: VersionOrders, key: Key, updates: readonly Update[]): Generator<DirectAnomaly> {
+function* lostUpdates(orders: VersionOrders, key: KeyHistory, updates: readonly Update[]): Generator<DirectAnomaly> {
   const reported = new Set<number>()
   /** For each read length, an unread append by a transaction that read that version. */
   const unread = new Map<number, Append>()

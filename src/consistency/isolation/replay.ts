@@ -2,7 +2,7 @@
  * Verifies a witness for list-append transactions, by replaying it on an ideal snapshot store. It shares no code with
  * the search that found the witness.
  */
-import type { Element, TransactionHistory } from "./transaction.ts"
+import type { ListElement, TransactionHistory } from "./transaction.ts"
 
 export interface WitnessEvent {
   readonly event: "begin" | "commit"
@@ -18,7 +18,7 @@ export interface Precedence {
 }
 
 interface List {
-  readonly elements: Element[]
+  readonly elements: ListElement[]
   /** The commit time of each element. */
   readonly committedAt: number[]
 }
@@ -55,7 +55,7 @@ export const isValidWitness = (
 
   const commits = (place: number, began: number, now: number): boolean => {
     const { input, outcome } = history[place] as (typeof history)[number]
-    const own = new Map<string, Element[]>()
+    const own = new Map<string, ListElement[]>()
     for (const step of outcome._tag === "ok" ? outcome.value : input) {
       const mine = own.get(step.key) ?? []
       if (step._tag === "append") {

@@ -5,10 +5,10 @@
  * The rest of the history is used only to confirm that an element has a single writer.
  */
 import type { Anomaly, Cycle, CycleName, Dependency, DirectAnomaly } from "./anomaly.ts"
-import type { Element, RecordedTransaction, Transaction, TransactionHistory } from "./transaction.ts"
+import type { ListElement, RecordedTransaction, Transaction, TransactionHistory } from "./transaction.ts"
 
 type Operation = RecordedTransaction
-type List = readonly Element[]
+type List = readonly ListElement[]
 
 const stepsOf = ({ input, outcome }: Operation): Transaction => (outcome._tag === "ok" ? outcome.value : input)
 
@@ -21,7 +21,7 @@ const listAppended = (operation: Operation, key: string): List =>
   stepsOf(operation).flatMap((step) => (step._tag === "append" && step.key === key ? [step.element] : []))
 
 /** Whether a list contains `earlier` without `later` before it. */
-const shows = (list: List, earlier: Element, later: Element): boolean => {
+const shows = (list: List, earlier: ListElement, later: ListElement): boolean => {
   const place = list.indexOf(earlier)
   return place >= 0 && !list.slice(0, place).includes(later)
 }
@@ -69,12 +69,12 @@ const rereads = (operation: Operation, key: string): readonly { before: List; wh
  */
 export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => boolean) => {
   const operations = new Map<string, { readonly operation: Operation; readonly place: number }>()
-  const appends = new Map<string, Map<Element, Operation[]>>()
+  const appends = new Map<string, Map<ListElement, Operation[]>>()
   for (const [place, operation] of history.entries()) {
     operations.set(operation.id, { operation, place })
     for (const step of stepsOf(operation)) {
       if (step._tag !== "append") continue
-      const ofKey = appends.get(step.key) ?? new Map<Element, Operation[]>()
+      const ofKey = appends.get(step.key) ?? new Map<ListElement, Operation[]>()
       appends.set(step.key, ofKey)
       const ofElement = ofKey.get(step.element) ?? []
       ofKey.set(step.element, ofElement)
@@ -86,9 +86,9 @@ export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => bo
     if (known === undefined) throw new Error(`evidence names ${id}, which is not in the history`)
     return known.operation
   }
-  const appendsOf = (key: string, element: Element): readonly Operation[] => appends.get(key)?.get(element) ?? []
+  const appendsOf = (key: string, element: ListElement): readonly Operation[] => appends.get(key)?.get(element) ?? []
   /** Whether this transaction appended the element, and no other that may have committed did. */
-  const appended = (operation: Operation, key: string, element: Element): boolean => {
+  const appended = (operation: Operation, key: string, element: ListElement): boolean => {
     const others = appendsOf(key, element).filter((other) => !isRefused(other))
     return isRefused(operation)
       ? others.length === 0 && appendsOf(key, element).includes(operation)
@@ -125,7 +125,7 @@ export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => bo
 
   /** The given transactions that certainly committed: they completed, or one of the given ones read their appends. */
   const committed = (some: ReadonlySet<Operation>): ReadonlySet<Operation> => {
-    const seen = new Map<string, Set<Element>>()
+    const seen = new Map<string, Set<ListElement>>()
     for (const { outcome } of some) {
       for (const step of outcome._tag === "ok" ? outcome.value : []) {
         const elements = seen.get(step.key) ?? new Set()
@@ -156,7 +156,7 @@ export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => bo
   }
 
   /** The list that a transaction read from a key before it appended the element, if it did both. */
-  const updated = (operation: Operation, key: string, element: Element): List | undefined => {
+  const updated = (operation: Operation, key: string, element: ListElement): List | undefined => {
     const [read] = stepsOf(operation).filter((step) => step.key === key)
     return isAnswered(operation) && read?._tag === "read" && appended(operation, key, element) ? read.seen : undefined
   }

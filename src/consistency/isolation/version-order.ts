@@ -7,12 +7,12 @@
  * A transaction with an unknown outcome committed if one of its appends was read. Otherwise it may have aborted, and
  * adds no constraints.
  */
-import type { Element, Transaction, TransactionHistory } from "./transaction.ts"
+import type { ListElement, Transaction, TransactionHistory } from "./transaction.ts"
 
 export interface Append {
   /** The writer, as an index into the history. */
   readonly by: number
-  readonly element: Element
+  readonly element: ListElement
   /** The index among the transaction's micro-operations. */
   readonly at: number
   /** The index in the version order, or -1 if it was never read. */
@@ -27,23 +27,23 @@ export interface Append {
 /** A read by a committed transaction. */
 export interface Read {
   readonly by: number
-  readonly seen: readonly Element[]
+  readonly seen: readonly ListElement[]
   /** Whether the list is a prefix of the version order. */
   isPrefix: boolean
 }
 
 /** The appends, reads and version order of one key. */
-export interface Key {
+export interface KeyHistory {
   readonly name: string
   /** The index among all keys. */
   readonly index: number
   /** The append of each element, in history order. */
-  readonly appends: Map<Element, Append>
+  readonly appends: Map<ListElement, Append>
   /** The last append of each transaction. */
   readonly finals: Map<number, Append>
   readonly reads: Read[]
   /** The version order: the distinct elements of the longest read. */
-  order: readonly Element[]
+  order: readonly ListElement[]
   /** For each index in the version order, a read that includes it and everything before it. */
   seenBy: readonly Read[]
   /** The committed appends, in version order. */
@@ -60,10 +60,10 @@ export const Status = { refused: 0, open: 1, committed: 2 } as const
 export interface VersionOrders {
   readonly history: TransactionHistory
   readonly statuses: Uint8Array
-  readonly keys: readonly Key[]
-  readonly key: (name: string) => Key
+  readonly keys: readonly KeyHistory[]
+  readonly key: (name: string) => KeyHistory
   /** The first element that was appended to a key more than once. */
-  readonly ambiguous: { readonly key: string; readonly element: Element } | undefined
+  readonly ambiguous: { readonly key: string; readonly element: ListElement } | undefined
 }
 
 /** The micro-operations of a transaction: its response, or its request if it has no response. */
@@ -77,19 +77,19 @@ export const microOperationsOf = (history: TransactionHistory, transaction: numb
 export const idOf = ({ history }: VersionOrders, transaction: number): string => history[transaction]?.id ?? ""
 
 /** The first occurrence of each element. Returns the same array if it has no duplicates. */
-export const distinct = (seen: readonly Element[]): readonly Element[] => {
+export const distinct = (seen: readonly ListElement[]): readonly ListElement[] => {
   const elements = new Set(seen)
   return elements.size === seen.length ? seen : [...elements]
 }
 
-export const isPrefix = (short: readonly Element[], long: readonly Element[]): boolean => {
+export const isPrefix = (short: readonly ListElement[], long: readonly ListElement[]): boolean => {
   if (short.length > long.length) return false
   for (let i = 0; i < short.length; i++) if (short[i] !== long[i]) return false
   return true
 }
 
 /** Records an append, and marks it as shared if another transaction appended the same element. */
-const recordAppend = (key: Key, by: number, element: Element, at: number, statuses: Uint8Array): Append => {
+const recordAppend = (key: KeyHistory, by: number, element: ListElement, at: number, statuses: Uint8Array): Append => {
   const before = key.appends.get(element)
   const written: Append = { by, element, at, place: -1, shared: false }
   if (before === undefined || statuses[before.by] === Status.refused) {
@@ -106,7 +106,7 @@ const recordAppend = (key: Key, by: number, element: Element, at: number, status
 
 /** The first read with the most distinct elements. Duplicates are rare, so it tries the raw lengths first. */
 const longestOf = (keyReads: readonly Read[]): Read | undefined => {
-  const longestBy = (length: (seen: readonly Element[]) => number): Read | undefined => {
+  const longestBy = (length: (seen: readonly ListElement[]) => number): Read | undefined => {
     let longest: Read | undefined
     let maxLength = 0
     for (const keyRead of keyReads) {
@@ -123,14 +123,14 @@ const longestOf = (keyReads: readonly Read[]): Read | undefined => {
 }
 
 /** Sets the version order of a key, and marks the writers of the elements that were read as committed. */
-const orderVersions = (key: Key, statuses: Uint8Array): void => {
+const orderVersions = (key: KeyHistory, statuses: Uint8Array): void => {
   const longest = longestOf(key.reads)
   if (longest === undefined) {
     for (const keyRead of key.reads) keyRead.isPrefix = true
     return
   }
   key.order = distinct(longest.seen)
-  const commit = (element: Element): Append | undefined => {
+  const commit = (element: ListElement): Append | undefined => {
     const written = key.appends.get(element)
     if (written !== undefined && statuses[written.by] === Status.open) statuses[written.by] = Status.committed
     return written
@@ -150,7 +150,7 @@ const orderVersions = (key: Key, statuses: Uint8Array): void => {
 }
 
 /** Splits the committed appends of a key into read and unread ones. All statuses must be final. */
-const classifyAppends = (key: Key, statuses: Uint8Array): void => {
+const classifyAppends = (key: KeyHistory, statuses: Uint8Array): void => {
   const chain: Append[] = []
   const next = new Int32Array(key.order.length + 1)
   for (const [place, element] of key.order.entries()) {
@@ -170,9 +170,9 @@ const classifyAppends = (key: Key, statuses: Uint8Array): void => {
 
 export const versionOrdersOf = (history: TransactionHistory): VersionOrders => {
   const statuses = new Uint8Array(history.length)
-  const keys: Key[] = []
-  const named = new Map<string, Key>()
-  const keyOf = (name: string): Key => {
+  const keys: KeyHistory[] = []
+  const named = new Map<string, KeyHistory>()
+  const keyOf = (name: string): KeyHistory => {
     let key = named.get(name)
     if (key === undefined) {
       key = {

@@ -5,13 +5,13 @@
  * An open operation counts as unknown, because it may take effect at any time. Therefore only a return can cause a
  * violation, and no later event can undo one.
  */
-import { type History, type Outcome, type Recorded, unknown } from "../history.ts"
+import { type History, type HistoryEntry, type Outcome, unknown } from "../history.ts"
 import { type CheckOptions, checkLinearizable, type NotLinearizable } from "./check.ts"
 import { illegal, isRead, type Model, stateAfter } from "./model.ts"
 import { search } from "./search.ts"
 
 /** An operation whose return is filled in later. */
-type OpenOperation = { -readonly [Field in keyof Recorded]: Recorded[Field] }
+type OpenOperation = { -readonly [Field in keyof HistoryEntry]: HistoryEntry[Field] }
 
 const stillOpen = unknown("still open")
 
@@ -79,28 +79,28 @@ const recent = { operations: 8, budget: 300 }
 /** The operations of one key, and a linearization of them. Most returns only extend that linearization. */
 class KeyHistory {
   /** The operations in call order. */
-  readonly operations: Recorded[] = []
+  readonly operations: HistoryEntry[] = []
   /** Whether checking has stopped, because of a violation or an exhausted budget. */
   isStopped = false
   readonly #model: Model
-  readonly #order: Recorded[] = []
+  readonly #order: HistoryEntry[] = []
   /** The state before each operation of the linearization, and after the last one. */
   readonly #states: unknown[]
   /** The operations without a response that are not in the linearization. */
-  readonly #unplaced = new Set<Recorded>()
+  readonly #unplaced = new Set<HistoryEntry>()
 
   constructor(model: Model) {
     this.#model = model
     this.#states = [model.initial]
   }
 
-  add(operation: Recorded): void {
+  add(operation: HistoryEntry): void {
     this.operations.push(operation)
     this.#unplaced.add(operation)
   }
 
   /** Tries to fit an operation that just returned into the end of the linearization. False does not prove a violation. */
-  explains(operation: Recorded): boolean {
+  explains(operation: HistoryEntry): boolean {
     if (operation.outcome._tag === "unknown") {
       if (isRead(this.#model, operation)) this.#unplaced.delete(operation)
       return true
@@ -121,7 +121,7 @@ class KeyHistory {
   }
 
   /** Returns false, and changes nothing, if the model does not allow the operation now. */
-  #append(operation: Recorded): boolean {
+  #append(operation: HistoryEntry): boolean {
     const state = stateAfter(this.#model, this.#states.at(-1), operation)
     if (state === illegal) return false
     this.#unplaced.delete(operation)

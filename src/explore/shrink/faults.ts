@@ -3,8 +3,8 @@
  * replace a probabilistic fault, such as 30 % loss, by faults on single messages.
  */
 
-import { type RunResult, resolve } from "#run"
-import { Kind, reasons } from "#sim"
+import { type RunResult, resolveParts } from "#run"
+import { dropReasons, Kind } from "#sim"
 import { endOf, type Fault, type FaultKind, faultShape, groupsOf, linkEnds, nodesOf } from "#world"
 import type { Reduction } from "./reduction.ts"
 import { removeUnneeded } from "./removal.ts"
@@ -88,7 +88,7 @@ const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] => {
 }
 
 export const clusterOf = ({ scenario, smallest }: Reduction): Cluster => {
-  const parts = resolve(scenario, smallest)
+  const parts = resolveParts(scenario, smallest)
   const nodes = parts.flatMap((part) => part.nodes)
   const clients = parts.flatMap((part) => part.clients.map(({ id }) => id))
   const regions = new Map(nodes.map(({ id, region }) => [id, region] as const))
@@ -163,7 +163,7 @@ const hitsOf = (fault: Fault, { trace, keyOf, world, input }: RunResult): readon
     const isHit =
       fault.kind === "duplicate"
         ? kind === Kind.duplicate
-        : (kind === Kind.drop || kind === Kind.hold) && reasons[detail] === reasonOf[fault.kind]
+        : (kind === Kind.drop || kind === Kind.hold) && dropReasons[detail] === reasonOf[fault.kind]
     const message = isHit ? sent.get(n) : undefined
     if (message !== undefined) hit.push(message)
   }

@@ -1,6 +1,6 @@
 /** Shrinking passes that merge operations and simplify their calls. */
 import type * as fc from "fast-check"
-import { drawValues, type Input, type Operation, realServersOf, resolve } from "#run"
+import { drawValues, type Input, type Operation, realServersOf, resolveParts } from "#run"
 import type { Reduction } from "./reduction.ts"
 
 /** The number of sample calls of each kind that are tried as replacements. */
@@ -8,7 +8,7 @@ const callsPerKind = 3
 
 /** A few sample calls of each kind that the system accepts. */
 export const callsOf = (reduction: Reduction, input: Input): readonly Operation["call"][] => {
-  const [part] = resolve(reduction.scenario, input)
+  const [part] = resolveParts(reduction.scenario, input)
   if (part === undefined || part.clients.length === 0) return []
   const kinds = new Map<string, Map<string, Operation["call"]>>()
   const drawn = drawValues(part.system.calls(part.parameters) as fc.Arbitrary<Operation["call"]>, {
@@ -91,7 +91,7 @@ export const shortenCalls = (reduction: Reduction): void => {
 
 /** Simplifies calls with the shrinker of the system's arbitrary, and moves them to the first client. */
 export const simplifyCalls = (reduction: Reduction): void => {
-  const parts = resolve(reduction.scenario, reduction.smallest)
+  const parts = resolveParts(reduction.scenario, reduction.smallest)
   const arbitraries = new Map<string, fc.Arbitrary<unknown>>(
     parts.flatMap(({ system, parameters: size, clients }) =>
       clients.map(({ id }) => [id, system.calls(size) as fc.Arbitrary<unknown>] as const),

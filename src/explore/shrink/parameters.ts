@@ -2,7 +2,7 @@
  * Shrinking passes that lower parameters (nodes, clients, keys), heal all nodes and remove forced yields. Only
  * parameters that vary between random runs change.
  */
-import { type Input, inPart, resolve } from "#run"
+import { type Input, inPart, resolveParts } from "#run"
 import type { Reduction } from "./reduction.ts"
 
 /** Sets a parameter of an input. A value that equals the scenario's default is left out of the input. */
@@ -22,7 +22,7 @@ interface VariedParameter {
 
 /** The parameters that vary between random runs. Changing any other would change the scenario. */
 const parametersOf = ({ scenario, parameters }: Reduction): readonly VariedParameter[] =>
-  resolve(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters: size }) =>
+  resolveParts(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters: size }) =>
     Object.entries(system.parameters)
       .map(([parameter, { min, max, isInterval = false }]) => ({
         name: inPart(as, parameter),
@@ -66,7 +66,7 @@ const fewLines = 6
  */
 const neutralParameters = (reduction: Reduction, input: Input): readonly VariedParameter[] => {
   const cast = ({ size }: Input) =>
-    resolve(reduction.scenario, { design: {}, size }).reduce(
+    resolveParts(reduction.scenario, { design: {}, size }).reduce(
       (sum, { nodes, clients }) => sum + nodes.length + clients.length,
       0,
     )
@@ -109,7 +109,7 @@ export const tradeForParameters = (reduction: Reduction): void => {
 
 /** Tries to heal all nodes in the recovery phase, and to use the `fifo` scheduler. */
 export const simplifyRest = (reduction: Reduction): void => {
-  const nodes = resolve(reduction.scenario, reduction.smallest).flatMap((part) => part.nodes.map(({ id }) => id))
+  const nodes = resolveParts(reduction.scenario, reduction.smallest).flatMap((part) => part.nodes.map(({ id }) => id))
   if (reduction.smallest.core.length < nodes.length) reduction.tryCandidate({ ...reduction.smallest, core: nodes })
   if (reduction.smallest.strategy !== "fifo") reduction.tryCandidate({ ...reduction.smallest, strategy: "fifo" })
 }

@@ -13,7 +13,7 @@ import {
   inPart,
   neverSucceeds,
   noLimits,
-  normalise,
+  normaliseInput,
   type RunOptions,
   type RunResult,
   readyAt,
@@ -176,7 +176,7 @@ export class Reduction {
    * `effort` is given, it skips candidates that were tried before, and all candidates once the budget is used up.
    */
   tryCandidate(candidate: Input, effort?: "whatever it takes"): boolean {
-    const input = normalise(this.scenario, candidate)
+    const input = normaliseInput(this.scenario, candidate)
     // Parameters that violate a further constraint would replace the bug by a flawed configuration.
     const known = unmetConstraints(this.scenario, this.#smallest.size).map(({ rule }) => rule)
     if (unmetConstraints(this.scenario, input.size).some(({ rule }) => !known.includes(rule))) return false

@@ -3,7 +3,7 @@
  * by one, but a single fault at the right time may replace them all.
  */
 
-import { type Input, resolve, usesTcp } from "#run"
+import { type Input, resolveParts, usesTcp } from "#run"
 import { Kind } from "#sim"
 import { type Fault, type FaultKind, faultShape } from "#world"
 import { affectedNodes, clusterOf } from "./faults.ts"
@@ -43,7 +43,7 @@ const faultFreeInputs = (reduction: Reduction): readonly Input[] => {
   const quiet: Input = { ...smallest, until, calmAt: isEventual ? smallest.calmAt : until, faults: [] }
   const silent = { ...quiet, operations: [] }
   const withOneCall = (input: Input): readonly Input[] => {
-    const [client] = resolve(reduction.scenario, input)[0]?.clients ?? []
+    const [client] = resolveParts(reduction.scenario, input)[0]?.clients ?? []
     const [first] = operations
     return first === undefined || client === undefined
       ? []

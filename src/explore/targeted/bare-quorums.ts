@@ -9,7 +9,7 @@
 import type { Operation, Run } from "#run"
 import { Kind, type Prng } from "#sim"
 import { type Fault, MessageKind } from "#world"
-import { callerOf } from "./caller.ts"
+import { callSchedulerOf } from "./caller.ts"
 import { canRestart, restartOf, rolesOf } from "./correlated.ts"
 import { eventClassifier, rarityOf } from "./event-triggers.ts"
 import type { Nemesis } from "./nemesis.ts"
@@ -28,7 +28,7 @@ export const bareQuorums = (run: Run, prng: Prng, calls: readonly Operation[]): 
   const stallChance = prng.pick([0, 0.3])
   const unicastChance = prng.pick([0, 0, 0.2])
   const includesBackground = prng.chance(0.25)
-  const caller = callerOf(run, prng, calls, 2 * gap)
+  const caller = callSchedulerOf(run, prng, calls, 2 * gap)
   const typeOf = eventClassifier(true)
 
   const rules = new Map<string, { staggers: boolean; restarts: boolean; isMulticast: boolean; count: number }>()

@@ -2,7 +2,7 @@
 import type { Operation, Run } from "#run"
 import type { Prng } from "#sim"
 
-export interface Caller {
+export interface CallScheduler {
   /** When to call `start` at the latest. */
   readonly wakesAt: () => number
   /** Starts calls until the run's usual number is in progress, or on every idle client if `all` is set. */
@@ -10,7 +10,7 @@ export interface Caller {
 }
 
 /** Makes the calls of `pending` in order, a few at a time. A call may go to any client of its system. */
-export const callerOf = (run: Run, prng: Prng, pending: readonly Operation[], spread: number): Caller => {
+export const callSchedulerOf = (run: Run, prng: Prng, pending: readonly Operation[], spread: number): CallScheduler => {
   const { calmAt } = run.input
   // Concurrent calls cause races, but they also repair or overwrite the damage that a single call would reveal.
   const concurrency = prng.pick([1, 2, 2, 4])

@@ -2,7 +2,7 @@
  * Faults that aim at the data on TCP connections. A reset at a random time usually hits an idle connection. The bugs are where a
  * request has been applied and its response is lost, or where a request arrives after its sender has given up.
  */
-import type { Segment } from "#kit"
+import type { TcpSegment } from "#kit"
 import type { Run } from "#run"
 import { Kind, type Prng } from "#sim"
 import type { Fault } from "#world"
@@ -24,7 +24,7 @@ export const connectionFaults = (run: Run, prng: Prng): Nemesis => {
   return {
     isTrigger: ({ kind, node, peer, value }) => {
       isLate = false
-      if ((kind !== Kind.send && kind !== Kind.deliver) || (value as Segment | null)?._tag !== "~bytes") return false
+      if ((kind !== Kind.send && kind !== Kind.deliver) || (value as TcpSegment | null)?._tag !== "~bytes") return false
       // The rate so far predicts how many segments the run has.
       const expected = (++segments * calmAt) / (run.now + calmAt / 8)
       const isRecovering = segments - lastReset <= recoverySegments

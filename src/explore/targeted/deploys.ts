@@ -1,5 +1,5 @@
 /** Rolling deploys, the commonest fault in production. Their bugs are in the work that is in progress when SIGTERM arrives. */
-import type { Segment } from "#kit"
+import type { TcpSegment } from "#kit"
 import type { Run } from "#run"
 import { Kind, type Prng } from "#sim"
 import { rolesOf } from "./correlated.ts"
@@ -24,7 +24,7 @@ export const deploys = (run: Run, prng: Prng): Nemesis => {
     wakesAt: () => from + step,
     isTrigger: ({ kind, node, value, at }) => {
       const { id = "" } = run.nodeInfos[node] ?? {}
-      const receives = kind === Kind.deliver && (value as Segment | null)?._tag === "~bytes" && nodes.includes(id)
+      const receives = kind === Kind.deliver && (value as TcpSegment | null)?._tag === "~bytes" && nodes.includes(id)
       if (at >= from && receives && prng.chance(0.5)) first = id
       return first !== undefined
     },

@@ -5,7 +5,7 @@
  */
 
 import { DefinitionError } from "#kit"
-import { endsExemptNode, formatDuration, type Input, resolve, run, type Scenario, withinBudget } from "#run"
+import { endsExemptNode, formatDuration, type Input, resolveParts, run, type Scenario, withinBudget } from "#run"
 import { plural } from "#text"
 import type { Fault } from "#world"
 import { type Step, stepsOf } from "./trace-analysis.ts"
@@ -61,7 +61,7 @@ const crashes = (steps: readonly Step[], calmAt: number): readonly InjectionPoin
  * errors are at their maximum.
  */
 const burst = (scenario: Scenario, faultFree: Input, nodes: readonly string[], at: number, first: "crash" | "wipe") => {
-  const parts = resolve(scenario, faultFree)
+  const parts = resolveParts(scenario, faultFree)
   const budgets = parts.map(({ system, parameters, design }) => system.tolerates(parameters, design))
   const [drift, jump] = [Math.max(...budgets.map((each) => each.drift)), Math.max(...budgets.map((each) => each.jump))]
   const faults = nodes.flatMap((target, nth): readonly Fault[] => {
@@ -109,7 +109,7 @@ const injectionPointsOf = (
     )
   }
   const own = steps.filter(({ isClient }) => !isClient)
-  const parts = resolve(scenario, faultFree)
+  const parts = resolveParts(scenario, faultFree)
   const mayCrash = (target: string) =>
     !parts.some((part) => endsExemptNode(part, { id: "f1", kind: "crash", target, at: 0 }))
   if (kind === "crash")

@@ -2,7 +2,7 @@
  * Faults that aim between the statements of SQL transactions, and between Redis commands. Such a window is open for a few milliseconds,
  * so a fault at a random time almost never falls inside one. These nemeses therefore follow the requests on each connection.
  */
-import type { Segment } from "#kit"
+import type { TcpSegment } from "#kit"
 import type { Run } from "#run"
 import { type Entry, Kind, type Prng } from "#sim"
 import type { Fault, OutgoingMessage } from "#world"
@@ -59,7 +59,7 @@ const followStatements = (run: Run) => {
   }
 
   return ({ kind, node, peer, value }: Entry) => {
-    const segment = value as Segment | null
+    const segment = value as TcpSegment | null
     if (kind !== Kind.send || segment?._tag !== "~bytes") return undefined
     const [from, to] = [run.nodeInfos[node], run.nodeInfos[peer]]
     const isResponse = servers.has(from?.id ?? "")

@@ -6,7 +6,7 @@
 import type { Operation, Run } from "#run"
 import { Kind, type Prng } from "#sim"
 import type { Fault } from "#world"
-import { callerOf } from "./caller.ts"
+import { callSchedulerOf } from "./caller.ts"
 import { canRestart, participantsOf, restartOf } from "./correlated.ts"
 import { eventClassifier, rarityOf } from "./event-triggers.ts"
 import { heal, type Nemesis } from "./nemesis.ts"
@@ -27,7 +27,7 @@ export const rounds = (run: Run, prng: Prng, calls: readonly Operation[]): Nemes
   const wipeChance = prng.pick([0, 0.3])
   const stallChance = prng.pick([0, 0, 0.3])
   const allCall = prng.chance(0.5)
-  const caller = callerOf(run, prng, calls, prng.logUniform(calmAt / 200, calmAt / 20))
+  const caller = callSchedulerOf(run, prng, calls, prng.logUniform(calmAt / 200, calmAt / 20))
   const typeOf = eventClassifier(true)
 
   const rules = new Map<string, { readonly ends: boolean; count: number }>()

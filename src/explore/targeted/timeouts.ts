@@ -2,7 +2,7 @@
  * Responses that arrive after their caller has given up. The caller's clean-up may time out too, and leave a connection in a pool with an
  * open transaction or an unread response. Only the next calls on that connection show the damage.
  */
-import type { Segment } from "#kit"
+import type { TcpSegment } from "#kit"
 import { calmAfter, type Input, type Operation, type Run } from "#run"
 import { Kind, type Prng } from "#sim"
 import { heal, type Nemesis } from "./nemesis.ts"
@@ -48,7 +48,7 @@ export const timeouts = (run: Run, prng: Prng, calls: readonly Operation[]): Nem
   return {
     wakesAt: () => wakesAt,
     isTrigger: ({ kind, node, peer, value, at }) => {
-      const { _tag: tag, id = "" } = (kind === Kind.send && (value as Segment | null)) || {}
+      const { _tag: tag, id = "" } = (kind === Kind.send && (value as TcpSegment | null)) || {}
       // The side that has accepted a connection sends its id without a final `'`.
       const isResponse = tag === "~bytes" && !id.endsWith("'") && node !== peer
       isChosen =

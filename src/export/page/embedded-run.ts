@@ -1,6 +1,6 @@
 /** The data that a page embeds about a run. It holds only the input, because the browser simulates the run again. */
 import type { Input, Scenario } from "#run"
-import type { Story } from "#ui/film"
+import type { CardPlayback } from "#ui/film"
 import type { Headline } from "../views/card.ts"
 
 export interface EmbeddedRun {
@@ -13,7 +13,7 @@ export interface EmbeddedRun {
   /** The files that the command line needs as `--load` to replay the run. */
   readonly load: readonly string[]
   /** The steps and the fix of the card that the page shows. */
-  readonly story?: Story | undefined
+  readonly story?: CardPlayback | undefined
   /** The headline that replaces the question when the run is over. */
   readonly outcome?: Headline | undefined
   /** Makes the page a live demonstration, which plays at once. */

@@ -1,24 +1,24 @@
 /// <reference lib="dom" />
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
 import {
-  type Display,
   formatStepName,
-  type Hint,
+  type KeyHint,
   type Lesson,
   type LessonProgress,
   type LessonRunner,
-  type Line,
+  type LessonStep,
   legSeconds,
   noProgress,
-  type Runnable,
-  type Step,
+  type RunDisplay,
+  type RunnableInput,
   submissionCommand,
   type TrialResult,
   Tutor,
+  type TutorLine,
 } from "#lessons"
 import { withLoadFlags } from "#run"
 import { leadMicros } from "#ui/film"
-import type { Family } from "#world"
+import type { FaultFamily } from "#world"
 import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
@@ -86,7 +86,7 @@ export class LessonPanel {
   }
 
   /** Ends the watched run as soon as its answer is shown, and ends the lesson with the whole card. */
-  #follow(step: Step, hints: readonly Hint[]): void {
+  #follow(step: LessonStep, hints: readonly KeyHint[]): void {
     const { lesson, runner } = this.#options
     const isAnswered = step === "watch" && hints.some(({ keys }) => keys === "r")
     // The end of the run could give away the answer to a later question.
@@ -133,13 +133,13 @@ export class LessonPanel {
 }
 
 /** The instructions for injecting a fault of this family with the page's controls. */
-const faultInstructions = (family: Family | undefined): string => {
+const faultInstructions = (family: FaultFamily | undefined): string => {
   if (family === "network") return "Click a node to isolate it, and again to reconnect it."
   return "Click a node to crash it, and again to restart it. To isolate or freeze it instead, use the menu below the cluster."
 }
 
 /** Adapts the viewer to the display interface that the tutor drives. */
-class PageDisplay implements Display {
+class PageDisplay implements RunDisplay {
   readonly #viewer: Viewer
   readonly #invariant: string
   readonly #line: string
@@ -151,7 +151,7 @@ class PageDisplay implements Display {
     this.#line = line
   }
 
-  show(playable: Runnable, at: number, plays = false, pauses?: readonly number[]): void {
+  show(playable: RunnableInput, at: number, plays = false, pauses?: readonly number[]): void {
     const from = pauses === undefined ? Math.max(0, at - leadMicros) : at
     const stops = pauses?.map((pause) => ({ at: pause, text: "", seconds: legSeconds }))
     const held = plays || pauses !== undefined ? {} : { until: at, line: this.#line }
@@ -159,7 +159,7 @@ class PageDisplay implements Display {
     this.#viewer.show(shown, from, plays || pauses === undefined)
   }
 
-  showBreak(playable: Runnable, { invariant, at }: NonNullable<TrialResult["violation"]>): void {
+  showBreak(playable: RunnableInput, { invariant, at }: NonNullable<TrialResult["violation"]>): void {
     const from = Math.max(0, at - leadMicros)
     this.#viewer.show({ ...playable, from, about: [invariant], isSecret: true }, from, true)
   }
@@ -193,7 +193,7 @@ class PageDisplay implements Display {
     })
   }
 
-  faultHelp(family: Family | undefined) {
+  faultHelp(family: FaultFamily | undefined) {
     return { text: faultInstructions(family), hints: [] }
   }
 }
@@ -205,7 +205,7 @@ const isKey = (lead: string): boolean => /^[a-z]$/.test(lead)
 
 const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`
 
-const paragraph = ({ lead, text, look = "plain" }: Line, href: string | undefined): string =>
+const paragraph = ({ lead, text, look = "plain" }: TutorLine, href: string | undefined): string =>
   `<p class="${look}">${lead === undefined ? "" : `<b${/^[\w ]+$/.test(lead) ? ' class="dim"' : ""}>${escapeXml(lead)}</b> `}${href === undefined ? escapeXml(text) : `<a href="${escapeXml(href)}">${escapeXml(text)}</a>`}</p>`
 
 /** The panel's containers. They are never replaced, because a screen reader only announces changes to an existing live region. */
@@ -213,9 +213,9 @@ const panel = `<h2 id="step"></h2><div id="text" role="status"></div><div id="op
 
 /** The HTML of each container, by id. A line that starts with a letter becomes an answer button, and `linkOf` may give a text a URL. */
 const panelOf = (
-  step: Step,
-  lines: readonly Line[],
-  hints: readonly Hint[],
+  step: LessonStep,
+  lines: readonly TutorLine[],
+  hints: readonly KeyHint[],
   linkOf: (text: string) => string | undefined,
 ) => {
   const options = lines.filter(({ lead = "" }) => isKey(lead))

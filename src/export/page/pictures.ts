@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
 /** The middle of a page: the board, the scenario's views as they grow, and the card. Each is laid out for the room it has. */
 import { type Boards, type LayoutOptions, layOutPage } from "#board"
-import { toSeconds, type View } from "#run"
+import { type CardView, toSeconds } from "#run"
 import { clamp, isTimed, lastChange, viewAt } from "#ui/views"
 import { renderBoard, renderTargets, viewBoxOf } from "../svg/board.ts"
 import { drawColumns, renderColumn } from "../views/view.ts"
@@ -19,7 +19,7 @@ export class Pictures {
   /** The greatest height of the controls at this width of the window, so that the board keeps its size from one caption to the next. */
   #controlsHeight = 0
   #windowWidth = 0
-  #drawnViews: { readonly views: readonly View[]; readonly key: string } | undefined
+  #drawnViews: { readonly views: readonly CardView[]; readonly key: string } | undefined
 
   /** Updates the buttons that select a pane. */
   drawButtons(available: Readonly<Record<Pane, boolean>>): void {
@@ -68,7 +68,7 @@ export class Pictures {
   }
 
   /** Draws views as they are at a time in microseconds. */
-  drawViews(views: readonly View[], at: number): void {
+  drawViews(views: readonly CardView[], at: number): void {
     const container = element("views")
     if (views.length === 0) render("views", "")
     // A wide screen shows this pane as soon as it is not empty, and only then does it have a size.
@@ -79,7 +79,7 @@ export class Pictures {
     const isDrawn = this.#drawnViews?.views === views && this.#drawnViews.key === key
     this.#drawnViews = { views, key }
     if (isDrawn || views.length === 0 || room.width === 0) return
-    const soFar = (view: View): View => (isTimed(view) ? viewAt(view, now) : view)
+    const soFar = (view: CardView): CardView => (isTimed(view) ? viewAt(view, now) : view)
     // Scaling would make the text too small, so a second view that does not fit is left out.
     const fitting = drawColumns([views], room, soFar).every(({ height }) => height <= 1.1 * room.height)
     const shown = fitting ? views : views.slice(0, 1)

@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
 /** Plays a `Film` from stop to stop. The simulation advances in slices between animation frames, so the page stays responsive. */
-import type { Film, Stop } from "#ui/film"
+import type { CaptionStop, Film } from "#ui/film"
 
 /** The events in one slice, and the milliseconds of simulation per frame: during playback, and while the user is waiting. */
 const eventsPerSlice = 500
@@ -14,30 +14,30 @@ const maxSeconds = 20
 export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
 
 /** A film, and how to play it. Times are in microseconds. */
-export interface Scene {
+export interface FilmScene {
   readonly film: Film
   /** The start of the time line. */
   readonly from: number
   /** Playback pauses at each stop, and ends at the last one. Without stops, it ends at the violation, or when the faults end. */
-  readonly stops: readonly Stop[]
+  readonly stops: readonly CaptionStop[]
   /** A violation up to this time does not end playback, because the user has gone past it. */
   readonly after: number
 }
 
-const endOf = ({ film: { violation, input }, stops, after }: Scene): number =>
+const endOf = ({ film: { violation, input }, stops, after }: FilmScene): number =>
   stops.at(-1)?.at ?? (violation !== undefined && violation.at > after ? violation.at : Math.max(after, input.calmAt))
 
 /** Whether the end of a scene is known and simulated. */
-const isWhole = (scene: Scene): boolean => {
+const isWhole = (scene: FilmScene): boolean => {
   const { film, stops, after } = scene
   const isKnown = stops.length > 0 || film.result !== undefined || (film.violation?.at ?? after) > after
   return isKnown && film.has(endOf(scene))
 }
 
-export class Player {
+export class FilmPlayer {
   readonly #draw: () => void
-  #scene: Scene | undefined
-  #next: { readonly scene: Scene; readonly at: number; readonly since: number } | undefined
+  #scene: FilmScene | undefined
+  #next: { readonly scene: FilmScene; readonly at: number; readonly since: number } | undefined
   #at = 0
   #isPlaying = false
   #isAwake = false
@@ -49,7 +49,7 @@ export class Player {
   }
 
   /** The scene on display. */
-  get scene(): Scene | undefined {
+  get scene(): FilmScene | undefined {
     return this.#scene
   }
 
@@ -93,7 +93,7 @@ export class Player {
   }
 
   /** Switches to another scene once it is simulated up to `at`, which may be infinite. The current one stays on display until then. */
-  load(scene: Scene, at: number): void {
+  load(scene: FilmScene, at: number): void {
     this.#next = { scene, at, since: performance.now() }
     this.#wake()
   }

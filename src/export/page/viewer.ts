@@ -4,10 +4,10 @@
  * inject faults and change the design, and the page then simulates and explains the new run.
  */
 import * as Result from "effect/Result"
-import { type Boards, formatTime as formatCaptionTime } from "#board"
+import { type Boards, formatBoardTime } from "#board"
 import { cardInSteps, viewsInSteps, withChange } from "#report"
-import { type Card, formatTime, type Input, type Scenario, type View, withFaults } from "#run"
-import { Film, leadMicros, type Stop, type Story, storyOf } from "#ui/film"
+import { type Card, type CardView, formatTime, type Input, type Scenario, withFaults } from "#run"
+import { type CaptionStop, type CardPlayback, Film, leadMicros, storyOf } from "#ui/film"
 import { isTimed } from "#ui/views"
 import { formatDesign, formatReplay, formatSeconds, formatVerdict, verdictClass } from "../summary.ts"
 import { escapeXml } from "../svg/xml.ts"
@@ -17,7 +17,7 @@ import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
 import { type Pane, renderHeadline } from "./layout.ts"
 import { renderDesigns, tools } from "./menus.ts"
 import { Pictures } from "./pictures.ts"
-import { Player, prefersReducedMotion, type Scene } from "./player.ts"
+import { FilmPlayer, type FilmScene, prefersReducedMotion } from "./player.ts"
 
 /** The duration of a fault that the user ends at once, in microseconds. All of the user's faults start and end at a multiple of it. */
 export const shortestFault = 1000
@@ -32,7 +32,7 @@ export interface ViewedRun extends Pick<EmbeddedRun, "about" | "from"> {
   /** Playback stops at this time, in microseconds, until it is resumed. */
   readonly until?: number | undefined
   /** The stops of a challenge. They stay when the user injects a fault, which then does not resume playback. */
-  readonly pauses?: readonly Stop[] | undefined
+  readonly pauses?: readonly CaptionStop[] | undefined
   /** Whether the outcome stays hidden until playback reaches it. The card then leaves out the fix, which a lesson asks for later. */
   readonly isSecret?: boolean
   /** The terminal command to show. The default is the run's replay command. */
@@ -49,8 +49,8 @@ interface Explanation extends Pick<EmbeddedRun, "story" | "outcome"> {
 /** A run with the user's changes. Its views and its explanation are computed in the background. */
 interface Current {
   readonly input: Input
-  scene: Scene
-  views: { readonly all: readonly View[]; readonly timed: readonly View[] }
+  scene: FilmScene
+  views: { readonly all: readonly CardView[]; readonly timed: readonly CardView[] }
   explanation?: Explanation | undefined
   isExplaining?: true
   command?: string
@@ -67,7 +67,7 @@ const caption = (lead: string, text: string, colour = "strong"): string =>
 
 export class Viewer {
   readonly #sent: EmbeddedRun
-  readonly #player = new Player(() => this.#draw())
+  readonly #player = new FilmPlayer(() => this.#draw())
   readonly #pictures = new Pictures()
   /** The headline that the page opens with, as HTML. */
   readonly #question = element("headline").innerHTML
@@ -166,7 +166,7 @@ export class Viewer {
   /** Simulates an input, and shows it from the time `at`. */
   #run(
     input: Input,
-    how: Pick<Scene, "stops" | "after">,
+    how: Pick<FilmScene, "stops" | "after">,
     at: number,
     plays: boolean,
     explanation?: Explanation,
@@ -210,7 +210,7 @@ export class Viewer {
   }
 
   /** The fix of the card, unless it is the run on display. */
-  get #fix(): Story["fix"] {
+  get #fix(): CardPlayback["fix"] {
     const { explanation, scene } = this.#current
     const fix = explanation?.story?.fix
     return fix !== undefined && scene.stops.includes(fix.stop) ? undefined : fix
@@ -310,7 +310,7 @@ export class Viewer {
       return caption(stop.label ? `<b>${escapeXml(stop.label)}</b>` : "", stop.text, stop.colour)
     if (at === from && stops[0]?.label === "1") return caption("", "The run pauses at each step to explain it.", "dim")
     if (latest === undefined) return caption("", this.allows.faults ? "Click a node to inject a fault." : "", "dim")
-    return caption(`<time>${formatCaptionTime(latest.at)}</time>`, latest.text, latest.colour)
+    return caption(`<time>${formatBoardTime(latest.at)}</time>`, latest.text, latest.colour)
   }
 
   #openCardSoon(): void {

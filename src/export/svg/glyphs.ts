@@ -6,28 +6,28 @@ export const cellHeight = 18
 /** How a path is drawn: filled, or stroked with one of these line widths. */
 export type Stroke = "fill" | "thin" | "heavy" | "sign" | "dot" | "speck"
 
-export interface Shape {
+export interface GlyphShape {
   readonly stroke: Stroke
   /** The path of `count` adjacent copies. `x` and `y` are the top left corner of the first cell. */
   readonly path: (x: number, y: number, count: number) => string
 }
 
 /** A shape that is drawn once for each cell. */
-export const single = (stroke: Stroke, path: (x: number, y: number) => string): Shape => ({
+export const single = (stroke: Stroke, path: (x: number, y: number) => string): GlyphShape => ({
   stroke,
   path: (x, y, count) => Array.from({ length: count }, (_, cell) => path(x + cell * cellWidth, y)).join(""),
 })
 
-const filled = (outline: string, x0: number, y0: number): Shape =>
+const filled = (outline: string, x0: number, y0: number): GlyphShape =>
   single("fill", (x, y) => `M${x + x0} ${y + y0}${outline}z`)
 
-const drawn = (outline: string, x0: number, y0: number): Shape =>
+const drawn = (outline: string, x0: number, y0: number): GlyphShape =>
   single("sign", (x, y) => `M${x + x0} ${y + y0}${outline}`)
 
 const ring = (radius: number): string =>
   `a${radius} ${radius} 0 1 0 ${2 * radius} 0a${radius} ${radius} 0 1 0 ${-2 * radius} 0`
 
-const shapes: Readonly<Record<string, Shape>> = {
+const shapes: Readonly<Record<string, GlyphShape>> = {
   "·": single("speck", (x, y) => `M${x + cellWidth / 2} ${y + cellHeight / 2}h0`),
   "●": filled(ring(3.8), 0.7, 9),
   "○": drawn(ring(3.2), 1.3, 9),
@@ -45,4 +45,4 @@ const shapes: Readonly<Record<string, Shape>> = {
 }
 
 /** The shape of a symbol, or undefined if it is drawn as text. */
-export const shapeOf = (glyph: string): Shape | undefined => shapes[glyph]
+export const shapeOf = (glyph: string): GlyphShape | undefined => shapes[glyph]

@@ -1,6 +1,6 @@
 /** Draws stacked areas over time as SVG. Each area carries its own label, so there is no legend. */
 import type { Point } from "#board"
-import type { Chart, ChartLayer } from "#run"
+import type { ChartLayer, ChartView } from "#run"
 import { clamp, formatTick, maxOf, range, roundStep, sum } from "#ui/views"
 import { type Drawing, labelOf, lineHeight, markup, pinOf, pinSize, textWidth } from "./drawing.ts"
 import { TimeAxis } from "./time-axis.ts"
@@ -12,12 +12,12 @@ const axisHeight = 21
 const stride = 6
 
 /** Returns the width of the value axis. */
-export const chartGutter = (chart: Chart): number =>
+export const chartGutter = (chart: ChartView): number =>
   Math.max(28, textWidth(formatTick(roundStep(maxOf(chart) / 2) * 2))) + 8
 
 class Plot {
   readonly #drawing: Drawing
-  readonly #chart: Chart
+  readonly #chart: ChartView
   readonly #axis: TimeAxis
   readonly #max: number
   /** The `y` at which the bands start, and those of the values `max` and 0. */
@@ -27,7 +27,7 @@ class Plot {
   /** For each interval, the `y` of each layer's upper edge. */
   readonly #stacks: readonly (readonly number[])[]
 
-  constructor(drawing: Drawing, chart: Chart, gutter: number, height: number) {
+  constructor(drawing: Drawing, chart: ChartView, gutter: number, height: number) {
     this.#drawing = drawing
     this.#chart = chart
     this.#axis = new TimeAxis(drawing, chart, gutter)
@@ -202,5 +202,5 @@ class Plot {
   }
 }
 
-export const drawChart = (drawing: Drawing, chart: Chart, gutter: number, height: number): void =>
+export const drawChart = (drawing: Drawing, chart: ChartView, gutter: number, height: number): void =>
   new Plot(drawing, chart, gutter, height).paint()

@@ -5,15 +5,15 @@
 import type { Point, Rect } from "#board"
 import type { Tone } from "#run"
 import { widthOf } from "#text"
-import type { Token } from "#ui/terminal"
+import type { ColourRole } from "#ui/terminal"
 import { clamp, inkOf, range } from "#ui/views"
 import { escapeXml } from "../svg/xml.ts"
 
 /** A colour of the theme. `on` is the page's background, for text on a filled shape. */
-export type Ink = Token | "on"
+export type ThemeColour = ColourRole | "on"
 
 export interface TextStyle {
-  readonly ink?: Ink
+  readonly ink?: ThemeColour
   readonly isBold?: boolean
   readonly size?: number
   /** Where the lines sit in the label's box. The box is an upper estimate, so narrow fonts do not fill it. */
@@ -25,7 +25,7 @@ export interface TextStyle {
 }
 
 /** Wrapped text and its size. */
-export interface Label extends TextStyle {
+export interface WrappedLabel extends TextStyle {
   readonly lines: readonly string[]
   readonly width: number
   readonly height: number
@@ -80,7 +80,7 @@ const leadingOf = ({ size = fontSize }: TextStyle): number => (size === fontSize
 const indentOf = ({ step }: TextStyle): number => (step === undefined ? 0 : pinSize + 4)
 
 /** Measures a text, wrapped to `maxWidth`. */
-export const labelOf = (text: string, style: TextStyle = {}, maxWidth = Number.POSITIVE_INFINITY): Label => {
+export const labelOf = (text: string, style: TextStyle = {}, maxWidth = Number.POSITIVE_INFINITY): WrappedLabel => {
   const lines = wrap(text, maxWidth - indentOf(style), style)
   const pin = style.step === undefined ? 0 : pinSize
   const width = Math.max(pin, ...lines.map((line) => indentOf(style) + textWidth(line, style)))
@@ -88,12 +88,12 @@ export const labelOf = (text: string, style: TextStyle = {}, maxWidth = Number.P
 }
 
 /** The number of a step without a text. */
-export const pinOf = (step: number): Label => labelOf("", { step })
+export const pinOf = (step: number): WrappedLabel => labelOf("", { step })
 
-export const widestOf = (labels: readonly Label[]): number => Math.max(0, ...labels.map(({ width }) => width))
+export const widestOf = (labels: readonly WrappedLabel[]): number => Math.max(0, ...labels.map(({ width }) => width))
 
 /** The colours of a filled shape in a tone, and of the text on it. */
-export const chipOf = (tone: Tone): { readonly fill: Ink; readonly ink: Ink } =>
+export const chipOf = (tone: Tone): { readonly fill: ThemeColour; readonly ink: ThemeColour } =>
   tone === "plain" || tone === "dim" ? { fill: "note", ink: "plain" } : { fill: inkOf(tone), ink: "on" }
 
 const rounded = (value: number): number => Math.round(value * 10) / 10
@@ -111,7 +111,7 @@ export class Drawing {
   readonly labels: Rect[] = []
   readonly #reserved: Rect[] = []
   readonly #layers = { back: "", shapes: "", text: "" }
-  readonly #footnotes: Label[] = []
+  readonly #footnotes: WrappedLabel[] = []
   #bottom = 0
 
   constructor(width: number) {
@@ -160,7 +160,7 @@ export class Drawing {
     return clamp(x - width / 2, min, this.width - width)
   }
 
-  write(label: Label, x: number, y: number): void {
+  write(label: WrappedLabel, x: number, y: number): void {
     const { lines, width, height, ink = "plain", isBold, size = fontSize, align = "start", halo, step } = label
     if (width === 0) return
     this.labels.push({ x, y, width, height })
@@ -181,19 +181,19 @@ export class Drawing {
   }
 
   /** Writes a label at the first free position, and returns that. */
-  tryPlace(label: Label, positions: readonly Point[]): Point | undefined {
+  tryPlace(label: WrappedLabel, positions: readonly Point[]): Point | undefined {
     const found = positions.find(([x, y]) => this.isFree({ x, y, width: label.width, height: label.height }))
     if (found !== undefined) this.write(label, ...found)
     return found
   }
 
   /** Like `tryPlace`, but a label without a free position goes below the drawing, so that no text is lost. */
-  place(label: Label, positions: readonly Point[]): void {
+  place(label: WrappedLabel, positions: readonly Point[]): void {
     if (this.tryPlace(label, positions) === undefined) this.#footnotes.push(label)
   }
 
   /** Writes a label at `x`, in the first free position at or below `y`, and returns its top. */
-  drop(label: Label, x: number, y: number): number {
+  drop(label: WrappedLabel, x: number, y: number): number {
     const box = { x, y, width: label.width, height: label.height }
     const blocker = this.#reserved.find((other) => overlap(box, other))
     if (blocker !== undefined) return this.drop(label, x, blocker.y + blocker.height)

@@ -1,7 +1,7 @@
 /** Draws states over time as SVG, as bars in one lane for each actor. */
 import type { Rect } from "#board"
-import type { Lanes } from "#run"
-import { clamp, inkOf, isPoint, type Span, tracksOf } from "#ui/views"
+import type { LanesView } from "#run"
+import { clamp, inkOf, isPoint, type LaneSpan, tracksOf } from "#ui/views"
 import { chipOf, type Drawing, labelOf, markup, widestOf } from "./drawing.ts"
 import { TimeAxis } from "./time-axis.ts"
 
@@ -12,10 +12,10 @@ const dot = 10
 
 const nameOf = (name: string, width: number) => labelOf(name, { isBold: true }, Math.max(96, 0.26 * width))
 
-export const lanesGutter = ({ lanes }: Lanes, width: number): number =>
+export const lanesGutter = ({ lanes }: LanesView, width: number): number =>
   widestOf(lanes.map(({ name }) => nameOf(name, width))) + 8
 
-type Bar = Span & Rect
+type Bar = LaneSpan & Rect
 
 const paintBar = (drawing: Drawing, bar: Bar): void => {
   const { x, y, width, tone } = bar
@@ -61,7 +61,7 @@ const labelOutside = (drawing: Drawing, axis: TimeAxis, bar: Bar, others: readon
   drawing.path(markup`M${pointer} ${y + barHeight - (isPoint(bar) ? 4 : 0)}V${below + 1}`, inkOf(tone))
 }
 
-const paintTrack = (drawing: Drawing, axis: TimeAxis, spans: readonly Span[], y: number): void => {
+const paintTrack = (drawing: Drawing, axis: TimeAxis, spans: readonly LaneSpan[], y: number): void => {
   const bars = spans
     .toSorted((a, b) => a.from - b.from)
     .map((span): Bar => {
@@ -94,7 +94,7 @@ const paintTrack = (drawing: Drawing, axis: TimeAxis, spans: readonly Span[], y:
   }
 }
 
-export const drawLanes = (drawing: Drawing, lanes: Lanes, gutter: number, height: number): void => {
+export const drawLanes = (drawing: Drawing, lanes: LanesView, gutter: number, height: number): void => {
   const axis = new TimeAxis(drawing, lanes, gutter)
   const tracks = tracksOf(lanes)
   const top = drawing.title(lanes.title)

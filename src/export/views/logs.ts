@@ -1,6 +1,6 @@
 /** Draws logs below each other as SVG, with one column for each index. */
 import type { Rect } from "#board"
-import type { LogRow, Logs } from "#run"
+import type { LogRow, LogsView } from "#run"
 import { clamp, inkOf, legendOf, range, sum } from "#ui/views"
 import { chipOf, type Drawing, labelOf, markup, pinOf, pinSize, textWidth, widestOf } from "./drawing.ts"
 
@@ -31,7 +31,7 @@ const paintPartition = (drawing: Drawing, y: number): void => {
   drawing.write(label, drawing.width - label.width, y)
 }
 
-const paintLegend = (drawing: Drawing, logs: Logs, top: number): void => {
+const paintLegend = (drawing: Drawing, logs: LogsView, top: number): void => {
   let [x, y] = [0, top]
   for (const [nth, text] of legendOf(logs).entries()) {
     if (text === "") continue
@@ -60,7 +60,7 @@ const groupsOf = (widths: readonly number[], room: number): readonly (readonly n
  * `peers` are the logs that get the same gutters, including these. If the entries do not fit beside the names and roles, they go
  * below them. If they still do not fit, the logs continue in a further block.
  */
-export const drawLogs = (drawing: Drawing, logs: Logs, peers: readonly Logs[], height: number): void => {
+export const drawLogs = (drawing: Drawing, logs: LogsView, peers: readonly LogsView[], height: number): void => {
   const { rows, first } = logs
   const all = peers.flatMap((peer) => peer.rows)
   const pinX = widestOf(all.map((row) => nameOf(row, drawing.width))) + 6

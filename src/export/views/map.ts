@@ -1,6 +1,6 @@
 /** Draws regions, their users and the traffic between them on a world map, as SVG. */
 import type { Point, Rect } from "#board"
-import type { WorldMap } from "#run"
+import type { WorldMapView } from "#run"
 import { clamp, coastlines, inkOf, mapBounds, range } from "#ui/views"
 import { type Drawing, labelOf, markup } from "./drawing.ts"
 
@@ -42,7 +42,7 @@ const landPath = ({ x, y, width, height }: Rect): string => {
   return paths.join("")
 }
 
-export const drawMap = (drawing: Drawing, { title, places, routes }: WorldMap, available: number): void => {
+export const drawMap = (drawing: Drawing, { title, places, routes }: WorldMapView, available: number): void => {
   const { width } = drawing
   const top = drawing.title(title)
   const height = clamp(available - top, 150, 0.45 * width)

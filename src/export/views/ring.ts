@@ -1,6 +1,6 @@
 /** Draws a hash ring as SVG, with its owners' arcs and a table of their shares. */
 import type { Point } from "#board"
-import type { Ring } from "#run"
+import type { RingView } from "#run"
 import { plural } from "#text"
 import { hue } from "#ui/terminal"
 import { clamp, maxLabelledPoints } from "#ui/views"
@@ -38,7 +38,7 @@ const arc = (circle: Circle, radius: number, from: number, to: number): string =
   return `M${at(from)}${turns.map((turn) => command + at(turn)).join("")}`
 }
 
-const paintArcs = (drawing: Drawing, { points, owners, moved = [] }: Ring, circle: Circle): void => {
+const paintArcs = (drawing: Drawing, { points, owners, moved = [] }: RingView, circle: Circle): void => {
   const startOf = (nth: number) => points[nth - 1]?.at ?? (points.at(-1)?.at ?? 0) - 1
   for (const owner of owners.keys()) {
     const arcs = points.map((each, nth) =>
@@ -50,7 +50,7 @@ const paintArcs = (drawing: Drawing, { points, owners, moved = [] }: Ring, circl
   if (inside.length > 0) drawing.add(`<path class="plain arc" stroke-width="4" d="${inside.join("")}"/>`)
 }
 
-const paintPoints = (drawing: Drawing, { points, owners }: Ring, circle: Circle): void => {
+const paintPoints = (drawing: Drawing, { points, owners }: RingView, circle: Circle): void => {
   for (const { at, owner } of points.length > maxLabelledPoints ? [] : points) {
     const [x, y] = pointAt(circle, at, circle.radius + thickness / 2 + 6)
     drawing.add(markup`<circle class="${hue(owner)} fill" cx="${x}" cy="${y}" r="4"/>`)
@@ -65,7 +65,7 @@ const paintPoints = (drawing: Drawing, { points, owners }: Ring, circle: Circle)
 }
 
 /** `peers` are the rings that get the same size and scale, including this one. */
-export const drawRing = (drawing: Drawing, ring: Ring, peers: readonly Ring[], height: number): void => {
+export const drawRing = (drawing: Drawing, ring: RingView, peers: readonly RingView[], height: number): void => {
   const owners = peers.flatMap((peer) => peer.owners)
   const nameOf = (name: string, nth: number) => labelOf(name, { ink: hue(nth), isBold: true }, drawing.width / 3)
   const names = widestOf(owners.map(({ name }, nth) => nameOf(name, nth))) + 6

@@ -1,5 +1,5 @@
 /** Draws a sequence diagram as SVG: a lifeline for each actor, and a row for each message, change of state or fault. */
-import type { Sequence, SequenceRow } from "#run"
+import type { SequenceRow, SequenceView } from "#run"
 import { clamp, clockOf, inkOf, isMessage, rowsOf, signOf } from "#ui/views"
 import { chipOf, type Drawing, labelOf, markup, pinOf, pinSize, textWidth } from "./drawing.ts"
 
@@ -16,7 +16,7 @@ interface Layout {
   readonly xOf: (actor: number) => number
 }
 
-const layoutOf = ({ actors }: Sequence, peers: readonly Sequence[], width: number): Layout => {
+const layoutOf = ({ actors }: SequenceView, peers: readonly SequenceView[], width: number): Layout => {
   const times = peers.flatMap((peer) => peer.rows.map(({ at }) => clockOf(peer, peers)[1](at)))
   const timeEnd = Math.max(...["ms", ...times].map((text) => textWidth(text)))
   const hasSteps = peers.some(({ rows }) => rows.some(({ step }) => step !== undefined))
@@ -26,7 +26,7 @@ const layoutOf = ({ actors }: Sequence, peers: readonly Sequence[], width: numbe
 }
 
 /** Writes each actor's role above its name. Headings that are too wide for their columns are staggered. */
-const paintHeadings = (drawing: Drawing, { actors }: Sequence, { column, left, xOf }: Layout): void => {
+const paintHeadings = (drawing: Drawing, { actors }: SequenceView, { column, left, xOf }: Layout): void => {
   const style = { isBold: true, align: "middle" } as const
   const headings = actors.map(({ name, role }) => role || name)
   for (const [nth, heading] of headings.entries()) {
@@ -79,8 +79,8 @@ const paintRow = (drawing: Drawing, row: SequenceRow, top: number, { left, xOf }
 /** `peers` are the diagrams that get the same columns and spacing, including this one or its whole. */
 export const drawSequence = (
   drawing: Drawing,
-  sequence: Sequence,
-  peers: readonly Sequence[],
+  sequence: SequenceView,
+  peers: readonly SequenceView[],
   height: number,
 ): void => {
   const layout = layoutOf(sequence, peers, drawing.width)

@@ -1,5 +1,5 @@
 /** The time axis of charts and lanes in SVG, with the bands that show when faults are in force. */
-import type { Band, Chart, Lanes } from "#run"
+import type { ChartView, LanesView, TimeBand } from "#run"
 import { clamp, timeTicks } from "#ui/views"
 import { type Drawing, labelOf, markup } from "./drawing.ts"
 
@@ -8,12 +8,12 @@ const tickDistance = 62
 
 export class TimeAxis {
   readonly #drawing: Drawing
-  readonly #view: Chart | Lanes
-  readonly #bands: readonly Band[]
+  readonly #view: ChartView | LanesView
+  readonly #bands: readonly TimeBand[]
   readonly left: number
   readonly width: number
 
-  constructor(drawing: Drawing, view: Chart | Lanes, left: number) {
+  constructor(drawing: Drawing, view: ChartView | LanesView, left: number) {
     this.#drawing = drawing
     this.#view = view
     this.#bands = view.bands.filter(({ from, to }) => to >= view.from && from <= view.to)
@@ -27,7 +27,7 @@ export class TimeAxis {
   }
 
   /** Returns the horizontal extent of an interval. It is wide enough to be seen. */
-  extentOf({ from, to }: Pick<Band, "from" | "to">): { readonly x: number; readonly width: number } {
+  extentOf({ from, to }: Pick<TimeBand, "from" | "to">): { readonly x: number; readonly width: number } {
     const width = Math.max(3, this.xOf(to) - this.xOf(from))
     return { x: Math.min(this.xOf(from), this.#drawing.width - width), width }
   }

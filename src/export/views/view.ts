@@ -2,7 +2,7 @@
  * Draws view models as SVG with real text. A view is laid out for its width, so that its text keeps its size on a phone. Like the
  * terminal's painters, these are pure functions of the JSON, and know no system.
  */
-import type { Chart, Lanes, View } from "#run"
+import type { CardView, ChartView, LanesView } from "#run"
 import { listed } from "#text"
 import { clamp, formatTick, isMessage, rowsOf, sum } from "#ui/views"
 import { escapeXml } from "../svg/xml.ts"
@@ -29,11 +29,11 @@ export interface Room {
   readonly height: number
 }
 
-const alike = <V extends View>(view: V, peers: readonly View[]): readonly V[] =>
+const alike = <V extends CardView>(view: V, peers: readonly CardView[]): readonly V[] =>
   peers.filter((peer): peer is V => peer.kind === view.kind)
 
 /** Views of the same interval get the same gutter, so that their time axes line up. */
-const gutterOf = ({ from, to }: Chart | Lanes, peers: readonly View[], width: number): number =>
+const gutterOf = ({ from, to }: ChartView | LanesView, peers: readonly CardView[], width: number): number =>
   Math.max(
     ...peers
       .filter((peer) => peer.kind === "chart" || peer.kind === "lanes")
@@ -42,7 +42,7 @@ const gutterOf = ({ from, to }: Chart | Lanes, peers: readonly View[], width: nu
   )
 
 /** Draws a view. `peers` are the views that are shown with it, including this one or its whole: they share gutters and scales. */
-export const drawView = (view: View, { width, height }: Room, peers: readonly View[] = [view]): Drawing => {
+export const drawView = (view: CardView, { width, height }: Room, peers: readonly CardView[] = [view]): Drawing => {
   const drawing = new Drawing(width)
   if (view.kind === "chart") drawChart(drawing, view, gutterOf(view, peers, width), height)
   else if (view.kind === "lanes") drawLanes(drawing, view, gutterOf(view, peers, width), height)
@@ -54,7 +54,7 @@ export const drawView = (view: View, { width, height }: Room, peers: readonly Vi
 }
 
 /** Returns a view's contents as sentences, for screen readers. */
-export const describeView = (view: View): string => {
+export const describeView = (view: CardView): string => {
   const sentences = (heading: string, parts: readonly string[]) => `${[heading, ...parts].join(". ")}.`
   const labels = (all: readonly ({ readonly label: string } | null)[]) =>
     listed([...new Set(all.flatMap((each) => each?.label || []))]) || "nothing"
@@ -100,15 +100,15 @@ const viewGap = 10
  * `room` has to spare goes to those that can use it. `shown` may replace a view by a part of it.
  */
 export const drawColumns = (
-  sides: readonly (readonly View[])[],
+  sides: readonly (readonly CardView[])[],
   { width, height }: Room,
-  shown: (view: View) => View = (view) => view,
+  shown: (view: CardView) => CardView = (view) => view,
 ): readonly { readonly svg: string; readonly height: number }[] => {
   const peers = sides.flat()
   const rows = Array.from({ length: Math.max(0, ...sides.map(({ length }) => length)) }, (_, nth) =>
     sides.flatMap((views) => views.slice(nth, nth + 1)),
   )
-  const heightOf = (row: readonly View[], offered: number) =>
+  const heightOf = (row: readonly CardView[], offered: number) =>
     Math.max(...row.map((view) => drawView(view, { width, height: offered }, peers).bottom))
   const limits = rows.map((row) => ({ row, min: heightOf(row, 0), max: heightOf(row, height) }))
   const spare = height - sum(limits.map(({ min }) => min + viewGap)) + viewGap
@@ -134,7 +134,7 @@ export const drawColumns = (
 
 /** Wraps a column of views in an `<svg>` element for an HTML page. */
 export const renderColumn = (
-  views: readonly View[],
+  views: readonly CardView[],
   { svg, height }: { readonly svg: string; readonly height: number },
   width: number,
   classes = "",

@@ -8,7 +8,7 @@ import * as Schema from "effect/Schema"
 import * as SchemaAST from "effect/SchemaAST"
 import * as fc from "fast-check"
 import type { ClientCall } from "../rpc/wire.ts"
-import { maxSelector, type Stored, selectorsField, withoutSelectors } from "./references.ts"
+import { maxSelector, type StoredCall, selectorsField, withoutSelectors } from "./references.ts"
 
 type Parameters = Readonly<Record<string, number>>
 
@@ -130,6 +130,6 @@ export const withSelectors = (calls: fc.Arbitrary<ClientCall>, count: number): f
   count === 0
     ? calls
     : fc.tuple(fc.array(fc.nat({ max: maxSelector }), { minLength: count, maxLength: count }), calls).map(
-        ([selectors, call]): Stored => ({ ...call, [selectorsField]: selectors }),
-        (call) => [[...(call as Required<Stored>)[selectorsField]], withoutSelectors(call as Stored)],
+        ([selectors, call]): StoredCall => ({ ...call, [selectorsField]: selectors }),
+        (call) => [[...(call as Required<StoredCall>)[selectorsField]], withoutSelectors(call as StoredCall)],
       )

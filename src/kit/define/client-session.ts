@@ -10,15 +10,15 @@ import { CurrentCause } from "#world"
 import type { RpcCodecs } from "../rpc/wire.ts"
 import { formatReason } from "../view/labels.ts"
 import { expectEffect, handlerOf } from "./errors.ts"
-import type { Machine } from "./system.ts"
+import type { NodeServices } from "./system.ts"
 
-type Handler = (payload: unknown, id: string) => Effect.Effect<unknown, unknown, Machine>
+type Handler = (payload: unknown, id: string) => Effect.Effect<unknown, unknown, NodeServices>
 export type AnyHandlers = Readonly<Record<string, Handler>>
 
-export interface Session {
+export interface ClientSession {
   readonly wires: ReadonlyMap<string, RpcCodecs>
   /** Builds the handlers. It runs at the first call. */
-  readonly build: Effect.Effect<AnyHandlers, never, Machine>
+  readonly build: Effect.Effect<AnyHandlers, never, NodeServices>
   built: AnyHandlers | undefined
 }
 
@@ -27,13 +27,13 @@ const retrySchedule = Schedule.spaced("1 second")
 
 export const sessionOf = (
   wires: ReadonlyMap<string, RpcCodecs>,
-  program: () => AnyHandlers | Effect.Effect<AnyHandlers, unknown, Machine | Scope.Scope>,
-): Session => {
+  program: () => AnyHandlers | Effect.Effect<AnyHandlers, unknown, NodeServices | Scope.Scope>,
+): ClientSession => {
   const build = Effect.suspend(() => {
     const made = program()
     return Effect.isEffect(made) ? made : Effect.succeed(made)
   })
-  const session: Session = {
+  const session: ClientSession = {
     wires,
     built: undefined,
     build: build.pipe(
@@ -68,9 +68,9 @@ const failureOutcome = (error: unknown): Effect.Effect<Outcome> =>
 /** Executes one call. */
 export const perform = (
   call: { readonly _tag: string },
-  session: Session,
+  session: ClientSession,
   id: string,
-): Effect.Effect<Outcome, never, Machine> => {
+): Effect.Effect<Outcome, never, NodeServices> => {
   const { _tag: tag, ...payload } = call
   const wires = session.wires.get(tag) as RpcCodecs
   const execute = (built: AnyHandlers) => expectEffect(handlerOf(built, tag)(wires.payload.in(payload), id), tag)

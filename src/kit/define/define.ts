@@ -12,19 +12,19 @@ import { type Events, listen } from "../invariants/events.ts"
 import type { InvariantSpec } from "../invariants/invariant.ts"
 import { NotLeader } from "../rpc/client.ts"
 import { serve } from "../rpc/serve.ts"
-import { type ClientCall, callOf, type RpcCodecs, rpcCodecsOf } from "../rpc/wire.ts"
+import { type ClientCall, callSchemaOf, type RpcCodecs, rpcCodecsOf } from "../rpc/wire.ts"
 import { combineLabels, formatterOf } from "../view/labels.ts"
 import { collectorOf } from "../view/metrics.ts"
 import { pictureOf } from "../view/view-model.ts"
 import { arbitraryOf, parametersIn, withSelectors } from "./arbitrary.ts"
-import { type AnyHandlers, perform, type Session, sessionOf } from "./client-session.ts"
+import { type AnyHandlers, type ClientSession, perform, sessionOf } from "./client-session.ts"
 import { designsOf, parametersOf } from "./designs.ts"
-import { type Expect, expectIn, expectKnown } from "./errors.ts"
+import { type DefinitionCheck, expectIn, expectKnown } from "./errors.ts"
 import { finalCheckOf } from "./final-check.ts"
-import { isUnresolved, type References, resolverOf } from "./references.ts"
-import { type AnyAgent, type AnyNodes, NodeLayout, resolve } from "./roles.ts"
+import { type CallReferences, isUnresolved, resolverOf } from "./references.ts"
+import { type AnyAgent, type AnyNodes, NodeLayout, valueOrResult } from "./roles.ts"
 import type { ChosenDesign, Designs, NodeProgram, SystemSpec, ValueOrFactory } from "./spec.ts"
-import type { Constraint, Machine, ParameterValues, System } from "./system.ts"
+import type { NodeServices, ParameterConstraint, ParameterValues, System } from "./system.ts"
 
 /** A `System` whose type records its designs and parameters. */
 export type DefinedSystem<D extends Designs, Parameters extends string> = System & {
@@ -44,10 +44,10 @@ const copied = Schema.Unknown.pipe(
 const ready = serve(RpcGroup.make(), {})
 
 /** Runs a node's program and keeps the node alive until it is stopped or fails. */
-const launch = (program: NodeProgram): Effect.Effect<void, unknown, Machine> =>
+const launch = (program: NodeProgram): Effect.Effect<void, unknown, NodeServices> =>
   Layer.isLayer(program)
-    ? withCausePerFiber(Layer.launch(Layer.fresh(program as Layer.Layer<never, unknown, Machine>)))
-    : Effect.scoped(Effect.andThen(program as Effect.Effect<unknown, unknown, Machine>, ready))
+    ? withCausePerFiber(Layer.launch(Layer.fresh(program as Layer.Layer<never, unknown, NodeServices>)))
+    : Effect.scoped(Effect.andThen(program as Effect.Effect<unknown, unknown, NodeServices>, ready))
 
 /** All subsets that contain a majority of the nodes. */
 const majorities = (nodes: readonly string[]): readonly (readonly string[])[] =>
@@ -58,8 +58,8 @@ const majorities = (nodes: readonly string[]): readonly (readonly string[])[] =>
 /**
  * Encodes a client call into the form that inputs store. Throws a `DefinitionError` if it could not be decoded again.
  */
-const callEncoder = (wires: ReadonlyMap<string, RpcCodecs>, expect: Expect) => {
-  const isValid = Schema.is(callOf(wires))
+const callEncoder = (wires: ReadonlyMap<string, RpcCodecs>, expect: DefinitionCheck) => {
+  const isValid = Schema.is(callSchemaOf(wires))
   return (call: ClientCall): ClientCall => {
     // Only the generator creates calls with references, and it has encoded them.
     if (isUnresolved(call)) return call
@@ -81,9 +81,9 @@ const callArbitrary = (
   wires: ReadonlyMap<string, RpcCodecs>,
   own: Readonly<Record<string, PayloadArbitrary | undefined>>,
   weights: ValueOrFactory<ParameterValues, Readonly<Record<string, number | undefined>>>,
-  references: References,
+  references: CallReferences,
   parameters: readonly string[],
-  expect: Expect,
+  expect: DefinitionCheck,
 ): ((parameters: ParameterValues) => fc.Arbitrary<ClientCall>) => {
   const keep = callEncoder(wires, expect)
   const generators = [...wires].map(([tag, { request, payload }]) => {
@@ -95,7 +95,7 @@ const callArbitrary = (
     const kept = drawn === fallback && payload.isPlain ? (call: ClientCall) => call : keep
     // The unmapper lets fast-check shrink calls that it did not generate.
     return (size: ParameterValues) => {
-      const weight = resolve(weights, size)[tag] ?? 1
+      const weight = valueOrResult(weights, size)[tag] ?? 1
       const arbitrary = drawn(size).map(
         (given) => kept({ _tag: tag, ...given }),
         (call) => {
@@ -163,7 +163,7 @@ const fields: Readonly<Record<keyof SystemSpec<string, Designs, string, Rpc.Any>
 }
 
 /** Rejects unknown and missing fields at run time, for callers that are not type-checked. */
-const expectFields = (spec: object, expect: Expect): void => {
+const expectFields = (spec: object, expect: DefinitionCheck): void => {
   const given = Object.entries(spec).flatMap(([field, value]) => (value === undefined ? [] : field))
   const missing = Object.entries(fields).flatMap(([field, is]) =>
     is === "needed" && !given.includes(field) ? field : [],
@@ -212,14 +212,14 @@ export const defineSystem = <
   const parameters = parametersOf(spec.parameters ?? {}, expect)
   const { designs, pairs } = designsOf(spec as AnyDesigns, names, expect)
   const layout = new NodeLayout(spec.nodes as unknown as AnyNodes, parameters, expect)
-  const constraints = (spec.constraints ?? []) as readonly Constraint[]
+  const constraints = (spec.constraints ?? []) as readonly ParameterConstraint[]
   for (const { rule, on, holds } of constraints) {
     for (const each of on) expectKnown(expect, "constraints", each, Object.keys(parameters))
     expect(holds(layout.parameters({})), `the default parameters violate the constraint "${rule}"`)
   }
   const wires = rpcCodecsOf(spec.calls as unknown as RpcGroup.RpcGroup<Rpc.Any>)
   expect(wires.size > 0 || clients === 0, "calls is empty; add at least one call, or set clients to 0")
-  const references: References = new Map(
+  const references: CallReferences = new Map(
     Object.entries(spec.references ?? {}).map(([tag, streams]) => [tag, [streams].flat() as Events<unknown>[]]),
   )
   for (const [tag, streams] of references) {
@@ -241,7 +241,7 @@ export const defineSystem = <
   const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : layout.idsOf(quorum, size))
 
   const ownLabels = combineLabels([labels ?? [], finalReadLabel].flat())
-  const system: System<ClientCall, Session> = {
+  const system: System<ClientCall, ClientSession> = {
     name,
     description,
     file: callingFile(),
@@ -255,19 +255,19 @@ export const defineSystem = <
     boot: (boot) =>
       Effect.suspend(() => {
         const role = layout.nodes(boot.parameters)[boot.peers.indexOf(boot.id)]?.role as string
-        return launch(resolve(layout.group(role).program, layout.contextOf(boot)))
+        return launch(valueOrResult(layout.group(role).program, layout.contextOf(boot)))
       }),
     ...(agent !== undefined && {
       agent: (boot) =>
-        Effect.scoped(Effect.suspend(() => resolve(agent as unknown as AnyAgent, layout.contextOf(boot)))),
+        Effect.scoped(Effect.suspend(() => valueOrResult(agent as unknown as AnyAgent, layout.contextOf(boot)))),
     }),
     message: copied,
-    call: callOf(wires),
+    call: callSchemaOf(wires),
     calls: (size) => draw(layout.parameters(size)),
     keep: callEncoder(wires, expect),
     ...(references.size > 0 && { resolver: resolverOf(name, references, wires) }),
     session: (client) =>
-      sessionOf(wires, () => resolve(spec.client as unknown as AnyHandlers, layout.contextOf(client))),
+      sessionOf(wires, () => valueOrResult(spec.client as unknown as AnyHandlers, layout.contextOf(client))),
     perform,
     isAwaited: true,
     hasWork: spec.hasWork === true,

@@ -1,24 +1,32 @@
 /** Converts the designs and parameters of a system's definition, and validates the names in them. */
-import { type Expect, expectKnown } from "./errors.ts"
+import { type DefinitionCheck, expectKnown } from "./errors.ts"
 import type { Counterexamples, Designs, DesignValueSpec, PairSpec, Parameter } from "./spec.ts"
-import type { Choice, Declaration, Design, DesignValue, Pair, ParameterRange, System } from "./system.ts"
+import type {
+  Design,
+  DesignChoice,
+  DesignCombination,
+  DesignDeclaration,
+  DesignValue,
+  ParameterRange,
+  System,
+} from "./system.ts"
 
 /** Every invariant that a design is known to violate. */
-export const violatedBy = ({ breaks, canBreak }: Declaration): readonly string[] => [
+export const violatedBy = ({ breaks, canBreak }: DesignDeclaration): readonly string[] => [
   ...breaks,
   ...Object.keys(canBreak),
 ]
 
 /** A design is correct if it is not known to violate any invariant that it promises. */
-export const isCorrect = (declaration: Declaration): boolean => violatedBy(declaration).length === 0
+export const isCorrect = (declaration: DesignDeclaration): boolean => violatedBy(declaration).length === 0
 
 /** Whether a design has all of these values. */
 const includes = (design: Design, values: Design): boolean =>
   Object.entries(values).every(([choice, value]) => design[choice] === value)
 
 /** Merges declarations. An invariant that does not apply is not violated, and `breaks` takes precedence over `canBreak`. */
-const merged = (all: readonly Declaration[]): Declaration => {
-  const unspecified: Declaration["unspecified"] = Object.assign({}, ...all.map((each) => each.unspecified))
+const merged = (all: readonly DesignDeclaration[]): DesignDeclaration => {
+  const unspecified: DesignDeclaration["unspecified"] = Object.assign({}, ...all.map((each) => each.unspecified))
   const breaks = [...new Set(all.flatMap((each) => each.breaks))].filter((name) => !Object.hasOwn(unspecified, name))
   const tokens = all.flatMap((each) => Object.entries(each.canBreak))
   const canBreak = tokens.filter(([name]) => !Object.hasOwn(unspecified, name) && !breaks.includes(name))
@@ -26,7 +34,7 @@ const merged = (all: readonly Declaration[]): Declaration => {
 }
 
 /**
- * The combined `Declaration` of a design: that of each chosen value, and of each combination of them that is listed in
+ * The combined `DesignDeclaration` of a design: that of each chosen value, and of each combination of them that is listed in
  * `pairs`.
  *
  * @param design The chosen values. Choices that it leaves out have their default.
@@ -34,7 +42,7 @@ const merged = (all: readonly Declaration[]): Declaration => {
 export const declarationOf = (
   { designs, pairs = [] }: Pick<System, "designs" | "pairs">,
   design: Design,
-): Declaration => {
+): DesignDeclaration => {
   const chosen = Object.entries(designs).map(([name, choice]) => [name, design[name] ?? choice.default] as const)
   const whole = Object.fromEntries(chosen)
   return merged([
@@ -64,7 +72,7 @@ export const designsOf = (
     readonly counterexamples?: Counterexamples
   },
   invariants: readonly string[],
-  expect: Expect,
+  expect: DefinitionCheck,
 ): Required<Pick<System, "designs" | "pairs">> => {
   const { designs = {}, pairs = [], counterexamples = {} } = spec
   const expectValues = (where: string, values: Design): void => {
@@ -84,7 +92,7 @@ export const designsOf = (
     where: string,
     values: Design,
     own: Pick<DesignValueSpec, "breaks" | "unspecified">,
-  ): Declaration => {
+  ): DesignDeclaration => {
     const { breaks = [], unspecified = {} } = own
     expect(
       !Array.isArray(unspecified) && Object.values(unspecified).every((reason) => reason !== ""),
@@ -97,7 +105,7 @@ export const designsOf = (
     return merged([{ breaks, canBreak, unspecified }])
   }
 
-  const choices = Object.entries(designs).map(([name, choice]): [string, Choice] => {
+  const choices = Object.entries(designs).map(([name, choice]): [string, DesignChoice] => {
     const { description = `Which value of "${name}" does the system use?` } = choice
     const { default: defaultValue = Object.keys(choice.values)[0] as string } = choice
     expectKnown(expect, `designs.${name}.default`, defaultValue, Object.keys(choice.values))
@@ -119,7 +127,7 @@ export const designsOf = (
     .map(({ values }): (typeof listed)[number] => ({ values }))
   return {
     designs: Object.fromEntries(choices),
-    pairs: [...listed, ...added].map((pair, nth): Pair => {
+    pairs: [...listed, ...added].map((pair, nth): DesignCombination => {
       expectValues(`pairs[${nth}]`, pair.values)
       return { values: pair.values, ...declared(`pairs[${nth}]`, pair.values, pair) }
     }),
@@ -128,7 +136,7 @@ export const designsOf = (
 
 export const parametersOf = (
   parameters: Readonly<Record<string, Parameter>>,
-  expect: Expect,
+  expect: DefinitionCheck,
 ): Readonly<Record<string, ParameterRange>> =>
   Object.fromEntries(
     Object.entries(parameters).map(

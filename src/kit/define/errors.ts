@@ -9,16 +9,16 @@ import { refuseCycle } from "#world"
 /** An error in the user's definition of a system. The message is one line with the location and the fix. */
 export class DefinitionError extends Error {}
 
-export type Expect = (holds: boolean, problem: string) => void
+export type DefinitionCheck = (holds: boolean, problem: string) => void
 
 export const expectIn =
-  (system: string): Expect =>
+  (system: string): DefinitionCheck =>
   (holds, problem) => {
     if (!holds) throw new DefinitionError(`${system}: ${problem}`)
   }
 
 /** Throws a `DefinitionError` unless `name` is in `all`. */
-export const expectKnown = (expect: Expect, where: string, name: string, all: readonly string[]): void =>
+export const expectKnown = (expect: DefinitionCheck, where: string, name: string, all: readonly string[]): void =>
   expect(
     all.includes(name),
     `${where} refers to the unknown name "${name}"; ${all.length === 0 ? "none is defined" : `valid names: ${all.join(", ")}`}`,

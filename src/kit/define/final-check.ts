@@ -9,8 +9,8 @@ import { decodeOutcome } from "../invariants/events.ts"
 import { type FinalCheckSpec, type InvariantSpec, Undecidable } from "../invariants/invariant.ts"
 import type { RpcCodecs } from "../rpc/wire.ts"
 import { formatReason } from "../view/labels.ts"
-import type { Session } from "./client-session.ts"
-import type { FinalCheck, FinalCheckContext, Machine } from "./system.ts"
+import type { ClientSession } from "./client-session.ts"
+import type { FinalCheck, FinalCheckContext, NodeServices } from "./system.ts"
 
 const maxRetries = 60
 const retryMillis = 1000
@@ -35,10 +35,10 @@ const outcomeOfSuccess = (value: unknown): Outcome => {
 
 const retried = Effect.fnUntraced(function* (
   description: string,
-  attempt: Effect.Effect<unknown, unknown, Machine>,
+  attempt: Effect.Effect<unknown, unknown, NodeServices>,
   { timeoutMillis, delayMillis = 0 }: FinalCheckSpec,
   onError: FinalCheckContext["onError"],
-): Effect.fn.Return<Outcome, never, Machine> {
+): Effect.fn.Return<Outcome, never, NodeServices> {
   if (delayMillis > 0) yield* Effect.sleep(delayMillis)
   const startedAt = yield* Clock.currentTimeMillis
   for (let attempts = 1; ; attempts++) {
@@ -67,7 +67,7 @@ export const finalCheckOf = (
   invariant: string,
   { kind, description }: InvariantSpec,
   spec: FinalCheckSpec,
-): FinalCheck<Session> => ({
+): FinalCheck<ClientSession> => ({
   invariant,
   expectsRetries: spec.repeatsCalls === true || kind === "eventually",
   maxMillis: (spec.delayMillis ?? 0) + retryWindowMillis + retryMillis + spec.timeoutMillis,

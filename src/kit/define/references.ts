@@ -4,7 +4,7 @@
  * An input stores such a call with a number for each reference. When the call starts, that number selects one of the values that the
  * reference's event stream has emitted. The trace has only the completed call.
  */
-import { type Entry, hashText, join } from "#world"
+import { type Entry, hashPair, hashText } from "#world"
 import { type Events, listen } from "../invariants/events.ts"
 import type { ClientCall, RpcCodecs } from "../rpc/wire.ts"
 import { DefinitionError } from "./errors.ts"
@@ -14,22 +14,22 @@ import type { CallResolver } from "./system.ts"
 type Replacement<Payload> = (Payload extends object ? Partial<Payload> : Payload) | ((generated: Payload) => Payload)
 
 /** The values that a call can refer to. With several streams, the call takes one value from each. */
-export type Reference<Payload> = Events<Replacement<Payload>> | readonly Events<Replacement<Payload>>[]
+export type CallReference<Payload> = Events<Replacement<Payload>> | readonly Events<Replacement<Payload>>[]
 
-export type References = ReadonlyMap<string, readonly Events<unknown>[]>
+export type CallReferences = ReadonlyMap<string, readonly Events<unknown>[]>
 
 /** The field of a stored call that has the number for each of its references. */
 export const selectorsField = "~earlier"
-export type Stored = ClientCall & { readonly [selectorsField]?: readonly number[] }
+export type StoredCall = ClientCall & { readonly [selectorsField]?: readonly number[] }
 
 /** Half of the numbers select the latest value, and shrinking moves towards them. */
 const maxForLatest = 4
 export const maxSelector = 2 * maxForLatest + 1
 
-export const isUnresolved = (call: unknown): call is Required<Stored> =>
-  Array.isArray((call as Stored | null)?.[selectorsField])
+export const isUnresolved = (call: unknown): call is Required<StoredCall> =>
+  Array.isArray((call as StoredCall | null)?.[selectorsField])
 
-export const withoutSelectors = ({ [selectorsField]: _, ...call }: Stored): ClientCall => call
+export const withoutSelectors = ({ [selectorsField]: _, ...call }: StoredCall): ClientCall => call
 
 const isRecord = (value: unknown): value is object =>
   typeof value === "object" && value !== null && !Array.isArray(value)
@@ -53,11 +53,11 @@ interface Candidate {
 const select = (candidates: readonly Candidate[], number = 0): Candidate | undefined =>
   number <= maxForLatest
     ? candidates.at(-1)
-    : candidates.toSorted((a, b) => join(a.key, number) - join(b.key, number))[0]
+    : candidates.toSorted((a, b) => hashPair(a.key, number) - hashPair(b.key, number))[0]
 
 /** Creates the resolver of one run. `nameOf` returns the id of a node. */
 export const resolverOf =
-  (system: string, references: References, wires: ReadonlyMap<string, RpcCodecs>) =>
+  (system: string, references: CallReferences, wires: ReadonlyMap<string, RpcCodecs>) =>
   (nameOf: (node: number) => string): CallResolver<ClientCall> => {
     const listeners: ((entry: Entry) => void)[] = []
     /** An error is thrown at the next call, because it would otherwise surface in the node that appends the entry. */
@@ -76,14 +76,14 @@ export const resolverOf =
       const see = listen(stream, nameOf, (value, { operation }) => {
         const nth = counts.get(operation) ?? 0
         counts.set(operation, nth + 1)
-        candidates.push({ key: join(hashText(operation), nth), value })
+        candidates.push({ key: hashPair(hashText(operation), nth), value })
       })
       listeners.push((entry) => attempt(tag, () => see(entry)))
       return candidates
     }
     const emitted = new Map([...references].map(([tag, all]) => [tag, all.map((stream) => collect(tag, stream))]))
 
-    const complete = (call: Required<Stored>): ClientCall | undefined => {
+    const complete = (call: Required<StoredCall>): ClientCall | undefined => {
       const { _tag: tag, ...stored } = withoutSelectors(call)
       const { payload } = wires.get(tag) as RpcCodecs
       const selected = (emitted.get(tag) ?? []).map((candidates, nth) => select(candidates, call[selectorsField][nth]))

@@ -4,15 +4,15 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import type { FaultKind } from "#world"
-import type { Expect } from "./errors.ts"
+import type { DefinitionCheck } from "./errors.ts"
 import type { NodeContext, NodeGroup, NodeProgram, ValueOrFactory } from "./spec.ts"
-import type { Boot, ClientSpec, Machine, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
+import type { BootContext, ClientSpec, NodeServices, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
 
 // These aliases erase the type parameters of the definition.
 export type AnyNodeContext = NodeContext<string, Readonly<Record<never, never>>, string>
 type AnyGroup = NodeGroup<AnyNodeContext, number | string>
 export type AnyNodes = Readonly<Record<string, ValueOrFactory<AnyNodeContext, NodeProgram> | AnyGroup>>
-export type AnyAgent = ValueOrFactory<AnyNodeContext, Effect.Effect<void, unknown, Machine | Scope.Scope>>
+export type AnyAgent = ValueOrFactory<AnyNodeContext, Effect.Effect<void, unknown, NodeServices | Scope.Scope>>
 
 const regions = ["east", "west", "north"] as const
 
@@ -20,7 +20,7 @@ const isGroup = (spec: AnyNodes[string]): spec is AnyGroup =>
   typeof spec === "object" && !Effect.isEffect(spec) && !Layer.isLayer(spec)
 
 /** Returns the value, or calls the factory with the context. */
-export const resolve = <Self, A>(value: ValueOrFactory<Self, A>, self: Self): A =>
+export const valueOrResult = <Self, A>(value: ValueOrFactory<Self, A>, self: Self): A =>
   typeof value === "function" ? (value as (self: Self) => A)(self) : value
 
 export class NodeLayout {
@@ -31,7 +31,7 @@ export class NodeLayout {
   readonly #parameters = new WeakMap<ParameterValues, ParameterValues>()
   readonly #nodes = new WeakMap<ParameterValues, readonly NodeSpec[]>()
 
-  constructor(nodes: AnyNodes, parameters: Readonly<Record<string, ParameterRange>>, expect: Expect) {
+  constructor(nodes: AnyNodes, parameters: Readonly<Record<string, ParameterRange>>, expect: DefinitionCheck) {
     this.roles = Object.keys(nodes)
     this.#groups = Object.fromEntries(
       Object.entries(nodes).map(([role, spec]) => [role, isGroup(spec) ? spec : { count: 1, program: spec }]),
@@ -65,7 +65,7 @@ export class NodeLayout {
   /** The node ids of a role. A role with a fixed count of 1 gives its name to the node. */
   idsOf(role: string, size: ParameterValues): readonly string[] {
     const { count = 0, names } = this.group(role)
-    if (names !== undefined) return resolve(names, this.parameters(size))
+    if (names !== undefined) return valueOrResult(names, this.parameters(size))
     return count === 1 ? [role] : Array.from({ length: this.numberOf(count, size) }, (_, nth) => `${role}${nth + 1}`)
   }
 
@@ -98,13 +98,16 @@ export class NodeLayout {
     if (this.roles.every((role) => this.group(role).damages === undefined)) return undefined
     return Object.fromEntries(
       this.roles.flatMap((role) =>
-        this.idsOf(role, size).map((id) => [id, resolve(this.group(role).damages ?? fallback, this.parameters(size))]),
+        this.idsOf(role, size).map((id) => [
+          id,
+          valueOrResult(this.group(role).damages ?? fallback, this.parameters(size)),
+        ]),
       ),
     )
   }
 
   /** Builds the `NodeContext` of a node or client. */
-  contextOf(spec: ClientSpec & Partial<Boot>): AnyNodeContext {
+  contextOf(spec: ClientSpec & Partial<BootContext>): AnyNodeContext {
     const {
       id,
       peers,

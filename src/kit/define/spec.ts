@@ -13,8 +13,8 @@ import type { BoardSpec } from "../view/board.ts"
 import type { Labels } from "../view/labels.ts"
 import type { ComputedMetrics, MetricsByName } from "../view/metrics.ts"
 import type { StateViews } from "../view/state.ts"
-import type { Reference } from "./references.ts"
-import type { Budget, Constraint, FaultOptions, Machine } from "./system.ts"
+import type { CallReference } from "./references.ts"
+import type { FaultBudget, FaultOptions, NodeServices, ParameterConstraint } from "./system.ts"
 import type { Variant } from "./variant.ts"
 
 /** A number that varies between runs and shrinks towards `min`. */
@@ -120,7 +120,8 @@ export interface NodeContext<Parameters extends string, D extends Designs, Roles
 export type ValueOrFactory<Self, A> = A | ((self: Self) => A)
 
 /** A node's program. If it fails with a typed error, such as an unreachable database, it is restarted after 1 s. */
-export type NodeProgram = Effect.Effect<unknown, unknown, Machine | Scope.Scope> | Layer.Layer<never, unknown, Machine>
+export type NodeProgram =
+  Effect.Effect<unknown, unknown, NodeServices | Scope.Scope> | Layer.Layer<never, unknown, NodeServices>
 
 /** The nodes of one role, given by a count or by names. Both may depend on the parameters. */
 export type NodeGroup<Self extends { readonly parameters: Readonly<Record<string, number>> }, Count> = (
@@ -143,12 +144,12 @@ export type ClientHandlers<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (
     payload: Rpc.Payload<Request>,
     id: string,
-  ) => Effect.Effect<Rpc.Success<Request>, unknown, Machine>
+  ) => Effect.Effect<Rpc.Success<Request>, unknown, NodeServices>
 }
 
 /** Client handlers, or an Effect that builds them once per client. */
 type ClientProgram<R extends Rpc.Any> =
-  ClientHandlers<R> | Effect.Effect<ClientHandlers<R>, unknown, Machine | Scope.Scope>
+  ClientHandlers<R> | Effect.Effect<ClientHandlers<R>, unknown, NodeServices | Scope.Scope>
 
 /**
  * Payload arbitraries by request. It is wrapped in `Partial`, because a `?` here would break the inference of
@@ -171,7 +172,7 @@ export interface SystemSpec<Parameters extends string, D extends Designs, Roles 
    */
   readonly parameters?: Readonly<Record<Parameters, Parameter>>
   /** Rules that relate several parameters, such as R + W > N. The default values must meet them. */
-  readonly constraints?: readonly Constraint<NoInfer<Parameters>>[]
+  readonly constraints?: readonly ParameterConstraint<NoInfer<Parameters>>[]
   /**
    * The implementation choices, each as `{ description, values }`. The first value is the default, and must be correct.
    * A value is a description, or `{ description, breaks }` with the invariants that it violates.
@@ -193,7 +194,7 @@ export interface SystemSpec<Parameters extends string, D extends Designs, Roles 
   /** A sidecar program that runs on every node of the run's other systems, for example to monitor them. */
   readonly agent?: ValueOrFactory<
     NodeContext<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>,
-    Effect.Effect<unknown, unknown, Machine | Scope.Scope>
+    Effect.Effect<unknown, unknown, NodeServices | Scope.Scope>
   >
   /** The calls that clients can make. */
   readonly calls: RpcGroup.RpcGroup<Calls>
@@ -215,7 +216,9 @@ export interface SystemSpec<Parameters extends string, D extends Designs, Roles 
    * @example
    * references: { refund: Events.successes(Orders, "create").map(({ response }) => ({ order: response })) }
    */
-  readonly references?: NoInfer<{ readonly [Request in Calls as Request["_tag"]]?: Reference<Rpc.Payload<Request>> }>
+  readonly references?: NoInfer<{
+    readonly [Request in Calls as Request["_tag"]]?: CallReference<Rpc.Payload<Request>>
+  }>
   /** The relative frequency of each call in random runs. Default: 1. */
   readonly weights?: ValueOrFactory<
     Readonly<Record<NoInfer<Parameters>, number>>,
@@ -227,7 +230,7 @@ export interface SystemSpec<Parameters extends string, D extends Designs, Roles 
   /** The role of which a majority must be up to make progress. By default, all nodes must be up. */
   readonly quorum?: NoInfer<Roles>
   /** Overrides for the fault budget, such as the tolerated disk damage and clock error. */
-  readonly tolerates?: Partial<Budget>
+  readonly tolerates?: Partial<FaultBudget>
   /** The kinds of faults that searches generate, and how long they last, such as `{ exclude: ["power-loss"] }`. */
   readonly faults?: FaultOptions
   /**

@@ -9,14 +9,14 @@ import type * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type * as Schema from "effect/Schema"
 import type { Arbitrary } from "fast-check"
-import type { Invariant, Outcome, Returned } from "#consistency"
+import type { Completion, Invariant, Outcome } from "#consistency"
 import type { DiskModel, Entry, Facts, FaultKind, faultGroups, Network, Processor } from "#world"
 import type { Neighbours } from "../rpc/neighbour.ts"
 import type { BoardSpec } from "../view/board.ts"
-import type { Shape } from "../view/state.ts"
+import type { StateLayout } from "../view/state.ts"
 
 /** The services that every node and client can use. */
-export type Machine = Network | FileSystem.FileSystem | Facts | Processor
+export type NodeServices = Network | FileSystem.FileSystem | Facts | Processor
 
 /** The chosen value of each design choice. */
 export type Design = Readonly<Record<string, string>>
@@ -25,7 +25,7 @@ export type Design = Readonly<Record<string, string>>
 export type ParameterValues = Readonly<Record<string, number>>
 
 /** What a design declares about the invariants of its system. A correct design promises every invariant that applies to it. A flawed design promises none. */
-export interface Declaration {
+export interface DesignDeclaration {
   /** The invariants that the design is known to violate. A random search finds each violation. */
   readonly breaks: readonly string[]
   /** Further invariants that the design has violated, each with the replay token of such a run. */
@@ -34,12 +34,12 @@ export interface Declaration {
   readonly unspecified: Readonly<Record<string, string>>
 }
 
-export interface DesignValue extends Declaration {
+export interface DesignValue extends DesignDeclaration {
   /** What the design does, as one sentence. */
   readonly description: string
 }
 
-export interface Choice {
+export interface DesignChoice {
   /** The question that this choice decides. */
   readonly description: string
   /** The default value, which is always a correct design. */
@@ -61,7 +61,7 @@ export interface ParameterRange {
  * @example
  * const overlap = { rule: "R + W > N", otherwise: "R + W ≤ N, so reads can be stale", on: ["r", "w"], holds: ({ n, r, w }) => r + w > n }
  */
-export interface Constraint<Name extends string = string> {
+export interface ParameterConstraint<Name extends string = string> {
   /** The rule, as a sentence without a full stop. */
   readonly rule: string
   /**
@@ -75,7 +75,7 @@ export interface Constraint<Name extends string = string> {
 }
 
 /** A combination of design values that violates invariants that none violates alone. */
-export interface Pair extends Declaration {
+export interface DesignCombination extends DesignDeclaration {
   readonly values: Design
 }
 
@@ -99,7 +99,7 @@ export interface NodeSpec {
 }
 
 /** The identity and configuration that a node receives when it starts. */
-export interface Boot {
+export interface BootContext {
   readonly id: string
   /** The ids of all nodes of the part, in order, including this one. */
   readonly peers: readonly string[]
@@ -132,7 +132,7 @@ export interface ClientSpec {
 }
 
 /** The fault budget: how many faults of each class a design tolerates. */
-export interface Budget {
+export interface FaultBudget {
   /** The maximum number of nodes that are unavailable at the same time. */
   readonly absent: number
   /**
@@ -200,13 +200,13 @@ export interface ShownItem {
 /** A named collection of a node's state, prepared for display. */
 export interface ShownState {
   readonly name: string
-  readonly as: Shape
+  readonly as: StateLayout
   /** The items in insertion order. */
   readonly items: readonly ShownItem[]
 }
 
 /** The view model of a node. */
-export interface NodePicture {
+export interface NodeViewModel {
   /** "leader" or "follower". It is empty if the node has been neither since it started. */
   readonly role: string
   /** Whether the node is the leader, primary or coordinator. */
@@ -215,7 +215,7 @@ export interface NodePicture {
 }
 
 /** The information about a part that a view model gets in addition to the trace. */
-export interface PictureContext {
+export interface ViewModelContext {
   readonly name: (node: number) => string
   readonly isClient: (node: number) => boolean
   readonly parameters: ParameterValues
@@ -224,13 +224,13 @@ export interface PictureContext {
 }
 
 /** The view model of a part, updated with each trace entry. Copies serve as snapshots for drawing earlier moments. */
-export interface Picture {
+export interface ClusterViewModel {
   see(entry: Entry): void
   /** The view model of a node, or undefined if there is nothing to show. */
-  node(index: number): NodePicture | undefined
+  node(index: number): NodeViewModel | undefined
   /** The term of a node that leads, or else undefined. It is much cheaper than `node`. */
   termOf(index: number): string | undefined
-  copy(): Picture
+  copy(): ClusterViewModel
 }
 
 /** A server outside the simulation, such as Postgres, which a node drives in lockstep. */
@@ -262,11 +262,11 @@ export interface CallResolver<Call> {
 /** What a run gives to a final check. */
 export interface FinalCheckContext {
   /** The system's operations, in the order in which they ended. Those that have not returned are last, with an unknown outcome. */
-  readonly history: readonly Returned[]
+  readonly history: readonly Completion[]
   readonly design: Design
   readonly parameters: ParameterValues
   /** Makes the call of an operation again on its client, as a new operation that all invariants see. */
-  readonly repeat: (id: string) => Effect.Effect<Returned>
+  readonly repeat: (id: string) => Effect.Effect<Completion>
   /** Makes a newly generated call, as an operation that all invariants see. The kinds of calls take turns. */
   readonly generate: Effect.Effect<void>
   /** What the invariant still waits for, if it is a liveness invariant. */
@@ -287,7 +287,10 @@ export interface FinalCheck<Session = unknown> {
    * Returns the check, or undefined if this run needs none. Its outcome is `ok` if an attempt finished, with `{ [description]: because }`
    * for a violation and `{}` otherwise. It is `refused` if every attempt failed, and `unknown` if the check itself is invalid.
    */
-  readonly start: (session: Session, context: FinalCheckContext) => Effect.Effect<Outcome, never, Machine> | undefined
+  readonly start: (
+    session: Session,
+    context: FinalCheckContext,
+  ) => Effect.Effect<Outcome, never, NodeServices> | undefined
 }
 
 /** A runnable system. Create one with `defineSystem`. */
@@ -296,10 +299,10 @@ export interface System<Call = unknown, Session = unknown> {
   readonly description: string
   /** The source file, for a user-defined system. */
   readonly file?: string | undefined
-  readonly designs: Readonly<Record<string, Choice>>
-  readonly pairs?: readonly Pair[]
+  readonly designs: Readonly<Record<string, DesignChoice>>
+  readonly pairs?: readonly DesignCombination[]
   readonly parameters: Readonly<Record<string, ParameterRange>>
-  readonly constraints?: readonly Constraint[]
+  readonly constraints?: readonly ParameterConstraint[]
   /** The nodes for the given parameter values. */
   readonly nodes: (size: ParameterValues) => readonly NodeSpec[]
   /** The model of the nodes' disks, if the definition names one. Default: `posix`. */
@@ -307,11 +310,11 @@ export interface System<Call = unknown, Session = unknown> {
   /** The number of clients. */
   readonly clients: (size: ParameterValues) => number
   /** A node's program, run again after each restart. */
-  readonly boot: (boot: Boot) => Effect.Effect<void, unknown, Machine>
+  readonly boot: (boot: BootContext) => Effect.Effect<void, unknown, NodeServices>
   /**
    * A sidecar program that runs on every node of the run's other parts, with that node's id, for example to monitor it.
    */
-  readonly agent?: (boot: Boot) => Effect.Effect<void, unknown, Machine>
+  readonly agent?: (boot: BootContext) => Effect.Effect<void, unknown, NodeServices>
   /** The codec of messages between nodes. In check mode, every message is round-tripped through it. */
   readonly message: Schema.Codec<unknown, unknown>
   readonly call: Schema.Codec<Call, unknown>
@@ -322,7 +325,7 @@ export interface System<Call = unknown, Session = unknown> {
   readonly resolver?: (name: (node: number) => string) => CallResolver<Call>
   readonly session: (client: ClientSpec) => Session
   /** Executes one call for a client. `id` identifies the operation. */
-  readonly perform: (call: Call, session: Session, id: string) => Effect.Effect<Outcome, never, Machine>
+  readonly perform: (call: Call, session: Session, id: string) => Effect.Effect<Outcome, never, NodeServices>
   /** Whether clients wait, for a limited time, until every node is serving. */
   readonly isAwaited?: boolean
   /** Whether nodes use CPU time. If so, random runs also inject CPU slowdowns. */
@@ -338,7 +341,7 @@ export interface System<Call = unknown, Session = unknown> {
   /** For a system whose facts are named by plain strings: starts to collect the names that invariants read and no program records. */
   readonly collectUnrecorded?: () => { readonly see: (entry: Entry) => void; readonly names: () => readonly string[] }
   readonly invariants: readonly Invariant[]
-  readonly tolerates: (size: ParameterValues, design: Design) => Budget
+  readonly tolerates: (size: ParameterValues, design: Design) => FaultBudget
   readonly faults?: FaultOptions | undefined
   /** The sets of nodes that suffice for progress. A run picks one as its core, which is healed when the faults stop. */
   readonly cores: (size: ParameterValues) => readonly (readonly string[])[]
@@ -347,7 +350,7 @@ export interface System<Call = unknown, Session = unknown> {
     readonly parameters: ParameterValues
   }) => MetricsCollector
   /** The view model for the terminal UI, with each node's state and the leader. */
-  readonly picture?: (context: PictureContext) => Picture
+  readonly picture?: (context: ViewModelContext) => ClusterViewModel
   /** The live picture of the system, if it has one of its own. */
   readonly board?: BoardSpec | undefined
   /** Formats a message, call, fact or response (an `ok` outcome, with its call) as a short label. */

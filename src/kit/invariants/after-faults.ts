@@ -3,15 +3,15 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { Kind } from "#world"
-import type { Machine } from "../define/system.ts"
+import type { NodeServices } from "../define/system.ts"
 import { formatPlainData, labelFor } from "../view/labels.ts"
-import { type At, type Events, facts, merge, record, traceEntries } from "./events.ts"
+import { type EventOrigin, type Events, facts, merge, record, traceEntries } from "./events.ts"
 import {
   defaultAttemptMillis,
   type EventuallyOptions,
-  Evidence,
   eventually,
   type InvariantSpec,
+  RecentValues,
   Undecidable,
 } from "./invariant.ts"
 
@@ -53,7 +53,7 @@ const ifBegun = (events: Events<unknown>): Events<unknown> =>
 export const noLostWrites = (
   description: string,
   acknowledged: Events<unknown>,
-  stored: Events<readonly unknown[]> | Effect.Effect<unknown, unknown, Machine>,
+  stored: Events<readonly unknown[]> | Effect.Effect<unknown, unknown, NodeServices>,
   options?: EventuallyOptions,
 ): InvariantSpec => {
   const lists = Effect.isEffect(stored)
@@ -64,8 +64,8 @@ export const noLostWrites = (
     description,
     counted,
     ({ on }) => {
-      const writes = new Map<string, At>()
-      let last: { readonly keys: ReadonlySet<string>; readonly at: At } | undefined
+      const writes = new Map<string, EventOrigin>()
+      let last: { readonly keys: ReadonlySet<string>; readonly at: EventOrigin } | undefined
       // Nodes may keep acknowledging writes after the final read, which cannot contain those.
       on(counted, (write, at) => void ((last && lists !== stored) || writes.set(keyOf(write), at)))
       on(lists, (list, at) => {
@@ -91,7 +91,7 @@ export const noLostWrites = (
   if (!Effect.isEffect(stored)) return invariant
   const read = Effect.flatMap(
     stored,
-    (list): Effect.Effect<void, Undecidable, Machine> =>
+    (list): Effect.Effect<void, Undecidable, NodeServices> =>
       Array.isArray(list)
         ? record(FinalRead, { description, keys: list.map(keyOf) })
         : Effect.fail(
@@ -126,8 +126,8 @@ export const progresses = (
     ifBegun(events),
     ({ on }) => {
       let dueAt = Number.POSITIVE_INFINITY
-      let last: { readonly value: unknown; readonly at: At } | undefined
-      const evidence = new Evidence<string>((sentence) => sentence)
+      let last: { readonly value: unknown; readonly at: EventOrigin } | undefined
+      const evidence = new RecentValues<string>((sentence) => sentence)
       if (context !== undefined) on(context, (sentence, at) => evidence.add(sentence, at))
       on(calm, (_, { time }) => {
         dueAt = time + Duration.toMillis(after)

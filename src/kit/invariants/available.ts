@@ -4,9 +4,9 @@ import * as Effect from "effect/Effect"
 import * as Equal from "effect/Equal"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import type { Called, Returned } from "#consistency"
+import type { Completion, Invocation } from "#consistency"
 import { type Fault, faultShape, Kind } from "#world"
-import { type At, type CompletedOperation, calls, returns, traceEntries } from "./events.ts"
+import { type CompletedOperation, calls, type EventOrigin, returns, traceEntries } from "./events.ts"
 import {
   always,
   defaultAttemptMillis,
@@ -42,7 +42,7 @@ const repeatFailedCalls = <R extends Rpc.Any>(
   delayMillis: Number.isFinite(recoveryMillis) ? recoveryMillis : 0,
   repeatsCalls: true,
   plan: ({ history, repeat, design, parameters }) => {
-    const isFailure = (operation: Returned) =>
+    const isFailure = (operation: Completion) =>
       operation.outcome._tag !== "ok" && !mayFail(operation as CompletedOperation<R>, { design, parameters })
     const failed = history
       .filter(isFailure)
@@ -80,7 +80,7 @@ export const available = <R extends Rpc.Any>(
     const inForce = new Set<number>()
     let recoveredAt = Duration.toMillis(startup)
     /** The calls in progress that began in a healthy system, and that no fault has overlapped since. */
-    const undisturbed = new Map<string, At>()
+    const undisturbed = new Map<string, EventOrigin>()
     on(traceEntries(Kind.fault, Kind.heal), ({ kind, n, value }, { time }) => {
       if (kind === Kind.heal) inForce.delete(n)
       else if (!faultShape((value as Fault).kind).instant) inForce.add(n)
@@ -103,7 +103,7 @@ export const available = <R extends Rpc.Any>(
     // A final check starts only when the calls in progress have had their time.
     if (recovers) {
       on(traceEntries(Kind.call), ({ value }, at) => {
-        const { id, call } = value as Called
+        const { id, call } = value as Invocation
         const [began] = undisturbed.values()
         if (!haveFaultsStopped || !isCheck(call) || began === undefined || undisturbed.has(id)) return
         check(false, () => ({
@@ -116,7 +116,7 @@ export const available = <R extends Rpc.Any>(
       })
     }
     on(returns(group), (operation, at) => {
-      const { id, call, outcome } = operation as Returned & { readonly call: { readonly _tag: string } }
+      const { id, call, outcome } = operation as Completion & { readonly call: { readonly _tag: string } }
       const began = undisturbed.get(id)
       undisturbed.delete(id)
       if (began === undefined || (outcome._tag !== "ok" && mayFail(operation, { design, parameters }))) return

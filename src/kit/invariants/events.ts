@@ -7,12 +7,12 @@ import * as Predicate from "effect/Predicate"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
-import type { Called, CheckerContext, Outcome, Returned } from "#consistency"
+import type { CheckerContext, Completion, Invocation, Outcome } from "#consistency"
 import { type Entry, Facts, type Fault, Kind, MessageKind } from "#world"
 import { isFailed, type RequestMessage, rpcCodecsOf, type WireCodec, wireCodecOf } from "../rpc/wire.ts"
 
 /** Where and when an event occurred. */
-export interface At {
+export interface EventOrigin {
   /** The id of the node or client. It is empty for an event that belongs to no node. */
   readonly node: string
   /** Milliseconds since the start of the run. */
@@ -31,7 +31,7 @@ export class TraceCursor {
   readonly context: CheckerContext
   entry: Entry | undefined = undefined
   #index = -1
-  #at: At | undefined = undefined
+  #at: EventOrigin | undefined = undefined
 
   constructor(context: CheckerContext) {
     this.context = context
@@ -45,7 +45,7 @@ export class TraceCursor {
   }
 
   /** The location of the current entry, computed on first use and then cached. */
-  get at(): At {
+  get at(): EventOrigin {
     this.#at ??= locate(this.entry as Entry, this.context)
     return this.#at
   }
@@ -62,11 +62,11 @@ export const sharedCursor = (context: CheckerContext): TraceCursor => {
   return latest
 }
 
-const locate = ({ at, index, kind, node, value }: Entry, { name, operation }: CheckerContext): At => ({
+const locate = ({ at, index, kind, node, value }: Entry, { name, operation }: CheckerContext): EventOrigin => ({
   node: node < 0 ? "" : name(node),
   time: at / 1000,
   entry: index,
-  operation: kind === Kind.call || kind === Kind.return ? (value as Called).id : operation(),
+  operation: kind === Kind.call || kind === Kind.return ? (value as Invocation).id : operation(),
 })
 
 /**
@@ -76,7 +76,7 @@ const locate = ({ at, index, kind, node, value }: Entry, { name, operation }: Ch
 export const listen = <A>(
   { kinds, to }: Events<A>,
   name: (node: number) => string,
-  emit: (value: A, at: At) => void,
+  emit: (value: A, at: EventOrigin) => void,
   operationOf: (entry: number) => string = () => "",
   keep?: Keep,
 ): ((entry: Entry) => void) => {
@@ -100,7 +100,7 @@ type Keep = <State extends object>(initial: State) => State
 type EntryHandler = (entry: Entry, cursor: TraceCursor) => void
 
 /**
- * A stream of typed values that are derived from the trace of a run. Each value comes with an `At`.
+ * A stream of typed values that are derived from the trace of a run. Each value comes with an `EventOrigin`.
  *
  * @example
  * const tokens = facts(Written).map(({ token }) => token)
@@ -116,17 +116,17 @@ export interface Events<out A> {
    */
   readonly to: (emit: Emit<A>, keep?: Keep) => EntryHandler
   /** Transforms each value, and drops those that map to undefined. */
-  readonly map: <B>(read: (value: A, at: At) => B | undefined) => Events<B>
+  readonly map: <B>(read: (value: A, at: EventOrigin) => B | undefined) => Events<B>
   /** Keeps the values for which `keep` returns true. */
-  readonly filter: (keep: (value: A, at: At) => boolean) => Events<A>
+  readonly filter: (keep: (value: A, at: EventOrigin) => boolean) => Events<A>
   /** Transforms each value into zero or more values. */
-  readonly flatMap: <B>(read: (value: A, at: At) => readonly B[]) => Events<B>
+  readonly flatMap: <B>(read: (value: A, at: EventOrigin) => readonly B[]) => Events<B>
   /** Folds the values, and emits the result after each one, such as a running total. `step` must not mutate its state. */
   readonly scan: <S>(initial: S, step: (state: S, value: A) => S) => Events<S>
   /** A stateful map from each value to zero or more values. Each subscriber has its own state. */
   readonly mapAccum: <S, B>(
     initial: () => S,
-    read: (state: S, value: A, at: At) => readonly [state: S, values: readonly B[]],
+    read: (state: S, value: A, at: EventOrigin) => readonly [state: S, values: readonly B[]],
   ) => Events<B>
 }
 
@@ -269,20 +269,22 @@ export const facts = <const F extends readonly Fact[]>(...schemas: F): Events<F[
 type Tagged<R extends Rpc.Any, Tag extends R["_tag"]> = Extract<R, { readonly _tag: Tag }>
 
 /** A client operation. The `_tag` of `call` is the name of the request. */
-export type Operation<R extends Rpc.Any, More = unknown> = R extends Rpc.Any
+export type ClientOperation<R extends Rpc.Any, More = unknown> = R extends Rpc.Any
   ? { readonly id: string; readonly call: { readonly _tag: R["_tag"] } & Rpc.Payload<R> } & More
   : never
 
 /** A completed operation with its outcome. */
 export type CompletedOperation<R extends Rpc.Any> = R extends Rpc.Any
-  ? Operation<R, { readonly outcome: Outcome<Rpc.Success<R>> }>
+  ? ClientOperation<R, { readonly outcome: Outcome<Rpc.Success<R>> }>
   : never
 
 type Requested<R extends Rpc.Any> = R extends Rpc.Any
   ? { readonly from: string; readonly request: { readonly _tag: R["_tag"] } & Rpc.Payload<R> }
   : never
 
-type Succeeded<R extends Rpc.Any> = R extends Rpc.Any ? Operation<R, { readonly response: Rpc.Success<R> }> : never
+type Succeeded<R extends Rpc.Any> = R extends Rpc.Any
+  ? ClientOperation<R, { readonly response: Rpc.Success<R> }>
+  : never
 
 /** Decodes calls with the group's Schemas. Returns undefined for a call that `tags` does not select. */
 const callDecoder = (group: RpcGroup.RpcGroup<never>, tags: readonly string[]) => {
@@ -303,10 +305,10 @@ export const decodeOutcome = (outcome: Outcome, success: WireCodec): Outcome =>
 export const calls = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
-): Events<Operation<Tagged<R, Tag>>> => {
+): Events<ClientOperation<Tagged<R, Tag>>> => {
   const read = callDecoder(group as never, tags)
   return events([Kind.call], (emit) => ({ value }, cursor) => {
-    const { id, call } = value as Called
+    const { id, call } = value as Invocation
     const known = read(call)
     if (known) emit({ id, call: known.call } as never, cursor)
   })
@@ -322,7 +324,7 @@ export const returns = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
 ): Events<CompletedOperation<Tagged<R, Tag>>> => {
   const read = callDecoder(group as never, tags)
   return events([Kind.return], (emit) => ({ value }, cursor) => {
-    const { id, call, outcome } = value as Returned
+    const { id, call, outcome } = value as Completion
     const known = read(call)
     if (known) emit({ id, call: known.call, outcome: decodeOutcome(outcome, known.wire.success) } as never, cursor)
   })
@@ -338,7 +340,7 @@ export const successes = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
 ): Events<Succeeded<Tagged<R, Tag>>> =>
-  (returns(group, ...tags) as unknown as Events<Returned>).map(({ id, call, outcome }) =>
+  (returns(group, ...tags) as unknown as Events<Completion>).map(({ id, call, outcome }) =>
     outcome._tag === "ok" ? { id, call, response: outcome.value } : undefined,
   ) as unknown as Events<Succeeded<Tagged<R, Tag>>>
 
@@ -404,7 +406,7 @@ type Responded<R extends Rpc.Any> = R extends Rpc.Any
       readonly from: string
       readonly request: Rpc.Payload<R>
       /** When the request arrived. */
-      readonly arrived: At
+      readonly arrived: EventOrigin
     } & ({ readonly isOk: true; readonly response: Rpc.Success<R> } | { readonly isOk: false })
   : never
 
@@ -420,7 +422,10 @@ export const responses = <R extends Rpc.Any, Tag extends R["_tag"]>(
      * sends.
      */
     const own = keep({
-      open: new Map<number, { readonly message: RequestMessage; readonly peer: number; readonly arrived: At }>(),
+      open: new Map<
+        number,
+        { readonly message: RequestMessage; readonly peer: number; readonly arrived: EventOrigin }
+      >(),
     })
     return ({ kind, index, cause, detail, peer, value }, cursor) => {
       const { open } = own

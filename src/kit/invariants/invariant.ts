@@ -7,14 +7,22 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import type { Checker, CheckerContext, Invariant, InvariantKind, Margin, Proof, Violation } from "#consistency"
+import type {
+  Checker,
+  CheckerContext,
+  Invariant,
+  InvariantKind,
+  SafetyMargin,
+  Violation,
+  ViolationDetails,
+} from "#consistency"
 import { type Entry, type Fault, faultShape, Kind } from "#world"
 import { DefinitionError } from "../define/errors.ts"
-import type { FinalCheckContext, Machine } from "../define/system.ts"
+import type { FinalCheckContext, NodeServices } from "../define/system.ts"
 import type { Client } from "../rpc/client.ts"
 import {
-  type At,
   type CompletedOperation,
+  type EventOrigin,
   type Events,
   sharedCursor,
   type TraceCursor,
@@ -28,20 +36,20 @@ export interface InvariantSpec extends Omit<Invariant, "name"> {
 }
 
 /** A step that led to a violation. A step without a location is omitted from the report. */
-export type Step = readonly [at: At | undefined, what: string]
+export type ViolationStep = readonly [at: EventOrigin | undefined, what: string]
 
 /** The explanation of a violation: a sentence, and the steps that led to it. */
 export interface Explanation {
   /** One sentence that says what went wrong. */
   readonly because: string
   /** The steps that led to the violation, each as `[at, description]`. */
-  readonly steps?: readonly Step[]
+  readonly steps?: readonly ViolationStep[]
   /** What the invariant required. The report prints it beside `seen`. */
   readonly required?: string
   /** What happened instead. */
   readonly seen?: string
   /** When the invariant became false, if the violation is detected later. */
-  readonly since?: At | undefined
+  readonly since?: EventOrigin | undefined
   /**
    * Distinguishes this violation from others of the same invariant, ignoring names and numbers. Default: `because`. Set
    * it if other parts of `because` vary between runs.
@@ -52,12 +60,12 @@ export interface Explanation {
 /** The API with which an invariant observes and checks a run. */
 export interface Watch {
   /** Calls `handle` for each event, in trace order. */
-  readonly on: <A>(events: Events<A>, handle: (value: A, at: At) => void) => void
+  readonly on: <A>(events: Events<A>, handle: (value: A, at: EventOrigin) => void) => void
   /**
    * Exercises the invariant. An `always` invariant is violated if `holds` is false, and a `sometimes` invariant is met
    * if it is true. `explain` is called only for a violation.
    */
-  readonly check: (holds: boolean, explain?: () => string | Explanation, ...evidence: readonly At[]) => void
+  readonly check: (holds: boolean, explain?: () => string | Explanation, ...evidence: readonly EventOrigin[]) => void
   /**
    * Records that a check could not finish, for example because a search exhausted its budget. `reason` is one clause. The
    * verdict of the run, and of any batch that contains it, is then unknown, unless there is a violation.
@@ -81,7 +89,7 @@ export interface Watch {
 }
 
 /** Describes what is still pending, or returns undefined if the condition is met. */
-export type Missing = () => string | Explanation | undefined
+export type PendingReason = () => string | Explanation | undefined
 
 export interface InvariantOptions {
   /** The fault classes that must stay within the design's fault budget. Default: disk damage and clock faults. */
@@ -94,7 +102,7 @@ export interface EventuallyOptions extends InvariantOptions {
   readonly within?: Duration.Input
 }
 
-const violationOf = (explained: string | Explanation, evidence: readonly At[]): Violation => {
+const violationOf = (explained: string | Explanation, evidence: readonly EventOrigin[]): Violation => {
   const { because, steps = [], since, ...more } = typeof explained === "string" ? { because: explained } : explained
   const located = steps.flatMap(([at, what]) => (at === undefined ? [] : [{ entry: at.entry, what }]))
   const entries = [...located.map(({ entry }) => entry), ...evidence.map(({ entry }) => entry)]
@@ -133,7 +141,7 @@ class Watcher {
   readonly #factHandlers = new Map<string, Handler[]>()
   #violation: Violation | undefined = undefined
   tests = 0
-  nearest: Margin | undefined = undefined
+  nearest: SafetyMargin | undefined = undefined
   undecided: string | undefined = undefined
 
   constructor(kind: InvariantKind, context: CheckerContext) {
@@ -164,7 +172,7 @@ class Watcher {
     }
   }
 
-  #on<A>({ facts, kinds, to }: Events<A>, handle: (value: A, at: At) => void): void {
+  #on<A>({ facts, kinds, to }: Events<A>, handle: (value: A, at: EventOrigin) => void): void {
     if (kinds.includes(Kind.fact)) this.facts = facts && this.facts?.concat(facts)
     const see = to((value, cursor) => refuseDeferred(handle(value, cursor.at), "the result of a handler of `on`"))
     for (const tag of facts ?? []) {
@@ -181,7 +189,7 @@ class Watcher {
   #check(
     holds: boolean,
     explain: () => string | Explanation = () => "it does not hold",
-    evidence: readonly At[],
+    evidence: readonly EventOrigin[],
   ): void {
     refuseDeferred(holds, "the condition of `check`")
     if (typeof holds === "function") throw new TypeError("the condition of `check` is a function; pass its result")
@@ -203,7 +211,7 @@ class Watcher {
   }
 }
 
-/** Builds a checker from a watch function. For `eventually`, that function returns a `Missing`. */
+/** Builds a checker from a watch function. For `eventually`, that function returns a `PendingReason`. */
 const makeChecker =
   (kind: InvariantKind, watch: (watch: Watch) => unknown, about?: Events<unknown>) =>
   (context: CheckerContext): Checker => {
@@ -215,7 +223,7 @@ const makeChecker =
     refuseDeferred(watching, "the result of its function")
     if (kind === "eventually" && typeof watching !== "function")
       throw new TypeError("`eventually` must return a function that describes what is still missing")
-    const missing = kind === "eventually" ? (watching as Missing) : undefined
+    const missing = kind === "eventually" ? (watching as PendingReason) : undefined
     return {
       kinds: watcher.kinds,
       facts: watcher.facts,
@@ -233,7 +241,7 @@ const makeChecker =
             "`eventually` must describe what is missing with a sentence, or with undefined if nothing is",
           )
         },
-        pending: (): Proof => {
+        pending: (): ViolationDetails => {
           const { because: _, ...proof } = violationOf(missing() ?? "", [])
           return proof
         },
@@ -287,7 +295,7 @@ export const sometimes = (description: string, watch: (watch: Watch) => void): I
 export const eventually = (
   description: string,
   about: Events<unknown>,
-  watch: (watch: Omit<Watch, "check">) => Missing,
+  watch: (watch: Omit<Watch, "check">) => PendingReason,
   { assumes = ["damage", "time"], within }: EventuallyOptions = {},
 ): InvariantSpec => ({
   kind: "eventually",
@@ -329,8 +337,8 @@ export const timeSinceFault = (
 }
 
 /** Returns a function that gives the latest event of a stream, or undefined before the first one. */
-export const latest = <A>(on: Watch["on"], events: Events<A>): (() => Seen<A> | undefined) => {
-  let last: Seen<A> | undefined
+export const latest = <A>(on: Watch["on"], events: Events<A>): (() => SeenEvent<A> | undefined) => {
+  let last: SeenEvent<A> | undefined
   on(events, (value, at) => {
     last = { value, at }
   })
@@ -340,7 +348,7 @@ export const latest = <A>(on: Watch["on"], events: Events<A>): (() => Seen<A> | 
 // Final checks
 
 /** One attempt of a final check. A failure with a string is a violation, and any other failure is retried. */
-type Attempt = (client: Readonly<Record<string, unknown>>) => Effect.Effect<unknown, unknown, Machine>
+type Attempt = (client: Readonly<Record<string, unknown>>) => Effect.Effect<unknown, unknown, NodeServices>
 
 /** A check that a client runs after the faults have stopped. */
 export interface FinalCheckSpec {
@@ -385,7 +393,10 @@ export interface AtEndOptions {
 export const atEnd = <R extends Rpc.Any>(
   _group: RpcGroup.RpcGroup<R>,
   description: string,
-  check: (client: Client<R>, history: readonly CompletedOperation<R>[]) => Effect.Effect<unknown, unknown, Machine>,
+  check: (
+    client: Client<R>,
+    history: readonly CompletedOperation<R>[],
+  ) => Effect.Effect<unknown, unknown, NodeServices>,
   { timeout = defaultAttemptMillis }: AtEndOptions = {},
 ): InvariantSpec => {
   const timeoutMillis = Duration.toMillis(timeout)
@@ -407,26 +418,26 @@ export const atEnd = <R extends Rpc.Any>(
 export const isCheck = (call: unknown): boolean => (call as { readonly _tag?: string } | null)?._tag === "check"
 
 /** The value of an event, and where and when it occurred. */
-export interface Seen<A> {
+export interface SeenEvent<A> {
   readonly value: A
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 /** Keeps the last 3 values of a quantity, as steps for the explanation of a violation. */
-export class Evidence<A> {
+export class RecentValues<A> {
   readonly #format: (value: A, node: string) => string
-  #points: readonly Seen<A>[] = []
+  #points: readonly SeenEvent<A>[] = []
 
   constructor(format: (value: A, node: string) => string) {
     this.#format = format
   }
 
-  add(value: A, at: At): void {
+  add(value: A, at: EventOrigin): void {
     const before = this.#points.filter((point) => point.at.entry !== at.entry).slice(-2)
     this.#points = [...before, { value, at }]
   }
 
-  get steps(): readonly Step[] {
+  get steps(): readonly ViolationStep[] {
     return this.#points.map(({ value, at }) => [at, this.#format(value, at.node)])
   }
 }

@@ -1,16 +1,16 @@
 /** A library of common invariants. Each one takes the event streams that it checks. */
 import * as Duration from "effect/Duration"
 import { Kind } from "#world"
-import { type At, type Events, merge, traceEntries } from "./events.ts"
+import { type EventOrigin, type Events, merge, traceEntries } from "./events.ts"
 import {
   always,
   type EventuallyOptions,
-  Evidence,
   type Explanation,
   eventually,
   type InvariantSpec,
   latest,
-  type Seen,
+  RecentValues,
+  type SeenEvent,
   type Watch,
 } from "./invariant.ts"
 
@@ -29,7 +29,7 @@ export const never = <A>(
   conflict: (earlier: A, later: A) => string | false | undefined,
 ): InvariantSpec =>
   always(description, ({ on, check }) => {
-    const seen: Seen<A>[] = []
+    const seen: SeenEvent<A>[] = []
     on(events, (value, at) => {
       for (const before of seen) {
         const because = conflict(before.value, value)
@@ -46,7 +46,7 @@ export const agreement = <Key extends string | number, Value extends string | nu
   format: (key: Key, value: Value, node: string) => string = (key, value, node) => `${node} has ${value} for ${key}`,
 ): InvariantSpec =>
   always(description, ({ on, check }) => {
-    const first = new Map<Key, Seen<Value>>()
+    const first = new Map<Key, SeenEvent<Value>>()
     on(events, ({ key, value }, at) => {
       const known = first.get(key) ?? { value, at }
       first.set(key, known)
@@ -81,7 +81,7 @@ export const conserved = (description: string, sums: Events<number>): InvariantS
  */
 export const atMostOnce = (description: string, events: Events<string | number>): InvariantSpec =>
   always(description, ({ on, check }) => {
-    const first = new Map<string | number, At>()
+    const first = new Map<string | number, EventOrigin>()
     on(events, (name, at) => {
       const before = first.get(name)
       const steps: Explanation["steps"] = [
@@ -97,7 +97,7 @@ export const atMostOnce = (description: string, events: Events<string | number>)
 export const bounded = (description: string, events: Events<number>, limit: (watch: Watch) => number): InvariantSpec =>
   always(description, (watch) => {
     const max = limit(watch)
-    const evidence = new Evidence<number>((value, node) => `${node} has ${value} of at most ${max}`)
+    const evidence = new RecentValues<number>((value, node) => `${node} has ${value} of at most ${max}`)
     watch.on(events, (value, at) => {
       const { node } = at
       evidence.add(value, at)
@@ -130,7 +130,7 @@ export const leadsTo = <Name extends string | number>(
     description,
     begun,
     ({ on }) => {
-      const open = new Map<Name, At>()
+      const open = new Map<Name, EventOrigin>()
       const done = new Set<Name>()
       on(ended, (name) => {
         done.add(name)
@@ -168,7 +168,7 @@ export const converges = (
     description,
     states,
     ({ on, core }) => {
-      const shown = new Map<string, Seen<string | number>>()
+      const shown = new Map<string, SeenEvent<string | number>>()
       on(states, (value, at) => void (core.includes(at.node) && shown.set(at.node, { value, at })))
       return () => {
         const all = [...shown]
@@ -211,10 +211,10 @@ export const recovers = (
     ({ on, now }) => {
       const millis = Duration.toMillis(steady)
       let since = 0
-      let over: At | undefined
-      let last: At | undefined
-      let wrong: Seen<string> | undefined
-      const evidence = new Evidence<string>((value) => value)
+      let over: EventOrigin | undefined
+      let last: EventOrigin | undefined
+      let wrong: SeenEvent<string> | undefined
+      const evidence = new RecentValues<string>((value) => value)
       const lastEvent = latest(on, events)
       on(calm, (_, at) => {
         over = at

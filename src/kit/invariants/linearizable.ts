@@ -4,11 +4,11 @@
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { LinearizabilityMonitor, type Model, type Outcome, unknown } from "#consistency"
-import { type At, type CompletedOperation, calls, returns } from "./events.ts"
+import { type CompletedOperation, calls, type EventOrigin, returns } from "./events.ts"
 import { always, type InvariantSpec, type Watch } from "./invariant.ts"
 
 /** An operation as the input and output of a model. */
-export interface Modelled<Input, Output> {
+export interface ModelOperation<Input, Output> {
   readonly input: Input
   readonly outcome: Outcome<Output>
 }
@@ -25,10 +25,10 @@ export interface Modelled<Input, Output> {
 export const linearizable = <R extends Rpc.Any, State, Input, Output>(
   model: Model<State, Input, Output>,
   group: RpcGroup.RpcGroup<R>,
-  read: (operation: CompletedOperation<R>, parameters: Watch["parameters"]) => Modelled<Input, Output> | undefined = ({
-    call,
-    outcome,
-  }) => ({
+  read: (
+    operation: CompletedOperation<R>,
+    parameters: Watch["parameters"],
+  ) => ModelOperation<Input, Output> | undefined = ({ call, outcome }) => ({
     input: call as Input,
     outcome: outcome as Outcome<Output>,
   }),
@@ -37,7 +37,7 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
     `The ${model.name} is linearizable: each operation appears to take effect atomically between its call and its return.`,
     ({ on, check, giveUp, parameters }) => {
       const monitor = new LinearizabilityMonitor(model, giveUp)
-      const ended = new Map<string, At>()
+      const ended = new Map<string, EventOrigin>()
       on(calls(group), ({ id, call }, { node, time }) => {
         const operation = read(
           { id, call, outcome: unknown("it has not returned") } as unknown as CompletedOperation<R>,

@@ -2,59 +2,59 @@
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { Kind } from "#world"
-import { type At, calls, type Events, merge, traceEntries } from "./events.ts"
-import { always, type InvariantSpec, type Step, type Watch } from "./invariant.ts"
+import { calls, type EventOrigin, type Events, merge, traceEntries } from "./events.ts"
+import { always, type InvariantSpec, type ViolationStep, type Watch } from "./invariant.ts"
 
 /** The version of a key: a number, or a tuple that is compared lexicographically, such as `[epoch, lsn]`. */
-export type Position = number | readonly number[]
+export type KeyVersion = number | readonly number[]
 
 /** The versions of a key that one operation wrote and read. If it did both, the write counts as first. */
-export interface Access<P extends Position = Position> {
+export interface KeyAccess<P extends KeyVersion = KeyVersion> {
   readonly key: string | number
   readonly wrote?: P | undefined
   readonly read?: P | undefined
 }
 
-interface VersionAt<P extends Position = Position> {
+interface VersionAt<P extends KeyVersion = KeyVersion> {
   readonly version: P
-  readonly at: At
+  readonly at: EventOrigin
 }
 
-const isOlder = (a: Position, b: Position): boolean => {
+const isOlder = (a: KeyVersion, b: KeyVersion): boolean => {
   if (typeof a === "number" && typeof b === "number") return a < b
   const [left, right] = [[a].flat(), [b].flat()] as [number[], number[]]
   const at = left.findIndex((part, nth) => part !== right[nth])
   return at >= 0 && (left[at] as number) < (right[at] as number)
 }
 
-const formatVersion = (version: Position): string => [version].flat().join("/")
+const formatVersion = (version: KeyVersion): string => [version].flat().join("/")
 
 /** Options for the explanation of a violated session guarantee. They do not affect the verdict. */
-export interface SessionOptions<P extends Position> {
+export interface SessionGuaranteeOptions<P extends KeyVersion> {
   /** Formats a version. Default: its numbers, as in "2/7". */
   readonly format?: (version: P) => string
   /** Watches the run, and returns a function that gives the step in which a client's latest read was served. */
-  readonly servedBy?: (watch: Watch) => (client: string) => Step | undefined
+  readonly servedBy?: (watch: Watch) => (client: string) => ViolationStep | undefined
 }
 
 /**
  * Checks that a client never reads a version older than the newest one that it has written or read, as selected by
  * `verb`.
  */
-const sessionGuarantee = <P extends Position>(
+const sessionGuarantee = <P extends KeyVersion>(
   description: string,
   verb: "writes" | "reads",
-  accesses: Events<Access<P>>,
-  { format = formatVersion, servedBy }: SessionOptions<P>,
+  accesses: Events<KeyAccess<P>>,
+  { format = formatVersion, servedBy }: SessionGuaranteeOptions<P>,
 ): InvariantSpec =>
   always(description, (watch) => {
     /** The oldest version that each client may still read of each key. */
     const newest = new Map<string, VersionAt<P>>()
-    const remember = (session: string, version: P, at: At) => {
+    const remember = (session: string, version: P, at: EventOrigin) => {
       const known = newest.get(session)
       if (known === undefined || isOlder(known.version, version)) newest.set(session, { version, at })
     }
-    const requested = new Map<string, At>()
+    const requested = new Map<string, EventOrigin>()
     const servedTo = servedBy?.(watch)
     watch.on(traceEntries(Kind.call), (_, at) => void requested.set(at.node, at))
     watch.on(accesses, ({ key, wrote, read }, at) => {
@@ -83,9 +83,9 @@ const sessionGuarantee = <P extends Position>(
   })
 
 /** Read-your-writes: a client never reads a version of a key older than its own acknowledged write. */
-export const readYourWrites = <P extends Position>(
-  accesses: Events<Access<P>>,
-  options: SessionOptions<P> = {},
+export const readYourWrites = <P extends KeyVersion>(
+  accesses: Events<KeyAccess<P>>,
+  options: SessionGuaranteeOptions<P> = {},
 ): InvariantSpec =>
   sessionGuarantee(
     "A client never reads a version of a key older than its own acknowledged write.",
@@ -95,9 +95,9 @@ export const readYourWrites = <P extends Position>(
   )
 
 /** Monotonic reads: a client never reads a version of a key older than one that it has already read. */
-export const monotonicReads = <P extends Position>(
-  accesses: Events<Access<P>>,
-  options: SessionOptions<P> = {},
+export const monotonicReads = <P extends KeyVersion>(
+  accesses: Events<KeyAccess<P>>,
+  options: SessionGuaranteeOptions<P> = {},
 ): InvariantSpec =>
   sessionGuarantee(
     "A client never reads a version of a key older than one that it has already read.",
@@ -108,27 +108,27 @@ export const monotonicReads = <P extends Position>(
 
 /** A read and its staleness. */
 export interface Staleness {
-  readonly key: Access["key"]
-  readonly read: Position
+  readonly key: KeyAccess["key"]
+  readonly read: KeyVersion
   /**
    * How long before the read began a newer version was acknowledged, in milliseconds. It is 0 if the read was fresh.
    */
   readonly age: number
-  readonly requested: At
+  readonly requested: EventOrigin
   /** The earliest acknowledged write that the read missed. */
   readonly missed: VersionAt | undefined
 }
 
 /** The latest call of each client, and the acknowledged writes of each key. */
 interface Acknowledged {
-  readonly requested: Map<string, At>
-  readonly writes: Map<Access["key"], readonly VersionAt[]>
+  readonly requested: Map<string, EventOrigin>
+  readonly writes: Map<KeyAccess["key"], readonly VersionAt[]>
 }
 
 /** Emits each read with its staleness (`age`), in milliseconds. */
 export const staleness = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
-  accesses: Events<Access>,
+  accesses: Events<KeyAccess>,
 ): Events<Staleness> =>
   merge(
     calls(group).map(() => null),
@@ -158,7 +158,7 @@ export const staleness = <R extends Rpc.Any>(
  */
 export const boundedStaleness = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
-  accesses: Events<Access>,
+  accesses: Events<KeyAccess>,
   limit: (watch: Watch) => number,
 ): InvariantSpec =>
   always(

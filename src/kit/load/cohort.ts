@@ -7,8 +7,8 @@ import * as Random from "effect/Random"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { below, join } from "#world"
-import { count, Histogram } from "./histogram.ts"
+import { hashPair, uniformBelow } from "#world"
+import { addSample, Histogram } from "./histogram.ts"
 import type { Station } from "./station.ts"
 
 /**
@@ -18,7 +18,7 @@ export const hashToUnit = (hash: number): number => (hash >>> 0) / 2 ** 32
 
 /** Rounds up or down at random, so that the expected value is `average`. */
 export const roundRandomly = (average: number, hash: number): number =>
-  Math.floor(average + below(hash, 1_000_000) / 1_000_000)
+  Math.floor(average + uniformBelow(hash, 1_000_000) / 1_000_000)
 
 /**
  * A batch of the requests that arrive within one time slice: `size` requests arrive evenly over `slice` milliseconds,
@@ -45,7 +45,7 @@ export type CohortResult = typeof CohortResult.Type
 export const Cohorts = RpcGroup.make(Rpc.make("cohort", { payload: Cohort, success: CohortResult }))
 
 /** One request of a cohort. */
-export interface Request {
+export interface CohortRequest {
   /** The arrival time, in milliseconds on the node's monotonic clock. */
   readonly at: number
   /** A random number from 0 to 1, drawn for this request. */
@@ -67,7 +67,7 @@ export interface Request {
 export const serveCohort = Effect.fnUntraced(function* (
   { group: { now, advance } }: Station,
   { size, slice, timeout }: Cohort,
-  send: (request: Request) => void,
+  send: (request: CohortRequest) => void,
 ) {
   const [from, seed] = [now(), yield* Random.nextInt]
   const took: number[] = []
@@ -77,9 +77,9 @@ export const serveCohort = Effect.fnUntraced(function* (
     const served = (done: number) => {
       if (done - at > timeout) return
       inTime++
-      count(took, done - at)
+      addSample(took, done - at)
     }
-    send({ at, chance: hashToUnit(join(seed, nth)), served })
+    send({ at, chance: hashToUnit(hashPair(seed, nth)), served })
   }
   yield* Effect.sleep(slice + timeout)
   advance()

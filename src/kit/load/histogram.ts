@@ -24,27 +24,27 @@ const lowerBound = (bucket: number): number =>
   bucket < exact ? bucket : (exact + (bucket % exact)) * 2 ** (Math.floor(bucket / exact) - 1)
 
 /** Adds a duration in milliseconds to a histogram. */
-export const count = (histogram: number[], millis: number): void => {
+export const addSample = (histogram: number[], millis: number): void => {
   const bucket = bucketOf(millis)
   while (histogram.length <= bucket) histogram.push(0)
   histogram[bucket] = (histogram[bucket] as number) + 1
 }
 
 /** Merges `other` into `histogram`, in place. */
-export const add = (histogram: number[], other: Histogram): void => {
+export const mergeHistogram = (histogram: number[], other: Histogram): void => {
   for (const [bucket, samples] of other.entries()) histogram[bucket] = (histogram[bucket] ?? 0) + samples
 }
 
 /** The difference between a histogram and an earlier snapshot of it. */
-export const since = (histogram: Histogram, before: Histogram): Histogram =>
+export const histogramSince = (histogram: Histogram, before: Histogram): Histogram =>
   histogram.map((samples, bucket) => samples - (before[bucket] ?? 0))
 
 /** The number of samples. */
-export const total = (histogram: Histogram): number => histogram.reduce((sum, samples) => sum + samples, 0)
+export const sampleCount = (histogram: Histogram): number => histogram.reduce((sum, samples) => sum + samples, 0)
 
 /** A percentile in milliseconds, as the midpoint of its bucket. It is 0 for an empty histogram. */
 export const percentile = (histogram: Histogram, percent: number): number => {
-  let left = (total(histogram) * percent) / 100
+  let left = (sampleCount(histogram) * percent) / 100
   const bucket = histogram.findIndex((each) => {
     left -= each
     return each > 0 && left <= 0

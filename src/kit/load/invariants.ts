@@ -1,9 +1,9 @@
 /** Invariants and metrics for a system under load. */
-import type { At, Events } from "../invariants/events.ts"
+import type { EventOrigin, Events } from "../invariants/events.ts"
 import { always, type InvariantSpec } from "../invariants/invariant.ts"
 import { recovers } from "../invariants/library.ts"
 import { gauge, type MetricsByName, maximum } from "../view/metrics.ts"
-import { add, percentile } from "./histogram.ts"
+import { mergeHistogram, percentile } from "./histogram.ts"
 import { attempts, sliceResults } from "./users.ts"
 
 /** Sums the named fields over a sliding window of `millis` milliseconds. */
@@ -14,7 +14,7 @@ const rolling = <Name extends string>(
 ): Events<Readonly<Record<Name, number>>> =>
   events.mapAccum(
     () => ({ seen: [] as (readonly [at: number, value: Readonly<Record<Name, number>>])[], sums: zero(names) }),
-    (state, value, { time }: At) => {
+    (state, value, { time }: EventOrigin) => {
       const { seen, sums } = state
       seen.push([time, value])
       for (const name of names) sums[name] += value[name]
@@ -62,7 +62,7 @@ const total = sliceResults.mapAccum(
   (all, { first, inTime, took }) => {
     all.first += first
     all.inTime += inTime
-    add(all.took, took)
+    mergeHistogram(all.took, took)
     return [all, [all]]
   },
 )

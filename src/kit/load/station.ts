@@ -4,7 +4,7 @@
  * A node's speed can change at any time, so a station does not compute completion times in advance. It has a work
  * clock, which runs at the current speed of its workers.
  */
-import { type Callback, Timeline } from "#world"
+import { Timeline, type TimerCallback } from "#world"
 
 /** The capacity, queue timeout and speed of a station. */
 export interface StationOptions {
@@ -17,7 +17,7 @@ export interface StationOptions {
 }
 
 /** A request at a station. */
-export interface Visit {
+export interface StationVisit {
   /** The arrival time, which may be in the future. */
   readonly at: number
   /**
@@ -32,7 +32,7 @@ export interface Visit {
 }
 
 /** A no-op, because the station polls its `Timeline` of jobs instead of being called back. */
-const noCallback: Callback = { run: () => {} }
+const noCallback: TimerCallback = { run: () => {} }
 
 /** The number of dequeued requests after which the queue's array may be compacted. */
 const compactionThreshold = 1000
@@ -73,7 +73,7 @@ export class Station {
   #peakWait = 0
   /** The requests in service, ordered by completion time on the work clock. */
   readonly #jobs = new Timeline()
-  #queue: Visit[] = []
+  #queue: StationVisit[] = []
   #first = 0
   #nextEnd = 0
   /** The time of the next event, unless a request joins or leaves first. */
@@ -116,11 +116,11 @@ export class Station {
   /** The number of requests that have arrived and are waiting for a worker. */
   get waiting(): number {
     let behind = this.#queue.length
-    while (behind > this.#first && (this.#queue[behind - 1] as Visit).at > this.#now) behind--
+    while (behind > this.#first && (this.#queue[behind - 1] as StationVisit).at > this.#now) behind--
     return behind - this.#first
   }
 
-  join(visit: Visit): void {
+  join(visit: StationVisit): void {
     // The requests of a batch (cohort) join before their arrival times, so insert in order of arrival time.
     const place = this.#placeOf(visit)
     const isFirst = place === this.#first
@@ -132,12 +132,12 @@ export class Station {
   }
 
   /** The queue position after all requests that arrive no later, found by binary search. */
-  #placeOf({ at }: Visit): number {
+  #placeOf({ at }: StationVisit): number {
     let [from, to] = [this.#first, this.#queue.length]
-    if (from === to || (this.#queue[to - 1] as Visit).at <= at) return to
+    if (from === to || (this.#queue[to - 1] as StationVisit).at <= at) return to
     while (from < to) {
       const middle = (from + to) >> 1
-      if ((this.#queue[middle] as Visit).at <= at) from = middle + 1
+      if ((this.#queue[middle] as StationVisit).at <= at) from = middle + 1
       else to = middle
     }
     return from
@@ -193,14 +193,14 @@ export class Station {
     this.advanceTo(at)
     this.busy--
     const job = this.#jobs.pop()
-    const visit = job.payload as Visit
+    const visit = job.payload as StationVisit
     this.#jobs.release(job)
     visit.ends?.(at)
   }
 
   #begin(at: number): void {
     this.advanceTo(at)
-    const visit = this.#queue[this.#first++] as Visit
+    const visit = this.#queue[this.#first++] as StationVisit
     if (this.#first > compactionThreshold && this.#first > this.#queue.length / 2) {
       this.#queue = this.#queue.slice(this.#first)
       this.#first = 0
@@ -210,7 +210,7 @@ export class Station {
     else visit.givesUp?.(at)
   }
 
-  #serve(visit: Visit, at: number): void {
+  #serve(visit: StationVisit, at: number): void {
     this.advanceTo(at)
     this.busy++
     this.#peakBusy = Math.max(this.#peakBusy, this.busy)

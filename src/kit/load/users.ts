@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Schema from "effect/Schema"
-import { below, join, monotonicClock } from "#world"
+import { hashPair, monotonicClock, uniformBelow } from "#world"
 import { type Events, facts, record } from "../invariants/events.ts"
 import { type Cohort, type CohortResult, roundRandomly } from "./cohort.ts"
 import { Histogram } from "./histogram.ts"
@@ -15,7 +15,7 @@ import { Histogram } from "./histogram.ts"
  * - `budget`: retry only while retries are at most 10 % of first attempts.
  * - `circuit-breaker`: after 20 consecutive failures, stop for 1 s, then send one probe. Resume if it succeeds.
  */
-export type Retry = "never" | "immediate" | "backoff" | "budget" | "circuit-breaker"
+export type RetryPolicy = "never" | "immediate" | "backoff" | "budget" | "circuit-breaker"
 
 const Attempts = Schema.TaggedStruct("Attempts", { first: Schema.Int, again: Schema.Int })
 const isAttempts = Schema.is(Attempts)
@@ -50,7 +50,7 @@ export const formatLoadFact = (fact: unknown): string | undefined => {
 export interface UsersOptions<R> {
   /** First attempts per second: a constant, or a function of the node's monotonic clock in milliseconds. */
   readonly rate: number | ((millis: number) => number)
-  readonly retry: Retry
+  readonly retry: RetryPolicy
   /** Sends a cohort to one or more servers. */
   readonly send: (cohort: Cohort) => Effect.Effect<CohortResult, unknown, R>
   /** The duration of a cohort, in milliseconds. Default: 50. */
@@ -104,14 +104,14 @@ export const users = Effect.fnUntraced(function* <R>({
   let [nth, drawn, budget, failures] = [0, 0, 0, 0]
   /** When the open circuit breaker sends its next probe. It is 0 while the breaker is closed. */
   let probesAt = 0
-  const nextHash = () => join(seed, drawn++)
+  const nextHash = () => hashPair(seed, drawn++)
   const whole = (average: number) => roundRandomly(average, nextHash())
 
   const plan = (count: number, earlierAttempts: number) => {
     const allowed = retry === "budget" ? Math.min(count, Math.floor(budget)) : count
     budget -= allowed
     const latest = retry === "backoff" ? Math.floor((2 ** earlierAttempts * timeout) / slice) : 0
-    planned.add(nth + 1 + below(nextHash(), latest + 1), earlierAttempts, allowed)
+    planned.add(nth + 1 + uniformBelow(nextHash(), latest + 1), earlierAttempts, allowed)
   }
   const send = Effect.gen(function* () {
     const perSecond = typeof rate === "number" ? rate : rate(now())

@@ -3,14 +3,14 @@
 import { type ProtocolMessage, textOf } from "./protocols/protocol.ts"
 
 /** A string if the bytes are valid UTF-8, and base64 otherwise. */
-export type Body = string | { readonly base64: string }
+export type HttpBody = string | { readonly base64: string }
 
 /** A message on a TCP connection. Data comes with the `messages` in it, if the connection's protocol is known. */
-export type Segment = {
+export type TcpSegment = {
   /** The receiver's id of the connection. */
   readonly id: string
 } & (
-  | { readonly _tag: "~bytes"; readonly body: Body; readonly messages?: readonly ProtocolMessage[] }
+  | { readonly _tag: "~bytes"; readonly body: HttpBody; readonly messages?: readonly ProtocolMessage[] }
   /** The first segment of the handshake, from the port `from`. Its response is the second. */
   | { readonly _tag: "~connect"; readonly port: number; readonly from: number }
   /** Flow control: the peer has read this many bytes, which frees buffer space. */
@@ -21,7 +21,7 @@ export type Segment = {
 
 /** Whether a message is a handshake, a probe or flow control, none of which the receiving program reads. */
 export const isTcpUpkeep = (message: unknown): boolean =>
-  ["~connect", "~open", "~known", "~read"].includes((message as Segment | null)?._tag ?? "")
+  ["~connect", "~open", "~known", "~read"].includes((message as TcpSegment | null)?._tag ?? "")
 
 /** The fact that a read has split or joined writes: it has returned `bytes` of the `sent` bytes of that many `writes`. */
 export interface UnevenRead {
@@ -38,7 +38,7 @@ export interface Datagram {
   readonly _tag: "~datagram"
   readonly port: number
   readonly from: number
-  readonly body?: Body
+  readonly body?: HttpBody
 }
 
 type Format = (value: unknown) => string
@@ -70,7 +70,7 @@ const formatLine = (line: string, format: Format): string => {
 }
 
 /** Formats a body on one line. */
-const formatBody = (body: Body, format: Format): string => {
+const formatBody = (body: HttpBody, format: Format): string => {
   const text = textOf(typeof body === "string" ? Buffer.from(body) : Buffer.from(body.base64, "base64"))
   const lines = text.trim().split("\n")
   return lines
@@ -81,7 +81,7 @@ const formatBody = (body: Body, format: Format): string => {
 
 /** Formats an HTTP or TCP message. Returns undefined for any other value. */
 export const formatHttpOrTcp = (value: object, format: Format): string | undefined => {
-  const message = value as Segment | Datagram | UnevenRead
+  const message = value as TcpSegment | Datagram | UnevenRead
   switch (message._tag) {
     case "~known":
       return "probes the connection"

@@ -4,9 +4,9 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { CallTimeout, Network, type Handler as RawHandler } from "#world"
+import { CallTimeout, type MessageHandler, Network } from "#world"
 import { expectEffect, handlerOf, undeclaredError } from "../define/errors.ts"
-import type { Machine } from "../define/system.ts"
+import type { NodeServices } from "../define/system.ts"
 import { failedWith, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
 
 /** The origin of a request. */
@@ -28,10 +28,10 @@ export type Handlers<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (
     payload: Rpc.Payload<Request>,
     caller: Caller,
-  ) => Effect.Effect<Rpc.Success<Request>, Rpc.Error<Request> | CallTimeout, Machine>
+  ) => Effect.Effect<Rpc.Success<Request>, Rpc.Error<Request> | CallTimeout, NodeServices>
 }
 
-type Handler = (payload: unknown, caller: Caller) => Effect.Effect<unknown, unknown, Machine>
+type Handler = (payload: unknown, caller: Caller) => Effect.Effect<unknown, unknown, NodeServices>
 
 /** A FIFO semaphore that limits the number of concurrent requests. */
 class Gate {
@@ -43,7 +43,7 @@ class Gate {
   }
 
   /** Runs `begin` as soon as a permit is free. */
-  enter(begin: () => Effect.Effect<unknown, unknown, Machine>): Effect.Effect<unknown, unknown, Machine> {
+  enter(begin: () => Effect.Effect<unknown, unknown, NodeServices>): Effect.Effect<unknown, unknown, NodeServices> {
     if (this.#free > 0) {
       this.#free--
       return begin()
@@ -89,9 +89,9 @@ const others = "*"
 class Routes {
   readonly #routes = new Map<string, Route>()
   /** Raw handlers by tag. The key `others` is the fallback. */
-  readonly raw = new Map<string, RawHandler>()
+  readonly raw = new Map<string, MessageHandler>()
 
-  #rawHandler(tag: string): RawHandler | undefined {
+  #rawHandler(tag: string): MessageHandler | undefined {
     return this.raw.get(tag) ?? this.raw.get(others)
   }
 
@@ -103,7 +103,7 @@ class Routes {
     for (const [tag, each] of wires) this.#routes.set(tag, { wires: each, handler: handlerOf(handlers, tag), ...how })
   }
 
-  readonly handle = (message: unknown, from: string, id: string): Effect.Effect<unknown, unknown, Machine> => {
+  readonly handle = (message: unknown, from: string, id: string): Effect.Effect<unknown, unknown, NodeServices> => {
     const { _tag: tag, payload } = message as RequestMessage
     const route = this.#routes.get(tag)
     if (route === undefined) {
@@ -147,7 +147,7 @@ const updateRoutes = (network: Network["Service"], change: (routes: Routes) => v
 
 /** Registers a raw handler for messages that no served group defines: those with the given tags, or by default all. */
 export const serveOthers = (
-  handler: RawHandler,
+  handler: MessageHandler,
   tags: readonly string[] = [others],
 ): Effect.Effect<void, never, Network> =>
   Effect.flatMap(Network, (network) =>
@@ -172,7 +172,7 @@ interface Serve {
     group: RpcGroup.RpcGroup<R>,
     handlers: NoInfer<Handlers<R>> | Effect.Effect<NoInfer<Handlers<R>>, E, Services>,
     options?: ServeOptions,
-  ): Effect.Effect<never, E, Services | Machine>
+  ): Effect.Effect<never, E, Services | NodeServices>
 }
 
 /**
@@ -188,7 +188,7 @@ export const serve: Serve = <R extends Rpc.Any, E = never, Services = never>(
   group: RpcGroup.RpcGroup<R>,
   handlers: NoInfer<Handlers<R>> | Effect.Effect<NoInfer<Handlers<R>>, E, Services>,
   { concurrency = "unbounded", refuses = () => undefined }: ServeOptions = {},
-): Effect.Effect<never, E, Services | Machine> =>
+): Effect.Effect<never, E, Services | NodeServices> =>
   Effect.gen(function* () {
     const network = yield* Network
     const made = (Effect.isEffect(handlers) ? yield* handlers : handlers) as Readonly<Record<string, Handler>>

@@ -156,7 +156,7 @@ export interface ClientCall {
 }
 
 /** The Schema of a group's calls, which validates external input against each payload Schema. */
-export const callOf = (wires: ReadonlyMap<string, RpcCodecs>): Schema.Codec<ClientCall, unknown> =>
+export const callSchemaOf = (wires: ReadonlyMap<string, RpcCodecs>): Schema.Codec<ClientCall, unknown> =>
   Schema.declare((call: unknown): call is ClientCall => {
     const { _tag: tag = "", ...payload } = (call ?? {}) as Partial<ClientCall>
     const schema = wires.get(tag)?.request.payloadSchema

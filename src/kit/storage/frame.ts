@@ -24,11 +24,11 @@ export const LogEntry = Schema.Struct({
 export type LogEntry = typeof LogEntry.Type
 
 /** The result of decoding a frame. */
-export type Framed =
+export type DecodedFrame =
   { readonly kind: "whole"; readonly body: Uint8Array; readonly end: number } | { readonly kind: "torn" | "damaged" }
 
 /** The result of decoding a record. `synced` is the last LSN that was durable when the record was written. */
-export type Read =
+export type DecodedRecord =
   | { readonly kind: "whole"; readonly entry: LogEntry; readonly synced: number; readonly end: number }
   | { readonly kind: "torn" | "damaged" }
 
@@ -92,7 +92,7 @@ const hasHole = (bytes: Uint8Array, from: number, to: number): boolean => {
 }
 
 /** Decodes the frame at `start`. `bytes` must begin at offset 0 of the file, so that sector boundaries are correct. */
-export const unframe = (bytes: Uint8Array, start: number): Framed => {
+export const unframe = (bytes: Uint8Array, start: number): DecodedFrame => {
   const bodyStart = start + headerBytes
   const shortest = bodyStart + 2
   if (bytes.length < shortest) return { kind: "torn" }
@@ -110,7 +110,7 @@ export const unframe = (bytes: Uint8Array, start: number): Framed => {
 }
 
 /** Parses JSON, or returns undefined if it is invalid. */
-export const parse = (text: string | undefined): unknown => {
+export const parseJson = (text: string | undefined): unknown => {
   try {
     return text === undefined ? undefined : JSON.parse(text)
   } catch {
@@ -119,7 +119,7 @@ export const parse = (text: string | undefined): unknown => {
 }
 
 /** Each field is one line of JSON, so that a corrupt field does not make the others unreadable. */
-const fields = (body: Uint8Array): unknown[] => decoder.decode(body).split("\n").map(parse)
+const fields = (body: Uint8Array): unknown[] => decoder.decode(body).split("\n").map(parseJson)
 
 export const writeRecord = (entry: LogEntry, synced: number): Uint8Array =>
   frame(
@@ -127,7 +127,7 @@ export const writeRecord = (entry: LogEntry, synced: number): Uint8Array =>
   )
 
 /** Decodes the record at `start` and verifies its checksums. */
-export const readRecord = (bytes: Uint8Array, start: number): Read => {
+export const readRecord = (bytes: Uint8Array, start: number): DecodedRecord => {
   const framed = unframe(bytes, start)
   if (framed.kind !== "whole") return framed
   const [lsn, epoch, synced, author, request, key, value, ...rest] = fields(framed.body)

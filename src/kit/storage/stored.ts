@@ -35,7 +35,7 @@ export const storage = <Opened, Key, Value>(
 }
 
 /** A value that a node has written or recovered. */
-export interface Stored<Key, Value> {
+export interface StoredValue<Key, Value> {
   /** The key in a table, the position in a journal (from 1), or the name of a single value. */
   readonly key: Key
   readonly value: Value
@@ -53,7 +53,7 @@ export interface Stored<Key, Value> {
  */
 export const stored = <Key, Value>({
   file: { path, wire },
-}: Storage<unknown, Key, Value>): Events<Stored<Key, Value>> => {
+}: Storage<unknown, Key, Value>): Events<StoredValue<Key, Value>> => {
   const name = nameOf(path)
   return events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
     if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined || fact.durable === "deleted") return

@@ -65,7 +65,7 @@ export const table = <Row, Key extends string | number = string | number>(
   )
 
 /** An Effect that creates an in-memory table on a node. It also identifies the table to `memoryChanges`. */
-export interface Memory<Key extends string | number, Row, Shown> extends Effect.Effect<Map<Key, Row>> {
+export interface MemoryTable<Key extends string | number, Row, Shown> extends Effect.Effect<Map<Key, Row>> {
   readonly shows: {
     readonly name: string
     /** Phantom fields: they exist only to carry the types. */
@@ -85,7 +85,7 @@ export interface Memory<Key extends string | number, Row, Shown> extends Effect.
 export const memory = <Key extends string | number, Row, Shown = unknown>(
   name: string,
   shown: (row: Row) => Shown = (row) => row as unknown as Shown,
-): Memory<Key, Row, Shown> =>
+): MemoryTable<Key, Row, Shown> =>
   Object.assign(
     Effect.map(stateEmitter, (emit) => new Rows<Key, Row>(emit, name, shown)),
     { shows: { name } },
@@ -97,7 +97,7 @@ export const memory = <Key extends string | number, Row, Shown = unknown>(
  */
 export const memoryChanges = <Key extends string | number, Shown>({
   shows: { name },
-}: Pick<Memory<Key, unknown, Shown>, "shows">): Events<{ readonly key: Key; readonly value: Shown | undefined }> =>
+}: Pick<MemoryTable<Key, unknown, Shown>, "shows">): Events<{ readonly key: Key; readonly value: Shown | undefined }> =>
   events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
     if (!isStateFact(fact) || fact.name !== name || fact.durable !== undefined) return
     for (const [key, value] of fact.things) emit({ key: key as Key, value: value as Shown | undefined }, cursor)

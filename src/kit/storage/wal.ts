@@ -44,9 +44,9 @@ export const makeDirectory: (fs: FileSystem.FileSystem, path: string) => Effect.
   })
 
 /** Whether recovery verifies checksums, or trusts each record's length prefix. */
-export type Recovery = "checksum" | "trust-length"
+export type RecoveryMode = "checksum" | "trust-length"
 
-export interface Recovered {
+export interface RecoveredWal {
   readonly entries: readonly LogEntry[]
   /** The state of the log's end. A torn tail has been truncated. Data after damage is neither read nor modified. */
   readonly tail: "whole" | "torn" | "damaged"
@@ -85,7 +85,7 @@ interface Segment {
   size: number
 }
 
-interface Log extends Recovered {
+interface Log extends RecoveredWal {
   /** The LSN of the last entry. */
   readonly last: number
   readonly segments: Segment[]
@@ -113,7 +113,7 @@ type Files = readonly (readonly [path: string, bytes: Uint8Array])[]
 const readChecked = (files: Files, start: number): Log => {
   const entries: LogEntry[] = []
   const segments: Segment[] = []
-  const log = (tail: Recovered["tail"]): Log => ({
+  const log = (tail: RecoveredWal["tail"]): Log => ({
     entries,
     last: start + entries.length,
     segments,
@@ -229,7 +229,7 @@ class SegmentedLog implements Wal {
   }
 
   /** Truncates a torn tail and syncs the recovered entries. Leaves a damaged log unchanged. */
-  *settle(tail: Recovered["tail"]): Steps<void> {
+  *settle(tail: RecoveredWal["tail"]): Steps<void> {
     if (tail === "torn") yield* this.#trimTail()
     if (tail === "whole") yield* this.#flush()
   }
@@ -370,11 +370,11 @@ class SegmentedLog implements Wal {
  */
 export const openWal: (options: {
   readonly directory: string
-  readonly recover: Recovery
+  readonly recover: RecoveryMode
   readonly compacted?: number
   readonly segmentBytes?: number
 }) => Effect.Effect<
-  { readonly wal: Wal; readonly recovered: Recovered },
+  { readonly wal: Wal; readonly recovered: RecoveredWal },
   PlatformError,
   FileSystem.FileSystem | Scope.Scope
 > = Effect.fnUntraced(function* ({ directory, recover, compacted = 0, segmentBytes = 16_384 }) {

@@ -2,7 +2,7 @@
  * The model of a board: the live picture of a system. A board is plain data without positions or sizes, so the same board is drawn
  * in a terminal and in a page.
  */
-import type { At, Events } from "../invariants/events.ts"
+import type { EventOrigin, Events } from "../invariants/events.ts"
 
 /** A colour by its meaning. `bad` is failing now, `warn` is late or at risk, and a `hue` identifies something in every column. */
 export type Colour =
@@ -11,14 +11,14 @@ export type Colour =
   | `hue${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8}`
 
 /** A text, or its alternatives from the longest to the shortest. The layout takes the first that fits. */
-export type Text = string | readonly string[]
+export type BoardText = string | readonly string[]
 /** A part of a line. A `chip` has the colour as its background. */
-export type Span = readonly [text: Text, colour?: Colour, look?: "bold" | "chip"]
+export type TextSpan = readonly [text: BoardText, colour?: Colour, look?: "bold" | "chip"]
 /** A fraction from 0 to 1, with its colour. */
-export type Share = readonly [share: number, colour: Colour]
+export type ColouredShare = readonly [share: number, colour: Colour]
 
 /** One item, such as a key or a message. */
-export interface Cell {
+export interface BoardCell {
   /** One character, or a short label such as `●w13`. */
   readonly glyph: string
   readonly colour: Colour
@@ -29,21 +29,21 @@ export interface Cell {
 }
 
 /** A row of a box. It is one of: `cells`, `levels`, a `list`, or a line of text with an optional `meter`. `{}` is a blank line. */
-export interface Row {
-  readonly left?: readonly Span[]
-  readonly right?: readonly Span[]
+export interface BoardRow {
+  readonly left?: readonly TextSpan[]
+  readonly right?: readonly TextSpan[]
   /** A bar between `left` and `right`. */
-  readonly meter?: readonly Share[]
+  readonly meter?: readonly ColouredShare[]
   /** The node that the line stands for, in a box of several nodes. */
   readonly node?: string
   /** Items that wrap over `lines`. Those that do not fit become a count, such as "+62". */
-  readonly cells?: readonly Cell[]
+  readonly cells?: readonly BoardCell[]
   /** `right` starts at the right edge, like a queue. `log` scrolls to the end, so that the cells of equally long logs line up. */
   readonly order?: "right" | "log"
   /** Upright bars. */
-  readonly levels?: readonly Share[]
+  readonly levels?: readonly ColouredShare[]
   /** Any number of rows within `lines`. Those that do not fit become a count. */
-  readonly list?: readonly Row[]
+  readonly list?: readonly BoardRow[]
   /** Whether the `list` omits that count, because it is a window on something longer. */
   readonly isUncounted?: boolean
   /** The number of the row of a `list` in a longer sequence. A jump between two shown rows gets a line that counts the gap. */
@@ -63,23 +63,26 @@ export interface Box {
   /** The nodes that it stands for. Default: the node with its id, if there is one. */
   readonly nodes?: readonly string[]
   /** Default: the id. */
-  readonly title?: Text
+  readonly title?: BoardText
   /** A label in the upper right corner, such as a role or a count. With it, the box of a leader also gets a thick border. A node that is down has none. */
-  readonly note?: Text
+  readonly note?: BoardText
   readonly colour?: Colour
-  readonly rows: readonly Row[]
+  readonly rows: readonly BoardRow[]
 }
 
 /** Items in a circle, clockwise from the top. */
 export interface Dial {
   /** `glyph` replaces the colour where there is none. `mark` is drawn outside the circle, and `label` inside. */
-  readonly items: readonly (Cell & { readonly mark?: Cell | undefined; readonly label?: string | undefined })[]
-  readonly centre: readonly (readonly Span[])[]
-  readonly legend: readonly Span[]
+  readonly items: readonly (BoardCell & {
+    readonly mark?: BoardCell | undefined
+    readonly label?: string | undefined
+  })[]
+  readonly centre: readonly (readonly TextSpan[])[]
+  readonly legend: readonly TextSpan[]
 }
 
-export interface Column {
-  readonly title: Text
+export interface BoardColumn {
+  readonly title: BoardText
   /** The width, relative to the other columns. Default: 1. */
   readonly weight?: number
   readonly boxes?: readonly Box[]
@@ -88,7 +91,7 @@ export interface Column {
 
 interface Term {
   readonly count: number
-  readonly label: Text
+  readonly label: BoardText
   readonly colour: Colour
   /** Whether the term is omitted while its count is 0. */
   readonly isOptional?: boolean
@@ -97,18 +100,18 @@ interface Term {
 }
 
 /** The promise of a system as an equation, such as "15 acknowledged = 12 safe + 3 lost". The total is the sum of the terms. */
-export interface Tally {
-  readonly of: Text
+export interface BoardTally {
+  readonly of: BoardText
   readonly terms: readonly Term[]
 }
 
 /** The picture of a system at one moment. */
 export interface Board {
-  readonly tally: Tally
+  readonly tally: BoardTally
   /** What the system cannot do at the moment, such as "no majority". It is shown beside the tally. */
-  readonly warning?: Text | undefined
+  readonly warning?: BoardText | undefined
   /** At most 4 columns fit in 80 characters. */
-  readonly columns: readonly Column[]
+  readonly columns: readonly BoardColumn[]
   /** The links that are drawn even when they are idle, between the ids of nodes or boxes. */
   readonly links?: readonly (readonly [from: string, to: string])[]
   /** `labelled` leaves room for the labels of messages. `any` also draws messages that skip a column, or stay in the last one. */
@@ -116,7 +119,7 @@ export interface Board {
 }
 
 /** How a message is drawn. */
-export interface Flow {
+export interface MessageStyle {
   readonly colour?: Colour
   /** A few characters that move in place of a dot. */
   readonly label?: string
@@ -136,13 +139,13 @@ export interface ClusterState {
   /** Whether a fault stops all messages from one node to another. */
   readonly isCut: (from: string, to: string) => boolean
   /** How many calls of a client have succeeded, and how it is doing now, such as "waits 1.2 s". */
-  readonly client: (id: string) => { readonly succeeded: number; readonly status: Span }
+  readonly client: (id: string) => { readonly succeeded: number; readonly status: TextSpan }
 }
 
 /** The API with which a board observes a run. */
 export interface BoardWatch {
   /** Calls `handle` for each event, in trace order. */
-  readonly on: <A>(events: Events<A>, handle: (value: A, at: At) => void) => void
+  readonly on: <A>(events: Events<A>, handle: (value: A, at: EventOrigin) => void) => void
   readonly parameters: Readonly<Record<string, number>>
   readonly design: Readonly<Record<string, string>>
   /**
@@ -159,8 +162,8 @@ export interface BoardWatch {
 export interface LiveBoard {
   /** Describes the present moment. It must not change the state. */
   readonly draw: () => Board
-  /** Chooses the messages that are drawn, by returning a `Flow`. Default: every request. */
-  readonly flow?: (message: { readonly _tag?: string }, from: string, to: string) => Flow | undefined
+  /** Chooses the messages that are drawn, by returning a `MessageStyle`. Default: every request. */
+  readonly flow?: (message: { readonly _tag?: string }, from: string, to: string) => MessageStyle | undefined
   /** How long a message takes to cross the board, in simulated milliseconds. Real latencies are too short to see. Default: 100. */
   readonly crossing?: number
 }
@@ -169,13 +172,14 @@ export interface LiveBoard {
 export type BoardSpec = (watch: BoardWatch) => LiveBoard | undefined
 
 /** What a fold needs that both an invariant and a board use. Only a board has to keep its state. */
-export type Observer = Pick<BoardWatch, "on"> & Partial<Pick<BoardWatch, "keep">>
-export const kept = <State extends object>({ keep }: Observer, initial: State): State => keep?.(initial) ?? initial
+export type TraceObserver = Pick<BoardWatch, "on"> & Partial<Pick<BoardWatch, "keep">>
+export const keptState = <State extends object>({ keep }: TraceObserver, initial: State): State =>
+  keep?.(initial) ?? initial
 
 /** One of 8 colours that are easy to tell apart, cyclically. */
 export const hueOf = (nth: number): Colour => `hue${([1, 3, 2, 4, 6, 5, 7, 8] as const)[nth % 8] ?? 1}`
 
-export const repeated = (count: number, glyph: string, colour: Colour): readonly Cell[] =>
+export const repeatCell = (count: number, glyph: string, colour: Colour): readonly BoardCell[] =>
   Array.from({ length: count }, () => ({ glyph, colour }))
 
 /** A count with its noun, as in `1 key` and `2 keys`. */
@@ -190,6 +194,6 @@ export const entryOf = <Key, Value>(map: Map<Key, Value>, key: Key, initial: NoI
 /** One box for all clients, with a line for each. */
 export const clientsBox = (cluster: ClusterState): Box => {
   const nodes = cluster.nodes("client")
-  const list = nodes.map((node): Row => ({ node, left: [[node]], right: [cluster.client(node).status] }))
+  const list = nodes.map((node): BoardRow => ({ node, left: [[node]], right: [cluster.client(node).status] }))
   return { id: "clients", nodes, rows: [{ list, lines: Math.min(8, nodes.length) }] }
 }

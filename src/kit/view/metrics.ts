@@ -1,5 +1,5 @@
 /** The metrics of a run: outcomes and latencies for every system, and the metrics that a system defines. */
-import type { Called, CheckerContext, Outcome, Returned } from "#consistency"
+import type { CheckerContext, Completion, Invocation, Outcome } from "#consistency"
 import { Kind } from "#world"
 import type { Metric, MetricsCollector, ParameterValues } from "../define/system.ts"
 import { type Events, TraceCursor } from "../invariants/events.ts"
@@ -9,7 +9,7 @@ import { isCheck, type Watch } from "../invariants/invariant.ts"
 export const hundredths = (value: number): number => Math.round(value * 100) / 100
 
 /** Converts microseconds to milliseconds, with 2 decimal places. */
-export const millis = (micros: number): number => Math.round(micros / 10) / 100
+export const toMillis = (micros: number): number => Math.round(micros / 10) / 100
 
 const percentile = (sorted: readonly number[], percent: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))] ?? 0
@@ -20,7 +20,7 @@ export const latencyPercentiles = (name: string, micros: readonly number[]): rea
   const sorted = [...micros].sort((a, b) => a - b)
   return [50, 99].map((percent) => ({
     name: `${name} p${percent}`,
-    value: millis(percentile(sorted, percent)),
+    value: toMillis(percentile(sorted, percent)),
     unit: "ms",
   }))
 }
@@ -44,7 +44,7 @@ class Outcomes {
 }
 
 /** A gauge: a metric that is computed from the last event. */
-export interface Latest {
+export interface GaugeMetric {
   readonly latest: Events<unknown>
   readonly read: (value: unknown) => number
   readonly unit: string
@@ -55,14 +55,14 @@ export interface Latest {
  * @example
  * const metrics = { balance: View.gauge(facts(Balance), ({ cents }) => cents, "cents") }
  */
-export const gauge = <A>(events: Events<A>, read: (value: A) => number, unit: string): Latest => ({
+export const gauge = <A>(events: Events<A>, read: (value: A) => number, unit: string): GaugeMetric => ({
   latest: events,
-  read: read as Latest["read"],
+  read: read as GaugeMetric["read"],
   unit,
 })
 
 /** A metric whose value is the largest `read` of any event, and at least 0. It is omitted if there was no event. */
-export const maximum = <A>(events: Events<A>, read: (value: A) => number, unit: string): Latest =>
+export const maximum = <A>(events: Events<A>, read: (value: A) => number, unit: string): GaugeMetric =>
   gauge(
     events.scan(0, (max, value) => Math.max(max, read(value))),
     (max) => max,
@@ -72,18 +72,18 @@ export const maximum = <A>(events: Events<A>, read: (value: A) => number, unit: 
 type Share = readonly [part: number, whole: number]
 
 /** A metric over events of the form `[part, whole]`: the sum of all parts as a percentage of the sum of all wholes. */
-export const percentage = (events: Events<Share>): Latest =>
+export const percentage = (events: Events<Share>): GaugeMetric =>
   gauge(
     events.scan<Share>([0, 0], (sums, [part, whole]) => [sums[0] + part, sums[1] + whole]),
     ([part, whole]) => Math.round((100 * part) / whole),
     "%",
   )
 
-/** Metrics by name. A stream of numbers is summed, and a `Latest` is a gauge. */
-export type MetricsByName = Readonly<Record<string, Events<number> | Latest>>
+/** Metrics by name. A stream of numbers is summed, and a `GaugeMetric` is a gauge. */
+export type MetricsByName = Readonly<Record<string, Events<number> | GaugeMetric>>
 
 /** Tracks one metric. A gauge without events reports nothing. */
-const trackMetric = (name: string, metric: Events<number> | Latest) => {
+const trackMetric = (name: string, metric: Events<number> | GaugeMetric) => {
   if ("latest" in metric) {
     const { latest: events, read, unit } = metric
     const last: unknown[] = []
@@ -123,9 +123,9 @@ export const collectorOf =
         cursor.moveTo(entry)
         for (const { kinds, see } of readers) if (kinds.includes(entry.kind)) see(entry, cursor)
         const { kind, at, value } = entry
-        if (kind === Kind.call) called.set((value as Called).id, at)
-        if (kind !== Kind.return || isCheck((value as Returned).call)) return
-        const { id, call, outcome } = value as Returned
+        if (kind === Kind.call) called.set((value as Invocation).id, at)
+        if (kind !== Kind.return || isCheck((value as Completion).call)) return
+        const { id, call, outcome } = value as Completion
         const micros = at - (called.get(id) ?? at)
         called.delete(id)
         outcomes.see(outcome)

@@ -26,18 +26,18 @@ export interface ItemByShape {
   /** Waiters, each with the resource that it needs and the holder of that resource. */
   readonly waits: { readonly for: string; readonly holder: string }
 }
-export type Shape = keyof ItemByShape
+export type StateLayout = keyof ItemByShape
 
 /**
  * An update of a state view. A record sets items by key, and null deletes one (in `cells`, also all later ones). An
  * array replaces all items, with keys from 1. `{ synced }` gives the last durable position of a log.
  */
-export type Change<Item = ItemByShape[Shape]> =
+export type Change<Item = ItemByShape[StateLayout]> =
   Readonly<Record<string | number, Item | null>> | readonly Item[] | { readonly synced: number }
 
 /** A view of one piece of state on each node. */
 export interface StateView {
-  readonly as: Shape
+  readonly as: StateLayout
   readonly changes: readonly Events<Change>[]
 }
 
@@ -45,7 +45,7 @@ export interface StateView {
 export type StateViews = Readonly<Record<string, StateView>>
 
 const viewAs =
-  <As extends Shape>(as: As) =>
+  <As extends StateLayout>(as: As) =>
   (...changes: readonly Events<Change<ItemByShape[As]>>[]): StateView => ({ as, changes })
 
 /**

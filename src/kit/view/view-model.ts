@@ -2,12 +2,12 @@
 
 import type { Entry } from "#world"
 import { Kind } from "#world"
-import type { NodePicture, Picture, PictureContext, ShownItem, ShownState } from "../define/system.ts"
+import type { ClusterViewModel, NodeViewModel, ShownItem, ShownState, ViewModelContext } from "../define/system.ts"
 import { type Events, TraceCursor } from "../invariants/events.ts"
 import { isFailed } from "../rpc/wire.ts"
 import { clone } from "./clone.ts"
 import { formatPlainData, type Labels } from "./labels.ts"
-import { type Change, isStateFact, type Shape, type StateFact, type StateView, type StateViews } from "./state.ts"
+import { type Change, isStateFact, type StateFact, type StateLayout, type StateView, type StateViews } from "./state.ts"
 
 /** The maximum number of items that a sequence view, such as a log, keeps. Older ones are dropped. */
 const maxCells = 200
@@ -15,7 +15,7 @@ const maxCells = 200
 /** A named collection of items on one node. */
 class Collection {
   readonly name: string
-  readonly as: Shape
+  readonly as: StateLayout
   /** Whether the collection is on disk and survives a crash. */
   isDurable = false
   /** Whether a storage helper reports the collection, and so reports all of it again after a restart. */
@@ -23,7 +23,7 @@ class Collection {
   #items = new Map<string, ShownItem>()
   #shown: ShownState | undefined
 
-  constructor(name: string, as: Shape) {
+  constructor(name: string, as: StateLayout) {
     this.name = name
     this.as = as
   }
@@ -104,7 +104,7 @@ const applyFact = (
 }
 
 /** Converts an item of a `Change` for display. */
-const itemOf = (as: Shape, key: string, item: unknown, since: number): ShownItem => {
+const itemOf = (as: StateLayout, key: string, item: unknown, since: number): ShownItem => {
   const base = { key, label: "", is: "kept", since } as const
   if (as === "bars") return { ...base, label: `${Math.round(100 * (item as number))} %`, share: item as number }
   if (typeof item === "number" && as === "pile") return { ...base, version: item }
@@ -141,8 +141,8 @@ const applyChange = (collection: Collection, change: Change, since: number): voi
   }
 }
 
-class StatePicture implements Picture {
-  readonly #context: PictureContext
+class StatePicture implements ClusterViewModel {
+  readonly #context: ViewModelContext
   readonly #spec: PictureSpec
   readonly #cursor: TraceCursor
   readonly #readers: readonly {
@@ -158,7 +158,7 @@ class StatePicture implements Picture {
   readonly #followers = new Set<number>()
   readonly #ids = new Map<string, number>()
 
-  constructor(spec: PictureSpec, context: PictureContext) {
+  constructor(spec: PictureSpec, context: ViewModelContext) {
     this.#spec = spec
     this.#context = context
     this.#cursor = new TraceCursor({
@@ -186,7 +186,7 @@ class StatePicture implements Picture {
     ]
   }
 
-  #collection(node: number, name: string, as: Shape): Collection {
+  #collection(node: number, name: string, as: StateLayout): Collection {
     let held = this.#collections.get(node)
     if (held === undefined) {
       held = new Map()
@@ -247,7 +247,7 @@ class StatePicture implements Picture {
     this.#leaders.set(node, "")
   }
 
-  node(index: number): NodePicture | undefined {
+  node(index: number): NodeViewModel | undefined {
     if (this.#context.isClient(index)) return undefined
     const term = this.#leaders.get(index)
     const all = [...(this.#collections.get(index)?.values() ?? [])]
@@ -264,7 +264,7 @@ class StatePicture implements Picture {
     return this.#leaders.get(index)
   }
 
-  copy(): Picture {
+  copy(): ClusterViewModel {
     const copy = new StatePicture(this.#spec, this.#context)
     for (const [node, held] of this.#collections)
       copy.#collections.set(node, new Map([...held].map(([name, collection]) => [name, collection.copy()])))
@@ -285,5 +285,5 @@ interface PictureSpec {
 
 export const pictureOf =
   (spec: PictureSpec) =>
-  (context: PictureContext): Picture =>
+  (context: ViewModelContext): ClusterViewModel =>
     new StatePicture(context.onlyLeaders === true ? { ...spec, views: {} } : spec, context)

@@ -1,6 +1,6 @@
 /** The lessons of the chapter "CQRS". */
 import { formatDuration } from "#run"
-import { type Chapter, callsOf, type Lesson, type Measure, outcome, readMetric, recorded } from "../lesson.ts"
+import { type Chapter, callsOf, type Lesson, type LessonMeasure, outcome, readMetric, recorded } from "../lesson.ts"
 
 /** The fields of the fact `Applied`. */
 interface Applied {
@@ -9,7 +9,7 @@ interface Applied {
 }
 
 /** The total number of items in all payments, according to the view. */
-const itemsInView: Measure = (result) => {
+const itemsInView: LessonMeasure = (result) => {
   const items = new Map<string, number>()
   for (const { changes } of recorded<Applied>(result, "Applied"))
     for (const [key, row] of Object.entries(changes)) if (row._tag === "payment") items.set(key, row.items ?? 0)

@@ -1,6 +1,6 @@
 /** The lessons of the chapter "Operations". */
 import { formatDuration, type RunResult } from "#run"
-import { type Chapter, callsOf, type Lesson, type Measure, readMetric, recorded } from "../lesson.ts"
+import { type Chapter, callsOf, type Lesson, type LessonMeasure, readMetric, recorded } from "../lesson.ts"
 
 const replaced = readMetric(
   "unhealthy servers replaced",
@@ -91,7 +91,7 @@ const endOfBackfill = (result: RunResult): number =>
   )?.at ?? result.virtualMicros
 
 /** The number of rows in which the old and the new column differ when the backfill ends. */
-const wrongRows: Measure = (result) => {
+const wrongRows: LessonMeasure = (result) => {
   const [wrong, end] = [new Set<number>(), endOfBackfill(result)]
   for (const { order, row } of recorded<RowWritten>(result, "RowWritten").filter(({ at }) => at <= end))
     if (row.cents === row.euros * 100) wrong.delete(order)

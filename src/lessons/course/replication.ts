@@ -6,7 +6,7 @@ import {
   type Chapter,
   callsOf,
   type Lesson,
-  type Measure,
+  type LessonMeasure,
   outcome,
   readMetric,
   recorded,
@@ -207,7 +207,7 @@ export const asyncReplication: Lesson = {
 }
 
 /** What c1 gets from n2: 0 for its own write, 1 for an older value, and 2 for a refusal. */
-const replyOfFollower: Measure = (result) => {
+const replyOfFollower: LessonMeasure = (result) => {
   if (violations("read-your-writes")(result).value === 1) return { value: 1, text: "c1 misses its own write" }
   return recorded(result, "Behind", Kind.send).length > 0
     ? { value: 2, text: "n2 refuses, and c1 retries on the primary" }
@@ -286,7 +286,7 @@ export const readYourWrites: Lesson = {
   ],
 }
 
-const primaries: Measure = (result) => {
+const primaries: LessonMeasure = (result) => {
   const { size } = new Set(elections(result).map(({ node }) => node))
   return { value: size, text: `nodes that become primary: ${size}` }
 }
@@ -375,7 +375,7 @@ export const splitBrain: Lesson = {
 const beforeTheCrash = "partition:n1+c1|n2+n3+c2@500+450,latency:n2->n3=100ms@500+450,partition:n1+n3+c1|n2+c2@950+1350"
 
 /** The writes in the log at the end: 0 for w2 alone, 1 for w1 alone, and 2 for both. */
-const survivors: Measure = (result) => {
+const survivors: LessonMeasure = (result) => {
   const log = new Map(
     recorded<{ readonly lsn: number; readonly request: string }>(result, "Applied").map(({ lsn, request }) => [
       lsn,

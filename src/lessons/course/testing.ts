@@ -1,5 +1,5 @@
 /** The lessons of the chapter "Invariants and property-based testing". */
-import { type Chapter, invariantOf, type Lesson, type Measure, readMetric, violations } from "../lesson.ts"
+import { type Chapter, invariantOf, type Lesson, type LessonMeasure, readMetric, violations } from "../lesson.ts"
 
 const lostEvents = readMetric("lost", (events) => `${events} events are lost`)
 
@@ -96,7 +96,7 @@ const twoTabs = ["a6", "a7", "c8"]
 const restart = "crash:server1@3500+100,crash:server2@3500+100"
 
 /** Measures 1 if the test finds a missing item. */
-const testFails: Measure = (result) => {
+const testFails: LessonMeasure = (result) => {
   const { value } = violations("cart-changes-are-kept")(result)
   return { value, text: value === 1 ? "the test finds an item missing" : "the test passes" }
 }

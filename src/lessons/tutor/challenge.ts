@@ -7,7 +7,7 @@ import { DefinitionError } from "#kit"
 import { formatDuration, formatFaults, parseTime } from "#run"
 import type { Fault } from "#world"
 import {
-  type Attempt,
+  type ChallengeAttempt,
   controlOf,
   formatScore,
   gradeAttempt,
@@ -21,7 +21,7 @@ import {
 } from "../grading.ts"
 import type { Challenge, Puzzle } from "../lesson.ts"
 import { indexOfLetter, letterOf, lettersOf, type Submission } from "../progress.ts"
-import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
+import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type TutorLine } from "./step.ts"
 
 /** A millisecond, in microseconds. */
 const milli = 1000
@@ -49,7 +49,7 @@ export class ChallengeStep implements StepHandler {
   /** Whether the displayed faults are the best known solution or another student's. Those are not scored. */
   #isShown = false
   /** The faults that were graded last, and their grade or the reason why they are not allowed. */
-  #graded: { readonly spelled: string; readonly grade: Result.Result<Attempt, string> } | undefined
+  #graded: { readonly spelled: string; readonly grade: Result.Result<ChallengeAttempt, string> } | undefined
   #best: string | undefined
 
   /** `shown` is another student's solution, which is replayed first. */
@@ -94,13 +94,13 @@ export class ChallengeStep implements StepHandler {
   }
 
   /** The grade of the displayed faults. It is undefined until the attempt has ended. */
-  get #grade(): Result.Result<Attempt, string> | undefined {
+  get #grade(): Result.Result<ChallengeAttempt, string> | undefined {
     if (!this.#hasEnded) return undefined
     if (this.#faults.length === 0) return Result.fail("no fault was injected, so the run did not change")
     return this.#graded?.spelled === formatFaults(this.#faults) ? this.#graded.grade : undefined
   }
 
-  get #attempt(): Attempt | undefined {
+  get #attempt(): ChallengeAttempt | undefined {
     return this.#grade && Result.getOrUndefined(this.#grade)
   }
 
@@ -138,7 +138,7 @@ export class ChallengeStep implements StepHandler {
   }
 
   /** The line with the student's score so far or its grade, and the scores to beat. */
-  get #scoreLine(): Line {
+  get #scoreLine(): TutorLine {
     const { lesson, runner, display } = this.#context
     const [faults, attempt, best, par] = [this.#faults, this.#attempt, this.#score, parOf(runner, lesson)]
     const score = attempt?.score ?? scoreOfFaults(faults, display.head)
@@ -152,7 +152,7 @@ export class ChallengeStep implements StepHandler {
   }
 
   /** The line about the moment at which the run waits or, at the end, about the outcome. */
-  get #momentLines(): readonly Line[] {
+  get #momentLines(): readonly TutorLine[] {
     const { head, isPlaying } = this.#context.display
     const grade = this.#grade
     if (grade !== undefined) {
@@ -167,7 +167,7 @@ export class ChallengeStep implements StepHandler {
       : [{ lead: "Now", text: `Paused at ${formatDuration(this.#pauses[nth] ?? 0)}. ${text}` }]
   }
 
-  get lines(): readonly Line[] {
+  get lines(): readonly TutorLine[] {
     const { goal, hints, family } = this.#challenge
     const isWon = this.#attempt?.isMet === true
     const shown = isWon ? undefined : hints[this.#hintsShown - 1]
@@ -176,12 +176,12 @@ export class ChallengeStep implements StepHandler {
       this.#scoreLine,
       ...this.#momentLines,
       ...(shown === undefined ? [] : [{ lead: "Hint", text: shown, look: "accent" } as const]),
-      gap,
+      blankLine,
       ...(this.#hasEnded ? [] : [{ text: this.#context.display.faultHelp(family).text, look: "dim" } as const]),
     ]
   }
 
-  get hints(): readonly Hint[] {
+  get hints(): readonly KeyHint[] {
     const { display } = this.#context
     const [retry, skip] = [hint("r", "retry"), hint("enter", "skip")]
     const help = hint("?", ["hint", "next hint"][this.#hintsShown] ?? "solution")
@@ -256,7 +256,7 @@ export class PuzzleStep implements StepHandler {
     if (best === undefined || isBetterScore(graded.score, best)) this.#best = letters
   }
 
-  get lines(): readonly Line[] {
+  get lines(): readonly TutorLine[] {
     const { lesson, runner } = this.#context
     const { goal, hints, pieces } = this.#puzzle
     const graded = this.#attempt
@@ -268,18 +268,18 @@ export class PuzzleStep implements StepHandler {
       { lead: "Goal", text: goal, look: "strong" },
       { lead: "Par", text: formatScore(parOf(runner, lesson)) },
       { lead: this.#isShown ? "Run" : "You", text: you, look: graded?.isMet === true ? "ok" : "warn" },
-      gap,
-      ...pieces.map((text, nth): Line => {
+      blankLine,
+      ...pieces.map((text, nth): TutorLine => {
         const letter = letterOf(nth)
         return { lead: letter, text, look: this.#chosen.includes(letter) ? "ok" : "plain" }
       }),
-      gap,
-      ...hints.slice(0, this.#hintsShown).map((text): Line => ({ text, look: "accent" })),
+      blankLine,
+      ...hints.slice(0, this.#hintsShown).map((text): TutorLine => ({ text, look: "accent" })),
       ...(graded === undefined ? [] : [{ text: graded.reading.text, look: "dim" } as const]),
     ]
   }
 
-  get hints(): readonly Hint[] {
+  get hints(): readonly KeyHint[] {
     return [
       this.#attempt?.isMet === true ? hint("space", "continue") : hint("enter", "continue"),
       hint(lettersOf(this.#puzzle.pieces).join(" "), "choose"),

@@ -14,9 +14,9 @@ import {
 } from "../format.ts"
 import { type GradedAnswer, gradeAnswer } from "../grading.ts"
 import type { Question, Repair, RunSpec } from "../lesson.ts"
-import { indexOfLetter, letterOf, lettersOf, type Step, type Submission } from "../progress.ts"
+import { indexOfLetter, type LessonStep, letterOf, lettersOf, type Submission } from "../progress.ts"
 import type { TrialResult } from "../runner.ts"
-import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
+import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type TutorLine } from "./step.ts"
 
 /** In wall-clock milliseconds: the longest wait before the answer is revealed, and how long a press of space advances the run. */
 const maxWatchMillis = 12_000
@@ -58,7 +58,7 @@ export class QuestionStep implements StepHandler {
     display.show(runner.input(lesson, spec), Math.max(0, (parseTime(this.#question.at) ?? 0) - 1), autoplay)
   }
 
-  get step(): Step {
+  get step(): LessonStep {
     return this.#given === undefined ? "predict" : "watch"
   }
 
@@ -103,15 +103,15 @@ export class QuestionStep implements StepHandler {
     return true
   }
 
-  get lines(): readonly Line[] {
+  get lines(): readonly TutorLine[] {
     const { lesson } = this.#context
     const { prompt, answers } = this.#question
     if (this.#given === undefined)
       return [
         { text: lesson.intro, look: "dim" },
-        gap,
+        blankLine,
         { text: prompt, look: "strong" },
-        gap,
+        blankLine,
         ...answers.map(({ text }, nth) => ({ lead: letterOf(nth), text })),
       ]
     const predicted = answers[indexOfLetter(this.#given)]?.text
@@ -127,13 +127,13 @@ export class QuestionStep implements StepHandler {
         text: formatGrade(this.#grade),
         look: isRight === false ? "bad" : "ok",
       },
-      gap,
+      blankLine,
       ...(refuted === undefined ? [] : [{ text: refuted, look: this.#showsOtherRun ? "strong" : "plain" } as const]),
       ...(this.#showsOtherRun ? [{ text: "This is that run.", look: "ok" } as const] : []),
     ]
   }
 
-  get hints(): readonly Hint[] {
+  get hints(): readonly KeyHint[] {
     if (this.#given === undefined)
       return [
         hint(lettersOf(this.#question.answers).join(" "), "answer"),
@@ -162,7 +162,7 @@ export class RepairStep implements StepHandler {
     this.#context = context
   }
 
-  get step(): Step {
+  get step(): LessonStep {
     return this.#chosen === undefined ? "repair it" : "verify"
   }
 
@@ -207,7 +207,7 @@ export class RepairStep implements StepHandler {
     return true
   }
 
-  get #verdict(): readonly Line[] {
+  get #verdict(): readonly TutorLine[] {
     const repair = this.#repair
     if (repair === undefined) return []
     const { lesson } = this.#context
@@ -215,21 +215,21 @@ export class RepairStep implements StepHandler {
     const results = this.#resultsOf(repair)
     const failure = firstFailedTrial(lesson, results)
     if (failure !== undefined)
-      return [{ lead: "✗", text: `${this.#chosen} ${fails}. ${failure.text}`, look: "bad" }, gap]
-    if (results.includes(undefined)) return [{ text: "The trials are running …", look: "strong" }, gap]
-    return [{ lead: "✔", text: `${this.#chosen} ${passes}.`, look: "ok" }, gap]
+      return [{ lead: "✗", text: `${this.#chosen} ${fails}. ${failure.text}`, look: "bad" }, blankLine]
+    if (results.includes(undefined)) return [{ text: "The trials are running …", look: "strong" }, blankLine]
+    return [{ lead: "✔", text: `${this.#chosen} ${passes}.`, look: "ok" }, blankLine]
   }
 
-  get lines(): readonly Line[] {
+  get lines(): readonly TutorLine[] {
     const { lesson, runner } = this.#context
     if (this.#chosen === undefined)
       return [
         { text: trialLabels(lesson).prompt, look: "strong" },
         ...criteriaOf(lesson).map((text) => ({ lead: "·", text })),
-        gap,
+        blankLine,
         ...lesson.repairs.map(({ text }, nth) => ({ lead: letterOf(nth), text })),
       ]
-    const rows = lesson.repairs.map((repair, nth): Line => {
+    const rows = lesson.repairs.map((repair, nth): TutorLine => {
       const results = this.#resultsOf(repair)
       const isKnown = !results.includes(undefined)
       const cost = isKnown ? costOf(runner, lesson, repair)?.text : undefined
@@ -242,7 +242,7 @@ export class RepairStep implements StepHandler {
     return [...this.#verdict, ...rows]
   }
 
-  get hints(): readonly Hint[] {
+  get hints(): readonly KeyHint[] {
     const choose = hint(
       lettersOf(this.#context.lesson.repairs).join(" "),
       this.#chosen === undefined ? "choose" : "another",

@@ -2,10 +2,10 @@
 import { parseTime } from "#run"
 import { definitionsOf, referencesOf } from "../format.ts"
 import { isPuzzle } from "../grading.ts"
-import { completeStep, type LessonProgress, type Step, type Submission, startingProgress } from "../progress.ts"
+import { completeStep, type LessonProgress, type LessonStep, type Submission, startingProgress } from "../progress.ts"
 import { ChallengeStep, PuzzleStep } from "./challenge.ts"
 import { QuestionStep, RepairStep } from "./multiple-choice.ts"
-import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
+import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type TutorLine } from "./step.ts"
 
 export interface TutorOptions extends StepContext {
   readonly notes: LessonProgress
@@ -59,7 +59,7 @@ export class Tutor {
   }
 
   /** The handler of a step in a talk, where "watch" and "verify" start without a prior choice. */
-  #audienceActOf(step: Step): StepHandler | undefined {
+  #audienceActOf(step: LessonStep): StepHandler | undefined {
     const { lesson } = this.#options
     const [question] = lesson.questions
     if (step === "watch" && question !== undefined) return new QuestionStep(this.#options, question, "", true)
@@ -69,7 +69,7 @@ export class Tutor {
   }
 
   /** The handler of a step. A student who resumes at "watch" or "verify" makes the preceding choice again. */
-  #actOf(step: Step): StepHandler | undefined {
+  #actOf(step: LessonStep): StepHandler | undefined {
     if (step === "predict" || step === "watch") return this.#question(0, "")
     if (step === "break it") return this.#challenge()
     if (step === "summary") return undefined
@@ -116,7 +116,7 @@ export class Tutor {
     this.#goOn(step === "predict" ? "watch" : step === "repair it" ? "verify" : step, given)
   }
 
-  #goOn(step: Step, typed?: Submission): void {
+  #goOn(step: LessonStep, typed?: Submission): void {
     this.#remember(this.#notes)
     const { lesson, keep } = this.#options
     const { answers = "" } = this.#notes
@@ -128,7 +128,7 @@ export class Tutor {
     keep(this.#notes)
   }
 
-  get step(): Step {
+  get step(): LessonStep {
     return this.#act?.step ?? "summary"
   }
 
@@ -137,20 +137,23 @@ export class Tutor {
     return this.#act?.isOpen === true
   }
 
-  get lines(): readonly Line[] {
+  get lines(): readonly TutorLine[] {
     const { lesson, share } = this.#options
-    if (this.#isIntroduction) return [{ text: lesson.intro }, ...definitionsOf(lesson).flatMap((line) => [gap, line])]
+    if (this.#isIntroduction)
+      return [{ text: lesson.intro }, ...definitionsOf(lesson).flatMap((line) => [blankLine, line])]
     if (this.#act !== undefined) return this.#act.lines
     return [
       { text: lesson.rule, look: "strong" },
-      gap,
+      blankLine,
       ...referencesOf(lesson),
-      ...(share === undefined ? [] : [gap, { text: "To share:", look: "dim" } as const, { text: share(this.#notes) }]),
+      ...(share === undefined
+        ? []
+        : [blankLine, { text: "To share:", look: "dim" } as const, { text: share(this.#notes) }]),
     ]
   }
 
   /** The key hints of the current step. In a talk, space and enter are left out, because they always advance to the next slide. */
-  get hints(): readonly Hint[] {
+  get hints(): readonly KeyHint[] {
     if (this.#isIntroduction) return [hint("space", "continue")]
     const hints = this.#act?.hints ?? [hint("space", "next lesson")]
     return this.#options.share === undefined ? hints.filter(({ keys }) => keys !== "space" && keys !== "enter") : hints

@@ -3,7 +3,7 @@
  * JavaScript. If the process fails instead, the run ends with the addon's name, because that is no defect of the program.
  */
 import { callSiteHere, type Process, refuse } from "#world"
-import type { Code } from "./project.ts"
+import type { FileCode } from "./project.ts"
 import { isInPackage } from "./source-files.ts"
 
 interface Attempt {
@@ -16,7 +16,7 @@ const hintFor = (path: string): string =>
   /sqlite/.test(path) ? "use node:sqlite in the test" : "use a package that is written in JavaScript or WebAssembly"
 
 /** Since nock 15, the library below nock and msw replaces the native handles of sockets, which simulated sockets do not have. */
-const refuseSocketMocks = ({ path, code }: Code): void => {
+const refuseSocketMocks = ({ path, code }: FileCode): void => {
   if (path.includes("/node_modules/@mswjs/interceptors/") && code.includes("._handle.getpeername"))
     refuse(
       "the socket mocks of nock or msw",
@@ -45,7 +45,7 @@ export class Addons {
   }
 
   /** Runs the body of a module. A package that gets to its end has a fallback for the addons that it has tried. */
-  evaluate<A>(file: Code, body: () => A): A {
+  evaluate<A>(file: FileCode, body: () => A): A {
     refuseSocketMocks(file)
     const before = this.#unresolved
     const result = body()

@@ -16,7 +16,7 @@ import { createRequire } from "node:module"
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream"
 import { inspect } from "node:util"
 import { type NodeRuntime, outsideSandbox, type Process, refuse } from "#world"
-import type { Code } from "./project.ts"
+import type { FileCode } from "./project.ts"
 import { assignmentsIn, isInPackage } from "./source-files.ts"
 
 // A program may replace any of these.
@@ -170,7 +170,7 @@ const channelMethods = [
 /** The changes of one process. Its loops use no method of an array, because the process may have replaced it. */
 class Changes {
   readonly node: number
-  readonly files: Code[] = []
+  readonly files: FileCode[] = []
   subscriptions: Subscription[] = []
   /** The number of coming turns after which all objects are compared. */
   closeTurns = 0
@@ -328,7 +328,7 @@ export class BuiltIns {
   }
 
   /** Called before the running process evaluates a file, or calls the function that is its program. */
-  onEvaluate(file: Code | { readonly function: unknown }): void {
+  onEvaluate(file: FileCode | { readonly function: unknown }): void {
     const changes = this.#current
     if (changes === undefined) return
     if (this.#suspects.size > 1) this.asHost(() => {})

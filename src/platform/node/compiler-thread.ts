@@ -29,7 +29,7 @@ export interface Reexport {
 }
 
 /** The imports and exports of an ES module. */
-export interface Outline {
+export interface ModuleInterface {
   readonly imports: readonly Import[]
   /** Each exported name, with its origin if that is another module. */
   readonly exports: ReadonlyMap<string, Reexport | undefined>
@@ -42,7 +42,7 @@ interface Output {
   readonly code: string
   readonly map: string
   /** Undefined for TypeScript that uses `module.exports`. */
-  readonly outline?: Outline
+  readonly outline?: ModuleInterface
   readonly assigned: readonly string[]
 }
 
@@ -212,12 +212,12 @@ const methods = { compile, resolve }
 export type Methods = typeof methods
 
 /** The first error of a request. Its line and column count from 1. */
-export interface Failure {
+export interface CompileError {
   readonly text: string
   readonly position: string
 }
 
-const failureOf = ({ errors = [], message }: Partial<BuildFailure>): Failure => {
+const failureOf = ({ errors = [], message }: Partial<BuildFailure>): CompileError => {
   const { text = String(message), location } = errors[0] ?? {}
   return { text, position: location ? `:${location.line}:${location.column + 1}` : "" }
 }

@@ -4,7 +4,7 @@
  */
 import { compileFunction } from "node:vm"
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads"
-import type { Failure, Methods } from "./compiler-thread.ts"
+import type { CompileError, Methods } from "./compiler-thread.ts"
 
 /** Evaluates a module with values for its variables. */
 export type Script<Name extends string> = (scope: Readonly<Record<Name, unknown>>) => unknown
@@ -23,7 +23,7 @@ export const compile = <Name extends string>(code: string, filename: string, nam
 export const processScope = ["process", "globalThis", "global", "console", "WebAssembly"] as const
 
 type Response<Name extends keyof Methods> =
-  { readonly value: Awaited<ReturnType<Methods[Name]>> } | { readonly failure: Failure }
+  { readonly value: Awaited<ReturnType<Methods[Name]>> } | { readonly failure: CompileError }
 
 const timeoutSeconds = 120
 

@@ -17,7 +17,7 @@ export interface Target {
 }
 
 /** Finds the code of modules. */
-export interface Sources {
+export interface ModuleSources {
   /** Throws if there is no such module. */
   resolve(specifier: string, parent: Target): Target
   /** Undefined for CommonJS, JSON and Node's own modules. */
@@ -73,13 +73,13 @@ const forward = (namespace: Exports, name: string, from: Exports): void => {
 }
 
 /** The graph of modules. Linking runs no code of the program, so it also finds errors before the first run. */
-export class Graph {
-  readonly #sources: Sources
+export class ModuleGraph {
+  readonly #sources: ModuleSources
   readonly #instances = new Map<string, Instance>()
   /** The modules that have changed since the last call of `link` returned. */
   #changed = new Set<Instance>()
 
-  constructor(sources: Sources) {
+  constructor(sources: ModuleSources) {
     this.#sources = sources
   }
 
@@ -165,13 +165,13 @@ export class Graph {
 }
 
 export class EsModules {
-  readonly #graph: Graph
+  readonly #graph: ModuleGraph
   readonly #evaluator: Evaluator
   /** The generators of asynchronous modules that have not reached their body yet. That takes a few microtasks. */
   readonly #starting = new Set<Promise<unknown>>()
 
-  constructor(sources: Sources, evaluator: Evaluator) {
-    this.#graph = new Graph(sources)
+  constructor(sources: ModuleSources, evaluator: Evaluator) {
+    this.#graph = new ModuleGraph(sources)
     this.#evaluator = evaluator
   }
 

@@ -3,7 +3,7 @@ import { constants } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { inspect } from "node:util"
 import type { OpenFlag } from "effect/FileSystem"
-import { type Access, accessOf, epochMillis } from "#world"
+import { accessOf, epochMillis, type OpenMode } from "#world"
 
 /** The options of all functions. Each function reads those that Node documents for it. */
 export interface Options {
@@ -21,7 +21,7 @@ export interface Options {
   readonly bigint?: boolean
 }
 
-export interface OpenFlags extends Access {
+export interface OpenFlags extends OpenMode {
   /** Whether each write waits for a sync (`O_SYNC` or `O_DSYNC`). */
   readonly syncs: boolean
 }

@@ -5,7 +5,7 @@
  */
 import fs from "node:fs"
 import { posix } from "node:path"
-import { Directory, type DiskNode, epochMillis, found, refuse } from "#world"
+import { Directory, type DiskNode, epochMillis, existingNode, refuse } from "#world"
 import {
   bufferOf,
   bytesOf,
@@ -151,7 +151,7 @@ export const fileCalls = (system: SystemCalls, isSync: boolean) => {
     for (const directory of directories) {
       const path = directory === "" ? root : posix.join(root, directory)
       for (const entry of yield* system.list(syscall, path)) {
-        const [node, relative] = [found(entry), posix.join(directory, entry.name)]
+        const [node, relative] = [existingNode(entry), posix.join(directory, entry.name)]
         if (options.recursive && node instanceof Directory) directories.push(relative)
         const name = encodeName(options.withFileTypes ? entry.name : relative, options)
         results.push(options.withFileTypes ? direntOf(name, node, path) : name)

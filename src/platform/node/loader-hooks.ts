@@ -1,6 +1,6 @@
 /** Finds the modules of one process: in the project, through the hooks that the process has passed to `module.registerHooks`. */
 import { isBuiltin, type RegisterHooksOptions } from "node:module"
-import type { Sources, Target } from "./es-modules.ts"
+import type { ModuleSources, Target } from "./es-modules.ts"
 import { type EsModule, type Project, sourceError } from "./project.ts"
 
 export const urlOf = ({ path, suffix }: Target): string =>
@@ -44,7 +44,7 @@ interface Loaded {
   readonly source?: unknown
 }
 
-export class LoaderHooks implements Sources {
+export class LoaderHooks implements ModuleSources {
   readonly #project: Project
   readonly #hooks = new Set<RegisterHooksOptions>()
   readonly #loaded = new Map<string, Loaded>()

@@ -7,9 +7,9 @@ import RealModule, { isBuiltin, type RegisterHooksOptions } from "node:module"
 import { posix } from "node:path"
 import { callSiteHere, refuse } from "#world"
 import type { processScope } from "./compiler.ts"
-import { EsModules, type Exports, Graph, type Target } from "./es-modules.ts"
+import { EsModules, type Exports, ModuleGraph, type Target } from "./es-modules.ts"
 import { builtInTarget, LoaderHooks, targetOf, urlOf } from "./loader-hooks.ts"
-import { type Code, type ModuleScope, Project } from "./project.ts"
+import { type FileCode, type ModuleScope, Project } from "./project.ts"
 import { programPath } from "./source-files.ts"
 
 export interface MainModule {
@@ -23,7 +23,7 @@ export const mainModule = (folder: string, file: string): MainModule | string =>
   const path = project.resolve(programPath(project.root, file), "/app/", "require")
   if (path === undefined) return `there is no module ${file}`
   try {
-    const graph = new Graph(new LoaderHooks(project))
+    const graph = new ModuleGraph(new LoaderHooks(project))
     graph.link(graph.instanceOf({ path, suffix: "" }))
     return { project, path }
   } catch (error) {
@@ -39,7 +39,7 @@ export interface ModuleHost {
   /** Loads one of Node's own modules. */
   readonly require: (specifier: string) => unknown
   /** Runs the body of a file. */
-  readonly evaluate: <A>(code: Code, body: () => A) => A
+  readonly evaluate: <A>(code: FileCode, body: () => A) => A
   readonly loadAddon: (path: string) => never
 }
 

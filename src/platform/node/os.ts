@@ -6,7 +6,7 @@ import type * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import * as FileSystem from "effect/FileSystem"
 import * as Scheduler from "effect/Scheduler"
-import type { Machine } from "#kit"
+import type { NodeServices } from "#kit"
 import {
   CurrentCause,
   Facts,
@@ -36,10 +36,10 @@ export class OperatingSystem {
   runtime: NodeRuntime | undefined
   /** What precedes the file operations of this process in the trace: its pid, if the node has several processes. */
   label = ""
-  readonly #services: Context.Context<Machine>
+  readonly #services: Context.Context<NodeServices>
   readonly #state = new Map<unknown, unknown>()
 
-  constructor(services: Context.Context<Machine>, connections: Connections, deployment: Deployment) {
+  constructor(services: Context.Context<NodeServices>, connections: Connections, deployment: Deployment) {
     this.deployment = deployment
     this.#services = services
     this.incarnation = Context.get(services, Scheduler.Scheduler) as Process
@@ -63,13 +63,16 @@ export class OperatingSystem {
   }
 
   /** Starts an effect under the cause of the running code. */
-  fork<A, E>(effect: Effect.Effect<A, E, Machine>): Fiber.Fiber<A, E> {
+  fork<A, E>(effect: Effect.Effect<A, E, NodeServices>): Fiber.Fiber<A, E> {
     const cause = Context.get(this.#services, Facts).cause()
     return Effect.runForkWith(Context.add(this.#services, CurrentCause, cause))(effect)
   }
 
   /** Starts an effect, and passes its result to `callback` in a later turn of the event loop, under the cause that the effect ends with. */
-  call<A, E>(effect: Effect.Effect<A, E, Machine>, callback: (exit: Exit.Exit<A, E>) => void): Fiber.Fiber<unknown> {
+  call<A, E>(
+    effect: Effect.Effect<A, E, NodeServices>,
+    callback: (exit: Exit.Exit<A, E>) => void,
+  ): Fiber.Fiber<unknown> {
     const bound = AsyncResource.bind(callback)
     return this.fork(Effect.map(Effect.exit(effect), (exit) => this.dispatch(() => bound(exit))))
   }

@@ -5,7 +5,7 @@ import { dirname, posix, resolve } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { addProgramFile, addSourceMap, outsideSandbox } from "#world"
 import { compile, compiler, processScope, type Script } from "./compiler.ts"
-import type { Outline } from "./compiler-thread.ts"
+import type { ModuleInterface } from "./compiler-thread.ts"
 import {
   assignmentsIn,
   attempt,
@@ -26,20 +26,20 @@ const esScope = [...moduleScope, "__meta", "__link"] as const
 export type ModuleScope = Readonly<Record<(typeof moduleScope)[number], unknown>>
 
 /** The code of a file, as the tracker of built-in objects needs it. */
-export interface Code {
+export interface FileCode {
   readonly path: string
   readonly code: string
   /** The properties that it assigns to by name, such as `Date.now`. */
   readonly assigned: readonly string[]
 }
 
-interface CommonJs extends Code {
+interface CommonJs extends FileCode {
   readonly outline?: undefined
   readonly script: Script<(typeof commonJsScope)[number]>
 }
 
-export interface EsModule extends Code {
-  readonly outline: Outline
+export interface EsModule extends FileCode {
+  readonly outline: ModuleInterface
   readonly script: Script<(typeof esScope)[number]>
   /** Whether its package declares `sideEffects: false`. */
   readonly isPure: boolean
@@ -47,7 +47,7 @@ export interface EsModule extends Code {
   readonly isTranspiled: boolean
 }
 
-export type Compiled = CommonJs | EsModule
+export type CompiledModule = CommonJs | EsModule
 
 /** An error in a program's source. `site` is its path, with a line and a column if they are known. */
 export const sourceError = (Type: ErrorConstructor, text: string, site: string, code?: string): Error =>
@@ -82,7 +82,7 @@ export class Project {
   readonly #resolved = new Map<string, string | undefined>()
   readonly #sources = new Map<string, string>()
   /** The compiled forms of each file, by source, because a loader hook may change that. A function throws the error of a source. */
-  readonly #compiled = new Map<string, Map<string, Compiled | (() => never)>>()
+  readonly #compiled = new Map<string, Map<string, CompiledModule | (() => never)>>()
 
   private constructor(root: string) {
     this.root = root
@@ -124,13 +124,13 @@ export class Project {
   }
 
   /** Compiles a module, or throws its syntax error. `isModule` says that it is an ES module, whatever its name. */
-  compiled(path: string, source = this.source(path), isModule = false): Compiled {
-    const bySource = remember(this.#compiled, path, () => new Map<string, Compiled | (() => never)>())
+  compiled(path: string, source = this.source(path), isModule = false): CompiledModule {
+    const bySource = remember(this.#compiled, path, () => new Map<string, CompiledModule | (() => never)>())
     const compiled = remember(bySource, source, () => this.#compile(path, source, isModule))
     return typeof compiled === "function" ? compiled() : compiled
   }
 
-  #compile(path: string, source: string, isModule: boolean): Compiled | (() => never) {
+  #compile(path: string, source: string, isModule: boolean): CompiledModule | (() => never) {
     const file = this.onHost(path)
     const failing = (text: string, position: string) => () => {
       throw sourceError(SyntaxError, text, `${path}${position}`)

@@ -1,10 +1,10 @@
 /** A node of `defineNodeSystem` that is backed by a real server, such as Postgres, instead of a program. */
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import type { Designs, Machine, NodeContext, RealServer } from "#kit"
+import type { Designs, NodeContext, NodeServices, RealServer } from "#kit"
 
 /** A named value that a program or a server has recorded. Invariants read it with `facts(name)`. */
-export const Recorded = Schema.TaggedStruct("Recorded", {
+export const RecordedValue = Schema.TaggedStruct("Recorded", {
   name: Schema.String,
   value: Schema.Unknown,
   label: Schema.optionalKey(Schema.String),
@@ -14,7 +14,7 @@ interface Definition extends RealServer {
   /** The node's host names besides its id, as the user gave them. `defineNodeSystem` validates them. */
   readonly hosts?: readonly string[] | undefined
   readonly role: {
-    readonly program: (node: NodeContext<string, Designs, string>) => Effect.Effect<unknown, never, Machine>
+    readonly program: (node: NodeContext<string, Designs, string>) => Effect.Effect<unknown, never, NodeServices>
     readonly crashes: boolean
   }
 }

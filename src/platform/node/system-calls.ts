@@ -11,9 +11,9 @@ import {
   type DiskNode,
   directoryAt,
   epochMillis,
+  existingNode,
   FileOperations,
   fileAt,
-  found,
   IoError,
   namesOf,
   type PathTarget,
@@ -151,7 +151,7 @@ export class SystemCalls {
   lookUp(subject: string | number): PathTarget & { readonly node: DiskNode } {
     if (typeof subject === "number") return this.#file(subject)
     const target = this.locate(subject)
-    return { ...target, node: subject.endsWith("/") ? directoryAt(target) : found(target) }
+    return { ...target, node: subject.endsWith("/") ? directoryAt(target) : existingNode(target) }
   }
 
   #file(fd: number, need?: "reads" | "writes"): OpenFile {
@@ -163,7 +163,7 @@ export class SystemCalls {
     const target = flags.creates ? this.locate(path) : this.lookUp(path)
     if (flags.creates && path.endsWith("/") && !endsInDots(path)) fail("EISDIR")
     const onlyReads = !(flags.writes || flags.creates || flags.truncates)
-    const node = onlyReads ? found(target) : this.disk.openFile(target, flags, 0, mode & ~umask)
+    const node = onlyReads ? existingNode(target) : this.disk.openFile(target, flags, 0, mode & ~umask)
     return { ...target, node, flags, position: 0 }
   }
 

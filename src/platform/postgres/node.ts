@@ -1,7 +1,7 @@
 /** `postgres`, which defines a node, and the program of that node. */
 import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
-import { type Events, type Expect, expectIn, facts, SqlStatement } from "#kit"
+import { type DefinitionCheck, type Events, expectIn, facts, SqlStatement } from "#kit"
 import { callerOf, outsideSandbox } from "#world"
 import { ServerNode } from "../node/server-node.ts"
 import { projectRoot } from "../node/source-files.ts"
@@ -51,7 +51,7 @@ const notSetUp = "setup is a function, which a synchronous run cannot wait for; 
 
 const isText = (value: unknown): boolean => typeof value === "string"
 
-const expect: Expect = expectIn("postgres")
+const expect: DefinitionCheck = expectIn("postgres")
 
 /** The checked options of a node. */
 interface Settings extends Required<Omit<PostgresOptions, "replicaOf" | "hosts">> {

@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import { PostgresWire } from "#kit"
 import { type Cause, outsideSandbox } from "#world"
-import { Recorded } from "../node/server-node.ts"
+import { RecordedValue } from "../node/server-node.ts"
 import type { Connection, Connections } from "../tcp.ts"
 import type { Lockstep, Replication } from "./lockstep.ts"
 import { startupMessage } from "./messages.ts"
@@ -113,7 +113,7 @@ export class Receiver implements Replication {
     const shipment = wal?.shipments[nth]
     if (wal === undefined || shipment === undefined) return
     const lsn = formatLsn(shipment.position)
-    const record = (label: string) => node.record(Recorded, { name: "~replay", value: lsn, label })
+    const record = (label: string) => node.record(RecordedValue, { name: "~replay", value: lsn, label })
     if (outsideSandbox(() => this.#standby.replay(wal.server, shipment))) {
       this.#arrived.shift()
       this.#state = "idle"

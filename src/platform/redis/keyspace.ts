@@ -2,12 +2,12 @@
 import type * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Scheduler from "effect/Scheduler"
-import { type Machine, RedisLoss, recorder } from "#kit"
+import { type NodeServices, RedisLoss, recorder } from "#kit"
 import type { Process } from "#world"
 import { Stepper } from "../server/stepper.ts"
 import { Server } from "./server.ts"
 import { contextOf, deadlineShift } from "./shim.ts"
-import { type Command, encode, format, framesOf, type Value } from "./wire.ts"
+import { type Command, encode, format, framesOf, type RespValue } from "./wire.ts"
 
 /**
  * The kinds of persistence. `lag` is the time until a write is safe from a crash, in milliseconds. It gets the time since the node
@@ -90,7 +90,12 @@ export class Keyspace extends Stepper {
   #salt = ""
   #draw = 0
 
-  private constructor(store: Store, settings: Settings, services: Context.Context<Machine>, record: Stepper["record"]) {
+  private constructor(
+    store: Store,
+    settings: Settings,
+    services: Context.Context<NodeServices>,
+    record: Stepper["record"],
+  ) {
     super(services, record)
     this.server = store.server
     this.settings = settings
@@ -103,7 +108,7 @@ export class Keyspace extends Stepper {
     const store = all.get(id) ?? { server: Server.borrow(), log: [], durable: 0, watched: new Map(), connections: 0 }
     if (!all.has(id)) simulation.disposers.push(() => store.server.release())
     stores.set(simulation, all.set(id, store))
-    return new Keyspace(store, settings, yield* Effect.context<Machine>(), yield* recorder)
+    return new Keyspace(store, settings, yield* Effect.context<NodeServices>(), yield* recorder)
   })
 
   get millis(): number {
@@ -134,7 +139,7 @@ export class Keyspace extends Stepper {
     return contextOf(this.now, this.#salt, protocol)
   }
 
-  #evaluate(script: string, ...words: Command): Value {
+  #evaluate(script: string, ...words: Command): RespValue {
     const reply = this.server.control.query("EVALSHA", String(this.server.load(script)), "0", ...words, this.context())
     if (reply instanceof Error) throw reply
     return reply

@@ -1,15 +1,15 @@
 /** `redis`, which defines a node, and the program of that node. */
 import * as Effect from "effect/Effect"
 import { expectIn } from "#kit"
-import { hashText, join, Network } from "#world"
-import { Recorded, ServerNode } from "../node/server-node.ts"
+import { hashPair, hashText, Network } from "#world"
+import { RecordedValue, ServerNode } from "../node/server-node.ts"
 import { Connections } from "../tcp.ts"
 import { isStateless } from "./commands.ts"
 import { Keyspace, persistences } from "./keyspace.ts"
 import { redisError, Server } from "./server.ts"
 import { Session } from "./session.ts"
 import { patched, translate } from "./translate.ts"
-import { type Command, encode, format, parse, toBytes, toText, type Value } from "./wire.ts"
+import { type Command, encode, format, parse, type RespValue, toBytes, toText } from "./wire.ts"
 
 /** A command as its words, such as `["SET", "stock", 3]`. */
 type Words = readonly (string | number)[]
@@ -47,11 +47,11 @@ const isWords = (value: unknown): boolean =>
   value.every((word) => typeof word === "string" || typeof word === "number")
 
 const toCommand = (words: Words): Command => words.map((word) => toBytes(String(word)))
-const toJson = (value: Value): unknown =>
+const toJson = (value: RespValue): unknown =>
   typeof value === "string" ? toText(value) : Array.isArray(value) ? value.map(toJson) : value
 
 /** Executes a command of the node's definition. `where` names it in errors. */
-const query = (keyspace: Keyspace, where: string, command: Command): Value => {
+const query = (keyspace: Keyspace, where: string, command: Command): RespValue => {
   const name = keyspace.server.nameOf(command)
   if (name !== undefined && name !== "config|set" && !isStateless(name))
     throw redisError(
@@ -69,7 +69,7 @@ const recordWatched = (keyspace: Keyspace, watch: NonNullable<RedisOptions["watc
     if (keyspace.takeWrites().length > 0) throw redisError(`watch.${name} writes; use a command that only reads`)
     if (JSON.stringify(reply) === keyspace.store.watched.get(name)) continue
     keyspace.store.watched.set(name, JSON.stringify(reply))
-    keyspace.record(Recorded, { name, value: toJson(reply), label: `${name} is now ${format(reply)}` })
+    keyspace.record(RecordedValue, { name, value: toJson(reply), label: `${name} is now ${format(reply)}` })
   }
 }
 
@@ -142,7 +142,7 @@ export const redis = (options: RedisOptions = {}): ServerNode => {
           start(keyspace, options)
           // A key's rank depends only on its name and the fault, so that shrinking other keys away does not change the choice.
           network.onEviction?.((salt, isAll) => {
-            const rank = ([, name]: readonly [number, string]) => join(salt, hashText(name))
+            const rank = ([, name]: readonly [number, string]) => hashPair(salt, hashText(name))
             return keyspace.evict((keys) => (isAll ? keys : keys.toSorted((a, b) => rank(a) - rank(b)).slice(0, 1)))
           })
         })

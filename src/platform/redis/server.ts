@@ -7,7 +7,7 @@ import { outsideSandbox } from "#world"
 import { Socket } from "../server/socket.ts"
 import { asWhom, findPrograms, poller, Shell, signal } from "../server/supervisor.ts"
 import { type CommandInfo, refusalMark, shimFor } from "./shim.ts"
-import { bulk, type Command, encode, parse, type Value } from "./wire.ts"
+import { bulk, type Command, encode, parse, type RespValue } from "./wire.ts"
 
 /** An error of the real server, of its installation or of its use. The command prints it as one line. */
 export const redisError = (problem: string): Error => new DefinitionError(`redis: ${problem}`)
@@ -67,7 +67,7 @@ const [ping, echo] = [encode(["PING", marker]), bulk(marker)]
 const pong = `*2\r\n${bulk("pong")}`
 
 /** A connection to a real server. */
-export class Link {
+export class ServerConnection {
   /** The id by which the server knows it. */
   readonly id: string
   readonly #socket: Socket
@@ -106,7 +106,7 @@ export class Link {
     return this.read(isBlocked)
   }
 
-  query(...command: Command): Value {
+  query(...command: Command): RespValue {
     return parse(this.send(encode(command)) ?? "")?.[0] ?? null
   }
 
@@ -116,8 +116,8 @@ export class Link {
 }
 
 /** Reads the reply to COMMAND, in which a command has its name, its arity, its flags and, in tenth place, its subcommands. */
-const infosOf = (reply: Value): (readonly [string, CommandInfo])[] =>
-  (reply as [string, number, string[], ...Value[][]][]).flatMap(([name, arity, flags, ...rest]) => {
+const infosOf = (reply: RespValue): (readonly [string, CommandInfo])[] =>
+  (reply as [string, number, string[], ...RespValue[][]][]).flatMap(([name, arity, flags, ...rest]) => {
     const subcommands = infosOf(rest[6] ?? [])
     const info = { arity, isContainer: subcommands.length > 0, isNoScript: flags.includes("noscript") }
     return [[name.toLowerCase(), info] as const, ...subcommands]
@@ -132,13 +132,13 @@ const chunk = Buffer.alloc(2 ** 16)
 
 export class Server {
   /** The node's own connection. */
-  readonly control: Link
+  readonly control: ServerConnection
   /** All commands and subcommands of this version. */
   readonly commands: ReadonlyMap<string, CommandInfo>
   readonly #shell: Shell
   readonly #name: string
   readonly #withShim: (script: string) => string
-  readonly #links = new Set<Link>()
+  readonly #links = new Set<ServerConnection>()
   /** The digests of the loaded scripts, by their text without the shim. They stay loaded across runs. */
   readonly #scripts = new Map<string, string | Error>()
   readonly #log: number
@@ -209,9 +209,9 @@ export class Server {
     return failure
   }
 
-  connect(): Link {
+  connect(): ServerConnection {
     if (this.#failure !== undefined) throw this.#failure
-    const link = new Link(
+    const link = new ServerConnection(
       this.#shell.path(`${this.#name}/socket`),
       () => this.#failure ?? this.#fail(this.#whyClosed()),
     )
@@ -220,7 +220,7 @@ export class Server {
   }
 
   /** Ends a connection. The server would notice a closed socket only at some real time. */
-  disconnect(link: Link): void {
+  disconnect(link: ServerConnection): void {
     if (this.#failure === undefined && this.#links.delete(link)) this.control.query("CLIENT", "KILL", "ID", link.id)
     link.close()
   }

@@ -8,7 +8,7 @@ import type { Cause } from "#world"
 import type { Connection } from "../tcp.ts"
 import { evaluating, streamOptionsOf, timeoutOf } from "./commands.ts"
 import type { Keyspace } from "./keyspace.ts"
-import { type Link, refusal } from "./server.ts"
+import { refusal, type ServerConnection } from "./server.ts"
 import { type Client, digestOf, patched, translate } from "./translate.ts"
 import { type Command, encode, format, framesOf, mapElements, parseRequest, sortPushes } from "./wire.ts"
 
@@ -34,7 +34,7 @@ export class Session implements Client {
   readonly #keyspace: Keyspace
   readonly #sessions: Set<Session>
   readonly #connection: Connection
-  readonly #link: Link
+  readonly #link: ServerConnection
   readonly #requests: Request[] = []
   #received = ""
   #replies = ""

@@ -2,17 +2,17 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Scheduler from "effect/Scheduler"
-import type { Machine, recorder } from "#kit"
-import { type Callback, type Cause, CurrentCause, epochMillis, type Process } from "#world"
+import type { NodeServices, recorder } from "#kit"
+import { type Cause, CurrentCause, epochMillis, type Process, type TimerCallback } from "#world"
 
-const runTask: Callback = { run: (task) => (task as () => void)() }
+const runTask: TimerCallback = { run: (task) => (task as () => void)() }
 
 export class Stepper {
   readonly record: Effect.Success<typeof recorder>
-  readonly #services: Context.Context<Machine>
+  readonly #services: Context.Context<NodeServices>
   readonly #process: Process
 
-  constructor(services: Context.Context<Machine>, record: Stepper["record"]) {
+  constructor(services: Context.Context<NodeServices>, record: Stepper["record"]) {
     this.record = record
     // A write must not be preempted, or the next write could overtake it.
     this.#services = Context.add(services, Scheduler.PreventSchedulerYield, true)

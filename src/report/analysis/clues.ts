@@ -2,7 +2,7 @@
  * Finds the events that explain a violation although its checker does not name them. The rules use only causality and repetition, so
  * they apply to any system.
  */
-import type { Called, Returned } from "#consistency"
+import type { Completion, Invocation } from "#consistency"
 import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, entryFormatter, fileOperationOf, neverSucceeds, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
@@ -291,7 +291,7 @@ export class Clues {
   /** The last call that sent a value of a response, the messages that first carried it towards the responding node, and its writes. */
   #pathOf(returned: Entry, response: Entry, before: readonly Entry[]): { source?: Entry; path: readonly Entry[] } {
     const { trace } = this.#result
-    const { id, call, outcome } = returned.value as Returned
+    const { id, call, outcome } = returned.value as Completion
     const asked = tokensOf([id, call]).map(withoutKey)
     const values = outcome._tag === "ok" ? tokensOf([outcome.value]).map(withoutKey) : []
     const isValue = (token: string) => values.includes(withoutKey(token)) && !asked.includes(withoutKey(token))
@@ -300,7 +300,7 @@ export class Clues {
     // The response of a final check is a sentence, and not a value.
     const source = this.#result.input.operations.some((each) => each.id === id) ? before.findLast(isSource) : undefined
     if (source === undefined) return { path: [] }
-    const marks = [(source.value as Called).id, ...tokensOf(source.value).filter(isValue)]
+    const marks = [(source.value as Invocation).id, ...tokensOf(source.value).filter(isValue)]
     const carriers = before.filter(
       (entry) =>
         entry.index > source.index &&

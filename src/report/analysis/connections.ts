@@ -2,7 +2,7 @@
  * Reconstructs the state of TCP connections from the trace: transactions, locks, half-open ends, and requests that took effect although
  * their response never arrived.
  */
-import { connectionEnded, isRedisCommand, isSqlStatement, isStatement, isUnevenRead, type Segment } from "#kit"
+import { connectionEnded, isRedisCommand, isSqlStatement, isStatement, isUnevenRead, type TcpSegment } from "#kit"
 import { callOf, entryFormatter, formatInstant, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { cutMiddle, plural } from "#text"
@@ -44,13 +44,13 @@ export const changesData = (value: unknown): boolean =>
 
 /** Whether data starts a request of HTTP, Redis or Postgres. Other protocols do not respond to every message. */
 const isRequest = ({ value }: Entry, connection: Connection): boolean => {
-  const { body, messages: [{ head = "" } = {}] = [] } = value as Segment & { readonly _tag: "~bytes" }
+  const { body, messages: [{ head = "" } = {}] = [] } = value as TcpSegment & { readonly _tag: "~bytes" }
   if (head === "opens a session") connection.name = ""
   if (connection.name !== undefined) return head !== "ends the session"
   return /^[A-Z-]+ \/\S*$/.test(head) || /^\*\d+\r\n/.test(`${body}`)
 }
 
-const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: Segment): void => {
+const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: TcpSegment): void => {
   const { ends, sent, received, pending } = connection
   const isSent = entry.kind === Kind.send
   // A segment has the receiver's id, and the server's id ends with a prime.
@@ -58,7 +58,8 @@ const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: Segm
   if (tag === "~reset" || (isSent && tag === "~end")) ends[side] ??= entry
   const end = ends[side]
   // A side that has only ended its own half still reads, and so may one at which a reset has overtaken the data.
-  const isGone = end !== undefined && end.kind !== Kind.deliver && (end.value as Segment | undefined)?._tag !== "~end"
+  const isGone =
+    end !== undefined && end.kind !== Kind.deliver && (end.value as TcpSegment | undefined)?._tag !== "~end"
   if (tag === "~bytes" && !isSent && isGone) connection.discarded.push([entry.index, end])
   if (tag !== "~bytes" || end !== undefined) return
   ;(isSent ? sent : received)[side] = entry
@@ -101,12 +102,12 @@ const isAction = ({ kind, value }: Entry): boolean =>
 /** All connections that were opened up to the entry `last`, in their state at that entry. */
 export const connectionsAt = (trace: Trace, last: number): readonly Connection[] => {
   const all = new Map<string, Connection>()
-  const segmentAt = (index: number) => (index < 0 ? {} : Object(trace.entry(index).value)) as Segment
-  const keyOf = ({ id }: Segment) => (typeof id === "string" ? id.replace("'", "") : "")
+  const segmentAt = (index: number) => (index < 0 ? {} : Object(trace.entry(index).value)) as TcpSegment
+  const keyOf = ({ id }: TcpSegment) => (typeof id === "string" ? id.replace("'", "") : "")
   for (let index = 0; index <= last; index++) {
     const entry = trace.entry(index)
     const { kind, node, peer, cause, value } = entry
-    const segment = Object(value) as Segment
+    const segment = Object(value) as TcpSegment
     if (kind === Kind.send && segment._tag === "~open")
       all.set(keyOf(segment), { nodes: [node, peer], ends: [], sent: [], received: [], discarded: [] })
     if (all.size === 0) continue

@@ -4,11 +4,11 @@
  */
 
 import type { RunResult } from "#run"
-import { type Entry, Kind, type Reason, reasons } from "#sim"
+import { type DropReason, dropReasons, type Entry, Kind } from "#sim"
 import { endOf, type Fault, type FaultKind, linkEnds, linksOf, parseMessageTarget, targetsOneMessage } from "#world"
 
 /** The kinds of fault that can cause each drop or hold reason. `receiver down` is attributed separately. */
-const kindsBehind: Partial<Record<Reason, readonly FaultKind[]>> = {
+const kindsBehind: Partial<Record<DropReason, readonly FaultKind[]>> = {
   lost: ["loss"],
   cut: ["cut"],
   partitioned: ["partition"],
@@ -96,8 +96,8 @@ export class FaultAttribution {
     if (kind === Kind.deliver) return [...this.#of(["late", "twice"], entry), ...this.#delaying(entry)]
     if (kind === Kind.duplicate) return this.#of(["duplicate", "twice"], entry)
     if (kind !== Kind.drop && kind !== Kind.hold) return []
-    if (reasons[entry.detail] === "receiver down") return this.#behindAbsence(entry)
-    return this.#of(kindsBehind[reasons[entry.detail] as Reason] ?? [], entry)
+    if (dropReasons[entry.detail] === "receiver down") return this.#behindAbsence(entry)
+    return this.#of(kindsBehind[dropReasons[entry.detail] as DropReason] ?? [], entry)
   }
 
   /** The faults of a link that delayed a slow delivery. A fault of all links does not single out any message. */

@@ -2,14 +2,14 @@
  * Finds the behaviour of TCP that programs tend to overlook: data that arrives after its sender has closed the connection, and reads
  * that differ from the writes. Entries are given by their index in the trace.
  */
-import { isTcpUpkeep, isUnevenRead, type Segment } from "#kit"
+import { isTcpUpkeep, isUnevenRead, type TcpSegment } from "#kit"
 import { entryFormatter, formatDuration, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { MessageKind } from "#world"
 import { longTransit } from "./fault-attribution.ts"
 import { causalChainOf } from "./happened-before.ts"
 
-const segmentOf = ({ value }: Entry): Segment | undefined => (value ?? undefined) as Segment | undefined
+const segmentOf = ({ value }: Entry): TcpSegment | undefined => (value ?? undefined) as TcpSegment | undefined
 
 const isData = (entry: Entry): boolean => entry.kind === Kind.deliver && segmentOf(entry)?._tag === "~bytes"
 

@@ -8,15 +8,15 @@ import {
   type Card,
   type CardLine,
   type CardSpec,
+  type CardView,
   canonicalJson,
   type Input,
   parametersOf,
   parseFaults,
   type RunResult,
-  resolve,
+  resolveParts,
   type Scenario,
   toSeconds,
-  type View,
 } from "#run"
 import type { ViolatedInvariant } from "../analysis/happened-before.ts"
 import { type Analysis, analyse, invariantToExplain, violationOf } from "./analysis.ts"
@@ -47,7 +47,7 @@ const addedFaults = ({ card }: Scenario): Input["faults"] =>
 const followsScript = (scenario: Scenario, input: Input): boolean => {
   if (scenario.fixed !== undefined) return false
   const script = scenario.script(input.seed)
-  const settingsOf = (each: Input) => resolve(scenario, each).map(({ design, parameters }) => [design, parameters])
+  const settingsOf = (each: Input) => resolveParts(scenario, each).map(({ design, parameters }) => [design, parameters])
   const { length } = script.operations
   return (
     input.strategy === script.strategy &&
@@ -80,7 +80,7 @@ const settingBefore = ({ scenario, input }: RunResult, change: Design): string =
 }
 
 /** The numbers of the steps that a view pins. */
-export const pinsOf = (view: View): readonly (number | undefined)[] => {
+export const pinsOf = (view: CardView): readonly (number | undefined)[] => {
   switch (view.kind) {
     case "chart":
       return view.pins.flatMap(({ at, step }) => (at >= view.from && at <= view.to ? step : []))
@@ -100,7 +100,7 @@ export const pinsOf = (view: View): readonly (number | undefined)[] => {
 const spanLead = 1 / 25
 
 /** The time of the run at which a view shows a step, in seconds. It is undefined unless the step is pinned on a time axis. */
-const timeOfPin = (view: View, step: number): number | undefined => {
+const timeOfPin = (view: CardView, step: number): number | undefined => {
   if (view.kind === "sequence") {
     // A board shows the effect of a message only once it has arrived. One that is delayed past the next step pauses at its send.
     const [row, next] = [step, step + 1].map((nth) => view.rows.find((each) => each.step === nth))
@@ -116,13 +116,13 @@ const timeOfPin = (view: View, step: number): number | undefined => {
   return at === undefined ? undefined : (view.origin ?? 0) + at / (view.scale ?? 1)
 }
 
-const withoutSteps = (view: View): View =>
+const withoutSteps = (view: CardView): CardView =>
   view.kind === "chart"
     ? { ...view, pins: [] }
     : JSON.parse(JSON.stringify(view, (key, value: unknown) => (key === "step" ? undefined : value)))
 
 /** Gives each chart the value axis that also fits its counterpart on the other side. */
-const withSameScale = (views: readonly View[], others: readonly View[]): readonly View[] =>
+const withSameScale = (views: readonly CardView[], others: readonly CardView[]): readonly CardView[] =>
   views.map((view, nth) => {
     const other = others[nth]
     return view.kind === "chart" && other?.kind === "chart" ? { ...view, max: Math.max(view.max, other.max) } : view
@@ -321,7 +321,7 @@ export function* scriptCardInSteps(scenario: Scenario, seed: number): Steps<Card
 
 /** The views of a whole run, without the numbers of steps. */
 export interface KnownViews {
-  readonly views: readonly View[]
+  readonly views: readonly CardView[]
   /** The time of the violation, or else the end of the script, in microseconds. */
   readonly decidedAt: number
 }

@@ -2,7 +2,7 @@
  * Finds the cause of a violation by reruns: a fault or an operation is a cause only if the violation disappears without it. The
  * budgets count runs and simulated events, so the result does not depend on the machine.
  */
-import type { Called } from "#consistency"
+import type { Invocation } from "#consistency"
 import { removalCandidates } from "#explore"
 import {
   describeFault,
@@ -10,7 +10,7 @@ import {
   type Input,
   type Operation,
   type RunResult,
-  resolve,
+  resolveParts,
   textSanitizer,
 } from "#run"
 import { type Entry, Kind } from "#sim"
@@ -93,9 +93,9 @@ export function* hiddenCauses(
 
 /** An operation's call, in the words of its system. It is read from the trace, where its references are resolved. */
 export const formatCall = ({ scenario, input, trace }: RunResult, { id, client, call: stored }: Operation): string => {
-  const isCalled = ({ kind, value }: Entry) => kind === Kind.call && (value as Called).id === id
-  const { call = stored } = ([...trace].find(isCalled)?.value ?? {}) as Partial<Called>
-  const part = resolve(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
+  const isCalled = ({ kind, value }: Entry) => kind === Kind.call && (value as Invocation).id === id
+  const { call = stored } = ([...trace].find(isCalled)?.value ?? {}) as Partial<Invocation>
+  const part = resolveParts(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
   return textSanitizer(input)(part?.system.format(call, undefined, part.parameters) ?? "")
 }
 

@@ -9,8 +9,8 @@ import {
   mentionsOperation,
   type Operation,
   parametersOf,
-  type Sequence,
   type SequenceRow,
+  type SequenceView,
   type Tone,
   textSanitizer,
   toSeconds,
@@ -154,7 +154,7 @@ const draw = (run: Traced, rows: readonly ReportRow[], steps: readonly DefaultSt
     .map((row) => ({ row, step: stepRows.indexOf(row) + 1 || undefined }))
 }
 
-const sequenceOf = (run: Traced, rows: ReturnType<typeof draw>, names: ReadonlySet<string>): Sequence => {
+const sequenceOf = (run: Traced, rows: ReturnType<typeof draw>, names: ReadonlySet<string>): SequenceView => {
   const actors = run.result.world.nodes.filter(({ id }) => names.has(id)).map(({ id, role }) => ({ name: id, role }))
   const laneOf = (name: string) => (name === "" ? undefined : actors.findIndex((actor) => actor.name === name))
   const [first = 0, last = 0] = [rows[0], rows.at(-1)].map((each) => each && toSeconds(each.row.at))
@@ -185,7 +185,7 @@ const defaultViews = (
   analysis: Analysis,
   steps: readonly DefaultStep[],
   decisive: readonly number[],
-): readonly [problem: Sequence, fix: Sequence | undefined] => {
+): readonly [problem: SequenceView, fix: SequenceView | undefined] => {
   const { problem, fixed: fix, violated, subjects } = analysis
   const actors = new Set<string>()
   const { violation } = violated

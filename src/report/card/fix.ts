@@ -1,14 +1,14 @@
 /** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
 import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#kit"
 import {
+  applyConstraints,
   type CardLine,
-  constrained,
   type Input,
   inPart,
   parametersOf,
   type RunResult,
-  resized,
-  resolve,
+  resizeInput,
+  resolveParts,
   type Scenario,
   unmetConstraints,
   validateDesignAndSize,
@@ -51,7 +51,7 @@ export const withChange = (scenario: Scenario, input: Input, change: Design): In
   )
   const designed = { ...input, design: { ...input.design, ...Object.fromEntries(design) } }
   const numbers = Object.fromEntries(size.map(([name, value]) => [name, Number(value)]))
-  const changed = size.length === 0 ? designed : resized(scenario, designed, numbers)
+  const changed = size.length === 0 ? designed : resizeInput(scenario, designed, numbers)
   const error = validateDesignAndSize(scenario, changed)
   if (error !== undefined) throw new Error(`${scenario.name} cannot run with ${spellDesign(change)}: ${error}`)
   return changed
@@ -59,7 +59,7 @@ export const withChange = (scenario: Scenario, input: Input, change: Design): In
 
 /** Every design choice of an input, with its `part.name` and its value. */
 export const choicesOf = (scenario: Scenario, input: Input) =>
-  resolve(scenario, input).flatMap(({ as, system, design }) =>
+  resolveParts(scenario, input).flatMap(({ as, system, design }) =>
     Object.entries(system.designs).map(([name, choice]) => ({
       ...choice,
       name: inPart(as, name),
@@ -78,7 +78,7 @@ export const defaultsOf = (scenario: Scenario, input: Input): Design =>
 /** The smallest change of parameters that meets the constraints which an input violates. */
 const requiredParameters = (scenario: Scenario, { size }: Input): Design => {
   const names = unmetConstraints(scenario, size).flatMap(({ on }) => on)
-  const required = constrained(scenario, size, names)
+  const required = applyConstraints(scenario, size, names)
   return Object.fromEntries(names.map((name) => [name, String(required[name])]))
 }
 
@@ -91,7 +91,7 @@ const hasCorrectValues = (scenario: Scenario, input: Input, change: Design): boo
 
 /** Whether the design as a whole is declared to violate an invariant. */
 const isKnownToViolate = (scenario: Scenario, input: Input, invariant: string): boolean =>
-  resolve(scenario, input).some(({ as, system, design }) =>
+  resolveParts(scenario, input).some(({ as, system, design }) =>
     violatedBy(declarationOf(system, design)).some((name) => inPart(as, name) === invariant),
   )
 

@@ -8,7 +8,7 @@ import {
   type RunOptions,
   type RunResult,
   recordingInSteps,
-  resolve,
+  resolveParts,
   runInSteps,
   type Scenario,
 } from "#run"
@@ -29,7 +29,7 @@ export const finish = <A>(steps: Steps<A>): A => {
 export type Traced = Recording<RunResult>
 
 export const read = (result: RunResult): Steps<Traced> =>
-  recordingInSteps(result, resolve(result.scenario, result.input))
+  recordingInSteps(result, resolveParts(result.scenario, result.input))
 
 const eventsPerStep = 200
 const verdictsOnly: RunOptions = { keep: "nothing", digest: false, metrics: false }

@@ -11,7 +11,7 @@ import {
   inPart,
   type Operation,
   type RunResult,
-  resolve,
+  resolveParts,
   tokenOfRun,
 } from "#run"
 import { plural } from "#text"
@@ -175,7 +175,7 @@ type Settings = Readonly<Record<string, string | number>>
 /** The design and the parameters of a run, including those that its input leaves to the scenario or the system. */
 const settingsOf = ({ scenario, input }: RunInput, kind: "design" | "parameters"): Settings =>
   Object.fromEntries(
-    resolve(scenario, input).flatMap((part) =>
+    resolveParts(scenario, input).flatMap((part) =>
       Object.entries(part[kind]).map(([name, value]) => [inPart(part.as, name), value]),
     ),
   )

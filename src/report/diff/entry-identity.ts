@@ -4,9 +4,9 @@
  * A message is identified by its key, which depends on its cause and not on its time. Keys differ between seeds, so
  * then its label is used. Other entries are identified by their node and label. Repeats are numbered.
  */
-import type { Returned } from "#consistency"
+import type { Completion } from "#consistency"
 import { entryFormatter, formatFault, isNotable, type RunResult } from "#run"
-import { type Entry, Kind, kindName, reasons } from "#sim"
+import { dropReasons, type Entry, Kind, kindName } from "#sim"
 import type { Fault } from "#world"
 
 /** A trace entry in a form that can be compared between runs. */
@@ -58,12 +58,12 @@ export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly Sha
     const [from, to] = about ? ends(entry, result) : [entry.node, -1]
     const key = about ? (keyed ? (result.keyOf(entry.n) ?? text) : text) : ""
     const message = about ? `${id(from)}>${id(to)} ${key}` : undefined
-    const reason = kind === Kind.drop || kind === Kind.hold ? (reasons[entry.detail] ?? "") : ""
+    const reason = kind === Kind.drop || kind === Kind.hold ? (dropReasons[entry.detail] ?? "") : ""
     const isFault = kind === Kind.fault || kind === Kind.heal
     // Faults at different times are different faults, even if their labels are equal.
     const own = isFault ? formatFault(entry.value as Fault) : text
     const identity = message === undefined ? `${id(entry.node)} ${own}` : `${message} ${text} ${reason}`
-    const subject = kind === Kind.return ? `return of ${(entry.value as Returned).id}` : message
+    const subject = kind === Kind.return ? `return of ${(entry.value as Completion).id}` : message
     const meaning = `${name} ${identity}`
     const nth = (times.get(meaning) ?? 0) + 1
     times.set(meaning, nth)

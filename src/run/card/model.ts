@@ -7,7 +7,7 @@
 export type Tone = "plain" | "dim" | "ok" | "bad" | "info" | "warn" | number
 
 /** An interval with a label, such as a fault that is in force. */
-export interface Band {
+export interface TimeBand {
   readonly from: number
   readonly to: number
   readonly label: string
@@ -35,7 +35,7 @@ export interface AxisClock {
 }
 
 /** Stacked areas over time. */
-export interface Chart extends AxisClock {
+export interface ChartView extends AxisClock {
   readonly kind: "chart"
   /** What is measured, with its unit. */
   readonly title: string
@@ -47,14 +47,14 @@ export interface Chart extends AxisClock {
   readonly max: number
   /** The lowest layer comes first. */
   readonly layers: readonly ChartLayer[]
-  readonly bands: readonly Band[]
+  readonly bands: readonly TimeBand[]
   readonly pins: readonly { readonly at: number; readonly step: number }[]
   /** A capacity or a target. */
   readonly limit?: { readonly value: number; readonly label: string } | undefined
 }
 
 /** States over time: roles, leases, locks, queued messages, or the spans of a request. */
-export interface Lanes extends AxisClock {
+export interface LanesView extends AxisClock {
   readonly kind: "lanes"
   readonly title: string
   readonly from: number
@@ -62,9 +62,9 @@ export interface Lanes extends AxisClock {
   readonly lanes: readonly {
     readonly name: string
     /** A span with `from === to` is a point in time. */
-    readonly spans: readonly (Band & Numbered & { readonly tone: Tone })[]
+    readonly spans: readonly (TimeBand & Numbered & { readonly tone: Tone })[]
   }[]
-  readonly bands: readonly Band[]
+  readonly bands: readonly TimeBand[]
 }
 
 export interface LogRow extends Numbered {
@@ -78,7 +78,7 @@ export interface LogRow extends Numbered {
 }
 
 /** Logs, offsets or inboxes at one point in time, aligned in one column for each index. */
-export interface Logs {
+export interface LogsView {
   readonly kind: "logs"
   readonly title: string
   /** The index of the first column. */
@@ -89,7 +89,7 @@ export interface Logs {
 }
 
 /** A hash space from 0 to 1. Each point owns the arc that ends at it. */
-export interface Ring {
+export interface RingView {
   readonly kind: "ring"
   readonly title: string
   /** `share` is from 0 to 1. */
@@ -114,15 +114,15 @@ export interface SequenceRow extends Numbered {
 }
 
 /** A sequence diagram. It is the default view. */
-export interface Sequence {
+export interface SequenceView {
   readonly kind: "sequence"
   readonly actors: readonly { readonly name: string; readonly role: string }[]
   readonly rows: readonly SequenceRow[]
-  readonly bands: readonly Band[]
+  readonly bands: readonly TimeBand[]
 }
 
 /** Regions and their users on a world map. */
-export interface WorldMap {
+export interface WorldMapView {
   readonly kind: "map"
   readonly title: string
   /** The position is in degrees. */
@@ -137,7 +137,7 @@ export interface WorldMap {
   readonly routes: readonly { readonly from: number; readonly to: number; readonly tone: Tone }[]
 }
 
-export type View = Chart | Lanes | Logs | Ring | Sequence | WorldMap
+export type CardView = ChartView | LanesView | LogsView | RingView | SequenceView | WorldMapView
 
 /** One sentence of a card, or a few. */
 export interface CardLine extends Numbered {
@@ -157,7 +157,7 @@ export interface CardSide {
   /** What differs between the sides, such as `ack=local` or `ttl=10000`. */
   readonly setting: string
   /** One or two views. If room is short, only the first is shown. */
-  readonly views: readonly View[]
+  readonly views: readonly CardView[]
   readonly lines: readonly CardLine[]
 }
 

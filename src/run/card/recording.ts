@@ -1,14 +1,14 @@
 /** A finished run, as a card reads it: through the kit's event streams, and with all times in seconds. */
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import type { Called } from "#consistency"
+import type { Invocation } from "#consistency"
 import { type CompletedOperation, calls, type Events, listen, type Metric, type ParameterValues, returns } from "#kit"
 import { Kind, type Trace } from "#sim"
 import { endOf, type Fault } from "#world"
 import { formatUnknownName } from "../input/fault-syntax.ts"
 import type { Input } from "../input/input.ts"
 import { describeFault } from "../text/format-fault.ts"
-import type { Band } from "./model.ts"
+import type { TimeBand } from "./model.ts"
 
 export const toSeconds = (micros: number): number => micros / 1_000_000
 
@@ -19,7 +19,7 @@ export interface Sample<A = number> {
 }
 
 /** A value of an event stream, with where and when it occurred. */
-export interface Observed<A> extends Sample<A> {
+export interface ObservedValue<A> extends Sample<A> {
   readonly node: string
   /** The id of the client operation that caused it, or empty. */
   readonly operation: string
@@ -81,7 +81,7 @@ export function* recordingInSteps<Result extends RecordedRun>(
     if (kind === Kind.fact) add((value as { readonly _tag?: string })._tag ?? "", index)
     if (kind === Kind.drop) lost.add(cause)
     // The call of a proxy has a cause, and belongs to the operation behind that.
-    operations.push(operations[cause] || (kind === Kind.call ? (value as Called).id : ""))
+    operations.push(operations[cause] || (kind === Kind.call ? (value as Invocation).id : ""))
     if (index % entriesPerStep === 0) yield
   }
   return new Recording(result, parts, { entries, operations, lost })
@@ -138,9 +138,9 @@ export class Recording<Result extends RecordedRun = RecordedRun> {
    * @example
    * const elections = run.events(facts(Elected))
    */
-  events<A>(stream: Events<A>): readonly Observed<A>[] {
+  events<A>(stream: Events<A>): readonly ObservedValue<A>[] {
     const { trace, world } = this.result
-    const observed: Observed<A>[] = []
+    const observed: ObservedValue<A>[] = []
     const see = listen(
       stream,
       (node) => world.nodes[node]?.id ?? "",
@@ -158,12 +158,12 @@ export class Recording<Result extends RecordedRun = RecordedRun> {
   }
 
   /** The first value of a stream at or after a time. It throws if there is none. */
-  first<A>(stream: Events<A>, from = 0): Observed<A> {
+  first<A>(stream: Events<A>, from = 0): ObservedValue<A> {
     return this.events(stream).find(({ at }) => at >= from) ?? missing(`no such event at or after ${from} s`)
   }
 
   /** The last value of a stream at or before a time. It throws if there is none. */
-  last<A>(stream: Events<A>, until = this.end): Observed<A> {
+  last<A>(stream: Events<A>, until = this.end): ObservedValue<A> {
     return this.events(stream).findLast(({ at }) => at <= until) ?? missing(`no such event by ${until} s`)
   }
 
@@ -193,7 +193,7 @@ export class Recording<Result extends RecordedRun = RecordedRun> {
   }
 
   /** When each fault is in force. `label` names the faults of the script. Any other fault has its usual description. */
-  bands(label: string | ((fault: Fault) => string) = describeFault): readonly Band[] {
+  bands(label: string | ((fault: Fault) => string) = describeFault): readonly TimeBand[] {
     const { faults, calmAt, seed } = this.result.input
     const scripted = new Set(this.result.scenario.script(seed).faults.map(({ id, at }) => `${id} ${at}`))
     const own = typeof label === "string" ? () => label : label

@@ -1,5 +1,5 @@
 /** What a scenario writes for its explanation card. The cause and the fix are not written: the report computes them by reruns. */
-import type { View } from "./model.ts"
+import type { CardView } from "./model.ts"
 import type { Recording } from "./recording.ts"
 
 /** What both sides of a card know, so that they can draw the same operations in the same interval. */
@@ -44,7 +44,7 @@ export interface CardSpec {
   readonly hook: string
   readonly headings: readonly [problem: string, fix: string]
   /** 1 or 2 views of one side, the more important one first. Both sides get the same value axis, and only the left keeps its steps. */
-  readonly views: (run: Recording, context: ViewContext) => readonly View[]
+  readonly views: (run: Recording, context: ViewContext) => readonly CardView[]
   readonly text: (problem: Recording, fix: Recording, context: Pick<ViewContext, "subjects">) => CardText
   /** One paper or book, such as "Garcia-Molina and Salem, Sagas (1987)". */
   readonly read: string

@@ -4,17 +4,17 @@ import { Kind } from "#sim"
 import { MessageKind } from "#world"
 import type {
   AxisClock,
-  Band,
-  Chart,
   ChartLayer,
-  Lanes,
+  ChartView,
+  LanesView,
   LogRow,
-  Logs,
-  Ring,
-  Sequence,
+  LogsView,
+  RingView,
   SequenceRow,
+  SequenceView,
+  TimeBand,
   Tone,
-  WorldMap,
+  WorldMapView,
 } from "./model.ts"
 import { type Recording, type Sample, toSeconds } from "./recording.ts"
 
@@ -33,11 +33,11 @@ interface Frame extends AxisClock {
   /** It should not be after the end of the run, when rates drop to 0. */
   readonly to: number
   /** Usually `run.bands("db is slow")`. */
-  readonly bands?: readonly Band[]
+  readonly bands?: readonly TimeBand[]
 }
 
 /** The parts of intervals that are between two times. */
-const clip = <A extends Band>(intervals: readonly A[], from: number, to: number): readonly A[] =>
+const clip = <A extends TimeBand>(intervals: readonly A[], from: number, to: number): readonly A[] =>
   intervals
     .filter((each) => each.from <= to && each.to >= from)
     .map((each) => ({ ...each, from: Math.max(from, each.from), to: Math.min(to, each.to) }))
@@ -61,7 +61,7 @@ export interface ChartOptions extends Frame {
   readonly max?: number
   /** The time of each step, by its number: `{ 1: 9.5, 2: 14 }`. */
   readonly pins?: Readonly<Record<number, number>>
-  readonly limit?: Chart["limit"]
+  readonly limit?: ChartView["limit"]
 }
 
 const defaultIntervals = 60
@@ -89,7 +89,7 @@ const valuesOf = (layer: LayerSpec, from: number, every: number, length: number)
  * @example
  * const view = View.chart({ title: "writes per second", to: 10 }, { label: "writes", tone: "ok", rate: [{ at: 1, value: 5 }] })
  */
-export const chart = (options: ChartOptions, ...specs: readonly LayerSpec[]): Chart => {
+export const chart = (options: ChartOptions, ...specs: readonly LayerSpec[]): ChartView => {
   const {
     title,
     from = 0,
@@ -170,7 +170,7 @@ export const spansOf = (changes: readonly Sample<Label | null>[]): readonly Span
 export const lanes = (
   { title, from = 0, to, bands = [], origin, scale }: Frame,
   spans: Readonly<Record<string, readonly SpanSpec[]>>,
-): Lanes => ({
+): LanesView => ({
   kind: "lanes",
   origin,
   scale,
@@ -204,9 +204,9 @@ export interface LogSpec extends Pick<LogRow, "name" | "isCutBelow"> {
  * const view = View.logs({ title: "logs at 2 s" }, [{ name: "n1", role: "primary", entries: ["x = 1", "x = 2"] }])
  */
 export const logs = (
-  { title, first = 1, columns = 5, legend }: Pick<Logs, "title" | "legend"> & { first?: number; columns?: number },
+  { title, first = 1, columns = 5, legend }: Pick<LogsView, "title" | "legend"> & { first?: number; columns?: number },
   rows: readonly LogSpec[],
-): Logs => ({
+): LogsView => ({
   kind: "logs",
   title,
   first,
@@ -250,7 +250,7 @@ const ownerAt = (sorted: readonly RingPoint[], position: number) =>
   (sorted.find(({ at }) => at >= position) ?? sorted[0])?.owner
 
 /** A consistent-hashing ring. It computes the share of each owner from the points. */
-export const ring = ({ title, before, steps = {} }: RingOptions, points: readonly RingPoint[]): Ring => {
+export const ring = ({ title, before, steps = {} }: RingOptions, points: readonly RingPoint[]): RingView => {
   const [now, earlier] = [clockwise(points), clockwise(before ?? [])]
   const names = [...new Set(points.map(({ owner }) => owner))].sort()
   const arcs = Map.groupBy(arcsBetween(now), ({ to }) => ownerAt(now, to))
@@ -280,7 +280,7 @@ export interface SequenceOptions {
   readonly from?: number
   readonly to?: number
   /** Usually `run.bands("the link is down")`. Each also gets a row. */
-  readonly bands?: readonly Band[]
+  readonly bands?: readonly TimeBand[]
 }
 
 /**
@@ -288,7 +288,11 @@ export interface SequenceOptions {
  * `responses`, `sends`) is an arrow at the time of the send. Any other event is a note at its node. If a step occurs several times,
  * only its first row keeps the number. The plain messages of different operations get different tones.
  */
-export const sequence = (run: Recording, options: SequenceOptions, ...streams: readonly Events<Label>[]): Sequence => {
+export const sequence = (
+  run: Recording,
+  options: SequenceOptions,
+  ...streams: readonly Events<Label>[]
+): SequenceView => {
   const { actors, about, through = [], from = 0, to = run.end, bands = [] } = options
   const { trace, world, input } = run.result
   const names = Object.keys(actors)
@@ -347,7 +351,7 @@ export const sequence = (run: Recording, options: SequenceOptions, ...streams: r
 // Map
 
 /** A region, or a city with users. */
-export interface PlaceSpec extends Pick<WorldMap["places"][number], "latitude" | "longitude" | "role"> {
+export interface PlaceSpec extends Pick<WorldMapView["places"][number], "latitude" | "longitude" | "role"> {
   readonly name: string
   /** The default is the name. */
   readonly label?: Label
@@ -358,7 +362,7 @@ export const worldMap = (
   title: string,
   places: readonly PlaceSpec[],
   routes: readonly { readonly from: string; readonly to: string; readonly tone: Tone }[],
-): WorldMap => {
+): WorldMapView => {
   const indexOf = (name: string) => {
     const index = places.findIndex((place) => place.name === name)
     if (index < 0) throw new Error(`A route names "${name}", which is not on the map.`)

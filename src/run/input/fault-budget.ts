@@ -3,8 +3,8 @@
  * `tolerates`. A violation under faults that exceed the budget is still reported, but searches do not count it against
  * the design.
  */
-import type { Assumption } from "#consistency"
-import type { Budget } from "#kit"
+import type { FaultAssumption } from "#consistency"
+import type { FaultBudget } from "#kit"
 import {
   endOf,
   type Fault,
@@ -118,10 +118,10 @@ const tooManyAbsent = (all: readonly Absence[], max: number): readonly Fault[] =
 }
 
 /** The kinds of disk damage that a node tolerates. */
-const toleratedDamage = ({ damages }: Budget, as: string, node: string): readonly FaultKind[] =>
+const toleratedDamage = ({ damages }: FaultBudget, as: string, node: string): readonly FaultKind[] =>
   isEverywhere(damages) ? damages : (damages[as === "" ? node : node.slice(as.length + 1)] ?? [])
 
-const isEverywhere = (damages: Budget["damages"]): damages is readonly FaultKind[] => Array.isArray(damages)
+const isEverywhere = (damages: FaultBudget["damages"]): damages is readonly FaultKind[] => Array.isArray(damages)
 
 const damagesIn = ({ nodes }: ResolvedPart, faults: readonly Fault[]): readonly Fault[] =>
   faults.filter((fault) => isDamage(fault) && nodes.some(({ id }) => id === fault.target))
@@ -142,7 +142,7 @@ export const faultsOverBudget = (
   part: ResolvedPart,
   faults: readonly Fault[],
   calmAt: number,
-): ReadonlyMap<Assumption, readonly Fault[]> => {
+): ReadonlyMap<FaultAssumption, readonly Fault[]> => {
   const budget = part.system.tolerates(part.parameters, part.design)
   const damages = damagesIn(part, faults)
   const isWrongTime = ({ kind, value = 0, target }: Fault): boolean =>
@@ -150,7 +150,7 @@ export const faultsOverBudget = (
       ? Math.abs(value) > budget.drift
       : (kind === "skew" || kind === "jump") && Math.abs(value) > budget.jump) &&
     part.nodes.some(({ id }) => id === target)
-  const byClass: readonly (readonly [Assumption, readonly Fault[]])[] = [
+  const byClass: readonly (readonly [FaultAssumption, readonly Fault[]])[] = [
     [
       "damage",
       new Set(damages.map(({ target }) => target)).size > budget.damaged

@@ -8,6 +8,7 @@ import * as Result from "effect/Result"
 import {
   type Fault,
   type FaultKind,
+  type FaultUnit,
   faultKinds,
   faultShape,
   groupsOf,
@@ -15,11 +16,10 @@ import {
   nodesOf,
   parseMessageTarget,
   type TargetKind,
-  type Unit,
 } from "#world"
 
 /** The valid fault targets of a scenario. */
-export interface Targets {
+export interface FaultTargets {
   /** Servers only. */
   readonly nodes: readonly string[]
   readonly clients: readonly string[]
@@ -47,7 +47,7 @@ const isKind = (word: string): word is FaultKind => Object.hasOwn(faultKinds, wo
 const hour = 3_600_000_000
 
 /** The valid range of a fault's value, by unit. */
-const ranges: Readonly<Record<Exclude<Unit, "none">, readonly [min: number, max: number]>> = {
+const ranges: Readonly<Record<Exclude<FaultUnit, "none">, readonly [min: number, max: number]>> = {
   micros: [0, hour],
   "signed micros": [-24 * hour, 24 * hour],
   permille: [0, 1000],
@@ -64,7 +64,7 @@ const exampleTarget: Readonly<Record<TargetKind, string>> = {
   message: "n1->n2#w1",
   region: "east",
 }
-const exampleValue: Readonly<Record<Unit, string>> = {
+const exampleValue: Readonly<Record<FaultUnit, string>> = {
   none: "",
   micros: "=40ms",
   "signed micros": "=+300ms",
@@ -183,7 +183,7 @@ export const parseTime = (text: string): number | undefined => {
 
 const sign = (value: number): string => (value < 0 ? "-" : "+")
 
-const formatValue = (value: number, unit: Unit): string => {
+const formatValue = (value: number, unit: FaultUnit): string => {
   switch (unit) {
     case "none":
       return String(value)
@@ -200,7 +200,7 @@ const formatValue = (value: number, unit: Unit): string => {
   }
 }
 
-const parseValue = (text: string, unit: Unit): number | undefined => {
+const parseValue = (text: string, unit: FaultUnit): number | undefined => {
   const signed = unit === "signed micros" || unit === "ppm"
   const negative = signed && text.startsWith("-")
   const size = signed && /^[+-]/.test(text) ? text.slice(1) : text
@@ -284,7 +284,7 @@ const shapeError = (fault: Fault): string | undefined => {
 }
 
 /** Checks a fault against the nodes, clients and regions of a scenario. Returns a one-line error, or undefined. */
-export const checkFault = (fault: Fault, world: Targets): string | undefined => {
+export const checkFault = (fault: Fault, world: FaultTargets): string | undefined => {
   const error = shapeError(fault)
   if (error !== undefined) return error
   const { targetKind, family } = faultShape(fault.kind)

@@ -1,7 +1,7 @@
 /** The input of a run: plain data that fully determines the trace, given the same versions of Snowglobe and Effect. */
 import * as Schema from "effect/Schema"
 import { getCurrentVersion } from "effect/Version"
-import { strategies } from "#sim"
+import { schedulingStrategies } from "#sim"
 import { Fault, Id, Micros } from "#world"
 
 /** The input format that this version reads and writes. */
@@ -41,7 +41,7 @@ export const Input = Schema.Struct({
   design: Schema.Record(Schema.String, Schema.String),
   /** Overrides of the scenario's parameters. Keys are `part.parameter` if there are several parts. */
   size: Schema.Record(Schema.String, Schema.Int),
-  strategy: Schema.Literals(strategies),
+  strategy: Schema.Literals(schedulingStrategies),
   operations: Schema.Array(Operation),
   faults: Schema.Array(Fault),
   /** When faults stop and the recovery phase begins, in microseconds. */

@@ -26,7 +26,7 @@ import { Input, inputFormat, type Versions, versions } from "./input.ts"
 import { withFaults } from "./validate.ts"
 
 /** An input, with the first 8 hex digits of its run's digest. */
-export interface Recorded {
+export interface SavedInput {
   readonly input: Input
   readonly digest: string
   /** The versions that recorded the run. Older tokens and files have none. */
@@ -198,7 +198,7 @@ const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: 
   return row
 }
 
-const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): Result.Result<Recorded, string> => {
+const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): Result.Result<SavedInput, string> => {
   const [
     stamped,
     scenario,
@@ -292,7 +292,7 @@ export const tokenOfRun = (result: RunResult, invariant = violatedIn(result)): s
   encodeToken(result.input, result.digest, result.scenario, invariant)
 
 /** Decodes a token. `scenarios` supplies the script if the token refers to one. Fails with a one-line error. */
-export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): Result.Result<Recorded, string> => {
+export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): Result.Result<SavedInput, string> => {
   const token = text.trim()
   const format = /^sg\d{1,6}(?=\.)/.exec(token)?.[0]
   if (format === undefined) return Result.fail(`${quote(shorten(token))} is not a token; tokens begin with ${prefix}`)
@@ -339,7 +339,7 @@ export const saveInput = (
 }
 
 /** Reads an input that `saveInput` wrote. Fails with a one-line error. */
-export const readSaved = (path: string): Result.Result<Recorded, string> => {
+export const readSaved = (path: string): Result.Result<SavedInput, string> => {
   const refuse = (what: string) => Result.fail(`cannot read ${quote(path)}: ${what}`)
   let text: string
   try {

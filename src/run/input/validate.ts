@@ -3,7 +3,7 @@ import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { explicitEndOf, type Fault } from "#world"
-import { resolve, targetsOf, validateDesignAndSize } from "../resolve.ts"
+import { resolveParts, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import type { Scenario } from "../scenario/scenario.ts"
 import {
   checkFault,
@@ -34,7 +34,7 @@ export const validateInput = (scenario: Scenario, input: Input): string | undefi
   if (unknownNode !== undefined)
     return formatUnknownName(unknownNode, targets.nodes, "node", " in the input's core (the nodes that recover)")
   const calls = new Map(
-    resolve(scenario, input).flatMap(({ system, clients }) =>
+    resolveParts(scenario, input).flatMap(({ system, clients }) =>
       clients.map(({ id }) => [id, Schema.decodeUnknownOption(system.call)] as const),
     ),
   )

@@ -1,5 +1,5 @@
 /** Applies the `constraints` of systems, such as R + W > N, to the parameter values of an input (its `size`). */
-import type { Constraint, ParameterValues } from "#kit"
+import type { ParameterConstraint, ParameterValues } from "#kit"
 import { inPart } from "../resolve.ts"
 import type { Scenario } from "./scenario.ts"
 
@@ -14,9 +14,9 @@ const rangesOf = ({ parts }: Parts) =>
   )
 
 /** The constraints of all parts. They name parameters as `part.name`, and take the `size` of an input. */
-const constraintsOf = (scenario: Parts): readonly Constraint[] =>
+const constraintsOf = (scenario: Parts): readonly ParameterConstraint[] =>
   Object.entries(scenario.parts).flatMap(([as, { system }]) =>
-    (system.constraints ?? []).map((constraint): Constraint => {
+    (system.constraints ?? []).map((constraint): ParameterConstraint => {
       const ranges = rangesOf(scenario).filter((range) => range.as === as)
       return {
         ...constraint,
@@ -28,7 +28,7 @@ const constraintsOf = (scenario: Parts): readonly Constraint[] =>
   )
 
 /** The constraints that these parameter values violate. */
-export const unmetConstraints = (scenario: Parts, size: ParameterValues): readonly Constraint[] =>
+export const unmetConstraints = (scenario: Parts, size: ParameterValues): readonly ParameterConstraint[] =>
   constraintsOf(scenario).filter(({ holds }) => !holds(size))
 
 /**
@@ -67,5 +67,5 @@ export const allowedValues = (
 }
 
 /** Changes the `free` parameters of `size` as little as possible, so that it meets as many constraints as possible. */
-export const constrained = (scenario: Parts, size: ParameterValues, free: readonly string[]): ParameterValues =>
+export const applyConstraints = (scenario: Parts, size: ParameterValues, free: readonly string[]): ParameterValues =>
   unmetConstraints(scenario, size).length === 0 ? size : { ...size, ...allowedValues(scenario, size, free)[0] }

@@ -83,7 +83,7 @@ export const exceedsLimits = ({ excluded, duration }: FaultLimits, fault: Fault)
  * Stretches the phase with faults to twice the longest fault, so that calls come before and after it. The recovery phase grows by that
  * fault's length, because a client with exponential backoff waits about as long again.
  */
-export const stretched = ({ duration }: FaultLimits, input: Input): Input => {
+export const stretchFaultPhase = ({ duration }: FaultLimits, input: Input): Input => {
   if (duration === undefined || input.calmAt >= 2 * duration.max) return input
   const calmAt = 2 * duration.max
   const scale = (micros: number) =>

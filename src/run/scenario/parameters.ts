@@ -4,11 +4,11 @@ import type { ParameterValues } from "#kit"
 import { drawValues } from "../draw.ts"
 import { checkFault, closestName, formatFault, quote } from "../input/fault-syntax.ts"
 import type { Input } from "../input/input.ts"
-import { inPart, resolve, targetsOf, validateDesignAndSize } from "../resolve.ts"
-import { constrained, unmetConstraints } from "./constraints.ts"
+import { inPart, resolveParts, targetsOf, validateDesignAndSize } from "../resolve.ts"
+import { applyConstraints, unmetConstraints } from "./constraints.ts"
 import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
 import type { Scenario } from "./scenario.ts"
-import { normalise, StormArbitrary } from "./storm.ts"
+import { normaliseInput, StormArbitrary } from "./storm.ts"
 
 /** A parameter that can be set for a scenario. */
 export interface SettableParameter {
@@ -25,10 +25,10 @@ export interface SettableParameter {
  * Applies the scenario's fixed parameters to an input. Added nodes join `core` (the nodes that are healed), and removed nodes leave it.
  * The input's other parameters follow if a constraint requires that.
  */
-export const resized = (scenario: Scenario, input: Input, fixed = scenario.fixed): Input => {
+export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.fixed): Input => {
   if (fixed === undefined) return input
   const free = Object.keys(input.size).filter((name) => !Object.hasOwn(fixed, name))
-  const next = { ...input, size: constrained(scenario, { ...input.size, ...fixed }, free) }
+  const next = { ...input, size: applyConstraints(scenario, { ...input.size, ...fixed }, free) }
   const before = targetsOf(scenario, input).nodes
   const core = targetsOf(scenario, next).nodes.filter((id) => input.core.includes(id) || !before.includes(id))
   return { ...next, core }
@@ -48,12 +48,12 @@ const withRequiredValues = (scenario: Scenario, fixed: ParameterValues): Paramet
   if (unmetConstraints(scenario, fixed).length === 0) return fixed
   const varied = drawValues(scenario.inputs, { seed: 1, numRuns: 1 }).flatMap(({ size }) => Object.keys(size))
   const free = varied.filter((name) => !Object.hasOwn(fixed, name))
-  return constrained(scenario, fixed, free)
+  return applyConstraints(scenario, fixed, free)
 }
 
 /** The parameters of a scenario, with the ranges that its systems declare. */
 export const parametersOf = (scenario: Scenario): readonly SettableParameter[] =>
-  resolve(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters }) =>
+  resolveParts(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters }) =>
     Object.entries(system.parameters)
       .map(([name, { min, max }]) => ({ name: inPart(as, name), value: parameters[name] ?? min, min, max }))
       // Omit a parameter whose value is outside its range. Such a value disables a feature, like the 0 servers of `+monitoring`.
@@ -110,9 +110,9 @@ export const withParameters = (scenario: Scenario, fixed: ParameterValues = {}):
   return Result.succeed({
     ...scenario,
     fixed,
-    script: (seed, heldUntil) => resized(scenario, scenario.script(seed, heldUntil), scripted),
+    script: (seed, heldUntil) => resizeInput(scenario, scenario.script(seed, heldUntil), scripted),
     inputs: (inputs instanceof StormArbitrary ? inputs.with({ fixed }) : inputs).map((input: Input) =>
-      normalise(scenario, resized(scenario, input, fixed)),
+      normaliseInput(scenario, resizeInput(scenario, input, fixed)),
     ),
   })
 }

@@ -4,7 +4,7 @@ import { DefinitionError } from "#kit"
 import { isCutShort, toId } from "#world"
 import { checkFault, formatFault, parseFaults } from "../input/fault-syntax.ts"
 import { type Input, inputFormat, type Operation } from "../input/input.ts"
-import { inPart, resolve, targetsOf } from "../resolve.ts"
+import { inPart, resolveParts, targetsOf } from "../resolve.ts"
 import type { Scenario } from "./scenario.ts"
 
 const microsPerMilli = 1000
@@ -145,7 +145,7 @@ export const inputOfScript = <Call extends { readonly _tag: string }>(
     ),
     faults: checkedFaults({ name, parts }, script).filter(({ at }) => at < calmAt),
     calmAt,
-    core: resolve({ parts }, { design: {}, size: {} }).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
+    core: resolveParts({ parts }, { design: {}, size: {} }).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
     until: calmAt + (script.until - script.calmAt) * microsPerMilli,
   }
 }

@@ -6,12 +6,12 @@
  * another, so fast-check can shrink them independently.
  */
 import * as fc from "fast-check"
-import { below, hashText, join, type Strategy } from "#sim"
-import { type Family, type Fault, type FaultKind, faultShape, targetsOneMessage } from "#world"
+import { hashPair, hashText, type SchedulingStrategy, uniformBelow } from "#sim"
+import { type Fault, type FaultFamily, type FaultKind, faultShape, targetsOneMessage } from "#world"
 import { type StormMode, withinBudget } from "../input/fault-budget.ts"
-import { allKinds, checkFault, type Targets } from "../input/fault-syntax.ts"
+import { allKinds, checkFault, type FaultTargets } from "../input/fault-syntax.ts"
 import { type Input, inputFormat } from "../input/input.ts"
-import { inPart, resolve, targetsOf } from "../resolve.ts"
+import { inPart, resolveParts, targetsOf } from "../resolve.ts"
 import { allowedValues } from "./constraints.ts"
 import type { Scenario } from "./scenario.ts"
 
@@ -43,7 +43,16 @@ const thousand = 1000
  * Forced yields are expensive, so half of the runs use `fifo`. It comes first, because shrinking moves towards the
  * first element.
  */
-const mostlyFifo: readonly Strategy[] = ["fifo", "fifo", "fifo", "fifo", "yield/32", "yield/32", "yield/8", "yield/2"]
+const mostlyFifo: readonly SchedulingStrategy[] = [
+  "fifo",
+  "fifo",
+  "fifo",
+  "fifo",
+  "yield/32",
+  "yield/32",
+  "yield/8",
+  "yield/2",
+]
 
 /** An arbitrary for ids. They never shrink, because random draws depend on them. */
 const id = (prefix: string) => fc.noShrink(fc.nat({ max: 0xff_ffff })).map((n) => `${prefix}${n.toString(36)}`)
@@ -64,7 +73,7 @@ const targetNode = (nodes: readonly string[], a: number, victim: number): string
   pick(nodes, (a & 1) === 0 ? victim : a >> 1)
 
 /** A target for a kind of fault, selected by the random numbers `a` and `b`. */
-const target = (kind: FaultKind, targets: Targets, a: number, b: number, victim: number): string => {
+const target = (kind: FaultKind, targets: FaultTargets, a: number, b: number, victim: number): string => {
   const { nodes, clients, regions } = targets
   switch (faultShape(kind).targetKind) {
     case "node":
@@ -126,20 +135,20 @@ const kindWeights: Partial<Record<FaultKind, number>> = {
   reset: 6,
   evict: 6,
 }
-const weightedKinds = ({ workers, usesTcp, evicting }: Targets): readonly FaultKind[] =>
+const weightedKinds = ({ workers, usesTcp, evicting }: FaultTargets): readonly FaultKind[] =>
   stormKinds
     .filter((kind) => (kind !== "slow-cpu" || workers.length > 0) && (kind !== "reset" || usesTcp))
     .filter((kind) => kind !== "evict" || evicting.length > 0)
     .flatMap((kind) => Array.from({ length: kindWeights[kind] ?? 1 }, () => kind))
 
-const families: readonly Family[] = [...new Set(stormKinds.map((kind) => faultShape(kind).family))]
+const families: readonly FaultFamily[] = [...new Set(stormKinds.map((kind) => faultShape(kind).family))]
 
 const bits = fc.integer({ min: 1, max: (1 << families.length) - 1 })
 
 /** An arbitrary for one fault. It yields a function of the victim, the node that half of the run's node faults hit. */
 const faultArbitrary = (
   kinds: readonly FaultKind[],
-  targets: Targets,
+  targets: FaultTargets,
   options: StormOptions,
 ): fc.Arbitrary<(victim: number) => Fault> => {
   return fc
@@ -178,7 +187,7 @@ const faultArbitrary = (
 const withoutSomeCalls = (operations: Input["operations"], draw: number): Input["operations"] =>
   operations.filter(({ call }) => {
     const kind = (call as { readonly _tag?: string })._tag ?? ""
-    return below(join(draw, hashText(kind)), 5) !== 0
+    return uniformBelow(hashPair(draw, hashText(kind)), 5) !== 0
   })
 
 const largest = (scenario: Scenario, options: StormOptions): Record<string, number> =>
@@ -195,8 +204,8 @@ const largest = (scenario: Scenario, options: StormOptions): Record<string, numb
  * `core` (the nodes that are healed) has too few of a system's nodes to make progress, or a disk is damaged, all nodes
  * of that system are added to it.
  */
-export const normalise = (scenario: Scenario, input: Input): Input => {
-  const parts = resolve(scenario, input)
+export const normaliseInput = (scenario: Scenario, input: Input): Input => {
+  const parts = resolveParts(scenario, input)
   const targets = targetsOf(scenario, input)
   const once = <A extends { readonly id: string }>(all: readonly A[]) => {
     const seen = new Set<string>()
@@ -275,7 +284,7 @@ const stormsOf = (
 ): fc.Arbitrary<Input> => {
   const whole = scenario as Scenario
   const biggest = { ...largest(whole, options), ...fixed }
-  const parts = resolve(whole, { design: {}, size: biggest })
+  const parts = resolveParts(whole, { design: {}, size: biggest })
   const targets = targetsOf(whole, { design: {}, size: biggest } as unknown as Input)
   const calmAt = options.millis * thousand
   const kinds = weightedKinds(targets).filter((kind) => faultLimits?.excluded.includes(kind) !== true)
@@ -336,10 +345,10 @@ const stormsOf = (
       const enabled = drawn.faults
         .map((withVictim) => withVictim(drawn.victim))
         .filter(({ kind }) => ((drawn.families >> families.indexOf(faultShape(kind).family)) & 1) === 1)
-      const core = resolve(whole, { design: {}, size: drawn.size }).flatMap((part) =>
+      const core = resolveParts(whole, { design: {}, size: drawn.size }).flatMap((part) =>
         pick(part.system.cores(part.parameters), drawn.core).map((each) => inPart(part.as, each)),
       )
-      const input = normalise(whole, {
+      const input = normaliseInput(whole, {
         format: inputFormat,
         scenario: scenario.name,
         seed: drawn.seed,
@@ -352,6 +361,6 @@ const stormsOf = (
         core,
         until: calmAt + options.settleMillis * thousand,
       })
-      return { ...input, faults: withinBudget(resolve(whole, input), input, drawn.mode) }
+      return { ...input, faults: withinBudget(resolveParts(whole, input), input, drawn.mode) }
     })
 }

@@ -1,12 +1,12 @@
 /** Formats trace entries with their system's labels, selects the notable ones, and makes text safe for a terminal. */
 
-import { type Called, type Outcome, operationName, type Returned } from "#consistency"
+import { type Completion, type Invocation, type Outcome, operationName } from "#consistency"
 import { type Forward, type Forwarded, isCheck } from "#kit"
-import { type Entry, epochMillis, Kind, type Reason, reasons } from "#sim"
-import { cellsOf, escapeControls, few, plural, printable } from "#text"
+import { type DropReason, dropReasons, type Entry, epochMillis, Kind } from "#sim"
+import { cellsOf, escapeControls, firstFew, plural, printable } from "#text"
 import { DefectKind, type Fault, faultShape, MessageKind } from "#world"
 import type { Input } from "../input/input.ts"
-import { resolve } from "../resolve.ts"
+import { resolveParts } from "../resolve.ts"
 import type { RunResult } from "../result.ts"
 import { describeFault, nameOfFault } from "./format-fault.ts"
 
@@ -14,13 +14,13 @@ const reasonLabels: Readonly<Record<string, string>> = {
   "answer too late": "response too late",
   clogged: "link stalled",
   "region cut": "region partitioned",
-} satisfies Partial<Record<Reason, string>>
+} satisfies Partial<Record<DropReason, string>>
 
 /** Formats the reason why a message was dropped or held: `"clogged"` becomes `"link stalled"`. */
 export const formatDropReason = (reason = "none"): string => reasonLabels[reason] ?? reason
 
 /** Why a message is delayed: it is held, or its connection retransmits it. */
-const formatHoldReason = (reason: Reason | undefined): string =>
+const formatHoldReason = (reason: DropReason | undefined): string =>
   reason === "clogged" || reason === "receiver paused"
     ? `held, ${formatDropReason(reason)}`
     : `${formatDropReason(reason)}, will be retransmitted`
@@ -61,7 +61,7 @@ export const textSanitizer =
 
 /** Returns a function that formats the trace entries of one run. */
 export const entryFormatter = (result: FormattableRun): ((entry: Entry) => string) => {
-  const parts = new Map(resolve(result.scenario, result.input).map((part) => [part.as, part]))
+  const parts = new Map(resolveParts(result.scenario, result.input).map((part) => [part.as, part]))
   const sanitize = textSanitizer(result.input)
   const label = (node: number, value: unknown, call?: unknown): string => {
     const part = parts.get(result.world.nodes[node]?.part ?? "")
@@ -88,11 +88,11 @@ export const entryFormatter = (result: FormattableRun): ((entry: Entry) => strin
       case Kind.fact:
         return label(node, value)
       case Kind.call: {
-        const { id, call } = value as Called
+        const { id, call } = value as Invocation
         return `${operationName(id)}: ${label(node, call)}`
       }
       case Kind.return: {
-        const { id, call, outcome } = value as Returned
+        const { id, call, outcome } = value as Completion
         // A final check that keeps failing has this outcome, although no node need have refused anything.
         if (isCheck(call) && outcome._tag === "refused") return `${operationName(id)}: ${outcome.reason}`
         return outcome._tag === "ok"
@@ -119,7 +119,7 @@ export const entryFormatter = (result: FormattableRun): ((entry: Entry) => strin
         return entry.n === 0 ? "starts" : "restarts"
       case Kind.calm: {
         const { core } = value as { readonly core: readonly string[] }
-        return `faults have stopped${core.length === 0 ? "" : `, ${few(core)} ${core.length === 1 ? "is" : "are"} healthy`}`
+        return `faults have stopped${core.length === 0 ? "" : `, ${firstFew(core)} ${core.length === 1 ? "is" : "are"} healthy`}`
       }
       case Kind.pause:
         return "is paused"
@@ -132,9 +132,9 @@ export const entryFormatter = (result: FormattableRun): ((entry: Entry) => strin
       case Kind.damage:
         return `disk damaged: ${nameOfFault((value as { readonly how?: string }).how ?? "rot")}`
       case Kind.drop:
-        return `${format(result.trace.entry(entry.cause))}: ${formatDropReason(reasons[entry.detail])}`
+        return `${format(result.trace.entry(entry.cause))}: ${formatDropReason(dropReasons[entry.detail])}`
       case Kind.hold:
-        return `${format(result.trace.entry(entry.cause))}: ${formatHoldReason(reasons[entry.detail])}`
+        return `${format(result.trace.entry(entry.cause))}: ${formatHoldReason(dropReasons[entry.detail])}`
       case Kind.duplicate:
         return `${format(result.trace.entry(entry.cause))}: duplicated`
       case Kind.write: {
@@ -214,7 +214,7 @@ type RunContext = Pick<RunResult, "scenario" | "input" | "world">
 
 /** Returns a predicate for the facts that a system marks as key events, such as an election. */
 export const turningPointsOf = ({ scenario, input, world }: RunContext): ((entry: Entry) => boolean) => {
-  const systems = new Map(resolve(scenario, input).map(({ as, system }) => [as, system]))
+  const systems = new Map(resolveParts(scenario, input).map(({ as, system }) => [as, system]))
   return ({ kind, node, value }) =>
     kind === Kind.fact && systems.get(world.nodes[node]?.part ?? "")?.isTurningPoint?.(value) === true
 }

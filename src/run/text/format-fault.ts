@@ -1,5 +1,5 @@
 /** Formats faults as prose, such as `crash n1 at 4.62 s`. The command-line syntax is in `input/fault-syntax.ts`. */
-import { type Fault, type FaultKind, faultShape, groupsOf, parseMessageTarget, type Unit } from "#world"
+import { type Fault, type FaultKind, type FaultUnit, faultShape, groupsOf, parseMessageTarget } from "#world"
 
 /** Labels for the kinds of fault whose keyword is not self-explanatory. */
 const faultLabels: Readonly<Record<string, string>> = {
@@ -43,7 +43,7 @@ export const formatDuration = (micros: number): string =>
 
 const signed = (value: number, text: string): string => `${value < 0 ? "−" : "+"}${text}`
 
-const strength: Readonly<Record<Unit, (value: number) => string>> = {
+const strength: Readonly<Record<FaultUnit, (value: number) => string>> = {
   none: () => "",
   micros: (value) => signed(value, formatDuration(value)),
   "signed micros": (value) => signed(value, formatDuration(Math.abs(value))),

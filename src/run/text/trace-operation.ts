@@ -6,7 +6,7 @@
  * such an entry, if a node takes them when a delivery or sync of the operation wakes it. Steps that another call caused
  * never count.
  */
-import type { Called } from "#consistency"
+import type { Invocation } from "#consistency"
 import { type Entry, Kind, type Trace } from "#sim"
 
 export interface TracedStep {
@@ -151,7 +151,7 @@ export const traceOperation = (trace: Trace, from: number, end: number = trace.l
   const index = callOf(trace, from)
   if (index < 0) return undefined
   const call = trace.entry(index)
-  const { id } = call.value as Called
+  const { id } = call.value as Invocation
   const members = descendants(trace, index, id, end)
   const all = [...members].map((member) => trace.entry(member))
   const response = all.find(({ kind, cause }) => kind === Kind.return && cause === index)

@@ -20,10 +20,10 @@ export type StackSettings = Pick<ErrorConstructor, "stackTraceLimit" | "prepareS
 
 export type AnyFunction = (...args: readonly never[]) => unknown
 /** A replacement for a function. It receives the real function and the arguments of the call. */
-export type Replacement = (real: AnyFunction, args: readonly unknown[], sandbox: SandboxState) => unknown
+export type BuiltinReplacement = (real: AnyFunction, args: readonly unknown[], sandbox: SandboxState) => unknown
 /** A replacement for a method. It also receives the object. */
-export type MethodReplacement = (self: never, ...call: Parameters<Replacement>) => unknown
-type Virtuals = Readonly<Record<string, Replacement>>
+export type MethodReplacement = (self: never, ...call: Parameters<BuiltinReplacement>) => unknown
+type Virtuals = Readonly<Record<string, BuiltinReplacement>>
 
 // Forbidden APIs
 
@@ -71,13 +71,13 @@ export const ioClasses =
   /^(Worker|BroadcastChannel|MessageChannel|Socket|TLSSocket|Server|ReadStream|WriteStream|ClientRequest|Resolver|DatabaseSync)$/
 
 export const refusing =
-  (name: string, instead: string): Replacement =>
+  (name: string, instead: string): BuiltinReplacement =>
   (_real, _args, { refuse }) =>
     refuse(name, runningRuntime() && [diskHint, eventLoopHint].includes(instead) ? plainNodeHint : instead)
 
 /** Refuses a function that returns a promise. The promise never settles, because a loop that retries on errors would never end. */
 export const refusingAsync =
-  (name: string, instead: string): Replacement =>
+  (name: string, instead: string): BuiltinReplacement =>
   (_real, _args, { refuse }) =>
     new Promise(() => {
       try {
@@ -117,13 +117,13 @@ const returnOrCallBack = (
 
 /** A replacement that does not need the real function. */
 const standalone =
-  (call: AnyFunction): Replacement =>
+  (call: AnyFunction): BuiltinReplacement =>
   (_, args) =>
     returnOrCallBack(args, (given) => call(...given))
 
 /** A replacement that delegates to the simulated global of this name. */
 const viaGlobal =
-  (name: string): Replacement =>
+  (name: string): BuiltinReplacement =>
   (_, args) =>
     (globalThis as unknown as Readonly<Record<string, AnyFunction>>)[name]?.(...(args as never[]))
 
@@ -157,7 +157,7 @@ const print = (level: "log" | "error", written: unknown): void =>
   )
 
 export const writing =
-  (level: "log" | "error"): Replacement =>
+  (level: "log" | "error"): BuiltinReplacement =>
   (_, [written, ...more]) => {
     print(level, written)
     const done = more.at(-1)
@@ -166,7 +166,7 @@ export const writing =
   }
 
 /** Replaces `fs.write`. Loggers use it for stdout and stderr, with the file descriptors 1 and 2. */
-const writingTo: Replacement = (real, args) => {
+const writingTo: BuiltinReplacement = (real, args) => {
   const [file, written] = args
   if (file !== 1 && file !== 2) return real(...(args as never[]))
   print(file === 1 ? "log" : "error", written)
@@ -223,7 +223,7 @@ const constants = (values: Readonly<Record<string, unknown>>): Virtuals =>
 
 /** Returns the fields that the real function returns, with the given values, and 0 for the other fields. */
 const statistics =
-  (fixed: Readonly<Record<string, number>> = {}): Replacement =>
+  (fixed: Readonly<Record<string, number>> = {}): BuiltinReplacement =>
   (real) =>
     Object.fromEntries(Object.keys(real() as object).map((field) => [field, fixed[field] ?? 0]))
 
@@ -354,9 +354,9 @@ export const timing: Virtuals = {
 }
 
 /** Makes the date argument of a formatter default to the simulated time. */
-export const defaultToNow: Replacement = (real, [date = Date.now()]) => real(date as never)
+export const defaultToNow: BuiltinReplacement = (real, [date = Date.now()]) => real(date as never)
 
-export const abortAfter: Replacement = (_, [millis]) => {
+export const abortAfter: BuiltinReplacement = (_, [millis]) => {
   const controller = new AbortController()
   const abort = () => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"))
   setTimeout(abort, Number(millis))

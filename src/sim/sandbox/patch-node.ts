@@ -10,6 +10,7 @@ import { wrapLocale } from "./locale.ts"
 import {
   type AnyFunction,
   abortAfter,
+  type BuiltinReplacement,
   defaultToNow,
   forbiddenGlobals,
   forbiddenModules,
@@ -23,7 +24,6 @@ import {
   navigatorProperties,
   plainNodeHint,
   processProperties,
-  type Replacement,
   refusing,
   refusingAsync,
   type SandboxState,
@@ -57,7 +57,7 @@ const isCalledByLoader = (called: (...args: never[]) => unknown): boolean => {
 }
 
 /** Replaces a function or class inside the sandbox. If `needed` is true, Node's module loader still gets the real one. */
-const wrap = (owner: Owner, name: string, virtual: Replacement, needed = false): void => {
+const wrap = (owner: Owner, name: string, virtual: BuiltinReplacement, needed = false): void => {
   const real = owner[name] as AnyFunction
   if (real === undefined) return
   const isReal = (called: (...args: never[]) => unknown) =>
@@ -83,7 +83,7 @@ const wrapMethod = (prototype: Owner | undefined, name: string, virtual: MethodR
 
 /** Uses the simulated function of a plain Node program if it has one, and `otherwise` in all other cases. */
 const simulatedOr =
-  (module: string, name: string, otherwise: Replacement): Replacement =>
+  (module: string, name: string, otherwise: BuiltinReplacement): BuiltinReplacement =>
   (real, args, state) => {
     const simulated = runningRuntime()?.simulated(module, name)
     if (typeof simulated !== "function") return otherwise(real, args, state)
@@ -167,7 +167,7 @@ const wrapModules = (): void => {
     const refusal = name.endsWith("/promises") ? refusingAsync : refusing
     const close = (owner: Owner, key: string) => {
       const hint = owner !== module ? realClassHint : plainNodeHint
-      const refused: Replacement = (...call) =>
+      const refused: BuiltinReplacement = (...call) =>
         refusal(`${key} of node:${name}`, runningRuntime() === undefined ? instead : hint)(...call)
       // The promisified `exists` calls it from `node:fs`, which would pass for the module loader.
       wrap(owner, key, owner === module ? simulatedOr(name, key, refused) : refused, key !== "exists")

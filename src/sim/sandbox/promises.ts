@@ -87,7 +87,7 @@ const ignoreRejections = (promises: Iterable<Promise<unknown>>): void => {
   for (const promise of promises) promise.catch(() => {})
 }
 
-/** What `Promises` needs from its sandbox. */
+/** What `PromiseTracker` needs from its sandbox. */
 export interface PromiseSandbox {
   /** Aborts the run, and reports the forbidden API, the alternative to use, and the call site. */
   readonly refuse: (what: string, instead: string, site: string) => void
@@ -96,7 +96,7 @@ export interface PromiseSandbox {
 }
 
 /** The promises of one simulation. */
-export class Promises {
+export class PromiseTracker {
   readonly #simulation: Kernel
   readonly #sandbox: PromiseSandbox
   /** The call site that created each promise. It is recorded only while the run cannot await promises. */
@@ -218,9 +218,9 @@ export class Promises {
 }
 
 /** The promises of the simulation whose sandbox is installed. */
-let watched: Promises | undefined
+let watched: PromiseTracker | undefined
 /** The simulation that created each promise. */
-const owners = new WeakMap<Promise<unknown>, Promises>()
+const owners = new WeakMap<Promise<unknown>, PromiseTracker>()
 /**
  * Whether any simulation has created a promise. From then on the hooks stay installed, because Node may run a continuation at any
  * time.
@@ -265,7 +265,7 @@ const after = (): void => {
 }
 
 /** Reports promises to `next` from now on, and returns the previous receiver, because simulations can be nested. */
-export const watchPromises = (next: Promises | undefined): Promises | undefined => {
+export const watchPromises = (next: PromiseTracker | undefined): PromiseTracker | undefined => {
   const previous = watched
   watched = next
   if (next !== undefined) unhook ??= promiseHooks.createHook({ init, before, after, settled } as never) as () => void

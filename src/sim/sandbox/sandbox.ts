@@ -10,7 +10,7 @@ import { callSiteHere, callSiteIn, countProgramFiles, onHost, packageHere } from
 import type { Kernel } from "../interfaces.ts"
 import { packageHints, type SandboxState } from "./node-builtins.ts"
 import { setActiveSandbox } from "./patch-node.ts"
-import { mayWait, Promises, watchPromises } from "./promises.ts"
+import { mayWait, PromiseTracker, watchPromises } from "./promises.ts"
 import {
   fill,
   performanceNow,
@@ -23,7 +23,7 @@ import {
 } from "./virtual-globals.ts"
 
 /** An attempt by simulated code to reach the host. */
-export interface Escape {
+export interface SandboxEscape {
   /** The name of the forbidden API. */
   readonly global: string
   /** The index of the running node, or -1. */
@@ -70,10 +70,10 @@ const swaps = (): NonNullable<typeof made> => {
 
 /** The sandbox of one simulation. call-site.ts looks for the name `Sandbox.enter` in stack traces. */
 export class Sandbox {
-  readonly escapes: Escape[] = []
+  readonly escapes: SandboxEscape[] = []
   readonly #simulation: Kernel
   readonly #state: SandboxState
-  readonly #promises: Promises
+  readonly #promises: PromiseTracker
   #inside = false
 
   constructor(simulation: Kernel) {
@@ -89,7 +89,7 @@ export class Sandbox {
       hostname: () => simulation.hostname(simulation.runningNode()),
       env: {},
     }
-    this.#promises = new Promises(simulation, {
+    this.#promises = new PromiseTracker(simulation, {
       refuse: (...refused) => this.escaped(...refused),
       install: () => this.#install(),
     })
@@ -156,7 +156,7 @@ export class Sandbox {
     return countProgramFiles()
   }
 
-  get firstEscape(): Escape | undefined {
+  get firstEscape(): SandboxEscape | undefined {
     return this.escapes[0]
   }
 }

@@ -5,7 +5,7 @@
  * This code is for simulations only: its numbers are predictable, and it does not run in constant time.
  */
 import type { DiffieHellman, ECDH, Hash, KeyObject, SignKeyObjectInput } from "node:crypto"
-import type { MethodReplacement, Replacement, SandboxState } from "./node-builtins.ts"
+import type { BuiltinReplacement, MethodReplacement, SandboxState } from "./node-builtins.ts"
 import { asBytes, nodeCrypto } from "./thread-pool.ts"
 import { fill } from "./virtual-globals.ts"
 
@@ -97,7 +97,7 @@ const signPss = (digest: Buffer, hash: string, key: KeyObject, saltLength = -2):
   return privateEncrypt({ key, padding: constants.RSA_NO_PADDING }, bytesOf(encoded, Math.ceil(bitsOf(key) / 8)))
 }
 
-const publicEncrypt: Replacement = (real, args) => {
+const publicEncrypt: BuiltinReplacement = (real, args) => {
   const { RSA_NO_PADDING, RSA_PKCS1_PADDING } = nodeCrypto().constants
   // The real function rejects invalid arguments, such as a message that is too long.
   const { length } = real(...(args as never[])) as Buffer
@@ -140,7 +140,7 @@ const tracked = (signer: object, name: unknown): object => {
 
 /** Passes the result of a function to its optional callback, instead of using the thread pool. */
 const withoutThreadPool =
-  (call: Replacement = (real, args) => real(...(args as never[]))): Replacement =>
+  (call: BuiltinReplacement = (real, args) => real(...(args as never[]))): BuiltinReplacement =>
   (real, args, sandbox) => {
     const callback = args.at(-1)
     if (typeof callback !== "function") return call(real, args, sandbox)
@@ -155,7 +155,7 @@ const withoutThreadPool =
 /** Refuses functions if their first argument makes them draw random numbers. */
 const refusedIf = (names: readonly string[], what: string, isRandom: (first: unknown) => boolean) =>
   Object.fromEntries(
-    names.map((name): [string, Replacement] => [
+    names.map((name): [string, BuiltinReplacement] => [
       name,
       (real, args, { refuse }) =>
         isRandom(args[0]) ? refuse(`${name} of node:crypto with ${what}`, unseededHint) : Reflect.construct(real, args),
@@ -163,7 +163,7 @@ const refusedIf = (names: readonly string[], what: string, isRandom: (first: unk
   )
 
 /** Replacements for functions of `node:crypto`. Each first calls the real one, which validates the arguments. */
-export const cryptoFunctions: Readonly<Record<string, Replacement>> = {
+export const cryptoFunctions: Readonly<Record<string, BuiltinReplacement>> = {
   publicEncrypt,
   createSign: (real, args) => tracked(real(...(args as never[])) as object, args[0]),
   Sign: (real, args) => tracked(Reflect.construct(real, args), args[0]),

@@ -3,7 +3,7 @@
  * `node:crypto`, whose randomness comes from the seed. All other methods and algorithms are refused.
  */
 import type { CipherGCM, DecipherGCM, KeyObject, webcrypto } from "node:crypto"
-import type { Replacement } from "./node-builtins.ts"
+import type { BuiltinReplacement } from "./node-builtins.ts"
 import { asBytes, nodeCrypto } from "./thread-pool.ts"
 
 type Key = webcrypto.CryptoKey
@@ -44,7 +44,7 @@ type Operation = (algorithm: Algorithm, key: KeyObject, own: Algorithm, ...rest:
 
 /** A method whose arguments start with an algorithm and a key. It checks that the key is meant for this use, as the real one does. */
 const withKey =
-  (usage: webcrypto.KeyUsage, operations: Readonly<Record<string, Operation>>): Replacement =>
+  (usage: webcrypto.KeyUsage, operations: Readonly<Record<string, Operation>>): BuiltinReplacement =>
   async (_, [given, cryptoKey, ...rest], { refuse }) => {
     const key = cryptoKey as Key
     const [algorithm, own] = [algorithmOf(given), algorithmOf(key.algorithm)]
@@ -121,7 +121,7 @@ const importSecret = (bytes: unknown, ...rest: readonly unknown[]): unknown =>
   Reflect.apply(crypto.subtle.importKey, crypto.subtle, ["raw", bytes, ...rest])
 
 /** The methods of `crypto.subtle` that tokens, signed requests and session cookies need. */
-export const subtle: Readonly<Record<string, Replacement>> = {
+export const subtle: Readonly<Record<string, BuiltinReplacement>> = {
   digest: async (_, [hash, data]) => arrayBufferOf(nodeCrypto().hash(hashOf(hash), asBytes(data), "buffer")),
   sign: withKey("sign", { ...each(signatures, sign), HMAC: hmac }),
   verify: withKey("verify", {

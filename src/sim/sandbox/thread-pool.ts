@@ -3,13 +3,13 @@
  * Each does the same work synchronously, and delivers its result in a later task at the same simulated time.
  */
 import type { Transform } from "node:stream"
-import type { AnyFunction, Replacement } from "./node-builtins.ts"
+import type { AnyFunction, BuiltinReplacement } from "./node-builtins.ts"
 
 export const threadPoolModules = ["crypto", "zlib"] as const
 
 /** Implements a function with a callback through its `Sync` variant. */
 export const viaSynchronous =
-  (synchronous: AnyFunction): Replacement =>
+  (synchronous: AnyFunction): BuiltinReplacement =>
   (real, args) => {
     const callback = args.at(-1)
     // The real function throws the error for a missing callback.
@@ -63,7 +63,7 @@ const synchronously = (stream: ZlibStream): ZlibStream => {
 }
 
 export const compressionStream =
-  (name: string): Replacement =>
+  (name: string): BuiltinReplacement =>
   (real, args) =>
     synchronously(
       (name.startsWith("create") ? real(...(args as never[])) : Reflect.construct(real, args)) as ZlibStream,

@@ -7,14 +7,14 @@ import { inspect } from "node:util"
 import { withCallSite } from "../call-site.ts"
 import { epochMillis } from "../hardware-clock.ts"
 import type { Kernel, NodeRuntime } from "../interfaces.ts"
-import { draw, Stream } from "../prng.ts"
-import type { Callback, Timer } from "../timeline.ts"
+import { RandomStream, randomBits } from "../prng.ts"
+import type { Timer, TimerCallback } from "../timeline.ts"
 import { Kind } from "../trace.ts"
 import { dateValue, parseDate } from "./locale.ts"
 
 type Task = (...args: readonly unknown[]) => void
 
-const runTask: Callback = { run: (task) => (task as () => void)() }
+const runTask: TimerCallback = { run: (task) => (task as () => void)() }
 
 /**
  * The running simulation, if any, and the most recent one. The virtual globals read these variables instead of capturing a
@@ -65,7 +65,7 @@ const micros = (millis: number) => clock()?.toSimulatedMicros(millis * 1000) ?? 
 
 // Randomness
 
-const nextBits = () => draw(last.seed, Stream.global, last.runningCause().next()) >>> 0
+const nextBits = () => randomBits(last.seed, RandomStream.global, last.runningCause().next()) >>> 0
 
 export const random = () => nextBits() / 0x1_0000_0000
 

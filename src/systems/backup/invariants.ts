@@ -1,22 +1,22 @@
 /** The invariants of the backup system, and the event streams that they and the metrics derive from the trace. */
 import * as Effect from "effect/Effect"
 import {
-  type At,
   always,
   atEnd,
   available,
   calls,
-  Evidence,
+  type EventOrigin,
   exits,
   facts,
   faults,
   merge,
+  RecentValues,
   returns,
-  type Step,
   starts,
   stored,
   successes,
   timeSinceFault,
+  type ViolationStep,
   type Watch,
 } from "#kit"
 import { type Fault, faultShape } from "#world"
@@ -37,7 +37,7 @@ import {
 
 interface Entry {
   readonly change: Change
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 /** Emits the primary's log whenever a change becomes durable or the primary starts. `lost` has the changes that a restart lost. */
@@ -119,7 +119,7 @@ const archivedUntil = (watch: Watch, isServing: () => boolean): (() => number) =
 interface Acknowledged {
   readonly transfer: string
   readonly transaction: number
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 /** The tolerance for clocks that round to whole milliseconds. */
@@ -217,7 +217,7 @@ export const invariants = {
       watch.on(exits, (_, { node }) => {
         if (node === "primary") isServing = false
       })
-      let fault: Step = [undefined, ""]
+      let fault: ViolationStep = [undefined, ""]
       /**
        * After damage, the archive may begin with a later base backup. A restore to a past time may therefore be
        * rejected after damage, and also after a clock fault.
@@ -227,7 +227,7 @@ export const invariants = {
         if (["damage", "time"].includes(faultShape(kind).class)) canRestoreThePast = false
         fault = [at, `${target.replace("->", "→")}: ${faultShape(kind).description.split(",")[0]}`]
       })
-      const compare = (entries: readonly Entry[], now: At, isRestored: (change: Change) => boolean) => {
+      const compare = (entries: readonly Entry[], now: EventOrigin, isRestored: (change: Change) => boolean) => {
         const safe = until()
         for (const { change, at } of commits(entries)) {
           if (at.time >= safe) continue
@@ -284,9 +284,9 @@ export const invariants = {
     })
   }),
   "one-backup-at-a-time": always("No two backups run at the same time.", ({ on, check }) => {
-    const started = new Map<string, At>()
+    const started = new Map<string, EventOrigin>()
     on(starts, (_, at) => void started.set(at.node, at))
-    const evidence = new Evidence<number>(
+    const evidence = new RecentValues<number>(
       (running, node) => `${node} runs ${running === 1 ? "1 backup" : `${running} backups at once`}`,
     )
     on(baseBackups, ({ running }, at) => {

@@ -15,8 +15,8 @@ import {
   durable,
   frame,
   journal,
-  type Machine,
   memory,
+  type NodeServices,
   record,
   serve,
   showState,
@@ -287,7 +287,7 @@ export const diskSlice = 6 * minute
 const baseBackupRunner = (
   { parameters, design }: Config,
   disk: Semaphore.Semaphore,
-  snapshot: Effect.Effect<Segment, unknown, Machine>,
+  snapshot: Effect.Effect<Segment, unknown, NodeServices>,
   currentLog: () => Segment,
 ) =>
   Effect.gen(function* () {

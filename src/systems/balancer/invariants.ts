@@ -1,6 +1,6 @@
 /** The invariants of the `balancer` system. They reconstruct the health of each server from the balancers' facts. */
 import { operationName } from "#consistency"
-import { type At, always, available, calls, eventually, facts, merge, starts, stored, successes } from "#kit"
+import { always, available, calls, type EventOrigin, eventually, facts, merge, starts, stored, successes } from "#kit"
 import {
   Ejected,
   ejectionThreshold,
@@ -26,7 +26,7 @@ interface Observation {
   readonly responses: number
   readonly isEjected: boolean
   /** When each kind of fact was last recorded. */
-  readonly last: { readonly [Tag in BalancerFact["_tag"]]?: At }
+  readonly last: { readonly [Tag in BalancerFact["_tag"]]?: EventOrigin }
 }
 
 /** How each kind of fact changes an observation. */
@@ -72,15 +72,15 @@ export const missingItems = merge(
   successes(Site, "cart").map(({ id, response }) => ({ read: id, items: response })),
 ).mapAccum(
   () => ({
-    acknowledged: new Map<number, ReadonlyMap<string, At>>(),
-    expected: new Map<string, ReadonlyMap<string, At>>(),
+    acknowledged: new Map<number, ReadonlyMap<string, EventOrigin>>(),
+    expected: new Map<string, ReadonlyMap<string, EventOrigin>>(),
   }),
   (state, event, at) => {
     if ("items" in event) {
       const expected = [...(state.expected.get(event.read) ?? [])]
       return [state, [expected.filter(([item]) => !event.items.includes(item))]]
     }
-    const acknowledged = state.acknowledged.get(event.user) ?? new Map<string, At>()
+    const acknowledged = state.acknowledged.get(event.user) ?? new Map<string, EventOrigin>()
     if ("added" in event) state.acknowledged.set(event.user, new Map(acknowledged).set(event.added, at))
     else state.expected.set(event.read, acknowledged)
     return [state, []]
@@ -122,7 +122,7 @@ export const invariants = {
     "After the faults end, every ejected server returns to rotation.",
     facts(Ejected),
     ({ on }) => {
-      const ejected = new Map<string, Map<string, At>>()
+      const ejected = new Map<string, Map<string, EventOrigin>>()
       on(starts, (_, { node }) => void ejected.set(node, new Map()))
       on(facts(Ejected), ({ server }, at) => void ejected.get(at.node)?.set(server, at))
       on(facts(Restored), ({ server }, { node }) => void ejected.get(node)?.delete(server))
@@ -183,7 +183,7 @@ export const invariants = {
   "cart-changes-are-kept": always(
     "A cart contains every item whose addition was acknowledged, whichever server responds.",
     ({ on, check }) => {
-      const lastRead = new Map<string, At>()
+      const lastRead = new Map<string, EventOrigin>()
       on(calls(Site, "cart"), (_, at) => void lastRead.set(at.node, at))
       on(missingItems, ([missing], at) =>
         check(missing === undefined, () => {
@@ -208,7 +208,7 @@ export const invariants = {
        * `returned` has the items that reads have returned for each user. `required` has their number at the start of
        * each read.
        */
-      const returned = new Map<number, Map<string, At>>()
+      const returned = new Map<number, Map<string, EventOrigin>>()
       const required = new Map<string, number>()
       on(calls(Site, "add"), ({ id, call: { user } }) => void owners.set(id, user))
       on(calls(Site, "cart"), ({ id, call: { user } }) => void required.set(id, returned.get(user)?.size ?? 0))
@@ -218,7 +218,7 @@ export const invariants = {
         const foreign = response.find((item) => owners.get(item) !== user)
         check(foreign === undefined, () => `${read} with the item "${foreign}", which that user never added`)
         check(items.size === response.length, () => `${read} with a duplicate item: ${response.join(", ")}`)
-        const before = returned.get(user) ?? new Map<string, At>()
+        const before = returned.get(user) ?? new Map<string, EventOrigin>()
         const [lost = "", since] = [...before].slice(0, required.get(id)).find(([item]) => !items.has(item)) ?? []
         check(since === undefined, () => ({
           because: `${read} without the item of ${operationName(lost)}, which an earlier read returned`,

@@ -2,7 +2,7 @@
  * Cache eviction: a cache with a fixed capacity, the policies LRU, FIFO, LFU and random, and the admission filter of
  * TinyLFU (Einziger, Friedman and Manes, 2017).
  */
-import { join } from "#world"
+import { hashPair } from "#world"
 
 export interface EvictionDesign {
   readonly evict: "tinylfu" | "lfu" | "lru" | "fifo" | "random"
@@ -283,6 +283,6 @@ export class FrequencySketch {
 
   #indexOf(key: number, row: number): number {
     const length = width * this.#capacity
-    return row * length + ((join(row, key) >>> 0) % length)
+    return row * length + ((hashPair(row, key) >>> 0) % length)
   }
 }

@@ -1,10 +1,10 @@
 /** The invariants of the `cache-eviction` system. */
 import {
-  type At,
   always,
   available,
   bounded,
   calls,
+  type EventOrigin,
   facts,
   faults,
   latest,
@@ -24,8 +24,8 @@ export const invariants = {
     ({ parameters: { room: capacity = 0 } }) => capacity,
   ),
   "pinned-entries-stay": always("A pinned entry is always in the cache.", ({ on, check }) => {
-    const pinned = new Map<number, At>()
-    const pinnedAtCall = new Map<string, At | undefined>()
+    const pinned = new Map<number, EventOrigin>()
+    const pinnedAtCall = new Map<string, EventOrigin | undefined>()
     on(successes(Site, "pin"), ({ call: { group } }, at) => void pinned.set(group, at))
     on(calls(Site, "need"), ({ id, call: { group } }) => void pinnedAtCall.set(id, pinned.get(group)))
     on(successes(Site, "need"), ({ id, call: { group }, response: { hits, requests } }) => {
@@ -45,9 +45,9 @@ export const invariants = {
        * The last `browse` before any scan. Only the first scan is checked, because repeated scans make every key
        * popular.
        */
-      let before: { readonly hits: number; readonly at: At } | undefined
+      let before: { readonly hits: number; readonly at: EventOrigin } | undefined
       let scans = 0
-      let scanned: At | undefined
+      let scanned: EventOrigin | undefined
       /** For each `browse` call since the last restart, pin or `need`: the value of `before` when the call began. */
       const baselines = new Map<string, typeof before>()
       // Like a pin, a `need` brings unpopular keys into the cache, and the hits that they cost are not the scan's doing.

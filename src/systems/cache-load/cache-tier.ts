@@ -9,8 +9,8 @@ import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import {
   Answered,
+  addSample,
   client,
-  count,
   durable,
   hashToUnit,
   memory,
@@ -21,7 +21,7 @@ import {
   stations,
 } from "#kit"
 import { modulo, rendezvous } from "#systems/ring/placement"
-import { join } from "#world"
+import { hashPair } from "#world"
 
 const batchMillis = 50
 export const clientTimeoutMillis = 1000
@@ -90,7 +90,7 @@ interface Config {
 /** A cheap PRNG for numbers in [0, 1), seeded with one draw from `Random`. */
 const seededRandom = Effect.map(Random.nextInt, (seed) => {
   let draws = 0
-  return () => hashToUnit(join(seed, draws++))
+  return () => hashToUnit(hashPair(seed, draws++))
 })
 /** A power law: half of all requests are for a sixteenth of the keys. */
 const popularKey = (random: () => number): number => {
@@ -235,14 +235,14 @@ export const webServer = ({ nodes, parameters, design }: Config) =>
 
         // 3. Respond to the clients of the queries that have finished, and queue the results for the caches.
         const histogram: number[] = []
-        for (let hit = 0; hit < hits; hit++) count(histogram, 0)
+        for (let hit = 0; hit < hits; hit++) addSample(histogram, 0)
         let inTime = hits
         for (const [number, key, value] of results) {
           // Query numbers are reused after a restart, so the key in the result must match the key of the waiting query.
           const query = inFlight.complete(number, now())
           const latencies = query?.key === key ? query.latencies : []
           if (waiting.has(key)) respond(waiting, key, Effect.succeed({ value, hit: false }))
-          for (const millis of latencies) count(histogram, millis)
+          for (const millis of latencies) addSample(histogram, millis)
           inTime += latencies.length
           if (design.late === "discard" && latencies.length === 0) continue
           pendingFills.push([key, value])

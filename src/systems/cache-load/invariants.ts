@@ -1,10 +1,10 @@
 /** The invariants of the `cache-load` system. */
 import {
-  type At,
   always,
   available,
   bounded,
   calls,
+  type EventOrigin,
   exits,
   facts,
   faults,
@@ -23,7 +23,7 @@ export const invariants = {
   "other-caches-keep-their-keys": always(
     "A key moves only away from a cache node that failed, or to one that has returned.",
     ({ on, check }) => {
-      const history: { readonly placement: typeof Placement.Type; readonly at: At }[] = []
+      const history: { readonly placement: typeof Placement.Type; readonly at: EventOrigin }[] = []
       const lastCrash = latest(on, exits)
       on(facts(Placement), (current, at) => {
         for (const { placement: previous, at: before } of history) {
@@ -58,8 +58,8 @@ export const invariants = {
   "misses-fill-the-cache": always(
     "Before the first fault, a key that missed is a hit for the next 10 s.",
     ({ on, check }) => {
-      const missed = new Map<number, At>()
-      const missedBefore = new Map<string, At | undefined>()
+      const missed = new Map<number, EventOrigin>()
+      const missedBefore = new Map<string, EventOrigin | undefined>()
       const lastFault = latest(on, faults)
       on(calls(Site, "read"), ({ id, call: { key } }) => void missedBefore.set(id, missed.get(key)))
       on(successes(Site, "read"), ({ id, call: { key }, response: { hit } }, at) => {

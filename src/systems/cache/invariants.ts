@@ -1,10 +1,10 @@
 /** The invariants of the cache system, and the event streams that they share with its metrics. */
 import {
-  type At,
   always,
   available,
   boundedStaleness,
   calls,
+  type EventOrigin,
   eventually,
   facts,
   latest,
@@ -56,7 +56,7 @@ const permissions = accesses.filter(
 interface Copy {
   readonly version: number | undefined
   readonly value: number | undefined
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 interface StaleEntry {
@@ -99,9 +99,9 @@ export const invariants = {
     "After the faults end, every cached row matches the database.",
     memoryChanges(CachedRows),
     ({ on }) => {
-      const queried = new Map<string, At>()
-      const requested = new Map<string, At>()
-      const started = new Map<string, At>()
+      const queried = new Map<string, EventOrigin>()
+      const requested = new Map<string, EventOrigin>()
+      const started = new Map<string, EventOrigin>()
       on(calls(Site), ({ id }, at) => void requested.set(id, at))
       on(starts, (_, at) => void started.set(at.node, at))
       on(facts(Query), ({ phase }, at) => void (phase === "start" && queried.set(at.operation, at)))
@@ -170,7 +170,7 @@ export const invariants = {
             changes.findLast(({ storedAt }) => storedAt.time <= time - recoveryMillis),
           )
       })
-      const changes: (Record<"player" | "score" | "version", number> & { readonly storedAt: At })[] = []
+      const changes: (Record<"player" | "score" | "version", number> & { readonly storedAt: EventOrigin })[] = []
       on(stored(Rows), ({ key, value: { value: score, version } }, storedAt) => {
         const player = playerOf(key)
         if (player !== undefined) changes.push({ player, score, version, storedAt })
@@ -211,7 +211,7 @@ export const invariants = {
     ({ on, check }) => {
       const attempted = new Set<string>()
       /** The first response that reported each version. */
-      const versions = new Map<number, { readonly row: string; readonly at: At }>()
+      const versions = new Map<number, { readonly row: string; readonly at: EventOrigin }>()
       let newest = 0
       const newestAtCall = new Map<string, number>()
       on(calls(Site, "score", "grant", "revoke"), ({ id, call }) => {

@@ -1,15 +1,15 @@
 /** The invariants of a CDN. All but the two about load read only what clients sent and received. */
 import {
-  type At,
   always,
   available,
   calls,
+  type EventOrigin,
   type Events,
-  Evidence,
   facts,
   faults,
   latest,
   merge,
+  RecentValues,
   returns,
   sliceResults,
   successes,
@@ -54,8 +54,8 @@ const edgeOf = (client: string): number => (Number(/\d+$/.exec(client)?.[0]) - 1
 /** A completed purge, and the latest release published before it. */
 interface Purged {
   readonly release: number
-  readonly published?: At
-  readonly complete?: At
+  readonly published?: EventOrigin
+  readonly complete?: EventOrigin
 }
 
 /** Each page that a user receives: its release, and the last purge that completed before the request. */
@@ -100,7 +100,7 @@ export const invariants = {
   "urls-are-immutable": always(
     "An asset's URL returns the same bytes at every edge and at any time.",
     ({ on, check }) => {
-      const first = new Map<string, { readonly logo: string; readonly at: At }>()
+      const first = new Map<string, { readonly logo: string; readonly at: EventOrigin }>()
       const published = latest(on, calls(Site, "publish"))
       on(successes(Site, "page"), ({ response: { url, logo } }, at) => {
         if (logo === null) return
@@ -127,8 +127,8 @@ export const invariants = {
     ),
   ),
   "personal-pages-stay-private": always("No user receives another user's personal page.", ({ on, check }) => {
-    const before = new Map<string, At>()
-    const requested = new Map<string, At>()
+    const before = new Map<string, EventOrigin>()
+    const requested = new Map<string, EventOrigin>()
     on(calls(Site, "account"), (_, at) => void requested.set(at.node, at))
     on(successes(Site, "account"), ({ response: { user } }, at) => {
       const because = `${at.node} sees the page of ${user}`
@@ -146,13 +146,14 @@ export const invariants = {
   "origin-is-not-overloaded": always(
     "No request waits at an origin for longer than the user's timeout.",
     ({ on, check }) => {
-      const evidenceByOrigin = new Map<string, Evidence<number>>()
+      const evidenceByOrigin = new Map<string, RecentValues<number>>()
       on(
         facts(OriginLoad).filter(({ edges, users, queueDelay }) => edges + users + queueDelay > 0),
         ({ queueDelay }, at) => {
           const { node } = at
           const evidence =
-            evidenceByOrigin.get(node) ?? new Evidence((millis) => `a request has waited at ${node} for ${millis} ms`)
+            evidenceByOrigin.get(node) ??
+            new RecentValues((millis) => `a request has waited at ${node} for ${millis} ms`)
           evidenceByOrigin.set(node, evidence)
           evidence.add(queueDelay, at)
           check(queueDelay <= userTimeoutMillis, () => ({

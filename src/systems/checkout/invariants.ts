@@ -3,11 +3,11 @@
  * statements are correct.
  */
 import {
-  type At,
   always,
   appended,
   available,
   calls,
+  type EventOrigin,
   eventually,
   facts,
   merge,
@@ -49,7 +49,7 @@ const statementsAreAccurate = always(
      * `known` has the order steps that a client has seen completed. `required` has their number at the start of each
      * `statement` call.
      */
-    const known = new Map<string, At>()
+    const known = new Map<string, EventOrigin>()
     const required = new Map<string, number>()
     on(calls(CustomerApi), ({ id, call }) => {
       if (call._tag === "statement") required.set(id, known.size)
@@ -98,9 +98,9 @@ export const invariants = {
     "After faults stop, the shop has an order's row if and only if the queue has received its event.",
     rows,
     ({ on }) => {
-      const written = new Map<string, At>()
-      const published = new Map<string, At>()
-      const calledAt = new Map<string, At>()
+      const written = new Map<string, EventOrigin>()
+      const published = new Map<string, EventOrigin>()
+      const calledAt = new Map<string, EventOrigin>()
       on(calls(CustomerApi, "order"), ({ id }, at) => void calledAt.set(id, at))
       on(rows, (id, at) => void written.set(id, at))
       on(events, (op, at) => void (published.has(op) || published.set(op, at)))
@@ -191,11 +191,11 @@ export const invariants = {
   "charged-at-most-once": always(
     "A customer is never charged twice for one payment or order, or charged for a payment reported as failed.",
     ({ on, check }) => {
-      const payments = new Map<string, At>()
-      const failures = new Map<string, At>()
-      const calledAt = new Map<string, At>()
+      const payments = new Map<string, EventOrigin>()
+      const failures = new Map<string, EventOrigin>()
+      const calledAt = new Map<string, EventOrigin>()
       on(calls(CustomerApi, "pay", "order"), ({ id }, at) => void calledAt.set(id, at))
-      const violation = (op: string, charged: At | undefined, at: At, what: string) => () => ({
+      const violation = (op: string, charged: EventOrigin | undefined, at: EventOrigin, what: string) => () => ({
         because: `the card was charged for ${op}, and ${what}`,
         reason: what,
         steps: [

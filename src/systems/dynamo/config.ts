@@ -1,5 +1,5 @@
 /** The parameters and timeouts of the store. */
-import type { Constraint } from "#kit"
+import type { ParameterConstraint } from "#kit"
 
 export const parameters = {
   nodes: { description: "Number of nodes on the ring", min: 3, max: 5, default: 5 },
@@ -17,7 +17,7 @@ export const nodeNames = ({ nodes = 0 }: Partial<Parameters>): readonly string[]
 
 export const quorumsOverlap = ({ n = 0, r = 0, w = 0 }: Partial<Parameters>): boolean => r + w > n
 
-export const constraints: readonly Constraint<keyof Parameters>[] = [
+export const constraints: readonly ParameterConstraint<keyof Parameters>[] = [
   { rule: "N cannot exceed the number of nodes", on: ["nodes", "n"], holds: ({ nodes, n }) => n <= nodes },
   { rule: "R and W cannot exceed N", on: ["n", "r", "w"], holds: ({ n, r, w }) => r <= n && w <= n },
   {

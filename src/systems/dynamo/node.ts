@@ -3,7 +3,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { client, combine, type Handlers, recorder, serve, withVariants } from "#kit"
-import { named } from "#world"
+import { withOwnRandom } from "#world"
 import { timing } from "./config.ts"
 import { type Context, designs } from "./designs.ts"
 import { Replica } from "./dynamo.ts"
@@ -53,7 +53,7 @@ const connect = (node: string) => ({
 
 /** Runs a task after every pause. If a task fails, the next one takes its place. */
 const every = (millis: number, name: string, task: () => Steps<void>) =>
-  Effect.forkScoped(named(name, Effect.forever(Effect.delay(Effect.ignore(Effect.gen(task)), millis))))
+  Effect.forkScoped(withOwnRandom(name, Effect.forever(Effect.delay(Effect.ignore(Effect.gen(task)), millis))))
 
 export const nodeProgram = ({ id, nodes, parameters, design }: Context) =>
   Effect.gen(function* () {

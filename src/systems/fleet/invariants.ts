@@ -2,12 +2,11 @@
 import * as Predicate from "effect/Predicate"
 import { illegal, type Model } from "#consistency"
 import {
-  type At,
   always,
   available,
   calls,
+  type EventOrigin,
   type Events,
-  Evidence,
   eventually,
   exits,
   facts,
@@ -15,14 +14,15 @@ import {
   latest,
   linearizable,
   merge,
+  RecentValues,
   requests,
   responses,
-  type Step,
   sends,
   starts,
   stored,
   successes,
   timeSinceFault,
+  type ViolationStep,
   type Watch,
 } from "#kit"
 import {
@@ -45,7 +45,7 @@ import { imageLease } from "./services.ts"
 /** Responses to the cohorts of users that a server accepted. */
 const accepted = responses(Machine, "handle").map((exchange) => (exchange.isOk ? exchange : undefined))
 
-const isNode = (role: string, { node }: At): boolean => node === role || node.endsWith(`.${role}`)
+const isNode = (role: string, { node }: EventOrigin): boolean => node === role || node.endsWith(`.${role}`)
 
 /** The request rate that clients have set. The load generator returns to its initial rate when it restarts. */
 const requestedRate = ({ demand = 0, machines = 1 }: Watch["parameters"]): Events<number> =>
@@ -116,7 +116,7 @@ const backlogsMakeProgress = eventually(
   successes(Fleet, "upload"),
   ({ on, now }) => {
     /** The start of the current period in which the queue has images and none is converted. */
-    let since: At | undefined
+    let since: EventOrigin | undefined
     on(responses(Queue, "upload", "length"), (exchange, at) => {
       since = exchange.isOk && exchange.response > 0 ? (since ?? at) : undefined
     })
@@ -156,9 +156,9 @@ const usersGetAGoodRelease = eventually(
       const isFaultFree = lastFault < 0 || faultFreeFor() > responseDeadline
       expected = isFaultFree && call.failsPercent === 0 ? response : undefined
     })
-    let last: { readonly release: number; readonly at: At } | undefined
+    let last: { readonly release: number; readonly at: EventOrigin } | undefined
     /** The first request after the last successful response. */
-    let waiting: At | undefined
+    let waiting: EventOrigin | undefined
     on(requests(Machine, "handle"), (_, at) => {
       waiting ??= at
     })
@@ -210,10 +210,10 @@ type Stop = typeof Stopped.Type & {
 }
 
 /** Calls `handle` whenever a server is stopped, with the steps that led to it. */
-const onStop = ({ on }: Watch, handle: (stop: Stop, steps: readonly Step[]) => void) => {
+const onStop = ({ on }: Watch, handle: (stop: Stop, steps: readonly ViolationStep[]) => void) => {
   const stopReasons = new Map<string, Assignment["why"] | undefined>()
-  const servingSince = new Map<string, At>()
-  const assignedAt = new Map<string, At>()
+  const servingSince = new Map<string, EventOrigin>()
+  const assignedAt = new Map<string, EventOrigin>()
   const crashedAt = new Map<string, number>()
   const decidedAt = new Map<string, number>()
   /** `lastPoll` is the time of the orchestrator's latest poll. `decidedAt` has its value at each machine's latest assignment. */
@@ -282,7 +282,7 @@ export const invariants = {
   "accepted-requests-complete": always(
     "A server responds to every request that it has accepted, unless it crashes.",
     ({ on, check }) => {
-      const stops = new Map<string, At>()
+      const stops = new Map<string, EventOrigin>()
       on(facts(Stopped), ({ openRequests }, at) => {
         stops.set(at.node, at)
         check(openRequests === 0, () => `${at.node} stops and drops ${openRequests} open requests`)
@@ -313,8 +313,8 @@ export const invariants = {
   "bad-releases-stop-at-the-canary": always(
     "A release that fails 2 % or more of its requests never reaches a second server.",
     ({ on, check }) => {
-      const canaries = new Map<number, At>()
-      const assignedAt = new Map<string, At>()
+      const canaries = new Map<number, EventOrigin>()
+      const assignedAt = new Map<string, EventOrigin>()
       on(assignmentChanges, ({ machine: id }, at) => void assignedAt.set(id, at))
       on(facts(Serving), ({ release: { number, failsPercent } }, at) => {
         const { node } = at
@@ -359,7 +359,7 @@ export const invariants = {
     "The number of servers is at least the minimum, and at most 1.5 × N + 1 if the peak load needs N servers.",
     ({ on, check, parameters }) => {
       let peak = 0
-      const evidence = new Evidence<number>((running) => `${running} servers are running or starting`)
+      const evidence = new RecentValues<number>((running) => `${running} servers are running or starting`)
       on(assignmentChanges, ({ machine: id, assignment: { release }, running, plan }, at) => {
         // Some assignments may have been made under a higher load than the current one.
         peak = Math.max(peak, ...Object.values(plan.orders).map(({ load }) => serversFor(load, parameters)))
@@ -402,7 +402,7 @@ export const invariants = {
       on(requestedRate(parameters), (rate) => {
         requests = rate
       })
-      let [peakAt, updatedAt, assignedAt]: (At | undefined)[] = []
+      let [peakAt, updatedAt, assignedAt]: (EventOrigin | undefined)[] = []
       on(stored(Backlog), ({ value }, at) => {
         images = value
         updatedAt = at

@@ -2,7 +2,7 @@
  * The world map: 4 regions (data centres) with their shares of the traffic (article 004, lines 433 to 458), and 4 cities
  * with users. Each city is nearest to the region with the same index.
  */
-import { type Coordinates, type Earth, fibreMicrosPerKilometre, kilometresBetween } from "#world"
+import { type Coordinates, fibreMicrosPerKilometre, type Geography, kilometresBetween } from "#world"
 import type { Parameters } from "./config.ts"
 
 export interface Place extends Coordinates {
@@ -36,7 +36,7 @@ const places: Readonly<Record<string, Coordinates>> = Object.fromEntries(
 )
 
 /** The coordinates of all regions and cities, from which the network derives its latencies. */
-export const earth: Earth = { places, microsPerKilometre: fibreMicrosPerKilometre }
+export const earth: Geography = { places, microsPerKilometre: fibreMicrosPerKilometre }
 
 const distances = new Map(
   everyCity.map((city) => [

@@ -9,7 +9,7 @@
  * The name server cannot revoke a record. It can only limit how long the record is cached, with the TTL (RFC 1035, section 3.2.1).
  */
 import { assert } from "#kit"
-import { hashText, join } from "#world"
+import { hashPair, hashText } from "#world"
 import type { Parameters, PolicyName } from "./config.ts"
 import { type Recorder, Routed, StatusChanged } from "./facts.ts"
 import { cityOf, distanceOf, namesOf, type Region, regionsOf } from "./geography.ts"
@@ -109,7 +109,7 @@ export const byWeight: RoutingPolicy = (subnet, regions) => {
   const ranked: string[] = []
   while (remaining.length > 0) {
     const total = remaining.reduce((sum, { share }) => sum + share, 0)
-    let ticket = (join(hashText(subnet), ranked.length) >>> 0) % total
+    let ticket = (hashPair(hashText(subnet), ranked.length) >>> 0) % total
     const winner = remaining.findIndex(({ share }) => {
       ticket -= share
       return ticket < 0

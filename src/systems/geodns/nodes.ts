@@ -2,7 +2,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { client, journal, monotonicClock, recorder, serve, stations, withVariants } from "#kit"
-import { named } from "#world"
+import { withOwnRandom } from "#world"
 import { designs, type NodeWithDesign } from "./designs.ts"
 import { PageServer } from "./extensions/admission-control.ts"
 import { announceForever, Router } from "./extensions/anycast.ts"
@@ -98,7 +98,7 @@ const documents = ({ id, design, nodes, parameters }: NodeWithDesign) =>
         journal: yield* journal("/documents", JournalEntry),
       })
       store.recover()
-      for (const peer of store.peers) yield* Effect.forkScoped(named(peer.node, store.replicateForever(peer)))
+      for (const peer of store.peers) yield* Effect.forkScoped(withOwnRandom(peer.node, store.replicateForever(peer)))
       return {
         edit: (edit) => store.onEdit(edit),
         read: ({ key, token }) => store.onRead(key, token),

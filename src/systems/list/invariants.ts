@@ -1,11 +1,11 @@
 /** The invariants of the list: no event is lost or stored twice, reads are correct, and the lists become empty. */
 import {
-  type At,
   always,
   appended,
   available,
   calls,
   deliveries,
+  type EventOrigin,
   eventually,
   latest,
   merge,
@@ -54,7 +54,7 @@ const readsReturnPushedEvents = always(
   "A read of the lists and the table returns every event acknowledged before it began, only pushed events, and no row twice.",
   ({ on, check }) => {
     const pushed = new Set<string>()
-    const acknowledged: (readonly [event: string, at: At])[] = []
+    const acknowledged: (readonly [event: string, at: EventOrigin])[] = []
     const begun = new Map<string, number>()
     on(calls(BufferApi, "push"), ({ id, call }) => {
       for (const event of eventsOf(id, call.count)) pushed.add(event)
@@ -87,7 +87,7 @@ const movesReturnTheOldestEvent = always(
     const lists: Lists = new Map()
     // The events that RPOPLPUSH has moved and that no response has returned yet. The server responds as soon as it has logged a command, but
     // simultaneous responses may be in any order.
-    let unreturned: { readonly event: string; readonly at: At }[] = []
+    let unreturned: { readonly event: string; readonly at: EventOrigin }[] = []
     // A command that the server recovers from its log gets no response.
     let isServing = false
     on(appended(Commands), (command, at) => {
@@ -120,7 +120,7 @@ export const invariants = {
   "pushed-is-stored-or-queued": always(
     "Every pushed event is always in a list or in the table, and is never stored twice.",
     ({ on, check }) => {
-      const before = new Map<string, readonly [At, string]>()
+      const before = new Map<string, readonly [EventOrigin, string]>()
       const lastRead = latest(on, reads)
       on(transitions, ({ event, state }, at) => {
         const step = [at, `${event} is ${state}`] as const
@@ -139,7 +139,7 @@ export const invariants = {
   available: available("Without faults, every push and read succeeds.", BufferApi),
   "the-list-drains": eventually("After faults stop, all lists become empty.", eventsIn("pushed"), ({ on }) => {
     // A push that arrives twice can put an event back after it has left.
-    const queued = new Map<string, At>()
+    const queued = new Map<string, EventOrigin>()
     on(eventsIn("pushed"), (event, at) => void queued.set(event, at))
     on(eventsIn("gone", "lost"), (event) => void queued.delete(event))
     return () => {

@@ -9,23 +9,23 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import {
-  add,
+  addSample,
   Cohort,
   CohortResult,
   client,
-  count,
   Histogram,
   hashToUnit,
+  histogramSince,
   isFailed,
   memory,
+  mergeHistogram,
   monotonicClock,
   percentile,
   record,
+  sampleCount,
   serve,
-  since,
-  total,
 } from "#kit"
-import { hashText, join, Network, Processor, type Tracer } from "#world"
+import { hashPair, hashText, Network, Processor, type Tracer } from "#world"
 
 export interface Config {
   readonly id: string
@@ -212,13 +212,13 @@ class SpanRecorder implements Tracer {
     if (span === undefined) return
     const { tag, payload, startedAt, waited } = span
     if (isServed(response)) {
-      add(this.latency, response.took)
+      mergeHistogram(this.latency, response.took)
       if (isCohort(payload)) this.failed += payload.size - response.inTime
       return
     }
     const millis = this.#options.now() - startedAt
-    count(this.latency, millis)
-    count(this.selfTime, millis - waited)
+    addSample(this.latency, millis)
+    addSample(this.selfTime, millis - waited)
     if (isFailed(response)) this.failed++
     this.#options.onLatency({ process: this.process, millis })
     this.#write(span, `${tag} is done`, millis - waited)
@@ -258,8 +258,8 @@ export const agent = Effect.fnUntraced(function* (
     wall: () => clock.currentTimeMillisUnsafe(),
     shouldSample: (request) => {
       // Head sampling: every server derives the same decision from the request id.
-      const hash = design.sampling === "per-service" ? join(seed, draws++) : hashText(request)
-      return hashToUnit(join(hash, 0)) < 1 / sample
+      const hash = design.sampling === "per-service" ? hashPair(seed, draws++) : hashText(request)
+      return hashToUnit(hashPair(hash, 0)) < 1 / sample
     },
     bufferSize,
     onLatency,
@@ -332,14 +332,14 @@ class Target {
   row(time: number, health: ServerRow["health"]): ServerRow {
     const { id, last, history, upSince } = this
     const [before = emptyReport] = history
-    const latency = since(last.latency, before.latency)
+    const latency = histogramSince(last.latency, before.latency)
     return {
       server: id,
       health,
-      requests: total(latency),
+      requests: sampleCount(latency),
       failed: last.failed - before.failed,
       p99: percentile(latency, 99),
-      selfTime: percentile(since(last.selfTime, before.selfTime), 99),
+      selfTime: percentile(histogramSince(last.selfTime, before.selfTime), 99),
       cpu: last.cpu,
       uptime: Math.round((time - upSince) / 1000),
     }
@@ -398,7 +398,7 @@ export const collector = ({ nodes, others, design, parameters: { interval } }: C
         }
         // Percentiles cannot be averaged, but histograms can be added.
         const all: number[] = []
-        for (const latency of histograms) add(all, latency)
+        for (const latency of histograms) mergeHistogram(all, latency)
         return percentile(all, 99)
       }
       return {
@@ -407,7 +407,7 @@ export const collector = ({ nodes, others, design, parameters: { interval } }: C
         p99: () =>
           Effect.sync(() => {
             const all = [...servers.values()].flatMap(({ last }) => (last.latency.length === 0 ? [] : [last]))
-            const counts = Object.fromEntries(all.map(({ process, latency }) => [process, total(latency)]))
+            const counts = Object.fromEntries(all.map(({ process, latency }) => [process, sampleCount(latency)]))
             return { millis: p99(all.map(({ latency }) => latency)), counts }
           }),
         log: () =>

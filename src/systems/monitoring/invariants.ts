@@ -1,15 +1,15 @@
 /** The invariants of monitoring. They compare what operators see with the orders that clients sent and with what the servers measured. */
 
 import {
-  type At,
   always,
   available,
   calls,
   deliveries,
-  Evidence,
+  type EventOrigin,
   facts,
   latest,
   leadsTo,
+  RecentValues,
   requests,
   returns,
   starts,
@@ -55,7 +55,7 @@ const ordersSent = (watch: Watch) => {
       outcome._tag === "ok" && (faultFreeFor() === time || faultFreeFor() > time - order.called + intervalMillis)
   })
   /** The orders that the collector must know by now: agents report once in each interval. */
-  const due = ({ time }: At, intervals = 1): readonly Order[] =>
+  const due = ({ time }: EventOrigin, intervals = 1): readonly Order[] =>
     [...orders.values()].filter(
       ({ isFaultFree, called, returned = time }) =>
         isFaultFree && time - called <= faultFreeFor() && time - returned > (intervals + 0.2) * intervalMillis,
@@ -108,7 +108,7 @@ export const deliveredReports = deliveries.map(({ from, message }) => {
  * Calls `onCheck` for each health check. Health is derived from the delivered reports, and taken from the collector only in borderline
  * cases.
  */
-const healthChecks = (watch: Watch, onCheck: (name: string, isHealthy: boolean, at: At) => void): void => {
+const healthChecks = (watch: Watch, onCheck: (name: string, isHealthy: boolean, at: EventOrigin) => void): void => {
   const intervalMillis = (watch.parameters.interval ?? 0) * 1000
   const faultFreeFor = timeSinceFault(watch, ({ target }) => !/^server\d+$/.test(target))
   const reports = new Map<string, { readonly time: number; readonly isOverloaded: boolean }>()
@@ -163,7 +163,7 @@ const implausible = 1e-8
 export const logs = successes(Monitoring, "log").map(({ response }) => response)
 
 /** Returns a function that gives the time of the last call with this tag. */
-const lastCall = (on: Watch["on"], tag: "order" | "log" | "p99"): (() => At | undefined) => {
+const lastCall = (on: Watch["on"], tag: "order" | "log" | "p99"): (() => EventOrigin | undefined) => {
   const last = latest(on, calls(Monitoring, tag))
   return () => last()?.at
 }
@@ -177,7 +177,7 @@ export const invariants = {
       const arrived = new Map<string, number>()
       on(requests(Server, "handle"), (_, at) => void arrived.set(`${at.node} ${at.operation}`, at.time))
       const latency = new Map<string, number[]>()
-      let slowest: { readonly millis: number; readonly at: At } | undefined
+      let slowest: { readonly millis: number; readonly at: EventOrigin } | undefined
       const queriedAt = lastCall(on, "p99")
       on(facts(RequestTimed), ({ process, millis: claimed }, at) => {
         // Use the latency from the trace. Use the server's own measurement only if a fault may have disturbed its clock or paused it.
@@ -272,10 +272,11 @@ export const invariants = {
   "no-false-alerts": always(
     "No alert fires unless a server has been unhealthy for 10 check intervals in a row.",
     (watch) => {
-      const evidenceOf = new Map<string, Evidence<boolean>>()
+      const evidenceOf = new Map<string, RecentValues<boolean>>()
       const unhealthyFor = unhealthyPeriods(watch, (name, isHealthy, at) => {
         const evidence =
-          evidenceOf.get(name) ?? new Evidence((isHealthy) => `${name} ${isHealthy ? "is healthy" : "looks unhealthy"}`)
+          evidenceOf.get(name) ??
+          new RecentValues((isHealthy) => `${name} ${isHealthy ? "is healthy" : "looks unhealthy"}`)
         evidenceOf.set(name, evidence)
         evidence.add(isHealthy, at)
       })

@@ -5,7 +5,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { client, hashToUnit, journal, recorder, serve } from "#kit"
-import { join, Processor } from "#world"
+import { hashPair, Processor } from "#world"
 import { agent, type Config, RequestTimed } from "./collector.ts"
 
 export const Server = RpcGroup.make(Rpc.make("handle", { payload: { hops: Schema.Int } }))
@@ -25,7 +25,7 @@ export const server = (config: Config) =>
       const { usage } = yield* Processor
       const seed = yield* Random.nextInt
       let samples = 0
-      usage.push(() => minUsage + (maxUsage - minUsage) * hashToUnit(join(seed, samples++)))
+      usage.push(() => minUsage + (maxUsage - minUsage) * hashToUnit(hashPair(seed, samples++)))
       yield* Effect.forkScoped(agent(config, (sample) => record(RequestTimed, sample)))
       const next = client(Server, nodes.server[(index + 1) % nodes.server.length], { timeout: "1 second" })
       return {

@@ -1,23 +1,23 @@
 /** The invariants of the partitioned log: entries survive, replicas agree, and consumers process each partition in order and to its end. */
 import { LinearizabilityMonitor, listAppend } from "#consistency"
 import {
-  type At,
   agreement,
   always,
   appended,
   atMostOnce,
   available,
   calls,
+  type EventOrigin,
   eventually,
   facts,
   faults,
   merge,
   returns,
-  type Step,
   sentRequests,
   starts,
   stored,
   successes,
+  type ViolationStep,
   type Watch,
 } from "#kit"
 import { allPartitions, formatPartition, groupPartition } from "./config.ts"
@@ -34,17 +34,17 @@ const observeLogs = (on: Watch["on"]): ObservedLogs => {
 
 interface Acknowledged extends Position {
   readonly id: string
-  readonly at: At
+  readonly at: EventOrigin
   /** The brokers that had the entry on disk when the producer received the acknowledgement. */
   readonly holders: readonly string[]
   /** The steps in which brokers have lost the entry since then. */
-  readonly losses: Step[]
+  readonly losses: ViolationStep[]
 }
 
 interface Election {
   readonly partition: number
   readonly epoch: number
-  readonly at: At
+  readonly at: EventOrigin
   /** The entries on the leader's disk when its epoch began. */
   readonly log: readonly string[]
 }
@@ -107,7 +107,7 @@ const acknowledgedWritesSurvive = always(
 interface Commit {
   readonly id: string | undefined
   readonly where: string
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 const formatPlace = (partition: number, offset: number) => `offset ${offset} of ${formatPartition(partition)}`
@@ -119,7 +119,10 @@ const committedEntriesAgree = always(
     const logs = observeLogs(on)
     /** The first commit at each position, and of each entry. */
     const [atPlace, ofEntry] = [new Map<string, Commit>(), new Map<string | undefined, Commit>()]
-    const stepOf = ({ id, where, at }: Commit): Step => [at, `${at.node} commits ${id ?? "nothing"} at ${where}`]
+    const stepOf = ({ id, where, at }: Commit): ViolationStep => [
+      at,
+      `${at.node} commits ${id ?? "nothing"} at ${where}`,
+    ]
     const checkSame = (first: Commit, own: Commit, reason: string) =>
       check(own.id !== undefined && own.id === first.id && own.where === first.where, () => {
         const steps = [stepOf(first), stepOf(own)]
@@ -171,7 +174,7 @@ const inSyncReplicasAreComplete = always(
   "Every in-sync or eligible replica has every committed entry on disk, except between a restart and its report to the controller.",
   ({ on, check }) => {
     const logs = observeLogs(on)
-    const states = new Map<number, { readonly members: readonly string[]; readonly at: At }>()
+    const states = new Map<number, { readonly members: readonly string[]; readonly at: EventOrigin }>()
     /** The brokers that have had a response from the controller since their start. Before that, it cannot know of a lost disk. */
     const registered = new Set<string>()
     const verify = (partition: number) => {
@@ -247,7 +250,7 @@ interface Progress {
   readonly next: number
   /** The highest offset that any consumer has reached. */
   readonly furthest: number
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 const effects = appended(Effects)
@@ -276,7 +279,7 @@ const partitionsAreLinearizable = always(
   "A partition's processed entries, followed by its backlog, form a linearizable list of the entries appended to it.",
   ({ on, check, giveUp, parameters: { partitions = 1 } }) => {
     const monitor = new LinearizabilityMonitor(listAppend(), giveUp)
-    const steps = new Map<string, Step>()
+    const steps = new Map<string, ViolationStep>()
     on(calls(ProducerApi), ({ id, call }, { node, time }) => {
       const key = `${call.key % partitions}`
       monitor.called(id, node, time, call._tag === "read" ? { _tag: "read", key } : { _tag: "append", key, value: id })
@@ -291,7 +294,7 @@ const partitionsAreLinearizable = always(
       check(violation === undefined, () => ({
         because: `${what}, which no order of the calls explains (${violation?.anomaly})`,
         reason: violation?.anomaly ?? "",
-        steps: violation?.evidence.map(({ id }): Step => steps.get(id) ?? [undefined, ""]) ?? [],
+        steps: violation?.evidence.map(({ id }): ViolationStep => steps.get(id) ?? [undefined, ""]) ?? [],
       }))
     })
   },
@@ -321,7 +324,7 @@ export const invariants = {
     ({ on, check }) => {
       const positions = new Map<number, Progress>()
       /** The last read of each partition by each generation. */
-      const latest = new Map<string, Step>()
+      const latest = new Map<string, ViolationStep>()
       on(effects, ({ entry, partition, offset, generation }, at) => {
         const before = positions.get(partition) ?? { generation: 0, next: 0, furthest: 0, at }
         const { next, furthest } = before
@@ -332,7 +335,7 @@ export const invariants = {
           because: `${step}, after generation ${before.generation} had begun`,
           steps: [
             ...[generation, before.generation].map(
-              (each): Step => latest.get(`${partition} ${each}`) ?? [undefined, ""],
+              (each): ViolationStep => latest.get(`${partition} ${each}`) ?? [undefined, ""],
             ),
             [at, step],
           ],

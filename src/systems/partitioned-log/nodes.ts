@@ -11,7 +11,7 @@ import {
   Unknown,
   withVariants,
 } from "#kit"
-import { named } from "#world"
+import { withOwnRandom } from "#world"
 import { allPartitions, groupPartition, type parameters, timing } from "./config.ts"
 import { Controller } from "./controller.ts"
 import { designs } from "./designs.ts"
@@ -91,10 +91,10 @@ export const broker = Effect.fnUntraced(function* ({ id, nodes, bootstrap, repla
     return Effect.flatMap(send({ proposals: replicas.flatMap(({ proposal }) => proposal ?? []) }), adopt)
   })
   const heartbeats = Effect.forever(Effect.delay(Effect.eventually(heartbeat), timing.heartbeat))
-  yield* Effect.forkScoped(named("heartbeats", heartbeats))
+  yield* Effect.forkScoped(withOwnRandom("heartbeats", heartbeats))
   for (const replica of replicas) {
     const follow = Effect.gen(() => replica.follow())
-    yield* Effect.forkScoped(named(`follower ${replica.partition}`, follow))
+    yield* Effect.forkScoped(withOwnRandom(`follower ${replica.partition}`, follow))
   }
 
   const coordinator = new Coordinator(replicaOf(groupPartition), parameters.partitions, groupClass(design))

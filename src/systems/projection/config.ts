@@ -1,7 +1,7 @@
 /** The parameters, the timeouts and the retry policy, and the services that a node's class receives. */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
-import { type Journal, type Machine, monotonicClock, type NodeContext } from "#kit"
+import { type Journal, monotonicClock, type NodeContext, type NodeServices } from "#kit"
 import type { Fact } from "./facts.ts"
 import type { Summaries } from "./summaries.ts"
 
@@ -77,7 +77,7 @@ export interface Host<Entry> extends Context {
 }
 
 /** An effect that may use the node's network. */
-export type Task<E = never> = Effect.Effect<void, E, Machine>
+export type Task<E = never> = Effect.Effect<void, E, NodeServices>
 
 /** The names of the projector nodes, which are also the names of their views. */
 export const viewsOf = ({ views }: { readonly views: number }): readonly string[] =>

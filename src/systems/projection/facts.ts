@@ -1,6 +1,6 @@
 /** The facts that nodes record in the trace, and the event streams over them that invariants and views use. */
 import * as Schema from "effect/Schema"
-import { type Access, type Events, facts, merge, successes, tagOf } from "#kit"
+import { type Events, facts, type KeyAccess, merge, successes, tagOf } from "#kit"
 import { Calls } from "./messages.ts"
 import { Event } from "./payments.ts"
 import { Changes } from "./summaries.ts"
@@ -75,7 +75,7 @@ export const withReplays = <const S extends readonly PastSchema[]>(...wanted: S)
 export const commands = ["add", "settle", "rename", "label", "withdraw"] as const
 
 /** The positions that clients have written and read. A read model at a position includes all writes up to that position. */
-export const accesses: Events<Access> = merge(
+export const accesses: Events<KeyAccess> = merge(
   successes(Calls, ...commands).map(({ response: { wrote } }) => ({ key: wrote.key, wrote: wrote.position })),
   successes(Calls, "show", "look").map(({ response: { saw } }) => ({ key: saw.key, read: saw.position })),
 )

@@ -1,6 +1,6 @@
 /** The producer. It uploads an image, and then publishes a message that a worker processes later. */
 import * as Effect from "effect/Effect"
-import { client, type Machine } from "#kit"
+import { client, type NodeServices } from "#kit"
 import { type Accepted, BrokerApi, type Message } from "./messages.ts"
 
 /** The timeout of one request, and the deadline for all its retries, in milliseconds. */
@@ -14,7 +14,7 @@ export interface ProducerConfig {
   readonly service: { readonly group: string; readonly workDuration: number; readonly database: string | undefined }
 }
 
-type Publishing = Effect.Effect<Accepted, unknown, Machine>
+type Publishing = Effect.Effect<Accepted, unknown, NodeServices>
 
 export class Producer {
   readonly config: ProducerConfig

@@ -3,7 +3,7 @@
  * second delivery harmless, so each effect happens exactly once (Hohpe and Woolf 2003, "Idempotent Receiver").
  */
 import * as Effect from "effect/Effect"
-import { client, type Machine, record, serve } from "#kit"
+import { client, type NodeServices, record, serve } from "#kit"
 import {
   AttemptFailed,
   AttemptStarted,
@@ -27,7 +27,7 @@ export interface ConsumerConfig {
 }
 
 /** Processes a message, and returns whether that succeeded. */
-export type Handler = (delivery: Delivery) => Effect.Effect<boolean, unknown, Machine>
+export type Handler = (delivery: Delivery) => Effect.Effect<boolean, unknown, NodeServices>
 
 export class Consumer {
   readonly config: ConsumerConfig
@@ -67,17 +67,17 @@ export class Consumer {
   }
 
   /** Reports that the effect is durable, so the broker can mark the message as done. */
-  ack({ group, message: { id } }: Delivery): Effect.Effect<void, unknown, Machine> {
+  ack({ group, message: { id } }: Delivery): Effect.Effect<void, unknown, NodeServices> {
     return this.broker.ack({ group, id })
   }
 
   /** Reports a failed attempt, so the broker need not wait until the lease expires. */
-  nack({ group, attempt, message: { id } }: Delivery): Effect.Effect<void, unknown, Machine> {
+  nack({ group, attempt, message: { id } }: Delivery): Effect.Effect<void, unknown, NodeServices> {
     return Effect.andThen(record(AttemptFailed, { id, group, attempt }), this.broker.nack({ group, id, attempt }))
   }
 
   /** Renews the lease while the handler runs, so processing may take longer than one lease. `run` calls it on a fixed timer. */
-  extendLease(): Effect.Effect<void, unknown, Machine> {
+  extendLease(): Effect.Effect<void, unknown, NodeServices> {
     if (this.#current === undefined) return Effect.void
     return this.broker.extend({ group: this.#current.group, id: this.#current.message.id })
   }
@@ -98,7 +98,7 @@ export class IdempotentHandler {
   }
 
   /** The deduplication key contains the message id, which is the same in every delivery. */
-  handle({ message: { id, op, body } }: Delivery): Effect.Effect<boolean, unknown, Machine> {
+  handle({ message: { id, op, body } }: Delivery): Effect.Effect<boolean, unknown, NodeServices> {
     return Effect.gen({ self: this }, function* () {
       yield* Effect.sleep(this.workDuration)
       if (body === poisonBody) return false
@@ -108,7 +108,7 @@ export class IdempotentHandler {
   }
 
   /** Leaves the check for a duplicate to the database, which all consumers of the group share. */
-  store(row: EffectRow): Effect.Effect<void, unknown, Machine> {
+  store(row: EffectRow): Effect.Effect<void, unknown, NodeServices> {
     return this.database.write({ ...row, deduplicate: true })
   }
 }

@@ -9,7 +9,7 @@ import * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
 import * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
-import { frame, makeDirectory, parse, syncDirectory, unframe } from "#kit"
+import { frame, makeDirectory, parseJson, syncDirectory, unframe } from "#kit"
 
 export const HardState = Schema.Struct({
   epoch: Schema.Int,
@@ -25,7 +25,7 @@ const decoder = new TextDecoder()
 const read = <A>(bytes: Uint8Array, isValid: (value: unknown) => value is A): A | undefined => {
   const framed = unframe(bytes, 0)
   if (framed.kind !== "whole" || framed.end !== bytes.length) return undefined
-  const value = parse(decoder.decode(framed.body))
+  const value = parseJson(decoder.decode(framed.body))
   return isValid(value) ? value : undefined
 }
 

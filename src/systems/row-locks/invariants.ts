@@ -1,5 +1,5 @@
 /** The invariants of the `row-locks` system: counters are exact and durable, and every transaction ends. */
-import { type At, always, available, calls, eventually, facts, leadsTo, merge, returns, successes } from "#kit"
+import { always, available, calls, type EventOrigin, eventually, facts, leadsTo, merge, returns, successes } from "#kit"
 import { Aborted, Blocked, Calls, Counted, countersOf, Granted, Recovered } from "./row-locks.ts"
 
 const restarts = facts(Recovered)
@@ -16,7 +16,7 @@ export const invariants = {
   "counts-add-up": always("A counter equals the sum of its increments on disk, each counted once.", (watch) => {
     const { on, check } = watch
     const increments = new Map<string, number>()
-    const actions = new Map<string, At>()
+    const actions = new Map<string, EventOrigin>()
     on(restarts, () => {
       increments.clear()
       actions.clear()
@@ -54,8 +54,8 @@ export const invariants = {
     ({ on, check, parameters: { counters = 0 } }) => {
       /** The counters that each action has incremented. */
       const counted = new Map<string, readonly string[]>()
-      const acknowledged = new Map<string, At>()
-      const isCounted = (id: string, at: At, ack: At | undefined): void =>
+      const acknowledged = new Map<string, EventOrigin>()
+      const isCounted = (id: string, at: EventOrigin, ack: EventOrigin | undefined): void =>
         check(counted.has(id), () => ({
           because: `${id} was acknowledged, and the store has not counted it`,
           required: "one increment of each of its counters",
@@ -88,7 +88,7 @@ export const invariants = {
     "After faults stop, no transaction still waits for a lock.",
     facts(Blocked),
     ({ on }) => {
-      const waiting = new Map<string, { readonly row: string; readonly holder: string; readonly at: At }>()
+      const waiting = new Map<string, { readonly row: string; readonly holder: string; readonly at: EventOrigin }>()
       on(restarts, () => waiting.clear())
       on(facts(Blocked), ({ id, row, holder }, at) => void waiting.set(id, { row, holder, at }))
       on(facts(Granted, Aborted), ({ id }) => void waiting.delete(id))

@@ -1,9 +1,9 @@
 /** The invariants of the shop. They compare what customers receive with the requests and responses of the other systems. */
 import {
-  type At,
   always,
   calls,
   deliveries,
+  type EventOrigin,
   eventually,
   type Forward,
   type Forwarded,
@@ -76,7 +76,7 @@ export const invariants = {
     successes(Shop, "order"),
     ({ on }) => {
       const saved = new Set<string>()
-      const confirmed = new Map<string, At>()
+      const confirmed = new Map<string, EventOrigin>()
       const exchange = exchanges(on)
       on(acknowledgements, ({ id, stage }) => {
         if (isRequestFor(id, stage, exchange(id, stage)?.request)) saved.add(`${id} ${stage}`)
@@ -102,7 +102,7 @@ export const invariants = {
     "The confirmation page for an order includes that order.",
     ({ on, check }) => {
       /** When the event log acknowledged each order. */
-      const acknowledgedAt = new Map<string, At>()
+      const acknowledgedAt = new Map<string, EventOrigin>()
       on(acknowledgements, ({ id, stage }, at) => void (stage === "events" && acknowledgedAt.set(id, at)))
       on(successes(Shop, "order"), ({ id, response: { position, shown } }, at) => {
         if (position === 0) return check(false, () => `${at.node} gets a confirmation for ${id} without a page`, at)

@@ -5,13 +5,13 @@ import {
   available,
   calls,
   type Events,
-  Evidence,
   exits,
   facts,
   faults,
   type InvariantSpec,
   latest,
   merge,
+  RecentValues,
   starts,
   successes,
 } from "#kit"
@@ -58,7 +58,7 @@ export const losses: Events<Loss> = merge(facts(Lost, Unserved), power).mapAccum
 const withinErrorBudget = (cause: Cause, because: string, tested: Events<unknown> = facts(HourEnded)): InvariantSpec =>
   always(`Fewer than ${errorBudget} requests a day are slow or fail because ${because}.`, ({ on, check }) => {
     const days = new Map<number, number>()
-    const evidence = new Evidence<string>((text) => text)
+    const evidence = new RecentValues<string>((text) => text)
     on(losses, ({ day, hour, cause: lossCause, requests }, at) => {
       if (lossCause !== cause) return
       const lost = (days.get(day) ?? 0) + requests

@@ -4,7 +4,7 @@ import * as Fiber from "effect/Fiber"
 import * as Random from "effect/Random"
 import { client, monotonicClock, occupyWorker, record, roundRandomly, serve, stations, withWorker } from "#kit"
 import { openOrders } from "#systems/web"
-import { join, Processor } from "#world"
+import { hashPair, Processor } from "#world"
 import { type Batch, HourEnded, Lost, Mail, Region, RequestsSent, Unserved } from "./messages.ts"
 import { costModel, type Design, pageTime, planOf, serviceTimes, slice, slowThreshold } from "./scaling.ts"
 import { dayMillis, hourMillis, lastDay, productOf, products, requestRatesAt } from "./traffic.ts"
@@ -36,8 +36,8 @@ export const loadGenerator = Effect.fnUntraced(function* (design: Design, firstD
   }))
   const cdn = new Cdn()
   let [draws, imageRequests] = [0, 0]
-  const round = (average: number) => roundRandomly(average, join(seed, draws++))
-  const isCdnHit = (hour: number) => cdn.request(join(~seed, imageRequests++) >>> 0, hour)
+  const round = (average: number) => roundRandomly(average, hashPair(seed, draws++))
+  const isCdnHit = (hour: number) => cdn.request(hashPair(~seed, imageRequests++) >>> 0, hour)
 
   /** The requests to one region in one slice. Counts are rounded to integers in a way that preserves the mean rate. */
   const batchOf = (day: number, at: number): Batch & { readonly cdnHits: number } => {

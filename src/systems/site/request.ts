@@ -1,5 +1,5 @@
 /** Requests that move through the queueing stations of a region. */
-import type { Station, Visit } from "#kit"
+import type { Station, StationVisit } from "#kit"
 import { causes } from "./messages.ts"
 import { hourMillis } from "./traffic.ts"
 
@@ -64,7 +64,7 @@ export interface HourCounters {
 export type Continuation = (request: Request, at: number) => void
 
 /** A request that moves from station to station, and tracks the cause of its longest delay. */
-export class Request implements Visit {
+export class Request implements StationVisit {
   readonly arrivedAt: number
   readonly hour: HourCounters
   /** 32 random bits for this request. */
@@ -129,7 +129,7 @@ export class Request implements Visit {
 }
 
 /** A request for an image. Without a CDN, a million of them may be queued, so it has as few fields as possible. */
-export class ImageRequest implements Visit {
+export class ImageRequest implements StationVisit {
   readonly at: number
   readonly failoverMillis: number
   readonly work: number

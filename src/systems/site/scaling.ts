@@ -4,7 +4,7 @@
  */
 
 import { hashToUnit, type Station } from "#kit"
-import { join } from "#world"
+import { hashPair } from "#world"
 import { type Batch, type Cause, causes, type HourEnded, type Lost, type Resource } from "./messages.ts"
 import { type Continuation, type HourCounters, ImageRequest, Request, TrackedStation } from "./request.ts"
 import { hourlyTraffic, hourMillis, lastDay, productOf, products, rateOf, releaseHour } from "./traffic.ts"
@@ -146,7 +146,7 @@ export const costModel = ({ design, seed, stations, delayedUntil }: CostModelOpt
   const nextRandom = (stream: number) => {
     const nth = draws[stream] as number
     draws[stream] = nth + 1
-    return join(join(seed, stream), nth)
+    return hashPair(hashPair(seed, stream), nth)
   }
   const zeroTotals = { pages: 0, cacheHits: 0, renderMillis: 0, searches: 0, searchMillis: 0 }
   let totals = { ...zeroTotals }
@@ -197,7 +197,7 @@ export const costModel = ({ design, seed, stations, delayedUntil }: CostModelOpt
   const search: Continuation = (request, at) => {
     // Each shard scans its own products.
     const scanMillis =
-      ((serviceTimes.scan * rateOf(request.hour.day)) / rateOf(1) / shards) * jitter(join(request.random, 1))
+      ((serviceTimes.scan * rateOf(request.hour.day)) / rateOf(1) / shards) * jitter(hashPair(request.random, 1))
     const searchMillis = design.index === "no" ? scanMillis : serviceTimes.indexed
     totals.searches++
     totals.searchMillis += searchMillis

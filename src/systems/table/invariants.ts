@@ -1,5 +1,15 @@
 /** The invariants of the table: limits on the cost of lookups and writes, and the correctness of lookups. */
-import { type At, always, available, calls, facts, returns, type Step, successes, timeSinceFault } from "#kit"
+import {
+  always,
+  available,
+  calls,
+  type EventOrigin,
+  facts,
+  returns,
+  successes,
+  timeSinceFault,
+  type ViolationStep,
+} from "#kit"
 import { PagesRead, PagesWritten, UserActions } from "./secondary-index.ts"
 
 /** The maximum latency of a lookup in milliseconds, and the maximum number of pages that an action may write. */
@@ -11,7 +21,7 @@ export const pagesRead = facts(PagesRead).map(({ pages }) => pages)
 export const invariants = {
   "lookups-are-quick": always("Without faults, a lookup of a user's actions completes within 50 ms.", (watch) => {
     const faultFreeFor = timeSinceFault(watch)
-    const started = new Map<string, { readonly since: At; readonly lastCompleted: number }>()
+    const started = new Map<string, { readonly since: EventOrigin; readonly lastCompleted: number }>()
     let pages = 0
     watch.on(pagesRead, (count) => {
       pages = count
@@ -58,11 +68,11 @@ export const invariants = {
     "A lookup returns only the user's actions, each once, including all that were acknowledged or found before it began.",
     ({ on, check }) => {
       /** The model is a set of actions for each user. An action is in it once a response has shown it. */
-      const visible = new Map<number, Map<string, Step>>()
+      const visible = new Map<number, Map<string, ViolationStep>>()
       const owners = new Map<string, number>()
-      const visibleAtStart = new Map<string, readonly (readonly [action: string, shown: Step])[]>()
-      const markVisible = (person: number, action: string, step: Step): void => {
-        const actions = visible.get(person) ?? new Map<string, Step>()
+      const visibleAtStart = new Map<string, readonly (readonly [action: string, shown: ViolationStep])[]>()
+      const markVisible = (person: number, action: string, step: ViolationStep): void => {
+        const actions = visible.get(person) ?? new Map<string, ViolationStep>()
         if (!actions.has(action)) visible.set(person, actions.set(action, step))
       }
       on(calls(UserActions, "act"), ({ id, call: { person } }) => void owners.set(id, person))

@@ -1,14 +1,14 @@
 /** The invariants of the `web` system. */
 import {
-  type At,
   always,
   available,
   bounded,
   calls,
-  Evidence,
+  type EventOrigin,
   eventually,
   exits,
   facts,
+  RecentValues,
   recoversUnderLoad,
   retriesStayWithinBudget,
   successes,
@@ -51,7 +51,7 @@ export const invariants = {
       on(traceEntries(Kind.resume), (_, { node, time }) => {
         if (node.endsWith("server")) resumedAt = time
       })
-      const evidence = new Evidence<number>((millis) => `a static page waits for ${Math.round(millis)} ms`)
+      const evidence = new RecentValues<number>((millis) => `a static page waits for ${Math.round(millis)} ms`)
       on(facts(WorkerWait), ({ request, millis }, at) => {
         if (request !== "page" || backlog > throughput(50) || at.time - millis < resumedAt) return
         evidence.add(millis, at)
@@ -63,7 +63,7 @@ export const invariants = {
     },
   ),
   "customers-never-wait-for-reports": always("No customer waits for a worker that runs a report.", (watch) => {
-    const evidence = new Evidence<typeof WorkerWait.Type>(({ request, millis, reports }) =>
+    const evidence = new RecentValues<typeof WorkerWait.Type>(({ request, millis, reports }) =>
       millis < 1
         ? `the ${request} request does not wait`
         : `the ${request} request waits ${Math.round(millis)} ms while ${reports} workers run a report`,
@@ -85,7 +85,9 @@ export const invariants = {
   "checkouts-meet-their-deadline": always(
     "No request gets a connection after waiting for more than 250 ms.",
     ({ on, check }) => {
-      const evidence = new Evidence<number>((waited) => `a request gets a connection after ${Math.round(waited)} ms`)
+      const evidence = new RecentValues<number>(
+        (waited) => `a request gets a connection after ${Math.round(waited)} ms`,
+      )
       on(facts(PoolUsage), ({ waited }, at) => {
         evidence.add(waited, at)
         check(waited <= checkoutTimeoutMillis, () => ({
@@ -99,7 +101,7 @@ export const invariants = {
     "Every request returns its connection to the pool, unless the server restarts.",
     facts(CheckedOut),
     ({ on }) => {
-      const checkedOut = new Map<string, At>()
+      const checkedOut = new Map<string, EventOrigin>()
       on(facts(CheckedOut), ({ order }, at) => void checkedOut.set(order, at))
       on(facts(CheckedIn), ({ order }) => void checkedOut.delete(order))
       on(exits, (_, { node }) => void (node === "server" && checkedOut.clear()))

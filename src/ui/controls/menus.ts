@@ -5,18 +5,18 @@
 import * as Result from "effect/Result"
 import { type Design, isCorrect, spellDesign, violatedBy } from "#kit"
 import { decodeToken, formatDuration, formatFaultTarget, inPart, nameOfFault, type Scenario, targetsOf } from "#run"
-import { type FaultKind, faultKinds, faultShape, type TargetKind, type Unit } from "#world"
+import { type FaultKind, type FaultUnit, faultKinds, faultShape, type TargetKind } from "#world"
 import { invariantPage } from "../pages/invariant.ts"
 import { metricsPage } from "../pages/metrics.ts"
 import { type DesignRun, differingChoices } from "../session/design-runs.ts"
 import type { FaultRequest, Session } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
-import type { Menu, Row } from "./overlays.ts"
+import type { Menu, MenuRow } from "./overlays.ts"
 
-const headingOf = (label: string, description: string): Row => ({ label, description, isHeading: true })
+const headingOf = (label: string, description: string): MenuRow => ({ label, description, isHeading: true })
 
 /** A row that opens another menu. */
-const submenu = ({ overlays }: Commands, label: string, description: string, menu: () => Menu): Row => ({
+const submenu = ({ overlays }: Commands, label: string, description: string, menu: () => Menu): MenuRow => ({
   label: `${label}…`,
   description,
   act: () => overlays.open(menu()),
@@ -28,7 +28,7 @@ const turned = <A>(all: readonly A[], turns: number): A | undefined => all.at(tu
 // Faults
 
 /** A node or client, or a link from it. */
-export interface Target {
+export interface MenuTarget {
   readonly id: string
   readonly client: boolean
   readonly region: string
@@ -87,7 +87,7 @@ const commonFaults: readonly FaultKind[] = [
 ]
 
 /** The selectable strengths of a fault for each unit. The first is the default. */
-const strengthsByUnit: Readonly<Record<Unit, readonly (number | undefined)[]>> = {
+const strengthsByUnit: Readonly<Record<FaultUnit, readonly (number | undefined)[]>> = {
   none: [undefined],
   micros: [200_000, 20_000, 1_000_000],
   "signed micros": [500_000, -500_000, 60_000_000],
@@ -121,7 +121,7 @@ const variants = (kind: FaultKind): readonly Pick<FaultRequest, "value" | "mode"
  */
 const faultTargetOf = (
   kind: FaultKind,
-  { id, client, region, to }: Target,
+  { id, client, region, to }: MenuTarget,
   nodes: readonly string[],
   isWhole: boolean,
 ): string | undefined => {
@@ -140,9 +140,9 @@ const faultTargetOf = (
 /** Returns the row of every fault that applies to a target, the common ones first. A row heals its fault if that is active. */
 export const faultRows = (
   { session, faultActions }: Commands,
-  target: Target,
+  target: MenuTarget,
   turnsOf: (label: string) => number = () => 0,
-): readonly (Row & { readonly kind: FaultKind })[] => {
+): readonly (MenuRow & { readonly kind: FaultKind })[] => {
   const { cast, activeFaults } = session.view
   const { workers, usesTcp, diskless, evicting } = targetsOf(session.scenario, session.run.input)
   const servers = cast.filter(({ client }) => !client)
@@ -213,7 +213,7 @@ export const deliveryMenu = ({ faultActions }: Commands, title: string, target: 
   hint: "choose an action · ←→ delay · esc decide later",
   rows: (turnsOf) => {
     const delay = turned(strengthsByUnit.micros, turnsOf("delay")) ?? 0
-    const row = (label: string, key: string, description: string, request?: Omit<FaultRequest, "target">): Row => ({
+    const row = (label: string, key: string, description: string, request?: Omit<FaultRequest, "target">): MenuRow => ({
       ...{ label, key, description },
       act: () => faultActions.decide(request && { ...request, target }),
     })
@@ -257,7 +257,7 @@ const choicesOf = ({ scenario, design }: Session) =>
     .toSorted((a, b) => Number(b.isFlawed) - Number(a.isFlawed))
 
 /** Returns the values of choices, under the question of each choice. */
-const designRows = (controller: Commands, choices: ReturnType<typeof choicesOf>): readonly Row[] => {
+const designRows = (controller: Commands, choices: ReturnType<typeof choicesOf>): readonly MenuRow[] => {
   const { design, designRuns } = controller.session
   return choices.flatMap(({ name, description, values }) => [
     // A choice without a description has only its name as its question.
@@ -319,7 +319,7 @@ const descriptionOf = (family: string, scenarios: readonly Scenario[]): string =
     .find(({ name }) => name === family)?.description ?? "Several systems run together."
 
 /** Returns the earlier sessions whose tokens can still be replayed. */
-const recentRows = (controller: Commands): readonly Row[] => {
+const recentRows = (controller: Commands): readonly MenuRow[] => {
   const { scenarios, recent = [] } = controller.options
   return recent.flatMap(({ token, words }) => {
     const { input } = Result.getOrUndefined(decodeToken(token, scenarios)) ?? {}
@@ -354,7 +354,7 @@ export const scenarioMenu = (controller: Commands): Menu => {
 export const commandMenu = (controller: Commands): Menu => {
   const { session, overlays, narrator } = controller
   const violated = session.invariantStatuses.find(({ state }) => state === "broken")
-  const row = (label: string, description: string, act: () => void): Row => ({ label, description, act })
+  const row = (label: string, description: string, act: () => void): MenuRow => ({ label, description, act })
   const commands = [
     row("theme", "Switch between the dark and the light theme.", () => controller.changeTheme()),
     row("mouse", "Turn the mouse off to select text, or on again.", () => controller.changeMouse()),

@@ -6,15 +6,15 @@ import { type Design, parseDesign } from "#kit"
 import { cardInSteps, type KnownViews, scriptCardInSteps, viewsInSteps, withChange } from "#report"
 import type { Card, Input, Run } from "#run"
 import { deepEqual } from "../deep-equal.ts"
-import { lastStepOf, type Stop, storyOf, toMicros } from "../film/story.ts"
+import { type CaptionStop, lastStepOf, storyOf, toMicros } from "../film/story.ts"
 import type { FaultAction } from "../session/actions.ts"
 import { settingsOf } from "../session/design-runs.ts"
 import type { Session } from "../session/session.ts"
-import { Sliced } from "./sliced.ts"
+import { SlicedComputation } from "./sliced.ts"
 
 /** A card, and the run that it describes. */
 interface Explanation {
-  readonly card: Sliced<Card | undefined>
+  readonly card: SlicedComputation<Card | undefined>
   readonly input: Input
   readonly actions: readonly FaultAction[]
 }
@@ -25,7 +25,9 @@ export class Narrator {
   readonly #script: Explanation | undefined
   /** The card of the latest violation that the script's card does not explain. */
   #violation: Explanation | undefined
-  #views: { readonly run: Run; readonly actions: unknown; readonly known: Sliced<KnownViews | undefined> } | undefined
+  #views:
+    | { readonly run: Run; readonly actions: unknown; readonly known: SlicedComputation<KnownViews | undefined> }
+    | undefined
   #earlierViews: KnownViews | undefined
   #applicable:
     | { readonly key: readonly unknown[]; readonly of: Explanation | undefined; readonly isFix: boolean }
@@ -38,7 +40,7 @@ export class Narrator {
     if (playsSteps && hasScriptedFaults && scenario.card !== undefined && scenario.needsFault !== true) {
       const { seed } = run.input
       this.#script = {
-        card: new Sliced(scriptCardInSteps(scenario, seed)),
+        card: new SlicedComputation(scriptCardInSteps(scenario, seed)),
         input: scenario.script(seed),
         actions: session.actions,
       }
@@ -48,7 +50,7 @@ export class Narrator {
   /** Starts to compute the card of a violation in the current run. */
   explain(invariant: string): void {
     const { run, actions } = this.#session
-    const card = new Sliced(cardInSteps(run.result(), { invariant, scriptCard: this.#script?.card.result }))
+    const card = new SlicedComputation(cardInSteps(run.result(), { invariant, scriptCard: this.#script?.card.result }))
     this.#violation = { card, input: run.input, actions }
   }
 
@@ -100,7 +102,7 @@ export class Narrator {
   }
 
   /** The stops of the card after the time `from`, in order. */
-  stops(from: number): readonly Stop[] {
+  stops(from: number): readonly CaptionStop[] {
     const { card } = this
     if (card === undefined || !this.isScripted) return []
     const { stops, fix } = storyOf(card, from, this.#session.scriptEnd)
@@ -108,10 +110,10 @@ export class Narrator {
   }
 
   /** The headless run that gives the views of a run without a written card. It starts when they are first needed. */
-  get #known(): Sliced<KnownViews | undefined> {
+  get #known(): SlicedComputation<KnownViews | undefined> {
     const { scenario, run, actions } = this.#session
     if (this.#views?.run !== run || this.#views.actions !== actions) {
-      this.#views = { run, actions, known: new Sliced(viewsInSteps(scenario, this.#session.plannedInput)) }
+      this.#views = { run, actions, known: new SlicedComputation(viewsInSteps(scenario, this.#session.plannedInput)) }
       // Most inputs that have no views are rejected by the first step.
       this.#views.known.step()
     }
@@ -119,7 +121,7 @@ export class Narrator {
   }
 
   /** The computation that the views are waiting for, if any. */
-  get #pendingViews(): Sliced<unknown> | undefined {
+  get #pendingViews(): SlicedComputation<unknown> | undefined {
     const computation = this.isScripted && this.#current.of === this.#script ? this.#script?.card : this.#known
     return computation?.isWorking === true ? computation : undefined
   }

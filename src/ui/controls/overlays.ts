@@ -3,7 +3,7 @@ import type { MenuItem, Overlay, PageLine } from "../scene.ts"
 import { Filter, search } from "./search.ts"
 
 /** A menu row. One without an action is a heading. */
-export interface Row extends MenuItem {
+export interface MenuRow extends MenuItem {
   readonly act?: () => void
 }
 
@@ -12,7 +12,7 @@ export interface Menu {
   /** The line of key hints. */
   readonly hint: string
   /** `turnsOf` returns how often the user has pressed → on the row with a label, less the presses of ←. */
-  readonly rows: (turnsOf: (label: string) => number, isFiltered: boolean) => readonly Row[]
+  readonly rows: (turnsOf: (label: string) => number, isFiltered: boolean) => readonly MenuRow[]
   /** Whether the filter has the keyboard from the start. */
   readonly isSearch?: true
 }
@@ -27,7 +27,7 @@ export interface DetailPage {
 
 const steps: Readonly<Record<string, number>> = { up: -1, down: 1, pageup: -10, pagedown: 10 }
 
-const isChoice = ({ act }: Row): boolean => act !== undefined
+const isChoice = ({ act }: MenuRow): boolean => act !== undefined
 
 export class Overlays {
   #shown: Menu | DetailPage | undefined
@@ -65,7 +65,7 @@ export class Overlays {
     else this.#choose(this.#rows(shown).filter(isChoice), key)
   }
 
-  #choose(choices: readonly Row[], key: string): void {
+  #choose(choices: readonly MenuRow[], key: string): void {
     const chosen = choices[this.#chosen]
     if ((key === "left" || key === "right") && chosen !== undefined)
       this.#turns.set(chosen.label, (this.#turns.get(chosen.label) ?? 0) + (key === "right" ? 1 : -1))
@@ -76,7 +76,7 @@ export class Overlays {
   }
 
   /** Returns the rows that match the filter. */
-  #rows(menu: Menu): readonly Row[] {
+  #rows(menu: Menu): readonly MenuRow[] {
     const { filter } = this.#filter
     return search(
       menu.rows((label) => this.#turns.get(label) ?? 0, filter !== ""),
@@ -96,7 +96,7 @@ export class Overlays {
       title: shown.title,
       ...((typing || filter !== "") && { badge: `/ filter: ${filter}${typing ? "█" : ""}  ${choices.length} found` }),
       items,
-      chosen: items.indexOf(choices[this.#chosen] as Row),
+      chosen: items.indexOf(choices[this.#chosen] as MenuRow),
       hint: shown.hint,
     }
   }

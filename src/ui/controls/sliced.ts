@@ -6,7 +6,7 @@ const sliceMillis = 30
 /** The number of steps in one frame if there is no clock. */
 const sliceSteps = 10
 
-export class Sliced<A> {
+export class SlicedComputation<A> {
   /** Undefined until the computation has finished. */
   result: A | undefined
   #steps: Generator<void, A> | undefined

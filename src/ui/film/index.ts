@@ -1,11 +1,11 @@
 /** A run for exported pages. It is simulated in slices, and its board can be shown at any time that it has reached. */
 import { type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#run"
 import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts"
-import { type Mark, Snapshots } from "../session/snapshots.ts"
-import type { View } from "../session/view.ts"
+import { type FaultMarker, Snapshots } from "../session/snapshots.ts"
+import type { ClusterView } from "../session/view.ts"
 
 export { openingOf } from "../session/opening.ts"
-export { type Stop, type Story, storyOf } from "./story.ts"
+export { type CaptionStop, type CardPlayback, storyOf } from "./story.ts"
 
 /** Playback starts this many microseconds before the time of interest, to show what led to it. */
 export const leadMicros = 250_000
@@ -58,7 +58,7 @@ export class Film {
   }
 
   /** The starts and ends of the faults so far. */
-  get marks(): readonly Mark[] {
+  get marks(): readonly FaultMarker[] {
     return this.#snapshots.marks
   }
 
@@ -96,7 +96,7 @@ export class Film {
   }
 
   /** The state at a time in microseconds. It is valid until the next call. */
-  viewAt(at: number): View {
+  viewAt(at: number): ClusterView {
     return this.#snapshots.at(this.#run.trace.since(at + 1), at)
   }
 }

@@ -1,10 +1,10 @@
 /** The times at which playback pauses to explain a card. The terminal UI and the pages stop at the same ones. */
 import { type Colour, type Design, parseDesign } from "#kit"
-import type { Card, View } from "#run"
+import type { Card, CardView } from "#run"
 import { extentOf, isTimed } from "../views/growing.ts"
 
 /** A caption at which playback pauses. `at` is in microseconds. */
-export interface Stop {
+export interface CaptionStop {
   readonly label?: string
   readonly text: string
   readonly colour?: Colour
@@ -20,39 +20,39 @@ const [stepSeconds, fixSeconds, endingSeconds] = [4, 7, 2]
 export const toMicros = (seconds: number): number => Math.round(seconds * 1_000_000)
 
 /** When the last time axis of some views ends, in microseconds. */
-export const endOf = (views: readonly View[]): number =>
+export const endOfViews = (views: readonly CardView[]): number =>
   toMicros(Math.max(0, ...views.filter(isTimed).map((view) => extentOf(view).to)))
 
 /** When the last step of a card has happened, in microseconds. */
 export const lastStepOf = ({ problem }: Card): number => toMicros(Math.max(0, ...problem.lines.map(({ at = 0 }) => at)))
 
 /** A card's stops, and what its right side changes, if anything. It is plain data, so a page can embed it. */
-export interface Story {
+export interface CardPlayback {
   /** A stop for each step, and a last one with the answer. */
-  readonly stops: readonly Stop[]
+  readonly stops: readonly CaptionStop[]
   /** The change, and the only stop of the changed run. */
-  readonly fix?: { readonly change: Design; readonly stop: Stop }
+  readonly fix?: { readonly change: Design; readonly stop: CaptionStop }
 }
 
 /** The story of a card that is played from the time `from`. `scriptEnd` is the normal length of its run. Both are in microseconds. */
-export const storyOf = (card: Card, from: number, scriptEnd: number): Story => {
+export const storyOf = (card: Card, from: number, scriptEnd: number): CardPlayback => {
   const last = Math.max(lastStepOf(card), toMicros(card.decidedAt))
   let at = from
-  const steps = card.problem.lines.flatMap(({ step, text, at: seconds = card.decidedAt }): readonly Stop[] => {
+  const steps = card.problem.lines.flatMap(({ step, text, at: seconds = card.decidedAt }): readonly CaptionStop[] => {
     if (step === undefined) return []
     at = Math.max(at + 1, toMicros(seconds))
     return [{ at, label: String(step), text, seconds: stepSeconds }]
   })
   const answer = card.answer || "The script has ended."
-  const stops: readonly Stop[] = [
+  const stops: readonly CaptionStop[] = [
     ...steps,
     { at: Math.max(at + 1, last), text: answer, seconds: endingSeconds, opensCard: true },
   ]
   if (!card.fix?.setting) return { stops }
   const { views, lines, tone, setting } = card.fix
   const [fix, price] = lines
-  const stop: Stop = {
-    at: Math.max(from + 1, last, Math.min(endOf(views), scriptEnd)),
+  const stop: CaptionStop = {
+    at: Math.max(from + 1, last, Math.min(endOfViews(views), scriptEnd)),
     label: fix?.label ?? "",
     text: `${fix?.text} ${price?.label === "Price" ? `Price: ${price.text}` : ""}`.trim(),
     colour: tone === "plain" ? "strong" : tone,

@@ -6,7 +6,7 @@ import { paintTooSmall } from "../screen.ts"
 import { colourLevel } from "../terminal/ansi.ts"
 import { Game } from "./game.ts"
 import { paintGrowing } from "./paint.ts"
-import { Player } from "./player.ts"
+import { GamePlayer } from "./player.ts"
 
 const fps = 30
 /** The milliseconds per frame spent on simulating ahead. The limit keeps the keyboard responsive. */
@@ -23,7 +23,7 @@ export const showGrowing = async (
   const game = new Game(scenario, addFaults({ ...script, design, faults: [] }, session.faults ?? script.faults))
   const isPlain = ascii || colourLevel(process.env, true, () => stdout.getColorDepth()) === "none"
   for (;;) {
-    const player = new Player(game, scenarios)
+    const player = new GamePlayer(game, scenarios)
     const ended = await openScreen({
       ...options,
       theme: player.theme,

@@ -1,5 +1,5 @@
 /** Paints the growing-site game: the grid of days and hours, the site's components, the remedies and the status text. */
-import type { Hint } from "#lessons"
+import type { KeyHint } from "#lessons"
 import {
   type Cause,
   type DayStats,
@@ -31,7 +31,7 @@ export interface GameScene {
   readonly view: GamePage
   /** The cursor for injecting the next fault. */
   readonly moment: GameTime
-  readonly hints: readonly Hint[]
+  readonly hints: readonly KeyHint[]
   /** Whether the terminal lacks colour or Unicode. */
   readonly isPlain: boolean
 }

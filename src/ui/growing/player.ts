@@ -1,5 +1,5 @@
 /** The controller of the growing-site game: it handles keys and builds each frame's state. It never reads the wall clock. */
-import { type Hint, hint } from "#lessons"
+import { hint, type KeyHint } from "#lessons"
 import type { Scenario } from "#run"
 import { faultKeys } from "../controls/menus.ts"
 import type {} from "../scene.ts"
@@ -18,7 +18,7 @@ const moves: Readonly<Record<string, readonly [down: number, right: number]>> = 
   right: [0, 1],
 }
 
-export class Player {
+export class GamePlayer {
   readonly game: Game
   readonly #scenarios: readonly Scenario[]
   #view: GamePage = "site"
@@ -74,7 +74,7 @@ export class Player {
     for (const remedy of remedies) if (remedyText[remedy].key === key) game.build(remedy)
   }
 
-  #hints(): readonly Hint[] {
+  #hints(): readonly KeyHint[] {
     const { step, built } = this.game
     const leave = hint("q", "quit")
     if (this.#view === "faults")

@@ -3,22 +3,22 @@
  * allows it.
  */
 import {
-  type Display,
-  type Hint,
   hint,
+  type KeyHint,
   type Lesson,
-  type Line,
+  type LessonStep,
   legSeconds,
-  type Runnable,
-  type Step,
+  type RunDisplay,
+  type RunnableInput,
   Tutor,
+  type TutorLine,
   type TutorOptions,
 } from "#lessons"
 import type { Card, NodeInfo, Scenario } from "#run"
-import type { Family } from "#world"
+import type { FaultFamily } from "#world"
 import { Controller, type ControllerOptions } from "../controls/controller.ts"
 import { bindingOf } from "../controls/keys.ts"
-import { Sliced } from "../controls/sliced.ts"
+import { SlicedComputation } from "../controls/sliced.ts"
 import type { Scene } from "../scene.ts"
 import { Session } from "../session/session.ts"
 import type { Size } from "../terminal/canvas.ts"
@@ -36,10 +36,10 @@ interface GuideOptions extends Omit<TutorOptions, "display"> {
 
 /** Everything that one frame of a lesson shows. */
 export interface LessonScene {
-  readonly step: Step
+  readonly step: LessonStep
   readonly title: string
-  readonly lines: readonly Line[]
-  readonly hints: readonly Hint[]
+  readonly lines: readonly TutorLine[]
+  readonly hints: readonly KeyHint[]
   readonly scene: Scene
   /** The card of the lesson's scenario, which the last step shows. */
   readonly summary: Scene["card"]
@@ -64,7 +64,7 @@ export class Guide {
   readonly #tutor: Tutor
   readonly #now: GuideOptions["now"]
   /** The card of the last step, which is computed when that step is reached, and whether a small screen shows its worse side. */
-  readonly #summary: Sliced<Card | undefined>
+  readonly #summary: SlicedComputation<Card | undefined>
   #isFlipped = false
   /** Whether the last step has turned from its card to its references. */
   #isTextOnly = false
@@ -78,7 +78,7 @@ export class Guide {
     this.#number = number
     this.#isInTalk = options.share === undefined
     this.#now = now
-    this.#summary = new Sliced(options.runner.summaryInSteps(options.lesson))
+    this.#summary = new SlicedComputation(options.runner.summaryInSteps(options.lesson))
     this.#stage = new LessonStage({ scenarios, isLesson: true, ...(now && { now }), ...(size && { size }) })
     this.#tutor = new Tutor({ ...options, display: this.#stage })
   }
@@ -146,15 +146,15 @@ export class Guide {
 }
 
 /** Says which keys inject faults of a family into the selected node. */
-const faultKeysOf = (family: Family | undefined, { id: node, client }: NodeInfo): string =>
+const faultKeysOf = (family: FaultFamily | undefined, { id: node, client }: NodeInfo): string =>
   client && family === "node"
     ? `${node} is a client, so select a server. x crashes it, z freezes it`
     : client || family === "network"
       ? `c isolates ${node}`
       : `x crashes ${node}, z freezes it${family === "node" ? "" : ", c isolates it"}`
 
-/** The tutor's `Display`, implemented by a controller. */
-class LessonStage implements Display {
+/** The tutor's `RunDisplay`, implemented by a controller. */
+class LessonStage implements RunDisplay {
   #options: Omit<ControllerOptions, "session">
   #controller: Controller | undefined
 
@@ -177,7 +177,7 @@ class LessonStage implements Display {
   }
 
   /** Shows a run at time `at`, but no earlier than the boot of its nodes. */
-  show({ scenario, input }: Runnable, at: number, plays = false, pauses?: readonly number[]): void {
+  show({ scenario, input }: RunnableInput, at: number, plays = false, pauses?: readonly number[]): void {
     const session = new Session(scenario, { input })
     const stops = pauses?.map((at) => ({ at, text: "", seconds: legSeconds }))
     this.#controller = new Controller({ ...this.#options, session, at: Math.max(1, at), ...(stops && { stops }) })
@@ -185,7 +185,7 @@ class LessonStage implements Display {
   }
 
   /** Pauses at the violation. The controller then computes its card by itself. */
-  showBreak(playable: Runnable, { at }: { readonly at: number }): void {
+  showBreak(playable: RunnableInput, { at }: { readonly at: number }): void {
     this.show(playable, at)
   }
 
@@ -214,7 +214,7 @@ class LessonStage implements Display {
     return this.controller.session.run.input.faults
   }
 
-  faultHelp(family: Family | undefined) {
+  faultHelp(family: FaultFamily | undefined) {
     return {
       text: `${faultKeysOf(family, this.controller.node)}. The same key undoes that.`,
       hints: [hint("↑↓", "select"), hint("f", "more faults")],

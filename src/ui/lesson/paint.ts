@@ -1,6 +1,6 @@
 /** Paints a lesson: its run or its card, with the text next to it or, on a small terminal, below it. */
 
-import { formatStepName, gap, type Line } from "#lessons"
+import { blankLine, formatStepName, type TutorLine } from "#lessons"
 import { describeFault } from "#run"
 import { plural, wrapHard } from "#text"
 import { paintHints } from "../panels/bars.ts"
@@ -46,10 +46,10 @@ const layoutOf = ({ width, height }: Canvas, textRows: number): LessonLayout => 
 }
 
 /** Whether a line is a multiple-choice option. */
-export const isOption = ({ lead = "" }: Line): boolean => /^[a-z]$/.test(lead)
+export const isOption = ({ lead = "" }: TutorLine): boolean => /^[a-z]$/.test(lead)
 
 /** Paints options in as few rows as possible. */
-const paintOptions = (canvas: Canvas, top: number, options: readonly Line[]): number => {
+const paintOptions = (canvas: Canvas, top: number, options: readonly TutorLine[]): number => {
   let [x, y] = [0, top]
   for (const { lead = "", text, look } of options) {
     const width = columnsOf(text) + 3
@@ -61,8 +61,8 @@ const paintOptions = (canvas: Canvas, top: number, options: readonly Line[]): nu
 }
 
 /** Returns the width of the widest line prefix before the next gap. */
-const prefixWidth = (lines: readonly Line[]): number => {
-  const end = lines.indexOf(gap)
+const prefixWidth = (lines: readonly TutorLine[]): number => {
+  const end = lines.indexOf(blankLine)
   return Math.max(0, ...lines.slice(0, end < 0 ? lines.length : end).map(({ lead = "" }) => columnsOf(lead) + 2))
 }
 
@@ -71,14 +71,14 @@ const wrapWithUnits = (text: string, width: number): readonly string[] =>
   wrapHard(text.replace(/(?<=\d) (?=m?s\b|%)/g, "\ue000"), width).map((line) => line.replaceAll("\ue000", " "))
 
 /** Returns the number of rows that the lines take, which may be more than the canvas has. */
-export const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boolean): number => {
+export const paintLines = (canvas: Canvas, lines: readonly TutorLine[], isWide: boolean): number => {
   const options = isWide ? [] : lines.filter(isOption)
   const others = lines.filter((line) => !options.includes(line))
   let y = 0
   let left = 0
   for (const [nth, { lead, text, look = "plain", isInline }] of others.entries()) {
     // Align the text of all prefixed lines between two gaps.
-    if (nth === 0 || others[nth - 1] === gap) left = prefixWidth(others.slice(nth))
+    if (nth === 0 || others[nth - 1] === blankLine) left = prefixWidth(others.slice(nth))
     if (text === "") {
       if (isWide) y++
       continue
@@ -97,7 +97,7 @@ export const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boole
 }
 
 /** Returns the number of rows that lines need below a picture. */
-const rowsOf = (lines: readonly Line[], width: number): number => paintLines(new Canvas(width, 1), lines, false)
+const rowsOf = (lines: readonly TutorLine[], width: number): number => paintLines(new Canvas(width, 1), lines, false)
 
 /**
  * Paints the run. After a violation, that is the problem side of its card. A default card does not replace a view, because
@@ -124,7 +124,7 @@ export const paintTitle = (canvas: Canvas, { step, title, scene, summary }: Less
 }
 
 /** The last step shows the whole card above its text. */
-const paintSummary = (canvas: Canvas, lines: readonly Line[], summary: NonNullable<Scene["card"]>): void => {
+const paintSummary = (canvas: Canvas, lines: readonly TutorLine[], summary: NonNullable<Scene["card"]>): void => {
   const { width, height } = canvas
   const rows = rowsOf(lines, width - 2)
   // A card leaves its last row blank.

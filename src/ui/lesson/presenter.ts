@@ -2,7 +2,7 @@
  * The controller of a talk, which is a list of beats (slides). Each beat is a heading, a lesson step or a run. Space and page down
  * advance to the next step or slide, as presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
  */
-import { type Lesson, type LessonRunner, noProgress, type Runnable, type Step } from "#lessons"
+import { type Lesson, type LessonRunner, type LessonStep, noProgress, type RunnableInput } from "#lessons"
 import type { Scenario } from "#run"
 import { Controller } from "../controls/controller.ts"
 import { paintScreen } from "../screen.ts"
@@ -11,15 +11,15 @@ import type { Canvas } from "../terminal/canvas.ts"
 import { Guide } from "./guide.ts"
 import { type Heading, paintHeading, paintStep } from "./slides.ts"
 
-export type Beat = {
+export type TalkStep = {
   /** The slide's line in the talk file. */
   readonly line: string
   /** The speaker note. */
   readonly note: string
 } & (
   | Heading
-  | { readonly _tag: "step"; readonly lesson: Lesson; readonly number: number; readonly step: Step }
-  | ({ readonly _tag: "run" } & Runnable)
+  | { readonly _tag: "step"; readonly lesson: Lesson; readonly number: number; readonly step: LessonStep }
+  | ({ readonly _tag: "run" } & RunnableInput)
 )
 
 export interface PresenterOptions {
@@ -27,7 +27,7 @@ export interface PresenterOptions {
   readonly live?: { readonly now: () => number; readonly wake: () => void }
   /** The size of the screen, until it is painted. */
   readonly size?: Pick<Canvas, "width" | "height">
-  readonly beats: readonly Beat[]
+  readonly beats: readonly TalkStep[]
   readonly runner: LessonRunner
   readonly scenarios: readonly Scenario[]
   /** Called when a slide starts. */

@@ -1,5 +1,5 @@
 /** Paints the slides of a talk: headings in block letters, and lesson steps with their text across the top of the screen. */
-import { hint, type Line } from "#lessons"
+import { hint, type TutorLine } from "#lessons"
 import { wrapHard } from "#text"
 import { paintHints } from "../panels/bars.ts"
 import { Canvas, columnsOf } from "../terminal/canvas.ts"
@@ -55,7 +55,7 @@ export const paintHeading = (canvas: Canvas, heading: Heading, sections: readonl
 }
 
 /** Paints the options of a question side by side, or else one below the other. Returns the row below them. */
-const paintOptions = (canvas: Canvas, top: number, options: readonly Line[]): number => {
+const paintOptions = (canvas: Canvas, top: number, options: readonly TutorLine[]): number => {
   const widths = options.map(({ text }) => columnsOf(text) + 4)
   const space = 6
   const total = widths.reduce((sum, each) => sum + each + space, -space)
@@ -71,7 +71,7 @@ const paintOptions = (canvas: Canvas, top: number, options: readonly Line[]): nu
 }
 
 /** Paints the text of a step, and returns its number of rows. A question is centred, and other text is set as in a lesson. */
-const paintText = (canvas: Canvas, lines: readonly Line[], isQuestion: boolean, isRoomy: boolean): number => {
+const paintText = (canvas: Canvas, lines: readonly TutorLine[], isQuestion: boolean, isRoomy: boolean): number => {
   if (!isQuestion) return paintLines(canvas, lines, isRoomy)
   let y = 0
   for (const { text, look = "plain" } of lines.filter((line) => !isOption(line))) {

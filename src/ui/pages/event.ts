@@ -3,8 +3,8 @@ import { operationName } from "#consistency"
 import {
   type FormattableRun,
   type OperationTrace,
-  type Sequence,
   type SequenceRow,
+  type SequenceView,
   type TracedStep,
   toSeconds,
   traceOperation,
@@ -97,7 +97,11 @@ export const eventPage = ({ describable: run, index: end }: Session, describe: D
 }
 
 /** The messages on the critical path of the request that caused an entry, if one did. Each other system that it calls is one actor. */
-export const requestPath = ({ run, index: end }: Session, describe: Describe, index: number): Sequence | undefined => {
+export const requestPath = (
+  { run, index: end }: Session,
+  describe: Describe,
+  index: number,
+): SequenceView | undefined => {
   const { nodeInfos, trace } = run
   const { call, steps = [], response } = traceOperation(trace, index, end) ?? {}
   if (call === undefined) return undefined

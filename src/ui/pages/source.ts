@@ -1,12 +1,12 @@
 /** The page that shows the source code of the design values that a card compares, as `snowglobe explain` prints it. */
-import { formatDesign, type Line, loadSource, type Style } from "#explain"
+import { formatDesign, type ListingStyle, loadSource, type StyledLine } from "#explain"
 import { parseDesign } from "#kit"
 import { type Card, inPart, type Scenario } from "#run"
 import { systems } from "#scenarios"
 import type { DetailPage } from "../controls/overlays.ts"
-import type { Token } from "../terminal/theme.ts"
+import type { ColourRole } from "../terminal/theme.ts"
 
-const looks: Readonly<Record<Style, Token>> = {
+const looks: Readonly<Record<ListingStyle, ColourRole>> = {
   plain: "plain",
   heading: "strong",
   faint: "dim",
@@ -36,7 +36,7 @@ export const sourcePage = async (
   scenarios: readonly Scenario[],
   width: number,
 ): Promise<DetailPage> => {
-  const lines: Line[] = []
+  const lines: StyledLine[] = []
   for (const { system, choice, value } of variantsOf(scenario, card)) {
     const source = systems.includes(system) ? await loadSource(system.name) : undefined
     const listing = formatDesign({ system, scenarios, source, load: [] }, choice, value, width)
@@ -44,7 +44,7 @@ export const sourcePage = async (
     lines.push(...listing)
   }
   if (lines.length === 0) return { title: "source", lines: ["Both sides of the card run the default design."] }
-  const has = (wanted: Style) => (line: Line) => line.some(([style]) => style === wanted)
+  const has = (wanted: ListingStyle) => (line: StyledLine) => line.some(([style]) => style === wanted)
   const code = Math.max(0, lines.findIndex(has("keyword")))
   return {
     title: "source",

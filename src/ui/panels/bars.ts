@@ -1,7 +1,7 @@
 /** The rows around a page: the header, the timeline and the keys. They leave out the least important items if space is short. */
 
-import { formatTime } from "#board"
-import type { Hint } from "#lessons"
+import { formatBoardTime } from "#board"
+import type { KeyHint } from "#lessons"
 import type { Scene } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
@@ -66,7 +66,7 @@ export const timeline: Panel = (canvas, { head, horizon, view, marks, moods, vio
   for (const { at } of violations) canvas.put(columnOf(at), 0, glyphs.violated, style("bad", "bold"))
   canvas.put(columnOf(view.at), 0, glyphs.alive, "strong")
   const sign = mode === "live" || mode === "replay" ? glyphs.cursor : mode === "over" ? glyphs.square : glyphs.paused
-  const end = canvas.width - 2 - canvas.right(canvas.width - 1, 0, `${sign} ${formatTime(view.at)}`, "strong")
+  const end = canvas.width - 2 - canvas.right(canvas.width - 1, 0, `${sign} ${formatBoardTime(view.at)}`, "strong")
   if (speed !== 1) canvas.right(end, 0, formatSpeed(speed), "dim")
 }
 
@@ -79,10 +79,10 @@ const spareKeys: readonly string[] = ["p", "z", "←→", "tab", "f", "↑↓", 
 
 const gap = 2
 
-const widthOf = (hints: readonly Hint[]): number =>
+const widthOf = (hints: readonly KeyHint[]): number =>
   sum(hints.map(({ keys, label }) => columnsOf(`${keys} ${label}`) + gap))
 
-export const paintHints = (canvas: Canvas, hints: readonly Hint[]): void => {
+export const paintHints = (canvas: Canvas, hints: readonly KeyHint[]): void => {
   const right = hints.filter(({ keys }) => pinnedKeys.includes(keys))
   let left = hints.filter((hint) => !right.includes(hint))
   const isTooLong = () => widthOf([...left, ...right]) > canvas.width

@@ -26,7 +26,7 @@ interface Cell {
   look: Style
 }
 
-export class Dots {
+export class BrailleCanvas {
   readonly #cells = new Map<number, Cell>()
 
   /** Sets a dot. The coordinates are in dots, not cells. */

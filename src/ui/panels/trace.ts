@@ -5,7 +5,7 @@ import { memoized } from "../deep-equal.ts"
 import type { Scene, TraceRow } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
-import { hue, type Style, style, type Token } from "../terminal/theme.ts"
+import { type ColourRole, hue, type Style, style } from "../terminal/theme.ts"
 import { formatInteger, formatSeconds, shortName, truncate } from "./format.ts"
 import { framed, type Panel } from "./panel.ts"
 
@@ -44,7 +44,7 @@ interface TraceData {
 interface Columns {
   readonly time: number
   readonly actorWidth: number
-  readonly hueOf: (id: string) => Token
+  readonly hueOf: (id: string) => ColourRole
 }
 
 const paintRow = (
@@ -86,7 +86,7 @@ export const trace: Panel = (canvas, scene) => {
 const arrow = "→"
 
 /** Returns a lookup from node id to colour. Unknown ids are dim. */
-const hues = memoized((cast: readonly NodeInfo[]): ((id: string) => Token) => {
+const hues = memoized((cast: readonly NodeInfo[]): ((id: string) => ColourRole) => {
   const known = new Map(cast.map(({ id }, index) => [id, hue(index)]))
   return (id) => known.get(id) ?? "dim"
 })
@@ -97,7 +97,7 @@ const paintActor = (
   x: number,
   y: number,
   who: string,
-  hueOfId: (id: string) => Token,
+  hueOfId: (id: string) => ColourRole,
   width: number,
 ): void => {
   let taken = 0

@@ -1,6 +1,6 @@
 /** The page of the scenario's views, as far as the run has got. The servers are in one row above them, so that one can still be crashed. */
 import { pinsOf } from "#report"
-import type { View } from "#run"
+import type { CardView } from "#run"
 import type { Scene } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
@@ -11,7 +11,7 @@ import { paintView, shareRows, viewHeight } from "../views/view.ts"
 import type { Panel } from "./panel.ts"
 
 interface Moment {
-  readonly views: readonly View[]
+  readonly views: readonly CardView[]
   /** The displayed time of each view, in seconds. */
   readonly times: readonly number[]
   /** The step that the caption shows. If only one view fits, it is the one that pins this step. */
@@ -20,13 +20,13 @@ interface Moment {
 
 const paintViews = (canvas: Canvas, { views, times, step }: Moment): void => {
   const { width, height } = canvas
-  const rowsOf = (some: readonly View[]) =>
+  const rowsOf = (some: readonly CardView[]) =>
     shareRows(
       some.map((view) => viewHeight(view, some, width)),
       height,
     )
   const pinned = views.find((view) => pinsOf(view).includes(step))
-  const peers = rowsOf(views).length < views.length ? [pinned ?? (views[0] as View)] : views
+  const peers = rowsOf(views).length < views.length ? [pinned ?? (views[0] as CardView)] : views
   const heights = rowsOf(peers)
   let y = Math.max(0, height + 1 - sum(heights) - heights.length) >> 1
   for (const [nth, view] of peers.entries()) {

@@ -6,7 +6,7 @@ import {
   formatDuration,
   type Input,
   type Operation,
-  resolve,
+  resolveParts,
   type Scenario,
   textSanitizer,
 } from "#run"
@@ -21,7 +21,7 @@ export const formatSize = ({ operations, faults }: Input): string =>
 /** A call in the words of its system. If it refers to an earlier response, only a run knows its payload. */
 export const formatCall = (scenario: Scenario, input: Input, { client, call }: Operation): string => {
   if (isUnresolved(call)) return textSanitizer(input)(call._tag)
-  const part = resolve(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
+  const part = resolveParts(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
   return textSanitizer(input)(part?.system.format(call, undefined, part.parameters) ?? "")
 }
 

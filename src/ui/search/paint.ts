@@ -6,12 +6,12 @@ import { paintHints } from "../panels/bars.ts"
 import { paintTooSmall } from "../screen.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
-import { style, type Token } from "../terminal/theme.ts"
+import { type ColourRole, style } from "../terminal/theme.ts"
 import { formatSize } from "./captions.ts"
 import type { Moment, Playback, RunVerdict } from "./playback.ts"
 import { paintTimeline } from "./timeline.ts"
 
-type Look = readonly [text: string, colour: Token]
+type Look = readonly [text: string, colour: ColourRole]
 
 const markOf: Readonly<Record<RunVerdict, Look>> = {
   holds: [glyphs.alive, "ok"],
@@ -35,7 +35,7 @@ const panel = (canvas: Canvas, rect: Rect, frame: Parameters<Canvas["box"]>[1]):
   canvas.box(rect, frame).within({ x: 1, y: 0, width: rect.width - 4, height: rect.height - 2 })
 
 /** Paints wrapped text on at most `rows` rows. Returns the rows used. */
-const paragraph = (canvas: Canvas, y: number, text: string, look: Token | number, rows: number): number => {
+const paragraph = (canvas: Canvas, y: number, text: string, look: ColourRole | number, rows: number): number => {
   const lines = beside("", text, canvas.width, 0, rows)
   for (const [nth, line] of lines.entries()) canvas.text(0, y + nth, line, look)
   return lines.length

@@ -1,9 +1,17 @@
 /** Paints an input as a timeline. Each node has a lane with its faults, and each client has a lane with its calls. */
-import { describeFault, formatDuration, type Input, nameOfFault, type ResolvedPart, resolve, type Scenario } from "#run"
-import { endOf, type Family, type Fault, faultShape, groupsOf, linkEnds } from "#world"
+import {
+  describeFault,
+  formatDuration,
+  type Input,
+  nameOfFault,
+  type ResolvedPart,
+  resolveParts,
+  type Scenario,
+} from "#run"
+import { endOf, type Fault, type FaultFamily, faultShape, groupsOf, linkEnds } from "#world"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
-import type { Token } from "../terminal/theme.ts"
+import type { ColourRole } from "../terminal/theme.ts"
 import { timeTicks } from "../views/time-axis.ts"
 import { formatCall, missingIn } from "./captions.ts"
 
@@ -27,11 +35,11 @@ interface Item {
   readonly from: number
   readonly to: number
   readonly glyphs: readonly [first: string, rest: string]
-  readonly colour: Token
+  readonly colour: ColourRole
   readonly labels: readonly string[]
 }
 
-const colours: Readonly<Record<Family, Token>> = {
+const colours: Readonly<Record<FaultFamily, ColourRole>> = {
   node: "bad",
   region: "bad",
   network: "warn",
@@ -106,7 +114,7 @@ const paintItems = (canvas: Canvas, items: readonly Item[]): void => {
 
 /** The last row of the canvas is the time axis. */
 export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input, violatedAt }: Timeline): void => {
-  const parts = [fading, input].flatMap((each) => resolve(scenario, each))
+  const parts = [fading, input].flatMap((each) => resolveParts(scenario, each))
   const nodes = parts.flatMap((part) => part.nodes)
   const clients = parts.flatMap((part) => part.clients)
   const calls = [...missingIn(input.operations, fading.operations), ...input.operations]

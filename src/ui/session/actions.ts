@@ -2,7 +2,7 @@
 import type { Input, Run } from "#run"
 import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape } from "#world"
-import type { View } from "./view.ts"
+import type { ClusterView } from "./view.ts"
 
 /** The default duration of a fault that moves from node to node, in microseconds. */
 const defaultDuration = 5_000_000
@@ -76,12 +76,12 @@ export class Intercept {
   }
 
   /** Returns the clog fault while it is active. */
-  clog({ activeFaults }: View): Fault | undefined {
+  clog({ activeFaults }: ClusterView): Fault | undefined {
     return activeFaults.findLast(({ fault }) => fault.kind === "clog" && fault.target === this.target)?.fault
   }
 
   /** Returns the oldest held message. */
-  pending(view: View, run: Run): PendingMessage | undefined {
+  pending(view: ClusterView, run: Run): PendingMessage | undefined {
     if (this.clog(view) === undefined) return undefined
     for (const { from, to, isHeld, number, entry } of view.flights) {
       if (isHeld && from === this.#from && to === this.#to)

@@ -1,12 +1,12 @@
 /** The designs with which a session's input has been run, and the labels that distinguish them. */
 import type { Design } from "#kit"
-import { type Input, type InvariantResult, inPart, resolve, type Scenario } from "#run"
+import { type Input, type InvariantResult, inPart, resolveParts, type Scenario } from "#run"
 import { memoized } from "../deep-equal.ts"
 
 /** Returns the values of all parameters and choices of an input, by `part.name`. */
 export const settingsOf = (scenario: Scenario, input: Input): Design =>
   Object.fromEntries(
-    resolve(scenario, input).flatMap(({ as, parameters, design }) =>
+    resolveParts(scenario, input).flatMap(({ as, parameters, design }) =>
       Object.entries({ ...parameters, ...design }).map(([name, value]) => [inPart(as, name), String(value)]),
     ),
   )

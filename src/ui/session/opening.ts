@@ -2,13 +2,13 @@
  * The time at which a session first pauses, the question that it shows there, and whether its violation appears only
  * after the script ends.
  */
-import { inPart, type Opening, type Scenario } from "#run"
+import { inPart, type Scenario, type ScenarioOpening } from "#run"
 import type { Fault } from "#world"
 
 /** By default, a scenario opens this many microseconds before its first fault. */
 const leadMicros = 100_000
 
-export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Opening =>
+export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): ScenarioOpening =>
   opening ?? {
     at: faults.length === 0 ? 0 : Math.max(0, Math.min(...faults.map(({ at }) => at)) - leadMicros),
     question:

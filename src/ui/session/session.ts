@@ -42,8 +42,8 @@ import {
 } from "./design-runs.ts"
 import { type InvariantStatus, statusesOf, type ViolationInfo, violationsOf } from "./invariant-status.ts"
 import { isViolatedOnlyAtEnd } from "./opening.ts"
-import { Snapshots, type Window } from "./snapshots.ts"
-import type { View } from "./view.ts"
+import { type HistoryWindow, Snapshots } from "./snapshots.ts"
+import type { ClusterView } from "./view.ts"
 
 export type { FaultRequest, InvariantStatus, ViolationInfo }
 
@@ -71,7 +71,7 @@ export interface SessionOptions {
    */
   readonly lasts?: number | undefined
   /** How much history to keep in memory. */
-  readonly window?: Window
+  readonly window?: HistoryWindow
 }
 
 /** The result of a session. */
@@ -221,7 +221,7 @@ export class Session {
     return this.#position?.index ?? this.#run.trace.length
   }
 
-  get view(): View {
+  get view(): ClusterView {
     return this.#position === undefined
       ? this.#snapshots.head
       : this.#snapshots.at(this.#position.index, this.#position.at)

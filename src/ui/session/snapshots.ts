@@ -1,11 +1,11 @@
 /**
- * Periodic snapshots of a run's `View`, so that showing any time replays at most a few thousand entries. Snapshots and entries older
+ * Periodic snapshots of a run's `ClusterView`, so that showing any time replays at most a few thousand entries. Snapshots and entries older
  * than a window are dropped, and recomputed on demand. What the timeline shows is collected here too.
  */
 import { Boards } from "#board"
 import { type Input, Run } from "#run"
-import { chunkRows, type Entry, Kind, type Recall, type Trace } from "#sim"
-import { View } from "./view.ts"
+import { chunkRows, type Entry, Kind, type Trace, type TraceRecovery } from "#sim"
+import { ClusterView } from "./view.ts"
 
 /**
  * The rerun that recovers dropped history advances synchronously by at most this many microseconds. Longer gaps show a progress bar.
@@ -19,7 +19,7 @@ const slice = 100_000
  * Recovers dropped history by running the same input again. The second run keeps its own window of snapshots and restarts only for
  * times before that window, so stepping backwards does not restart it at each step.
  */
-class HistoryRerun implements Recall {
+class HistoryRerun implements TraceRecovery {
   readonly #run: Run
   readonly #follow: (run: Run) => Snapshots
   #rerun: Snapshots | undefined
@@ -90,12 +90,12 @@ const viewsPerChunk = 2
 const interval = chunkRows / viewsPerChunk
 
 /** The history to keep: at least the last `micros` microseconds, and at least `entries` entries. */
-export interface Window {
+export interface HistoryWindow {
   readonly micros: number
   readonly entries: number
 }
 
-const defaultWindow: Window = { micros: 120_000_000, entries: 16 * chunkRows }
+const defaultWindow: HistoryWindow = { micros: 120_000_000, entries: 16 * chunkRows }
 
 /** A rerun that must advance to `until` before a position can be shown. */
 export interface PendingRerun {
@@ -106,13 +106,13 @@ export interface PendingRerun {
 const faultEntryKinds = new Set<number>([Kind.fault, Kind.heal, Kind.crash, Kind.stopped, Kind.damage])
 
 /** The start or the end of a fault. */
-export interface Mark {
+export interface FaultMarker {
   readonly what: "fault" | "heal"
   readonly at: number
 }
 
 /** The colour of the tally's worst term, from a time in microseconds on. */
-export interface Mood {
+export interface TallyColour {
   readonly at: number
   readonly tone: Boards["health"]
 }
@@ -125,28 +125,28 @@ const [crossingSeconds, maxScriptSeconds] = [0.4, 45]
 
 export class Snapshots {
   readonly run: Run
-  readonly #window: Window
+  readonly #window: HistoryWindow
   readonly #history: HistoryRerun
-  readonly #kept: View[] = []
-  readonly #marks: Mark[] = []
+  readonly #kept: ClusterView[] = []
+  readonly #marks: FaultMarker[] = []
   readonly #faultEntries: number[] = []
-  #head: View
-  #lastView: View | undefined
+  #head: ClusterView
+  #lastView: ClusterView | undefined
   readonly #scriptEnd: number
-  readonly moods: Mood[] = []
+  readonly moods: TallyColour[] = []
   #nextSample = 0
   /** The times of all captions so far, in order. */
   readonly captionTimes: number[] = []
 
   /** `scriptEnd` is the normal length of the run in microseconds, which sets the scale of its timeline and its speed. */
-  constructor(run: Run, scriptEnd: number, window: Window = defaultWindow) {
+  constructor(run: Run, scriptEnd: number, window: HistoryWindow = defaultWindow) {
     this.run = run
     this.#scriptEnd = Math.max(1000, scriptEnd)
     this.#window = window
     this.#history = new HistoryRerun(run, (again) => new Snapshots(again, scriptEnd, window))
     run.trace.recall = this.#history
     run.world.transport.details.recall = () => this.#history.run?.world.transport.details
-    this.#head = new View(run.nodeInfos, Boards.of(run), run.world.transport)
+    this.#head = new ClusterView(run.nodeInfos, Boards.of(run), run.world.transport)
     this.#kept.push(this.#head.copy())
   }
 
@@ -162,13 +162,13 @@ export class Snapshots {
   }
 
   /** The view at the latest time. */
-  get head(): View {
+  get head(): ClusterView {
     return this.#head
   }
 
   /** The oldest snapshot in memory. */
-  get from(): View {
-    return this.#kept[0] as View
+  get from(): ClusterView {
+    return this.#kept[0] as ClusterView
   }
 
   get trace(): Trace {
@@ -181,7 +181,7 @@ export class Snapshots {
   }
 
   /** The timeline marks so far, in order. */
-  get marks(): readonly Mark[] {
+  get marks(): readonly FaultMarker[] {
     return this.#marks
   }
 
@@ -204,7 +204,7 @@ export class Snapshots {
   /** Drops whole trace chunks that are older than the window. */
   #forget(): void {
     const { micros, entries } = this.#window
-    const isOld = (view: View | undefined) => view !== undefined && view.at < this.#head.at - micros
+    const isOld = (view: ClusterView | undefined) => view !== undefined && view.at < this.#head.at - micros
     while (this.#head.index - this.from.index >= entries + chunkRows && isOld(this.#kept[2 * viewsPerChunk]))
       this.#kept.splice(0, viewsPerChunk)
     this.trace.forget(this.from.index, this.from.entries)
@@ -222,13 +222,13 @@ export class Snapshots {
   }
 
   /** Returns the view after `index` entries, at a time no earlier than the last of them. It is valid until the next call. */
-  at(index: number, instant: number): View {
+  at(index: number, instant: number): ClusterView {
     const { from: oldest, trace } = this
     if (index < oldest.index) return this.#history.after(index).at(index, instant)
     const lastView = this.#lastView
     const near =
       lastView !== undefined && lastView.index <= index && index - lastView.index < interval && lastView.at <= instant
-    const from = near ? lastView : (this.#kept[Math.floor((index - oldest.index) / interval)] as View).copy()
+    const from = near ? lastView : (this.#kept[Math.floor((index - oldest.index) / interval)] as ClusterView).copy()
     while (from.index < index) from.see(trace.entry(from.index))
     from.reach(instant)
     this.#lastView = from

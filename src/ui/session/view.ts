@@ -1,5 +1,5 @@
 /**
- * The `View`: the cluster's visible state, computed as a fold over the trace. It does not read the live state of nodes, so any past
+ * The `ClusterView`: the cluster's visible state, computed as a fold over the trace. It does not read the live state of nodes, so any past
  * time can be rebuilt. Copies of it serve as snapshots.
  */
 import type { Boards } from "#board"
@@ -38,7 +38,7 @@ interface ActiveFault {
 /** The lookup from a message's number to its key. */
 type Messages = Pick<Transport, "keyOf">
 
-export class View {
+export class ClusterView {
   /** The number of entries applied, and the current time in microseconds. */
   index = 0
   at = 0
@@ -59,9 +59,9 @@ export class View {
     this.#messages = messages
   }
 
-  copy(): View {
+  copy(): ClusterView {
     const { index, at, activeFaults, faultsStopped } = this
-    const copy = new View(this.cast, this.boards.copy(), this.#messages)
+    const copy = new ClusterView(this.cast, this.boards.copy(), this.#messages)
     copy.#health = this.#health.slice()
     copy.#flights = new Map(this.#flights)
     copy.#lastMessage = this.#lastMessage

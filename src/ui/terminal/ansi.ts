@@ -3,7 +3,7 @@
  * the shortest SGR (select graphic rendition, ECMA-48) sequence.
  */
 import { asciiOf } from "./glyphs.ts"
-import { backgroundOf, colourOf, has, type StyleId, type ThemeName, type Token, themes, tokenOf } from "./theme.ts"
+import { backgroundOf, type ColourRole, colourOf, has, type StyleId, type ThemeName, themes, tokenOf } from "./theme.ts"
 
 /** A terminal's colour depth. With "none", only attributes such as bold and inverse are available. */
 export type ColourLevel = "none" | "16" | "256" | "truecolor"
@@ -109,11 +109,11 @@ export interface CellAttributes {
 }
 
 /** Tokens that are always bold. */
-const boldTokens: readonly Token[] = ["strong", "leader", "mark"]
+const boldTokens: readonly ColourRole[] = ["strong", "leader", "mark"]
 
 /** Tokens that become faint or bold on a monochrome terminal. */
-const faintWithoutColour: readonly Token[] = ["dim", "faint", "border"]
-const boldWithoutColour: readonly Token[] = ["focus", "bad"]
+const faintWithoutColour: readonly ColourRole[] = ["dim", "faint", "border"]
+const boldWithoutColour: readonly ColourRole[] = ["focus", "bad"]
 
 const parameterOf = (rgb: number | undefined, level: ColourLevel): string => {
   if (rgb === undefined || level === "none") return "39"

@@ -15,7 +15,7 @@ export type { Rect }
 export type Size = Pick<Rect, "width" | "height">
 
 /** The labels and style of a box's border: `╭ nodes ────── term 7 ╮`. */
-export interface Frame {
+export interface BoxBorder {
   readonly title?: string | undefined
   readonly titleStyle?: Style | undefined
   /** A label on the right. It is dropped first when space is short. */
@@ -27,7 +27,7 @@ export interface Frame {
 }
 
 /** A segment of a bar, as a fraction (0 to 1) of the bar's width. */
-export interface Segment {
+export interface BarSegment {
   readonly share: number
   readonly style: Style
 }
@@ -222,7 +222,7 @@ export class Canvas {
   }
 
   /** Paints a border with a title and a badge. Returns the inner canvas. */
-  box(rect: Rect, frame: Frame = {}): Canvas {
+  box(rect: Rect, frame: BoxBorder = {}): Canvas {
     const inside = this.within({ x: rect.x + 1, y: rect.y + 1, width: rect.width - 2, height: rect.height - 2 })
     if (rect.width < 2 || rect.height < 2) return inside
     const border = frame.style ?? (frame.focused === true ? "focus" : "border")
@@ -240,7 +240,7 @@ export class Canvas {
   }
 
   /** Paints a stacked bar of `width` columns on a faint track. */
-  bar(x: number, y: number, width: number, segments: readonly Segment[]): void {
+  bar(x: number, y: number, width: number, segments: readonly BarSegment[]): void {
     this.fill({ x, y, width, height: 1 }, glyphs.empty, "faint")
     let share = 0
     let from = 0
@@ -291,7 +291,7 @@ export class Canvas {
   }
 
   /** Paints a border's labels. This canvas is the top edge between the two corners. */
-  #label({ title = "", titleStyle = "strong", badge = "", badgeStyle = "dim" }: Frame): void {
+  #label({ title = "", titleStyle = "strong", badge = "", badgeStyle = "dim" }: BoxBorder): void {
     const x = title === "" ? 0 : this.text(0, 0, ` ${title} `, titleStyle)
     const room = this.width - 1 - x
     if (badge === "" || Math.min(columnsOf(badge), minBadgeWidth) > room) return

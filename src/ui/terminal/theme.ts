@@ -43,13 +43,13 @@ const tokens = [
 ] as const
 
 /** The semantic colour of a cell. */
-export type Token = (typeof tokens)[number]
+export type ColourRole = (typeof tokens)[number]
 
 /** A packed style: 6 bits for the token, 1 bit per attribute, and the token of the background above them. */
 export type StyleId = number
 
 /** A token or a packed style. All painting functions accept both. */
-export type Style = Token | StyleId
+export type Style = ColourRole | StyleId
 
 export type Attribute = keyof typeof attributeBits
 
@@ -57,30 +57,30 @@ const attributeBits = { bold: 0x40, inverse: 0x80, underline: 0x100 } as const
 
 const backgroundShift = 9
 
-const tokenIds = Object.fromEntries(tokens.map((token, id) => [token, id])) as Readonly<Record<Token, number>>
+const tokenIds = Object.fromEntries(tokens.map((token, id) => [token, id])) as Readonly<Record<ColourRole, number>>
 
 /** Packs a token with attributes. */
-export const style = (token: Token, ...attributes: readonly Attribute[]): StyleId =>
+export const style = (token: ColourRole, ...attributes: readonly Attribute[]): StyleId =>
   attributes.reduce((id, attribute) => id | attributeBits[attribute], tokenIds[token])
 
 export const styleId = (of: Style): StyleId => (typeof of === "number" ? of : tokenIds[of])
 
-export const tokenOf = (id: StyleId): Token => tokens[id & 0x3f] ?? "plain"
+export const tokenOf = (id: StyleId): ColourRole => tokens[id & 0x3f] ?? "plain"
 
 export const has = (id: StyleId, attribute: Attribute): boolean => (id & attributeBits[attribute]) !== 0
 
 /** Puts a style on a background. `plain` is the terminal's own background. */
-export const on = (of: Style, background: Token): StyleId =>
+export const on = (of: Style, background: ColourRole): StyleId =>
   (styleId(of) & ((1 << backgroundShift) - 1)) | (tokenIds[background] << backgroundShift)
 
-export const backgroundOf = (id: StyleId): Token => tokens[id >> backgroundShift] ?? "plain"
+export const backgroundOf = (id: StyleId): ColourRole => tokens[id >> backgroundShift] ?? "plain"
 
 /** Whether a style is visible on a blank cell. */
 export const showsOnBlank = (id: StyleId): boolean =>
   has(id, "inverse") || has(id, "underline") || id >> backgroundShift !== 0
 
 /** Returns one of the eight categorical colours, cyclically. */
-export const hue = (ordinal: number): Token => `hue${((ordinal % 8) + 1) as 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8}`
+export const hue = (ordinal: number): ColourRole => `hue${((ordinal % 8) + 1) as 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8}`
 
 /** The tokens that use the terminal's default colour. */
 type DefaultColourToken = "plain" | "strong"
@@ -89,11 +89,11 @@ type DefaultColourToken = "plain" | "strong"
 export interface Theme {
   readonly background: number
   readonly foreground: number
-  readonly colours: Readonly<Record<Exclude<Token, DefaultColourToken>, number>>
+  readonly colours: Readonly<Record<Exclude<ColourRole, DefaultColourToken>, number>>
 }
 
 /** Returns a token's colour, or undefined for the terminal's default. */
-export const colourOf = (token: Token, theme: Theme): number | undefined =>
+export const colourOf = (token: ColourRole, theme: Theme): number | undefined =>
   token === "plain" || token === "strong" ? undefined : theme.colours[token]
 
 export type ThemeName = keyof typeof themes

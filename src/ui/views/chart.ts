@@ -1,12 +1,12 @@
 /** Paints stacked areas over time. Each area carries its own label, so there is no legend. */
-import type { Chart, ChartLayer } from "#run"
+import type { ChartLayer, ChartView } from "#run"
 import { columnsOf } from "../terminal/canvas.ts"
 import { heights } from "../terminal/glyphs.ts"
-import { on, type Style, style, type Token } from "../terminal/theme.ts"
-import { around, clamp, type Height, type Position, range, type Sheet, sum } from "./sheet.ts"
+import { type ColourRole, on, type Style, style } from "../terminal/theme.ts"
+import { around, clamp, type HeightRange, type Position, range, type Sheet, sum } from "./sheet.ts"
 import { formatNumber, roundStep, TimeAxis } from "./time-axis.ts"
 
-export const chartHeight: Height = { min: 8, max: Number.POSITIVE_INFINITY }
+export const chartHeight: HeightRange = { min: 8, max: Number.POSITIVE_INFINITY }
 
 /** The rows above the plot: the title, and a row for the labels of bands and for pins. */
 const top = 2
@@ -18,13 +18,13 @@ const eighths = range(0, 8).map((nth) => (nth + 0.5) / 8)
 const patterns = { ok: "█▓", bad: "▒╳", info: "░·" } as const
 
 /** Returns the top of the value axis. */
-export const maxOf = ({ max, limit, layers }: Chart): number => {
+export const maxOf = ({ max, limit, layers }: ChartView): number => {
   const totals = (layers[0]?.values ?? []).map((_, nth) => sum(layers.map(({ values }) => values[nth] ?? 0)))
   return totals.reduce((most, total) => Math.max(most, total), Math.max(max, limit?.value ?? 0)) || 1
 }
 
 /** Returns the width of the value axis. */
-export const chartGutter = (chart: Chart): number =>
+export const chartGutter = (chart: ChartView): number =>
   Math.max(6, formatNumber(roundStep(maxOf(chart) / 2) * 2).length + 1)
 
 /** Returns the value between two grid lines, and the whole number of rows between them, which keeps the grid even and exact. */
@@ -41,7 +41,7 @@ const scaleOf = (max: number, rows: number): { readonly step: number; readonly p
 }
 
 /** Returns each layer's value in a column. A column of several intervals keeps their highest total and their mean proportions. */
-const valuesIn = ({ from, to, every, layers }: Chart, column: number, columns: number): readonly number[] => {
+const valuesIn = ({ from, to, every, layers }: ChartView, column: number, columns: number): readonly number[] => {
   const perColumn = (to - from) / every / columns
   const first = Math.floor(perColumn < 1 ? (column + 0.5) * perColumn : column * perColumn + 1e-9)
   const intervals = range(first, Math.max(first + 1, Math.floor((column + 1) * perColumn + 1e-9)))
@@ -51,12 +51,12 @@ const valuesIn = ({ from, to, every, layers }: Chart, column: number, columns: n
 }
 
 interface Look {
-  readonly ink: Token
-  readonly fill: Token
+  readonly ink: ColourRole
+  readonly fill: ColourRole
   readonly pattern: string
 }
 
-const looksOf = ({ layers }: Chart): readonly Look[] =>
+const looksOf = ({ layers }: ChartView): readonly Look[] =>
   layers.map(({ tone }, nth) => {
     const variant = layers.slice(0, nth).filter((each) => each.tone === tone).length % 2
     return { ink: tone, fill: variant === 0 ? `${tone}Fill` : `${tone}Fill2`, pattern: patterns[tone].charAt(variant) }
@@ -65,14 +65,14 @@ const looksOf = ({ layers }: Chart): readonly Look[] =>
 class Plot {
   readonly #looks: readonly Look[]
   readonly #sheet: Sheet
-  readonly #chart: Chart
+  readonly #chart: ChartView
   readonly #axis: TimeAxis
   readonly #rows: number
   readonly #scale: ReturnType<typeof scaleOf>
   /** For each column, the height at which each layer ends, in rows. */
   readonly #stacks: readonly (readonly number[])[]
 
-  constructor(sheet: Sheet, chart: Chart, gutter: number) {
+  constructor(sheet: Sheet, chart: ChartView, gutter: number) {
     this.#sheet = sheet
     this.#chart = chart
     this.#looks = looksOf(chart)
@@ -241,4 +241,5 @@ class Plot {
   }
 }
 
-export const paintChart = (sheet: Sheet, chart: Chart, gutter: number): void => new Plot(sheet, chart, gutter).paint()
+export const paintChart = (sheet: Sheet, chart: ChartView, gutter: number): void =>
+  new Plot(sheet, chart, gutter).paint()

@@ -1,15 +1,15 @@
 /** Views that grow while a run plays: a view of the whole run, without what has not happened yet. */
-import type { Band, Chart, Lanes, Sequence, View } from "#run"
+import type { CardView, ChartView, LanesView, SequenceView, TimeBand } from "#run"
 import { clamp } from "./sheet.ts"
 
 /** The views that have a time axis. The others show a single point in time. */
-export type TimedView = Chart | Lanes | Sequence
+export type TimedView = ChartView | LanesView | SequenceView
 
-export const isTimed = (view: View): view is TimedView =>
+export const isTimed = (view: CardView): view is TimedView =>
   view.kind === "chart" || view.kind === "lanes" || view.kind === "sequence"
 
 /** The times of the run at which the axis of a view starts and ends, in seconds. */
-export const extentOf = (view: TimedView): Pick<Band, "from" | "to"> => {
+export const extentOf = (view: TimedView): Pick<TimeBand, "from" | "to"> => {
   if (view.kind === "sequence") return { from: view.rows[0]?.at ?? 0, to: view.rows.at(-1)?.at ?? 0 }
   const { from, to, origin = 0, scale = 1 } = view
   return { from: origin + from / scale, to: origin + to / scale }
@@ -27,7 +27,7 @@ export const lastChange = (view: TimedView, now: number): number => {
   return from + step * Math.max(-1, Math.min(steps, Math.floor((now - from) / step)))
 }
 
-const until = <B extends Band>(bands: readonly B[], now: number): readonly B[] =>
+const until = <B extends TimeBand>(bands: readonly B[], now: number): readonly B[] =>
   bands.filter(({ from }) => from <= now).map((band) => ({ ...band, to: Math.min(band.to, now) }))
 
 /** Returns a view as it is at a time of the run, in seconds. Its axes stay those of the whole view. */

@@ -2,7 +2,7 @@
 export { coastlines, mapBounds } from "../panels/earth/map.ts"
 export { maxOf } from "./chart.ts"
 export { isTimed, lastChange, viewAt } from "./growing.ts"
-export { isPoint, type Span, tracksOf } from "./lanes.ts"
+export { isPoint, type LaneSpan, tracksOf } from "./lanes.ts"
 export { legendOf } from "./logs.ts"
 export { maxLabelledPoints } from "./ring.ts"
 export { clockOf, isMessage, rowsOf } from "./sequence.ts"

@@ -1,28 +1,28 @@
 /** Paints states over time, as bars in one lane for each actor. */
-import type { Lanes, Tone } from "#run"
+import type { LanesView, Tone } from "#run"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { around, type Height, inkOf, type Position, pinWidth, range, type Sheet, widest } from "./sheet.ts"
+import { around, type HeightRange, inkOf, type Position, pinWidth, range, type Sheet, widest } from "./sheet.ts"
 import { TimeAxis } from "./time-axis.ts"
 
-export type Span = Lanes["lanes"][number]["spans"][number]
+export type LaneSpan = LanesView["lanes"][number]["spans"][number]
 
 /** One row of a lane. Only a lane's first row has its name. */
 interface Track {
   readonly name: string
-  readonly spans: Span[]
+  readonly spans: LaneSpan[]
 }
 
-export const isPoint = ({ from, to }: Span): boolean => from === to
+export const isPoint = ({ from, to }: LaneSpan): boolean => from === to
 
 /** Gives spans that overlap in time rows of their own, so that none hides another. */
-export const tracksOf = ({ lanes, from, to }: Lanes): readonly Track[] =>
+export const tracksOf = ({ lanes, from, to }: LanesView): readonly Track[] =>
   lanes.flatMap(({ name, spans }) => {
     const tracks: Track[] = [{ name, spans: [] }]
     const tolerance = (to - from) / 100
     for (const span of spans.filter((each) => each.to >= from && each.from <= to)) {
-      const overlaps = (other: Span) => Math.min(span.to, other.to) - Math.max(span.from, other.from) > tolerance
+      const overlaps = (other: LaneSpan) => Math.min(span.to, other.to) - Math.max(span.from, other.from) > tolerance
       const track = tracks.find((each) => !each.spans.some(overlaps))
       if (track === undefined) tracks.push({ name: "", spans: [span] })
       else track.spans.push(span)
@@ -31,17 +31,17 @@ export const tracksOf = ({ lanes, from, to }: Lanes): readonly Track[] =>
   })
 
 /** Returns the number of rows above the lanes. */
-const topOf = ({ bands }: Lanes): number => (bands.length > 0 ? 2 : 1)
+const topOf = ({ bands }: LanesView): number => (bands.length > 0 ? 2 : 1)
 
-export const lanesHeight = (lanes: Lanes): Height => {
+export const lanesHeight = (lanes: LanesView): HeightRange => {
   const tracks = tracksOf(lanes).length
   return { min: topOf(lanes) + tracks + 1, max: topOf(lanes) + 2 * tracks + 2 }
 }
 
-export const lanesGutter = ({ lanes }: Lanes): number => widest(lanes.map(({ name }) => name)) + 1
+export const lanesGutter = ({ lanes }: LanesView): number => widest(lanes.map(({ name }) => name)) + 1
 
 /** A span and its cells. `end` is exclusive. */
-interface Bar extends Span {
+interface Bar extends LaneSpan {
   readonly start: number
   readonly end: number
   readonly y: number
@@ -112,7 +112,7 @@ const labelOutside = (sheet: Sheet, bar: Bar, rows: readonly number[], isRepeate
   else sheet.write(...position, text, inkOf(tone))
 }
 
-export const paintLanes = (sheet: Sheet, lanes: Lanes, gutter: number): void => {
+export const paintLanes = (sheet: Sheet, lanes: LanesView, gutter: number): void => {
   const axis = new TimeAxis(sheet, lanes, Math.min(gutter, sheet.width >> 1))
   const tracks = tracksOf(lanes)
   const room = Math.max(0, sheet.height - 1 - topOf(lanes))

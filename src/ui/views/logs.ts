@@ -1,15 +1,15 @@
 /** Paints logs below each other, with one column for each index. */
-import type { LogRow, Logs } from "#run"
+import type { LogRow, LogsView } from "#run"
 import { deepEqual } from "../deep-equal.ts"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
-import { type Height, inkOf, pinWidth, range, type Sheet, sum, widest } from "./sheet.ts"
+import { type HeightRange, inkOf, pinWidth, range, type Sheet, sum, widest } from "./sheet.ts"
 
-const entriesOf = ({ rows }: Logs) => rows.flatMap(({ entries }) => entries.filter((entry) => entry !== null))
+const entriesOf = ({ rows }: LogsView) => rows.flatMap(({ entries }) => entries.filter((entry) => entry !== null))
 
 /** Returns what filled entries, outlined entries and colours mean. Any of them may be empty, and so is the list if none is needed. */
-export const legendOf = (logs: Logs): readonly string[] => {
+export const legendOf = (logs: LogsView): readonly string[] => {
   if (logs.legend !== undefined) return logs.legend
   const entries = entriesOf(logs)
   if (entries.every(({ isCommitted }) => isCommitted)) return []
@@ -17,12 +17,13 @@ export const legendOf = (logs: Logs): readonly string[] => {
   return ["committed", "not committed", authors.size > 1 ? "colour = who wrote it" : ""]
 }
 
-const hasLegend = (logs: Logs): boolean => legendOf(logs).length > 0
+const hasLegend = (logs: LogsView): boolean => legendOf(logs).length > 0
 
 /** Returns the number of rows for the logs and for the partitions between them. */
-const linesOf = ({ rows }: Logs): number => rows.length + rows.filter(({ isCutBelow }) => isCutBelow === true).length
+const linesOf = ({ rows }: LogsView): number =>
+  rows.length + rows.filter(({ isCutBelow }) => isCutBelow === true).length
 
-export const logsHeight = (logs: Logs): Height => {
+export const logsHeight = (logs: LogsView): HeightRange => {
   const legend = Number(hasLegend(logs))
   return { min: 2 + linesOf(logs) + legend, max: 2 + 2 * (linesOf(logs) + legend) }
 }
@@ -41,7 +42,7 @@ interface Column {
 }
 
 /** Chooses the columns that fit. The first ones are dropped first, which loses no evidence if all logs agree on them. */
-const fitColumns = (sheet: Sheet, { first, rows }: Logs, room: number): readonly Column[] => {
+const fitColumns = (sheet: Sheet, { first, rows }: LogsView, room: number): readonly Column[] => {
   const columns = range(0, Math.max(0, ...rows.map(({ entries }) => entries.length))).map((nth) => ({
     nth,
     width: Math.max(`${first + nth}`.length, widest(rows.map(({ entries }) => entries[nth]?.label ?? "")) + 2),
@@ -70,7 +71,7 @@ const paintEntry = (sheet: Sheet, x: number, y: number, width: number, entry: Lo
   else sheet.write(x, y, `[${text}${sign ?? "]"}`, style(inkOf(tone), "bold"))
 }
 
-const paintLegend = (sheet: Sheet, y: number, logs: Logs): void => {
+const paintLegend = (sheet: Sheet, y: number, logs: LogsView): void => {
   const [committed = "", other = "", colours = ""] = legendOf(logs)
   let x = 0
   if (committed !== "") x = sheet.write(x, y, ` ${committed} `, style("dim", "inverse")) + 1
@@ -79,7 +80,7 @@ const paintLegend = (sheet: Sheet, y: number, logs: Logs): void => {
 }
 
 /** `peers` are the logs that are painted with the same gutters, including these. */
-export const paintLogs = (sheet: Sheet, logs: Logs, peers: readonly Logs[]): void => {
+export const paintLogs = (sheet: Sheet, logs: LogsView, peers: readonly LogsView[]): void => {
   const { title, first, rows } = logs
   const [pinX, roleX, left] = guttersOf(peers.flatMap((peer) => peer.rows))
   const columns = fitColumns(sheet, logs, sheet.width - left)

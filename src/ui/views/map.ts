@@ -1,16 +1,16 @@
 /** Paints regions, their users and the traffic between them on a world map. */
-import type { WorldMap } from "#run"
-import { Dots, dotsPerColumn, dotsPerRow } from "../panels/braille.ts"
+import type { WorldMapView } from "#run"
+import { BrailleCanvas, dotsPerColumn, dotsPerRow } from "../panels/braille.ts"
 import { drawArc, landOf, project } from "../panels/earth/map.ts"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
-import { around, type Height, inkOf, type Position, pinWidth, range, type Sheet } from "./sheet.ts"
+import { around, type HeightRange, inkOf, type Position, pinWidth, range, type Sheet } from "./sheet.ts"
 
 /** More rows than a quarter of the width would stretch the continents too far. */
-export const mapHeight = (width: number): Height => ({ min: 9, max: Math.max(9, Math.floor(width / 4) + 1) })
+export const mapHeight = (width: number): HeightRange => ({ min: 9, max: Math.max(9, Math.floor(width / 4) + 1) })
 
-export const paintMap = (whole: Sheet, { title, places, routes }: WorldMap): void => {
+export const paintMap = (whole: Sheet, { title, places, routes }: WorldMapView): void => {
   whole.write(0, 0, title, "dim")
   const sheet = whole.within({ x: 0, y: 1, width: whole.width, height: whole.height - 1 })
   for (const dots of landOf(sheet)) dots.paint(sheet.canvas)
@@ -18,7 +18,7 @@ export const paintMap = (whole: Sheet, { title, places, routes }: WorldMap): voi
     const dot = project([place.longitude, place.latitude], sheet)
     return { ...place, dot, x: Math.floor(dot[0] / dotsPerColumn), y: Math.floor(dot[1] / dotsPerRow) }
   })
-  const arcs = new Dots()
+  const arcs = new BrailleCanvas()
   for (const { from, to, tone } of routes) {
     const [start, end] = [marks[from], marks[to]]
     if (start !== undefined && end !== undefined) drawArc(arcs, start.dot, end.dot, inkOf(tone), tone === "bad")

@@ -1,13 +1,13 @@
 /** Paints a hash ring with its owners' arcs and shares. A cell is two square pixels, one above the other. */
-import type { Ring } from "#run"
+import type { RingView } from "#run"
 import { plural } from "#text"
-import { Dots } from "../panels/braille.ts"
+import { BrailleCanvas } from "../panels/braille.ts"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, on, style } from "../terminal/theme.ts"
-import { around, clamp, type Height, pinWidth, range, type Sheet, widest } from "./sheet.ts"
+import { around, clamp, type HeightRange, pinWidth, range, type Sheet, widest } from "./sheet.ts"
 
-export const ringHeight = ({ owners, moved }: Ring): Height => ({
+export const ringHeight = ({ owners, moved }: RingView): HeightRange => ({
   min: Math.max(9, owners.length + 2 + Number(moved !== undefined)),
   max: Math.max(28, owners.length + 5),
 })
@@ -30,12 +30,12 @@ const pixelAt = ({ x, y }: Circle, turn: number, radius: number): readonly [x: n
 ]
 
 /** Returns the character that stands in for an owner's colour: the last of its name if that is unique, and otherwise a letter. */
-const letterOf = ({ owners }: Ring, owner: number): string => {
+const letterOf = ({ owners }: RingView, owner: number): string => {
   const last = owners.map(({ name }) => name.slice(-1))
   return new Set(last).size === owners.length ? (last[owner] ?? "") : String.fromCharCode(0x61 + (owner % 26))
 }
 
-const paintArcs = (sheet: Sheet, ring: Ring, circle: Circle): void => {
+const paintArcs = (sheet: Sheet, ring: RingView, circle: Circle): void => {
   const { canvas } = sheet
   // Many small arcs are drawn as stripes across the ring's thickness, because single pixels would look like noise.
   const stripes = ring.points.length > maxLabelledPoints ? Math.round(circle.outer * 3) : 10_000
@@ -63,8 +63,8 @@ const paintArcs = (sheet: Sheet, ring: Ring, circle: Circle): void => {
 const lengthOf = ({ from, to }: { readonly from: number; readonly to: number }): number => to - from + Number(to < from)
 
 /** Marks the moved arcs with a line inside the ring. */
-const paintMoved = (sheet: Sheet, { moved = [] }: Ring, circle: Circle): void => {
-  const dots = new Dots()
+const paintMoved = (sheet: Sheet, { moved = [] }: RingView, circle: Circle): void => {
+  const dots = new BrailleCanvas()
   const steps = Math.ceil(circle.inner * 16)
   for (const turn of range(0, steps).map((step) => (step + 0.5) / steps)) {
     if (!moved.some((arc) => (turn - arc.from + 1) % 1 < lengthOf(arc))) continue
@@ -76,7 +76,7 @@ const paintMoved = (sheet: Sheet, { moved = [] }: Ring, circle: Circle): void =>
   dots.paint(sheet.canvas)
 }
 
-const paintPoints = (sheet: Sheet, { points, owners }: Ring, circle: Circle): void => {
+const paintPoints = (sheet: Sheet, { points, owners }: RingView, circle: Circle): void => {
   for (const { at, owner } of points.length > maxLabelledPoints ? [] : points) {
     const [x, y] = pixelAt(circle, at, circle.outer + 1.5)
     const name = owners[owner]?.name ?? ""
@@ -95,7 +95,7 @@ const paintPoints = (sheet: Sheet, { points, owners }: Ring, circle: Circle): vo
 const percent = (share: number): string => `${Math.round(share * 100)} %`
 
 /** Paints the table of shares. A full bar is `bar` columns wide and stands for the share `max`. */
-const paintShares = (sheet: Sheet, ring: Ring, bar: number, max: number): void => {
+const paintShares = (sheet: Sheet, ring: RingView, bar: number, max: number): void => {
   const { owners, points, moved } = ring
   const left = widest(owners.map(({ name }) => name)) + 1
   for (const [y, { name, share, step }] of owners.entries()) {
@@ -112,7 +112,7 @@ const paintShares = (sheet: Sheet, ring: Ring, bar: number, max: number): void =
 }
 
 /** `peers` are the rings that are painted with the same size and scale, including this one. */
-export const paintRing = (sheet: Sheet, ring: Ring, peers: readonly Ring[]): void => {
+export const paintRing = (sheet: Sheet, ring: RingView, peers: readonly RingView[]): void => {
   const owners = peers.flatMap((peer) => peer.owners)
   const names = widest(owners.map(({ name }) => name))
   const hasMoved = peers.some(({ moved }) => moved !== undefined)

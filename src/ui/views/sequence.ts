@@ -1,17 +1,17 @@
 /** Paints a sequence diagram: a lifeline for each actor, and a row for each message, change of state or fault. */
-import type { Sequence, SequenceRow } from "#run"
+import type { SequenceRow, SequenceView } from "#run"
 import { wrapHard } from "#text"
 import { deepEqual } from "../deep-equal.ts"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
-import { clamp, type Height, inkOf, pinWidth, range, type Sheet, signOf, sum, widest } from "./sheet.ts"
+import { clamp, type HeightRange, inkOf, pinWidth, range, type Sheet, signOf, sum, widest } from "./sheet.ts"
 
 /** Lifelines are spread no further than this, in columns, unless a label needs it. */
 const maxGap = 26
 
 /** Returns the rows, with one for the start of each band that has none. */
-export const rowsOf = ({ rows, bands }: Sequence): readonly SequenceRow[] => {
+export const rowsOf = ({ rows, bands }: SequenceView): readonly SequenceRow[] => {
   const faults = rows.filter(({ from }) => from === undefined)
   const all = [...rows]
   for (const { from, to, label } of bands) {
@@ -24,8 +24,8 @@ export const rowsOf = ({ rows, bands }: Sequence): readonly SequenceRow[] => {
 
 /** Returns the unit of the time column, and a function that formats the time since the first row. */
 export const clockOf = (
-  { rows }: Sequence,
-  peers: readonly Sequence[],
+  { rows }: SequenceView,
+  peers: readonly SequenceView[],
 ): readonly [unit: string, format: (at: number) => string] => {
   const start = rows[0]?.at ?? 0
   const length = Math.max(...peers.map((peer) => (peer.rows.at(-1)?.at ?? 0) - (peer.rows[0]?.at ?? 0)))
@@ -47,7 +47,7 @@ interface Layout {
 }
 
 /** Spaces the lifelines: first for the headings, then for as many labels as possible, and then evenly. */
-const layoutOf = (sequence: Sequence, peers: readonly Sequence[], width: number): Layout => {
+const layoutOf = (sequence: SequenceView, peers: readonly SequenceView[], width: number): Layout => {
   const timeEnd = Math.max(2, ...peers.map((peer) => widest(peer.rows.map(({ at }) => clockOf(peer, peers)[1](at)))))
   const left = timeEnd + 1 + (peers.some(({ rows }) => rows.some(({ step }) => step !== undefined)) ? pinWidth + 1 : 0)
   const headings = sequence.actors.map(({ name, role }) => widest([name, role]))
@@ -99,7 +99,7 @@ const linesOf = (row: SequenceRow, layout: Layout): readonly string[] => {
 const heightOf = (row: SequenceRow, layout: Layout): number =>
   Math.max(1, linesOf(row, layout).length + Number(isMessage(row)))
 
-export const sequenceHeight = (sequence: Sequence, peers: readonly Sequence[], width: number): Height => {
+export const sequenceHeight = (sequence: SequenceView, peers: readonly SequenceView[], width: number): HeightRange => {
   const layout = layoutOf(sequence, peers, width)
   const rows = rowsOf(sequence)
   const body = sum(rows.map((row) => heightOf(row, layout)))
@@ -145,8 +145,8 @@ const paintRow = (sheet: Sheet, row: SequenceRow, top: number, layout: Layout): 
 /** `peers` are the diagrams that are painted with the same columns, including this one. Rows after `until` stay blank. */
 export const paintSequence = (
   sheet: Sheet,
-  sequence: Sequence,
-  peers: readonly Sequence[],
+  sequence: SequenceView,
+  peers: readonly SequenceView[],
   until = Number.POSITIVE_INFINITY,
 ): void => {
   const layout = layoutOf(sequence, peers, sheet.width)

@@ -2,12 +2,12 @@
 import type { Tone } from "#run"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { cellOf } from "../terminal/glyphs.ts"
-import { backgroundOf, has, hue, on, type Style, style, type Token } from "../terminal/theme.ts"
+import { backgroundOf, type ColourRole, has, hue, on, type Style, style } from "../terminal/theme.ts"
 
 export type Position = readonly [x: number, y: number]
 
 /** The number of rows that a view needs, and the number that it can use. */
-export interface Height {
+export interface HeightRange {
   readonly min: number
   readonly max: number
 }
@@ -90,7 +90,7 @@ export class Sheet {
   }
 
   /** Puts a background behind the cells that have none. */
-  tint(rect: Rect, background: Token): void {
+  tint(rect: Rect, background: ColourRole): void {
     this.canvas
       .within(rect)
       .restyle((look) => (backgroundOf(look) === "plain" && !has(look, "inverse") ? on(look, background) : look))
@@ -111,7 +111,7 @@ const isDrawable = (glyph: string): boolean => cellOf(glyph.codePointAt(0) ?? 0)
 /** The order of the hues. Those that resemble success or a fault come last. */
 const hues = [0, 2, 3, 5, 4, 7, 1, 6]
 
-export const inkOf = (tone: Tone): Token => (typeof tone === "number" ? hue(hues[tone % hues.length] ?? 0) : tone)
+export const inkOf = (tone: Tone): ColourRole => (typeof tone === "number" ? hue(hues[tone % hues.length] ?? 0) : tone)
 
 /** Returns a sign that distinguishes success from failure without colour, followed by a space. */
 export const signOf = (tone: Tone): string => (tone === "ok" ? "✔ " : tone === "bad" ? "✗ " : "")

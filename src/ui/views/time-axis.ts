@@ -1,5 +1,5 @@
 /** The time axis of charts and lanes, with the bands that show when faults are in force. */
-import type { Band, Chart, Lanes } from "#run"
+import type { ChartView, LanesView, TimeBand } from "#run"
 import { columnsOf } from "../terminal/canvas.ts"
 import { around, clamp, type Position, range, type Sheet } from "./sheet.ts"
 
@@ -23,7 +23,7 @@ const unitOf = (to: number, length: number): readonly [name: string, seconds: nu
 
 /** Returns round times within an interval, with their labels. They divide it into at most `count` parts. */
 export const timeTicks = (
-  { from, to }: Pick<Band, "from" | "to">,
+  { from, to }: Pick<TimeBand, "from" | "to">,
   count: number,
 ): readonly { readonly at: number; readonly text: string }[] => {
   const length = to > from ? to - from : 1
@@ -40,11 +40,11 @@ export class TimeAxis {
   readonly #sheet: Sheet
   readonly #from: number
   readonly #length: number
-  readonly #bands: readonly Band[]
+  readonly #bands: readonly TimeBand[]
   readonly left: number
   readonly width: number
 
-  constructor(sheet: Sheet, { from, to, bands }: Chart | Lanes, left: number) {
+  constructor(sheet: Sheet, { from, to, bands }: ChartView | LanesView, left: number) {
     this.#sheet = sheet
     this.#from = from
     this.#length = to > from ? to - from : 1
@@ -54,7 +54,7 @@ export class TimeAxis {
   }
 
   /** Returns the columns of an interval. It has at least 1 column, and `end` is exclusive. */
-  columnsOf({ from, to }: Pick<Band, "from" | "to">): readonly [start: number, end: number] {
+  columnsOf({ from, to }: Pick<TimeBand, "from" | "to">): readonly [start: number, end: number] {
     const columnOf = (at: number) => Math.round(clamp((at - this.#from) / this.#length, 0, 1) * this.width)
     const start = Math.min(columnOf(from), this.width - 1)
     return [this.left + start, this.left + Math.max(start + 1, columnOf(to))]

@@ -1,18 +1,18 @@
 /** Selects the painter of a view. `peers` are the views on the screen, including this one or its whole: they share gutters and scales. */
-import type { Chart, Lanes, View } from "#run"
+import type { CardView, ChartView, LanesView } from "#run"
 import { chartGutter, chartHeight, paintChart } from "./chart.ts"
 import { lanesGutter, lanesHeight, paintLanes } from "./lanes.ts"
 import { logsHeight, paintLogs } from "./logs.ts"
 import { mapHeight, paintMap } from "./map.ts"
 import { paintRing, ringHeight } from "./ring.ts"
 import { paintSequence, sequenceHeight } from "./sequence.ts"
-import { type Height, range, type Sheet, sum } from "./sheet.ts"
+import { type HeightRange, range, type Sheet, sum } from "./sheet.ts"
 
-const alike = <V extends View>(view: V, peers: readonly View[]): readonly V[] =>
+const alike = <V extends CardView>(view: V, peers: readonly CardView[]): readonly V[] =>
   peers.filter((peer): peer is V => peer.kind === view.kind)
 
 /** Views of the same interval get the same gutter, so that their time axes line up. */
-const gutterOf = ({ from, to }: Chart | Lanes, peers: readonly View[]): number =>
+const gutterOf = ({ from, to }: ChartView | LanesView, peers: readonly CardView[]): number =>
   Math.max(
     ...peers
       .filter((peer) => peer.kind === "chart" || peer.kind === "lanes")
@@ -20,7 +20,7 @@ const gutterOf = ({ from, to }: Chart | Lanes, peers: readonly View[]): number =
       .map((peer) => (peer.kind === "chart" ? chartGutter(peer) : lanesGutter(peer))),
   )
 
-export const viewHeight = (view: View, peers: readonly View[], width: number): Height => {
+export const viewHeight = (view: CardView, peers: readonly CardView[], width: number): HeightRange => {
   switch (view.kind) {
     case "chart":
       return chartHeight
@@ -37,7 +37,7 @@ export const viewHeight = (view: View, peers: readonly View[], width: number): H
   }
 }
 
-export const paintView = (sheet: Sheet, view: View, peers: readonly View[]): void => {
+export const paintView = (sheet: Sheet, view: CardView, peers: readonly CardView[]): void => {
   if (view.kind === "chart") paintChart(sheet, view, gutterOf(view, peers))
   else if (view.kind === "lanes") paintLanes(sheet, view, gutterOf(view, peers))
   else if (view.kind === "logs") paintLogs(sheet, view, alike(view, peers))
@@ -47,7 +47,7 @@ export const paintView = (sheet: Sheet, view: View, peers: readonly View[]): voi
 }
 
 /** Divides rows among the views that fit, with a blank row between them. Spare rows go to the smallest view that can use them. */
-export const shareRows = (heights: readonly Height[], room: number): readonly number[] => {
+export const shareRows = (heights: readonly HeightRange[], room: number): readonly number[] => {
   const rows = heights.map(({ min }) => min)
   const spare = room - sum(rows) - (rows.length - 1)
   if (spare < 0) return rows.length > 1 ? shareRows(heights.slice(0, -1), room) : [room]

@@ -4,33 +4,33 @@
  * All directories share one list of pending changes, because a rename changes two directories atomically. Syncing a directory makes
  * its own changes durable, plus only those changes of other directories that they depend on.
  */
-import { below } from "#sim"
+import { uniformBelow } from "#sim"
 import { Attributes, Inode, LossReport, type NextRandom, type PowerLoss } from "./page-cache.ts"
 
 /** A directory, which maps names to files and directories. */
 export class Directory extends Attributes {
   /** The parent in the cached tree. */
   parent: Directory | undefined
-  cached = new Map<string, Node>()
-  readonly durable = new Map<string, Node>()
+  cached = new Map<string, DiskNode>()
+  readonly durable = new Map<string, DiskNode>()
 
   /** Adds an entry that the machine came with. It is durable, and counts as no change. */
-  install(name: string, node: Node): void {
+  install(name: string, node: DiskNode): void {
     this.cached.set(name, node)
     this.durable.set(name, node)
     if (node instanceof Directory) node.parent = this
   }
 }
 
-export type Node = Inode | Directory
+export type DiskNode = Inode | Directory
 
 /** A name in a directory, and what it refers to before and after a change. */
 export interface DirectoryEntry {
   readonly directory: Directory
   readonly name: string
   readonly path: string
-  readonly before: Node | undefined
-  readonly after: Node | undefined
+  readonly before: DiskNode | undefined
+  readonly after: DiskNode | undefined
 }
 
 /** The first `mark` changes of a file. */
@@ -55,7 +55,7 @@ interface DirectoryChange {
 
 const key = (entry: DirectoryEntry): string => `${entry.directory.number}/${entry.name}`
 
-const put = (names: Map<string, Node>, { name, after }: DirectoryEntry): void => {
+const put = (names: Map<string, DiskNode>, { name, after }: DirectoryEntry): void => {
   if (after === undefined) names.delete(name)
   else names.set(name, after)
 }
@@ -66,11 +66,11 @@ const keep = (step: DirectoryChange): void => {
 }
 
 /** The entries of a directory, sorted by name, so that the order does not depend on its history. */
-export const sorted = (names: ReadonlyMap<string, Node>): readonly (readonly [string, Node])[] =>
+export const sorted = (names: ReadonlyMap<string, DiskNode>): readonly (readonly [string, DiskNode])[] =>
   [...names].sort(([a], [b]) => (a < b ? -1 : 1))
 
 /** All files and directories of a disk, with the guarantees of POSIX: only a sync makes anything durable. */
-export class Image {
+export class DiskImage {
   #numbers = 1
   readonly root = new Directory(1, 0o755, 0)
   protected pending: DirectoryChange[] = []
@@ -106,7 +106,7 @@ export class Image {
   close(_inode: Inode): void {}
 
   /** Returns a function that makes durable the changes from before this call, and returns their number of bytes or of entries. */
-  beginSync(node: Node): () => number {
+  beginSync(node: DiskNode): () => number {
     const mark = node instanceof Inode ? node.changes : this.#steps
     return () => (node instanceof Inode ? node.flush(mark) : this.#flush(node, mark))
   }
@@ -137,7 +137,7 @@ export class Image {
    */
   #flush(directory: Directory, mark: number): number {
     const touched = new Set([directory])
-    const needed = new Set<Node>()
+    const needed = new Set<DiskNode>()
     const names = new Set<string>()
     const flushed: DirectoryChange[] = []
     const left: DirectoryChange[] = []
@@ -199,9 +199,13 @@ export class Image {
     const steps = this.pending
     this.pending = []
     const keptCount =
-      mode === "kept" ? steps.length : mode === "torn" && steps.length > 0 ? below(random(), steps.length + 1) : 0
+      mode === "kept"
+        ? steps.length
+        : mode === "torn" && steps.length > 0
+          ? uniformBelow(random(), steps.length + 1)
+          : 0
     steps.forEach((step, i) => {
-      const kept = mode === "scattered" ? below(random(), 2) === 1 && this.#possible(step) : i < keptCount
+      const kept = mode === "scattered" ? uniformBelow(random(), 2) === 1 && this.#possible(step) : i < keptCount
       if (kept) keep(step)
       if (step.entries.length > 0) report.count(kept ? "kept" : "lost", ...step.entries.map((entry) => entry.path))
     })
@@ -217,7 +221,7 @@ export class Image {
   }
 
   /** Whether a directory is reachable in the durable tree without passing through one of the `moved` directories. */
-  #finds(target: Directory, moved: ReadonlySet<Node | undefined>, from = this.root): boolean {
+  #finds(target: Directory, moved: ReadonlySet<DiskNode | undefined>, from = this.root): boolean {
     if (from === target) return true
     for (const node of from.durable.values())
       if (node instanceof Directory && !moved.has(node) && this.#finds(target, moved, node)) return true

@@ -6,10 +6,10 @@
  * has the further guarantees of ext4. The fault injector turns faults on and off.
  */
 import type * as FileSystem from "effect/FileSystem"
-import { below, between } from "#sim"
+import { uniformBelow, uniformBetween } from "#sim"
 import { Slowdown } from "../fault.ts"
 import type { Range } from "../network/topology.ts"
-import { Image } from "./directory-tree.ts"
+import { DiskImage } from "./directory-tree.ts"
 import { Ext4Image } from "./ext4.ts"
 import { fileSystemOf } from "./file-system.ts"
 import type { DiskHost } from "./operations.ts"
@@ -22,7 +22,7 @@ export const diskModels = ["posix", "ext4"] as const
 export type DiskModel = (typeof diskModels)[number]
 
 /** The numbers of unsynced changes that a power loss lost, tore and kept, and the paths of the lost and torn ones. */
-export interface Losses {
+export interface UnsyncedLosses {
   readonly lost: number
   readonly torn: number
   readonly kept: number
@@ -32,7 +32,7 @@ export interface Losses {
 export class Disk {
   readonly #sync: Range
   readonly #model: DiskModel
-  #image: Image
+  #image: DiskImage
   #now = () => 0
   #lying = false
   #incarnation = 0
@@ -55,8 +55,8 @@ export class Disk {
     this.#image = this.#emptyImage()
   }
 
-  #emptyImage(): Image {
-    if (this.#model === "posix") return new Image()
+  #emptyImage(): DiskImage {
+    if (this.#model === "posix") return new DiskImage()
     return new Ext4Image(
       () => this.#now(),
       () => !this.#stalled && !this.#lying,
@@ -85,14 +85,14 @@ export class Disk {
         alive: () => incarnation === this.#incarnation,
         stalled: () => this.#stalled,
         whenFree: (task) => this.#whenFree(task),
-        syncMicros: (random) => Math.round(between(random, ...this.#sync) * this.slowdown.factor),
+        syncMicros: (random) => Math.round(uniformBetween(random, ...this.#sync) * this.slowdown.factor),
       },
       host,
     )
   }
 
   /** Ends the current incarnation, and decides which unsynced changes survive. `random(n)` gives the bits for the n-th decision. */
-  powerLoss(mode: PowerLoss, random: (n: number) => number): Losses {
+  powerLoss(mode: PowerLoss, random: (n: number) => number): UnsyncedLosses {
     this.#endIncarnation()
     let draws = 0
     const { lost, torn, kept, paths } = this.#image.powerLoss(mode, () => random(draws++))
@@ -124,10 +124,10 @@ export class Disk {
     const files = [...this.#image.files("durable")].filter(([, inode]) => inode.changes > 0)
     let bytes = 0
     for (const [, inode] of files) bytes += inode.durableLength
-    let offset = below(random(0), bytes)
+    let offset = uniformBelow(random(0), bytes)
     for (const [path, inode] of files) {
       if (offset < inode.durableLength) {
-        inode.flip(offset, 1 << below(random(1), 8))
+        inode.flip(offset, 1 << uniformBelow(random(1), 8))
         return { path, offset }
       }
       offset -= inode.durableLength

@@ -6,14 +6,14 @@
  *
  * Background writes use no timers, so an idle node has no events. Every access first does the work that has become due.
  */
-import { Directory, type DirectoryEntry, Image, type Node } from "./directory-tree.ts"
+import { Directory, type DirectoryEntry, DiskImage, type DiskNode } from "./directory-tree.ts"
 import { Inode, type LossReport, type NextRandom, type PowerLoss } from "./page-cache.ts"
 
 /** How long changes stay in memory, in microseconds: the mount option `commit`, and Linux's `dirty_expire_centisecs`. */
 const commitMicros = 5_000_000
 const writeBackMicros = 30_000_000
 
-export class Ext4Image extends Image {
+export class Ext4Image extends DiskImage {
   protected override readonly isOrdered = true
   readonly #now: () => number
   readonly #canWrite: () => boolean
@@ -72,7 +72,7 @@ export class Ext4Image extends Image {
     if (this.#emptied.delete(inode)) this.#journal([], inode)
   }
 
-  override beginSync(node: Node): () => number {
+  override beginSync(node: DiskNode): () => number {
     this.catchUp()
     const { steps } = this
     if (node instanceof Directory) return () => this.commit(steps)

@@ -9,7 +9,7 @@ import * as FileSystem from "effect/FileSystem"
 import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import { Directory, type Node, sorted } from "./directory-tree.ts"
+import { Directory, type DiskNode, sorted } from "./directory-tree.ts"
 import {
   beforeStart,
   closed,
@@ -21,21 +21,21 @@ import {
   notWritable,
   unsupported,
 } from "./errors.ts"
-import { type Access, accessOf, type Device, type DiskHost, FileOperations, type IoEffect } from "./operations.ts"
+import { accessOf, type Device, type DiskHost, FileOperations, type IoEffect, type OpenMode } from "./operations.ts"
 import type { Inode } from "./page-cache.ts"
-import { directoryAt, fileAt, found, infoOf, microsOf, type PathTarget, typeOf } from "./paths.ts"
+import { directoryAt, existingNode, fileAt, infoOf, microsOf, type PathTarget, typeOf } from "./paths.ts"
 
 /** An open file or directory. */
 class Handle implements FileSystem.File {
   readonly [FileSystem.FileTypeId]: typeof FileSystem.FileTypeId = FileSystem.FileTypeId
   readonly #operations: FileOperations
-  readonly #node: Node
+  readonly #node: DiskNode
   readonly #path: string
-  readonly #access: Access
+  readonly #access: OpenMode
   #position = 0
   #open = true
 
-  constructor(operations: FileOperations, node: Node, path: string, access: Access) {
+  constructor(operations: FileOperations, node: DiskNode, path: string, access: OpenMode) {
     this.#operations = operations
     this.#node = node
     this.#path = path
@@ -152,7 +152,7 @@ export const fileSystemOf = (device: Device, host: DiskHost): FileSystem.FileSys
     })
 
   const stat = (method: string) => (path: string) =>
-    operations.attempt(method, path, () => infoOf(found(operations.locate(path))))
+    operations.attempt(method, path, () => infoOf(existingNode(operations.locate(path))))
 
   const makeTempDirectory: FileSystem.FileSystem["makeTempDirectory"] = (options) =>
     operations.attempt("makeTempDirectory", options?.directory ?? "/tmp", () => operations.makeTemporary(options))
@@ -173,10 +173,10 @@ export const fileSystemOf = (device: Device, host: DiskHost): FileSystem.FileSys
     })
 
   const fileSystem = FileSystem.make({
-    access: (path) => operations.attempt("access", path, () => void found(operations.locate(path))),
+    access: (path) => operations.attempt("access", path, () => void existingNode(operations.locate(path))),
     chmod: (path, mode) =>
       operations.attempt("chmod", path, () => {
-        found(operations.locate(path)).mode = mode
+        existingNode(operations.locate(path)).mode = mode
       }),
     chown: (path) => refuse("chown", path),
     copy: (from, to, options) =>
@@ -207,7 +207,7 @@ export const fileSystemOf = (device: Device, host: DiskHost): FileSystem.FileSys
           const flag = options?.flag ?? "r"
           const access = accessOf(flag)
           const target = operations.locate(path)
-          const node = flag === "r" ? found(target) : operations.openFile(target, access, 0, options?.mode)
+          const node = flag === "r" ? existingNode(target) : operations.openFile(target, access, 0, options?.mode)
           const handle = new Handle(operations, node, target.path, access)
           const close = Effect.sync(() => handle.close())
           return Effect.as(Scope.addFinalizer(scope, close), handle)
@@ -231,7 +231,7 @@ export const fileSystemOf = (device: Device, host: DiskHost): FileSystem.FileSys
     realPath: (path) =>
       operations.attempt("realPath", path, () => {
         const target = operations.locate(path)
-        found(target)
+        existingNode(target)
         return target.path
       }),
     remove,
@@ -243,7 +243,7 @@ export const fileSystemOf = (device: Device, host: DiskHost): FileSystem.FileSys
       operations.attempt("truncate", path, () => operations.resize(fileAt(operations.locate(path)), path, length)),
     utimes: (path, accessed, modified) =>
       operations.attempt("utimes", path, () => {
-        const node = found(operations.locate(path))
+        const node = existingNode(operations.locate(path))
         node.accessed = microsOf(accessed)
         node.modified = microsOf(modified)
       }),

@@ -7,8 +7,8 @@
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
-import { below } from "#sim"
-import { Directory, type DirectoryEntry, type Image, type Node, sorted } from "./directory-tree.ts"
+import { uniformBelow } from "#sim"
+import { Directory, type DirectoryEntry, type DiskImage, type DiskNode, sorted } from "./directory-tree.ts"
 import {
   exists,
   IoError,
@@ -25,7 +25,7 @@ import {
   tooLarge,
 } from "./errors.ts"
 import { Inode } from "./page-cache.ts"
-import { directoryAt, entry, fileAt, found, namesOf, type PathTarget, within } from "./paths.ts"
+import { directoryAt, directoryEntry, existingNode, fileAt, namesOf, type PathTarget, targetWithin } from "./paths.ts"
 
 /** The services that a disk needs from the node's incarnation. */
 export interface DiskHost {
@@ -51,7 +51,7 @@ export interface DiskHost {
 /** The disk, as one incarnation of a node sees it. */
 export interface Device {
   readonly faults: { readonly lying: boolean; readonly full: boolean; misdirecting: boolean }
-  readonly image: Image
+  readonly image: DiskImage
   readonly alive: () => boolean
   readonly stalled: () => boolean
   /** Runs a task as soon as the device is not stalled. */
@@ -63,7 +63,7 @@ export interface Device {
 export type IoEffect<A> = Effect.Effect<A, PlatformError>
 
 /** The meaning of an open flag such as `"a+"`. */
-export interface Access {
+export interface OpenMode {
   readonly reads: boolean
   readonly writes: boolean
   readonly appends: boolean
@@ -72,7 +72,7 @@ export interface Access {
   readonly truncates: boolean
 }
 
-export const accessOf = (flag: FileSystem.OpenFlag): Access => ({
+export const accessOf = (flag: FileSystem.OpenFlag): OpenMode => ({
   reads: flag.startsWith("r") || flag.endsWith("+"),
   writes: flag !== "r",
   appends: flag.startsWith("a"),
@@ -125,7 +125,7 @@ export class FileOperations {
   }
 
   /** Waits for the sync latency, then makes durable the changes from before the call. */
-  sync(node: Node, path: string): Effect.Effect<void> {
+  sync(node: DiskNode, path: string): Effect.Effect<void> {
     const finish = this.beginSync(node, path)
     const bits = this.host.random()
     return Effect.callback<void>((resume) =>
@@ -140,7 +140,7 @@ export class FileOperations {
   }
 
   /** Returns a function that makes durable the changes from before this call. */
-  beginSync(node: Node, path: string): () => void {
+  beginSync(node: DiskNode, path: string): () => void {
     const { device, host } = this
     if (device.faults.lying) return () => host.note("sync", { path, bytes: 0, how: "lie" })
     const flush = device.image.beginSync(node)
@@ -164,14 +164,14 @@ export class FileOperations {
     let target: PathTarget = { path: "/", parent: undefined, name: "", node: this.device.image.root }
     for (const name of namesOf(path)) {
       const parent = directoryAt(target)
-      target = within({ path: target.path, name, node: parent.cached.get(name) }, parent)
+      target = targetWithin({ path: target.path, name, node: parent.cached.get(name) }, parent)
     }
     return target
   }
 
   /** The entries of a directory, sorted by name. */
   list(path: string, directory: Directory): readonly PathTarget[] {
-    return sorted(directory.cached).map(([name, node]) => within({ path, name, node }, directory))
+    return sorted(directory.cached).map(([name, node]) => targetWithin({ path, name, node }, directory))
   }
 
   grow(path: string): void {
@@ -190,7 +190,7 @@ export class FileOperations {
   makeDirectory(target: PathTarget, mode = 0o755): Directory {
     this.grow(target.path)
     const directory = this.device.image.directory(mode, this.host.now())
-    this.change("directory", target.path, entry(target, directory))
+    this.change("directory", target.path, directoryEntry(target, directory))
     return directory
   }
 
@@ -198,19 +198,19 @@ export class FileOperations {
     let target = this.locate("/")
     for (const name of namesOf(path)) {
       const parent = target.node instanceof Directory ? target.node : this.makeDirectory(target, mode)
-      target = within({ path: target.path, name, node: parent.cached.get(name) }, parent)
+      target = targetWithin({ path: target.path, name, node: parent.cached.get(name) }, parent)
       if (target.node instanceof Inode) throw exists
     }
     if (target.node === undefined) this.makeDirectory(target, mode)
   }
 
   /** Opens a file, and creates or truncates it as `access` says. `bytes` is its minimum final length, for the disk-full check. */
-  openFile(target: PathTarget, access: Access, bytes = 0, mode = 0o644): Inode {
+  openFile(target: PathTarget, access: OpenMode, bytes = 0, mode = 0o644): Inode {
     if (target.node === undefined) {
       if (!access.creates) throw notFound
       this.grow(target.path)
       const inode = this.device.image.inode(mode, this.host.now())
-      this.change("create", target.path, entry(target, inode))
+      this.change("create", target.path, directoryEntry(target, inode))
       return inode
     }
     if (access.exclusive) throw exists
@@ -232,7 +232,7 @@ export class FileOperations {
     const lower = Math.min(offset, inode.length)
     if (device.faults.misdirecting && lower > 0) {
       device.faults.misdirecting = false
-      const wrong = below(host.random(), Math.max(1, lower - bytes.length + 1))
+      const wrong = uniformBelow(host.random(), Math.max(1, lower - bytes.length + 1))
       const strayed = bytes.subarray(0, lower - wrong)
       device.image.write(inode, wrong, new Uint8Array(strayed))
       if (end > inode.length) device.image.resize(inode, end)
@@ -243,7 +243,7 @@ export class FileOperations {
     }
   }
 
-  writeFile(path: string, bytes: Uint8Array, access: Access, mode?: number): void {
+  writeFile(path: string, bytes: Uint8Array, access: OpenMode, mode?: number): void {
     if (!access.writes) throw notWritable
     const target = this.locate(path)
     const room = target.node instanceof Inode ? target.node.length : 0
@@ -252,7 +252,7 @@ export class FileOperations {
     this.close(inode)
   }
 
-  close(node: Node): void {
+  close(node: DiskNode): void {
     if (node instanceof Inode && this.device.alive()) this.device.image.close(node)
   }
 
@@ -267,7 +267,7 @@ export class FileOperations {
   }
 
   rename(from: PathTarget, to: PathTarget): void {
-    const node = found(from)
+    const node = existingNode(from)
     if (from.parent === undefined || to.parent === undefined) throw isRoot
     if (to.node === node) return
     if (node instanceof Directory) {
@@ -275,21 +275,21 @@ export class FileOperations {
       if (to.node instanceof Inode) throw notDirectory
       if (to.node !== undefined && to.node.cached.size > 0) throw notEmpty
     } else if (to.node instanceof Directory) throw isDirectory
-    this.change(`rename from ${from.path}`, to.path, entry(from, undefined), entry(to, node))
+    this.change(`rename from ${from.path}`, to.path, directoryEntry(from, undefined), directoryEntry(to, node))
   }
 
   remove(target: PathTarget, recursive: boolean): void {
-    const node = found(target)
+    const node = existingNode(target)
     if (node instanceof Directory) {
       if (!recursive) throw isDirectory
       if (target.parent === undefined) throw isRoot
       for (const inner of this.list(target.path, node)) this.remove(inner, true)
     }
-    this.change("remove", target.path, entry(target, undefined))
+    this.change("remove", target.path, directoryEntry(target, undefined))
   }
 
   copy(from: PathTarget, toPath: string, overwrite: boolean): void {
-    const node = found(from)
+    const node = existingNode(from)
     const to = this.locate(toPath)
     if (node instanceof Inode) {
       if (to.node === undefined || overwrite) this.writeFile(to.path, node.cached(), accessOf("w"), node.mode)

@@ -4,7 +4,7 @@
  * The difference is an ordered list of pending changes. A sync applies them to the durable contents, and a power loss decides which
  * unsynced ones survive. File names are in directory-tree.ts.
  */
-import { below } from "#sim"
+import { uniformBelow } from "#sim"
 
 /** Which unsynced changes survive a power loss: none (`lost`), a prefix (`torn`), random sectors (`scattered`) or all (`kept`). */
 export type PowerLoss = "lost" | "torn" | "scattered" | "kept"
@@ -180,7 +180,7 @@ export class Inode extends Attributes {
     const truncation = isOrdered ? pending.findIndex(({ bytes }) => bytes === undefined) : -1
     const possible = truncation < 0 ? pending.length : truncation
     const isTorn = mode === "torn" || (isOrdered && mode === "scattered")
-    const keptCount = mode === "kept" ? pending.length : isTorn ? below(random(), possible + 1) : 0
+    const keptCount = mode === "kept" ? pending.length : isTorn ? uniformBelow(random(), possible + 1) : 0
     const allocated = this.#durable.length
     pending.forEach((change, i) => {
       const isUnordered = !isOrdered || (i < possible && change.at + (change.bytes?.length ?? 0) <= allocated)
@@ -200,18 +200,18 @@ export class Inode extends Attributes {
   }
 
   #tear({ at, bytes }: Change, random: NextRandom): "lost" | "torn" {
-    const left = bytes === undefined ? 0 : below(random(), bytes.length)
+    const left = bytes === undefined ? 0 : uniformBelow(random(), bytes.length)
     if (bytes === undefined || left === 0) return "lost"
     this.#durable.write(at, bytes.subarray(0, left))
     return "torn"
   }
 
   #scatter({ at, bytes }: Change, random: NextRandom): "lost" | "torn" | "kept" {
-    if (bytes === undefined) return below(random(), 2) === 0 ? "lost" : this.#keep({ at, bytes })
+    if (bytes === undefined) return uniformBelow(random(), 2) === 0 ? "lost" : this.#keep({ at, bytes })
     let kept = 0
     for (let from = 0; from < bytes.length; ) {
       const to = Math.min(bytes.length, from + sectorBytes - ((at + from) % sectorBytes))
-      if (below(random(), 2) === 1) {
+      if (uniformBelow(random(), 2) === 1) {
         this.#durable.write(at + from, bytes.subarray(from, to))
         kept += to - from
       }

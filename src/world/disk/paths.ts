@@ -2,7 +2,7 @@
 import * as ByteSize from "effect/ByteSize"
 import type * as FileSystem from "effect/FileSystem"
 import * as Option from "effect/Option"
-import { Directory, type DirectoryEntry, type Node } from "./directory-tree.ts"
+import { Directory, type DirectoryEntry, type DiskNode } from "./directory-tree.ts"
 import { isDirectory, isRoot, notDirectory, notFound } from "./errors.ts"
 import { Inode, sectorBytes } from "./page-cache.ts"
 
@@ -11,7 +11,7 @@ export interface PathTarget {
   readonly path: string
   readonly parent: Directory | undefined
   readonly name: string
-  readonly node: Node | undefined
+  readonly node: DiskNode | undefined
 }
 
 /** The components of a path, with `.` and `..` resolved. A relative path starts at the root. */
@@ -24,30 +24,33 @@ export const namesOf = (path: string): readonly string[] => {
   return names
 }
 
-export const found = ({ node }: PathTarget): Node => {
+export const existingNode = ({ node }: PathTarget): DiskNode => {
   if (node === undefined) throw notFound
   return node
 }
 
 export const fileAt = (target: PathTarget): Inode => {
-  const node = found(target)
+  const node = existingNode(target)
   if (node instanceof Directory) throw isDirectory
   return node
 }
 
 export const directoryAt = (target: PathTarget): Directory => {
-  const node = found(target)
+  const node = existingNode(target)
   if (node instanceof Inode) throw notDirectory
   return node
 }
 
-export const entry = ({ path, parent, name, node }: PathTarget, after: Node | undefined): DirectoryEntry => {
+export const directoryEntry = (
+  { path, parent, name, node }: PathTarget,
+  after: DiskNode | undefined,
+): DirectoryEntry => {
   if (parent === undefined) throw isRoot
   return { directory: parent, name, path, before: node, after }
 }
 
-export const within = (
-  { path, name, node }: { path: string; name: string; node: Node | undefined },
+export const targetWithin = (
+  { path, name, node }: { path: string; name: string; node: DiskNode | undefined },
   parent: Directory,
 ): PathTarget => ({
   path: path === "/" ? `/${name}` : `${path}/${name}`,
@@ -61,9 +64,9 @@ const dateOf = (micros: number): Option.Option<Date> => Option.some(new Date(Mat
 export const microsOf = (time: Date | number): number =>
   typeof time === "number" ? time * 1_000_000 : time.getTime() * 1000
 
-export const typeOf = (node: Node): FileSystem.File.Type => (node instanceof Directory ? "Directory" : "File")
+export const typeOf = (node: DiskNode): FileSystem.File.Type => (node instanceof Directory ? "Directory" : "File")
 
-export const infoOf = (node: Node): FileSystem.File.Info => {
+export const infoOf = (node: DiskNode): FileSystem.File.Info => {
   const size = node instanceof Inode ? node.length : 0
   return {
     type: typeOf(node),

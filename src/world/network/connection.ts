@@ -7,21 +7,21 @@
 import type { Process } from "#sim"
 
 /** The incarnation of a node at one end. */
-export interface End {
+export interface ConnectionEnd {
   readonly alive: boolean
   readonly process: Process
 }
 
 /** One direction of a connection. */
 export class Channel<Message> {
-  readonly from: End | undefined
-  readonly to: End | undefined
+  readonly from: ConnectionEnd | undefined
+  readonly to: ConnectionEnd | undefined
   #sent = 0
   #arrived = 0
   /** Messages that arrived out of order, by sequence number. */
   readonly #outOfOrder = new Map<number, Message>()
 
-  constructor(from: End | undefined, to: End | undefined) {
+  constructor(from: ConnectionEnd | undefined, to: ConnectionEnd | undefined) {
     this.from = from
     this.to = to
   }
@@ -59,7 +59,7 @@ export class Connection<Message> {
   open = 0
 
   /** `to` is undefined if the peer is down. */
-  constructor(from: End, to: End | undefined) {
+  constructor(from: ConnectionEnd, to: ConnectionEnd | undefined) {
     this.requests = new Channel(from, to)
     this.responses = new Channel(to, from)
   }

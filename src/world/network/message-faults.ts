@@ -3,7 +3,16 @@
  *
  * Each random draw is keyed by both the message and the fault, so removing a fault does not change the draws of the others.
  */
-import { between, exponential, hashText, join, pareto, type Reason, Stream, withProbability } from "#sim"
+import {
+  type DropReason,
+  exponential,
+  hashPair,
+  hashText,
+  pareto,
+  RandomStream,
+  uniformBetween,
+  withProbability,
+} from "#sim"
 import { type Fault, groupsOf, linkEnds, parseMessageTarget, targetsOneMessage } from "../fault.ts"
 
 /** A node at one end of a link. */
@@ -15,9 +24,9 @@ export interface LinkEnd {
 }
 
 /** The combined effect of the active faults on a message. */
-export interface Delivery {
+export interface DeliveryFaults {
   /** The reason why the message is lost, or `none`. */
-  lostTo: Reason
+  lostTo: DropReason
   /** The fault that holds the message until the fault ends, if any. */
   heldBy: ActiveFault | undefined
   /** The extra latency, in microseconds. */
@@ -74,7 +83,7 @@ export const linksOf = (fault: Fault, clogged: string | undefined): ((from: Link
   }
 }
 
-const severing: Partial<Record<Fault["kind"], Reason>> = {
+const severing: Partial<Record<Fault["kind"], DropReason>> = {
   cut: "cut",
   partition: "partitioned",
   isolate: "isolated",
@@ -86,13 +95,13 @@ const extraLatency = (fault: Fault, bits: number, pair: number): number => {
   const value = fault.value ?? 0
   switch (fault.mode) {
     case "uniform":
-      return between(bits, 0, value)
+      return uniformBetween(bits, 0, value)
     case "exponential":
       return exponential(bits, value)
     case "tailed":
       return pareto(bits, value)
     case "pair":
-      return between(pair, 0, value)
+      return uniformBetween(pair, 0, value)
     default:
       return value
   }
@@ -136,32 +145,32 @@ export class NetworkFaults {
   }
 
   /** Applies the active faults to the message with this key. `normalLatency` is its maximum latency without faults, in microseconds. */
-  deliveryOf(from: LinkEnd, to: LinkEnd, key: number, normalLatency: number): Delivery {
-    const delivery: Delivery = { lostTo: "none", heldBy: undefined, delay: 0, twice: false, corrupt: false }
+  deliveryOf(from: LinkEnd, to: LinkEnd, key: number, normalLatency: number): DeliveryFaults {
+    const delivery: DeliveryFaults = { lostTo: "none", heldBy: undefined, delay: 0, twice: false, corrupt: false }
     for (const active of this.#active) {
       if (!active.affects(from, to)) continue
       const { fault } = active
-      const bits = join(key, active.salt)
+      const bits = hashPair(key, active.salt)
       const value = fault.value ?? 0
       switch (fault.kind) {
         case "loss":
-          if (!withProbability(join(bits, Stream.loss), value)) continue
+          if (!withProbability(hashPair(bits, RandomStream.loss), value)) continue
           delivery.lostTo = "lost"
           break
         case "corrupt":
-          if (!withProbability(join(bits, Stream.corrupt), value)) continue
+          if (!withProbability(hashPair(bits, RandomStream.corrupt), value)) continue
           delivery.corrupt = true
           break
         case "duplicate":
-          if (!withProbability(join(bits, Stream.duplicate), value)) continue
+          if (!withProbability(hashPair(bits, RandomStream.duplicate), value)) continue
           delivery.twice = true
           break
         case "reorder":
-          if (!withProbability(join(bits, Stream.reorder), value)) continue
-          delivery.delay += between(join(bits, Stream.latency), normalLatency, normalLatency * 10)
+          if (!withProbability(hashPair(bits, RandomStream.reorder), value)) continue
+          delivery.delay += uniformBetween(hashPair(bits, RandomStream.latency), normalLatency, normalLatency * 10)
           break
         case "latency":
-          delivery.delay += extraLatency(fault, join(bits, Stream.latency), this.#pair(from, to, active))
+          delivery.delay += extraLatency(fault, hashPair(bits, RandomStream.latency), this.#pair(from, to, active))
           break
         case "degrade":
           delivery.delay += value
@@ -192,11 +201,11 @@ export class NetworkFaults {
 
   /** Random bits that are fixed for a fault and a directed pair of nodes. */
   #pair(from: LinkEnd, to: LinkEnd, { salt }: ActiveFault): number {
-    return join(join(this.#seed, join(from.name, to.name)), salt)
+    return hashPair(hashPair(this.#seed, hashPair(from.name, to.name)), salt)
   }
 
   /** The reason why a link that is now down drops a message in flight, or `none`. */
-  intercepts(from: LinkEnd, to: LinkEnd): Reason {
+  intercepts(from: LinkEnd, to: LinkEnd): DropReason {
     for (const active of this.#active) {
       const reason = severing[active.fault.kind]
       if (reason !== undefined && active.affects(from, to)) {

@@ -15,26 +15,26 @@ export class CallTimeout extends Data.TaggedError("CallTimeout")<{ readonly to: 
 }
 
 /** The services that every node provides, in addition to Effect's `Clock` and `Random`. */
-export type Hardware = Network | FileSystem.FileSystem | Facts | Processor
+export type HardwareServices = Network | FileSystem.FileSystem | Facts | Processor
 
 /**
  * Handles a message, and returns the response, or undefined for none. `operation` is the id of the client operation that caused the
  * message, or empty. Each message gets its own fiber, unless the handler returns an `Exit`.
  */
-export type Handler<E = never> = (
+export type MessageHandler<E = never> = (
   message: unknown,
   from: string,
   operation: string,
-) => Effect.Effect<unknown, E, Hardware>
+) => Effect.Effect<unknown, E, HardwareServices>
 
 /** Maps a handler's exit to the response. It can turn a failure into an error response, or into no response (`undefined`). */
-export type Conclude = (ended: Exit.Exit<unknown, unknown>, message: unknown) => Exit.Exit<unknown>
+export type ExitToResponse = (ended: Exit.Exit<unknown, unknown>, message: unknown) => Exit.Exit<unknown>
 
 /**
  * A connection to the current incarnation of a node. Messages arrive once and in order, unless either side crashes. A crash is not
  * signalled. A message that was sent cannot be withdrawn.
  */
-export interface Exchange {
+export interface NodeConnection {
   readonly send: (message: unknown) => void
   /** Whether all sent messages have arrived, as TCP acknowledgements would show. */
   readonly hasArrived: () => boolean
@@ -89,7 +89,7 @@ export class Network extends Context.Service<
       resume: (answer: Exit.Exit<unknown, CallTimeout>) => void,
     ) => void
     /** Opens a connection to a node. */
-    readonly open: (to: string) => Exchange
+    readonly open: (to: string) => NodeConnection
     /** The ids of the nodes that have a host name, as DNS would return their addresses. Reports name the hosts that no node has. */
     readonly lookup: (host: string) => readonly string[]
     /** Moves a host name to this node for the rest of the run, as a failover does. Open connections keep their peer. */
@@ -104,8 +104,8 @@ export class Network extends Context.Service<
     readonly isServing: () => boolean
     /** Handles messages from now on. A second call replaces the handler. */
     readonly serve: {
-      (handler: Handler): Effect.Effect<void>
-      (handler: Handler<unknown>, conclude: Conclude): Effect.Effect<void>
+      (handler: MessageHandler): Effect.Effect<void>
+      (handler: MessageHandler<unknown>, conclude: ExitToResponse): Effect.Effect<void>
     }
   }
 >()("snowglobe/Network") {}

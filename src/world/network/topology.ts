@@ -4,7 +4,7 @@
 export type Range = readonly [min: number, max: number]
 
 /** The locations of regions, and the latency per kilometre. */
-export interface Earth {
+export interface Geography {
   /** The coordinates of each region, by name. */
   readonly places: Readonly<Record<string, Coordinates>>
   readonly microsPerKilometre: number
@@ -17,7 +17,7 @@ export interface Topology {
   /** The one-way latency between regions. */
   readonly remote: Range
   /** Adds latency by distance on top of `remote`. Without it, all regions are equally far apart. */
-  readonly earth?: Earth
+  readonly earth?: Geography
   /** The region of each client, by index. Any further clients are in the last region. */
   readonly clients: readonly [string, ...string[]]
   /** The duration of a disk sync. */

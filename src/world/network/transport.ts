@@ -4,25 +4,25 @@
  */
 
 import {
-  between,
-  type Callback,
   Cause,
-  join,
-  type Keep,
+  type DropReason,
+  hashPair,
   Kind,
-  type Reason,
+  RandomStream,
   reasonCode,
   type Simulation,
-  Stream,
+  type TimerCallback,
+  type TraceRetention,
+  uniformBetween,
 } from "#sim"
 import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
 import { type Fault, parseMessageTarget } from "../fault.ts"
-import type { Directory, Node } from "../node/directory.ts"
+import type { Node, NodeDirectory } from "../node/directory.ts"
 import type { Incarnation } from "../node/incarnation.ts"
 import { type Channel, type Connection, retransmitDelay } from "./connection.ts"
 import { MessageDetails } from "./message-details.ts"
 import { type ActiveFault, formatMessageKey, linksOf, NetworkFaults } from "./message-faults.ts"
-import type { Earth, Range } from "./topology.ts"
+import type { Geography, Range } from "./topology.ts"
 import { kilometresBetween } from "./topology.ts"
 
 /** The kinds of messages. The number is the `detail` of a `send` entry. */
@@ -99,23 +99,23 @@ export interface OutgoingMessage {
 }
 
 export interface TransportOptions {
-  readonly keep?: Keep
+  readonly keep?: TraceRetention
   /** Copies each message through the Schema of the part that serves it, so that nodes never share an object. */
   readonly copy?: (part: string, message: unknown) => unknown
 }
 
 export class Transport {
   readonly #simulation: Simulation
-  readonly #directory: Directory
+  readonly #directory: NodeDirectory
   readonly #options: TransportOptions
   readonly faults: NetworkFaults
   /** The messages that each active fault is holding. */
   readonly #held = new Map<ActiveFault, Envelope[]>()
   /** The messages that wait for a paused incarnation. */
   readonly #arrivedWhilePaused = new Map<Incarnation, Set<Envelope>>()
-  readonly #arrival: Callback
-  readonly #arrivalCorrupt: Callback
-  readonly #retransmission: Callback
+  readonly #arrival: TimerCallback
+  readonly #arrivalCorrupt: TimerCallback
+  readonly #retransmission: TimerCallback
   /** The key, the client operation and the arrival time of each message. */
   readonly details = new MessageDetails()
   /** A cache of the geographic latency range for each pair of nodes. */
@@ -126,7 +126,7 @@ export class Transport {
   /** Called for each message, after its `send` entry. A fault that begins during the call applies to that message. */
   onSend: ((message: OutgoingMessage) => void) | undefined = undefined
 
-  constructor(simulation: Simulation, directory: Directory, options: TransportOptions) {
+  constructor(simulation: Simulation, directory: NodeDirectory, options: TransportOptions) {
     this.#simulation = simulation
     this.#directory = directory
     this.#options = options
@@ -167,10 +167,10 @@ export class Transport {
       trace.append(now, Kind.drop, reasonCode("unknown node"), from.index, -1, number, entry, undefined)
       return 0
     }
-    const key = cause.nextMessageKey(join(from.name, target.name))
+    const key = cause.nextMessageKey(hashPair(from.name, target.name))
     const channel = kind === "answer" ? connection?.responses : connection?.requests
     if (this.#options.keep === "everything") this.details.setKey(number, key)
-    this.onSend?.({ from: from.id, to: target.id, key: formatMessageKey(join(simulation.seed, key)) })
+    this.onSend?.({ from: from.id, to: target.id, key: formatMessageKey(hashPair(simulation.seed, key)) })
     this.#dispatch(
       new Envelope(
         from,
@@ -192,7 +192,7 @@ export class Transport {
   /** The key with which a `drop` fault targets a message, by the `n` of its trace entries. It requires `keep: "everything"`. */
   keyOf(number: number): string | undefined {
     const key = this.details.key(number)
-    return key === undefined ? undefined : formatMessageKey(join(this.#simulation.seed, key))
+    return key === undefined ? undefined : formatMessageKey(hashPair(this.#simulation.seed, key))
   }
 
   /** The id of the client operation that caused a message, by message number. It is empty if there is none. */
@@ -211,7 +211,7 @@ export class Transport {
     return earth === undefined ? remote : this.#geographicRange(from, to, earth)
   }
 
-  #geographicRange(from: Node, to: Node, { places, microsPerKilometre }: Earth): Range {
+  #geographicRange(from: Node, to: Node, { places, microsPerKilometre }: Geography): Range {
     const pair = from.index * this.#directory.nodes.length + to.index
     const known = this.#geographicRanges[pair]
     if (known !== undefined) return known
@@ -227,13 +227,13 @@ export class Transport {
     const { from, to, key } = envelope
     const simulation = this.#simulation
     const range = this.#range(from, to)
-    const bits = join(simulation.seed ^ Stream.latency, key)
-    const latency = between(bits, range[0], range[1])
+    const bits = hashPair(simulation.seed ^ RandomStream.latency, key)
+    const latency = uniformBetween(bits, range[0], range[1])
     if (this.faults.isEmpty) {
       this.#scheduleArrival(envelope, latency, this.#arrival)
       return
     }
-    const delivery = this.faults.deliveryOf(from, to, join(simulation.seed, key), range[1])
+    const delivery = this.faults.deliveryOf(from, to, hashPair(simulation.seed, key), range[1])
     if (delivery.lostTo !== "none") {
       this.#lose(envelope, delivery.lostTo, from)
       return
@@ -247,15 +247,15 @@ export class Transport {
     }
     this.#scheduleArrival(envelope, latency + delivery.delay, delivery.corrupt ? this.#arrivalCorrupt : this.#arrival)
     if (delivery.twice && envelope.segment === undefined) {
-      const retries = envelope.copy(join(key, Stream.duplicate), undefined)
+      const retries = envelope.copy(hashPair(key, RandomStream.duplicate), undefined)
       this.#record(Kind.duplicate, envelope, "none", from)
-      const lag = between(join(bits, Stream.duplicate), range[0], range[1] * 4)
+      const lag = uniformBetween(hashPair(bits, RandomStream.duplicate), range[0], range[1] * 4)
       simulation.timeline.set(simulation.now + latency + lag, undefined, this.#arrival, retries)
     }
   }
 
   /** Schedules a message to arrive after `micros` microseconds. */
-  #scheduleArrival(envelope: Envelope, micros: number, target: Callback): void {
+  #scheduleArrival(envelope: Envelope, micros: number, target: TimerCallback): void {
     const simulation = this.#simulation
     const at = simulation.now + micros
     simulation.timeline.set(at, undefined, target, envelope)
@@ -263,7 +263,7 @@ export class Transport {
   }
 
   /** Handles a lost message: retransmits it if it was sent over a connection, and otherwise drops it. */
-  #lose(envelope: Envelope, reason: Reason, where: Node): void {
+  #lose(envelope: Envelope, reason: DropReason, where: Node): void {
     const { key, segment } = envelope
     const sender = segment?.channel.from
     if (segment === undefined || sender?.alive !== true) {
@@ -275,7 +275,7 @@ export class Transport {
     sender.process.after(
       retransmitDelay(segment.retries),
       this.#retransmission,
-      envelope.copy(join(key, retries), { ...segment, retries }),
+      envelope.copy(hashPair(key, retries), { ...segment, retries }),
     )
   }
 
@@ -354,11 +354,11 @@ export class Transport {
     this.#arrivedWhilePaused.delete(incarnation)
   }
 
-  #drop(envelope: Envelope, reason: Reason, where: Node): void {
+  #drop(envelope: Envelope, reason: DropReason, where: Node): void {
     this.#record(Kind.drop, envelope, reason, where)
   }
 
-  #record(kind: Kind, envelope: Envelope, reason: Reason, where: Node): void {
+  #record(kind: Kind, envelope: Envelope, reason: DropReason, where: Node): void {
     const other = where === envelope.from ? envelope.to : envelope.from
     const { trace, now } = this.#simulation
     trace.append(now, kind, reasonCode(reason), where.index, other.index, envelope.number, envelope.entry, undefined)
@@ -389,7 +389,7 @@ export class Transport {
     const { seed } = this.#simulation
     for (const waiting of this.#held.values()) {
       const nth = waiting.findIndex(
-        (each) => touches(each.from, each.to) && formatMessageKey(join(seed, each.key)) === key,
+        (each) => touches(each.from, each.to) && formatMessageKey(hashPair(seed, each.key)) === key,
       )
       const [envelope] = nth < 0 ? [] : waiting.splice(nth, 1)
       if (envelope === undefined) continue

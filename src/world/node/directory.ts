@@ -5,7 +5,7 @@ import type { Node as Machine } from "./node.ts"
 /** A node whose running process is an `Incarnation`. */
 export type Node = Machine<Incarnation>
 
-export class Directory {
+export class NodeDirectory {
   /** All nodes, by index. */
   readonly nodes: readonly Node[]
   /** The host names that programs have looked up, and that no node has. */

@@ -20,29 +20,29 @@ import * as References from "effect/References"
 import * as Scheduler from "effect/Scheduler"
 import * as Supervisor from "effect/Supervisor"
 import {
-  type Callback,
   Cause,
   CurrentCause,
   causeOf,
   formatLogValue,
-  join,
+  hashPair,
   Kind,
   NodeClock,
   NodeRandom,
   Process,
+  RandomStream,
+  type SchedulingStrategy,
   type Simulation,
-  type Strategy,
-  Stream,
+  type TimerCallback,
   withCallSite,
 } from "#sim"
 import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
 import { Connection } from "../network/connection.ts"
 import {
   CallTimeout,
-  type Conclude,
   type Eviction,
-  type Handler,
-  type Hardware,
+  type ExitToResponse,
+  type HardwareServices,
+  type MessageHandler,
   Network,
   type TcpStack,
 } from "../network/service.ts"
@@ -59,13 +59,13 @@ interface Pending {
   readonly connection: Connection<unknown> | undefined
 }
 
-const runTask: Callback = { run: (task) => (task as () => void)() }
+const runTask: TimerCallback = { run: (task) => (task as () => void)() }
 const ignore = (): void => {}
 
 /** The parts of the world that an incarnation uses. */
 export interface IncarnationHost {
   readonly simulation: Simulation
-  readonly strategy: Strategy
+  readonly strategy: SchedulingStrategy
   readonly unobserved: UnobservedFailures
   readonly directory: {
     /** Resolves a name that the node `from` uses. */
@@ -97,16 +97,16 @@ export interface IncarnationHost {
 export class Incarnation {
   readonly node: Node<Incarnation>
   readonly process: Process
-  readonly context: Context.Context<Hardware>
-  handler: Handler<unknown> | undefined = undefined
+  readonly context: Context.Context<HardwareServices>
+  handler: MessageHandler<unknown> | undefined = undefined
   tracer: Tracer | undefined = undefined
   tcp: TcpStack | undefined = undefined
   evict: Eviction | undefined = undefined
-  #conclude: Conclude | undefined = undefined
+  #conclude: ExitToResponse | undefined = undefined
   readonly #world: IncarnationHost
   readonly #pending = new Map<number, Pending>()
   readonly #connections = new Map<Node, Connection<unknown>>()
-  readonly #deadline: Callback
+  readonly #deadline: TimerCallback
   /** Whether `run` is starting a fiber. A typed error that ends it immediately goes to the caller, and needs no tracking. */
   #isStarting = false
 
@@ -130,7 +130,7 @@ export class Incarnation {
       [Facts.key, this.#facts()],
       [Processor.key, { speed: () => 1 / node.slowdown.factor, usage: [] }],
     ])
-    this.context = Context.makeUnsafe<Hardware>(services)
+    this.context = Context.makeUnsafe<HardwareServices>(services)
   }
 
   get alive(): boolean {
@@ -138,7 +138,7 @@ export class Incarnation {
   }
 
   /** Forks a program in this incarnation under `cause`. The caller must observe its exit. */
-  run<A, E>(program: Effect.Effect<A, E, Hardware>, cause: Cause): Fiber.Fiber<A, E> {
+  run<A, E>(program: Effect.Effect<A, E, HardwareServices>, cause: Cause): Fiber.Fiber<A, E> {
     const before = this.#isStarting
     this.#isStarting = true
     const fiber = Effect.runForkWith(Context.add(this.context, CurrentCause, cause))(program)
@@ -165,7 +165,7 @@ export class Incarnation {
     const { simulation } = this.#world
     const before = simulation.ambientCause
     simulation.ambientCause = cause
-    let effect: Effect.Effect<unknown, unknown, Hardware>
+    let effect: Effect.Effect<unknown, unknown, HardwareServices>
     try {
       effect = handler(message, from.id, operation)
     } catch (error) {
@@ -321,7 +321,7 @@ export class Incarnation {
         this.tracer = tracer
       },
       isServing: () => this.handler !== undefined,
-      serve: (handler: Handler<unknown>, conclude?: Conclude) =>
+      serve: (handler: MessageHandler<unknown>, conclude?: ExitToResponse) =>
         Effect.sync(() => {
           this.handler = handler
           node.hasServed = true
@@ -345,11 +345,11 @@ export class Incarnation {
 
   #disk(): FileSystem.FileSystem {
     const { simulation } = this.#world
-    const salt = join(simulation.seed, join(Stream.disk, this.node.name))
+    const salt = hashPair(simulation.seed, hashPair(RandomStream.disk, this.node.name))
     return this.node.disk.fileSystem({
       now: () => simulation.now,
       after: (micros, task) => this.process.after(micros, runTask, task),
-      random: () => join(salt, simulation.runningCause().next()),
+      random: () => hashPair(salt, simulation.runningCause().next()),
       note: (what, value) => {
         this.node.disk.isUsed = true
         simulation.trace.append(

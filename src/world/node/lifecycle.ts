@@ -1,5 +1,5 @@
 /** The lifecycle of nodes: boot, crash, clean stop, pause, and restart after a failure. */
-import { Cause, hashText, join, Kind, Stream } from "#sim"
+import { Cause, hashPair, hashText, Kind, RandomStream } from "#sim"
 import { type Fault, faultShape } from "../fault.ts"
 import type { Transport } from "../network/transport.ts"
 import type { Node } from "./directory.ts"
@@ -27,7 +27,7 @@ export class NodeLifecycle {
     node.respondAfterExit = undefined
     node.bootedAt = simulation.now
     const bootstrap = node.incarnations === 0
-    const cause = new Cause(join(join(node.name, hashText("boot")), node.incarnations), entry)
+    const cause = new Cause(hashPair(hashPair(node.name, hashText("boot")), node.incarnations), entry)
     node.incarnations++
     if (node.pauses > 0) incarnation.process.pause()
     simulation.runAs(incarnation.process, () => {
@@ -48,8 +48,11 @@ export class NodeLifecycle {
     incarnation.drop()
     node.incarnation = undefined
     node.main = undefined
-    const salt = join(join(this.#world.simulation.seed, Stream.disk), join(hashText(fault?.id ?? "calm"), node.name))
-    const loss = node.disk.powerLoss(mode as "lost", (n) => join(salt, n))
+    const salt = hashPair(
+      hashPair(this.#world.simulation.seed, RandomStream.disk),
+      hashPair(hashText(fault?.id ?? "calm"), node.name),
+    )
+    const loss = node.disk.powerLoss(mode as "lost", (n) => hashPair(salt, n))
     this.#record(Kind.crash, node, node.incarnations - 1, cause, loss)
     this.#transport.dropQueuedFor(incarnation)
   }

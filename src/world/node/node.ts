@@ -8,12 +8,12 @@ import type * as Fiber from "effect/Fiber"
 import { HardwareClock, hashText } from "#sim"
 import type { Disk, DiskModel } from "../disk/disk.ts"
 import { Slowdown } from "../fault.ts"
-import type { End } from "../network/connection.ts"
-import type { Hardware, TcpStack } from "../network/service.ts"
+import type { ConnectionEnd } from "../network/connection.ts"
+import type { HardwareServices, TcpStack } from "../network/service.ts"
 import type { Topology } from "../network/topology.ts"
 
 /** A node's main program. `bootstrap` is true in its first incarnation, and `replaced` is true if its disk has ever been wiped. */
-export type Program = (bootstrap: boolean, replaced: boolean) => Effect.Effect<void, unknown, Hardware>
+export type Program = (bootstrap: boolean, replaced: boolean) => Effect.Effect<void, unknown, HardwareServices>
 
 export interface NodeOptions {
   readonly id: string
@@ -35,7 +35,7 @@ export interface NodeOptions {
   readonly gracePeriod?: number | undefined
 }
 
-export class Node<Running extends End = End> {
+export class Node<Running extends ConnectionEnd = ConnectionEnd> {
   readonly index: number
   readonly id: string
   readonly hosts: readonly string[]

@@ -18,9 +18,9 @@ export const isolatedAt = (
   { calls, successes, failures }: NodeSystemEvents<{ transact: Step[] }>,
 ) =>
   always(`The transactions show no anomaly that the level ${level} forbids.`, ({ on, check }) => {
-    const operations = new Map<string, Operation & { readonly at: Events.At }>()
+    const operations = new Map<string, Operation & { readonly at: Events.EventOrigin }>()
 
-    const complete = (id: string, outcome: Operation["outcome"], at: Events.At) => {
+    const complete = (id: string, outcome: Operation["outcome"], at: Events.EventOrigin) => {
       const called = operations.get(id)
       if (called !== undefined) operations.set(id, { ...called, outcome, returnedAt: at.time, at })
       const history = [...operations.values()]

@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
-import { Aggregate, shake } from "#explore"
+import { SweepAggregator, shake } from "#explore"
 import { decodeToken, run, scenarioOf } from "#run"
 import { scenarios } from "#scenarios"
 import { oneNode } from "../../../../demos/register.ts"
@@ -90,7 +90,14 @@ describe("shake", () => {
       if (isTime(progress) && process.listenerCount("SIGTERM") > before)
         process.listeners("SIGTERM").at(-1)?.("SIGTERM")
     }
-    const options = { batch, load: [], sum: new Aggregate(batch, 0, 10), jobs: 1, watchdogMillis: 60_000, onProgress }
+    const options = {
+      batch,
+      load: [],
+      sum: new SweepAggregator(batch, 0, 10),
+      jobs: 1,
+      watchdogMillis: 60_000,
+      onProgress,
+    }
     const pool = Effect.provideService(shakeInPool(scenario, options), StartWorker, startInlineWorker)
     const { isInterrupted, result } = await Effect.runPromise(pool)
     const { input, isCutShort } = result.violations[0] ?? expect.fail("There is no violation.")

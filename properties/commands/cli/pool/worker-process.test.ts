@@ -3,7 +3,7 @@
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { Aggregate, inputOfBatch } from "#explore"
+import { inputOfBatch, SweepAggregator } from "#explore"
 import { scenarioOf } from "#run"
 import { outsidePromises } from "#sim"
 import { StartWorker, shakeInPool } from "../../../../src/cli/pool/pool.ts"
@@ -42,7 +42,14 @@ it("a killed run of plain Node programs is reported with its input, whose calls 
   const scenario = scenarioOf(slowStart)
   const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
   const load = [join(import.meta.dirname, "../../../support/fixtures/slow-start.ts")]
-  const options = { batch, load, sum: new Aggregate(batch, 0, 1), jobs: 1, watchdogMillis: 200, onProgress: () => {} }
+  const options = {
+    batch,
+    load,
+    sum: new SweepAggregator(batch, 0, 1),
+    jobs: 1,
+    watchdogMillis: 200,
+    onProgress: () => {},
+  }
   const { result } = await Effect.runPromise(
     Effect.provideService(shakeInPool(scenario, options), StartWorker, (...args) => new KilledAfterTrials(...args)),
   )

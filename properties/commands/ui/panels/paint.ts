@@ -2,7 +2,7 @@
 import type { Panel } from "../../../../src/ui/panels/panel.ts"
 import type { Scene } from "../../../../src/ui/scene.ts"
 import { Canvas } from "../../../../src/ui/terminal/canvas.ts"
-import { type Token, tokenOf } from "../../../../src/ui/terminal/theme.ts"
+import { type ColourRole, tokenOf } from "../../../../src/ui/terminal/theme.ts"
 
 export const paint = (panel: Panel, scene: Scene, width: number, height: number): Canvas => {
   const canvas = new Canvas(width, height)
@@ -13,7 +13,7 @@ export const paint = (panel: Panel, scene: Scene, width: number, height: number)
 export const rowsOf = (canvas: Canvas): readonly string[] => canvas.toString().split("\n")
 
 /** Returns the colour token of a cell. */
-export const tokenAt = (canvas: Canvas, x: number, y: number): Token =>
+export const tokenAt = (canvas: Canvas, x: number, y: number): ColourRole =>
   tokenOf(canvas.styles[y * canvas.width + x] ?? 0)
 
 /** Returns the position of text on a canvas. Throws if the text is missing. */
@@ -24,7 +24,7 @@ export const find = (canvas: Canvas, text: string): { readonly x: number; readon
 }
 
 /** Returns the colour token of the first cell of some text. */
-export const tokenOfText = (canvas: Canvas, text: string): Token => {
+export const tokenOfText = (canvas: Canvas, text: string): ColourRole => {
   const { x, y } = find(canvas, text)
   return tokenAt(canvas, x, y)
 }

@@ -1,7 +1,7 @@
 /** Tests of the canvas: clipping, truncation and each drawing primitive. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Canvas, columnsOf, type Frame, type Rect } from "../../../../src/ui/terminal/canvas.ts"
+import { type BoxBorder, Canvas, columnsOf, type Rect } from "../../../../src/ui/terminal/canvas.ts"
 import { style } from "../../../../src/ui/terminal/theme.ts"
 
 const rects: fc.Arbitrary<Rect> = fc.record({
@@ -33,7 +33,7 @@ const scribble = (canvas: Canvas, { x, y, width, height }: Rect, text: string): 
 }
 
 /** Returns the top border of a box. */
-const top = (width: number, frame: Frame): string => {
+const top = (width: number, frame: BoxBorder): string => {
   const canvas = new Canvas(width, 2)
   canvas.box({ x: 0, y: 0, width, height: 2 }, frame)
   return canvas.toString().split("\n")[0] ?? ""
@@ -111,7 +111,7 @@ describe("text", () => {
 })
 
 describe("a box", () => {
-  it.each<readonly [string, number, Frame]>([
+  it.each<readonly [string, number, BoxBorder]>([
     ["╭ nodes ─────────────────────────────────── term 7 ╮", 52, { title: "nodes", badge: "term 7" }],
     ["╭ ring ────── 72 vnodes · RF 3 ╮", 32, { title: "ring", badge: "72 vnodes · RF 3" }],
     ["╭ ring 72 vnodes · RF 3 ╮", 25, { title: "ring", badge: "72 vnodes · RF 3" }],
@@ -135,7 +135,7 @@ describe("a box", () => {
   })
 
   it("uses the border style, the focus style or an explicit style", () => {
-    const corner = (frame: Frame): number | undefined => {
+    const corner = (frame: BoxBorder): number | undefined => {
       const canvas = new Canvas(3, 3)
       canvas.box({ x: 0, y: 0, width: 3, height: 3 }, frame)
       return canvas.styles[8]

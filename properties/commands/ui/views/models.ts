@@ -1,7 +1,17 @@
 /** Small hand-written views and cards. */
-import type { Card, CardSide, Chart, Lanes, Logs, Ring, Sequence, View, WorldMap } from "#run"
+import type {
+  Card,
+  CardSide,
+  CardView,
+  ChartView,
+  LanesView,
+  LogsView,
+  RingView,
+  SequenceView,
+  WorldMapView,
+} from "#run"
 
-const chart: Chart = {
+const chart: ChartView = {
   kind: "chart",
   title: "requests per second",
   from: 0,
@@ -21,7 +31,7 @@ const chart: Chart = {
   limit: { value: 1600, label: "capacity" },
 }
 
-const lanes: Lanes = {
+const lanes: LanesView = {
   kind: "lanes",
   title: "who holds the lease",
   from: 0,
@@ -49,7 +59,7 @@ const lanes: Lanes = {
 
 const entry = (label: string, tone: number | "bad", isCommitted = true) => ({ label, tone, isCommitted })
 
-const logs: Logs = {
+const logs: LogsView = {
   kind: "logs",
   title: "logs at 2.2 s",
   first: 14,
@@ -67,7 +77,7 @@ const logs: Logs = {
   ],
 }
 
-const ring: Ring = {
+const ring: RingView = {
   kind: "ring",
   title: "share of all keys",
   owners: [
@@ -83,7 +93,7 @@ const ring: Ring = {
   moved: [{ from: 0.1, to: 0.25 }],
 }
 
-const sequence: Sequence = {
+const sequence: SequenceView = {
   kind: "sequence",
   actors: [
     { name: "b1", role: "broker" },
@@ -103,7 +113,7 @@ const sequence: Sequence = {
   bands: [{ from: 1.011, to: 1.5, label: "the link to the broker is down" }],
 }
 
-const map: WorldMap = {
+const map: WorldMapView = {
   kind: "map",
   title: "where users send requests",
   places: [
@@ -121,7 +131,7 @@ const map: WorldMap = {
 export const views = { chart, lanes, logs, ring, sequence, map }
 
 /** Returns a card that has these views on both sides. */
-export const cardWith = (...shown: readonly View[]): Card & { readonly fix: CardSide } => ({
+export const cardWith = (...shown: readonly CardView[]): Card & { readonly fix: CardSide } => ({
   scenario: "queue/duplicate-delivery",
   concept: "At-least-once delivery",
   hook: "the job that runs twice",

@@ -2,11 +2,11 @@
 
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Card, View } from "#run"
+import type { Card, CardView } from "#run"
 import { type ColourLevel, to256 } from "../../../../src/ui/terminal/ansi.ts"
 import { Canvas } from "../../../../src/ui/terminal/canvas.ts"
 import { asciiOf } from "../../../../src/ui/terminal/glyphs.ts"
-import { backgroundOf, colourOf, has, type Token, themes, tokenOf } from "../../../../src/ui/terminal/theme.ts"
+import { backgroundOf, type ColourRole, colourOf, has, themes, tokenOf } from "../../../../src/ui/terminal/theme.ts"
 import { paintCard, type SideName } from "../../../../src/ui/views/card.ts"
 import { lastChange, viewAt } from "../../../../src/ui/views/growing.ts"
 import { paletteColour } from "../../../tools/pty.ts"
@@ -45,7 +45,7 @@ describe.each(Object.entries(views))("the %s view", (name, view) => {
     const looks = new Set(styles.filter((_, at) => /[\p{L}\d]/u.test(String.fromCodePoint(codes[at] ?? 0))))
     const weak = Object.entries(themes).flatMap(([themeName, theme]) =>
       [(rgb: number) => rgb, (rgb: number) => paletteColour(to256(rgb))].flatMap((shown, nth) => {
-        const rgbOf = (token: Token, otherwise: number) => {
+        const rgbOf = (token: ColourRole, otherwise: number) => {
           const rgb = colourOf(token, theme)
           return rgb === undefined ? otherwise : shown(rgb)
         }
@@ -123,13 +123,13 @@ describe("a growing view", () => {
 
 describe("any view", () => {
   /** Returns a view with `count` of everything, and labels that are all different. */
-  const stressed = (kind: View["kind"], count: number, length: number, values: readonly number[]) => {
+  const stressed = (kind: CardView["kind"], count: number, length: number, values: readonly number[]) => {
     const labels: string[] = []
     const label = () => labels[labels.push(`L${labels.length}`.padEnd(length, "x").concat("E")) - 1] ?? ""
     const value = (nth: number) => values[nth % values.length] ?? 0
     const many = <A>(make: (nth: number) => A) => Array.from({ length: count }, (_, nth) => make(nth))
     const timed = () => ({ title: label(), from: 0, to: 1, bands: [{ from: value(0), to: 1, label: label() }] })
-    const makers: Record<View["kind"], () => View> = {
+    const makers: Record<CardView["kind"], () => CardView> = {
       chart: () => ({
         ...views.chart,
         ...timed(),

@@ -3,7 +3,7 @@
  * each outcome of the unread transactions with unknown outcomes, and each version order of which all reads are
  * prefixes.
  */
-import type { Element, RecordedTransaction, Transaction, TransactionHistory } from "#consistency"
+import type { ListElement, RecordedTransaction, Transaction, TransactionHistory } from "#consistency"
 import { permutations } from "./oracle.ts"
 
 export interface Phenomena {
@@ -55,7 +55,7 @@ export const waysOf = (history: TransactionHistory): readonly Phenomena[] => {
   const subsets = product(open.map((each) => (wasSeen(each) ? [[each]] : [[each], []]))).map((chosen) => chosen.flat())
   return subsets.flatMap((happened) => {
     const committed = history.filter((each) => each.outcome._tag === "ok" || happened.includes(each))
-    const author = (key: string, element: Element): number =>
+    const author = (key: string, element: ListElement): number =>
       committed.findIndex((each) =>
         stepsOf(each).some((step) => step._tag === "append" && step.key === key && step.element === element),
       )
@@ -67,7 +67,7 @@ export const waysOf = (history: TransactionHistory): readonly Phenomena[] => {
               step._tag === "read" && step.key === key ? [{ by, at, seen: step.seen ?? [] }] : [],
             ),
       )
-    const ordersOf = (key: string): readonly (readonly Element[])[] => {
+    const ordersOf = (key: string): readonly (readonly ListElement[])[] => {
       const appended = committed.flatMap((each) =>
         stepsOf(each).flatMap((step) => (step._tag === "append" && step.key === key ? [step.element] : [])),
       )
@@ -84,9 +84,11 @@ export const waysOf = (history: TransactionHistory): readonly Phenomena[] => {
 const phenomenaOf = (
   committed: TransactionHistory,
   keys: readonly string[],
-  orders: readonly (readonly Element[])[],
-  author: (key: string, element: Element) => number,
-  reads: (key: string) => readonly { readonly by: number; readonly at: number; readonly seen: readonly Element[] }[],
+  orders: readonly (readonly ListElement[])[],
+  author: (key: string, element: ListElement) => number,
+  reads: (
+    key: string,
+  ) => readonly { readonly by: number; readonly at: number; readonly seen: readonly ListElement[] }[],
 ): Phenomena => {
   const ww: [number, number][] = []
   const wr: [number, number][] = []
@@ -100,7 +102,7 @@ const phenomenaOf = (
     for (const [later, to] of authors.entries()) for (const from of authors.slice(0, later)) ww.push([from, to])
     for (const [by, each] of committed.entries()) {
       const own = stepsOf(each).flatMap((step) => (step._tag === "append" && step.key === key ? [step.element] : []))
-      if (own.some((element, at) => at > 0 && order.indexOf(element) < order.indexOf(own[at - 1] as Element)))
+      if (own.some((element, at) => at > 0 && order.indexOf(element) < order.indexOf(own[at - 1] as ListElement)))
         turned = true
       const steps = stepsOf(each).filter((step) => step.key === key)
       const [first] = steps

@@ -3,14 +3,14 @@
  * optional planted bugs. All random choices come from the seed.
  */
 import type {
-  Element,
+  ListElement,
   MicroOperation,
   Outcome,
   RecordedTransaction,
   Transaction,
   TransactionHistory,
 } from "#consistency"
-import { below, draw, hashText } from "#sim"
+import { hashText, randomBits, uniformBelow } from "#sim"
 
 /**
  * `serializable` and `snapshot` read from a snapshot, and abort if a key that they accessed (serializable) or appended
@@ -43,7 +43,7 @@ export interface Setting {
   readonly keys: number
 }
 
-type Lists = Readonly<Record<string, readonly Element[]>>
+type Lists = Readonly<Record<string, readonly ListElement[]>>
 
 interface Run {
   readonly place: number
@@ -52,7 +52,7 @@ interface Run {
   readonly program: Transaction
   readonly done: MicroOperation[]
   readonly snapshot: Lists
-  readonly own: Map<string, Element[]>
+  readonly own: Map<string, ListElement[]>
 }
 
 /** A planted bug triggers once in this many chances. */
@@ -61,12 +61,12 @@ const rarely = 4
 export const simulate = ({ seed, isolation, weaknesses, transactions, clients, keys }: Setting): TransactionHistory => {
   let draws = 0
   const stream = hashText(isolation)
-  const pick = (bound: number): number => below(draw(seed, stream, draws++), bound)
+  const pick = (bound: number): number => uniformBelow(randomBits(seed, stream, draws++), bound)
   const shows = (weakness: Weakness): boolean => weaknesses.includes(weakness) && pick(rarely) === 0
 
   let state: Lists = {}
   const states: Lists[] = [state]
-  const installing: [key: string, elements: readonly Element[]][] = []
+  const installing: [key: string, elements: readonly ListElement[]][] = []
   const locks = new Map<string, Run>()
   const appended = new Map<string, number>()
   const history: RecordedTransaction[] = []
@@ -74,7 +74,7 @@ export const simulate = ({ seed, isolation, weaknesses, transactions, clients, k
   let begun = 0
   let now = 0
 
-  const install = (key: string, elements: readonly Element[]): void => {
+  const install = (key: string, elements: readonly ListElement[]): void => {
     state = { ...state, [key]: [...(state[key] ?? []), ...elements] }
   }
 
@@ -90,7 +90,7 @@ export const simulate = ({ seed, isolation, weaknesses, transactions, clients, k
   const begin = (client: number): Run => {
     const program = programOf()
     const snapshot = shows("stale snapshots") ? states[Math.max(0, states.length - 1 - pick(5))] : state
-    const own = new Map<string, Element[]>()
+    const own = new Map<string, ListElement[]>()
     if (shows("hasty appends")) {
       for (const step of program)
         if (step._tag === "append") own.set(step.key, [...(own.get(step.key) ?? []), step.element])
@@ -98,7 +98,7 @@ export const simulate = ({ seed, isolation, weaknesses, transactions, clients, k
     return { place: begun++, client, calledAt: now, program, done: [], snapshot: snapshot ?? state, own }
   }
 
-  const append = (run: Run, key: string, element: Element): boolean => {
+  const append = (run: Run, key: string, element: ListElement): boolean => {
     const holder = locks.get(key)
     if (isolation === "read-committed" && holder !== undefined && holder !== run) return false
     locks.set(key, run)
@@ -108,7 +108,7 @@ export const simulate = ({ seed, isolation, weaknesses, transactions, clients, k
     return true
   }
 
-  const read = (run: Run, key: string): readonly Element[] => {
+  const read = (run: Run, key: string): readonly ListElement[] => {
     const others = (isolation === "serializable" || isolation === "snapshot" ? run.snapshot : state)[key] ?? []
     const own = isolation === "read-uncommitted" || shows("forgotten appends") ? [] : (run.own.get(key) ?? [])
     const seen = [...others, ...own]

@@ -1,7 +1,7 @@
 /** Compares the linearizability search with an independent brute-force oracle on thousands of random histories. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { checkLinearizable, type History, illegal, type Model, type Recorded } from "#consistency"
+import { checkLinearizable, type History, type HistoryEntry, illegal, type Model } from "#consistency"
 import { runs } from "../../../support/thorough/scale.ts"
 import { cases } from "./cases.ts"
 import { isLinearizable } from "./oracle.ts"
@@ -9,7 +9,7 @@ import * as toys from "./random-histories.ts"
 
 /** Asserts that `order` has every completed operation once, respects real time, and is legal in the model. */
 const expectLinearization = (model: Model, history: History, order: History): void => {
-  const isComplete = ({ outcome }: Recorded) => outcome._tag === "ok"
+  const isComplete = ({ outcome }: HistoryEntry) => outcome._tag === "ok"
   expect(new Set(order).size).toBe(order.length)
   expect(order.filter(isComplete).length).toBe(history.filter(isComplete).length)
   let state = model.initial

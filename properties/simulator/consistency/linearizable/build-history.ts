@@ -1,6 +1,6 @@
 /** Builds hand-written histories for tests. */
-import { below, draw } from "#sim"
-import { type History, ok, type Recorded, refused, unknown } from "../../../../src/consistency/history.ts"
+import { randomBits, uniformBelow } from "#sim"
+import { type History, type HistoryEntry, ok, refused, unknown } from "../../../../src/consistency/history.ts"
 import type { CasRegisterInput } from "../../../../src/consistency/linearizable/models/register.ts"
 
 /** One operation as a tuple. Without `returnedAt`, its outcome is unknown. */
@@ -14,7 +14,7 @@ export type OperationSpec<Input> = readonly [
 
 export const buildHistory = <Input>(operations: readonly OperationSpec<Input>[]): History<Input> =>
   operations
-    .map(([process, input, calledAt, returnedAt, answer = null], nth): Recorded<Input> => {
+    .map(([process, input, calledAt, returnedAt, answer = null], nth): HistoryEntry<Input> => {
       const common = { id: `${process}${nth}`, process, calledAt, input }
       if (returnedAt === undefined)
         return { ...common, returnedAt: Number.POSITIVE_INFINITY, outcome: unknown("timed out") }
@@ -31,7 +31,7 @@ export const times = <Input>(count: number, one: (i: number) => OperationSpec<In
 export const hardCasHistory = (key: string): readonly OperationSpec<CasRegisterInput>[] =>
   times(40, (i) => [
     `p${i}`,
-    { _tag: "cas", key, expected: below(draw(1, 1, i), 8), value: below(draw(1, 2, i), 8) },
+    { _tag: "cas", key, expected: uniformBelow(randomBits(1, 1, i), 8), value: uniformBelow(randomBits(1, 2, i), 8) },
     0,
     100 + i,
     true,

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { type CasRegisterInput, casRegister, checkLinearizable, ok, type Recorded, unknown } from "#consistency"
+import { type CasRegisterInput, casRegister, checkLinearizable, type HistoryEntry, ok, unknown } from "#consistency"
 
 const folder = process.env.SNOWGLOBE_HISTORIES
 const linesOf = (file: string): readonly string[] =>
@@ -14,8 +14,8 @@ const linesOf = (file: string): readonly string[] =>
     .split("\n")
 
 /** Parses lines such as `INFO jepsen.util - 3 :invoke :cas [1 4]`. The line number is the time. */
-const parse = (lines: readonly string[]): readonly Recorded<CasRegisterInput>[] => {
-  const history: Recorded<CasRegisterInput>[] = []
+const parse = (lines: readonly string[]): readonly HistoryEntry<CasRegisterInput>[] => {
+  const history: HistoryEntry<CasRegisterInput>[] = []
   /** The index in `history` of each process's latest call. */
   const latest = new Map<string, number>()
   for (const [time, line] of lines.entries()) {
@@ -31,7 +31,7 @@ const parse = (lines: readonly string[]): readonly Recorded<CasRegisterInput>[] 
     } else if (values !== ":timed-out") {
       const index = latest.get(process) as number
       const outcome = ok(_tag === "cas" ? type === "ok" : value)
-      history[index] = { ...(history[index] as Recorded<CasRegisterInput>), returnedAt: time, outcome }
+      history[index] = { ...(history[index] as HistoryEntry<CasRegisterInput>), returnedAt: time, outcome }
     }
   }
   return history

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { type Outcome, ok, unknown } from "../../../../src/consistency/history.ts"
 import { checkLinearizable, type NotLinearizable } from "../../../../src/consistency/linearizable/check.ts"
-import { illegal, type Model, type Value } from "../../../../src/consistency/linearizable/model.ts"
+import { illegal, type Model, type ModelValue } from "../../../../src/consistency/linearizable/model.ts"
 import { type KeyValueInput, keyValue } from "../../../../src/consistency/linearizable/models/key-value.ts"
 import { type ListAppendInput, listAppend } from "../../../../src/consistency/linearizable/models/list-append.ts"
 import { type MutexInput, mutex } from "../../../../src/consistency/linearizable/models/mutex.ts"
@@ -76,7 +76,7 @@ describe("the model of", () => {
 
   it("a list", () => {
     const read: ListAppendInput = { _tag: "read" }
-    check<readonly Value[], ListAppendInput>(listAppend(), [
+    check<readonly ModelValue[], ListAppendInput>(listAppend(), [
       [[1, 2], read, ok([1, 2]), [1, 2]],
       [[1, 2], read, ok([2, 1]), "illegal"],
       [[1, 2], read, ok([1]), "illegal"],
@@ -86,7 +86,7 @@ describe("the model of", () => {
 
   it("a queue", () => {
     const dequeue: QueueInput = { _tag: "dequeue" }
-    check<readonly Value[], QueueInput>(queue(), [
+    check<readonly ModelValue[], QueueInput>(queue(), [
       [[1, 2], dequeue, ok(1), [2]],
       [[1, 2], dequeue, ok(2), "illegal"],
       [[1, 2], dequeue, ok(empty), "illegal"],

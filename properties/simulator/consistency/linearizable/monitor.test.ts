@@ -1,7 +1,7 @@
 /** Tests that the online monitor agrees with a batch check of the history after every return. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type History, ok, type Recorded, unknown } from "../../../../src/consistency/history.ts"
+import { type History, type HistoryEntry, ok, unknown } from "../../../../src/consistency/history.ts"
 import { checkLinearizable, type NotLinearizable } from "../../../../src/consistency/linearizable/check.ts"
 import type { Model } from "../../../../src/consistency/linearizable/model.ts"
 import {
@@ -18,7 +18,7 @@ import * as toys from "./random-histories.ts"
 
 interface Event {
   readonly at: number
-  readonly operation: Recorded
+  readonly operation: HistoryEntry
   readonly isReturn: boolean
 }
 
@@ -42,7 +42,7 @@ const stillOpen = { returnedAt: Number.POSITIVE_INFINITY, outcome: unknown("stil
 /** Feeds a history to a monitor, and compares each result with a check of the prefix. Returns the violated keys. */
 const follow = (model: Model, history: History, callsFirst = true): readonly string[] => {
   const monitor = new LinearizabilityMonitor(model, expect.unreachable)
-  const soFar = new Map<string, Recorded>()
+  const soFar = new Map<string, HistoryEntry>()
   const violated = new Map<string, NotLinearizable>()
   for (const { at, operation, isReturn } of eventsOf(history, callsFirst)) {
     const { id, process, input, outcome } = operation

@@ -3,7 +3,7 @@
  * coincide. Some operations never get a response, and some of those still take effect, possibly late.
  */
 import * as fc from "fast-check"
-import type { History, Outcome, Recorded } from "../../../../src/consistency/history.ts"
+import type { History, HistoryEntry, Outcome } from "../../../../src/consistency/history.ts"
 import type { Model } from "../../../../src/consistency/linearizable/model.ts"
 import { type KeyValueInput, keyValue } from "../../../../src/consistency/linearizable/models/key-value.ts"
 import { type ListAppendInput, listAppend } from "../../../../src/consistency/linearizable/models/list-append.ts"
@@ -276,7 +276,7 @@ const simulate = <Input extends { readonly _tag: string }>(
       answers.set(nth, pick % 8 < 5 && stale.length > 0 ? stale[pick % stale.length] : toy.lie(input, pick >> 3, truth))
   }
   return planned
-    .map(({ nth, process, calledAt, returnedAt, input, end }): Recorded<Input, unknown> => {
+    .map(({ nth, process, calledAt, returnedAt, input, end }): HistoryEntry<Input, unknown> => {
       const outcome = outcomeOf(end, answers.get(nth))
       return { id: `o${nth}`, process: `p${process}`, calledAt, returnedAt, input, outcome }
     })

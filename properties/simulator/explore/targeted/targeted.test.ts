@@ -10,9 +10,9 @@ import { executeBatchRun, inputOfBatch, runOfBatch, shake, sweep, targetedRun, w
 import type { Design } from "#kit"
 import {
   firstViolated,
-  normalise,
+  normaliseInput,
   type RunResult,
-  resolve,
+  resolveParts,
   run,
   type Scenario,
   scenarioOf,
@@ -84,8 +84,8 @@ describe("targeted runs", () => {
       begun?.stop()
       expect(validateInput(scenario, input)).toBeUndefined()
       // The shrinker normalises every candidate, so it could not reproduce a run that this changes.
-      expect(normalise(scenario, input)).toEqual(input)
-      expect(withinBudget(resolve(scenario, input), input, "any-outage")).toEqual(input.faults)
+      expect(normaliseInput(scenario, input)).toEqual(input)
+      expect(withinBudget(resolveParts(scenario, input), input, "any-outage")).toEqual(input.faults)
       wipes += input.faults.filter(({ kind }) => kind === "wipe").length
     }
     expect(wipes).toBeGreaterThan(0)

@@ -3,9 +3,9 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { variantsOf } from "#explore"
+import { matrixRowsOf } from "#explore"
 import { client, defineSystem, facts, intBelow, labels, type SystemSpec, serve, sometimes } from "#kit"
-import { drawValues, faultsOverBudget, type Input, type ResolvedPart, resolve, scenarioOf } from "#run"
+import { drawValues, faultsOverBudget, type Input, type ResolvedPart, resolveParts, scenarioOf } from "#run"
 import { Kind } from "#world"
 
 const Group = RpcGroup.make(Rpc.make("ask", { payload: { key: intBelow("keys") } }))
@@ -101,7 +101,7 @@ describe("a system definition", () => {
       invariants: { ...whole.invariants, safe: sometimes("It is safe.", () => {}) },
       pairs: [{ values: { how: "badly", else: "b" }, breaks: ["safe"] }],
     })
-    expect(variantsOf(system).at(-1)?.declared).toEqual({ fresh: "violated", safe: "violated" })
+    expect(matrixRowsOf(system).at(-1)?.declared).toEqual({ fresh: "violated", safe: "violated" })
   })
 
   it("uses custom arbitraries and labels, with inferred types", () => {
@@ -153,7 +153,9 @@ describe("a system definition", () => {
     const isTolerated = (kind: "wipe" | "lie", target: string) => {
       const fault: Input["faults"][number] = { id: "f", kind, target, at: 1000, for: 1000 }
       const input = { ...scenario.script(1), faults: [fault] }
-      return !faultsOverBudget(resolve(scenario, input)[0] as ResolvedPart, input.faults, input.calmAt).has("damage")
+      return !faultsOverBudget(resolveParts(scenario, input)[0] as ResolvedPart, input.faults, input.calmAt).has(
+        "damage",
+      )
     }
     expect([isTolerated("wipe", "copy1"), isTolerated("wipe", "server"), isTolerated("lie", "copy2")]).toEqual([
       true,

@@ -25,7 +25,7 @@ import { FetchHttpClient, HttpClient } from "effect/http"
 import { KeyValueStore, RateLimiter } from "effect/persistence"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it, vi } from "vitest"
-import { client, defineSystem, type Machine, serve, sometimes } from "#kit"
+import { client, defineSystem, type NodeServices, serve, sometimes } from "#kit"
 import type { RunResult } from "#run"
 import { Kind } from "#sim"
 import { defectOf, outcomes, runScript } from "../helpers.ts"
@@ -33,12 +33,14 @@ import { defectOf, outcomes, runScript } from "../helpers.ts"
 const Ask = RpcGroup.make(Rpc.make("ask", { success: Schema.Json }))
 
 /** Runs a node that responds with the result of `program`. */
-const answering = (program: Effect.Effect<unknown, unknown, Machine>): RunResult =>
+const answering = (program: Effect.Effect<unknown, unknown, NodeServices>): RunResult =>
   runScript(
     defineSystem({
       name: "ordinary",
       description: "Responds with the result of a program.",
-      nodes: { server: serve(Ask, { ask: () => Effect.orDie(program) as Effect.Effect<Schema.Json, never, Machine> }) },
+      nodes: {
+        server: serve(Ask, { ask: () => Effect.orDie(program) as Effect.Effect<Schema.Json, never, NodeServices> }),
+      },
       calls: Ask,
       client: client(Ask, "server", { timeout: "30 seconds" }),
       invariants: { asked: sometimes("A client sends a request.", () => {}) },
@@ -61,7 +63,7 @@ const seconds = (program: Effect.Effect<unknown, unknown>) =>
 const thrice = { times: 2 }
 
 describe("a program in a node", () => {
-  it.each<readonly [what: string, program: Effect.Effect<unknown, unknown, Machine>, answer: unknown]>([
+  it.each<readonly [what: string, program: Effect.Effect<unknown, unknown, NodeServices>, answer: unknown]>([
     ["a schedule", seconds(Effect.repeat(Effect.void, { ...thrice, schedule: Schedule.spaced("1 second") })), 2],
     ["a cron", seconds(Effect.repeat(Effect.void, { ...thrice, schedule: Schedule.cron("* * * * * *") })), 2],
     [
@@ -180,7 +182,7 @@ describe("a program in a node", () => {
   })
 
   const Hidden = Effect.runSync(Queue.unbounded<number>())
-  it.each<readonly [what: string, program: Effect.Effect<unknown, unknown, Machine>, line: RegExp]>([
+  it.each<readonly [what: string, program: Effect.Effect<unknown, unknown, NodeServices>, line: RegExp]>([
     ["async functions", Effect.tryPromise(async () => 1), /a promise at \S+effect-features\.test\.ts/],
     ["runPromise", Effect.sync(() => void Effect.runPromise(Effect.void)), /a promise at \S+effect-features\.test\.ts/],
     [
@@ -197,7 +199,7 @@ describe("a program in a node", () => {
     expect(answering(program)).toMatchObject({ outcome: "escape", defect: expect.stringMatching(line) })
   })
 
-  const logs = (program: Effect.Effect<unknown, unknown, Machine>) =>
+  const logs = (program: Effect.Effect<unknown, unknown, NodeServices>) =>
     [...answering(program).trace].flatMap(({ kind, value }) =>
       kind === Kind.log ? (value as { readonly words: readonly string[] }).words.join(" ") : [],
     )

@@ -1,7 +1,7 @@
 /** Tests that cohorts approximate individually simulated requests. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import type { Retry } from "#kit"
+import type { RetryPolicy } from "#kit"
 import { defineScenario, run } from "#run"
 import { runs } from "../../../support/thorough/scale.ts"
 import { figure, violated } from "../../../systems/play.ts"
@@ -11,7 +11,7 @@ import { serviceOf } from "./service.ts"
 const capacity = 500
 
 interface Site {
-  readonly retry: Retry
+  readonly retry: RetryPolicy
   readonly sheds: boolean
   readonly percent: number
   readonly factor: number
@@ -30,7 +30,7 @@ const measure = ({ retry, sheds, percent, factor }: Site, slice: number, seed = 
 it("cohorts give about the same results as single requests", { tags: ["slow", "thorough"] }, async () => {
   const site = fc.record({
     // The circuit breaker is excluded: it counts consecutive failures, and a cohort has no order.
-    retry: fc.constantFrom<Retry>("never", "immediate", "backoff", "budget"),
+    retry: fc.constantFrom<RetryPolicy>("never", "immediate", "backoff", "budget"),
     sheds: fc.boolean(),
     percent: fc.integer({ min: 20, max: 70 }),
     factor: fc.integer({ min: 2, max: 20 }),

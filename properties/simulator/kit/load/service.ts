@@ -7,7 +7,7 @@ import {
   client,
   defineSystem,
   loadMetrics,
-  type Retry,
+  type RetryPolicy,
   recoversUnderLoad,
   retriesStayWithinBudget,
   serve,
@@ -22,7 +22,7 @@ interface Service {
   readonly work: number
   /** How long a request may wait for a worker, in milliseconds. */
   readonly queueTimeout?: number
-  readonly retry: Retry
+  readonly retry: RetryPolicy
   /** Requests per second. */
   readonly rate: number
   /** The requests of this many milliseconds form one cohort, which is sent as one message. */

@@ -1,8 +1,8 @@
 /** Tests stations against queueing theory, and tests histograms. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { exponential, join } from "#sim"
-import { add, bucketOf, count, percentile } from "../../../../src/kit/load/histogram.ts"
+import { exponential, hashPair } from "#sim"
+import { addSample, bucketOf, mergeHistogram, percentile } from "../../../../src/kit/load/histogram.ts"
 import { grouped } from "../../../../src/kit/load/stations.ts"
 import { runs } from "../../../support/thorough/scale.ts"
 
@@ -47,9 +47,9 @@ describe("a station", () => {
         const between = (1000 * work * 100) / (workers * percent)
         let [at, sum] = [0, 0]
         for (let nth = 0; nth < many; nth++) {
-          at += exponential(join(seed, 2 * nth), between) / 1000
+          at += exponential(hashPair(seed, 2 * nth), between) / 1000
           const came = at
-          const needs = exponential(join(seed, 2 * nth + 1), 1000 * work) / 1000
+          const needs = exponential(hashPair(seed, 2 * nth + 1), 1000 * work) / 1000
           const ends = (done: number) => {
             sum += done - came
           }
@@ -124,7 +124,7 @@ describe("histograms", () => {
   const times = fc.array(fc.integer({ min: 0, max: 1_000_000 }), { maxLength: 200 })
   const of = (all: readonly number[]) => {
     const histogram: number[] = []
-    for (const millis of all) count(histogram, millis)
+    for (const millis of all) addSample(histogram, millis)
     return histogram
   }
 
@@ -132,7 +132,7 @@ describe("histograms", () => {
     await fc.assert(
       fc.property(times, times, (one, other) => {
         const merged = of(one)
-        add(merged, of(other))
+        mergeHistogram(merged, of(other))
         expect(merged).toEqual(of([...one, ...other]))
       }),
     )

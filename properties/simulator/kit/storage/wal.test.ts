@@ -10,9 +10,9 @@ import type { PlatformError } from "effect/PlatformError"
 import * as Scope from "effect/Scope"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { mix } from "#sim"
+import { mixBits } from "#sim"
 import { crc32, type LogEntry, readRecord, writeRecord } from "../../../../src/kit/storage/frame.ts"
-import { openWal, type Recovery } from "../../../../src/kit/storage/wal.ts"
+import { openWal, type RecoveryMode } from "../../../../src/kit/storage/wal.ts"
 import { type HardState, openHardState } from "../../../../src/systems/replication/hard-state.ts"
 import { Disk, type PowerLoss } from "../../../../src/world/disk/disk.ts"
 import { checked } from "../../../support/checked.ts"
@@ -87,7 +87,7 @@ class Machine {
           if (this.dead || this.fuse-- <= 0) this.dead = true
           else task()
         },
-        random: () => mix(++this.#randomState),
+        random: () => mixBits(++this.#randomState),
         now: () => 0,
         note: () => {},
       }),
@@ -117,14 +117,14 @@ class Machine {
 
   /** Restarts the process after a power loss, or with "stop" after a plain exit. */
   restart(mode: PowerLoss | "stop", salt = 1): void {
-    if (mode !== "stop") this.disk.powerLoss(mode, (n) => mix(salt * 31 + n))
+    if (mode !== "stop") this.disk.powerLoss(mode, (n) => mixBits(salt * 31 + n))
     this.disk.full = false
     this.fuse = Number.POSITIVE_INFINITY
     this.dead = false
     this.#fs = this.#start()
   }
 
-  open(recover: Recovery = "checksum", segmentBytes = 600) {
+  open(recover: RecoveryMode = "checksum", segmentBytes = 600) {
     return openWal({ directory: "/wal", recover, segmentBytes })
   }
 
@@ -190,7 +190,7 @@ const same = (a: LogEntry | undefined, b: LogEntry | undefined): boolean => JSON
  * Runs a script and returns the first violation. A recovered log must be a prefix of the appended entries with all
  * synced ones.
  */
-const findViolation = (steps: readonly Step[], recover: Recovery = "checksum", wrap?: Wrap): string | undefined => {
+const findViolation = (steps: readonly Step[], recover: RecoveryMode = "checksum", wrap?: Wrap): string | undefined => {
   const machine = new Machine(wrap)
   let writes = 0
   /** The log must be a prefix of `appended` with at least `minLength` entries. */
@@ -262,7 +262,7 @@ const ending: readonly Step[] = [0, 1].flatMap(() => [
 ])
 
 /** Whether the recovery property detects a faulty file system or a flawed design. */
-const caught = async (recover: Recovery, wrap?: Wrap): Promise<boolean> =>
+const caught = async (recover: RecoveryMode, wrap?: Wrap): Promise<boolean> =>
   (
     await checked(
       fc.property(script, (steps) => {
@@ -483,7 +483,7 @@ describe("the log", () => {
         const machine = new Machine()
         const all = entries(1, count)
         machine.grow(all, batch)
-        const hit = machine.disk.rot((n) => mix(salt * 7 + n))
+        const hit = machine.disk.rot((n) => mixBits(salt * 7 + n))
         machine.restart("lost")
         const before = machine.disk.durable()
         const { wal, recovered } = machine.get(machine.open())
@@ -512,7 +512,7 @@ describe("the log", () => {
         machine.grow(entries(1, synced), 2)
         const { wal } = machine.get(machine.open())
         for (let lsn = synced + 1; lsn <= synced + more; lsn++) machine.get(wal.append(entries(lsn, lsn)))
-        machine.disk.rot((n) => mix(salt * 7 + n))
+        machine.disk.rot((n) => mixBits(salt * 7 + n))
         machine.restart(mode, salt)
         const { recovered } = machine.get(machine.open())
         expect(recovered.entries).toEqual(entries(1, recovered.entries.length))

@@ -3,6 +3,7 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import {
+  type ClusterViewModel,
   cells,
   client,
   conserved,
@@ -11,7 +12,6 @@ import {
   facts,
   memory,
   NotLeader,
-  type Picture,
   record,
   serve,
   table,
@@ -67,18 +67,18 @@ const system = defineSystem({
 const put = (key: number) => ({ _tag: "put", key }) as const
 
 /** The view model at a time in milliseconds. */
-const at = ({ trace, world }: RunResult, millis: number): Picture => {
+const at = ({ trace, world }: RunResult, millis: number): ClusterViewModel => {
   const picture = system.picture?.({
     name: (node) => world.nodes[node]?.id ?? "",
     isClient: (node) => world.nodes[node]?.client === true,
     parameters: {},
-  }) as Picture
+  }) as ClusterViewModel
   for (const entry of trace) if (entry.at <= millis * 1000) picture.see(entry)
   return picture
 }
 
 /** A node's items as `key label`, with `?` for those that are not durable. */
-const held = (picture: Picture, node: number) =>
+const held = (picture: ClusterViewModel, node: number) =>
   Object.fromEntries(
     (picture.node(node)?.holds ?? []).map(({ name, items: things }) => [
       name,

@@ -1,5 +1,5 @@
 /** HTTP/1.1 (RFC 9112), and the WebSocket frames that follow an upgrade (RFC 6455, section 5.2). */
-import { type Parsed, type Protocol, type Reader, textOf } from "./protocol.ts"
+import { type ParsedMessage, type Protocol, type Reader, textOf } from "./protocol.ts"
 
 const requestLine = /^([A-Z-]+ \S+) HTTP\/1\.[01]\r\n/
 const statusLine = /^HTTP\/1\.[01] (\d{3})/
@@ -20,7 +20,7 @@ const socketIoPackets: Readonly<Record<string, string>> = {
   44: "CONNECT_ERROR",
 }
 
-const readFrame = (bytes: Buffer, isSocketIo: boolean): Parsed | undefined => {
+const readFrame = (bytes: Buffer, isSocketIo: boolean): ParsedMessage | undefined => {
   const [first = 0, second = 0] = bytes
   const shortSize = second & 0x7f
   const maskAt = shortSize === 127 ? 10 : shortSize === 126 ? 4 : 2

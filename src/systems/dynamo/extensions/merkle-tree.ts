@@ -5,7 +5,7 @@
  * all keys below it. Positions are numbered level by level, from the root 0.
  */
 import { assert } from "#kit"
-import { hashText, join } from "#world"
+import { hashPair, hashText } from "#world"
 
 const fanOut = 4
 const depth = 4
@@ -49,7 +49,8 @@ export class MerkleTree {
     while (position !== root) {
       position = Math.floor((position - 1) / fanOut)
       let combined = 0
-      for (let child = 1; child <= fanOut; child++) combined = join(combined, this.hashAt(position * fanOut + child))
+      for (let child = 1; child <= fanOut; child++)
+        combined = hashPair(combined, this.hashAt(position * fanOut + child))
       this.#hashes[position] = combined
     }
   }

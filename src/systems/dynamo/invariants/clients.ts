@@ -1,6 +1,16 @@
 /** The invariants that clients can observe. */
 import { LinearizabilityMonitor, type Outcome, ok, register } from "#consistency"
-import { type At, always, available, calls, type Explanation, facts, returns, type Step, successes } from "#kit"
+import {
+  always,
+  available,
+  calls,
+  type EventOrigin,
+  type Explanation,
+  facts,
+  returns,
+  successes,
+  type ViolationStep,
+} from "#kit"
 import { quorumsOverlap } from "../config.ts"
 import { Writing } from "../facts.ts"
 import { Calls } from "../messages.ts"
@@ -21,7 +31,7 @@ export const readsAreFresh = always(
   (watch) => {
     const { on, check, parameters } = watch
     const writes = new Writes(watch)
-    const reads = new Map<string, { readonly began: At; readonly expected: readonly Write[] }>()
+    const reads = new Map<string, { readonly began: EventOrigin; readonly expected: readonly Write[] }>()
     const { n, r, w } = parameters
     // Last-write-wins can erase a write from every disk, and then no quorum would return it.
     const cause =
@@ -68,7 +78,7 @@ export const linearizable = always(
     const deleted = new Set<string>()
     /** A put chooses its value after it has begun, so the model uses the id of the operation instead. */
     const writers = new Map<number, string>()
-    const steps = new Map<string, Step>()
+    const steps = new Map<string, ViolationStep>()
     on(calls(Calls), ({ id, call: { _tag, key } }, { node, time }) => {
       if (_tag === "delete") deleted.add(key)
       if (deleted.has(key)) return
@@ -92,7 +102,7 @@ export const linearizable = always(
       check(violation === undefined, () => ({
         because: `${steps.get(id)?.[1]}, which no order of the reads and writes explains`,
         reason: `${violation?.anomaly}`,
-        steps: (violation?.evidence ?? []).map((each): Step => steps.get(each.id) ?? [undefined, ""]),
+        steps: (violation?.evidence ?? []).map((each): ViolationStep => steps.get(each.id) ?? [undefined, ""]),
       }))
     })
   },

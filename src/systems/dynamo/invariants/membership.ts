@@ -1,15 +1,15 @@
 /** The invariants of the failure detector. They compare its reports with the crashes and faults that really occur. */
 import {
-  type At,
   always,
+  type EventOrigin,
   eventually,
   exits,
   facts,
   faults,
   latest,
-  type Step,
   sentRequests,
   starts,
+  type ViolationStep,
   type Watch,
 } from "#kit"
 import { Detected } from "../facts.ts"
@@ -18,8 +18,8 @@ import { NodeRpcs } from "../messages.ts"
 const ownPings = sentRequests(NodeRpcs, "ping").filter(({ from, request }) => request.origin === from)
 
 /** Returns the members that each node does not consider alive. */
-const watchDoubts = ({ on }: Pick<Watch, "on">): ReadonlyMap<string, ReadonlyMap<string, Step>> => {
-  const doubts = new Map<string, Map<string, Step>>()
+const watchDoubts = ({ on }: Pick<Watch, "on">): ReadonlyMap<string, ReadonlyMap<string, ViolationStep>> => {
+  const doubts = new Map<string, Map<string, ViolationStep>>()
   on(starts, (_, { node }) => void doubts.set(node, new Map()))
   on(facts(Detected), ({ member, status }, at) => {
     if (status === "alive") doubts.get(at.node)?.delete(member)
@@ -35,7 +35,7 @@ export const failuresAreDetected = always(
     const doubts = watchDoubts(watch)
     const down = new Set<string>()
     /** The probe of a crashed node that each node is waiting for. */
-    const probes = new Map<string, { readonly target: string; readonly at: At }>()
+    const probes = new Map<string, { readonly target: string; readonly at: EventOrigin }>()
     const lastFault = latest(on, faults)
     on(exits, (_, { node }) => void down.add(node))
     on(starts, (_, { node }) => {

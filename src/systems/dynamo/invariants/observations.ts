@@ -1,5 +1,5 @@
 /** What the invariants observe: the writes that clients send, and the values on each disk. */
-import { type At, facts, kept, merge, type Observer, stored, successes } from "#kit"
+import { type EventOrigin, facts, keptState, merge, stored, successes, type TraceObserver } from "#kit"
 import { Writing } from "../facts.ts"
 import { Calls, HintsFile, RowsFile } from "../messages.ts"
 import { emptyRow, type Row, valuesOf } from "../versions.ts"
@@ -9,10 +9,10 @@ export interface Write {
   readonly key: string
   /** Values are unique. Null is a delete. */
   readonly value: number | null
-  readonly sent: At
+  readonly sent: EventOrigin
   readonly replaces: readonly Write[]
   readonly replacedBy: Write[]
-  acknowledged?: At
+  acknowledged?: EventOrigin
   /** The first acknowledged write that replaces this one, directly or through other writes. */
   obsoletedBy?: Write
 }
@@ -29,12 +29,12 @@ export class Writes {
   /** The acknowledged values that are not obsolete. */
   readonly #current: Set<Write>
 
-  constructor(observer: Observer) {
+  constructor(observer: TraceObserver) {
     const { on } = observer
-    this.byValue = kept(observer, new Map())
-    this.#current = kept(observer, new Set())
+    this.byValue = keptState(observer, new Map())
+    this.#current = keptState(observer, new Set())
     /** The write of each client's current operation. */
-    const byClient = kept(observer, new Map<string, Write>())
+    const byClient = keptState(observer, new Map<string, Write>())
     on(facts(Writing), ({ key, value, replaces: values }, sent) => {
       const replaces = values.flatMap((each) => this.byValue.get(each) ?? [])
       const write: Write = { key, value, sent, replaces, replacedBy: [] }
@@ -70,10 +70,16 @@ interface Copy {
   readonly owner: string
   readonly row: Row
   readonly values: readonly number[]
-  readonly at: At
+  readonly at: EventOrigin
 }
 
-const copyOf = (key: string, owner: string, row: Row, at: At): Copy => ({ key, owner, row, values: valuesOf(row), at })
+const copyOf = (key: string, owner: string, row: Row, at: EventOrigin): Copy => ({
+  key,
+  owner,
+  row,
+  values: valuesOf(row),
+  at,
+})
 
 /** Each copy when it becomes durable, and again after a restart. */
 export const copies = merge(
@@ -82,8 +88,8 @@ export const copies = merge(
 )
 
 /** Returns the latest copies on all disks, by key and then by place. */
-export const watchDisks = (observer: Observer): ReadonlyMap<string, ReadonlyMap<string, Copy>> => {
-  const disks = kept(observer, new Map<string, Map<string, Copy>>())
+export const watchDisks = (observer: TraceObserver): ReadonlyMap<string, ReadonlyMap<string, Copy>> => {
+  const disks = keptState(observer, new Map<string, Map<string, Copy>>())
   observer.on(copies, (copy, { node }) => {
     disks.set(copy.key, (disks.get(copy.key) ?? new Map<string, Copy>()).set(`${node} ${copy.owner}`, copy))
   })

@@ -1,5 +1,5 @@
 /** The invariants over what is on the disks of the nodes. */
-import { type At, always, eventually, merge, type Step, stored, successes } from "#kit"
+import { always, type EventOrigin, eventually, merge, stored, successes, type ViolationStep } from "#kit"
 import { preferenceLists } from "../dynamo.ts"
 import { isPending } from "../extensions/hinted-handoff.ts"
 import { Calls, HintsFile, RowsFile } from "../messages.ts"
@@ -28,7 +28,7 @@ export const acknowledgedWritesSurvive = always(
           steps: [
             [write.sent, `${write.sent.node} writes ${formatWrite(write)}`],
             [write.acknowledged, `${write.sent.node} receives the acknowledgement`],
-            ...others.map(({ at, values }): Step => [at, `${at.node} stores ${formatValues(key, values)}`]),
+            ...others.map(({ at, values }): ViolationStep => [at, `${at.node} stores ${formatValues(key, values)}`]),
           ],
         }))
       }
@@ -51,7 +51,7 @@ export const readsAreWrittenBack = always(
           because: `${at.node} reads ${key} = ${value}, which is on ${holding.length} of the required ${w} disks`,
           reason: "too few copies",
           steps: [
-            ...holding.map((copy): Step => [copy.at, `${copy.at.node} stores ${key} = ${value}`]),
+            ...holding.map((copy): ViolationStep => [copy.at, `${copy.at.node} stores ${key} = ${value}`]),
             [at, `${at.node} reads ${key} = ${value}`],
           ],
         }))
@@ -64,8 +64,8 @@ export const deletedValuesStayDeleted = always(
   "A value that a replica has deleted or replaced never returns to that replica.",
   ({ on, check }) => {
     const held = new Map<string, readonly number[]>()
-    const removed = new Map<string, At>()
-    const collected = new Map<string, At>()
+    const removed = new Map<string, EventOrigin>()
+    const collected = new Map<string, EventOrigin>()
     on(stored(RowsFile), ({ key, value: row }, at) => {
       const place = `${at.node} ${key}`
       const values = row?.siblings.map(({ value }) => value) ?? []
@@ -94,7 +94,7 @@ export const replicasConverge = eventually(
   (watch) => {
     const disks = watchDisks(watch)
     const preferenceList = preferenceLists(watch.core)
-    const hints = new Map<string, Step>()
+    const hints = new Map<string, ViolationStep>()
     watch.on(stored(HintsFile), ({ key, value: hint }, at) => {
       if (!isPending(hint)) hints.delete(`${at.node} ${key}`)
       else hints.set(`${at.node} ${key}`, [at, `${at.node} keeps a hint of ${hint.key} for ${hint.owner}`])
@@ -111,7 +111,7 @@ export const replicasConverge = eventually(
         return {
           because: steps.map(({ owner, has }) => `${owner} has ${has}`).join(", "),
           reason: "the owners differ",
-          steps: steps.map(({ at, owner, has }): Step => [at, `${owner} stores ${has}`]),
+          steps: steps.map(({ at, owner, has }): ViolationStep => [at, `${owner} stores ${has}`]),
         }
       }
       const [hint] = hints.values()
@@ -127,7 +127,7 @@ export const tombstonesAreCollected = eventually(
   "After faults stop, no node keeps a row for a deleted key.",
   tombstones,
   ({ on }) => {
-    const kept = new Map<string, Step>()
+    const kept = new Map<string, ViolationStep>()
     on(stored(RowsFile), ({ key, value }, at) => {
       if (value?.siblings.length !== 0) kept.delete(`${at.node} ${key}`)
       else kept.set(`${at.node} ${key}`, [at, `${at.node} keeps a tombstone of ${key}`])

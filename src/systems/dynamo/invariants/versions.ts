@@ -1,5 +1,5 @@
 /** The invariants of dots and version vectors. A merge trusts both, so a wrong one loses a write as soon as 2 rows meet. */
-import { type At, agreement, always, facts, memoryChanges, merge, stored } from "#kit"
+import { agreement, always, type EventOrigin, facts, memoryChanges, merge, stored } from "#kit"
 import { nodeNames } from "../config.ts"
 import { preferenceLists } from "../dynamo.ts"
 import { Writing } from "../facts.ts"
@@ -7,7 +7,7 @@ import { HorizonFile, Synced } from "../messages.ts"
 import type { Row, VersionVector } from "../versions.ts"
 import { copies, formatWrite, Writes, watchDisks } from "./observations.ts"
 
-type StoredSibling = Row["siblings"][number] & { readonly key: string; readonly at: At }
+type StoredSibling = Row["siblings"][number] & { readonly key: string; readonly at: EventOrigin }
 
 /** Each value on a disk, with its dot. */
 const siblings = copies.flatMap<StoredSibling>(({ key, row, at }) =>
@@ -42,7 +42,13 @@ export const coveredWritesArePresent = always(
         live.delete(value)
       }
     })
-    const verify = (write: StoredSibling, what: string, vector: VersionVector, values: readonly number[], at: At) =>
+    const verify = (
+      write: StoredSibling,
+      what: string,
+      vector: VersionVector,
+      values: readonly number[],
+      at: EventOrigin,
+    ) =>
       check((vector[write.node] ?? 0) < write.counter || values.includes(write.value), () => ({
         because: `${at.node} lacks ${formatWrite(write)}, which no client has replaced, but its ${what} covers that write`,
         reason: `a ${what} covers a missing write`,

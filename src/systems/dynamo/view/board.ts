@@ -1,5 +1,16 @@
 /** The board of the leaderless store: clients, the owners of the key x, and the stand-ins that keep hints for them. */
-import { type BoardSpec, type Box, calls, entryOf, exits, facts, type Row, returns, sends, sentRequests } from "#kit"
+import {
+  type BoardRow,
+  type BoardSpec,
+  type Box,
+  calls,
+  entryOf,
+  exits,
+  facts,
+  returns,
+  sends,
+  sentRequests,
+} from "#kit"
 import { preferenceLists } from "../dynamo.ts"
 import { Detected, Repaired, Writing } from "../facts.ts"
 import { copies, formatValues, formatWrite, type Write, Writes, watchDisks } from "../invariants/observations.ts"
@@ -19,7 +30,7 @@ export const board: BoardSpec = (watch) => {
   const doubts = keep(new Map<string, Set<string>>())
   /** For each client: its coordinator, its latest write, the result of its latest call, and what that call must see. */
   const clients = keep(
-    new Map<string, { via?: string; write?: string; result?: Row; since?: number; required?: readonly Write[] }>(),
+    new Map<string, { via?: string; write?: string; result?: BoardRow; since?: number; required?: readonly Write[] }>(),
   )
 
   /** Whether some values lack an acknowledged write, or include one that was obsolete at a time. */
@@ -84,22 +95,24 @@ export const board: BoardSpec = (watch) => {
       (owners.get(key) ?? []).filter((id) => !isBehind(id, id, key) && (!cluster.isUp(id) || isInMinority(id))),
     )
     const nodeBox = (id: string, note: string): Box => {
-      const own = used.flatMap((key): Row[] => {
+      const own = used.flatMap((key): BoardRow[] => {
         if (!owners.get(key)?.includes(id)) return []
         const isOld = isBehind(id, id, key)
         if (key !== "x" && !isOld && valuesOn(id, id, key).length === 0) return []
-        const left: Row["left"] = [[` ${formatValues(key, valuesOn(id, id, key))} `, isOld ? "warn" : "ok", "chip"]]
+        const left: BoardRow["left"] = [
+          [` ${formatValues(key, valuesOn(id, id, key))} `, isOld ? "warn" : "ok", "chip"],
+        ]
         const isAhead = valuesOn(id, id, key).some((value) => writes.byValue.get(value)?.acknowledged === undefined)
-        const right: Row["right"] = [isAhead ? [["unacknowledged", "new"], "info"] : [["up to date", "✔"], "ok"]]
+        const right: BoardRow["right"] = [isAhead ? [["unacknowledged", "new"], "info"] : [["up to date", "✔"], "ok"]]
         return [{ left, right: isOld ? [["stale", "warn", "bold"]] : right, isPinned: isOld }]
       })
-      const held = hints().flatMap(([holder, owner, key]): Row[] => {
-        const left: Row["left"] = [[` ${formatValues(key, valuesOn(id, owner, key))} `, "info", "chip"]]
+      const held = hints().flatMap(([holder, owner, key]): BoardRow[] => {
+        const left: BoardRow["left"] = [[` ${formatValues(key, valuesOn(id, owner, key))} `, "info", "chip"]]
         return holder === id ? [{ left, right: [[[`hint for ${owner}`, `for ${owner}`], "info"]], isPinned: true }] : []
       })
       const list = [...own, ...held]
       const suspects = [...(doubts.get(id) ?? [])].sort().join(" ")
-      const opinion: Row["left"] =
+      const opinion: BoardRow["left"] =
         suspects === ""
           ? [[["suspects no node", ""], "dim"]]
           : [
@@ -119,7 +132,7 @@ export const board: BoardSpec = (watch) => {
     const clientBox = (id: string): Box => {
       const { via, result = { left: [[via ? "no result yet" : "no call yet", "dim"]] } } = clients.get(id) ?? {}
       const { status } = cluster.client(id)
-      const state: Row["left"] = status[1] === "warn" ? [status] : via ? [[`through ${via}`, "dim"]] : []
+      const state: BoardRow["left"] = status[1] === "warn" ? [status] : via ? [[`through ${via}`, "dim"]] : []
       return { id, rows: [{ drop: 3 }, result, { left: state, drop: 1 }, { drop: 3 }] }
     }
     return {

@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Scope from "effect/Scope"
-import { type Client, client, type Machine, NotLeader, recorder, Unknown } from "#kit"
+import { type Client, client, type NodeServices, NotLeader, recorder, Unknown } from "#kit"
 import {
   type Application,
   defaultDesign,
@@ -40,7 +40,7 @@ export class OrderReplica {
   }
 
   /** Runs the replica forever, together with a server that uses its log. */
-  run(node: Node, server: (log: ReplicatedLog) => Effect.Effect<never, never, Machine | Scope.Scope>) {
+  run(node: Node, server: (log: ReplicatedLog) => Effect.Effect<never, never, NodeServices | Scope.Scope>) {
     const { id, nodes, parameters, bootstrap, replaced } = node
     const boot = { id, peers: nodes.region, bootstrap, replaced, parameters, design: this.logDesign() }
     return Effect.flatMap(recorder, (record) =>

@@ -1,5 +1,5 @@
 /** The invariants of the name servers. They compare a name server's decisions with the probe reports that it has received. */
-import { type At, always, Evidence, facts, requests, responses, starts, type Watch } from "#kit"
+import { always, type EventOrigin, facts, RecentValues, requests, responses, starts, type Watch } from "#kit"
 import { type Parameters, type PolicyName, parametersOf } from "../config.ts"
 import { coldSlowdown, slowdownAfter } from "../extensions/admission-control.ts"
 import { PolicyLoaded, Routed, StatusChanged } from "../facts.ts"
@@ -87,7 +87,7 @@ const maxColdLoad = 1.25
 
 /** A region's latest status change. */
 interface StatusChange {
-  readonly at: At
+  readonly at: EventOrigin
   readonly isUp: boolean
   /** The work beyond `maxColdLoad` that the region has received and not caught up on, in pages of a warm region. */
   excess: number
@@ -149,11 +149,14 @@ export const dnsInvariants = {
     ({ on, check, parameters }) => {
       const holdDown = holdDownTime(parametersOf(parameters))
       /** The status changes since each name server started. The keys are the name server, and then the region. */
-      const changes = new Map<string, Map<string, { readonly evidence: Evidence<string>; readonly latest: At }>>()
+      const changes = new Map<
+        string,
+        Map<string, { readonly evidence: RecentValues<string>; readonly latest: EventOrigin }>
+      >()
       on(starts, (_, { node }) => void changes.set(node, new Map()))
       on(facts(StatusChanged), ({ region, status }, at) => {
         const before = changes.get(at.node)?.get(region)
-        const evidence = before?.evidence ?? new Evidence((status, node) => `${node} marks ${region} as ${status}`)
+        const evidence = before?.evidence ?? new RecentValues((status, node) => `${node} marks ${region} as ${status}`)
         evidence.add(status, at)
         changes.get(at.node)?.set(region, { evidence, latest: at })
         if (before === undefined) return
@@ -217,7 +220,7 @@ export const dnsInvariants = {
       const { ttl, negative, overstay } = parametersOf(watch.parameters)
       const margin = design.cache === "known-margin" ? overstay : 0
       /** When each resolver last got a record from a name server, by the key of its cache. */
-      const fetched = new Map<string, At>()
+      const fetched = new Map<string, EventOrigin>()
       on(responses(ResolverRpcs, "resolve"), (lookup, at) => {
         if (!lookup.isOk || lookup.response.ttl === 0) return
         const key = `${at.node} ${design.locate === "client" ? lookup.request.subnet : ""}`

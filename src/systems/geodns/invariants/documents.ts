@@ -1,9 +1,9 @@
 /** The invariants of the documents: acknowledged changes survive, reads are recent enough, and the regions converge. */
 import { operationName } from "#consistency"
 import {
-  type At,
   always,
   calls,
+  type EventOrigin,
   type Explanation,
   eventually,
   facts,
@@ -74,8 +74,8 @@ export interface SentChange {
   readonly op: string
   readonly slot: string
   readonly undo: boolean
-  readonly called: At
-  ack?: { readonly at: At; readonly region: string }
+  readonly called: EventOrigin
+  ack?: { readonly at: EventOrigin; readonly region: string }
   /** For each region, the trace entry at which that region first acknowledged the change or returned it. */
   readonly knownAt: Map<string, number>
 }
@@ -86,20 +86,20 @@ export interface Read {
   readonly kind: DocumentKind
   readonly region: string
   readonly value: DocumentValue
-  readonly called: At
-  readonly returned: At
+  readonly called: EventOrigin
+  readonly returned: EventOrigin
   readonly changes: readonly SentChange[]
 }
 
 /** Whether a region is known to have had a change before an event. */
-const had = (region: string, change: SentChange, before: At): boolean =>
+const had = (region: string, change: SentChange, before: EventOrigin): boolean =>
   (change.knownAt.get(region) ?? Number.POSITIVE_INFINITY) < before.entry
 
 /** Calls `handle` for each successful read. */
 const onReads = (on: Watch["on"], handle: (read: Read) => void): void => {
   const documents = new Map<string, Map<string, SentChange>>()
-  const began = new Map<string, At>()
-  const learn = (change: SentChange | undefined, region: string, { entry }: At) => {
+  const began = new Map<string, EventOrigin>()
+  const learn = (change: SentChange | undefined, region: string, { entry }: EventOrigin) => {
     if (change !== undefined && !change.knownAt.has(region)) change.knownAt.set(region, entry)
   }
   on(calls(Site, "change"), ({ id, call: { what, nth, slot, undo } }, called) => {
@@ -259,7 +259,7 @@ export const documentInvariants = {
     ({ on, core }) => {
       const lineage = new Lineage(on)
       const values = documentValues(on)
-      const acked = new Map<string, { readonly key: string; readonly at: At }>()
+      const acked = new Map<string, { readonly key: string; readonly at: EventOrigin }>()
       const sent: { readonly op: string; readonly key: string; readonly undo: boolean }[] = []
       on(
         calls(Site, "change"),
@@ -300,7 +300,7 @@ export const documentInvariants = {
       const lineage = new Lineage(on)
       /** The changes that each region has made or shown since it started. */
       const known = new Map<string, Set<string>>()
-      const made = new Map<string, At>()
+      const made = new Map<string, EventOrigin>()
       on(starts, (_, { node }) => void known.set(node, new Set()))
       on(facts(Edit), ({ op }, at) => {
         known.get(at.node)?.add(op)
@@ -333,11 +333,11 @@ export const documentInvariants = {
     ({ on, check }) => {
       const lineage = new Lineage(on)
       /** The acknowledged changes of each client, with the regions that made them. */
-      const own = new Map<string, Map<string, { readonly region: string; readonly at: At }>>()
+      const own = new Map<string, Map<string, { readonly region: string; readonly at: EventOrigin }>>()
       on(changes, ({ id, response: { region } }, at) => {
         own.set(at.node, (own.get(at.node) ?? new Map()).set(id, { region, at }))
       })
-      const readCalls = new Map<string, At>()
+      const readCalls = new Map<string, EventOrigin>()
       on(calls(Site, "look"), ({ id }, at) => void readCalls.set(id, at))
       on(returns(Site, "look"), ({ id, call: { what, nth }, outcome }, at) => {
         const { node } = at

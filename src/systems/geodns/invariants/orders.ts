@@ -1,6 +1,6 @@
 /** The invariants of the order log: there is no split brain, and a failover loses no more orders than the design allows. */
 import { operationName } from "#consistency"
-import { type At, agreement, always, eventually, facts, merge, starts, successes, type Watch } from "#kit"
+import { agreement, always, type EventOrigin, eventually, facts, merge, starts, successes, type Watch } from "#kit"
 import { Applied, Elected, Followed, Reset } from "#systems/replication"
 import { parametersOf } from "../config.ts"
 import { OrderAccepted, OrdersRestored } from "../facts.ts"
@@ -44,8 +44,8 @@ export const orderInvariants = {
     ({ on, core, design, parameters }) => {
       const rpo = parametersOf(parameters).rpo * clockDrift
       /** When each order was first accepted, and in which epoch. A retry in a later epoch replaces the entry. */
-      const accepted = new Map<string, { readonly at: At; readonly epoch: number }>()
-      const acked = new Map<string, At>()
+      const accepted = new Map<string, { readonly at: EventOrigin; readonly epoch: number }>()
+      const acked = new Map<string, EventOrigin>()
       const logs = appliedOrders(on)
       /** When the active region of each epoch last accepted an order. */
       const lastAccepted = new Map<number, number>()

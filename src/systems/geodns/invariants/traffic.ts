@@ -1,15 +1,15 @@
 /** The invariants about the users' traffic: failover time, routing, load shedding and availability. */
 import { operationName } from "#consistency"
 import {
-  type At,
   always,
   available,
-  Evidence,
+  type EventOrigin,
   eventually,
   facts,
   faults,
   latest,
   merge,
+  RecentValues,
   requests,
   responses,
   starts,
@@ -40,7 +40,7 @@ class FaultHistory {
   readonly #regions: readonly string[]
   readonly #active = new Map<number, Fault>()
   /** The latest event that began or ended a fault. */
-  lastChange: At | undefined = undefined
+  lastChange: EventOrigin | undefined = undefined
   /** When the last delayed message arrives, in ms. */
   #delayedUntil = 0
 
@@ -139,7 +139,7 @@ export const trafficInvariants = {
       const bound = failoverTime(parameters)
       const history = new FaultHistory(namesOf(regionsOf(parameters)), on)
       /** The region of each user's latest response. It is "" before the first response. */
-      const served = new Map<string, { readonly by: string; readonly at: At }>()
+      const served = new Map<string, { readonly by: string; readonly at: EventOrigin }>()
       on(facts(Arrived), ({ subnet }, at) => void served.set(subnet, { by: "", at }))
       on(facts(Visited), ({ subnet, region, outcome }, at) => {
         const last = served.get(subnet)
@@ -172,7 +172,7 @@ export const trafficInvariants = {
       const remaining = core.map(localName)
       /** The latest report from each city. */
       const roundTrips = new Map<string, RoundTrips>()
-      const routes = new Map<string, { readonly region: string; readonly at: At }>()
+      const routes = new Map<string, { readonly region: string; readonly at: EventOrigin }>()
       let policy: PolicyName = "nearest"
       on(traceEntries(Kind.calm), () => routes.clear())
       on(facts(PolicyLoaded), (fact) => {
@@ -199,13 +199,13 @@ export const trafficInvariants = {
       const { on, check } = watch
       const parameters = parametersOf(watch.parameters)
       const capacityAt = capacitiesOf(parameters)
-      const queues = new Map<string, Evidence<number>>()
+      const queues = new Map<string, RecentValues<number>>()
       /** The earliest time at which each region can finish the requests that it has accepted. */
       const busyUntil = new Map<string, number>()
       on(starts, (_, { node }) => void busyUntil.delete(node))
       on(facts(Admission), ({ queued, decision }, at) => {
         const { queueLimit, serviceTime } = capacityAt(at.node)
-        const evidence = queues.get(at.node) ?? new Evidence((count, node) => `${count} requests wait at ${node}`)
+        const evidence = queues.get(at.node) ?? new RecentValues((count, node) => `${count} requests wait at ${node}`)
         queues.set(at.node, evidence)
         evidence.add(queued, at)
         const isRejected = decision === "rejected"

@@ -1,17 +1,17 @@
 /** The board of GeoDNS follows a DNS record: name servers decide, resolvers cache, users follow, and regions serve. */
 import {
+  type BoardCell,
+  type BoardRow,
   type BoardSpec,
   type Box,
-  type Cell,
+  type ColouredShare,
   counted,
   entryOf,
   exits,
   facts,
   hueOf,
-  type Row,
   requests,
   responses,
-  type Share,
   sends,
 } from "#kit"
 import { parametersOf } from "../config.ts"
@@ -85,12 +85,12 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
   })
 
   const nameServerBox = (id: string): Box => {
-    const rows = regions.map((region): Row => {
+    const rows = regions.map((region): BoardRow => {
       const { down, misses } = opinions.get(id) ?? {}
       // The prober that completes a majority decides.
       const counts = Object.values(misses?.[region] ?? {}).sort((a, b) => b - a)
       const missed = `${Math.min(failures, counts[Math.floor(probers.length / 2)] ?? 0)}/${failures}`
-      const left: Row["left"] = [[labelOf(region), hue(region)]]
+      const left: BoardRow["left"] = [[labelOf(region), hue(region)]]
       if (down?.has(region)) return { left, right: [["down", "bad", "bold"]] }
       return { left, right: [missed.startsWith("0") ? ["up", "ok"] : [[`${missed} missed`, missed], "warn", "bold"]] }
     })
@@ -104,9 +104,12 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
     const stale = live.filter(isStale)
     const left = Math.ceil(((stale.at(-1)?.until ?? 0) - cluster.now) / 1000)
     const levels = live.map(
-      (each): Share => [Math.min(1, (each.until - cluster.now) / ttl), isStale(each) ? "bad" : hue(each.region)],
+      (each): ColouredShare => [
+        Math.min(1, (each.until - cluster.now) / ttl),
+        isStale(each) ? "bad" : hue(each.region),
+      ],
     )
-    const summary: Row["left"] =
+    const summary: BoardRow["left"] =
       stale.length > 0
         ? [
             [
@@ -123,7 +126,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
     const load = cluster.isUp(id) ? (recent * capacityOf(nth, parameters).serviceTime) / loadWindow : 0
     const count = [...users.values()].filter(({ region }) => region === id).length
     const colour = load > 1 ? "warn" : hue(id)
-    const rows: Row[] = [
+    const rows: BoardRow[] = [
       {
         left: [[["load ", ""], "dim"]],
         meter: [[Math.min(1, load), colour]],
@@ -140,21 +143,21 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
       const city = cityOf(subnet)
       const isDead = !cluster.isUp(region) || cluster.isCut(city, region)
       const state = !cluster.isUp(city) ? "offline" : region === "" ? "unresolved" : isDead ? "misled" : outcome
-      const failed: Cell = state === "rejected" ? { glyph: "!", colour: "warn" } : { glyph: "✗", colour: "bad" }
+      const failed: BoardCell = state === "rejected" ? { glyph: "!", colour: "warn" } : { glyph: "✗", colour: "bad" }
       return { city, state, cell: state === "served" ? { glyph: "●", colour: hue(region) } : failed }
     })
     const count = (state: (typeof states)[number]["state"]) => states.filter((user) => user.state === state).length
     const cityBox = (id: string): Box => {
       const own = states.filter(({ city }) => city === id)
       const failing = own.filter(({ state }) => state !== "served").length
-      const summary: Row["left"] = [
+      const summary: BoardRow["left"] = [
         failing > 0
           ? [[`${failing} of ${own.length} fail`, `${failing} fail`], "bad", "bold"]
           : [`${own.length} served`, "dim"],
       ]
       return { id, rows: [{ cells: own.map(({ cell }) => cell), lines: 2, drop: 1 }, { left: summary }] }
     }
-    const cells = probers.map((node): Cell => ({ node, glyph: node.slice(-1), colour: "dim" }))
+    const cells = probers.map((node): BoardCell => ({ node, glyph: node.slice(-1), colour: "dim" }))
     const deciders = [...nameServers.map(nameServerBox), { id: "probers", nodes: probers, rows: [{ cells }] }]
     return {
       tally: {

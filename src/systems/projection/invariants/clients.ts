@@ -3,13 +3,23 @@
  * event, so the clients together know the log, except for commands whose outcome is unknown.
  */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { type At, always, available, calls, leadsTo, type Operation, returns, successes, type Watch } from "#kit"
+import {
+  always,
+  available,
+  type ClientOperation,
+  calls,
+  type EventOrigin,
+  leadsTo,
+  returns,
+  successes,
+  type Watch,
+} from "#kit"
 import { accesses, commands } from "../facts.ts"
 import { Calls } from "../messages.ts"
 import { isPayment, payerOf, paymentOf, productOf, userOf } from "../payments.ts"
 
 export type Command = Extract<
-  Operation<RpcGroup.Rpcs<typeof Calls>>["call"],
+  ClientOperation<RpcGroup.Rpcs<typeof Calls>>["call"],
   { readonly _tag: (typeof commands)[number] }
 >
 
@@ -23,10 +33,10 @@ interface Sent {
   readonly id: string
   readonly call: Command
   readonly stream: string
-  readonly called: At
+  readonly called: EventOrigin
   /** The highest position that any client had seen before the call. */
   readonly floor: number
-  acknowledged?: { readonly position: number; readonly at: At }
+  acknowledged?: { readonly position: number; readonly at: EventOrigin }
   isRejected?: true
 }
 
@@ -210,7 +220,13 @@ export const clients = {
         for (const verify of waiting.get(id) ?? []) verify()
         waiting.delete(id)
       })
-      const query = <State>(what: string, position: number, response: string, fold: Fold<State>, at: At): void => {
+      const query = <State>(
+        what: string,
+        position: number,
+        response: string,
+        fold: Fold<State>,
+        at: EventOrigin,
+      ): void => {
         const candidates = [...sent.values()].filter(fold.concerns)
         const doubts = () => candidates.filter((one) => !one.acknowledged && !one.isRejected && one.floor < position)
         const verify = (): void => {

@@ -1,8 +1,8 @@
 /** The invariants of the extensions: the analytical store and the catalogue match the log, and no reference dangles. */
 import {
-  type At,
   always,
   calls,
+  type EventOrigin,
   type Explanation,
   eventually,
   requests,
@@ -35,7 +35,7 @@ const [latencyLimit, catchingUp] = [100, 500]
 interface Label {
   readonly label: string
   readonly position: number
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 const labelled = withReplays(Appended).map(({ event: { stream, position, body } }) =>
@@ -56,8 +56,8 @@ export const extensions = {
     (watch) => {
       const sinceFault = timeSinceFault(watch)
       /** The running reports, with the time of each call. */
-      const reports = new Map<string, At>()
-      const started = new Map<string, At>()
+      const reports = new Map<string, EventOrigin>()
+      const started = new Map<string, EventOrigin>()
       watch.on(calls(Calls, "report"), ({ id }, at) => void reports.set(id, at))
       watch.on(returns(Calls, "report"), ({ id }) => void reports.delete(id))
       watch.on(calls(Calls, "add"), ({ id }, at) => void started.set(id, at))
@@ -98,9 +98,9 @@ export const extensions = {
     "The analytical store holds a prefix of the event log, in order, and its reports match those events.",
     ({ on, check }) => {
       let log: Event[] = []
-      let committed: At[] = []
+      let committed: EventOrigin[] = []
       let rows = 0
-      let last: At | undefined
+      let last: EventOrigin | undefined
       /** For each running report, the fewest rows that the analytical store has had since the call. */
       const reports = new Map<string, number>()
       on(restarts, (part) => {
@@ -188,7 +188,7 @@ export const extensions = {
       let lastEvent = 0
       const old = new Map<string, readonly Label[]>()
       const copy = new Map<string, string>()
-      const kept = new Map<string, At>()
+      const kept = new Map<string, EventOrigin>()
       const withdrawn = { old: new Set<string>(), copy: new Set<string>() }
       /** A shadow read that differed or failed without a reason. */
       let mismatch: Explanation | undefined
@@ -269,8 +269,8 @@ export const extensions = {
         backlog = recovery
       })
       let known = new DanglingItems()
-      const since = new Map<string, At>()
-      const checkAges = (at: At) => {
+      const since = new Map<string, EventOrigin>()
+      const checkAges = (at: EventOrigin) => {
         if (watch.parameters.catalogue === 0 || since.size === 0) return
         for (const { item, payment, product } of known.items) {
           const gone = since.get(item) ?? at

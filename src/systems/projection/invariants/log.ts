@@ -1,5 +1,5 @@
 /** The invariants of the write side: acknowledged events are durable, and concurrent commands lose no update. */
-import { type At, always, calls, facts, returns, stored } from "#kit"
+import { always, calls, type EventOrigin, facts, returns, stored } from "#kit"
 import { Appended, commands, restarts, withReplays } from "../facts.ts"
 import { Calls, StoreJournal } from "../messages.ts"
 import { type Event, upcast } from "../payments.ts"
@@ -20,10 +20,10 @@ export const log = {
     "An acknowledged command has exactly one event in the log, permanently. A rejected command has none.",
     ({ on, check }) => {
       /** The events of the log, by request id. */
-      const events = new Map<string, { readonly position: number; readonly at: At }>()
+      const events = new Map<string, { readonly position: number; readonly at: EventOrigin }>()
       /** The response to each command: the position of its event, or undefined for a rejection. */
-      const responses = new Map<string, { readonly position: number | undefined; readonly at: At }>()
-      const compare = (id: string, now: At): void => {
+      const responses = new Map<string, { readonly position: number | undefined; readonly at: EventOrigin }>()
+      const compare = (id: string, now: EventOrigin): void => {
         const known = responses.get(id)
         if (known === undefined) return
         const { position } = known
@@ -89,7 +89,7 @@ export const log = {
   "no-lost-update": always(
     "The total in each event includes every earlier addition to the same payment.",
     ({ on, check }) => {
-      const totals = new Map<string, { readonly total: number; readonly at: At; readonly request: string }>()
+      const totals = new Map<string, { readonly total: number; readonly at: EventOrigin; readonly request: string }>()
       on(restarts, (part) => void (part === "store" && totals.clear()))
       on(withReplays(Appended), ({ event }, now) => {
         const { stream, request } = event

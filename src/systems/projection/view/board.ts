@@ -1,16 +1,16 @@
 /** The board of the projections: clients, the event log, and each read model beside what the log says. */
 import {
+  type BoardRow,
   type BoardSpec,
+  type BoardTally,
   type Box,
   clientsBox,
   counted,
   entryOf,
   exits,
   hueOf,
-  type Row,
-  type Span,
   sentRequests,
-  type Tally,
+  type TextSpan,
 } from "#kit"
 import { everyFact, type Past } from "../facts.ts"
 import { centsOf, Tables } from "../invariants/model.ts"
@@ -134,17 +134,17 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
     ]
     const hue = (id: string) => hueOf(readers.findIndex((each) => each.id === id))
     const slowest = Math.min(length, ...readers.map(({ position }) => position))
-    const eventRow = (event: Event): Row => {
+    const eventRow = (event: Event): BoardRow => {
       const { position, stream, body } = event
       const colour = skipped.includes(event) ? "bad" : position > slowest ? "warn" : undefined
       const what =
         body._tag === "added"
           ? [` adds ${centsOf(event) / 100}`, ` +${centsOf(event) / 100}`, ""]
           : [` ${body._tag}`, ""]
-      const right = readers.flatMap(({ id, position: at }): Span[] =>
+      const right = readers.flatMap(({ id, position: at }): TextSpan[] =>
         at === position ? [[`◂${id}`, hue(id), "chip"]] : [],
       )
-      const left: Span[] = [
+      const left: TextSpan[] = [
         [`${position} `.padStart(4), colour ?? "dim"],
         [nameOf(stream), colour ?? "plain"],
         [what, colour ?? "dim"],
@@ -155,7 +155,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
       event.position > length - shownEvents ||
       skipped.includes(event) ||
       readers.some(({ position }) => position === event.position)
-    const progress = (id: string, position: number): Row => {
+    const progress = (id: string, position: number): BoardRow => {
       const lag = Math.max(0, length - position)
       return {
         left: [
@@ -172,20 +172,20 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
     const counts = { right: 0, behind: 0, wrong: 0 }
     const viewBoxes = [...views].map(([id, view]): Box => {
       const keys = [...new Set([...log.versions.keys(), ...view.rows.keys()])].sort(byKey)
-      const list = keys.flatMap((key): Row[] => {
+      const list = keys.flatMap((key): BoardRow[] => {
         const state = stateOf(view, key)
         counts[state]++
         const [sign, colour] = ({ right: [" ✔", "ok"], behind: [" …", "warn"], wrong: [" ✗", "bad"] } as const)[state]
         const field = fieldOf(key, view.rows.get(key), state === "wrong" ? rowAt(key, view.position) : undefined)
         const should = shownOf(rowAt(key, length), field)
-        const right: Span[] = [
+        const right: TextSpan[] = [
           [shownOf(view.rows.get(key), field), colour, "bold"],
           [` ${should}`.padStart(6)],
           [sign, colour],
         ]
         return [{ left: [[nameOf(key)], [field ? ` ${field}` : "", "dim"]], right, isPinned: state === "wrong" }]
       })
-      const heading: Row = {
+      const heading: BoardRow = {
         left: [[["total of", ""], "dim"]],
         right: [["view   log  ", "dim"]],
         drop: 1,
@@ -215,11 +215,11 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
     )
     const catalogues = cluster.nodes("catalogue").map((id): Box => {
       const list = [...products].map(
-        ([product, label]): Row => ({ left: [[nameOf(product)]], right: [[label, "strong"]] }),
+        ([product, label]): BoardRow => ({ left: [[nameOf(product)]], right: [[label, "strong"]] }),
       )
       return { id, note: "catalogue", rows: [{ list, lines: 4 }] }
     })
-    const ofRows: Tally = {
+    const ofRows: BoardTally = {
       of: [`rows in ${counted(views.size, "view")}`, "rows"],
       terms: [
         { count: counts.right, label: "match the log", colour: "ok" },
@@ -228,7 +228,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster }) => {
       ],
     }
     const waiting = Math.max(0, length - newest)
-    const ofEvents: Tally = {
+    const ofEvents: BoardTally = {
       of: "events",
       terms: [
         { count: length - waiting - gaps.length, label: `in ${sinks[0]}`, colour: "ok" },

@@ -1,5 +1,5 @@
 /** The metrics of a run: the lag and throughput of each view, and the state of the analytical store and the catalogue. */
-import { type ComputedMetrics, facts, latencyPercentiles, type Metric, millis, successes } from "#kit"
+import { type ComputedMetrics, facts, latencyPercentiles, type Metric, successes, toMillis } from "#kit"
 import { Appended, Captured, everyFact, ProductSaved, Reported } from "../facts.ts"
 import { Calls } from "../messages.ts"
 
@@ -32,7 +32,7 @@ class Lag {
     const throughput = Math.round((this.#backlogged * 1000 * 10) / this.#busy) / 10
     return [
       ...latencyPercentiles(`${view}: lag`, micros),
-      { name: `${view}: longest lag`, value: millis(Math.max(...micros)), unit: "ms" },
+      { name: `${view}: longest lag`, value: toMillis(Math.max(...micros)), unit: "ms" },
       { name: `${view}: most behind`, value: this.maxBacklog, unit: "events" },
       ...(this.#busy === 0 ? [] : [{ name: `${view}: throughput`, value: throughput, unit: "events/s" }]),
     ]

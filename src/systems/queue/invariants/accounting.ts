@@ -1,5 +1,5 @@
 /** The invariants of the brokers' state: every message is accounted for, and the queues are bounded and eventually empty. */
-import { type At, always, calls, eventually, facts, responses, returns, starts } from "#kit"
+import { always, calls, type EventOrigin, eventually, facts, responses, returns, starts } from "#kit"
 import { leadership } from "#systems/replication"
 import {
   AttemptFailed,
@@ -52,15 +52,15 @@ const everyMessageIsAccountedFor = always(
     const enqueued = new Map<string, Set<string>>()
     const ledgers = new Map<string, Map<string, Ledger>>()
     /** The final state of each message, and the first broker that recorded it. */
-    const finalStates = new Map<string, { readonly state: MessageState; readonly at: At }>()
-    const clear = (_: unknown, { node }: At) => {
+    const finalStates = new Map<string, { readonly state: MessageState; readonly at: EventOrigin }>()
+    const clear = (_: unknown, { node }: EventOrigin) => {
       enqueued.set(node, new Set())
       ledgers.set(node, new Map())
     }
     on(starts, clear)
     on(facts(TopicReset), clear)
     on(facts(Enqueued), ({ id }, { node }) => void enqueued.get(node)?.add(id))
-    const checkFinalState = (id: string, group: string, state: MessageState, at: At): void => {
+    const checkFinalState = (id: string, group: string, state: MessageState, at: EventOrigin): void => {
       const end = finalStates.get(`${group} ${id}`) ?? { state, at }
       finalStates.set(`${group} ${id}`, end)
       const disagreement = () =>
@@ -113,12 +113,12 @@ const depthIsBounded = always(
   "The queue never exceeds its depth limit. It rejects or drops a message only when it is full, and reports that to the producer.",
   ({ on, check, near, design, parameters: { depth = 0 } }) => {
     const enqueued = new Set<string>()
-    const rejected = new Map<string, At>()
-    const rejectedToProducer = new Map<string, At>()
+    const rejected = new Map<string, EventOrigin>()
+    const rejectedToProducer = new Map<string, EventOrigin>()
     /** For each broker: the pending messages of each group, oldest first, and those that it dropped for the next new message. */
     const brokers = new Map<string, { readonly pending: Map<string, Set<string>>; readonly dropped: string[] }>()
     const replaced = new Map<string, string>()
-    const clear = (_: unknown, { node }: At) => void brokers.set(node, { pending: new Map(), dropped: [] })
+    const clear = (_: unknown, { node }: EventOrigin) => void brokers.set(node, { pending: new Map(), dropped: [] })
     on(starts, clear)
     on(facts(TopicReset), clear)
     on(facts(QueueRestored), ({ group, messages }, { node }) => {
@@ -183,7 +183,7 @@ const depthIsBounded = always(
 const poisonIsDeadLettered = always(
   "A poison message is tried a limited number of times, and then goes to the dead-letter queue.",
   ({ on, check, parameters: { tries = 0 } }) => {
-    const failures = new Map<string, readonly At[]>()
+    const failures = new Map<string, readonly EventOrigin[]>()
     let epochs = 0
     on(leadership, (epoch) => void (epoch !== null && epochs++))
     const poison = new Set<string>()
@@ -217,7 +217,7 @@ const poisonIsDeadLettered = always(
 
 const queueDrains = eventually("After faults stop, the queue becomes empty.", facts(StateChanged), ({ on, core }) => {
   const pending = new Map<string, Map<string, number>>()
-  const clear = (_: unknown, { node }: At) => void pending.set(node, new Map())
+  const clear = (_: unknown, { node }: EventOrigin) => void pending.set(node, new Map())
   on(starts, clear)
   on(facts(TopicReset), clear)
   on(facts(StateChanged), ({ group, counts }, { node }) => void pending.get(node)?.set(group, pendingIn(counts)))

@@ -1,9 +1,9 @@
 /** The invariants of delivery. They compare what workers receive, report and store with what producers published. */
 import {
-  type At,
   always,
   appended,
   calls,
+  type EventOrigin,
   eventually,
   exits,
   facts,
@@ -14,11 +14,11 @@ import {
   requests,
   responses,
   returns,
-  type Step,
   sometimes,
   successes,
   timeSinceFault,
   traceEntries,
+  type ViolationStep,
   type Watch,
 } from "#kit"
 import { leadership } from "#systems/replication"
@@ -61,9 +61,9 @@ export const deliveryInvariants = {
     "While only workers or their database are down, every producer gets a response.",
     (watch) => {
       const timeWithoutFaults = timeSinceFault(watch, ({ target }) => !workerOrDatabase.test(target))
-      const calledAt = new Map<string, At>()
+      const calledAt = new Map<string, EventOrigin>()
       /** The most recent crash of a worker or the database. */
-      let down: At | undefined
+      let down: EventOrigin | undefined
       watch.on(exits, (_, at) => {
         if (workerOrDatabase.test(at.node)) down = at
       })
@@ -94,20 +94,20 @@ export const deliveryInvariants = {
     acknowledged,
     ({ on, parameters }) => {
       const { groups } = new FanOut(parameters.groups ?? 1)
-      const acknowledgedAt = new Map<string, At>()
-      const settledBy = new Map<string, Map<string, At>>()
+      const acknowledgedAt = new Map<string, EventOrigin>()
+      const settledBy = new Map<string, Map<string, EventOrigin>>()
       /** The message that each group settled last. */
-      const latest = new Map<string, readonly [op: string, at: At]>()
+      const latest = new Map<string, readonly [op: string, at: EventOrigin]>()
       on(acknowledged, ({ id }, at) => void acknowledgedAt.set(id, at))
       on(settled, ({ op, group }, at) => {
-        const known = settledBy.get(op) ?? new Map<string, At>()
+        const known = settledBy.get(op) ?? new Map<string, EventOrigin>()
         settledBy.set(op, known)
         if (!known.has(group)) known.set(group, at)
         latest.set(group, [op, at])
       })
       return () => {
         for (const [id, at] of acknowledgedAt) {
-          const by = settledBy.get(id) ?? new Map<string, At>()
+          const by = settledBy.get(id) ?? new Map<string, EventOrigin>()
           const missing = groups.filter((group) => !by.has(group))
           if (missing.length === 0) continue
           return {
@@ -147,8 +147,8 @@ export const deliveryInvariants = {
   "effects-happen-once": always(
     "The effect of a message happens at most once in each consumer group, and stores the published content.",
     ({ on, check }) => {
-      const first = new Map<string, At>()
-      const tried = new Map<string, At>()
+      const first = new Map<string, EventOrigin>()
+      const tried = new Map<string, EventOrigin>()
       on(facts(AttemptStarted), ({ group, id }, at) => void tried.set(`${group}/${id}`, at))
       const bodies = new Map<string, string>()
       on(calls(ProducerApi), ({ id, call }) => void bodies.set(id, bodyOf(id, call.poison)))
@@ -189,10 +189,10 @@ const delivered = responses(BrokerApi, "receive").map((each) =>
 const messagesArriveIntact = always(
   "Workers receive and process only messages that were published and not rejected, with the published content.",
   ({ on, check }) => {
-    const published = new Map<string, { readonly body: string; readonly at: At }>()
-    const rejected = new Map<string, At>()
-    const received = new Map<string, At>()
-    const compare = (op: string, body: string, what: string, at: At) => {
+    const published = new Map<string, { readonly body: string; readonly at: EventOrigin }>()
+    const rejected = new Map<string, EventOrigin>()
+    const received = new Map<string, EventOrigin>()
+    const compare = (op: string, body: string, what: string, at: EventOrigin) => {
       const sent = published.get(op)
       check(sent?.body === body, () => ({
         because: `${what} ${op} with the content "${body}", but ${sent ? `${sent.at.node} published "${sent.body}"` : "no producer published it"}`,
@@ -226,7 +226,7 @@ const messagesArriveIntact = always(
 
 interface Attempt {
   /** The first delivery. A new leader may deliver the same attempt again, so there can be several leases. */
-  readonly at: At
+  readonly at: EventOrigin
   readonly leases: { readonly broker: string; readonly worker: string; until: number }[]
   readonly body: string
   /** When the first nack arrived. */
@@ -278,7 +278,7 @@ const noEarlyDelivery = always(
     const { on, check, design } = watch
     const { initialBackoff, maxBackoff } = timing
     const attempts = trackAttempts(watch)
-    const published = new Map<string, { readonly delay: number; readonly at: At }>()
+    const published = new Map<string, { readonly delay: number; readonly at: EventOrigin }>()
     on(calls(ProducerApi), ({ id, call: { delay } }, at) => void published.set(id, { delay, at }))
     on(delivered, ({ worker, group, attempt, message: { id, op } }, at) => {
       const sent = published.get(op)
@@ -312,7 +312,7 @@ const leasesAreExclusive = always(
   "A leader delivers each attempt of a message once. Only a failover gives the same attempt to a second worker.",
   ({ on, check }) => {
     /** The deliveries of each broker since its last change of role. */
-    const leases = new Map<string, Map<string, Step>>()
+    const leases = new Map<string, Map<string, ViolationStep>>()
     on(leadership, (_, { node }) => void leases.set(node, new Map()))
     on(delivered, ({ worker, group, attempt, message: { id } }, at) => {
       const name = `attempt ${attempt} of ${id} for ${group}`
@@ -364,7 +364,7 @@ const workersGetResponses = eventually(
   "After faults stop, every healthy broker has responded to each ack, nack and lease extension that it received before then.",
   requests(BrokerApi, ...consumerRequests),
   ({ on, core }) => {
-    const open = new Map<number, { readonly what: string; readonly at: At }>()
+    const open = new Map<number, { readonly what: string; readonly at: EventOrigin }>()
     // Requests sent after the faults stop are not tracked, because one of them may be in progress whenever the run
     // ends.
     const faultsStopped = latest(on, traceEntries(Kind.calm))

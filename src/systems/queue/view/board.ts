@@ -1,16 +1,16 @@
 /** The board of the queue: producers, each broker's copy of the queue, the workers, and the outcome of every acknowledged message. */
 import {
   appended,
+  type BoardCell,
   type BoardSpec,
   type Box,
-  type Cell,
   calls,
   counted,
   entryOf,
   exits,
   facts,
   merge,
-  repeated,
+  repeatCell,
   sentRequests,
   starts,
   successes,
@@ -125,7 +125,7 @@ export const board: BoardSpec = (watch) => {
     const isLeader = cluster.isLeader(id)
     const pending = [...(queues.get(id)?.values() ?? [])]
     const leased = pending.filter(({ state }) => state === "leased")
-    const cells = [...leased, ...pending.filter(({ state }) => state !== "leased")].map(({ id, state }): Cell => {
+    const cells = [...leased, ...pending.filter(({ state }) => state !== "leased")].map(({ id, state }): BoardCell => {
       const { request = "", failures = 0 } = histories.get(operations.get(id) ?? id) ?? {}
       if (lost.has(request)) return { glyph: "✗", colour: "bad" }
       const colour = failures > 0 ? "warn" : !isLeader ? "dim" : state === "leased" ? "accent" : "strong"
@@ -174,14 +174,18 @@ export const board: BoardSpec = (watch) => {
         if (fate !== undefined) counts[fate] = (counts[fate] ?? 0) + 1
       }
       const { done = 0, running = 0, waiting = 0, dead = 0, dropped = 0, missed = 0, twice = 0, lost = 0 } = counts
-      const bin = (id: string, title: readonly string[], count: number, { glyph, colour }: Cell): Box => ({
+      const bin = (id: string, title: readonly string[], count: number, { glyph, colour }: BoardCell): Box => ({
         id,
         title,
         note: `${count}`,
         colour: count > 0 ? colour : "dim",
-        rows: [{ cells: repeated(count, glyph, colour), lines: 2 }],
+        rows: [{ cells: repeatCell(count, glyph, colour), lines: 2 }],
       })
-      const effects = [...repeated(twice, "2", "bad"), ...repeated(missed, "!", "bad"), ...repeated(done, "●", "ok")]
+      const effects = [
+        ...repeatCell(twice, "2", "bad"),
+        ...repeatCell(missed, "!", "bad"),
+        ...repeatCell(done, "●", "ok"),
+      ]
       const outcomes: Box[] = [
         { id: "db", note: [`${done} done`, `${done}`], rows: [{ cells: effects, lines: 6 }] },
         bin("dead", ["dead letters", "dead"], dead, { glyph: "●", colour: "info" }),

@@ -5,7 +5,7 @@
  * all replicas reach the same result, and no other write can come between the comparison and the write.
  */
 import type * as Effect from "effect/Effect"
-import { type LogEntry, parse, variant } from "#kit"
+import { type LogEntry, parseJson, variant } from "#kit"
 import type { Reply, Value, Write, WriteResult } from "../messages.ts"
 import type { ReadPermit } from "./reads.ts"
 
@@ -41,7 +41,7 @@ export class CompareAndSet {
   /** The state machine's part. Returns the plain write that an entry amounts to, or undefined if its comparison fails. */
   resolve(entry: LogEntry): LogEntry | undefined {
     if (entry.key !== commandKey) return entry
-    const command = parse(entry.value) as Command | undefined
+    const command = parseJson(entry.value) as Command | undefined
     // Only a flawed recovery lets a damaged entry get this far.
     if (command === undefined) return undefined
     const { key, value, expected } = command

@@ -1,19 +1,19 @@
 /** The invariants that clients can observe. Their verdicts depend only on calls and responses. */
-import { formatEntry, type Version } from "#consistency"
+import { formatEntry, type LogPosition } from "#consistency"
 import {
-  type At,
   always,
   available,
   calls,
+  type EventOrigin,
   facts,
   monotonicReads,
   readYourWrites,
   returns,
-  type SessionOptions,
-  type Step,
+  type SessionGuaranteeOptions,
   sends,
   starts,
   successes,
+  type ViolationStep,
   type Watch,
 } from "#kit"
 import { expired, timedOut } from "../client.ts"
@@ -22,7 +22,7 @@ import { Appended, Applied, lastRecovered, Recovered, Reset, SnapshotInstalled, 
 import { AllCalls, Calls, isReply, keyName } from "../messages.ts"
 import { explainedEntries } from "./observed-logs.ts"
 
-const positionOf = (version: Version | undefined) => version && ([version.epoch, version.lsn] as const)
+const positionOf = (version: LogPosition | undefined) => version && ([version.epoch, version.lsn] as const)
 
 const accesses = successes(Calls).map(({ call, response: answer }) => ({
   key: keyName(call.key),
@@ -34,7 +34,7 @@ const accesses = successes(Calls).map(({ call, response: answer }) => ({
 const servingNode = ({ on }: Watch) => {
   const lengths = new Map<string, number>()
   const applied = new Map<string, number>()
-  const lastServed = new Map<string, Step>()
+  const lastServed = new Map<string, ViolationStep>()
   on(starts, (_, { node }) => void applied.set(node, 0))
   on(facts(Applied), ({ lsn }, { node }) => void applied.set(node, Math.max(applied.get(node) ?? 0, lsn)))
   on(facts(Reset), ({ lsn }, { node }) => void applied.set(node, lsn))
@@ -50,7 +50,7 @@ const servingNode = ({ on }: Watch) => {
   return (client: string) => lastServed.get(client)
 }
 
-const explanations: SessionOptions<readonly [epoch: number, lsn: number]> = {
+const explanations: SessionGuaranteeOptions<readonly [epoch: number, lsn: number]> = {
   format: ([epoch, lsn]) => (lsn === 0 ? "no value" : formatEntry({ epoch, lsn })),
   servedBy: servingNode,
 }
@@ -62,10 +62,10 @@ export const readsAreMonotonic = monotonicReads(accesses, explanations)
 interface Write {
   readonly id: string
   readonly key: number
-  readonly called?: At
-  rejected?: At
+  readonly called?: EventOrigin
+  rejected?: EventOrigin
   /** The first response that reported the log position of this write. */
-  placed?: { readonly version: Version; readonly what: string; readonly at?: At }
+  placed?: { readonly version: LogPosition; readonly what: string; readonly at?: EventOrigin }
 }
 
 /** The writes, by id and by log position. Of an old one, only its id, key and position are kept, and no trace entries. */
@@ -113,7 +113,7 @@ export const readsReturnWrittenValues = always(
   ({ on, check }) => {
     const writes = new Writes()
 
-    const place = (write: Write, version: Version, what: string, at: At): void => {
+    const place = (write: Write, version: LogPosition, what: string, at: EventOrigin): void => {
       write.placed ??= { version, what, at }
       const other = writes.at(version.lsn) ?? writes.claim(version.lsn, write)
       const earlier = other.placed ?? write.placed
@@ -160,7 +160,7 @@ export const readsReturnWrittenValues = always(
       const write = writes.withId(saw.value, saw.lsn)
       if (write === undefined) return check(false, () => `${what}, but no client wrote that value`)
       if (write.key === call.key && write.rejected === undefined) return place(write, saw, what, at)
-      const steps: Step[] = [
+      const steps: ViolationStep[] = [
         [write.called, `${write.called?.node} writes ${keyName(write.key)} = ${saw.value}`],
         [write.rejected, "the write is rejected"],
         [at, what],

@@ -1,9 +1,9 @@
 /** The invariants of consensus: the nodes agree on the primary of each epoch, on the log, and on what they apply. */
 import { formatEntry } from "#consistency"
 import {
-  type At,
   agreement,
   always,
+  type EventOrigin,
   type Explanation,
   eventually,
   facts,
@@ -12,7 +12,7 @@ import {
   starts,
   traceEntries,
 } from "#kit"
-import { hashText, join, Kind } from "#world"
+import { hashPair, hashText, Kind } from "#world"
 import { membersIn } from "../config.ts"
 import {
   Appended,
@@ -51,7 +51,7 @@ export const onePrimaryPerEpoch = agreement(
 /** The latest epoch that a node has taken part in, and how. */
 interface KnownEpoch {
   readonly epoch: number
-  readonly at: At
+  readonly at: EventOrigin
   readonly how: string
 }
 
@@ -60,7 +60,7 @@ export const epochsNeverGoBack = always(
   "A node that has voted, led or followed in an epoch never follows a primary of an older epoch.",
   ({ on, check }) => {
     const latest = new Map<string, KnownEpoch>()
-    const learn = (epoch: number, at: At, how: string): void => {
+    const learn = (epoch: number, at: EventOrigin, how: string): void => {
       if (epoch > (latest.get(at.node)?.epoch ?? 0)) latest.set(at.node, { epoch, at, how })
     }
     // A node may forget its epoch only if its disk was lost or damaged. An empty log alone does not show that.
@@ -100,7 +100,7 @@ interface Link extends EntryId {
   /** The previous entry. It is dropped when this one is old, and the hash then stands for all earlier entries. */
   before: Link | undefined
   readonly lsn: number
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 /** The first entries in which two logs of the same length differ. */
@@ -149,9 +149,9 @@ export const logsAgree = always(
     /** The first copy of each entry, by epoch and LSN. Of an old entry, only the epoch and the hash remain, by LSN. */
     const first = new Map<string, Link>()
     const old = { epochs: [] as number[], hashes: [] as number[] }
-    const add = (lsn: number, { epoch, request }: EntryId, at: At) => {
+    const add = (lsn: number, { epoch, request }: EntryId, at: EventOrigin) => {
       const before = logs.get(at.node)
-      const hash = join(before?.hash ?? 0, join(epoch, hashText(request)))
+      const hash = hashPair(before?.hash ?? 0, hashPair(epoch, hashText(request)))
       const link: Link = { hash, before, lsn, epoch, request, at }
       logs.set(at.node, link)
       const position = `${epoch}/${lsn}`
@@ -215,7 +215,7 @@ export const stateIsAPrefix = always(
     /** The leadership that each node follows. */
     const follows = new Map<string, string>()
     /** The last entry that each node has applied. */
-    const applied = new Map<string, { readonly lsn: number; readonly at: At }>()
+    const applied = new Map<string, { readonly lsn: number; readonly at: EventOrigin }>()
     const leadershipOf = (epoch: number, primary: string) => `${epoch} ${primary}`
 
     on(starts, (_, at) => {
@@ -284,11 +284,14 @@ export const writesApplyOnce = always(
     /** The calls that no primary has appended yet. Their first entry cannot be a repetition, which saves a search. */
     const fresh = new Set<string>()
     /** The entries that a primary has appended although its log had their request, by epoch and LSN. */
-    const repeated = new Map<string, { readonly first: number; readonly at: At; readonly snapshot: At | undefined }>()
+    const repeated = new Map<
+      string,
+      { readonly first: number; readonly at: EventOrigin; readonly snapshot: EventOrigin | undefined }
+    >()
     /** The epoch of each node that is a primary. Only a primary creates entries. */
     const primaries = new Map<string, number>()
     /** When each node last took or installed a snapshot. */
-    const compacted = new Map<string, At>()
+    const compacted = new Map<string, EventOrigin>()
     on(traceEntries(Kind.call), (_, { operation }) => void fresh.add(operation))
     on(traceEntries(Kind.return), (_, { operation }) => void fresh.delete(operation))
     on(facts(Elected), ({ epoch }, { node }) => void primaries.set(node, epoch))
@@ -329,9 +332,9 @@ export const converges = eventually(
     const quorumOf = observeQuorums(on, nodes)
     const logs = new ObservedLogs()
     const pending = new Set<string>()
-    const lastChange = new Map<string, At>()
+    const lastChange = new Map<string, EventOrigin>()
     /** The last entry that each node has applied. */
-    const applied = new Map<string, { readonly lsn: number; readonly at: At }>()
+    const applied = new Map<string, { readonly lsn: number; readonly at: EventOrigin }>()
     const appliedBy = (node: string) => applied.get(node)?.lsn ?? 0
 
     on(traceEntries(Kind.call), (_, { operation }) => void pending.add(operation))

@@ -1,20 +1,20 @@
 /** The invariants of durability: acknowledged writes survive failovers, and synced entries survive restarts. */
 import { formatEntry } from "#consistency"
 import {
-  type At,
   always,
+  type EventOrigin,
   type Explanation,
   exits,
   facts,
   faults,
   type InvariantSpec,
-  type Step,
   sends,
   sometimes,
   starts,
   successes,
   traceEntries,
   unreadable,
+  type ViolationStep,
 } from "#kit"
 import { Kind } from "#world"
 import {
@@ -38,14 +38,14 @@ import { isAtLeast, observeLostDisks, observeQuorums, observeVoters, supportersO
 
 /** How a write was acknowledged, and what has happened to it since. */
 interface Acknowledgement {
-  readonly at: At
+  readonly at: EventOrigin
   /** The nodes that had the write on disk when it was acknowledged. If there were none, those that had it in memory. */
   readonly holders: readonly string[]
   readonly isOnDisk: boolean
   /** The size of a majority of the members at that time. */
   readonly majority: number
   /** The steps in which nodes have lost the write since then. */
-  readonly losses: Step[]
+  readonly losses: ViolationStep[]
 }
 
 const formatHolders = ({ holders, isOnDisk, majority }: Acknowledgement): string => {
@@ -84,7 +84,7 @@ export const acknowledgedWritesSurviveOn = (
       const { request } = write
       const { node } = elected
       const ack = "at" in write ? write : undefined
-      const earlier: Step[] = ack
+      const earlier: ViolationStep[] = ack
         ? [[ack.at, `${ack.at.node} gets an ack for ${request} while ${formatHolders(ack)}`], ...ack.losses]
         : []
       return {
@@ -180,7 +180,7 @@ export const everySuccessorIsComplete = always(
   ({ on, check, parameters: { nodes = 1 } }) => {
     const quorumOf = observeQuorums(on, nodes)
     const logs = new ObservedLogs()
-    const acknowledged = new AcknowledgedWrites<{ readonly at: At }>(on, logs)
+    const acknowledged = new AcknowledgedWrites<{ readonly at: EventOrigin }>(on, logs)
     const voters = observeVoters(on, logs)
 
     on(acknowledgements, (write, at) => void acknowledged.recent.push({ ...write, at }))
@@ -214,7 +214,7 @@ export const everySuccessorIsComplete = always(
 /** The newest entry that a primary has announced as committed. */
 interface Commit {
   readonly entry: Placed
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 /**
@@ -234,7 +234,7 @@ export const commitsSurviveAnyElection = always(
     let latest: Commit | undefined
 
     const onDisk = (node: string) => logs.of(node).positionOf(cut.has(node) ? 0 : logs.syncedOn(node))
-    const checkCandidates = (at: At, what: string): void => {
+    const checkCandidates = (at: EventOrigin, what: string): void => {
       if (latest === undefined) return
       const { entry, at: committed } = latest
       const voters = logs.nodes.filter((node) => !lostDisks.has(node))
@@ -293,11 +293,11 @@ const formatRecovered = ({ epoch, request }: EntryId): string =>
 interface DiskHistory {
   /** The log as it was before each truncation or installed snapshot, which may not have reached the disk. */
   before: ObservedLog[]
-  synced: { readonly lsn: number; readonly at?: At }
+  synced: { readonly lsn: number; readonly at?: EventOrigin }
   /** The latest compaction. */
-  compacted?: { readonly lsn: number; readonly at: At }
+  compacted?: { readonly lsn: number; readonly at: EventOrigin }
   /** The latest fault that destroyed data on the disk. */
-  damage?: readonly [at: At, how: "lost" | "damaged"]
+  damage?: readonly [at: EventOrigin, how: "lost" | "damaged"]
 }
 
 export const recoversTheDurablePrefix = always(
@@ -311,7 +311,7 @@ export const recoversTheDurablePrefix = always(
       return disk
     }
 
-    const stopped = new Map<string, At>()
+    const stopped = new Map<string, EventOrigin>()
     on(exits, (_, at) => void stopped.set(at.node, at))
     on(traceEntries(Kind.damage), (_, at) => {
       diskOf(at.node).damage = [at, "damaged"]

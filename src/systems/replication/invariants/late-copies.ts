@@ -1,6 +1,6 @@
 /** The invariant of final responses. The network can deliver a copy of a request at any later time, to any later primary. */
 import { formatEntry } from "#consistency"
-import { type At, always, calls, facts, returns } from "#kit"
+import { always, calls, type EventOrigin, facts, returns } from "#kit"
 import { clientRequestIn } from "../config.ts"
 import { Appended, Applied } from "../facts.ts"
 import { AllCalls } from "../messages.ts"
@@ -10,7 +10,7 @@ import { explainedEntries } from "./observed-logs.ts"
 interface OpenRequest {
   /** The positions of its entries. */
   readonly entries: Set<string>
-  applied?: At
+  applied?: EventOrigin
 }
 
 export const finalResponsesAreFinal = always(
@@ -18,9 +18,9 @@ export const finalResponsesAreFinal = always(
   ({ on, check }) => {
     const open = new Map<string, OpenRequest>()
     /** The latest final responses. */
-    const responses = new Map<string, At>()
+    const responses = new Map<string, EventOrigin>()
     /** The entries that must never be applied, by position. */
-    const forbidden = new Map<string, { readonly response: At | undefined; readonly appended?: At }>()
+    const forbidden = new Map<string, { readonly response: EventOrigin | undefined; readonly appended?: EventOrigin }>()
     /** The last LSN that each epoch's primary has created. */
     const created = new Map<number, number>()
 

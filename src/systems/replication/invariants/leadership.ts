@@ -1,5 +1,5 @@
 /** The invariants of leadership: only one majority can elect a primary, which keeps its role exactly while it has one. */
-import { type At, always, deliveries, exits, facts, faults, sends } from "#kit"
+import { always, deliveries, type EventOrigin, exits, facts, faults, sends } from "#kit"
 import { maxDrift, membersIn, parameters as ranges, timing } from "../config.ts"
 import { Appended, Elected, Followed } from "../facts.ts"
 import { epochOf, isPeerMessage } from "../messages.ts"
@@ -18,7 +18,7 @@ export const majoritiesOverlap = always(
     const logs = new ObservedLogs()
     const voters = observeVoters(on, logs)
     /** When each node last appended a configuration. */
-    const changed = new Map<string, At>()
+    const changed = new Map<string, EventOrigin>()
 
     const candidateOf = (node: string) => {
       const quorum = quorumOf(node)
@@ -51,12 +51,12 @@ export const majoritiesOverlap = always(
 )
 
 interface Primary {
-  readonly elected: At
+  readonly elected: EventOrigin
   readonly epoch: number
   /** For each node, the latest period in which no gap between the primary's messages was as long as an election timeout. */
   readonly contacts: Map<string, { since: number; last: number }>
   /** The first election that began although too many nodes were in contact with the primary. */
-  disruption?: { readonly at: At; readonly epoch: number; readonly inContact: readonly string[] }
+  disruption?: { readonly at: EventOrigin; readonly epoch: number; readonly inContact: readonly string[] }
 }
 
 /**
@@ -74,14 +74,14 @@ export const healthyPrimaryStays = always(
     let primary: Primary | undefined
     let latestEpoch = 0
 
-    const noteContact = ({ node, time }: At): void => {
+    const noteContact = ({ node, time }: EventOrigin): void => {
       const contact = primary?.contacts.get(node)
       if (contact === undefined) return
       if (time - contact.last >= timeout) contact.since = time
       contact.last = time
     }
     /** The nodes that make a candidate's election needless, if there are enough of them. */
-    const objectors = ({ node, time }: At, epoch: number): readonly string[] | undefined => {
+    const objectors = ({ node, time }: EventOrigin, epoch: number): readonly string[] | undefined => {
       const poll = polls.get(node)
       const { since, quorum } = poll?.epoch === epoch ? poll : { since: time, quorum: quorumOf(node) }
       const steady = [...(primary?.contacts ?? [])].filter(
@@ -142,7 +142,10 @@ export const isolatedPrimaryStepsDown = always(
     const quorumOf = observeQuorums(on, nodes)
     /** The longest election timeout on the slowest clock. */
     const timeout = (2 * election) / (1 - maxDrift)
-    const primaries = new Map<string, { readonly epoch: number; readonly elected: At; replies: Map<string, At> }>()
+    const primaries = new Map<
+      string,
+      { readonly epoch: number; readonly elected: EventOrigin; replies: Map<string, EventOrigin> }
+    >()
     /** When each primary first sent a heartbeat after the timeout. A read can cause one before the next timer fires. */
     const overdue = new Map<string, number>()
 

@@ -1,22 +1,29 @@
 /** Linearizability of each key, against the model of a register with compare-and-set. Log positions are ignored. */
-import { type CasRegisterInput, casRegister, LinearizabilityMonitor, type Outcome, ok, type Value } from "#consistency"
-import { type At, always, calls, returns, type Step, sends, type Watch } from "#kit"
+import {
+  type CasRegisterInput,
+  casRegister,
+  LinearizabilityMonitor,
+  type ModelValue,
+  type Outcome,
+  ok,
+} from "#consistency"
+import { always, calls, type EventOrigin, returns, sends, type ViolationStep, type Watch } from "#kit"
 import { Calls, isRequest, keyName } from "../messages.ts"
 
 /** The operations on one key. */
 class History {
-  readonly monitor: LinearizabilityMonitor<Value, CasRegisterInput, unknown>
-  readonly steps = new Map<string, Step>()
+  readonly monitor: LinearizabilityMonitor<ModelValue, CasRegisterInput, unknown>
+  readonly steps = new Map<string, ViolationStep>()
   /** The operations that may still take effect. */
   readonly open = new Set<string>()
   /** The latest write, if no other operation has overlapped it. */
-  alone: { readonly id: string; readonly at: At; readonly input: CasRegisterInput } | undefined = undefined
+  alone: { readonly id: string; readonly at: EventOrigin; readonly input: CasRegisterInput } | undefined = undefined
 
   constructor(giveUp: Watch["giveUp"]) {
     this.monitor = new LinearizabilityMonitor(casRegister(), giveUp)
   }
 
-  begin(id: string, at: At, input: CasRegisterInput): void {
+  begin(id: string, at: EventOrigin, input: CasRegisterInput): void {
     this.alone = input._tag === "write" && this.open.size === 0 ? { id, at, input } : undefined
     this.open.add(id)
     this.monitor.called(id, at.node, at.time, input)
@@ -64,7 +71,7 @@ const checkHistories = ({ on, check, giveUp }: Watch, { withReads }: { readonly 
       check(broken === undefined, () => ({
         because: `${what}, which no order of the calls explains${withReads ? ` (${broken?.anomaly})` : ""}`,
         reason: withReads ? (broken?.anomaly ?? "") : "",
-        steps: broken?.evidence.map(({ id }): Step => steps.get(id) ?? [undefined, ""]) ?? [],
+        steps: broken?.evidence.map(({ id }): ViolationStep => steps.get(id) ?? [undefined, ""]) ?? [],
       }))
     }
     const { wrote, saw } = outcome._tag === "ok" ? outcome.value : {}
@@ -86,7 +93,7 @@ const checkHistories = ({ on, check, giveUp }: Watch, { withReads }: { readonly 
     rest.begin(id, alone.at, alone.input)
     rest.monitor.returned(id, at.time, outcome)
     rest.open.clear()
-    rest.steps.set(id, steps.get(id) as Step)
+    rest.steps.set(id, steps.get(id) as ViolationStep)
     histories.set(key, rest)
   })
 }

@@ -7,7 +7,7 @@
  *
  * A board copies these classes, so they have no `#private` fields.
  */
-import type { Version } from "#consistency"
+import type { LogPosition } from "#consistency"
 import { facts, type Watch } from "#kit"
 import {
   Appended,
@@ -29,13 +29,13 @@ export const logChanges = facts(Appended, Truncated, Recovered, SnapshotTaken, S
 export const explainedEntries = 1000
 
 /** An entry with its position, such as an acknowledged write. */
-export type Placed = Version & EntryId
+export type Placed = LogPosition & EntryId
 
 /** The start of the log, as the first node to compact it had it. */
 class Summary {
   readonly requests: string[] = []
   /** Each epoch with the LSN of its first entry. */
-  private readonly epochs: Version[] = []
+  private readonly epochs: LogPosition[] = []
 
   entry(lsn: number): EntryId | undefined {
     const request = this.requests[lsn - 1]
@@ -70,11 +70,11 @@ export class ObservedLog {
   }
 
   /** The position of the last entry. */
-  get end(): Version {
+  get end(): LogPosition {
     return this.positionOf(this.length)
   }
 
-  positionOf(lsn: number): Version {
+  positionOf(lsn: number): LogPosition {
     return { epoch: this.entry(lsn)?.epoch ?? 0, lsn }
   }
 

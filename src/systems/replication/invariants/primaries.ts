@@ -1,6 +1,6 @@
 /** What decides whether an acknowledged write is lost. The invariant and the boards share it. */
-import type { Returned, Version } from "#consistency"
-import { type At, facts, kept, type Observer, starts, traceEntries } from "#kit"
+import type { Completion, LogPosition } from "#consistency"
+import { type EventOrigin, facts, keptState, starts, type TraceObserver, traceEntries } from "#kit"
 import { Kind } from "#world"
 import { membersIn } from "../config.ts"
 import { Appended, Elected, Followed } from "../facts.ts"
@@ -8,29 +8,29 @@ import type { Quorum } from "./quorums.ts"
 
 /** The log position and the request id of each acknowledged write. The request id defaults to the id of the call. */
 export const acknowledgements = traceEntries(Kind.return).map(({ value }) => {
-  const { id, outcome } = value as Returned
+  const { id, outcome } = value as Completion
   if (outcome._tag !== "ok") return undefined
-  const { wrote, request = id } = (outcome.value ?? {}) as { readonly wrote?: Version; readonly request?: string }
+  const { wrote, request = id } = (outcome.value ?? {}) as { readonly wrote?: LogPosition; readonly request?: string }
   return wrote && { request, epoch: wrote.epoch, lsn: wrote.lsn }
 })
 
 /** A primary that a majority of its members has followed. A node that only claims the role has not overwritten anything yet. */
 export interface Primary {
   readonly epoch: number
-  readonly elected: At
-  readonly accepted: At
+  readonly elected: EventOrigin
+  readonly accepted: EventOrigin
 }
 
 /** Calls `onAccepted` for each new primary. Returns a function that gives the current one. */
 export const observePrimaries = (
-  observer: Observer,
+  observer: TraceObserver,
   quorumOf: (node: string) => Quorum,
   onAccepted: (primary: Primary) => void,
 ): (() => Primary | undefined) => {
   const { on } = observer
-  const elections = kept(observer, new Map<string, At>())
-  const followers = kept(observer, new Map<string, Set<string>>())
-  const latest = kept(observer, { epoch: 0, primary: undefined as Primary | undefined })
+  const elections = keptState(observer, new Map<string, EventOrigin>())
+  const followers = keptState(observer, new Map<string, Set<string>>())
+  const latest = keptState(observer, { epoch: 0, primary: undefined as Primary | undefined })
   on(facts(Elected), ({ epoch }, at) => void elections.set(`${epoch} ${at.node}`, at))
   // A primary can also reach a majority because it changes the members.
   on(facts(Followed, Appended), (fact, at) => {

@@ -1,6 +1,6 @@
 /** The quorums of a cluster whose members can change, as invariants and views derive them from the log of each node. */
-import { isBefore, type Version } from "#consistency"
-import { type At, type BoardWatch, exits, facts, faults, type Watch } from "#kit"
+import { isBefore, type LogPosition } from "#consistency"
+import { type BoardWatch, type EventOrigin, exits, facts, faults, type Watch } from "#kit"
 import { majorityOf, membersIn } from "../config.ts"
 import { Rebuilt, Recovered, type SnapshotId, snapshotKey } from "../facts.ts"
 import { logChanges, type ObservedLogs } from "./observed-logs.ts"
@@ -32,8 +32,8 @@ export class Quorum {
 }
 
 /** Returns a live map of the nodes that have lost data and are not rebuilt yet, with the event that showed the loss. */
-export const observeLostDisks = (on: Watch["on"]): ReadonlyMap<string, At> => {
-  const lost = new Map<string, At>()
+export const observeLostDisks = (on: Watch["on"]): ReadonlyMap<string, EventOrigin> => {
+  const lost = new Map<string, EventOrigin>()
   on(faults, ({ kind }, at) => void (kind === "wipe" && lost.set(at.node, at)))
   on(facts(Recovered), ({ tail }, at) => void (tail === "damaged" && lost.set(at.node, at)))
   on(facts(Rebuilt), (_, { node }) => void lost.delete(node))
@@ -51,7 +51,7 @@ export const observeVoters = (on: Watch["on"], logs: ObservedLogs): ReadonlySet<
 }
 
 /** Whether one log is at least as up to date as another, given the positions of their last entries. */
-export const isAtLeast = (one: Version, other: Version): boolean => !isBefore(one, other)
+export const isAtLeast = (one: LogPosition, other: LogPosition): boolean => !isBefore(one, other)
 
 /** Those of the voters that the election restriction lets vote for a candidate. */
 export const supportersOf = (candidate: string, voters: Iterable<string>, logs: ObservedLogs): readonly string[] =>

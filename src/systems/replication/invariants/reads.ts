@@ -1,5 +1,5 @@
 /** The invariants behind linearizable reads. They fail long before an election and a write make a read stale. */
-import { type At, always, facts, sends, traceEntries, type Watch } from "#kit"
+import { always, type EventOrigin, facts, sends, traceEntries, type Watch } from "#kit"
 import { Kind, MessageKind } from "#world"
 import { maxDrift, membersIn, parameters as ranges } from "../config.ts"
 import { Appended, Elected } from "../facts.ts"
@@ -13,14 +13,14 @@ import { votes } from "./votes.ts"
 interface Support {
   readonly epoch: number
   /** When the primary began the round of heartbeats that the replica acknowledges. */
-  readonly since: At
-  readonly at: At
+  readonly since: EventOrigin
+  readonly at: EventOrigin
 }
 
 /** Calls `handle` when a node with an intact disk acknowledges a round. */
 const onSupport = (on: Watch["on"], handle: (support: Support) => void): void => {
   const lostDisks = observeLostDisks(on)
-  const rounds = new Map<string, At>()
+  const rounds = new Map<string, EventOrigin>()
   on(sends, ({ message }, at) => {
     if (!isPeerMessage(message) || !("round" in message)) return
     const { epoch } = message
@@ -67,7 +67,7 @@ export const promisesAreKept = always(
 )
 
 interface PendingRead {
-  readonly arrived: At
+  readonly arrived: EventOrigin
   readonly isLeased: boolean
   /** The configurations that the node has used since the read arrived. */
   readonly quorums: Quorum[]
@@ -79,7 +79,7 @@ export const readsHaveAQuorum = always(
   ({ on, check, parameters }) => {
     const quorumOf = observeQuorums(on, parameters.nodes ?? 1)
     /** For each primary, when the latest round began that each replica has acknowledged. */
-    const primaries = new Map<string, { readonly epoch: number; readonly followers: Map<string, At> }>()
+    const primaries = new Map<string, { readonly epoch: number; readonly followers: Map<string, EventOrigin> }>()
     /** The reads by the index of their delivery, which is the cause of the response. */
     const pending = new Map<number, PendingRead>()
 
@@ -104,7 +104,7 @@ export const readsHaveAQuorum = always(
       if (!isReply(value) || value._tag !== "Value") return
       const { node } = at
       const { arrived, isLeased, quorums } = read
-      const covers = ({ entry, time }: At) =>
+      const covers = ({ entry, time }: EventOrigin) =>
         entry > arrived.entry || (isLeased && arrived.time - time < shortestPromise(parameters) + rounding)
       const followers = [...(primaries.get(node)?.followers ?? [])].filter(([, since]) => covers(since))
       const supporters = [node, ...followers.map(([follower]) => follower)]

@@ -1,6 +1,6 @@
 /** The invariant of votes: a node cannot take one back, not even by losing its disk. */
-import type { Version } from "#consistency"
-import { type At, always, facts, sends } from "#kit"
+import type { LogPosition } from "#consistency"
+import { always, type EventOrigin, facts, sends } from "#kit"
 import { Rebuilt, Recovered } from "../facts.ts"
 import { isPeerMessage } from "../messages.ts"
 import { formatNames } from "./consensus.ts"
@@ -18,9 +18,9 @@ export const votes = sends.map(({ to, message }, { node }) => {
 /** A request for votes: where the candidate's log ends, and whose votes it needs. */
 interface Campaign {
   readonly epoch: number
-  readonly end: Version
+  readonly end: LogPosition
   readonly quorum: Quorum
-  readonly at: At
+  readonly at: EventOrigin
 }
 
 /**
@@ -34,10 +34,10 @@ export const votesAreBinding = always(
     const lostDisks = observeLostDisks(on)
     const logs = new ObservedLogs()
     /** The votes of each node, by epoch. */
-    const cast = new Map<string, Map<number, { readonly candidate: string; readonly at: At }>>()
+    const cast = new Map<string, Map<number, { readonly candidate: string; readonly at: EventOrigin }>>()
     const campaigns = new Map<string, Campaign>()
     /** The nodes that are being rebuilt: when each restarted, and where its log ended before that. */
-    const losses = new Map<string, { readonly at: At; readonly end: Version }>()
+    const losses = new Map<string, { readonly at: EventOrigin; readonly end: LogPosition }>()
 
     on(facts(Recovered), (_, at) => {
       if (lostDisks.has(at.node) && !losses.has(at.node)) losses.set(at.node, { at, end: logs.of(at.node).end })

@@ -1,5 +1,5 @@
 /** The board of the replicated log: clients, the log of each replica, and the fate of every acknowledged write. */
-import { type BoardSpec, type BoardWatch, type Box, type Cell, counted, facts, faults, repeated } from "#kit"
+import { type BoardCell, type BoardSpec, type BoardWatch, type Box, counted, facts, faults, repeatCell } from "#kit"
 import { membersIn } from "../config.ts"
 import { Compacted, type EntryId, Recovered, SnapshotInstalled, Synced, Truncated } from "../facts.ts"
 import { logChanges, ObservedLogs, type Placed } from "../invariants/observed-logs.ts"
@@ -86,7 +86,7 @@ export const board: BoardSpec = (watch) => {
     const end = longest - log.length > maxBlanks ? log.length : longest
     // The first cell is at a multiple of 60, so the lines of most widths keep their start.
     const first = Math.max(0, Math.floor((end - recentEntries) / 60) * 60)
-    const cells = Array.from({ length: end - first }, (_, nth): Cell => {
+    const cells = Array.from({ length: end - first }, (_, nth): BoardCell => {
       const lsn = first + nth + 1
       const entry = log.entry(lsn)
       if (entry === undefined) return { glyph: "    ", colour: "faint" }
@@ -132,13 +132,13 @@ export const board: BoardSpec = (watch) => {
       const where =
         holders.length === 0 ? "not on disk" : holders.length < 3 ? `only on ${holders.join(" and ")}` : "at risk"
       const safe = writes.length - atRisk.length - lost.size
-      const bin = (id: string, colour: Cell["colour"], cells: readonly Cell[]): Box => ({
+      const bin = (id: string, colour: BoardCell["colour"], cells: readonly BoardCell[]): Box => ({
         id,
         note: `${cells.length}`,
         colour: cells.length > 0 ? colour : "dim",
         rows: [{ cells, lines: 4 }],
       })
-      const labelled = (some: readonly EntryId[], sign: string, colour: Cell["colour"]) =>
+      const labelled = (some: readonly EntryId[], sign: string, colour: BoardCell["colour"]) =>
         bin(
           colour === "bad" ? "lost" : "at risk",
           colour,
@@ -153,7 +153,7 @@ export const board: BoardSpec = (watch) => {
       })
       const end = Math.max(...replicas.map((id) => logs.of(id).length))
       const fates = [
-        bin("safe", "ok", repeated(safe, "●", "ok")),
+        bin("safe", "ok", repeatCell(safe, "●", "ok")),
         labelled(atRisk, "○", "warn"),
         labelled(
           [...lost].map((request) => ({ request, epoch: 0 })),

@@ -1,5 +1,5 @@
 /** The metrics of a replicated log: replication lag, stale reads, and the data loss (RPO) and outage (RTO) of failovers. */
-import { isBefore, type Version } from "#consistency"
+import { isBefore, type LogPosition } from "#consistency"
 import {
   type ComputedMetrics,
   calls,
@@ -48,10 +48,10 @@ export const metrics: ComputedMetrics = (on, { nodes = 1, apply = 0 }) => {
 
   // Clients
 
-  const begun = new Map<string, { readonly time: number; readonly newest: ReadonlyMap<string, Version> }>()
+  const begun = new Map<string, { readonly time: number; readonly newest: ReadonlyMap<string, LogPosition> }>()
   /** The newest acknowledged version of each key. `own` has the same for each client's own writes. */
-  const newest = new Map<string, Version>()
-  const own = new Map<string, Version>()
+  const newest = new Map<string, LogPosition>()
+  const own = new Map<string, LogPosition>()
   const [ofOthers, ofOwn] = [new Staleness(), new Staleness()]
   const logs = new ObservedLogs()
   const acknowledged = new AcknowledgedWrites<{ readonly time: number }>(on, logs)

@@ -7,8 +7,8 @@ import {
   mark,
   prose,
   type Recording,
-  type Sequence,
   type SequenceRow,
+  type SequenceView,
   sequence,
   spansOf,
 } from "#run"
@@ -61,7 +61,7 @@ const copies = ({ key, show }: MissedWrite, label: (value: string, isBackfill: b
   })
 
 /** Adds a row for something that has no event of its own. */
-const withRow = (view: Sequence, row: SequenceRow): Sequence => ({
+const withRow = (view: SequenceView, row: SequenceRow): SequenceView => ({
   ...view,
   rows: [...view.rows, row].toSorted((a, b) => a.at - b.at),
 })

@@ -1,5 +1,15 @@
 /** Invariants of feeds: every follower sees each post of an author, once and in order. */
-import { type At, always, calls, eventually, facts, successes, timeSinceFault, type Watch, withVariants } from "#kit"
+import {
+  always,
+  calls,
+  type EventOrigin,
+  eventually,
+  facts,
+  successes,
+  timeSinceFault,
+  type Watch,
+  withVariants,
+} from "#kit"
 import { userKey } from "../config.ts"
 import { designs } from "../designs.ts"
 import { SocialGraph } from "../extensions/feeds.ts"
@@ -23,12 +33,12 @@ export const feedsShowWhatWasPosted = always(
     const graph = graphOf(watch)
     const faultFreeFor = timeSinceFault(watch)
     /** The posts by text. `seq` is the first sequence number that a response reported for the post. */
-    const posts = new Map<string, { readonly author: number; seq?: number; acknowledged?: At }>()
+    const posts = new Map<string, { readonly author: number; seq?: number; acknowledged?: EventOrigin }>()
     /** For each reader, the posts that its feeds have shown, each with the trace entry of the response. */
-    const shown = new Map<number, Map<string, At>>()
+    const shown = new Map<number, Map<string, EventOrigin>>()
     /** For each feed request in progress, the posts that it must return, each with the trace entry that requires it. */
-    const required = new Map<string, ReadonlyMap<string, At>>()
-    const reported = (text: string, author: number, seq: number, { node }: At): void => {
+    const required = new Map<string, ReadonlyMap<string, EventOrigin>>()
+    const reported = (text: string, author: number, seq: number, { node }: EventOrigin): void => {
       const post = posts.get(text)
       if (post !== undefined) post.seq ??= seq
       check(post?.author === author && post.seq === seq && seq > 0, () => {
@@ -54,7 +64,7 @@ export const feedsShowWhatWasPosted = always(
     })
     on(successes(Store, "feed"), ({ id, call, response: feed }, at) => {
       const reader = call.reader % people
-      const own = shown.get(reader) ?? new Map<string, At>()
+      const own = shown.get(reader) ?? new Map<string, EventOrigin>()
       shown.set(reader, own)
       for (const { author, seq, text } of feed) {
         reported(text, author, seq, at)
@@ -78,7 +88,7 @@ export const feedsShowWhatWasPosted = always(
 export const postsOnceInOrder = always(
   "A feed shows each author's posts once and in order, starting with the first post.",
   ({ on, check }) => {
-    const posted = new Map<string, At>()
+    const posted = new Map<string, EventOrigin>()
     on(successes(Store, "post"), ({ response: { author, seq } }, at) => void posted.set(`${author} ${seq}`, at))
     on(successes(Store, "feed"), ({ id, response: feed }, at) => {
       const last = new Map<number, number>()

@@ -1,6 +1,6 @@
 /** Invariants of the shards' state while a key moves. They fail when a rule of resharding is broken, before a client reads the key. */
 import { isBefore } from "#consistency"
-import { type At, always, facts, latest, type Watch } from "#kit"
+import { always, type EventOrigin, facts, latest, type Watch } from "#kit"
 import { shardOf } from "../config.ts"
 import { Adopted, Published, Served, Stored } from "../facts.ts"
 import { type Layout, unwritten, type Version } from "../messages.ts"
@@ -16,7 +16,10 @@ const watchPlacement = ({ on }: Watch): OwnerIn => {
 }
 
 /** Calls `verify` for each stored key that a shard takes over, when the first node of that shard opens the new map. */
-const onCutover = (watch: Watch, verify: (key: string, donor: string, epoch: number, at: At) => void): void => {
+const onCutover = (
+  watch: Watch,
+  verify: (key: string, donor: string, epoch: number, at: EventOrigin) => void,
+): void => {
   const owner = watchPlacement(watch)
   const [keys, opened] = [new Set<string>(), new Map<string, number>()]
   watch.on(facts(Stored), ({ key }) => void keys.add(key))

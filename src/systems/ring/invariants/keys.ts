@@ -1,13 +1,13 @@
 /** Invariants on the values that clients read: of single keys, of scans and pages, and of the counters of likes. */
-import { isBefore, type Model, type RegisterInput, register, type Value, type Version } from "#consistency"
+import { isBefore, type LogPosition, type Model, type ModelValue, type RegisterInput, register } from "#consistency"
 import {
-  type At,
   always,
   calls,
+  type EventOrigin,
   facts,
   type InvariantSpec,
   linearizable,
-  type Modelled,
+  type ModelOperation,
   returns,
   successes,
   type Watch,
@@ -17,7 +17,7 @@ import { Migrated, Published, Served, Stored } from "../facts.ts"
 import { type Pages, Store, usersPerLike } from "../messages.ts"
 import { acknowledged, formatVersion, learn, type Newest, readCalls, seen } from "./observations.ts"
 
-const registers: Model<Value, RegisterInput> = {
+const registers: Model<ModelValue, RegisterInput> = {
   ...register(),
   format: (input, outcome) =>
     input._tag === "write"
@@ -29,7 +29,7 @@ export const keysAreLinearizable = {
   ...linearizable(
     registers,
     Store,
-    ({ id, call, outcome }, { keys = 1 }): Modelled<RegisterInput, unknown> | undefined => {
+    ({ id, call, outcome }, { keys = 1 }): ModelOperation<RegisterInput, unknown> | undefined => {
       if (call._tag === "put") return { input: { _tag: "write", key: keyName(call.key, keys), value: id }, outcome }
       if (call._tag !== "get") return undefined
       const input = { _tag: "read", key: keyName(call.key, keys) } as const
@@ -44,10 +44,10 @@ export const readsReturnWrittenValues = always(
   "Every get, scan, page and crowd returns only values that were put under that key, with the version of that put.",
   ({ on, check, parameters: { keys = 1 } }) => {
     /** The puts by value. `version` is the first version that a response reported for that value. */
-    const puts = new Map<string, { readonly key: string; readonly at: At; version?: string }>()
+    const puts = new Map<string, { readonly key: string; readonly at: EventOrigin; version?: string }>()
     /** The first value that a response reported for each version of each key. */
     const texts = new Map<string, string>()
-    const reported = (key: string, text: string | null, version: string, at: At): void => {
+    const reported = (key: string, text: string | null, version: string, at: EventOrigin): void => {
       const got = () => `${at.node} receives ${key} = ${text ?? "nothing"} with ${version}`
       const put = text === null ? undefined : puts.get(text)
       if (text === null) check(version === "nothing", () => `${at.node} receives no value for ${version} of ${key}`)
@@ -77,7 +77,7 @@ export const readsReturnWrittenValues = always(
 
 /** The start of a read, and the newest versions that clients had received by then. */
 interface Begun {
-  readonly at: At
+  readonly at: EventOrigin
   readonly known: ReadonlyMap<string, Newest>
 }
 
@@ -127,9 +127,9 @@ export const rowsCanBeRead = always(
   "Every row that a shard returns is in the readers' current format or the next one.",
   ({ on, check }) => {
     /** The format that readers expect, and when it was published. */
-    let known: { readonly format: number; readonly at: At | undefined } = { format: 1, at: undefined }
+    let known: { readonly format: number; readonly at: EventOrigin | undefined } = { format: 1, at: undefined }
     /** The first shard that wrote in the latest format. */
-    let first: { readonly format: number; readonly at: At } | undefined
+    let first: { readonly format: number; readonly at: EventOrigin } | undefined
     /** The latest format in which any shard writes. */
     let latest = 1
     on(facts(Migrated), ({ format }, at) => {
@@ -160,7 +160,7 @@ export const rowsCanBeRead = always(
 const onPages = (
   { on }: Watch,
   tag: "scan" | "list",
-  verify: (id: string, answer: Pages, begun: Begun, at: At, pageSize: number) => void,
+  verify: (id: string, answer: Pages, begun: Begun, at: EventOrigin, pageSize: number) => void,
 ): void => {
   const newest = new Map<string, Newest>()
   const begun = new Map<string, Begun>()
@@ -178,7 +178,7 @@ export const partialResultsAreFlagged = always(
     onPages(watch, "scan", (id, { missing, pages }, { at: started, known }, returned) => {
       if (missing.length > 0) return
       const rows = pages.flat()
-      const seen = new Map<string, Version>(rows.map(({ key, version }) => [key, version]))
+      const seen = new Map<string, LogPosition>(rows.map(({ key, version }) => [key, version]))
       if (seen.size < rows.length) watch.check(false, () => `the scan of ${returned.node} returns a key twice`, started)
       for (const [key, { version, id: writer, at }] of known) {
         if (!isPlain(key)) continue

@@ -1,6 +1,17 @@
 /** Invariants of placement and resharding: each key has one owner, keys are balanced, few keys move, and every change finishes. */
 import { isBefore } from "#consistency"
-import { type At, always, calls, type Events, eventually, facts, merge, returns, sometimes, successes } from "#kit"
+import {
+  always,
+  calls,
+  type EventOrigin,
+  type Events,
+  eventually,
+  facts,
+  merge,
+  returns,
+  sometimes,
+  successes,
+} from "#kit"
 import { type PlacementName, placementOf } from "../cluster.ts"
 import { everyKey, keyName, shardNames, shardOf } from "../config.ts"
 import { Adopted, Moved, Published, Served } from "../facts.ts"
@@ -12,9 +23,9 @@ import { acknowledged, formatVersion, learn, type Newest, newestIn, storedRows }
 export const oneOwnerPerEpoch = always(
   "In each epoch of the shard map, only one shard serves a given key.",
   ({ on, check }) => {
-    const owners = new Map<string, { readonly shard: string; readonly at: At }>()
+    const owners = new Map<string, { readonly shard: string; readonly at: EventOrigin }>()
     /** When each epoch began. */
-    const since = new Map<number, At>()
+    const since = new Map<number, EventOrigin>()
     on(facts(Published), ({ map: { epoch } }, at) => void (since.has(epoch) || since.set(epoch, at)))
     on(facts(Served), ({ epoch, key }, at) => {
       const id = `${epoch} ${key}`
@@ -40,7 +51,7 @@ export const keyMovementIsMinimal = always(
   "Keys move only to shards that join or from shards that leave. Moving a celebrity key moves no other key.",
   ({ on, check }) => {
     /** The map of each shard in each epoch, and when the shard adopted it. */
-    const maps = new Map<string, { readonly map: ShardMap; readonly at: At }>()
+    const maps = new Map<string, { readonly map: ShardMap; readonly at: EventOrigin }>()
     on(facts(Adopted), ({ map }, at) => void maps.set(`${at.node} ${map.epoch}`, { map, at }))
     on(facts(Moved), ({ epoch, keys, to }, at) => {
       const adopted = maps.get(`${at.node} ${epoch}`)

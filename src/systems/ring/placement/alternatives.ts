@@ -1,5 +1,5 @@
 /** The alternatives to the hash ring, and the two measures that compare placements: balance, and the keys that a resize moves. */
-import { hashText, join } from "#world"
+import { hashPair, hashText } from "#world"
 import { type HashRing, type Placement, positionOf, ringSize } from "./hash-ring.ts"
 
 /**
@@ -41,7 +41,7 @@ export const rendezvous = (nodes: readonly string[]): Placement => {
       let best = 0
       let highest = -1
       for (let index = 0; index < nodes.length; index++) {
-        const score = join(nodeHashes[index] as number, hash) >>> 0
+        const score = hashPair(nodeHashes[index] as number, hash) >>> 0
         if (score > highest) {
           best = index
           highest = score
@@ -65,7 +65,7 @@ export const jump = (nodes: readonly string[]): Placement => ({
     let state = positionOf(key)
     for (let next = 0; next < nodes.length; ) {
       current = next
-      state = join(jumpSalt, state)
+      state = hashPair(jumpSalt, state)
       // The draw is uniform in (0, 1].
       const draw = ((state >>> 0) + 1) / 2 ** 32
       next = Math.floor((current + 1) / draw)

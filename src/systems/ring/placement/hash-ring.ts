@@ -5,7 +5,7 @@
  * therefore takes keys only from the successors of its virtual nodes, and no key moves between the other nodes. With 1 virtual node
  * each, the arcs differ widely in length. With 100, the differences average out, and a new node takes a few keys from every node.
  */
-import { hashText, join } from "#world"
+import { hashPair, hashText } from "#world"
 
 /** Assigns each key to one node. Routers that hold equal placements agree on every owner without communicating. */
 export interface Placement {
@@ -27,7 +27,7 @@ export interface VirtualNode {
 /** Creates a ring with `vnodes` virtual nodes per node. Their positions depend only on the node's name, not on the other nodes. */
 export const ring = (nodes: readonly string[], { vnodes }: { readonly vnodes: number }): HashRing => {
   const virtualNodesOf = (node: string) =>
-    Array.from({ length: vnodes }, (_, index) => ({ position: join(hashText(node), index) >>> 0, node }))
+    Array.from({ length: vnodes }, (_, index) => ({ position: hashPair(hashText(node), index) >>> 0, node }))
   return new HashRing(nodes, nodes.flatMap(virtualNodesOf))
 }
 

@@ -1,7 +1,7 @@
 /** A world map of any size, in braille dots: decoding the coastlines, projecting places, rasterizing land, and drawing arcs. */
 import { memoized } from "../../deep-equal.ts"
 import type { Style } from "../../terminal/theme.ts"
-import { Dots, dotsPerColumn, dotsPerRow } from "../braille.ts"
+import { BrailleCanvas, dotsPerColumn, dotsPerRow } from "../braille.ts"
 import { coast } from "./coast.ts"
 
 /** The latitude range of the map, in degrees. It omits the sparsely populated polar regions. */
@@ -15,7 +15,7 @@ export interface Extent {
 }
 
 /** The layers of the map, in painting order. */
-export type Land = readonly [inside: Dots, coast: Dots]
+export type MapLayer = readonly [inside: BrailleCanvas, coast: BrailleCanvas]
 
 /** Projects a place to dot coordinates, which may be fractional. */
 export const project = ([east, latitude]: Degrees, { width, height }: Extent): Degrees => {
@@ -39,7 +39,7 @@ const crossings = (row: number, outlines: readonly (readonly Degrees[])[]): read
 /** Land is stippled: one dot in this many is drawn, on every second row, in a staggered pattern. */
 const sparse = 4
 
-const rasterize = (extent: Extent): Land => {
+const rasterize = (extent: Extent): MapLayer => {
   const columns = extent.width * dotsPerColumn
   const rows = extent.height * dotsPerRow
   // Do not wrap longitudes here, so that a polygon that crosses the map's edge stays in one piece.
@@ -58,8 +58,8 @@ const rasterize = (extent: Extent): Land => {
     }
     return isLand
   })
-  const inside = new Dots()
-  const coast = new Dots()
+  const inside = new BrailleCanvas()
+  const coast = new BrailleCanvas()
   for (const [row, isLand] of land.entries()) {
     for (let column = 0; column < columns; column++) {
       if (isLand[column] !== 1) continue
@@ -96,7 +96,7 @@ const arcLength = ([fromX, fromY]: Degrees, [toX, toY]: Degrees): number =>
 /** The length of a dash, in dots. */
 const dash = 3
 
-export const drawArc = (dots: Dots, from: Degrees, to: Degrees, look: Style, isDashed: boolean): void => {
+export const drawArc = (dots: BrailleCanvas, from: Degrees, to: Degrees, look: Style, isDashed: boolean): void => {
   const steps = arcLength(from, to)
   for (let step = 0; step <= steps; step++) {
     if (isDashed && Math.floor(step / dash) % 2 === 1) continue
