@@ -17,6 +17,7 @@ import {
   leadsTo,
   notify,
   record,
+  SqlStatement,
   type System,
   serve,
   successes,
@@ -295,6 +296,56 @@ describe("a liveness violation", () => {
     const report = await reportOfScript(system, [], fault)
     expect(diagramOf(report).match(/got item \d+.*/g)).toEqual([expect.stringMatching(/^got item 10 ×\d+/)])
     expect(report).toContain(`reader→feed: half-open, because feed ${how} the connection at 1000 ms, but reader keeps`)
+  })
+
+  it.each([
+    [1020, true],
+    [1900, false],
+    [900, false],
+  ])("names the write that a crash at %i ms has interrupted: %s", async (at, isNamed) => {
+    const Jobs = RpcGroup.make(Rpc.make("claim"))
+    const claim = { connection: "app#1", sql: "UPDATE jobs SET state = 'active'", result: "UPDATE 1" }
+    const system = defineSystem({
+      name: "jobs",
+      description: "A worker claims a job, and never finishes it.",
+      nodes: { app: serve(Jobs, Effect.succeed({ claim: () => record(SqlStatement, claim) })) },
+      calls: Jobs,
+      client: () => client(Jobs, "app"),
+      invariants: { done: eventually("The job is done.", traceEntries(Kind.call), () => () => "it is not done") },
+    })
+    const report = await reportOfScript(system, [call(1000, "claim")], `crash:app@${at}+500`)
+    expect(/app writes with “UPDATE jobs.*”.*, and crashes [\d.]+ ms later/.test(report)).toBe(isNamed)
+  })
+
+  it("does not count different lost messages as repeats, or call a node down after its restart", async () => {
+    const system = defineNodeSystem({
+      name: "stale",
+      description: "A sender writes to a frozen peer.",
+      nodes: {
+        peer: () => createServer((socket) => socket.on("error", () => {})).listen(80),
+        sender: ({ record }) => {
+          record("begins")
+          setTimeout(() => {
+            const socket = connect(80, "peer").on("error", () => {})
+            setTimeout(() => socket.write("ping"), 600)
+            setTimeout(() => socket.write("close"), 700)
+          }, 10)
+        },
+      },
+      invariants: finishes,
+    })
+    const frozen = diagramOf(await reportOfScript(system, [], "pause:peer@500+500,bounce:peer@1000"))
+    expect(frozen).toMatch(/receiver down.* ping, and 1 more/)
+    expect(frozen).not.toContain("resumes")
+    const late = diagramOf(await reportOfScript(system, [], "latency:sender->peer=200ms@500,bounce:peer@650"))
+    expect(late).toMatch(/restarts.*connection gone: ping/s)
+  })
+
+  it("does not mention faults in a run that has none", async () => {
+    const nodes = { app: ({ record }: { readonly record: (name: string) => void }) => record("begins") }
+    const system = defineNodeSystem({ name: "idle", description: "A node idles.", nodes, invariants: finishes })
+    const report = await reportOfScript(system, [])
+    expect(report.replace(diagramOf(report), "")).not.toMatch(/faults (have )?stopped/)
   })
 
   it.each([1, 3])("shows the error of a crash loop once, after the last writes before it: %i nodes", async (count) => {

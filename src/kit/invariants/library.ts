@@ -84,11 +84,13 @@ export const atMostOnce = (description: string, events: Events<string | number>)
     const first = new Map<string | number, EventOrigin>()
     on(events, (name, at) => {
       const before = first.get(name)
+      // A sentence that starts with digits would run into the number of its step.
+      const subject = typeof name === "number" ? `the value ${name}` : name
       const steps: Explanation["steps"] = [
-        [before, `${name} occurs for the first time${before?.node ? `, at ${before.node}` : ""}`],
-        [at, `${name} occurs again${at.node ? `, at ${at.node}` : ""}`],
+        [before, `${subject} occurs for the first time${before?.node ? `, at ${before.node}` : ""}`],
+        [at, `${subject} occurs again${at.node ? `, at ${at.node}` : ""}`],
       ]
-      check(before === undefined, () => ({ because: `${name} occurs twice`, reason: "twice", steps }))
+      check(before === undefined, () => ({ because: `${subject} occurs twice`, reason: "twice", steps }))
       first.set(name, before ?? at)
     })
   })

@@ -4,7 +4,7 @@
  */
 import type { Completion, Invocation } from "#consistency"
 import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
-import { callOf, entryFormatter, fileOperationOf, neverSucceeds, type RunResult } from "#run"
+import { callOf, entryFormatter, fileOperationOf, formatInstant, neverSucceeds, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { listed, plural } from "#text"
 import {
@@ -36,6 +36,8 @@ const maxEntries = 20_000
 const few = 3
 /** A message that a node has received this many times, whatever its numbers, is a heartbeat or polling. */
 const polling = 12
+/** A crash within this many microseconds of a write may have interrupted the work that the write belongs to. */
+const recently = 250_000
 
 const isFate = ({ kind }: Entry): boolean => kind === Kind.deliver || kind === Kind.drop || kind === Kind.hold
 
@@ -115,11 +117,11 @@ export class Clues {
       ...loop,
       ...this.unanswered.slice(-2).map((entry) => {
         const [server, client] = [entry.node, this.#actorOf(entry)].map((node) => this.#id(node))
-        const tag = / → ([A-Z]+ \d+)/.exec(this.#format(entry))?.[1]
-        const what = `${server} handles ${this.#quote(entry)}${tag ? ` (${tag})` : ""}, but the response never reaches ${client}`
+        const what = `${server} handles ${this.#withTag(entry)}, but the response never reaches ${client}`
         return { entry: entry.index, what }
       }),
       ...this.#lossesOfRedis(isLiveness),
+      ...(loop.length > 0 ? [] : this.#interruptedWork()),
       ...[...held, ...forgotten].slice(0, few),
       ...silent.map(([{ name }, entry]) => ({
         entry: entry.index,
@@ -148,6 +150,12 @@ export class Clues {
     return quoteOf(this.#format, isStopped ? this.#result.trace.entry(entry.cause) : entry)
   }
 
+  /** Quotes an entry, with the command tag of an SQL statement, such as `UPDATE 1`. */
+  #withTag(entry: Entry): string {
+    const tag = / → ([A-Z]+ \d+)/.exec(this.#format(entry))?.[1]
+    return `${this.#quote(entry)}${tag ? ` (${tag})` : ""}`
+  }
+
   /** The node whose program has caused an entry: the sender of a message or of an SQL statement. */
   #actorOf(entry: Entry): number {
     const { trace, world } = this.#result
@@ -171,6 +179,24 @@ export class Clues {
       ...faulty.map(({ index, node, text }) => ({ entry: index, what: `${this.#id(node)} ${text}` })),
       ...expired.map(({ index }) => ({ entry: index, rank: 2 })),
     ]
+  }
+
+  /** The last write to a database that a node made right before a fault stopped it. The step that should follow that write is often missing. */
+  #interruptedWork(): readonly Clue[] {
+    const { trace, input } = this.#result
+    const start = Math.min(...input.operations.map(({ at }) => at))
+    const stops = this.#entries.filter(
+      (entry) => (entry.kind === Kind.crash || entry.kind === Kind.stopped) && !isOwnStop(trace, entry),
+    )
+    return stops.slice(-2).flatMap(({ index, node, at, kind }) => {
+      const write = this.#entries.findLast(
+        (entry) => entry.index < index && changesData(entry.value) && this.#actorOf(entry) === node,
+      )
+      if (write === undefined || write.at < start || at - write.at > recently) return []
+      if (this.unanswered.some((each) => each.index === write.index)) return []
+      const how = `${kind === Kind.crash ? "crashes" : "stops"} ${formatInstant(at - write.at)} ms later`
+      return { entry: write.index, what: `${this.#id(node)} writes with ${this.#withTag(write)}, and ${how}` }
+    })
   }
 
   /** For programs that keep stopping with the same error until `now`: the first such stop of each, and the last writes before. */

@@ -8,10 +8,10 @@
  *
  * Repetition, polling and start-up get one row each.
  */
-import type { Invocation } from "#consistency"
+import type { Called } from "#consistency"
 import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
-import { type DropReason, dropReasons, type Entry, Kind } from "#sim"
+import { type Entry, Kind, type Reason, reasons } from "#sim"
 import { type Fault, targetsOneMessage } from "#world"
 import { type Clue, type Clues, isOwnStop } from "./clues.ts"
 import { changesData } from "./connections.ts"
@@ -55,13 +55,15 @@ interface RankedEntry {
   readonly entry: Entry
   readonly rank: number
   readonly more?: number
+  /** The number of different messages that had the same fate, and are omitted. */
+  readonly others?: number
 }
 
 /** If there are more similar entries than this, only the first and the last are drawn. */
 const maxRepeats = 3
 
 /** Drop reasons that lead to retries. Only the first such drop on each link is drawn. */
-const refusals = new Set<string | undefined>(["receiver down", "no handler"] satisfies DropReason[])
+const refusals = new Set<string | undefined>(["receiver down", "no handler"] satisfies Reason[])
 
 /** With at most this many faults, the start of each is essential. With at most `veryFewFaults`, so is its end. */
 const fewFaults = 7
@@ -98,6 +100,8 @@ const drawnAs = new Map<number, RowKind>([
 const absence = new Set<number>([Kind.crash, Kind.stopped, Kind.pause])
 const presence = new Set<number>([Kind.boot, Kind.resume])
 const fate = new Set<number>([Kind.deliver, Kind.drop])
+
+const isStopped = ({ kind }: Entry): boolean => kind === Kind.drop || kind === Kind.hold
 
 /** These entries add nothing to other rows. For example, a message is drawn where it is delivered or dropped. */
 const undrawn = new Set<number>([Kind.send, Kind.write, Kind.log, Kind.duplicate])
@@ -253,7 +257,7 @@ export class RowSelector {
     for (let index = 0; index <= last; index++) {
       const entry = trace.entry(index)
       const isShown = clues.has(index) || files.recent.has(index) || files.essential.includes(index)
-      const isCall = entry.kind === Kind.call && entry.cause < 0 && fewIds.includes((entry.value as Invocation).id)
+      const isCall = entry.kind === Kind.call && entry.cause < 0 && fewIds.includes((entry.value as Called).id)
       if (!isShown && undrawn.has(entry.kind)) continue
       if (!(isShown || isCall || this.#past.has(index) || trail.has(index) || context.has(index))) continue
       // A database records each statement with its result, so its messages need a row only if a fault has affected them.
@@ -329,11 +333,13 @@ export class RowSelector {
     const absences = new Set(ofKind(absence).map(({ entry }) => entry.cause))
     const returns = new Set(ofKind(presence).map(({ entry }) => `${entry.node} ${entry.at}`))
     const resets = new Set(all.flatMap(({ entry }) => (entry.kind === Kind.reset ? entry.cause : [])))
+    const boots = new Set(all.flatMap(({ entry }) => (entry.kind === Kind.boot ? `${entry.node} ${entry.at}` : [])))
     const fates = new Set(ofKind(fate).map(({ entry }) => entry.cause))
     const isRedundant = ({ kind, index, node, at, cause, detail }: Entry): boolean => {
       if (kind === Kind.fault) return (node >= 0 && absences.has(index)) || resets.has(index)
       if (kind === Kind.heal) return node >= 0 && absences.has(cause) && returns.has(`${node} ${at}`)
-      return kind === Kind.hold && dropReasons[detail] === "receiver paused" && fates.has(cause)
+      if (kind === Kind.resume) return boots.has(`${node} ${at}`)
+      return kind === Kind.hold && reasons[detail] === "receiver paused" && fates.has(cause)
     }
     const ranks = new Map(all.map(({ entry, rank }) => [entry.index, rank]))
     return all
@@ -352,7 +358,7 @@ export class RowSelector {
     const { trace, world } = this.#result
     const proof = proofOf(this.#violated)
     const ids = new Set(proof.map((index) => callOf(trace, index)).filter((call) => call >= 0))
-    const operations = [...ids].map((call) => (trace.entry(call).value as Invocation).id)
+    const operations = [...ids].map((call) => (trace.entry(call).value as Called).id)
     // A message that only triggers the proof does not show why its sender sent it.
     const triggers = [...triggersOf(trace, proof), ...proof.flatMap((index) => messagesBefore(trace, index))]
     const spoke = new Set(kept.flatMap(({ entry }) => (triggers.includes(entry.index) ? [] : this.#nodesOf(entry))))
@@ -378,7 +384,7 @@ export class RowSelector {
     const arrivals = new Set<number>()
     for (let index = 0; index <= last; index++) {
       const { kind, cause, detail } = trace.entry(index)
-      const isMissed = kind === Kind.drop && dropReasons[detail] === "receiver down"
+      const isMissed = kind === Kind.drop && reasons[detail] === "receiver down"
       if (!isMissed && (kind !== Kind.deliver || missed.size === 0)) continue
       const sent = trace.entry(cause)
       const message = `${sent.node} ${sent.peer} ${format(sent)}`
@@ -406,7 +412,7 @@ export class RowSelector {
     if (isNotable) return 2
     if (kind === Kind.call || kind === Kind.return) return 4
     if (kind === Kind.drop || kind === Kind.hold) {
-      const isAffected = this.#attribution.behind(entry).length > 0 || dropReasons[entry.detail] === "receiver down"
+      const isAffected = this.#attribution.behind(entry).length > 0 || reasons[entry.detail] === "receiver down"
       return isAffected ? (isFromCall ? 2 : 4) : isFromCall ? 5 : undefined
     }
     if (kind === Kind.deliver) return isFromCall ? 5 : undefined
@@ -427,7 +433,7 @@ export class RowSelector {
         const { kind, node, peer, detail, cause } = entry
         if (rank === 0 || more !== undefined) return `${entry.index}`
         // Lost and held messages are grouped by link, reason and rank, regardless of the message.
-        if (rank > essentialRank && (kind === Kind.drop || kind === Kind.hold))
+        if (rank > essentialRank && isStopped(entry))
           return `${kind} ${trace.entry(cause).node} ${trace.entry(cause).peer} ${detail} ${rank}`
         const isPolling = rank > essentialRank && isStatement(entry.value)
         return isPolling ? this.#clues.shapeOf(entry) : `${kind} ${node} ${peer} ${format(entry)}`
@@ -437,7 +443,7 @@ export class RowSelector {
     for (const group of alike.values()) {
       const [first, last] = [group[0], group.at(-1)]
       if (first === undefined || last === undefined) continue
-      const isRefused = first.entry.kind === Kind.drop && refusals.has(dropReasons[first.entry.detail])
+      const isRefused = first.entry.kind === Kind.drop && refusals.has(reasons[first.entry.detail])
       const isSql = isStatement(first.entry.value)
       const hasLast = !isSql && (first.entry.kind === Kind.deliver || first.entry.kind === Kind.fact)
       if (group.length <= (isRefused ? 1 : isSql ? 2 : maxRepeats)) kept.push(...group)
@@ -445,7 +451,9 @@ export class RowSelector {
       else if (isRedisCommand(last.entry.value)) {
         const more = group.filter(({ entry }) => format(entry) === format(last.entry)).length - 1
         kept.push({ ...last, ...(more > 0 && { more }) })
-      } else if (!hasLast) kept.push({ ...first, more: group.length - 1 })
+      } else if (isStopped(first.entry) && new Set(group.map(({ entry }) => this.#clues.shapeOf(entry))).size > 1)
+        kept.push({ ...first, others: group.length - 1 })
+      else if (!hasLast) kept.push({ ...first, more: group.length - 1 })
       else kept.push({ ...first, more: group.length - 2 }, { ...last, rank: last.rank + 1 })
     }
     return kept
@@ -455,14 +463,14 @@ export class RowSelector {
     return this.#result.world.nodes[node]?.id ?? ""
   }
 
-  #row({ entry, rank, more }: RankedEntry): ReportRow {
+  #row({ entry, rank, more, others }: RankedEntry): ReportRow {
     const { trace } = this.#result
     const { index, at, kind, node, detail, cause } = entry
     const isDiscarded = this.#clues.discarded.has(index)
     const drawn = isDiscarded ? "dies" : (drawnAs.get(kind) ?? "did")
     const isLong =
       isStatement(entry.value) || isRedisLoss(entry.value) || isStateFact(entry.value) || index === this.#unsynced
-    const isFate = kind === Kind.drop || kind === Kind.hold
+    const isFate = isStopped(entry)
     const sent = isFate || kind === Kind.deliver ? trace.entry(cause) : undefined
     const behind = this.#attribution.behind(this.#clues.discarded.get(index) ?? entry)
     const fault = behind.map(({ id }) => this.#numbers.get(id)).find((number) => number !== undefined)
@@ -472,17 +480,28 @@ export class RowSelector {
       drawn,
       node: sent === undefined ? this.#id(node) : this.#id(sent.peer),
       ...(sent !== undefined && { from: this.#id(sent.node) }),
-      text: this.#text(entry),
-      ...(isFate && { reason: dropReasons[detail] ?? "" }),
+      text: `${this.#text(entry)}${others === undefined ? "" : `, and ${others} more`}`,
+      ...(isFate && { reason: reasons[detail] ?? "" }),
       ...(kind === Kind.deliver &&
         behind[0] !== undefined && { reason: behind[0].kind === "twice" ? "duplicated" : "late" }),
-      ...(isDiscarded && { reason: "connection gone" }),
+      ...((isDiscarded || this.#isForOldProcess(entry)) && { reason: "connection gone" }),
       ...(fault !== undefined && { fault }),
       ...(this.#clues.unanswered.some((each) => each.index === index) && { isUnanswered: true }),
       ...(more !== undefined && { more }),
       ...(isLong && more === undefined && { wraps: true }),
       rank,
     }
+  }
+
+  /** Whether a message is dropped although its receiver is up, because it belongs to a connection from before a restart. */
+  #isForOldProcess({ kind, detail, node, index }: Entry): boolean {
+    if (kind !== Kind.drop || reasons[detail] !== "receiver down") return false
+    for (let before = index - 1; before >= 0; before--) {
+      const entry = this.#result.trace.entry(before)
+      if (entry.node === node && (entry.kind === Kind.crash || entry.kind === Kind.stopped)) return false
+      if (entry.node === node && entry.kind === Kind.boot) return entry.n > 0
+    }
+    return false
   }
 
   #text(entry: Entry): string {
@@ -497,7 +516,7 @@ export class RowSelector {
     if (isStateFact(entry.value) && entry.value.durable === "found") return `finds on disk: ${format(entry)}`
     if (isOwnStop(this.#result.trace, entry)) return "stops with an error"
     if (isStatement(entry.value)) return format(entry).replace(/(?<= → .*) \w+=NULL\b/g, "")
-    return format(kind === Kind.drop || kind === Kind.hold ? this.#result.trace.entry(cause) : entry)
+    return format(isStopped(entry) ? this.#result.trace.entry(cause) : entry)
   }
 
   #violationRow(): ReportRow {
