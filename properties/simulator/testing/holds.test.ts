@@ -60,6 +60,13 @@ describe("holds", () => {
     expect(/^ {4}at .*$/m.exec(stack ?? "")?.[0]).toContain("holds.test.ts")
   })
 
+  it("reports the run as it was found with shrink: 0, and refuses a limit that is no duration", async () => {
+    const { message } = await rejection({ seed: 1, design: written, shrink: 0 })
+    expect(message.replace(/\s+/g, " ")).toMatch(/not shrunk: \d+ operations/)
+    expect(message).toContain("npx snowglobe replay sg1.")
+    await expect(holds(register, { shrink: "10s" as never })).rejects.toThrow(/^shrink: "10s" is not a duration; pass/)
+  })
+
   it("returns a promise, also when the options are wrong", async () => {
     await expect(holds(register, { design: { write: "nowhere" } })).rejects.toThrow(/nowhere/)
   })

@@ -80,6 +80,8 @@ export interface ShrinkBudget {
   /** The maximum number of candidates to run. */
   readonly maxCandidates: number
   readonly onTry: () => void
+  /** Once it returns true, no more candidates run, so the result may not be minimal. */
+  readonly shouldStop?: (() => boolean) | undefined
   /** Called with the original input, and then with each step. The last step is the result, unless the reason may change. */
   readonly onStep?: ((step: ShrinkStep) => void) | undefined
   readonly shared?: SharedOutcomes | undefined
@@ -117,6 +119,7 @@ export class Reduction {
   /** The value of `steps` that was reported last. A repeated pass does not report its steps again. */
   #reported = -1
   readonly #onTry: () => void
+  readonly #shouldStop: () => boolean
   #onStep: ShrinkBudget["onStep"]
 
   /** Throws unless `input` violates the invariant. If `isStrict`, candidates must violate it for the same reason. */
@@ -124,7 +127,7 @@ export class Reduction {
     scenario: Scenario,
     input: Input,
     invariant: string,
-    { maxCandidates, onTry, onStep, shared }: ShrinkBudget,
+    { maxCandidates, onTry, shouldStop = () => false, onStep, shared }: ShrinkBudget,
     isStrict = false,
   ) {
     this.scenario = scenario
@@ -136,6 +139,7 @@ export class Reduction {
     this.#isStrict = isStrict
     this.#maxCandidates = maxCandidates
     this.#onTry = onTry
+    this.#shouldStop = shouldStop
     this.#onStep = onStep
     this.#shared = shared
     const { violated, events } = this.#outcomeOf(this.#run(input, {}))
@@ -220,7 +224,7 @@ export class Reduction {
   /** Applies passes in order. It skips those that have already failed on the smallest input, because some replay it before they try anything. */
   apply(passes: readonly Pass[]): void {
     for (let nth = 0; nth < passes.length || this.#guesses.length > 0; ) {
-      const pass = passes[nth]
+      const pass = this.isStopped ? undefined : passes[nth]
       const before = this.#smallest
       this.#rollBack = this.#shared && this.#checkpoint(nth)
       try {
@@ -258,7 +262,12 @@ export class Reduction {
 
   /** Whether the budget allows another candidate. */
   get hasBudget(): boolean {
-    return this.tried < this.#maxCandidates
+    return this.tried < this.#maxCandidates && !this.isStopped
+  }
+
+  /** Whether the caller wants no more candidates at all. */
+  get isStopped(): boolean {
+    return this.#shouldStop()
   }
 
   #reportStep(): ShrinkStep {

@@ -5,17 +5,20 @@ import { Kind } from "#sim"
 import type { Reduction } from "./reduction.ts"
 
 /**
- * Yields the `current` list without one chunk, for chunks of decreasing size, until no single element can be removed. The caller
- * passes back whether it has accepted the candidate.
+ * Yields the `current` list without one chunk, for chunks of decreasing size. The caller passes back whether it has accepted the
+ * candidate. With `isRepeated`, single elements are tried again until none can be removed.
  */
-export function* removalCandidates<A>(current: () => readonly A[]): Generator<readonly A[], void, boolean> {
+export function* removalCandidates<A>(
+  current: () => readonly A[],
+  isRepeated = true,
+): Generator<readonly A[], void, boolean> {
   for (let size = current().length; size >= 1; ) {
     let removed = false
     for (let end = current().length; end > 0; end -= size) {
       const from = Math.max(0, end - size)
       if (yield current().filter((_, i) => i < from || i >= end)) removed = true
     }
-    if ((size === 1 && !removed) || current().length === 0) return
+    if ((size === 1 && !(removed && isRepeated)) || current().length === 0) return
     size = Math.max(1, Math.min(size >> 1, current().length))
   }
 }
@@ -26,7 +29,8 @@ export const removeUnneeded = (
   list: "faults" | "operations",
   effort?: "whatever it takes",
 ): void => {
-  const candidates = removalCandidates<unknown>(() => reduction.smallest[list])
+  // A pass runs again after any progress, and the other passes may have made a second attempt unnecessary by then.
+  const candidates = removalCandidates<unknown>(() => reduction.smallest[list], effort !== undefined)
   for (let next = candidates.next(); next.done !== true; ) {
     next = candidates.next(reduction.tryCandidate({ ...reduction.smallest, [list]: next.value }, effort))
   }
@@ -55,13 +59,14 @@ const grain = 100_000
  * another design.
  */
 export const restoreRecovery = (reduction: Reduction, { calmAt, until }: Input): void => {
-  if (reduction.isEventual) return
+  if (reduction.isEventual || (reduction.isStopped && reduction.steps === 0)) return
   const { smallest, violatedAt } = reduction
   // A violation in the recovery phase depends on when that phase starts, so the start stays.
   const over = violatedAt >= smallest.calmAt ? smallest.calmAt : Math.ceil((violatedAt + 1) / grain) * grain
   reduction.tryCandidate({ ...smallest, calmAt: over, until: over + until - calmAt }, "whatever it takes")
   // The longer run may make more faults and operations unnecessary.
-  for (const list of ["faults", "operations"] as const) removeUnneeded(reduction, list, "whatever it takes")
+  const lists = reduction.isStopped ? [] : (["faults", "operations"] as const)
+  for (const list of lists) removeUnneeded(reduction, list, "whatever it takes")
 }
 
 /** Sets each operation's time to when it was actually called, so that the operations that delayed it can be removed. */

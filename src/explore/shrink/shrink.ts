@@ -129,8 +129,8 @@ const reduce = (reduction: Reduction, max: number, input: Input): void => {
  * const { input } = shrink(scenarioOf(system), failingInput, "linearizable")
  */
 export const shrink = (scenario: Scenario, input: Input, invariant: string, options: ShrinkOptions = {}): Shrunk => {
-  const { maxCandidates = defaultMaxCandidates, onTry = () => {}, onStep, shared, anyReason = false } = options
-  const budget = { maxCandidates, onTry, onStep, shared }
+  const { maxCandidates = defaultMaxCandidates, onTry = () => {}, anyReason = false } = options
+  const budget = { ...options, maxCandidates, onTry }
   const first = new Reduction(scenario, input, invariant, budget)
   reduce(first, maxCandidates, input)
   const { smallest, because, steps, tried } = first

@@ -61,7 +61,8 @@ describe("a user's project", () => {
       "--jobs",
       "2",
     )
-    expect(found).toMatchObject({ code: 1, err: "" })
+    expect(found.code).toBe(1)
+    expect(found.err).toMatch(/^snowglobe: run \d+ violates linearizable: .*\nsnowglobe: shrinking; .*\n$/)
     const [, line = ""] = /^replay +npx snowglobe (.*)$/m.exec(found.out) ?? []
     expect(line).toMatch(/--load register\.ts$/)
     expect(await snowglobe(...line.split(" "))).toMatchObject({ code: 1, err: "" })
