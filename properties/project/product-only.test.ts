@@ -1,8 +1,9 @@
 /** `src` holds only the product: the library, the command or their build uses every file in it. */
-import { globSync, readFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { posix } from "node:path"
 import { parseSync } from "rolldown/utils"
 import { expect, it } from "vitest"
+import { filesMatching } from "../support/glob.ts"
 
 /** Stands for all exports of a module. */
 const all = "*"
@@ -52,7 +53,7 @@ const unusedFiles = (sources: Readonly<Record<string, string>>, entryPoints: rea
 it("no file in src is used only by tests or tools", () => {
   const root = new URL("../../", import.meta.url)
   const read = (file: string) => readFileSync(new URL(file, root), "utf8")
-  const files = globSync("src/**/*.{ts,tsx,js}", { cwd: root }).map((file) => file.replaceAll("\\", "/"))
+  const files = filesMatching("src/**/*.{ts,tsx,js}", root)
   const { exports, bin, scripts } = JSON.parse(read("package.json"))
   const lifecycle = [scripts.prepare, scripts.prestart, scripts.package]
   // The entry points are the files that the package exports, and those that the command and the build name.

@@ -1,6 +1,6 @@
 /** The documentation is accurate: generated parts are up to date, links work, and the names and commands in it exist. */
 import { execFileSync } from "node:child_process"
-import { existsSync, globSync } from "node:fs"
+import { existsSync } from "node:fs"
 import { posix } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
@@ -14,6 +14,7 @@ import { oneNode } from "../../demos/register.ts"
 import { deposits } from "../../demos/services/deposits/system.ts"
 import { runCli } from "../commands/cli/run-cli.ts"
 import { scenarioOf as withRedis } from "../support/fixtures/redis/conversation.ts"
+import { filesMatching } from "../support/glob.ts"
 import { publicModules } from "../tools/docs/api.ts"
 import { pages, pageUrl, read, regenerated } from "../tools/docs/sections.ts"
 
@@ -26,10 +27,7 @@ const found = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, each = ""]) => each)
 
 const root = fileURLToPath(pageUrl(""))
-const allPages = globSync(["*.md", "{.github,demos,properties,src}/**/*.md"], {
-  cwd: root,
-  exclude: ["**/node_modules"],
-}).toSorted()
+const allPages = filesMatching(["*.md", "{.github,demos,properties,src}/**/*.md"], root)
 const guide = allPages.filter((page) => page.startsWith("demos/guide/"))
 const chapters = systems.map(({ name }) => `src/systems/${name}/README.md`)
 
@@ -222,7 +220,7 @@ describe("the page on faults", () => {
 
 describe("the page on defining systems", () => {
   it("names every example", () => {
-    const examples = globSync(["*.ts", "{protocols,services}/*"], { cwd: pageUrl("demos/") })
+    const examples = filesMatching(["*.ts", "{protocols,services}/*"], pageUrl("demos/"))
     expect(examples).toContain("protocols/tickets.ts")
     expect(examples.filter((file) => !manual.includes(`[${posix.basename(file)}](`))).toEqual([])
   })

@@ -1,7 +1,8 @@
 /** The table "The classes of a node" in the README of each main system matches the sources. */
-import { globSync, readFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { topics } from "#scenarios"
+import { filesMatching } from "../support/glob.ts"
 
 /** Classes that are values or small utilities, and not parts of a node. */
 const unlisted = ["Poison", "Watermark"]
@@ -9,7 +10,7 @@ const unlisted = ["Poison", "Watermark"]
 describe.each(topics[0]?.entries.map(({ system }) => system.name) ?? [])("%s", (name) => {
   const folder = new URL(`../../src/systems/${name}/`, import.meta.url)
   const read = (file: string) => readFileSync(new URL(file, folder), "utf8")
-  const files = globSync("**/*.ts", { cwd: folder }).filter((file) => !/^(invariants|view|cards)\b/.test(file))
+  const files = filesMatching("**/*.ts", folder).filter((file) => !/^(invariants|view|cards)\b/.test(file))
   const classes = files.flatMap((file) =>
     [
       ...read(file).matchAll(/^ *(?:export )?class ([A-Z]\w*)(?:<.*>)?(?: extends (\w+))?(?: implements \w+)? \{/gm),

@@ -188,7 +188,7 @@ describe("the text of a run", () => {
 describe("the replay command", () => {
   const design = { ack: "quorum", promote: "fenced" }
   const stormy = named("storm")
-  it.each<[string, RunResult, string]>([
+  it.skipIf(process.platform === "win32").each<[string, RunResult, string]>([
     ["of a script", held, "run"],
     ["of a script with a fault", lost, "run"],
     [

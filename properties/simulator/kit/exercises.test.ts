@@ -1,5 +1,5 @@
 /** Tests the solutions, the wrong attempts and the checks of demos/exercises. It never loads an `exercise.ts`, which a student may edit. */
-import { globSync, readFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
@@ -10,10 +10,11 @@ import { check as commitRule } from "../../../demos/exercises/commit-rule/system
 import { check as failover } from "../../../demos/exercises/failover/system.ts"
 import { check as consumer } from "../../../demos/exercises/idempotent-consumer/system.ts"
 import { check as ring } from "../../../demos/exercises/ring-lookup/system.ts"
+import { filesMatching } from "../../support/glob.ts"
 import { counterexamples } from "./exercise-counterexamples.ts"
 
 const folder = fileURLToPath(new URL("../../../demos/exercises/", import.meta.url))
-const filesLike = (pattern: string) => globSync(pattern, { cwd: folder }).toSorted()
+const filesLike = (pattern: string) => filesMatching(pattern, folder)
 const load = async (file: string): Promise<Scenario> => (await import(folder + file)).default
 const inputOf = (token: string, scenario: Scenario) => Result.getOrThrow(decodeToken(token, [scenario])).input
 

@@ -3,7 +3,7 @@ import fs from "node:fs"
 import { tmpdir } from "node:os"
 import { promisify } from "node:util"
 import * as fc from "fast-check"
-import { afterAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { always, atMostOnce } from "#kit"
 import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
 import { formatReport, reportOf } from "#report"
@@ -87,14 +87,17 @@ describe("the real disk is out of reach", () => {
   })
 })
 
-describe("the files of the project", () => {
+// The folder has symbolic links and POSIX modes.
+describe.skipIf(process.platform === "win32")("the files of the project", () => {
   const folder = fs.realpathSync(fs.mkdtempSync(`${tmpdir()}/snowglobe-project-`))
   afterAll(() => fs.rmSync(folder, { recursive: true }))
   fs.mkdirSync(`${folder}/views`)
   const files = { ".env": "TOKEN=secret\nPORT=1", "views/a": "a", "views/b": "b", "old.db": "SQLite format 3\0" }
   for (const [name, text] of Object.entries(files)) fs.writeFileSync(`${folder}/${name}`, text, { mode: 0o600 })
-  for (const [name, target] of Object.entries({ linked: "views", "views/up": "..", broken: "nothing" }))
-    fs.symlinkSync(target, `${folder}/${name}`)
+  beforeAll(() => {
+    for (const [name, target] of Object.entries({ linked: "views", "views/up": "..", broken: "nothing" }))
+      fs.symlinkSync(target, `${folder}/${name}`)
+  })
   /** Where programs see that folder. */
   const copy = `/host${folder}`
   const read = (name: string) => fs.existsSync(`${copy}/${name}`) && fs.readFileSync(`${copy}/${name}`, "utf8")

@@ -28,8 +28,15 @@ const linked = (link: typeof linkSync) => (path: string) => {
   link(path, other)
   return other
 }
+/** On Windows, only an administrator can create a symbolic link. */
+const hasSymlinks = process.platform !== "win32"
 /** The ways to name an existing file. */
-const spellings = [(path: string) => path, (path: string) => relative(".", path), linked(symlinkSync), linked(linkSync)]
+const spellings = [
+  (path: string) => path,
+  (path: string) => relative(".", path),
+  linked(linkSync),
+  ...(hasSymlinks ? [linked(symlinkSync)] : []),
+]
 
 const refusal = (why: string) => ({
   code: 3,
@@ -77,7 +84,7 @@ describe("an output", () => {
     expect([Result.isFailure(save()), read(path)]).toEqual([true, "mine"])
   })
 
-  it("of Snowglobe's own state replaces a link, and not its target", () => {
+  it.runIf(hasSymlinks)("of Snowglobe's own state replaces a link, and not its target", () => {
     const path = fileWith("mine")
     writeState(linked(symlinkSync)(path), "{}")
     expect(read(path)).toBe("mine")
