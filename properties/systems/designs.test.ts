@@ -7,7 +7,7 @@ import { checkMatrixRow, matrixRowsOf, replayCounterexample, scriptsOfMatrixRow,
 import { declarationOf, spellDesign, violatedBy } from "#kit"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
-import { isLong, isMain, isThorough, runs, sample } from "../support/thorough/scale.ts"
+import { hasBudget, isLong, isMain, isThorough, runs, sample } from "../support/thorough/scale.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"
 import { withoutStacks } from "./play.ts"
 
@@ -59,10 +59,12 @@ describe.each(systems)("$name", ({ system, storm }) => {
     expect(stale, `to replace these tokens, run: npm run counterexamples -- ${system.name}`).toEqual([])
   })
 
-  it.each(sample(others, 40))(
+  it.for(sample(others, 40))(
     "finds the declared violations and no further one with $design",
     { tags: isMain(storm.name) ? "slow" : ["slow", "thorough"] },
-    (variant) => {
+    (variant, { skip }) => {
+      // All designs take half an hour, which would leave no time for other files. support/thorough/systems.test.ts checks them instead.
+      skip(hasBudget)
       // A flawed design gets up to 300 runs, because its search stops at the violation. A correct design uses all of
       // its runs, so it gets fewer.
       const isUnsound = Object.values(variant.declared).includes("violated")

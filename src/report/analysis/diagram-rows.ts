@@ -8,10 +8,10 @@
  *
  * Repetition, polling and start-up get one row each.
  */
-import type { Called } from "#consistency"
+import type { Invocation } from "#consistency"
 import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
-import { type Entry, Kind, type Reason, reasons } from "#sim"
+import { type DropReason, dropReasons, type Entry, Kind } from "#sim"
 import { type Fault, targetsOneMessage } from "#world"
 import { type Clue, type Clues, isOwnStop } from "./clues.ts"
 import { changesData } from "./connections.ts"
@@ -63,7 +63,7 @@ interface RankedEntry {
 const maxRepeats = 3
 
 /** Drop reasons that lead to retries. Only the first such drop on each link is drawn. */
-const refusals = new Set<string | undefined>(["receiver down", "no handler"] satisfies Reason[])
+const refusals = new Set<string | undefined>(["receiver down", "no handler"] satisfies DropReason[])
 
 /** With at most this many faults, the start of each is essential. With at most `veryFewFaults`, so is its end. */
 const fewFaults = 7
@@ -257,7 +257,7 @@ export class RowSelector {
     for (let index = 0; index <= last; index++) {
       const entry = trace.entry(index)
       const isShown = clues.has(index) || files.recent.has(index) || files.essential.includes(index)
-      const isCall = entry.kind === Kind.call && entry.cause < 0 && fewIds.includes((entry.value as Called).id)
+      const isCall = entry.kind === Kind.call && entry.cause < 0 && fewIds.includes((entry.value as Invocation).id)
       if (!isShown && undrawn.has(entry.kind)) continue
       if (!(isShown || isCall || this.#past.has(index) || trail.has(index) || context.has(index))) continue
       // A database records each statement with its result, so its messages need a row only if a fault has affected them.
@@ -339,7 +339,7 @@ export class RowSelector {
       if (kind === Kind.fault) return (node >= 0 && absences.has(index)) || resets.has(index)
       if (kind === Kind.heal) return node >= 0 && absences.has(cause) && returns.has(`${node} ${at}`)
       if (kind === Kind.resume) return boots.has(`${node} ${at}`)
-      return kind === Kind.hold && reasons[detail] === "receiver paused" && fates.has(cause)
+      return kind === Kind.hold && dropReasons[detail] === "receiver paused" && fates.has(cause)
     }
     const ranks = new Map(all.map(({ entry, rank }) => [entry.index, rank]))
     return all
@@ -358,7 +358,7 @@ export class RowSelector {
     const { trace, world } = this.#result
     const proof = proofOf(this.#violated)
     const ids = new Set(proof.map((index) => callOf(trace, index)).filter((call) => call >= 0))
-    const operations = [...ids].map((call) => (trace.entry(call).value as Called).id)
+    const operations = [...ids].map((call) => (trace.entry(call).value as Invocation).id)
     // A message that only triggers the proof does not show why its sender sent it.
     const triggers = [...triggersOf(trace, proof), ...proof.flatMap((index) => messagesBefore(trace, index))]
     const spoke = new Set(kept.flatMap(({ entry }) => (triggers.includes(entry.index) ? [] : this.#nodesOf(entry))))
@@ -384,7 +384,7 @@ export class RowSelector {
     const arrivals = new Set<number>()
     for (let index = 0; index <= last; index++) {
       const { kind, cause, detail } = trace.entry(index)
-      const isMissed = kind === Kind.drop && reasons[detail] === "receiver down"
+      const isMissed = kind === Kind.drop && dropReasons[detail] === "receiver down"
       if (!isMissed && (kind !== Kind.deliver || missed.size === 0)) continue
       const sent = trace.entry(cause)
       const message = `${sent.node} ${sent.peer} ${format(sent)}`
@@ -412,7 +412,7 @@ export class RowSelector {
     if (isNotable) return 2
     if (kind === Kind.call || kind === Kind.return) return 4
     if (kind === Kind.drop || kind === Kind.hold) {
-      const isAffected = this.#attribution.behind(entry).length > 0 || reasons[entry.detail] === "receiver down"
+      const isAffected = this.#attribution.behind(entry).length > 0 || dropReasons[entry.detail] === "receiver down"
       return isAffected ? (isFromCall ? 2 : 4) : isFromCall ? 5 : undefined
     }
     if (kind === Kind.deliver) return isFromCall ? 5 : undefined
@@ -443,7 +443,7 @@ export class RowSelector {
     for (const group of alike.values()) {
       const [first, last] = [group[0], group.at(-1)]
       if (first === undefined || last === undefined) continue
-      const isRefused = first.entry.kind === Kind.drop && refusals.has(reasons[first.entry.detail])
+      const isRefused = first.entry.kind === Kind.drop && refusals.has(dropReasons[first.entry.detail])
       const isSql = isStatement(first.entry.value)
       const hasLast = !isSql && (first.entry.kind === Kind.deliver || first.entry.kind === Kind.fact)
       if (group.length <= (isRefused ? 1 : isSql ? 2 : maxRepeats)) kept.push(...group)
@@ -481,7 +481,7 @@ export class RowSelector {
       node: sent === undefined ? this.#id(node) : this.#id(sent.peer),
       ...(sent !== undefined && { from: this.#id(sent.node) }),
       text: `${this.#text(entry)}${others === undefined ? "" : `, and ${others} more`}`,
-      ...(isFate && { reason: reasons[detail] ?? "" }),
+      ...(isFate && { reason: dropReasons[detail] ?? "" }),
       ...(kind === Kind.deliver &&
         behind[0] !== undefined && { reason: behind[0].kind === "twice" ? "duplicated" : "late" }),
       ...((isDiscarded || this.#isForOldProcess(entry)) && { reason: "connection gone" }),
@@ -495,7 +495,7 @@ export class RowSelector {
 
   /** Whether a message is dropped although its receiver is up, because it belongs to a connection from before a restart. */
   #isForOldProcess({ kind, detail, node, index }: Entry): boolean {
-    if (kind !== Kind.drop || reasons[detail] !== "receiver down") return false
+    if (kind !== Kind.drop || dropReasons[detail] !== "receiver down") return false
     for (let before = index - 1; before >= 0; before--) {
       const entry = this.#result.trace.entry(before)
       if (entry.node === node && (entry.kind === Kind.crash || entry.kind === Kind.stopped)) return false
