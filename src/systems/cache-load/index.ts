@@ -2,6 +2,7 @@
 import * as fc from "fast-check"
 import { client, defineSystem, facts, loadMetrics, maximum, percentage } from "#kit"
 import { cacheNode, clientTimeoutMillis, database, Lookups, Site, webServer } from "./cache-tier.ts"
+import { counterexamples } from "./counterexamples.ts"
 import { invariants } from "./invariants.ts"
 
 /** The cache hit rate in percent, from `from` to `until` (in milliseconds). */
@@ -63,6 +64,7 @@ export const cacheLoad = defineSystem({
     },
   },
   pairs: [{ values: { overload: "queue", late: "discard" }, breaks: ["recovers-after-faults"] }],
+  counterexamples,
   nodes: {
     db: database,
     cache: { count: "caches", program: cacheNode },
