@@ -13,6 +13,7 @@ import { faultKinds } from "#world"
 import { oneNode } from "../../demos/register.ts"
 import { deposits } from "../../demos/services/deposits/system.ts"
 import { runCli } from "../commands/cli/run-cli.ts"
+import { orders } from "../support/fixtures/postgres/failover.ts"
 import { scenarioOf as withRedis } from "../support/fixtures/redis/conversation.ts"
 import { filesMatching } from "../support/glob.ts"
 import { publicModules } from "../tools/docs/api.ts"
@@ -198,7 +199,8 @@ describe("the page on faults", () => {
   const page = read("demos/guide/faults.md")
   const examples = [...page.matchAll(/[`']([a-z-]+):([^`',\s]+@[^`',\s]+)[`'](?: in `([\w/-]+)`)?/g)].map(
     ([, kind = "", rest = "", name = "replication/lost-write"]) => {
-      const named = () => (name === "deposits/storm" ? scenarioOf(deposits) : scenarioNamed(name))
+      const named = () =>
+        kind === "promote" ? scenarioOf(orders) : name === "deposits/storm" ? scenarioOf(deposits) : scenarioNamed(name)
       const scenario = kind === "evict" ? withRedis(async () => {}, { evicts: "allkeys" }) : named()
       const fault = `${kind}:${rest.replace("\\|", "|")}`
       return { kind, fault, scenario, input: withFaults(scenario, { ...scenario.script(1), faults: [] }, fault) }

@@ -6,6 +6,7 @@ import {
   type ClusterViewModel,
   type Colour,
   isAnswered,
+  isDataLoss,
   type MessageStyle,
   type TextSpan,
 } from "#kit"
@@ -54,7 +55,8 @@ export const initialState = () => ({
   /** By message number, oldest first. */
   sent: new Map<number, SentMessage>(),
   captions: [] as Caption[],
-  calmEntry: Number.NaN,
+  /** The last entry that shuts nodes down for good: a promotion, or the start of the recovery phase. */
+  shutdownEntry: Number.NaN,
   micros: 0,
 })
 
@@ -179,6 +181,7 @@ export class Cluster implements ClusterState {
     } else if (kind === Kind.fault) {
       const fault = value as Fault
       if (!faultShape(fault.kind).instant) faults.set(index, fault)
+      if (fault.kind === "promote") this.state.shutdownEntry = index
       const nodes = this.#cutOffBy(fault)
       if (nodes.length > 0)
         this.say(`A partition cuts off ${fault.kind === "sever" ? fault.target : listed(nodes)}.`, "warn")
@@ -189,22 +192,24 @@ export class Cluster implements ClusterState {
       if (cutsOff.includes(fault.kind)) this.#sayRecovery("The partition heals.")
       else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
         this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)
-    } else if (kind === Kind.calm) this.state.calmEntry = index
+    } else if (kind === Kind.calm) this.state.shutdownEntry = index
     if (member === undefined) return
+    if (kind === Kind.fact && isDataLoss(value) && value.how !== "expired")
+      this.say(`${member.id} ${value.text}.`, "warn")
     this.#seeCall(entry, member.name)
     if (!member.client) this.#seeHealth(entry, member)
     this.picture?.see(entry)
   }
 
   #seeHealth({ kind, cause }: Entry, { id, name }: Member): void {
-    const { health, calmEntry } = this.state
+    const { health, shutdownEntry } = this.state
     if (kind === Kind.boot || kind === Kind.resume) {
       const isBack = health.has(name)
       health.set(name, "up")
       if (isBack) this.#sayRecovery(kind === Kind.boot ? `${id} restarts.` : `${id} runs again.`)
     } else if (kind === Kind.crash || kind === Kind.stopped) {
       const what =
-        cause === calmEntry ? "is shut down for the rest of the run" : kind === Kind.crash ? "crashes" : "stops"
+        cause === shutdownEntry ? "is shut down for the rest of the run" : kind === Kind.crash ? "crashes" : "stops"
       this.say(`${id} ${what}.`, "bad")
       health.set(name, "down")
     } else if (kind === Kind.pause) {

@@ -11,8 +11,9 @@ import {
   formatInstant,
   inPart,
   nameOfFault,
-  realServersOf,
+  nodesAllowing,
   type Scenario,
+  targetsOf,
   usesTcp,
 } from "#run"
 import { beside, listed, plural, printable } from "#text"
@@ -143,21 +144,27 @@ const hintOf = ({ scenario, every }: PassedBatch): string | undefined => {
   return `If ${system.name} elects a leader, add \`leads\` to its definition. The search then aims faults at each new leader, and finds failover bugs much sooner.`
 }
 
+/** Whether a kind of fault needs no option, or some node has that option. */
+const isAllowed = (scenario: Scenario, kind: FaultKind): boolean =>
+  nodesAllowing(kind, targetsOf(scenario, { design: {}, size: {} }))?.length !== 0
+
 /** The kinds of faults that had no effect in a batch. It omits excluded kinds, faults on single messages, and kinds that cannot apply. */
 export const kindsNeverFired = (scenario: Scenario, fired: Readonly<Record<string, number>>): readonly FaultKind[] =>
   (Object.keys(faultKinds) as FaultKind[]).filter(
     (kind) =>
       !targetsOneMessage(kind) &&
       (kind !== "reset" || usesTcp(scenario)) &&
-      (kind !== "evict" || realServersOf(scenario).some(({ evicts }) => evicts)) &&
+      isAllowed(scenario, kind) &&
       (fired[kind] ?? 0) === 0 &&
       scenario.faultLimits?.excluded.includes(kind) !== true,
   )
 
 /** Says which kinds of faults the search left out, and how long the others lasted. A saved input can still have such a kind. */
-const limitLines = ({ scenario: { faultLimits }, faultsFired, every }: PassedBatch): readonly string[] => {
-  const { excluded = [], duration } = faultLimits ?? {}
-  const names = excluded.map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (except in saved inputs)" : ""}`)
+const limitLines = ({ scenario, faultsFired, every }: PassedBatch): readonly string[] => {
+  const { excluded = [], duration } = scenario.faultLimits ?? {}
+  const names = excluded
+    .filter((kind) => isAllowed(scenario, kind))
+    .map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (except in saved inputs)" : ""}`)
   const range = duration && [...new Set([duration.min, duration.max])].map(formatDuration).join(" to ")
   return [
     ...(names.length === 0 ? [] : [`left out: ${names.join(", ")}`]),

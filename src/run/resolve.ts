@@ -106,6 +106,7 @@ export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, 
     usesTcp: usesTcp(scenario),
     diskless: nodes.flatMap(({ id, server }) => (server === undefined ? [] : id)),
     evicting: nodes.flatMap(({ id, server }) => (server?.evicts ? id : [])),
+    promotable: nodes.flatMap(({ id, server }) => (server?.promotable ? id : [])),
   }
 }
 

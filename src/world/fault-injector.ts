@@ -155,7 +155,8 @@ export class FaultInjector {
         this.#lifecycle.pause(node, entry)
         return () => this.#lifecycle.resume(node)
       case "evict":
-        if (!this.#evict(node, fault, new Cause(salt, entry))) this.fired.delete(fault)
+      case "promote":
+        if (!this.#passToServer(node, fault, new Cause(salt, entry))) this.fired.delete(fault)
         return nothing
       case "lie":
         node.disk.lying = true
@@ -213,15 +214,20 @@ export class FaultInjector {
     }
   }
 
-  /** Returns whether the node has evicted a key. A process that is down or paused evicts none. */
-  #evict({ incarnation }: Node, fault: Fault, cause: Cause): boolean {
+  /** Lets a real server apply a fault, and returns whether it had an effect. It has none on a process that is down or paused. */
+  #passToServer({ incarnation }: Node, fault: Fault, cause: Cause): boolean {
     const simulation = this.#simulation
-    const { evict, process } = incarnation ?? {}
-    if (evict === undefined || process === undefined || process.paused) return false
+    const { handleFault, process } = incarnation ?? {}
+    if (handleFault === undefined || process === undefined || process.paused) return false
+    const shutDown = (id: string) => {
+      const other = this.#directory.node(id) as Node
+      other.gone = true
+      this.#lifecycle.crash(other, "lost", fault, cause.parent)
+    }
     const before = simulation.ambientCause
     simulation.ambientCause = cause
     try {
-      return simulation.runAs(process, () => evict(hashText(fault.id), fault.mode === "all"))
+      return simulation.runAs(process, () => handleFault(fault, shutDown))
     } finally {
       simulation.ambientCause = before
     }
@@ -352,7 +358,8 @@ export class FaultInjector {
       if (this.#isRecovering) return
       then()
       const { trace, now } = this.#simulation
-      const entry = trace.append(now, Kind.calm, 0, -1, -1, 0, -1, { core })
+      const healed = core.filter((id) => this.#directory.node(id)?.gone !== true)
+      const entry = trace.append(now, Kind.calm, 0, -1, -1, 0, -1, { core: healed })
       for (const node of this.#directory.nodes) {
         if (!node.client && !core.includes(node.id)) node.gone = true
       }

@@ -94,6 +94,7 @@ export const faultKinds = {
   upgrade: shape("node", "absence", "nodes", "nodes restart one at a time", planned),
   "slow-cpu": shape("node", "absence", "node", "the CPU runs slower", { unit: "factor" }),
   evict: shape("node", "absence", "node", "a Redis server evicts keys", { modes: ["one", "all"], instant: true }),
+  promote: shape("node", "amnesia", "node", "a Postgres replica replaces its primary", { instant: true }),
   wipe: shape("node", "damage", "node", "the node crashes and loses its disk"),
   lie: shape("disk", "damage", "node", "fsync succeeds but persists nothing"),
   rot: shape("disk", "damage", "node", "a bit on disk flips", { instant: true }),

@@ -20,6 +20,7 @@ const world = {
   workers: ["n1", "n2", "n3"],
   diskless: [],
   evicting: ["n1", "n2", "n3"],
+  promotable: ["n1", "n2", "n3"],
   usesTcp: true,
 }
 const ends = [...world.nodes, ...world.clients]

@@ -106,6 +106,7 @@ describe("a storm", () => {
         kind !== "slow-cpu" &&
         kind !== "reset" &&
         kind !== "evict" &&
+        kind !== "promote" &&
         (faultShape(kind).class !== "damage" || damages.includes(kind)),
     )
     const faults = drawn.flatMap((input) => input.faults)

@@ -3,7 +3,7 @@
  * so a fault at a random time almost never falls inside one. These nemeses therefore follow the requests on each connection.
  */
 import type { TcpSegment } from "#kit"
-import type { Run } from "#run"
+import { type Run, targetsOf } from "#run"
 import { type Entry, Kind, type Prng } from "#sim"
 import type { Fault, OutgoingMessage } from "#world"
 import type { Nemesis } from "./nemesis.ts"
@@ -167,6 +167,29 @@ export const staleWrites = (run: Run, prng: Prng): Nemesis => {
       return delay > 0
     },
     nextFaults: (id) => [{ id, kind: "pause", target: stale.sender, at: run.now + 1, for: stale.arrivesAt - run.now }],
+    onSend: (message) => delayed(run, message, delay),
+  }
+}
+
+/** Delays a commit on its way to a replica, and promotes that replica before the commit arrives. */
+export const promotions = (run: Run, prng: Prng): Nemesis => {
+  const [follow, isDrawn] = [followStatements(run), drawPerKind(run, prng)]
+  /** The replicas that have not been chosen yet. */
+  const candidates = new Set(targetsOf(run.scenario, run.input).promotable)
+  let chosen = { target: "", at: 0 }
+  let delay = 0
+
+  return {
+    isTrigger: (entry) => {
+      delay = 0
+      const seen = follow(entry)
+      if (seen?.place !== "before a replica" || !candidates.has(seen.client.id) || !isDrawn(seen.place, 3)) return false
+      candidates.delete(seen.client.id)
+      delay = Math.min(prng.logUniform(20_000, 1_000_000), run.input.calmAt - run.now)
+      chosen = { target: seen.client.id, at: run.now + Math.max(1, delay - 1) }
+      return true
+    },
+    nextFaults: (id) => [{ id, kind: "promote", ...chosen }],
     onSend: (message) => delayed(run, message, delay),
   }
 }

@@ -239,6 +239,8 @@ export interface RealServer {
   readonly protocol?: "redis"
   /** Whether the fault `evict` applies to it. */
   readonly evicts?: boolean
+  /** Whether the fault `promote` applies to it. */
+  readonly promotable?: boolean
   /**
    * Does the work that needs the event loop, once, and returns its result. Another process can pass that result instead of repeating
    * the work. After a failure it returns nothing, and `prepare` throws.

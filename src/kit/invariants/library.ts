@@ -169,8 +169,14 @@ export const converges = (
   eventually(
     description,
     states,
-    ({ on, core }) => {
+    ({ on, core: planned }) => {
+      let core = planned
       const shown = new Map<string, SeenEvent<string | number>>()
+      // A primary that a promotion has replaced is not healed.
+      on(traceEntries(Kind.calm), ({ value }) => {
+        core = planned.filter((node) => (value as { readonly core: readonly string[] }).core.includes(node))
+        for (const node of shown.keys()) if (!core.includes(node)) shown.delete(node)
+      })
       on(states, (value, at) => void (core.includes(at.node) && shown.set(at.node, { value, at })))
       return () => {
         const all = [...shown]

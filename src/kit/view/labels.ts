@@ -8,7 +8,7 @@ import { isCheck } from "../invariants/invariant.ts"
 import { formatLoadFact } from "../load/users.ts"
 import { formatHttpOrTcp } from "../rpc/http.ts"
 import { formatStatement, isSqlStatement } from "../rpc/protocols/postgres-statements.ts"
-import { isRedisCommand, isRedisLoss } from "../rpc/protocols/resp.ts"
+import { isDataLoss, isRedisCommand } from "../rpc/protocols/resp.ts"
 import { isFailed, type RequestMessage, rpcCodecsOf } from "../rpc/wire.ts"
 import { isStateFact, type StateFact } from "./state.ts"
 
@@ -45,7 +45,7 @@ const formatWith = (value: unknown, formatPart: (part: unknown) => string): stri
   if (value instanceof Error) return value.message === "" ? value.name : value.message
   if (Array.isArray(value)) return value.length === 0 ? "nothing" : value.map(formatPart).join(" ")
   if (typeof value !== "object") return Object.is(value, -0) ? "-0" : String(value)
-  if (isRedisLoss(value)) return value.text
+  if (isDataLoss(value)) return value.text
   if (isRedisCommand(value)) return `${value.connection}: ${value.command} → ${value.result}`
   if (isSqlStatement(value))
     return `${value.connection}${value.lag ? ` (${value.lag})` : ""}: ${formatStatement(value.sql, value.result)}`

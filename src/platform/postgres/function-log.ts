@@ -15,7 +15,7 @@ const commentsAndStrings = /--.*|\/\*[\s\S]*?\*\/|'[^']*'/g
 const writingStatement =
   /\b(?:insert\s+into|delete\s+from|merge\s+into|update\s+(?:\S+\s+){1,4}set)\b|:commandType [2-5]\b/i
 
-const isWriting = (sql: string): boolean => writingStatement.test(sql.replace(commentsAndStrings, " "))
+export const isWriting = (sql: string): boolean => writingStatement.test(sql.replace(commentsAndStrings, " "))
 
 /**
  * The functions that were on the stack of a writing statement, in alphabetical order. The log omits the statements of a function in

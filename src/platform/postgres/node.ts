@@ -6,8 +6,8 @@ import { callerOf, outsideSandbox } from "#world"
 import { ServerNode } from "../node/server-node.ts"
 import { projectRoot } from "../node/source-files.ts"
 import { Connections } from "../tcp.ts"
+import { joinCluster } from "./cluster.ts"
 import { Lockstep, writingFunctionsOf } from "./lockstep.ts"
-import { Receiver, Sender } from "./replication.ts"
 import { Template } from "./server.ts"
 import { accept } from "./session.ts"
 import { resultOf } from "./setup.ts"
@@ -25,13 +25,18 @@ export interface PostgresOptions {
    * node records them as an array of JSON objects, which invariants read with `facts(name)`.
    */
   readonly watch?: Readonly<Record<string, string>>
-  /** The node's host names besides its id, such as `db.example.com`. */
+  /** The node's host names besides its id, such as `db.example.com`. Those of a primary move to a replica that is promoted. */
   readonly hosts?: readonly string[]
   /**
    * Makes this node a read-only hot standby of the `postgres()` node with this name. Each commit reaches it as a message, so faults
    * of the network cause replication lag. It has no `setup` of its own.
    */
   readonly replicaOf?: string
+  /**
+   * Whether the fault `promote` may make this replica the primary. That loses the commits that have not reached it, and the old primary
+   * stays down. Default: false.
+   */
+  readonly promotable?: boolean
   /** The simulated TCP port. Default: 5432. */
   readonly port?: number
   /** How often the server probes whether a client still has its connection, in milliseconds. Default: 5000. */
@@ -65,7 +70,7 @@ interface Settings extends Required<Omit<PostgresOptions, "replicaOf" | "hosts">
 
 /** The definition of the node `own`, which is the primary or one of the replicas. They all start from one template. */
 const definitionOf = (own: Settings, primary: Settings, replicas: readonly Settings[]): ServerNode["definition"] => {
-  const { setup, file, watch, replicaOf, hosts, port, keepAliveMillis, crashes } = own
+  const { setup, file, watch, replicaOf, promotable, hosts, port, keepAliveMillis, crashes } = own
   const watched = [primary, ...replicas].flatMap((each) => Object.entries(each.watch))
   let known: Template | undefined
   const template = (): Template => {
@@ -79,6 +84,7 @@ const definitionOf = (own: Settings, primary: Settings, replicas: readonly Setti
   }
   return {
     hosts,
+    promotable,
     ...(typeof setup === "function" && {
       setUp: async (given) => {
         const result = given ?? resultOf(setup, projectRoot(dirname(file)))
@@ -97,9 +103,8 @@ const definitionOf = (own: Settings, primary: Settings, replicas: readonly Setti
       program: Effect.fnUntraced(function* ({ id, nodes }) {
         const node = yield* Lockstep.boot(id, template(), replicaOf === undefined ? "primary" : "standby", watch)
         const connections = yield* Connections.own
-        const [followed] = replicaOf === undefined ? [] : (nodes[replicaOf] ?? [])
-        if (followed !== undefined) node.replication = new Receiver(node, connections, followed, primary.port)
-        else if (replicas.length > 0) node.replication = new Sender(node)
+        const [first = id] = replicaOf === undefined ? [] : (nodes[replicaOf] ?? [])
+        if (replicas.length > 0) joinCluster(node, connections, { id, port }, { ...primary, id: first })
         connections.ports.set(port, (connection) => {
           connection.keepAlive(keepAliveMillis)
           accept(node, connection)
@@ -148,6 +153,7 @@ export const postgres = (options: PostgresOptions = {}): ServerNode => {
     setup = [],
     watch = {},
     replicaOf,
+    promotable = false,
     hosts,
     port = 5432,
     keepAliveMillis = 5000,
@@ -157,7 +163,7 @@ export const postgres = (options: PostgresOptions = {}): ServerNode => {
   const [unknown] = Object.keys(others)
   expect(
     unknown === undefined,
-    `unknown option "${unknown}"; expected setup, watch, replicaOf, hosts, port, keepAliveMillis or crashes`,
+    `unknown option "${unknown}"; expected setup, watch, replicaOf, promotable, hosts, port, keepAliveMillis or crashes`,
   )
   const scripts = typeof setup === "function" ? postgresError(notSetUp) : [setup].flat()
   expect(
@@ -169,6 +175,11 @@ export const postgres = (options: PostgresOptions = {}): ServerNode => {
   expect(Number.isInteger(port) && keepAliveMillis > 0, "port and keepAliveMillis must be positive numbers")
   expect(replicaOf === undefined || isText(replicaOf), 'replicaOf must be the name of a node, such as "db"')
   expect(replicaOf === undefined || options.setup === undefined, "a replica copies its primary; move setup there")
+  expect(typeof promotable === "boolean", "promotable must be true or false")
+  expect(
+    !promotable || replicaOf !== undefined,
+    "only a replica can be promoted; move promotable to a node with replicaOf",
+  )
   const file = callerOf(postgres) ?? ""
-  return new PostgresNode({ setup, scripts, file, watch, replicaOf, hosts, port, keepAliveMillis, crashes })
+  return new PostgresNode({ setup, scripts, file, watch, replicaOf, promotable, hosts, port, keepAliveMillis, crashes })
 }

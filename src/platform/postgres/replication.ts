@@ -3,6 +3,7 @@
  * transaction is a message. The WAL itself is copied when the replica replays that message.
  */
 import * as Effect from "effect/Effect"
+import type * as Fiber from "effect/Fiber"
 import { PostgresWire } from "#kit"
 import { type Cause, outsideSandbox } from "#world"
 import { RecordedValue } from "../node/server-node.ts"
@@ -11,7 +12,7 @@ import type { Lockstep, Replication } from "./lockstep.ts"
 import { startupMessage } from "./messages.ts"
 import { formatLsn } from "./overrides.ts"
 import type { Server } from "./server.ts"
-import { Standby, Wal } from "./wal.ts"
+import { type Shipment, Standby, Wal } from "./wal.ts"
 
 const { encode, Frames, walParameter } = PostgresWire
 
@@ -24,6 +25,12 @@ const ofServer = <A>(known: WeakMap<Server, A>, server: Server, State: new (serv
   known.set(server, state)
   return state
 }
+
+/** The history of a primary, even if it is down. */
+export const shipmentsOf = (server: Server | undefined): readonly Shipment[] =>
+  (server && wals.get(server)?.shipments) ?? []
+
+export const standbyOf = (server: Server): Standby => ofServer(standbys, server, Standby)
 
 /** How soon a replica notices that its connection is gone, and how often it tries to connect, in milliseconds. */
 const retryMillis = 1000
@@ -52,7 +59,7 @@ export class Sender implements Replication {
 
   afterStep(): void {
     const [node, { shipments }] = [this.#node, this.#wal]
-    outsideSandbox(() => this.#wal.cut(node.simulation.now, node.now))
+    outsideSandbox(() => this.#wal.cut(node.simulation.now, node.now, node.transaction))
     for (const [connection, sent] of this.#sent) {
       const messages = shipments.slice(sent).map(({ position }) => encode("w", formatLsn(position)))
       if (connection.isOpen) this.#sent.set(connection, shipments.length)
@@ -68,24 +75,49 @@ export class Receiver implements Replication {
   readonly #primary: string
   /** The cause of each shipment that has arrived, and has not been replayed. */
   readonly #arrived: Cause[] = []
-  #state: "idle" | "queued" | "blocked" = "idle"
+  readonly #following: Fiber.Fiber<void>
+  #connection: Connection | undefined
+  #state: "idle" | "queued" | "blocked" | "stopped" = "idle"
 
   constructor(node: Lockstep, connections: Connections, primary: string, port: number) {
     this.#node = node
-    this.#standby = ofServer(standbys, node.server, Standby)
+    this.#standby = standbyOf(node.server)
     this.#primary = primary
     const follow = Effect.flatMap(Effect.timeout(connections.connect(primary, port), retryMillis), (connection) =>
       this.#receive(connection),
     )
-    node.fork(
+    this.#following = node.fork(
       Effect.forever(Effect.all([Effect.ignore(follow), Effect.sleep(retryMillis)], { concurrency: 2 })),
       node.cause,
     )
   }
 
-  get #wal(): Wal | undefined {
-    const server = this.#node.serverOf(this.#primary)
-    return server && wals.get(server)
+  /** The first shipment of the primary that the replica has not replayed. */
+  get #next(): Shipment | undefined {
+    return shipmentsOf(this.#node.serverOf(this.#primary))[this.#standby.replayed]
+  }
+
+  /** Ends the connection to the primary, and the replay. */
+  stop(): void {
+    this.#state = "stopped"
+    this.#following.interruptUnsafe()
+    if (this.#connection?.isOpen) this.#connection.abort()
+  }
+
+  /** Replays all shipments that have arrived, ends the sessions that block them, and makes the server a primary. */
+  promote(): void {
+    const [node, standby] = [this.#node, this.#standby]
+    const arrived = Math.max(standby.shipments.length, standby.replayed + this.#arrived.length)
+    this.stop()
+    while (standby.replayed < arrived) {
+      const shipment = (standby.shipments[standby.replayed] ?? this.#next) as Shipment
+      if (!outsideSandbox(() => standby.replay(shipment))) this.#endBlockers()
+    }
+    wals.set(
+      node.server,
+      outsideSandbox(() => standby.promote()),
+    )
+    node.database.role = "primary"
   }
 
   /** Requests the shipments that are missing, and receives them until the connection ends. */
@@ -97,6 +129,7 @@ export class Receiver implements Replication {
       while (frames.take() !== undefined) this.#arrived.push(connection.cause)
       this.#startNext()
     }
+    this.#connection = connection
     connection.keepAlive(retryMillis)
     return Effect.andThen(connection.write(request), Effect.forever(Effect.map(connection.read, add)))
   }
@@ -109,12 +142,11 @@ export class Receiver implements Replication {
   }
 
   #replay(): void {
-    const [node, wal, nth] = [this.#node, this.#wal, this.#standby.replayed]
-    const shipment = wal?.shipments[nth]
-    if (wal === undefined || shipment === undefined) return
+    const [node, shipment, nth] = [this.#node, this.#next, this.#standby.replayed]
+    if (this.#state === "stopped" || shipment === undefined) return
     const lsn = formatLsn(shipment.position)
     const record = (label: string) => node.record(RecordedValue, { name: "~replay", value: lsn, label })
-    if (outsideSandbox(() => this.#standby.replay(wal.server, shipment))) {
+    if (outsideSandbox(() => this.#standby.replay(shipment))) {
       this.#arrived.shift()
       this.#state = "idle"
       record(`replays the WAL up to ${lsn}, ${formatMicros(node.simulation.now - shipment.at)} after ${this.#primary}`)
@@ -126,10 +158,14 @@ export class Receiver implements Replication {
       this.#state = "blocked"
       record(`the replay waits for ${this.#blockers.map(({ name }) => name).join(", ")}`)
       node.after(conflictMillis, node.cause, () => {
-        if (this.#standby.replayed === nth) for (const session of this.#blockers) session.terminate("conflict")
+        if (this.#state !== "stopped" && this.#standby.replayed === nth) this.#endBlockers()
       })
     }
     node.afterStep()
+  }
+
+  #endBlockers(): void {
+    for (const session of this.#blockers) session.terminate("conflict")
   }
 
   get #blockers() {
@@ -143,7 +179,7 @@ export class Receiver implements Replication {
   }
 
   get lag(): string | undefined {
-    const oldest = this.#wal?.shipments[this.#standby.replayed]
+    const oldest = this.#next
     return oldest && `${formatMicros(this.#node.simulation.now - oldest.at)} behind ${this.#primary}`
   }
 }

@@ -62,8 +62,8 @@ export class Server {
     return this.#supervisor.path(`${this.#name}/${file}`)
   }
 
-  /** Writes a file that SQL functions read. The server may run as another user. */
-  #share(file: string, text: string): void {
+  /** Writes a file that the server reads. It may run as another user. */
+  share(file: string, text: string): void {
     fs.writeFileSync(this.path(file), text)
     fs.chmodSync(this.path(file), 0o644)
   }
@@ -102,12 +102,12 @@ export class Server {
   /** Updates the file from which SQL functions and the supervisor read the process ids. */
   listBackends(): void {
     const pids = this.#backends.map(({ isOpen, pid }) => (isOpen ? pid : 0))
-    this.#share("backends", pids.join(" "))
+    this.share("backends", pids.join(" "))
   }
 
   /** Makes a name appear in `pg_database`. */
   addDatabase(name: string): void {
-    if (!this.#databases.has(name)) this.#share("databases", [...this.#databases.add(name)].join("\n"))
+    if (!this.#databases.has(name)) this.share("databases", [...this.#databases.add(name)].join("\n"))
   }
 
   /** The number of the session that has a process id, or 0. */

@@ -102,6 +102,8 @@ class Session implements Participant {
   #changes = 0
   #cause: Cause
   #responses: Buffer[] = []
+  /** The statements of the current transaction. */
+  #transaction: string[] = []
   #transactionStart = 0
   #statementStart = 0
   /** The values of the timeout settings in milliseconds. */
@@ -159,7 +161,7 @@ class Session implements Participant {
     const execute = () => {
       if (typeOf(last.message) === "X") return this.#end()
       this.#statementStart = this.#node.now
-      if (this.#isBetweenTransactions) this.#transactionStart = this.#statementStart
+      if (this.#isBetweenTransactions) [this.#transactionStart, this.#transaction] = [this.#statementStart, []]
       this.#requests.isReady = false
       this.backend.write(...request.map(({ message }) => this.#incoming(message)))
       this.#step()
@@ -170,6 +172,9 @@ class Session implements Participant {
   /** Rewrites the SQL in a Query or Parse message. */
   #incoming(message: Buffer): Buffer {
     const sql = this.#conversation.onRequest(message) ?? ""
+    if (sql !== "") this.#transaction.push(sql)
+    if (this.#node.database.role === "standby" && /^select [^']*\bpg_promote\s*\(/i.test(sql))
+      throw postgresError("pg_promote() is not simulated; set promotable on the replica, and use the fault promote")
     this.#setsTimeouts ||= /_timeout/i.test(sql)
     this.#listens ||= /listen/i.test(sql)
     for (const name of databasesIn(sql)) outsideSandbox(() => this.#node.server.addDatabase(name))
@@ -192,6 +197,7 @@ class Session implements Participant {
   /** Lets the backend run until it has completed the request, or waits. `cancelled` is the reason to interrupt it first. */
   #step(cancelled?: Reason): void {
     const { server } = this.#node
+    this.#node.transaction = this.#transaction
     const messages: Buffer[] = []
     let sleepSeconds: number | undefined
     const ending = outsideSandbox(() => {
@@ -288,7 +294,7 @@ class Session implements Participant {
       return
     }
     const names = this.#blockersOf(this).map(({ name }) => name)
-    const other = this.#node.server.positions.replayed > 0 ? "the replay of the WAL" : "a prepared transaction"
+    const other = this.#node.database.role === "standby" ? "the replay of the WAL" : "a prepared transaction"
     this.#record(`waits for ${names.join(", ") || other}`)
     this.#onTimeout("lock_timeout", cancel)
     // Like Postgres, the node looks for a cycle only once in each wait.
@@ -362,6 +368,8 @@ class Session implements Participant {
     this.#flush()
     this.#connection.close("closed")
     this.#node.sessions.delete(this.#number)
+    // The backend may have committed the removal of its temporary tables, which no client has requested.
+    this.#node.transaction = []
     this.#node.afterStep()
   }
 }

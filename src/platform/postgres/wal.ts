@@ -8,7 +8,11 @@ import type { Server } from "./server.ts"
 import { poll } from "./supervisor.ts"
 
 /** The WAL up to the end of a transaction. */
-interface Shipment {
+export interface Shipment {
+  /** The primary that has written it. After a promotion, the shipments of one history come from several. */
+  readonly source: Wal
+  /** The statements of the transaction if it has committed, and otherwise none. */
+  readonly statements: readonly string[]
   /** The position that clients see, as a number of ended transactions. Real positions depend on real time. */
   readonly position: number
   /** The real position, in bytes. */
@@ -20,31 +24,49 @@ interface Shipment {
 
 const segmentBytes = 2 ** 20
 
-const segmentAt = (offset: number): string => {
-  const parts = [1, Math.floor(offset / 2 ** 32), Math.floor((offset % 2 ** 32) / segmentBytes)]
-  return `pg_wal/${parts.map((part) => part.toString(16).toUpperCase().padStart(8, "0")).join("")}`
-}
+const walFile = (...parts: readonly number[]): string =>
+  `pg_wal/${parts.map((part) => part.toString(16).toUpperCase().padStart(8, "0")).join("")}`
+
+const segmentAt = (timeline: number, offset: number): string =>
+  walFile(timeline, Math.floor(offset / 2 ** 32), Math.floor((offset % 2 ** 32) / segmentBytes))
 
 const numberOf = (server: Server, expression: string): number => Number(server.query(`select ${expression}`)[0])
+
+const snapshotOf = (server: Server): string => server.query("select pg_current_snapshot()")[0] as string
+
+/** Counts the transactions that have committed since a snapshot. */
+const committedSince = (snapshot: string): string => `count(*)
+  from generate_series(pg_snapshot_xmin('${snapshot}')::text::bigint, pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1) id
+  where not pg_visible_in_snapshot(id::text::xid8, '${snapshot}') and pg_xact_status(id::text::xid8) = 'committed'`
 
 /** The WAL that a primary has written in a run. */
 export class Wal {
   readonly server: Server
-  readonly shipments: Shipment[] = []
+  readonly shipments: Shipment[]
+  /** Each promotion starts a new timeline, which is part of the names of the files. */
+  readonly timeline: number
+  /** The snapshot at the end of the last shipment. */
+  #snapshot: string
 
-  constructor(server: Server) {
+  /** A promoted server continues the shipments that it has `replayed`. Its first cut always adds one, which starts its timeline. */
+  constructor(server: Server, replayed?: readonly Shipment[]) {
     this.server = server
-    server.positions.written = numberOf(server, "snowglobe_ended()")
+    this.shipments = [...(replayed ?? [])]
+    this.timeline = numberOf(server, "timeline_id from pg_control_checkpoint()")
+    this.#snapshot = snapshotOf(server)
+    if (replayed === undefined) server.positions.written = numberOf(server, "snowglobe_ended()")
   }
 
-  /** Adds a shipment if a transaction has ended since the last one. */
-  cut(at: number, clock: number): void {
+  /** Adds a shipment if a transaction has ended since the last one. If that has committed, it takes the statements out of `transaction`. */
+  cut(at: number, clock: number, transaction: string[]): void {
     const { server } = this
     if (numberOf(server, "snowglobe_ended()") === server.positions.written) return
+    const statements = numberOf(server, committedSince(this.#snapshot)) > 0 ? transaction.splice(0) : []
     // The commit of this message writes all earlier records to the files, and its position is the end of a record.
     const end = numberOf(server, "pg_logical_emit_message(true, '', '') - '0/0'")
     server.positions.written = numberOf(server, "snowglobe_ended()")
-    this.shipments.push({ position: server.positions.written, end, at, clock })
+    this.#snapshot = snapshotOf(server)
+    this.shipments.push({ source: this, statements, position: server.positions.written, end, at, clock })
   }
 }
 
@@ -55,6 +77,8 @@ const pinMillis = 20
 
 /** The replay of a standby in a run. */
 export class Standby {
+  /** The shipments that are in its files. The replay of the last one may be blocked. */
+  readonly shipments: Shipment[] = []
   /** The number of shipments that it has replayed. */
   replayed = 0
   readonly #server: Server
@@ -70,9 +94,9 @@ export class Standby {
   }
 
   /** Replays the next shipment, and returns whether it could. If a session is in its way, the replay is stopped until the next call. */
-  replay(primary: Server, { position, end, clock }: Shipment): boolean {
-    const server = this.#server
-    this.#copy(primary, end)
+  replay(shipment: Shipment): boolean {
+    const [server, { position, end, clock }] = [this.#server, shipment]
+    if (this.shipments.length === this.replayed) this.#add(shipment)
     signal(this.#pid, "SIGCONT")
     const isDone = poll("replaying the WAL", (waited) => {
       // The signal ends the process's wait for more WAL.
@@ -87,9 +111,23 @@ export class Standby {
     return isDone
   }
 
-  #copy(primary: Server, end: number): void {
+  #add(shipment: Shipment): void {
+    const { server: primary, timeline } = shipment.source
+    const isNewTimeline = timeline !== (this.shipments.at(-1)?.source.timeline ?? 1)
+    this.shipments.push(shipment)
+    // The first segment of a timeline starts with a copy of the old one.
+    if (isNewTimeline) this.#copied -= this.#copied % segmentBytes
+    this.#copy(shipment)
+    if (!isNewTimeline) return
+    // The standby switches to the timeline as soon as this file exists, so it must appear last, and complete.
+    const history = `${walFile(timeline)}.history`
+    this.#server.share("history", fs.readFileSync(primary.path(history), "utf8"))
+    fs.renameSync(this.#server.path("history"), this.#server.path(history))
+  }
+
+  #copy({ source: { server: primary, timeline }, end }: Shipment): void {
     while (this.#copied < end) {
-      const [name, offset] = [segmentAt(this.#copied), this.#copied % segmentBytes]
+      const [name, offset] = [segmentAt(timeline, this.#copied), this.#copied % segmentBytes]
       const bytes = Buffer.alloc(Math.min(end - this.#copied, segmentBytes - offset))
       const from = fs.openSync(primary.path(name), "r")
       const to = fs.openSync(this.#server.path(name), fs.constants.O_WRONLY | fs.constants.O_CREAT)
@@ -99,6 +137,19 @@ export class Standby {
       this.#copied += fs.writeSync(to, bytes, 0, bytes.length, offset)
       for (const file of [from, to]) fs.closeSync(file)
     }
+  }
+
+  /** Ends the recovery of a standby that has replayed all its shipments, and returns the WAL that it writes from now on. */
+  promote(): Wal {
+    const server = this.#server
+    server.query("select pg_promote(false)")
+    poll("the promotion", (waited) => {
+      if (waited > 5) signal(this.#pid, "SIGHUP")
+      return numberOf(server, `count(*) from real_pg_stat_activity where pid = ${this.#pid}`) === 0 || undefined
+    })
+    // The promotion has requested a checkpoint, whose real time would otherwise decide when sequences are logged.
+    server.query("checkpoint")
+    return new Wal(server, this.shipments)
   }
 
   /** The numbers of the sessions that the replay waits for. Postgres does not say who has pinned a page, so that is any open query. */

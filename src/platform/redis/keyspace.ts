@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Scheduler from "effect/Scheduler"
 import { type NodeServices, RedisLoss, recorder } from "#kit"
 import type { Process } from "#world"
-import { Stepper } from "../server/stepper.ts"
+import { listWrites, Stepper } from "../server/stepper.ts"
 import { Server } from "./server.ts"
 import { contextOf, deadlineShift } from "./shim.ts"
 import { type Command, encode, format, framesOf, type RespValue } from "./wire.ts"
@@ -58,8 +58,6 @@ const stampDeliveries = `for db = 0, 15 do
   redis.call('select', db)
   for _, key in ipairs(ARGV) do redis.stamp_deliveries(key) end
 end`
-
-const maxWritesShown = 4
 
 const commandsIn = (log: string): readonly Command[] =>
   framesOf(log).flatMap(({ value }) => (/^select$/i.test((value as Command)[0] ?? "") ? [] : [value as Command]))
@@ -147,7 +145,7 @@ export class Keyspace extends Stepper {
 
   /** Formats the first few writes for a report, with deadlines as the times that are left. */
   formatWrites(writes: readonly Command[]): string {
-    const shown = writes.slice(0, maxWritesShown).map((write) => {
+    return listWrites(writes, (write) => {
       const [[name = "", ...words], at] = [write, deadlineIn(write)]
       const left = at === 0 ? "" : ` ${Number(write[at]) - deadlineShift - this.millis}`
       if (at === 2) return `PEXPIRE ${format(words[0])}${left}`
@@ -156,7 +154,6 @@ export class Keyspace extends Stepper {
       const rest = at > 0 ? ` PX${left}` : words.length > count ? " …" : ""
       return `${format([name.toUpperCase(), ...words.slice(0, count)])}${rest}`
     })
-    return `${shown.join(", ")}${writes.length > maxWritesShown ? ` and ${writes.length - maxWritesShown} more` : ""}`
   }
 
   /** Notes the deadlines and the consumers in some writes. */

@@ -141,8 +141,9 @@ export const redis = (options: RedisOptions = {}): ServerNode => {
         keyspace.after(0, keyspace.cause, () => {
           start(keyspace, options)
           // A key's rank depends only on its name and the fault, so that shrinking other keys away does not change the choice.
-          network.onEviction?.((salt, isAll) => {
-            const rank = ([, name]: readonly [number, string]) => hashPair(salt, hashText(name))
+          network.onFault?.((fault) => {
+            const isAll = fault.mode === "all"
+            const rank = ([, name]: readonly [number, string]) => hashPair(hashText(fault.id), hashText(name))
             return keyspace.evict((keys) => (isAll ? keys : keys.toSorted((a, b) => rank(a) - rank(b)).slice(0, 1)))
           })
         })

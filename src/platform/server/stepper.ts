@@ -1,11 +1,19 @@
 /** The clock and the timers of a node that drives a real server in lockstep. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import type * as Fiber from "effect/Fiber"
 import * as Scheduler from "effect/Scheduler"
 import type { NodeServices, recorder } from "#kit"
-import { type Cause, CurrentCause, epochMillis, type Process, type TimerCallback } from "#world"
+import { type Cause, CurrentCause, epochMillis, Network, type Process, type TimerCallback } from "#world"
 
 const runTask: TimerCallback = { run: (task) => (task as () => void)() }
+
+const maxWritesShown = 4
+
+/** Lists the first few of some writes for a report, and counts the others. */
+export const listWrites = <A>(writes: readonly A[], format: (write: A) => string): string =>
+  writes.slice(0, maxWritesShown).map(format).join(", ") +
+  (writes.length > maxWritesShown ? ` and ${writes.length - maxWritesShown} more` : "")
 
 export class Stepper {
   readonly record: Effect.Success<typeof recorder>
@@ -23,6 +31,10 @@ export class Stepper {
   get now(): number {
     const { clock, simulation } = this.#process
     return epochMillis * 1000 + (clock === undefined ? simulation.now : clock.elapsed(simulation.now) + clock.offset)
+  }
+
+  get network(): Network["Service"] {
+    return Context.get(this.#services, Network)
   }
 
   /** The cause of the running task. */
@@ -49,7 +61,7 @@ export class Stepper {
     this.after(0, cause, () => this.after(Math.random() * (Math.random() < 1 / 8 ? 20 : 1), cause, task))
   }
 
-  fork(effect: Effect.Effect<unknown, unknown>, cause: Cause): void {
-    Effect.runForkWith(Context.add(this.#services, CurrentCause, cause))(Effect.ignore(effect))
+  fork(effect: Effect.Effect<unknown, unknown>, cause: Cause): Fiber.Fiber<void> {
+    return Effect.runForkWith(Context.add(this.#services, CurrentCause, cause))(Effect.ignore(effect))
   }
 }

@@ -3,7 +3,7 @@
  * they apply to any system.
  */
 import type { Completion, Invocation } from "#consistency"
-import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
+import { isDataLoss, isRedisCommand, isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, entryFormatter, fileOperationOf, formatInstant, neverSucceeds, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { listed, plural } from "#text"
@@ -120,7 +120,7 @@ export class Clues {
         const what = `${server} handles ${this.#withTag(entry)}, but the response never reaches ${client}`
         return { entry: entry.index, what }
       }),
-      ...this.#lossesOfRedis(isLiveness),
+      ...this.#dataLosses(isLiveness),
       ...(loop.length > 0 ? [] : this.#interruptedWork()),
       ...[...held, ...forgotten].slice(0, few),
       ...silent.map(([{ name }, entry]) => ({
@@ -170,9 +170,9 @@ export class Clues {
     return `${own.node} ${own.peer} ${this.#format(own).replace(/(?<![a-z])\d+/gi, "")}`
   }
 
-  /** The last data that Redis has lost or evicted. Keys expire all the time, so that gets no sentence, and no row in a long wait. */
-  #lossesOfRedis(isLiveness: boolean): readonly Clue[] {
-    const all = this.#entries.flatMap(({ index, node, value }) => (isRedisLoss(value) ? { index, node, ...value } : []))
+  /** The last data that a real server has lost or evicted. Keys expire all the time, so that gets no sentence, and no row in a long wait. */
+  #dataLosses(isLiveness: boolean): readonly Clue[] {
+    const all = this.#entries.flatMap(({ index, node, value }) => (isDataLoss(value) ? { index, node, ...value } : []))
     const faulty = all.filter(({ how }) => how !== "expired").slice(-few)
     const expired = isLiveness ? [] : all.filter(({ how }) => how === "expired").slice(-2)
     return [

@@ -9,7 +9,7 @@
  * Repetition, polling and start-up get one row each.
  */
 import type { Invocation } from "#consistency"
-import { isRedisCommand, isRedisLoss, isStateFact, isStatement, isUnevenRead } from "#kit"
+import { isDataLoss, isRedisCommand, isStateFact, isStatement, isUnevenRead } from "#kit"
 import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
 import { type DropReason, dropReasons, type Entry, Kind } from "#sim"
 import { type Fault, targetsOneMessage } from "#world"
@@ -469,7 +469,7 @@ export class RowSelector {
     const isDiscarded = this.#clues.discarded.has(index)
     const drawn = isDiscarded ? "dies" : (drawnAs.get(kind) ?? "did")
     const isLong =
-      isStatement(entry.value) || isRedisLoss(entry.value) || isStateFact(entry.value) || index === this.#unsynced
+      isStatement(entry.value) || isDataLoss(entry.value) || isStateFact(entry.value) || index === this.#unsynced
     const isFate = isStopped(entry)
     const sent = isFate || kind === Kind.deliver ? trace.entry(cause) : undefined
     const behind = this.#attribution.behind(this.#clues.discarded.get(index) ?? entry)

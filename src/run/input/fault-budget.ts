@@ -171,6 +171,8 @@ export const faultsOverBudget = (
 export const canRecover = (part: ResolvedPart, { faults, core }: Pick<Input, "faults" | "core">): boolean => {
   const gone = part.nodes.map(({ id }) => id).filter((id) => !core.includes(id))
   if (gone.length === 0) return true
+  // The promoted replica may be one of them.
+  if (faults.some(({ kind, target }) => kind === "promote" && gone.includes(target))) return false
   const unhealthy = new Set([...gone, ...damagesIn(part, faults).map(({ target }) => target)])
   if (unhealthy.size > part.system.tolerates(part.parameters, part.design).absent) return false
   // The budget counts all nodes together, but a replica group needs its own quorum. Its members are those that some core omits.

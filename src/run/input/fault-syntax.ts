@@ -30,9 +30,16 @@ export interface FaultTargets {
   readonly usesTcp: boolean
   /** The nodes whose data is not on the simulated disk, because they are real servers. */
   readonly diskless: readonly string[]
-  /** The nodes whose options allow `evict`. */
+  /** The nodes whose options allow `evict`, and `promote`. */
   readonly evicting: readonly string[]
+  readonly promotable: readonly string[]
 }
+
+/** The nodes whose options allow a kind of fault, or undefined if that kind needs no option. */
+export const nodesAllowing = (
+  kind: FaultKind,
+  { evicting, promotable }: FaultTargets,
+): readonly string[] | undefined => (kind === "evict" ? evicting : kind === "promote" ? promotable : undefined)
 
 const units = [
   ["m", 60_000_000],
@@ -308,6 +315,9 @@ export const checkFault = (fault: Fault, world: FaultTargets): string | undefine
   }
   if (fault.kind === "evict" && !world.evicting.includes(fault.target)) {
     return `${fault.target} does not evict keys, ${where}; define it as redis({ evicts: "allkeys" }) or redis({ evicts: "volatile" })`
+  }
+  if (fault.kind === "promote" && !world.promotable.includes(fault.target)) {
+    return `${fault.target} cannot be promoted, ${where}; name a node that is defined as postgres({ replicaOf, promotable: true })`
   }
   if (fault.kind === "reset" && !world.usesTcp) {
     return `this system has no TCP connections to reset, ${where}; use cut to lose messages, or declare usesTcp in the system`

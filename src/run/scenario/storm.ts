@@ -9,7 +9,7 @@ import * as fc from "fast-check"
 import { hashPair, hashText, type SchedulingStrategy, uniformBelow } from "#sim"
 import { type Fault, type FaultFamily, type FaultKind, faultShape, targetsOneMessage } from "#world"
 import { type StormMode, withinBudget } from "../input/fault-budget.ts"
-import { allKinds, checkFault, type FaultTargets } from "../input/fault-syntax.ts"
+import { allKinds, checkFault, type FaultTargets, nodesAllowing } from "../input/fault-syntax.ts"
 import { type Input, inputFormat } from "../input/input.ts"
 import { inPart, resolveParts, targetsOf } from "../resolve.ts"
 import { allowedValues } from "./constraints.ts"
@@ -77,7 +77,7 @@ const target = (kind: FaultKind, targets: FaultTargets, a: number, b: number, vi
   const { nodes, clients, regions } = targets
   switch (faultShape(kind).targetKind) {
     case "node":
-      return targetNode(kind === "evict" ? targets.evicting : nodes, a, victim)
+      return targetNode(nodesAllowing(kind, targets) ?? nodes, a, victim)
     case "region":
       return pick(regions, a)
     case "nodes":
@@ -134,11 +134,12 @@ const kindWeights: Partial<Record<FaultKind, number>> = {
   isolate: 2,
   reset: 6,
   evict: 6,
+  promote: 2,
 }
-const weightedKinds = ({ workers, usesTcp, evicting }: FaultTargets): readonly FaultKind[] =>
+const weightedKinds = (targets: FaultTargets): readonly FaultKind[] =>
   stormKinds
-    .filter((kind) => (kind !== "slow-cpu" || workers.length > 0) && (kind !== "reset" || usesTcp))
-    .filter((kind) => kind !== "evict" || evicting.length > 0)
+    .filter((kind) => (kind !== "slow-cpu" || targets.workers.length > 0) && (kind !== "reset" || targets.usesTcp))
+    .filter((kind) => nodesAllowing(kind, targets)?.length !== 0)
     .flatMap((kind) => Array.from({ length: kindWeights[kind] ?? 1 }, () => kind))
 
 const families: readonly FaultFamily[] = [...new Set(stormKinds.map((kind) => faultShape(kind).family))]

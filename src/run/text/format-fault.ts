@@ -18,6 +18,7 @@ const faultLabels: Readonly<Record<string, string>> = {
   upgrade: "rolling restart",
   "slow-cpu": "slow CPU",
   evict: "eviction",
+  promote: "promotion",
   wipe: "disk loss",
   lie: "ignored sync",
   rot: "bit flip",

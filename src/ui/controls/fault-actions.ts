@@ -19,7 +19,10 @@ export class FaultActions {
       const ids = session.view.activeFaults.flatMap(({ fault: { kind, target, id } }) =>
         (kind === "crash" || kind === "stop" || kind === "wipe") && target === node.id ? id : [],
       )
+      const { gone = false, bootedAt = 0 } = session.run.world.directory.node(node.id) ?? {}
       if (ids.length > 0) this.heal(ids)
+      else if (gone && bootedAt <= session.at)
+        this.#controller.notify(`${node.id} is shut down for the rest of the run.`)
       else this.#controller.notify(`${node.id} is down because of another fault. Press h to heal all faults.`)
       return
     }

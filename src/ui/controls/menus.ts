@@ -4,7 +4,16 @@
  */
 import * as Result from "effect/Result"
 import { type Design, isCorrect, spellDesign, violatedBy } from "#kit"
-import { decodeToken, formatDuration, formatFaultTarget, inPart, nameOfFault, type Scenario, targetsOf } from "#run"
+import {
+  decodeToken,
+  formatDuration,
+  formatFaultTarget,
+  inPart,
+  nameOfFault,
+  nodesAllowing,
+  type Scenario,
+  targetsOf,
+} from "#run"
 import { type FaultKind, type FaultUnit, faultKinds, faultShape, type TargetKind } from "#world"
 import { invariantPage } from "../pages/invariant.ts"
 import { metricsPage } from "../pages/metrics.ts"
@@ -59,6 +68,7 @@ export const faultKeys: Readonly<Record<FaultKind, string>> = {
   upgrade: "R",
   "slow-cpu": "w",
   evict: "E",
+  promote: "P",
   wipe: "W",
   lie: "y",
   rot: "f",
@@ -144,7 +154,8 @@ export const faultRows = (
   turnsOf: (label: string) => number = () => 0,
 ): readonly (MenuRow & { readonly kind: FaultKind })[] => {
   const { cast, activeFaults } = session.view
-  const { workers, usesTcp, diskless, evicting } = targetsOf(session.scenario, session.run.input)
+  const targets = targetsOf(session.scenario, session.run.input)
+  const { workers, usesTcp, diskless } = targets
   const servers = cast.filter(({ client }) => !client)
   const part = cast.find(({ id }) => id === target.id)?.part
   const nodes = servers.filter((node) => node.part === part).map(({ id }) => id)
@@ -152,7 +163,7 @@ export const faultRows = (
     const [{ family, description }, label] = [faultShape(kind), nameOfFault(kind)]
     const faultTarget = faultTargetOf(kind, target, nodes, nodes.length === servers.length)
     if (faultTarget === undefined || (kind === "slow-cpu" && !workers.includes(faultTarget))) return []
-    if ((kind === "reset" && !usesTcp) || (kind === "evict" && !evicting.includes(faultTarget))) return []
+    if ((kind === "reset" && !usesTcp) || nodesAllowing(kind, targets)?.includes(faultTarget) === false) return []
     if ((family === "disk" || kind === "wipe") && diskless.includes(faultTarget)) return []
     const request = { kind, target: faultTarget, ...turned(variants(kind), turnsOf(label)) }
     const same = activeFaults.find(({ fault }) => fault.kind === kind && fault.target === faultTarget)?.fault

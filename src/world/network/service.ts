@@ -5,6 +5,7 @@ import type * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
 import type * as FileSystem from "effect/FileSystem"
 import type { Cause } from "#sim"
+import type { Fault } from "../fault.ts"
 import type { Facts, Processor, Tracer } from "../node/services.ts"
 
 /** No response arrived within `millis` milliseconds. The request may or may not have been executed. */
@@ -54,8 +55,11 @@ export interface TcpStack {
   readonly respondAfterExit: (message: unknown) => unknown
 }
 
-/** Evicts all keys, or one that `salt` selects. Returns whether there was any. */
-export type Eviction = (salt: number, isAll: boolean) => boolean
+/**
+ * Applies a fault that only a real server can carry out, `evict` or `promote`, and returns whether it had an effect. `shutDown` crashes
+ * another node for the rest of the run.
+ */
+export type FaultHandler = (fault: Fault, shutDown: (node: string) => void) => boolean
 
 /** A node's access to the simulated network. `client` and `serve` require it. */
 export class Network extends Context.Service<
@@ -96,8 +100,8 @@ export class Network extends Context.Service<
     readonly claim: (host: string) => void
     /** Installs this node's TCP stack, so that faults can reach its connections. */
     readonly installTcp: (stack: TcpStack) => void
-    /** Lets the fault `evict` reach this node's cache. */
-    readonly onEviction?: (evict: Eviction) => void
+    /** Lets faults reach this node's real server. */
+    readonly onFault?: (handle: FaultHandler) => void
     /** Installs a tracer for this node's messages. */
     readonly trace: (tracer: Tracer) => void
     /** Whether this node handles messages. */

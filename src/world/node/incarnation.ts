@@ -39,8 +39,8 @@ import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
 import { Connection } from "../network/connection.ts"
 import {
   CallTimeout,
-  type Eviction,
   type ExitToResponse,
+  type FaultHandler,
   type HardwareServices,
   type MessageHandler,
   Network,
@@ -101,7 +101,7 @@ export class Incarnation {
   handler: MessageHandler<unknown> | undefined = undefined
   tracer: Tracer | undefined = undefined
   tcp: TcpStack | undefined = undefined
-  evict: Eviction | undefined = undefined
+  handleFault: FaultHandler | undefined = undefined
   #conclude: ExitToResponse | undefined = undefined
   readonly #world: IncarnationHost
   readonly #pending = new Map<number, Pending>()
@@ -314,8 +314,8 @@ export class Incarnation {
       installTcp: (stack) => {
         this.tcp = stack
       },
-      onEviction: (evict) => {
-        this.evict = evict
+      onFault: (handle) => {
+        this.handleFault = handle
       },
       trace: (tracer) => {
         this.tracer = tracer

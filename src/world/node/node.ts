@@ -67,7 +67,7 @@ export class Node<Running extends ConnectionEnd = ConnectionEnd> {
   replaced = false
   /** The slowdown of the CPU. */
   readonly slowdown = new Slowdown()
-  /** Whether the node was shut down for good at the start of the recovery phase. */
+  /** Whether the node was shut down for good, by a promotion or at the start of the recovery phase. */
   gone = false
 
   constructor(index: number, options: NodeOptions, disk: Disk) {

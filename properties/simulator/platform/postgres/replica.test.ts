@@ -10,19 +10,11 @@ import { Run, run } from "#run"
 import { outsidePromises } from "#sim"
 import { breaks, holds } from "#testing"
 import { findPostgres } from "../../../../src/platform/postgres/supervisor.ts"
-import { posts, scripted } from "../../../support/fixtures/postgres/replicated.ts"
-import { fixture, responsesOf, simulate, statementsOf } from "./runs.ts"
+import { posts } from "../../../support/fixtures/postgres/replicated.ts"
+import { expectResults, fixture, simulate, statementsOf } from "./runs.ts"
 
 const insert = "db INSERT INTO posts DEFAULT VALUES RETURNING id"
 const count = "SELECT count(*)::int FROM posts"
-
-/** Runs statements at these milliseconds, and compares each result with the one beside it. */
-const expectResults = async (steps: Readonly<Record<number, readonly [string, unknown]>>, faults = "") => {
-  const statements = Object.fromEntries(Object.entries(steps).map(([at, [sql]]) => [at, sql]))
-  const result = await simulate(scripted(statements, faults))
-  expect(responsesOf(result)).toEqual(Object.values(steps).map(([, expected]) => expected))
-  return result
-}
 
 describe.skipIf(findPostgres() === undefined)("a replica", () => {
   it("is read-only, lags while its link stalls, and replays DDL and several segments of WAL", async () => {
@@ -91,7 +83,12 @@ describe.skipIf(findPostgres() === undefined)("a replica", () => {
 
   it("gives equal digests in two processes in opposite orders", { tags: "thorough" }, async () => {
     const numbers = Array.from({ length: 20 }, (_, nth) => nth + 1)
-    const args = ["--conditions=snowglobe-source", fixture("replica-digests.ts"), ...numbers.toReversed().map(String)]
+    const args = [
+      "--conditions=snowglobe-source",
+      fixture("replica-digests.ts"),
+      "posts",
+      ...numbers.toReversed().map(String),
+    ]
     const others = execFileSync(process.execPath, args, { encoding: "utf8" }).trim().split(" ").toReversed()
     expect(await outsidePromises(() => numbers.map((nth) => run(posts, inputOfRun(posts, 1, nth)).digest))).toEqual(
       others,

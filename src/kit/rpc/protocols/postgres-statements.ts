@@ -17,6 +17,12 @@ export const SqlStatement = Schema.TaggedStruct("SqlStatement", {
   lag: Schema.optionalKey(Schema.String),
 })
 
+/** The fact that a Postgres node records when it is promoted, or rewound to follow a new primary. `text` says which commits are lost. */
+export const SqlLoss = Schema.TaggedStruct("SqlLoss", {
+  how: Schema.Literals(["promoted", "rewound"]),
+  text: Schema.String,
+})
+
 const maxRows = 3
 const maxValueLength = 40
 const maxSqlLength = 160

@@ -1,6 +1,6 @@
 /** RESP 2 and 3, the protocol of Redis. A command or a reply is shown as its values, as in `SET x 1`. */
 import * as Schema from "effect/Schema"
-import { isSqlStatement, type SqlStatement } from "./postgres-statements.ts"
+import { isSqlStatement, type SqlLoss, type SqlStatement } from "./postgres-statements.ts"
 import { type Protocol, type Reader, textOf } from "./protocol.ts"
 
 /** The fact that a Redis node records when a command or a transaction ends, or starts to wait. */
@@ -19,8 +19,11 @@ export const RedisLoss = Schema.TaggedStruct("RedisLoss", {
   text: Schema.String,
 })
 
-export const isRedisLoss = (value: unknown): value is typeof RedisLoss.Type =>
-  (value as { readonly _tag?: string } | null)?._tag === "RedisLoss"
+/** Whether a fact is a real server's record of data that has disappeared. */
+export const isDataLoss = (value: unknown): value is typeof RedisLoss.Type | typeof SqlLoss.Type => {
+  const tag = (value as { readonly _tag?: string } | null)?._tag
+  return tag === "RedisLoss" || tag === "SqlLoss"
+}
 
 export const isRedisCommand = (value: unknown): value is typeof RedisCommand.Type =>
   (value as { readonly _tag?: string } | null)?._tag === "RedisCommand"
