@@ -5,6 +5,7 @@ import {
   entryFormatter,
   formatInstant,
   formatUntolerated,
+  type InvariantResult,
   inPart,
   isNotable,
   nameOfFault,
@@ -17,7 +18,7 @@ import {
   withNamesOf,
 } from "#run"
 import { dropReasons, type Entry, Kind } from "#sim"
-import { firstFew, padEnd, plural, printable, widthOf } from "#text"
+import { beside, firstFew, padEnd, plural, printable, widthOf } from "#text"
 
 export interface FormatOptions {
   readonly ascii?: boolean
@@ -32,6 +33,10 @@ export interface FormatOptions {
 }
 
 const signs = { holds: "✔", violated: "✗", unknown: "?" } as const
+
+/** The width of the column of times, which fits every time of the run with 2 decimals. */
+const timeWidthOf = ({ virtualMicros }: RunResult): number =>
+  Math.max(10, `${Math.floor(virtualMicros / 1000)}.00 ms`.length)
 
 /** The choices of a design that differ from the system's defaults. */
 const designOf = ({ scenario, input }: RunResult): readonly string[] =>
@@ -95,7 +100,7 @@ export const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY)
   const lines: string[] = []
   const width = Math.max(6, ...result.world.nodes.map(({ id }) => widthOf(id) + 1))
   const line = (time: string, who: string, what: string) =>
-    lines.push(`${time.padStart(10)}  ${padEnd(who, width)}${what}`.trimEnd())
+    lines.push(`${time.padStart(timeWidthOf(result))}  ${padEnd(who, width)}${what}`.trimEnd())
   const summary = () => {
     const between = tally.take()
     if (between !== undefined) line("", "", `· ${between}`)
@@ -136,12 +141,14 @@ const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): reado
     const { at, kind, node, peer } = entry
     if (at > until) break
     const other = kind === Kind.send ? ` → ${nameOf(peer)}` : kind === Kind.deliver ? ` ← ${nameOf(peer)}` : ""
-    lines.push(`${`${formatInstant(at)} ms`.padStart(10)}  ${padEnd(nameOf(node), width)}${format(entry)}${other}`)
+    lines.push(
+      `${`${formatInstant(at)} ms`.padStart(timeWidthOf(result))}  ${padEnd(nameOf(node), width)}${format(entry)}${other}`,
+    )
   }
   return lines
 }
 
-/** The lines for each invariant: its verdict, how often it was checked, and any details. */
+/** The lines for each invariant: its verdict, how often it was checked, and any details. Those that were never checked are only named. */
 const invariantLines = ({ invariants, trace }: RunResult, reported: string | undefined): readonly string[] => {
   let late = 0
   for (const entry of trace) if (isLateResponse(entry)) late++
@@ -149,22 +156,28 @@ const invariantLines = ({ invariants, trace }: RunResult, reported: string | und
   for (const { kind } of trace) if (kind === Kind.call) calls++
   // Faults make a few responses late. Only if most are late is the timeout the likely reason for an unchecked invariant.
   const untested =
-    2 * late <= calls ? "" : `: ${plural(late, "response")} arrived too late; give client() a longer timeout`
-  return invariants.flatMap(
+    2 * late <= calls ? "" : `. ${plural(late, "response")} arrived too late; give client() a longer timeout`
+  const isUnchecked = ({ verdict, waits, exercised }: InvariantResult) =>
+    verdict === "unknown" && waits === undefined && exercised === 0
+  const unchecked = invariants.filter(isUnchecked).map(({ part, name }) => inPart(part, name))
+  const others = invariants.filter((each) => !isUnchecked(each))
+  const width = Math.max(28, ...others.map(({ part, name }) => widthOf(inPart(part, name))))
+  const lines = others.flatMap(
     ({ verdict, name, part, description, violation, exercised, waits, closest, untolerated }) => {
       const times = exercised === 0 ? "" : `${exercised}×`
-      const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), 28)} ${times.padStart(6)}  ${description}`
+      const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), width)} ${times.padStart(6)}  ${description}`
       const excuse = untolerated === undefined ? [] : [`      ${formatUntolerated(untolerated)}`]
       if (inPart(part, name) === reported) return [head, ...excuse]
       if (violation !== undefined)
         return [head, `      violated at ${formatInstant(violation.at)} ms: ${violation.because}`, ...excuse]
-      if (verdict === "unknown")
-        return [head, `      ${waits ?? (exercised === 0 ? `never checked${untested}` : "unknown")}`]
+      if (verdict === "unknown") return [head, `      ${waits ?? "unknown"}`]
       return closest === undefined
         ? [head]
         : [head, `      closest to a violation at ${formatInstant(closest.at)} ms: ${closest.what}`]
     },
   )
+  if (unchecked.length === 0) return lines
+  return [...lines, ...beside(`  ${signs.unknown}`, `never checked: ${unchecked.join(", ")}${untested}`, 120, 4)]
 }
 
 /** Formats a run: its timeline, invariants and metrics, and the command that replays it. */
@@ -176,6 +189,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
   const clients = world.nodes.filter(({ client }) => client).length
   const events = (options.trace === true ? formatTrace : formatTimeline)(result, options.at)
   const isShort = options.reported !== undefined && options.trace !== true && usesTcp(scenario)
+  const metricWidth = Math.max(32, ...result.metrics.map(({ name }) => widthOf(name)))
   const lines = [
     `${scenario.name} · seed ${input.seed} · ${firstFew(servers)} and ${plural(clients, "client")}`,
     `${scenario.summary}`,
@@ -185,7 +199,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     "",
     ...withNamesOf(input, invariantLines(result, options.reported).map(textSanitizer(input))),
     "",
-    ...result.metrics.map(({ name, value, unit }) => `  ${padEnd(name, 32)} ${value} ${unit}`.trimEnd()),
+    ...result.metrics.map(({ name, value, unit }) => `  ${padEnd(name, metricWidth)} ${value} ${unit}`.trimEnd()),
     "",
     ...(fired.length === 0
       ? []

@@ -97,6 +97,21 @@ describe("a wrong response", () => {
       }),
       { numRuns: runs(5) },
     ))
+
+  it("is shown with the delayed message that is still in flight, and without later calls", async () => {
+    const [first, second] = [call(100, "write", { value: 1 }), call(1000, "write", { value: 2 })]
+    const calls = [first, second, call(1500, "read"), call(2500, "write", { value: 3 })]
+    const report = await reportOfScript(chain, calls, "latency:b->c=2s@1050")
+    expect(diagramOf(report)).toMatch(/╌ ?in flight: copy \d/)
+    expect(report).not.toContain("write 3")
+  })
+
+  it("is shown without the many calls that have nothing to do with it", async () => {
+    const reads = Array.from({ length: 12 }, (_, nth) => call(500 + 20 * nth, "read"))
+    const calls = [call(100, "write", { value: 1 }), ...reads, call(1000, "write", { value: 2 }), call(2500, "read")]
+    const diagram = diagramOf(await reportOfScript(chain, calls, "cut:b->c@900"))
+    expect(diagram.match(/●.*read/g)).toHaveLength(1)
+  })
 })
 
 describe("a request that took effect without a response", () => {

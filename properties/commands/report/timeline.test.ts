@@ -84,13 +84,17 @@ const replayed = (line: string): RunResult => {
 
 const isReplay = (line: string) => line.startsWith("replay  ")
 
+const neverChecked = (lines: readonly string[]): readonly string[] =>
+  /^ {2}\? never checked: (.*?)\n\n/ms.exec(lines.join("\n"))?.[1]?.split(/,\s+/) ?? []
+
 describe("formatRun", () => {
   it.each(all)("names the scenario, every invariant and every metric: %s", (_, result) => {
     const lines = formatRun(result)
     expect(lines[0]).toContain(result.scenario.name)
     expect(lines[1]).toBe(result.scenario.summary)
-    for (const { name, description } of result.invariants) {
-      expect(lines.filter((line) => line.includes(` ${name} `) && line.includes(description))).toHaveLength(1)
+    for (const { name, description, verdict, exercised, waits } of result.invariants) {
+      if (verdict === "unknown" && exercised === 0 && waits === undefined) expect(neverChecked(lines)).toContain(name)
+      else expect(lines.filter((line) => line.includes(` ${name} `) && line.includes(description))).toHaveLength(1)
     }
     for (const { name, value } of result.metrics) {
       expect(
@@ -116,9 +120,10 @@ describe("formatRun", () => {
   it("marks the invariants that hold, and those that were never checked", () => {
     const lines = formatRun(held)
     for (const { name, verdict } of held.invariants) {
-      expect(lines.some((line) => line.startsWith(`  ${verdict === "holds" ? "✔" : "?"} ${name}`))).toBe(true)
+      expect(lines.some((line) => line.startsWith(`  ✔ ${name} `))).toBe(verdict === "holds")
+      expect(neverChecked(lines).includes(name)).toBe(verdict !== "holds")
     }
-    expect(lines).toContain("      never checked")
+    expect(neverChecked(lines)).not.toEqual([])
   })
 
   it("omits events after the given time", () => {

@@ -9,7 +9,7 @@
  * Repetition, polling and start-up get one row each.
  */
 import type { Invocation } from "#consistency"
-import { isDataLoss, isRedisCommand, isStateFact, isStatement, isUnevenRead } from "#kit"
+import { isDataLoss, isRedisCommand, isStateFact, isStatement, isTcpUpkeep, isUnevenRead } from "#kit"
 import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
 import { type DropReason, dropReasons, type Entry, Kind } from "#sim"
 import { type Fault, targetsOneMessage } from "#world"
@@ -148,7 +148,7 @@ export class RowSelector {
       .sort((a, b) => a.entry.index - b.entry.index)
     const rows = [...kept, ...this.#ofSilent(kept).filter(fits)].map((chosen) => this.#row(chosen))
     const violated = this.#violationRow()
-    const all = [...this.#startUp(), ...this.#departures(kept), ...rows, violated]
+    const all = [...this.#startUp(), ...this.#departures(kept), ...this.#inFlight(rows), ...rows, violated]
     return all.sort((a, b) => a.entry - b.entry || order(a) - order(b))
   }
 
@@ -212,11 +212,9 @@ export class RowSelector {
     const { trace } = this.#result
     const last = this.#violated.violation.entry
     const fates = new Map<number, number>()
-    const fromCall = new Set<number>()
     for (let index = 0; index <= last; index++) {
       const { kind, cause } = trace.entry(index)
       if (fate.has(kind) && !fates.has(cause)) fates.set(cause, index)
-      if (kind === Kind.call || fromCall.has(cause)) fromCall.add(index)
     }
     /** Maps a send to its delivery or drop, where the message is drawn. */
     const shown = (index: number) => (trace.entry(index).kind === Kind.send ? (fates.get(index) ?? index) : index)
@@ -227,6 +225,7 @@ export class RowSelector {
     const named = this.#result.input.operations.filter(({ id }) =>
       [...proof].some((index) => mentionsOperation(trace.entry(index).value, id)),
     )
+    const fromCall = this.#effectsOfCalls(trail, named)
     const awaited = this.#awaited(last)
     const past = Array.from({ length: last + 1 }, (_, index) => index).filter((index) => this.#past.has(index))
     const turningPoints = turningPointsIn(this.#result, past)
@@ -296,6 +295,22 @@ export class RowSelector {
     const background = chosen.flatMap(({ entry, rank }) => (rank === backgroundRank ? this.#clues.shapeOf(entry) : []))
     const shapes = [...new Set(background.reverse())].slice(0, maxBackground)
     return chosen.filter(({ entry, rank }) => rank !== backgroundRank || shapes.includes(this.#clues.shapeOf(entry)))
+  }
+
+  /** The calls, their returns and what they caused. Of many calls, only those count that the proof `named` or that are on its `trail`. */
+  #effectsOfCalls(trail: ReadonlySet<number>, named: readonly { readonly id: string }[]): ReadonlySet<number> {
+    const { trace, input } = this.#result
+    const isSelective =
+      input.operations.length > fewOperations && (named.length > 0 || this.#violated.kind !== "eventually")
+    const effects = new Set<number>()
+    for (let index = 0; index <= this.#violated.violation.entry; index++) {
+      const { kind, cause, value } = trace.entry(index)
+      const isOperation = kind === Kind.call || kind === Kind.return
+      const counts =
+        isOperation && (!isSelective || trail.has(index) || named.some(({ id }) => id === (value as Called).id))
+      if (counts || effects.has(cause)) effects.add(index)
+    }
+    return effects
   }
 
   /** Whether an entry shows the effect of a fault on a single message, and the run has few faults. */
@@ -410,7 +425,7 @@ export class RowSelector {
     if (isEnd && this.#past.faults.size <= veryFewFaults) return essentialRank
     if (kind === Kind.fact) return isNotable ? 3 : isFromCall ? 5 : undefined
     if (isNotable) return 2
-    if (kind === Kind.call || kind === Kind.return) return 4
+    if (kind === Kind.call || kind === Kind.return) return isFromCall ? 4 : undefined
     if (kind === Kind.drop || kind === Kind.hold) {
       const isAffected = this.#attribution.behind(entry).length > 0 || dropReasons[entry.detail] === "receiver down"
       return isAffected ? (isFromCall ? 2 : 4) : isFromCall ? 5 : undefined
@@ -526,6 +541,35 @@ export class RowSelector {
     return { entry: violation.entry, at: violation.at, drawn: "broken", node, text: name, rank: 0 }
   }
 
+  /** For each delay that has no row with an affected message: a message that is still in flight at the violation, if possible of a call. */
+  #inFlight(rows: readonly ReportRow[]): readonly ReportRow[] {
+    const { trace, input } = this.#result
+    const { entry: last, at: now } = this.#violated.violation
+    const delays = input.faults.filter(({ id }) => this.#past.faults.has(id))
+    if (delays.length > fewFaults) return []
+    const sends = new Map<number, Entry>()
+    for (let index = 0; index <= last; index++) {
+      const entry = trace.entry(index)
+      if (entry.kind === Kind.send && now - entry.at >= longTransit && !isTcpUpkeep(entry.value))
+        sends.set(index, entry)
+      else if (fate.has(entry.kind) || entry.kind === Kind.hold) sends.delete(entry.cause)
+    }
+    const lanes = new Set(rows.flatMap(({ node, from }) => [node, from]))
+    const isDrawn = ({ node, peer }: Entry) => lanes.has(this.#id(node)) && lanes.has(this.#id(peer))
+    const chosen = delays.flatMap((fault) => {
+      const number = this.#numbers.get(fault.id)
+      if (number !== undefined && rows.some((row) => row.fault === number && row.from !== undefined)) return []
+      const delayed = [...sends.values()].filter((sent) => isDrawn(sent) && this.#attribution.delays(fault, sent))
+      return delayed.findLast(({ index }) => callOf(trace, index) >= 0) ?? delayed.slice(0, 1)
+    })
+    return [...new Set(chosen)].map((sent) => ({ ...this.#departure(sent, essentialRank), reason: "in flight" }))
+  }
+
+  #departure(sent: Entry, rank: number): ReportRow {
+    const [node, from] = [this.#id(sent.peer), this.#id(sent.node)]
+    return { entry: sent.index, at: sent.at, drawn: "leaves", node, from, text: this.#text(sent), rank }
+  }
+
   /** Extra rows for the sends of slow messages, if other rows lie between the send and the arrival. */
   #departures(kept: readonly RankedEntry[]): readonly ReportRow[] {
     const { trace } = this.#result
@@ -536,17 +580,8 @@ export class RowSelector {
       const meanwhile = kept.some(({ entry: { index } }) => sent.index < index && index < entry.index)
       const isHeld = kept.some((other) => other.entry.kind === Kind.hold && other.entry.cause === sent.index)
       if (entry.at - sent.at < longTransit || !meanwhile || isHeld) return []
-      return [
-        {
-          entry: sent.index,
-          at: sent.at,
-          drawn: "leaves",
-          node: this.#id(sent.peer),
-          from: this.#id(sent.node),
-          text: this.#text(sent),
-          rank: this.#isSingledOut(entry) || decisive.includes(entry.index) ? essentialRank : rank + 1,
-        },
-      ]
+      const isEssential = this.#isSingledOut(entry) || decisive.includes(entry.index)
+      return [this.#departure(sent, isEssential ? essentialRank : rank + 1)]
     })
   }
 }

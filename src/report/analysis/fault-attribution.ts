@@ -109,6 +109,13 @@ export class FaultAttribution {
     )
   }
 
+  /** Whether a fault delays the message that an entry sends. */
+  delays(fault: Fault, sent: Entry): boolean {
+    if (fault.kind === "late") return this.targets(fault, sent)
+    const { node: from, peer: to, at } = sent
+    return delayingKinds.has(fault.kind) && this.#isInForce(fault, at, at) && this.#reaches(fault, { from, to })
+  }
+
   /** The faults that took down the receiver of a dropped message. */
   #behindAbsence({ index, cause }: Entry): readonly Fault[] {
     const { trace } = this.#result

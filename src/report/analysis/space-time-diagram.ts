@@ -140,9 +140,8 @@ class Diagram {
     const isDead = row.drawn === "dies"
     const waits = row.drawn === "waits" || row.drawn === "leaves"
     for (let i = low; i <= high; i++) chars[i] = waits ? "╌" : "─"
-    const head = isDead ? "╳" : b > a ? "▶" : "◀"
-    const tip = b > a ? high : low
-    chars[tip] = waits ? "╌" : head
+    const [rightwards, leftwards] = waits ? [">", "<"] : ["▶", "◀"]
+    chars[b > a ? high : low] = isDead ? "╳" : b > a ? rightwards : leftwards
     const room = high - low
     const on = this.#label(row, room)
     const start = (b > a ? low : low + 1) + Math.max(0, Math.floor((room - widthOf(on)) / 2))
