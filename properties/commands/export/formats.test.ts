@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
+import { isPassed, isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#scenarios"
 import { isThorough } from "../../support/thorough/scale.ts"
 import { runCli, runCliJson } from "../cli/run-cli.ts"
@@ -283,7 +283,9 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
       await untilLessonShows(page, "✔ reached")
       await press(page, " ")
       await untilLessonShows(page, "4 REPAIR IT")
-      const correct = letterOf(repairs.findIndex((repair) => classroom.isCorrect(lesson, repair)))
+      const passes = (repair: (typeof repairs)[number]) =>
+        classroom.trials(lesson, repair).every((trial) => isPassed(lesson, classroom.runTrial(lesson, trial)))
+      const correct = letterOf(repairs.findIndex((repair) => classroom.isCorrect(lesson, repair) && passes(repair)))
       await press(page, correct)
       await untilLessonShows(page, `✔ ${correct} `)
       await press(page, " ")
