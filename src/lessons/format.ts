@@ -64,7 +64,10 @@ export const firstFailedTrial = (
   if (nth < 0) return undefined
   const { text } = lesson.trials[nth] ?? {}
   const { unmet } = results[nth] ?? {}
-  return { nth, text: unmet === undefined ? `It passes although ${text}.` : `When ${text}, this is not met: ${unmet}` }
+  return {
+    nth,
+    text: unmet === undefined ? `It passes although ${text}.` : `When ${text}, it fails a requirement: ${unmet}`,
+  }
 }
 
 /** The definitions of a lesson's terms, and what its summary adds to the rule. */

@@ -133,7 +133,7 @@ describe("explain", () => {
 
   it.each([
     [["replicaton"], "did you mean replication?"],
-    [["replication/split-brain"], "explain takes a system, not a scenario; did you mean replication?"],
+    [["replication/split-brain"], "this command takes a system, not a scenario; did you mean replication?"],
     [["replication", "ack"], "the design 'ack' must be CHOICE=VALUE, such as ack="],
     [["replication", "constructor=x"], "unknown design choice 'constructor'"],
     [["replication", "ack=locl"], "unknown value of ack 'locl'"],

@@ -247,7 +247,7 @@ describe("progresses", () => {
 
   it("names the node and the time of the last progress", () => {
     const [because] = reasonsOf(afterRestart(systemOf({ millis: forever }, { beats }, 0)))
-    expect(because).toMatch(/^faults have stopped, but server has made no progress since 10\d\d ms \(beat\)$/)
+    expect(because).toMatch(/^at the recovery deadline, server has made no progress since 10\d\d ms \(beat\)$/)
   })
 
   it("is unknown if the first progress comes from another invariant's calls, or if the run is cut short", () => {

@@ -62,9 +62,6 @@ export const explain = Command.make(
     const scenarios = (yield* knownScenarios(load)).filter(({ isListed = true }) => isListed)
     const used = scenarios.flatMap(({ parts }) => Object.values(parts).map(({ system }) => system))
     const known = [...new Set([...systems, ...used])]
-    const owner = known.find((each) => name.startsWith(`${each.name}/`))
-    if (owner !== undefined)
-      return yield* accept(Result.fail(`explain takes a system, not a scenario; did you mean ${owner.name}?`))
     const system = yield* accept(find("system", name, known))
     const values = yield* accept(Result.all(designs.map((text) => parseValue(system, text))))
     const isBuiltIn = systems.includes(system)

@@ -84,7 +84,7 @@ const families = [
 ] as const
 
 const defect = (what: string): never => {
-  throw new Error(`a defect of the checker: ${what}`)
+  throw new Error(`a bug in the checker: ${what}`)
 }
 
 const hasCycle = (graph: DependencyGraph, mask: number): boolean => strongComponents(graph, mask).members.length > 0
@@ -125,7 +125,8 @@ const witnessesOf = (
       { event: "begin", id },
       { event: "commit", id },
     ])
-    if (!isValidWitness(history, events, serial.keeps)) defect(`${serial.serializable}, but its witness does not play`)
+    if (!isValidWitness(history, events, serial.keeps))
+      defect(`${serial.serializable}, but its witness cannot be replayed`)
     witnesses.push({ level: serial.serializable, events })
   }
   for (const family of families) {

@@ -260,7 +260,7 @@ const reasonOf = (orders: VersionOrders, step: CycleStep, observers: Observers):
       if (missed?.by === to) return { kind: "rw", ...of, element: missed.element }
     }
   }
-  throw new Error(`a defect of the checker: no reason why ${ends.from} comes before ${ends.to}`)
+  throw new Error(`a bug in the checker: no reason why ${ends.from} comes before ${ends.to}`)
 }
 
 const cycleNameOf = (steps: readonly CycleStep[]): CycleName => {

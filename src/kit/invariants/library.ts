@@ -99,13 +99,15 @@ export const atMostOnce = (description: string, events: Events<string | number>)
 export const bounded = (description: string, events: Events<number>, limit: (watch: Watch) => number): InvariantSpec =>
   always(description, (watch) => {
     const max = limit(watch)
-    const evidence = new RecentValues<number>((value, node) => `${node} has ${value} of at most ${max}`)
+    const evidence = new RecentValues<number>(
+      (value, node) => `the value at ${node} is ${value}, with a limit of ${max}`,
+    )
     watch.on(events, (value, at) => {
       const { node } = at
       evidence.add(value, at)
-      watch.near(max - value, "below the limit", () => `${node} has ${value} of at most ${max}`)
+      watch.near(max - value, "below the limit", () => `the value at ${node} is ${value}, with a limit of ${max}`)
       watch.check(value <= max, () => ({
-        because: `${node} has ${value}, more than ${max}`,
+        because: `the value at ${node} is ${value}, above the limit of ${max}`,
         steps: evidence.steps,
       }))
     })

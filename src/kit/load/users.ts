@@ -42,7 +42,7 @@ export const isAnswered = Schema.is(Answered)
 
 /** Formats a fact that `users` records. Returns undefined for any other value. */
 export const formatLoadFact = (fact: unknown): string | undefined => {
-  if (isAnswered(fact)) return `${fact.inTime} of ${fact.first + fact.again} answered in time`
+  if (isAnswered(fact)) return `${fact.inTime} of ${fact.first + fact.again} served in time`
   return isAttempts(fact) ? `${fact.first} requests, ${fact.again} retries` : undefined
 }
 

@@ -127,11 +127,11 @@ export const coldCache: Lesson = {
     },
   ],
   challenge: {
-    goal: "Bring the site down for good, with as short a fault as you can. Faults must come in the first 11 s.",
+    goal: "Bring the site down permanently, with as short a fault as you can. Faults must come in the first 11 s.",
     on: { faults: "none" },
     moments: {
       "9s": "cache1 is warm, and serves 87 % of the requests.",
-      "10s": "Faults are possible for 1 more second.",
+      "10s": "You can inject faults for 1 more second.",
     },
     until: "31s",
     reaches: [outcome("recovers-after-faults", "the site stays down", "the site recovers"), 1],
@@ -140,7 +140,7 @@ export const coldCache: Lesson = {
         0,
         ...recorded<{ readonly millis: number }>(result, "QueueDelay").map(({ millis }) => millis),
       )
-      return `db worked off its queue, in which queries waited up to ${formatDuration(1000 * millis)}`
+      return `db drained its queue, in which queries waited up to ${formatDuration(1000 * millis)}`
     },
     control: { when: "with load shedding", design: { overload: "shed" } },
     par: "crash:cache1@10s+1",

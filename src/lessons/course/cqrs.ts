@@ -175,7 +175,7 @@ export const changeDataCapture: Lesson = {
   file: "src/systems/projection/extensions/analytics.ts",
   notes: [
     "Ask who has written a job that polls an updated_at column.",
-    "The lost rows are not late: no later poll asks for them.",
+    "The lost rows are not late: no later poll returns them.",
     "A retry is enough to reorder timestamps and commits.",
   ],
 }

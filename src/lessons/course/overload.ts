@@ -127,12 +127,12 @@ export const retryStorm: Lesson = {
     moments: {
       "10s": "db is 70 % busy, and no client retries.",
       "12s": "A request is retried 1 s after each attempt, up to 3 times.",
-      "14s": "Faults are possible until 20 s.",
+      "14s": "You can inject faults until 20 s.",
     },
     until: "40s",
     reaches: [outcome("recovers-after-faults", "the site stays down", "the site recovers"), 1],
     whyMissed: (result) =>
-      `db had enough spare capacity to work off all ${readMetric("retries")(result).value.toLocaleString("en")} retries`,
+      `db had enough spare capacity to serve all ${readMetric("retries")(result).value.toLocaleString("en")} retries`,
     control: { when: "with a retry budget", design: { retry: "budget", overload: "shed" } },
     par: "isolate:server@10s+1750",
     hints: [

@@ -22,7 +22,7 @@ export const consistentHashing: Lesson = {
   invariant: "key-movement-is-minimal",
   questions: [
     {
-      prompt: "The new shard should hold 20 % of the keys. How many of all keys change their shard?",
+      prompt: "The new shard should hold 20 % of the keys. What share of all keys moves to another shard?",
       at: "1.4s",
       measure: keysMoved,
       answers: [
@@ -62,7 +62,7 @@ export const consistentHashing: Lesson = {
     par: "be",
     hints: [
       "Divide each hash by 4 and by 5, and compare the remainders.",
-      "Only hashes just above a multiple of 20 stay.",
+      "A key stays only if its hash mod 20 is 0, 1, 2 or 3.",
     ],
   },
   requirements: [{ text: "At most 30 % of the keys move.", measure: keysMoved, max: 30 }],
@@ -219,11 +219,12 @@ export const hotKey: Lesson = {
     pieces: moreShards.map((count) => `add ${count} shards`),
     runFor: (chosen) => ({ parameters: { shards: chosen.reduce((sum, nth) => sum + (moreShards[nth] ?? 0), 10) } }),
     evaluate: (_, result) => {
-      const { value, text } = busiest(result)
-      return { value: value < 18 ? 1 : 0, text: `${text}, and it can never get under 15 %` }
+      const { value } = busiest(result)
+      const text = `with ${result.input.size.shards} shards, the busiest gets ${value.toFixed(1)} %, and no number of shards gets it under 15 %`
+      return { value: value < 18 ? 1 : 0, text }
     },
-    par: "abc",
-    hints: ["New shards take away only the other keys of the hot key's shard.", "It takes about 40 shards."],
+    par: "bc",
+    hints: ["New shards take away only the other keys of the hot key's shard.", "It takes about 35 shards."],
   },
   requirements: [
     { text: "No shard has more requests than it can serve in 100 ms.", invariant: "load-is-within-capacity" },
@@ -251,7 +252,7 @@ export const liveResharding: Lesson = {
   title: "Live resharding: keys move while they change",
   concepts: {
     resharding: "Keys move to other shards, for example because a shard was added.",
-    version: "A number that grows with each write of a key, so that a shard can tell which of 2 values is newer.",
+    version: "A number that grows with each write of a key, so that a shard can determine which of 2 values is newer.",
   },
   intro:
     "s3 joins s1 and s2, and clients keep writing. The old shards copy rows to s3 in the background, and also forward each new write to it. s3 stores each value that arrives.",

@@ -13,7 +13,7 @@ export const dnsFailover: Lesson = {
   title: "DNS failover: a region loses power",
   concepts: {
     GeoDNS: "The name server returns the address of the healthy region that is nearest to the user.",
-    TTL: "The time to live says how long a resolver may cache a DNS record without asking again.",
+    TTL: "The time to live says how long a resolver may cache a DNS record before it queries again.",
   },
   intro:
     "GeoDNS spreads users over 4 regions. Probes check each region every 10 s, and 3 failures in a row mark it as down. Resolvers cache an address for its TTL of 60 s.",
@@ -79,7 +79,7 @@ export const dnsFailover: Lesson = {
   notes: [
     "DNS failover is often described as instant.",
     "The chart is flat while the probes fail, and then falls as the caches expire.",
-    "The name servers already know, and the resolvers do not ask them.",
+    "The name servers have already failed over, but resolvers still use cached records.",
   ],
 }
 

@@ -139,7 +139,7 @@ export const asyncReplication: Lesson = {
   questions: [
     {
       prompt:
-        "n1 crashes now, and restarts 3 s later with its disk intact. How many acknowledged writes are lost for good?",
+        "n1 crashes now, and restarts 3 s later with its disk intact. How many acknowledged writes are permanently lost?",
       at: "2s",
       measure: lostWrites,
       answers: [
@@ -296,7 +296,7 @@ export const splitBrain: Lesson = {
   title: "Split brain: who is the primary?",
   concepts: {
     "split brain": "Several nodes act as the primary at the same time, and their logs of writes diverge.",
-    epoch: "The number of a primary's period in office. Each failover raises it. Raft calls it a term.",
+    epoch: "A counter that each failover increments, so that it orders the primaries. Raft calls it a term.",
     fencing: "Every message carries its sender's epoch, and nodes reject a primary of an older epoch.",
   },
   intro:
@@ -367,7 +367,7 @@ export const splitBrain: Lesson = {
     "Let 3 students play the nodes. Each sees only that the others are silent.",
     "n2 and n3 both choose epoch 2, so fencing alone cannot separate them.",
     "A longer timeout only needs a longer partition.",
-    "With votes, an old primary can still believe in its role, but it cannot commit.",
+    "With elections, an old primary may still act as the primary, but it cannot commit.",
   ],
 }
 

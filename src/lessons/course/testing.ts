@@ -1,7 +1,27 @@
 /** The lessons of the chapter "Invariants and property-based testing". */
-import { type Chapter, invariantOf, type Lesson, type LessonMeasure, readMetric, violations } from "../lesson.ts"
+import { formatDuration, type RunResult } from "#run"
+import { plural } from "#text"
+import { Kind } from "#world"
+import {
+  type Chapter,
+  invariantOf,
+  type Lesson,
+  type LessonMeasure,
+  readMetric,
+  recorded,
+  violations,
+} from "../lesson.ts"
 
 const lostEvents = readMetric("lost", (events) => `${events} events are lost`)
+
+/** Says whether f1 removed any events, and how long its slowest round took from the read to the removal. */
+const whyNothingIsLost = (result: RunResult): string => {
+  const commands = recorded<{ payload: { _tag: string } }>(result, "run", Kind.deliver)
+  const [reads, trims] = ["LRANGE", "LTRIM"].map((tag) => commands.filter(({ payload }) => payload._tag === tag))
+  const rounds = trims?.map(({ at }) => at - (reads?.findLast((read) => read.at < at)?.at ?? at)) ?? []
+  if (rounds.length === 0) return "f1 never got as far as removing events"
+  return `f1 completed ${plural(rounds.length, "round")}, in at most ${formatDuration(Math.max(...rounds))}, and no push arrived meanwhile`
+}
 
 export const invariants: Lesson = {
   name: "invariants",
@@ -45,7 +65,7 @@ export const invariants: Lesson = {
     },
     until: "5.5s",
     reaches: [lostEvents, 1],
-    whyMissed: () => "each round of f1 either ended before the next push, or failed before it removed anything",
+    whyMissed: whyNothingIsLost,
     control: { when: "if f1 removes events by value", design: { flush: "processing-list" } },
     par: "pause:db@5000+10",
     hints: [

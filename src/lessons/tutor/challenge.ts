@@ -187,7 +187,7 @@ export class ChallengeStep implements StepHandler {
     const help = hint("?", ["hint", "next hint"][this.#hintsShown] ?? "solution")
     if (this.#attempt?.isMet === true) return [hint("space", "continue"), retry]
     if (this.#hasEnded) return [retry, skip, help]
-    const play = hint("space", display.isPlaying ? "pause" : "play on")
+    const play = hint("space", display.isPlaying ? "pause" : "resume")
     return [play, ...display.faultHelp(this.#challenge.family).hints, retry, skip, help]
   }
 }
@@ -263,7 +263,7 @@ export class PuzzleStep implements StepHandler {
     const you =
       graded === undefined
         ? "nothing yet"
-        : `${this.#chosen}, ${formatScore(graded.score)}  ${graded.isMet ? "✔ reached" : "✗ not reached"}`
+        : `${this.#chosen}, ${formatScore(graded.score)}  ${graded.isMet ? "✔ reached" : "not reached yet"}`
     return [
       { lead: "Goal", text: goal, look: "strong" },
       { lead: "Par", text: formatScore(parOf(runner, lesson)) },

@@ -13,7 +13,7 @@ import {
   trialLabels,
 } from "../format.ts"
 import { type GradedAnswer, gradeAnswer } from "../grading.ts"
-import type { Question, Repair, RunSpec } from "../lesson.ts"
+import { invariantOf, type Question, type Repair, type RunSpec } from "../lesson.ts"
 import { indexOfLetter, type LessonStep, letterOf, lettersOf, type Submission } from "../progress.ts"
 import type { TrialResult } from "../runner.ts"
 import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type TutorLine } from "./step.ts"
@@ -31,6 +31,8 @@ export class QuestionStep implements StepHandler {
   /** The letter of the answer. It is empty if the run is shown to an audience that was not asked. */
   #given: string | undefined
   #grade: GradedAnswer | undefined
+  /** Explains the ✗ on the display, if the lesson's own run has one. */
+  #violated: readonly TutorLine[] = []
   /** Whether the display shows the other run, in which the student's answer is right. */
   #showsOtherRun = false
   /** How much longer the run plays, in wall-clock milliseconds. */
@@ -81,6 +83,8 @@ export class QuestionStep implements StepHandler {
     const { lesson, runner } = this.#context
     this.#millisLeft = 0
     this.#grade ??= gradeAnswer(runner, lesson, this.#question, this.#given ? indexOfLetter(this.#given) : undefined)
+    const { violation, description } = invariantOf(runner.run(lesson, {}), lesson.invariant)
+    if (violation) this.#violated = [{ text: `This run violates an invariant (✗): ${description}`, look: "dim" }]
   }
 
   press(key: string): boolean {
@@ -129,7 +133,7 @@ export class QuestionStep implements StepHandler {
       },
       blankLine,
       ...(refuted === undefined ? [] : [{ text: refuted, look: this.#showsOtherRun ? "strong" : "plain" } as const]),
-      ...(this.#showsOtherRun ? [{ text: "This is that run.", look: "ok" } as const] : []),
+      ...(this.#showsOtherRun ? [{ text: "This is that run.", look: "ok" } as const] : this.#violated),
     ]
   }
 

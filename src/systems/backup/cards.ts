@@ -93,12 +93,15 @@ export const missingSegment: CardSpec = {
   text: (problem, fix) => {
     const { at, commits, lost } = firstRestoreOf(problem)
     const [outage] = fix.bands()
+    const deleted = commits.filter(({ isArchived }) => !isArchived)
     return {
       answer: prose`The last ${at - (lost[0]?.at ?? at)} hours.`,
       steps: [
-        prose`The primary deletes ${commits.filter(({ isArchived }) => !isArchived).length} unarchived transactions.`,
-        prose`A restore stops at the gap, and loses ${lost.length}.`,
+        prose`The primary deletes ${deleted.length} unarchived transactions.`,
+        prose`A restore stops there: ${lost.length} transactions are lost.`,
       ],
+      // The primary deletes a transaction 1 hour after its commit.
+      times: { 1: (deleted.at(-1)?.at ?? at) + 1, 2: at },
       why: "A restore replays the log in order, so all log after a gap is useless until the next base backup.",
       fix: prose`Delete a log segment only after the archive has acknowledged it. The restore loses ${firstRestoreOf(fix).lost.length} transactions.`,
       price: prose`The primary keeps ${(outage?.to ?? 0) - (outage?.from ?? 0)} hours of log here. A long outage can fill its disk.`,

@@ -40,7 +40,7 @@ export const deadServer: CardSpec = {
       ),
       chart(
         { title: "first attempts per second", to: 25, every: 0.5, pins: { 2: 8 } },
-        { label: "answered", tone: "ok", rate: firstAttempts(false) },
+        { label: "succeed", tone: "ok", rate: firstAttempts(false) },
         { label: "time out", tone: "bad", rate: firstAttempts(true) },
       ),
     ]
@@ -49,7 +49,7 @@ export const deadServer: CardSpec = {
     answer: prose`For ${detectionSeconds(problem)} s.`,
     steps: [
       "One of two servers crashes.",
-      prose`${problem.metric("requests that timed out")} requests time out on it, and are retried.`,
+      prose`Requests time out on it: ${problem.metric("requests that timed out")} before it is ejected.`,
       prose`The balancer ejects it after ${ejectionThreshold} failed probes.`,
     ],
     why: prose`The balancer probes only every ${problem.parameter("probe") / 1000} s, and ignores the timeouts of real requests.`,

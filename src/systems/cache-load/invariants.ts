@@ -21,7 +21,7 @@ export const invariants = {
     () => clientTimeoutMillis,
   ),
   "other-caches-keep-their-keys": always(
-    "A key moves only away from a cache node that failed, or to one that has returned.",
+    "A key moves only from a failed cache node, or to a recovered one.",
     ({ on, check }) => {
       const history: { readonly placement: typeof Placement.Type; readonly at: EventOrigin }[] = []
       const lastCrash = latest(on, exits)
@@ -56,7 +56,7 @@ export const invariants = {
       ),
   ),
   "misses-fill-the-cache": always(
-    "Before the first fault, a key that missed is a hit for the next 10 s.",
+    "Before the first fault, a miss fills the cache, so that reads of that key hit for 10 s.",
     ({ on, check }) => {
       const missed = new Map<number, EventOrigin>()
       const missedBefore = new Map<string, EventOrigin | undefined>()

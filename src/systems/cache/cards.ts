@@ -88,7 +88,7 @@ export const staleFill: CardSpec = {
     steps: [
       "The reader misses, and starts a slow query.",
       "The writer stores 7 and invalidates the entry.",
-      "The reader fills the cache with the old 0.",
+      "The reader caches the old value, 0.",
     ],
     why: "The invalidation arrives before the value that it should have removed.",
     fix: prose`The cache remembers the version of each invalidation, and ignores older values. Stale entries: ${fix.metric("stale entries")} instead of ${problem.metric("stale entries")}.`,
@@ -142,7 +142,7 @@ export const dualWrite: CardSpec = {
       ],
       why: "Nothing makes the two stores apply concurrent writes in the same order.",
       fix: "Send the database's version (v) with each set. The cache ignores a lower version.",
-      price: "It only repairs the order. A lost set still leaves a stale entry.",
+      price: "Versions fix only the order. A lost set still leaves a stale entry.",
     }
   },
   read: kleppmann,
@@ -192,9 +192,9 @@ export const revokedPermission: CardSpec = {
       steps: [
         prose`The cache stores the permission for ${problem.parameter("ttl") / 1000} s.`,
         "An admin revokes it, only in the database.",
-        "The user gets in until the entry expires.",
+        "The user keeps access until the entry expires.",
       ],
-      why: "Nothing tells the cache about a write, so an entry can be wrong for its whole TTL (time to live).",
+      why: "The cache is not notified of writes, so an entry can be wrong for its whole TTL (time to live).",
       fix: prose`The cache follows the database's change feed, and drops the entry after ${1000 * staleFor(fix)} ms.`,
       price: prose`Each cache polls the database ${pollRate(fix, "cache1")} times a second.`,
     }
@@ -279,7 +279,7 @@ export const missedWhileDown: CardSpec = {
     steps: [
       "A row changes while the cache is down.",
       "The cache restores the old row from its disk.",
-      "It asks only for changes after its restart.",
+      "It requests only changes after its restart.",
     ],
     why: "The changes between the snapshot and the restart never reach the cache.",
     fix: prose`Save the position in the change feed with the snapshot, and resume there. Stale entries: ${fix.metric("stale entries")}.`,

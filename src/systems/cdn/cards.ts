@@ -48,7 +48,7 @@ export const purgeRace: CardSpec = {
       "The publisher replaces it, and purges the edge.",
       "The old page arrives late, and is cached.",
     ],
-    why: "A purge deletes what is in the cache, but not what is on its way there.",
+    why: "A purge deletes cached entries, but not the responses that are in flight.",
     fix: "The edge counts purges, and does not cache a response if a purge came after its request.",
     price: "A fetch that overlaps a purge is not reused, so the next user has a cache miss.",
   }),
@@ -135,7 +135,7 @@ const busiestOrigin = (run: Recording) =>
 export const outage: CardSpec = {
   concept: "Thundering herd",
   hook: "a CDN outage reaches the origin",
-  headings: ["The origin renders all", "The origin caches and sheds"],
+  headings: ["The origin renders every page", "The origin caches and sheds"],
   views: (run, { problem }) => {
     const { node: origin, at: peak } = busiestOrigin(problem)
     const frame = { from: 3, to: 18, bands: run.bands("edge is cut off").slice(0, 1) }
@@ -266,7 +266,7 @@ export const fiftyImages: CardSpec = {
         prose`Each image takes a round trip of ${serial.millis / count} ms.`,
         prose`${count} round trips in a row take ${serial.millis / 1000} s.`,
       ],
-      why: "Each request waits for the previous response, so the distance is paid once for every image.",
+      why: "Each request waits for the previous response, so every image costs a full round trip.",
       fix: prose`A browser opens ${connections} connections. It needs ${Math.ceil(count / connections)} round trips in a row, and ${parallel.millis / 1000} s.`,
       price: prose`The origin gets the requests ${speedup}× as fast, and each round trip is as long as before.`,
     }

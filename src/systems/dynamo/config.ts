@@ -7,7 +7,7 @@ export const parameters = {
   r: { description: "R: the number of replicas that a read waits for", min: 1, max: 5, default: 2 },
   w: { description: "W: the number of replicas that a write waits for", min: 1, max: 5, default: 2 },
   clients: { description: "Number of clients", min: 1, max: 4, default: 2 },
-  archived: { description: "Number of further keys, which no client changes", min: 0, max: 10_000, default: 0 },
+  archived: { description: "Number of additional keys that no client changes", min: 0, max: 10_000, default: 0 },
 } as const
 
 export type Parameters = Readonly<Record<keyof typeof parameters, number>>

@@ -3,7 +3,7 @@ import type { NodeContext } from "#kit"
 import type { Parameters } from "./config.ts"
 import * as variants from "./variants.ts"
 
-const withoutVectors = "Timestamps take the place of dots and version vectors, and any later one replaces a value."
+const withoutVectors = "This design has no version vectors, and any later timestamp replaces a value."
 
 export const designs = {
   quorum: {
@@ -26,7 +26,7 @@ export const designs = {
         description: "A read responds at once, and repairs stale replicas in the background.",
         variant: variants.backgroundRepair,
         breaks: ["linearizable"],
-        unspecified: { "reads-are-written-back": "A read does not wait for any copy." },
+        unspecified: { "reads-are-written-back": "A read responds before it has repaired any replica." },
       },
     },
   },

@@ -83,8 +83,8 @@ export const restart: CardSpec = {
   hook: "a restart is an outage",
   headings: ["Stop the old server first", "Start the new server first"],
   views: (run, { problem }) => {
-    const { startedAt, from } = addedServer(problem, 0)
-    const pins = { 2: (startedAt + from) / 2, 3: from + 4 }
+    const { from } = addedServer(problem, 0)
+    const pins = { 2: from - 1, 3: from + 8 }
     return [
       deployLanes(run, 110, { machine1: 1 }),
       chart({ title: "requests per second", to: 110, every: 2, pins }, ...requestsByOutcome(run)),
@@ -149,18 +149,18 @@ export const badRelease: CardSpec = {
         { label: "old release", tone: "ok", level: serving(old) },
         { label: isFix ? "canary" : "bad release", tone: "bad", level: serving(bad) },
       ),
-      chart({ title: "requests per second", to, every: 10, pins: { 3: to - 20 } }, ...requestsByOutcome(run)),
+      chart({ title: "requests per second", to, every: 10, pins: { 3: to } }, ...requestsByOutcome(run)),
     ]
   },
   text: (problem, fix) => ({
     answer: prose`To all ${addedServers(problem).length} servers.`,
     steps: [
       prose`The release fails ${problem.first(successes(Fleet, "release")).value.call.failsPercent} % of its requests.`,
-      "It passes health checks, so the rollout goes on.",
-      prose`Errors grow with each server: ${problem.metric("errors")} so far.`,
+      "Health checks pass, so the rollout continues.",
+      prose`Errors grow with each server, to ${problem.metric("errors")} in all.`,
     ],
-    why: "The rollout checks that a new server is up, but never looks at its error rate.",
-    fix: prose`Measure the errors of the first server (the canary). It is rolled back after ${addedServer(fix, 0).to - addedServer(fix, 0).from} s.`,
+    why: "The rollout checks that a new server is up, but ignores its error rate.",
+    fix: prose`Measure the errors of the first server (the canary). The rollback comes after ${addedServer(fix, 0).to - addedServer(fix, 0).from} s.`,
     price: prose`Real users test the canary: ${fix.metric("errors")} requests fail. Good releases must wait for this test too.`,
   }),
   read: "Beyer et al., The Site Reliability Workbook (2018), Canarying Releases",
@@ -211,13 +211,12 @@ export const selfHealingOutage: CardSpec = {
   views: (run, { problem }) => {
     const { startedAt, from } = addedServer(problem, 0)
     const frame = { to: 360, every: 6, bands: run.bands("slow database") }
-    const slowAt = frame.bands[0]?.from ?? 0
     return [
       chart(
-        { ...frame, title: "servers", pins: { 1: slowAt, 2: startedAt + 15 } },
+        { ...frame, title: "servers", pins: { 1: startedAt - 1, 2: startedAt + 15 } },
         ...serverLayers(run, "replaced, booting"),
       ),
-      chart({ ...frame, title: "requests per second", pins: { 3: from - 60 } }, ...requestsByOutcome(run)),
+      chart({ ...frame, title: "requests per second", pins: { 3: from } }, ...requestsByOutcome(run)),
     ]
   },
   text: (problem, fix) => ({

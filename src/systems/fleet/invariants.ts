@@ -55,7 +55,7 @@ const requestedRate = ({ demand = 0, machines = 1 }: Watch["parameters"]): Event
   ).map((percent) => requestRateOf(percent, { machines }))
 
 const releaseCounter: Model<number, null, number> = {
-  name: "release-counter",
+  name: "release counter",
   initial: firstRelease.number,
   step: (last, _, number) => (number === last + 1 ? number : illegal),
   stepUnknown: (last) => last + 1,
@@ -134,7 +134,7 @@ const backlogsMakeProgress = eventually(
 const responseDeadline = 10_000
 
 const usersGetAGoodRelease = eventually(
-  "After the faults end, users are served by a good release: the last one, unless it is faulty or a fault hit its rollout.",
+  "After the faults end, users get a release without bugs. It is the latest release, unless that has a bug or a fault interrupted its rollout.",
   requests(Machine, "handle"),
   (watch) => {
     const { on, now } = watch

@@ -308,7 +308,7 @@ export const flapping: CardSpec = {
         "Most succeed by chance. DNS marks it up.",
         "This repeats, and moves users back and forth.",
       ],
-      why: "One probe on a lossy link is a coin toss, and the name server acts on every toss.",
+      why: "On a lossy link, a probe's result is random, and the name server acts on each one.",
       fix: prose`A prober votes only after ${failures} equal results in a row (hysteresis). Status changes: ${statusChanges(fix, "us-east").length}.`,
       price: prose`A real outage takes ${failures} probes to detect. Users stay on the lossy link: ${visitsWith(fix, "failed").length} requests time out instead of ${visitsWith(problem, "failed").length}.`,
     }
@@ -346,7 +346,7 @@ export const cascadingFailure: CardSpec = {
       steps: [
         "The users of us-east fill the queue of us-west.",
         "Its probes queue too, so it is marked as down.",
-        "The load moves on, and overloads the next.",
+        "The load moves, and overloads the next region.",
       ],
       why: "An overloaded region looks dead, and a failover then gives even more load to fewer regions.",
       fix: prose`Reject what cannot be served in time, and let probes skip the queue. ${visitsWith(fix, "served").length} requests succeed instead of ${visitsWith(problem, "served").length}.`,
@@ -399,12 +399,12 @@ export const splitBrain: CardSpec = {
     return {
       answer: prose`${active} at once. ${problem.metric("orders lost")} orders are lost.`,
       steps: [
-        "The active region is cut off, and carries on.",
+        "The active region is isolated, but continues.",
         "The other sides each promote a region.",
         prose`Only one log survives: ${problem.metric("orders lost")} orders are lost.`,
       ],
       times: { 1: problem.first(faults).at + 0.3, 3: heal + 1 },
-      why: "A region cannot tell a partition from a crash, so each side concludes that it must take over.",
+      why: "A partition looks like a crash, so each side concludes that it must take over.",
       fix: prose`A promotion and each order need ${majorityOf(regions.length)} of the ${regions.length} regions. ${fix.metric("orders lost")} orders are lost.`,
       price: prose`No side has a majority here, so orders stop for ${fix.metric("order downtime")} s.`,
     }

@@ -29,7 +29,7 @@ export const designs = {
           "A region is marked as down as soon as the latest probe fails for a majority of probers (no hysteresis).",
         variant: variants.noHysteresis,
         breaks: ["no-flapping"],
-        unspecified: { "status-changes-have-a-quorum": "One result of each prober is enough." },
+        unspecified: { "status-changes-have-a-quorum": "A single result from each prober is enough." },
       },
       none: {
         description: "DNS uses no health checks and always returns the same regions.",
@@ -222,7 +222,10 @@ export const designs = {
         description: "A region sends a change once and never retries.",
         variant: variants.noRetry,
         breaks: ["regions-converge"],
-        unspecified: { "covered-changes-are-present": "A later sync reports the changes of a lost one as delivered." },
+        unspecified: {
+          "covered-changes-are-present":
+            "If a sync message is lost, the next one still marks its changes as delivered.",
+        },
       },
     },
   },

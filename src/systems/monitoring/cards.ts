@@ -141,7 +141,7 @@ export const clockSkew: CardSpec = {
 
 export const noisyAlert: CardSpec = {
   concept: "Alert fatigue",
-  hook: "every spike wakes someone up",
+  hook: "every spike pages an operator",
   headings: ["Alert on one bad sample", "Alert only if it lasts"],
   views: (run, { problem, isFix }) => {
     const to = 40 * run.parameter("interval")
@@ -176,14 +176,14 @@ export const noisyAlert: CardSpec = {
     ]
   },
   text: (problem, fix) => ({
-    answer: prose`Yes: ${problem.metric("alerts")} false alerts fire in ${problem.end / 3600} hours.`,
+    answer: prose`Yes: ${problem.metric("alerts")} alerts fire in ${problem.end / 3600} hours.`,
     steps: [
       prose`CPU usage briefly exceeds ${cpuLimit} %.`,
       "An alert fires, but the spike ends by itself.",
       "This repeats on every server, all night.",
     ],
-    why: "One sample cannot tell noise from an outage. People learn to ignore alerts, including the real ones.",
-    fix: prose`Alert only if a server stays unhealthy for ${alertIntervals} check intervals. ${fix.metric("alerts")} false alerts fire.`,
+    why: "One sample cannot distinguish noise from an outage. People learn to ignore alerts, including the real ones.",
+    fix: prose`Alert only if a server stays unhealthy for ${alertIntervals} check intervals. The number of alerts falls to ${fix.metric("alerts")}.`,
     price: prose`A real outage is reported ${(alertIntervals * fix.parameter("interval")) / 60} minutes later.`,
   }),
   read: "Beyer et al., Site Reliability Engineering (2016), Practical Alerting from Time-Series Data",
@@ -230,7 +230,7 @@ export const brokenTraces: CardSpec = {
     times: { 2: 4, 3: 5 },
     why: prose`A trace needs the spans of all ${hops.length} servers. By chance, that is 1 request in ${problem.parameter("sample") ** hops.length}.`,
     fix: prose`Derive the decision from the request id (head sampling). ${fix.metric("complete traces")} of ${fix.metric("sampled traces")} traces are complete.`,
-    price: prose`Only ${fix.metric("sampled traces")} requests leave a trace instead of ${problem.metric("sampled traces")}. The choice ignores whether one is slow or fails.`,
+    price: prose`Only ${fix.metric("sampled traces")} requests leave a trace instead of ${problem.metric("sampled traces")}. Sampling ignores latency and errors.`,
   }),
   read: "Sigelman et al., Dapper, a Large-Scale Distributed Systems Tracing Infrastructure (2010)",
 }

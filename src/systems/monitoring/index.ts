@@ -1,7 +1,16 @@
 /** The definition of the `monitoring` system: its parameters, designs, nodes, labels and metrics. */
 
-import { client, defineSystem, facts, gauge, keyValueList, labels, memoryChanges, successes } from "#kit"
-import { Alerted, agent, Collector, collector, Dashboard, Monitoring, type ServerRow } from "./collector.ts"
+import { client, defineSystem, facts, gauge, keyValueList, labelFor, labels, memoryChanges, successes } from "#kit"
+import {
+  Alerted,
+  agent,
+  Collector,
+  collector,
+  Dashboard,
+  HealthChecked,
+  Monitoring,
+  type ServerRow,
+} from "./collector.ts"
 import { countTraces, invariants, linesBeforeCause, logs, sum } from "./invariants.ts"
 import { Server, server } from "./server.ts"
 
@@ -95,19 +104,24 @@ export const monitoring = defineSystem({
       ),
     ),
   },
-  labels: labels(
-    Monitoring,
-    {},
-    {
-      servers: (rows) => rows.map((row) => `${row.server} ${formatStatus(row)}`).join(" · "),
-      p99: ({ millis }) => `${Math.round(millis)} ms`,
-      log: ({ lines, dropped }) => `${lines.length} lines, ${sum(Object.values(dropped))} missing`,
-      slowest: ({ request, selfTime }) =>
-        [`${request}:`, ...Object.entries(selfTime).map(([name, millis]) => `${name} ${Math.round(millis)} ms`)].join(
-          " ",
-        ),
-    },
-  ),
+  labels: [
+    labelFor(HealthChecked, ({ server, isHealthy }) => `finds ${server} ${isHealthy ? "healthy" : "unhealthy"}`),
+    labelFor(Alerted, ({ server }) => `fires an alert for ${server}`),
+    labels(
+      Monitoring,
+      {},
+      {
+        servers: (rows) => rows.map((row) => `${row.server} ${formatStatus(row)}`).join(" · "),
+        p99: ({ millis }) => `${Math.round(millis)} ms`,
+        log: ({ lines, dropped }) => `${lines.length} lines, ${sum(Object.values(dropped))} missing`,
+        slowest: ({ request, selfTime }) =>
+          Object.entries(selfTime).reduce(
+            (text, [name, millis]) => `${text} ${name} ${Math.round(millis)} ms`,
+            `${request}:`,
+          ),
+      },
+    ),
+  ],
   metrics: {
     alerts: facts(Alerted).map(() => 1),
     "p99 on the dashboard": gauge(successes(Monitoring, "p99"), ({ response }) => Math.round(response.millis), "ms"),

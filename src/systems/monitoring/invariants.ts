@@ -247,7 +247,7 @@ export const invariants = {
     },
   ),
   "traces-are-complete": always(
-    "A trace is sampled either completely or not at all, and some traces are sampled but not all.",
+    "Each trace is sampled completely or not at all, and only some traces are sampled.",
     ({ on, check, parameters: { sample = 2 } }) => {
       const [orderedAt, queriedAt] = [lastCall(on, "order"), lastCall(on, "log")]
       on(logs, ({ lines }, at) => {
@@ -283,7 +283,7 @@ export const invariants = {
       watch.on(facts(Alerted), ({ server: name }, at) => {
         const intervals = Math.round(unhealthyFor(name, at.time))
         watch.check(intervals >= 10, () => ({
-          because: `an alert fires after ${name} has been unhealthy for only ${intervals} check intervals`,
+          because: `an alert fires after ${name} has been unhealthy for ${intervals} of the required 10 check intervals`,
           steps: [...(evidenceOf.get(name)?.steps ?? []), [at, "an alert fires"]],
         }))
       })
@@ -379,7 +379,7 @@ export const invariants = {
     },
   ),
   "slowest-traces-match-the-log": always(
-    "The slowest trace is that of an order that a client sent. Without faults, it agrees with the log, which has no slower sampled trace.",
+    "The slowest trace belongs to a real order. Without faults, it matches the log, and no sampled trace is slower.",
     (watch) => {
       const { orders, faultFreeFor, servers } = ordersSent(watch)
       /** The log that an operator has read last, and when. */

@@ -241,7 +241,7 @@ export const watermarkTruncation: CardSpec = {
         1: problem.first(exits.filter((_, { node }) => node === "broker1")).at + 0.01,
         2: failoverOf(problem).election.at,
       },
-      why: "The high watermark is the end of the entries that a broker knows to be committed. A follower's lags, so it deleted committed entries.",
+      why: "The high watermark is the end of the entries that a broker knows to be committed. It lags, so the follower deletes committed entries.",
       fix: "An epoch is one leader's term. Query the leader for the end of the last entry's epoch, and delete only what follows.",
       price: "Each entry stores its epoch, and a follower needs 1 more round trip after each election.",
     }

@@ -36,7 +36,9 @@ export const designs = {
         description: "The controller elects any live replica, even one that is out of sync.",
         variant: variants.uncleanElection,
         breaks: ["acknowledged-writes-survive"],
-        unspecified: { "in-sync-replicas-are-complete": "An elected replica counts as in sync, whatever it lacks." },
+        unspecified: {
+          "in-sync-replicas-are-complete": "An elected replica counts as in sync, even if it lacks committed entries.",
+        },
       },
     },
   },

@@ -257,7 +257,7 @@ const effects = appended(Effects)
 const commits = facts(HighWatermark).filter(({ partition }) => partition !== groupPartition)
 
 const offsetsFollowEffects = always(
-  "The group stores an offset only after the effect of the entry before that offset is on the database's disk.",
+  "The group commits an offset only after the database has durably stored the effect of the preceding entry.",
   ({ on, check }) => {
     const done = new Set<string>()
     on(effects, ({ partition, offset }) => void done.add(`${partition} ${offset}`))
@@ -276,7 +276,7 @@ const offsetsFollowEffects = always(
 
 /** The model is one list for each partition. This invariant reads only calls and responses. */
 const partitionsAreLinearizable = always(
-  "A partition's processed entries, followed by its backlog, form a linearizable list of the entries appended to it.",
+  "Each partition is a linearizable append-only list: its processed entries, followed by its backlog.",
   ({ on, check, giveUp, parameters: { partitions = 1 } }) => {
     const monitor = new LinearizabilityMonitor(listAppend(), giveUp)
     const steps = new Map<string, ViolationStep>()
@@ -329,7 +329,7 @@ export const invariants = {
         const before = positions.get(partition) ?? { generation: 0, next: 0, furthest: 0, at }
         const { next, furthest } = before
         positions.set(partition, { generation, next: offset + 1, furthest: Math.max(furthest, offset + 1), at })
-        const step = `generation ${generation} has read ${entry} at offset ${offset} of partition ${partition}`
+        const step = `consumer generation ${generation} has read ${entry} at offset ${offset} of partition ${partition}`
         const isStale = generation < before.generation
         check(!isStale, () => ({
           because: `${step}, after generation ${before.generation} had begun`,

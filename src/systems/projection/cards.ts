@@ -141,7 +141,7 @@ export const rebuildLive: CardSpec = {
       times: { 2: (from + to) / 2 },
       why: "A view is derived from the log, so a second copy can be built at any time.",
       fix: "Rebuild in place. That needs storage for 1 copy of the view instead of 2.",
-      price: prose`The view goes back to event 0. A read that must include what its client has seen waits ${rebuildOf(inPlace, true).slowest} ms.`,
+      price: prose`The view restarts at event 0, so a read with a session token waits ${rebuildOf(inPlace, true).slowest} ms.`,
     }
   },
   read: "Young, CQRS Documents (2010)",
@@ -267,7 +267,7 @@ export const cdcToOlap: CardSpec = {
       steps: [
         `A row with timestamp ${timeOf(event.at)} is slow to arrive.`,
         `The newer row ${timeOf(newest)} commits first, and is copied.`,
-        `The next poll asks for rows after ${timeOf(newest)}, not ${timeOf(event.at)}.`,
+        `The next poll requests rows after ${timeOf(newest)}, not ${timeOf(event.at)}.`,
       ],
       why: "A row gets its timestamp before it commits, so timestamps are not in commit order.",
       fix: prose`Read the database's log by position, which is the commit order. The copy has all ${rows(fix)} rows.`,

@@ -192,7 +192,7 @@ export const competingConsumers: CardSpec = {
     }))
     const queues = mark(isFix ? `${rows.length} queues` : "1 queue", "plain", 1)
     return [
-      logs({ title: "the first orders, and who gets them", columns: 4, legend: ["received", "never received"] }, [
+      logs({ title: "the first orders, by service", columns: 4, legend: ["received", "never received"] }, [
         { name: "b1", role: queues, entries: orders.map(({ label }) => label) },
         ...rows,
       ]),
@@ -244,7 +244,7 @@ export const uploads: CardSpec = {
     return {
       answer: prose`Up to ${longestWait(problem)} s, but none is lost.`,
       steps: [
-        prose`${problem.metric("answered") / problem.last(calls(ProducerApi)).at} uploads arrive per second, ${capacityOf(problem)} are done.`,
+        prose`${problem.metric("answered") / problem.last(calls(ProducerApi)).at} uploads/s arrive, and ${capacityOf(problem)}/s are processed.`,
         prose`The queue grows to ${problem.metric("max depth")} images.`,
         prose`${problem.parameter("workers")} workers finish the last one at ${problem.last(appended(Effects)).at} s.`,
       ],
@@ -352,7 +352,7 @@ export const directCall: CardSpec = {
       ],
       why: "A synchronous call succeeds only if both sides are up at the same time.",
       fix: prose`Publish a message, and let a worker store it later. ${during(fix)} uploads are accepted during the outage, instead of ${during(problem)}.`,
-      price: prose`Accepted is not done: the result takes up to ${fix.metric("end-to-end latency p99") / 1000} s.`,
+      price: prose`The work is only deferred: a result takes up to ${fix.metric("end-to-end latency p99") / 1000} s.`,
     }
   },
   read: "Hohpe and Woolf, Enterprise Integration Patterns (2003)",

@@ -167,7 +167,7 @@ const slowUpload = defineScenario({
   about: ["fast.acknowledged-messages-are-processed", "usual.acknowledged-messages-are-processed"],
   opening: {
     at: 400_000,
-    question: "The user usual.c1 uploads 5 MB to a queue. Is the response there in 200 ms?",
+    question: "The user usual.c1 uploads 5 MB to a queue. Does that finish in 200 ms?",
     showsView: true,
     selects: "usual.c1",
   },

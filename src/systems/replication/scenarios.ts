@@ -457,7 +457,7 @@ const installSnapshot = defineScenario({
 const earlyCompaction = defineScenario({
   system: replication,
   name: "replication/early-compaction",
-  summary: "Crash consistency: nodes cut their logs before the snapshot is on disk, and then lose power.",
+  summary: "Crash consistency: nodes truncate their logs before the snapshot is on disk, and then lose power.",
   design: { compact: "before-sync" },
   parameters: { snapshot: 6 },
   // Slow disks make the time between the two writes long enough to see.

@@ -46,7 +46,7 @@ const deadlock = defineScenario({
   about: ["transactions-end"],
   opening: {
     at: 250_000,
-    question: "Two transactions lock the same rows of store. Who gets both?",
+    question: "Two transactions lock the same rows of store. Which gets both?",
     selects: "store",
   },
   card: cards.deadlock,

@@ -106,7 +106,7 @@ export const notNull: CardSpec = {
     )
     return [
       lanes(
-        { title: "who holds the table lock, and who waits for it", ...frame },
+        { title: "the table lock, and the writes that wait for it", ...frame },
         { backfill: batches, "NOT NULL": [{ ...constraint, label: lock }], writes: waits },
       ),
       chart(
@@ -169,7 +169,7 @@ export const sharedTable: CardSpec = {
     steps: [
       "The owner moves to cents, and drops euros.",
       "The other team's service still reads euros.",
-      "It gets no price.",
+      "That service gets NULL instead of a price.",
     ],
     why: "A table that another service reads is a public API, but the owner's migration upgrades only its own code.",
     fix: prose`Give the other team a database view with the old schema. ${fix.events(emptyReads).length} of its ${fix.events(foreignReads).length} reads return NULL.`,

@@ -206,7 +206,7 @@ export const invariants = {
     },
   ),
   "an-order-is-confirmed": sometimes(
-    "An order passes through the store, the queue and the event log, and is confirmed to its customer.",
+    "At least one order passes through the store, the queue and the event log, and is confirmed.",
     ({ on, check }) => {
       const saved = new Set<string>()
       on(acknowledgements, ({ id, stage }) => void saved.add(`${id} ${stage}`))

@@ -56,10 +56,10 @@ export const slowQuery: CardSpec = {
     answer: prose`No. They wait up to ${problem.metric("a page waited for") / 1000} s.`,
     steps: [
       prose`Slow queries occupy all ${poolSize} connections.`,
-      prose`All ${workers} workers get stuck on the database.`,
+      prose`All ${workers} workers block on the database.`,
       "Static pages queue for a worker too.",
     ],
-    why: "A request keeps its worker while it waits for a connection, so one full pool fills the next.",
+    why: "A request keeps its worker while it waits for a connection, so all workers end up waiting.",
     fix: prose`A timeout on the wait for a connection keeps workers free. Static pages wait ${fix.metric("a page waited for")} ms.`,
     price: prose`Queries are still slow: ${failedRequests(fix)} requests fail.`,
   }),
@@ -139,9 +139,9 @@ export const leakedConnections: CardSpec = {
     steps: [
       "An order takes a connection from the pool.",
       "Its query times out, which skips the release.",
-      prose`The network recovers, but ${leaksOf(problem).length} stay taken.`,
+      prose`The network recovers, but ${leaksOf(problem).length} remain leaked.`,
     ],
-    why: prose`Each error shrinks the pool for good. After ${poolSize} errors, no request could reach the database.`,
+    why: prose`Each error shrinks the pool permanently. After ${poolSize} errors, no request could reach the database.`,
     fix: prose`Release the connection on every path, also after an error. ${leaksOf(fix).length} connections leak.`,
     price: "A real pool must also reset or replace it, because its query may still be running.",
   }),
@@ -244,7 +244,7 @@ export const liveAnalytics: CardSpec = {
       steps: [
         prose`Analytics add ${problem.parameter("analytics")} % to the work of each request.`,
         "Requests queue for a database connection.",
-        prose`Those that wait for ${checkoutTimeoutMillis} ms fail.`,
+        prose`Requests that wait for ${checkoutTimeoutMillis} ms fail.`,
       ],
       why: "The server treats optional work as essential, so overload fails whole requests at random.",
       fix: prose`Skip the analytics while all connections are busy. ${fix.metric("answered in time")} % of requests succeed.`,

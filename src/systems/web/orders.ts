@@ -33,7 +33,7 @@ export const ordersAreNumbered = (
   receipts: Events<{ readonly id: string; readonly response: Receipt }>,
 ): InvariantSpec =>
   always(
-    "Each acknowledged order gets its own receipt. A database never reuses a number, numbers orders in real-time order, and counts only orders that were sent.",
+    "Each acknowledged order gets its own receipt. A database assigns unique numbers in real-time order, and only to orders that clients sent.",
     ({ on, check }) => {
       const owners = new Map<string, string>()
       let highest: Readonly<Record<string, number>> = {}

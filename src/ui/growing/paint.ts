@@ -241,7 +241,7 @@ const describeFailure = (game: Game, day: DayReport): readonly [headline: string
 }
 
 const stages =
-  "The letters are the growth stages of article 000: A one server, B replicas and a pooler, C workers, D services, E shards, queues and caches, F regions."
+  "The letters are growth stages: A one server, B replicas and a pooler, C workers, D services, E shards, queues and caches, F regions."
 
 const paintStatus = (canvas: Canvas, layout: GameLayout, { game }: GameScene): void => {
   const y = layout.words

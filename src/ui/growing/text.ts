@@ -147,7 +147,7 @@ export const symptomText: Readonly<Record<Exclude<Cause, "faults">, SymptomText>
   releases: {
     name: "deployment",
     resource: "servers",
-    describe: () => "A release is deployed every day at 15:00. The site is down until it has started.",
+    describe: () => "A release is deployed every day at 15:00. The site is down until the server restarts.",
     describePersisting: (report) => {
       const { servers } = machines(report)
       return servers === 1

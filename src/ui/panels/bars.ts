@@ -15,14 +15,14 @@ import type { Panel } from "./panel.ts"
 const signs = { violated: glyphs.violated, holds: glyphs.holds, unknown: glyphs.unknown } as const
 
 /** Returns alternatives for the verdict, longest first, and its style. */
-const verdictOf = ({ statuses }: Scene): readonly [texts: readonly string[], look: Style] => {
+const verdictOf = ({ statuses, mode }: Scene): readonly [texts: readonly string[], look: Style] => {
   const [first, ...others] = statuses.filter(({ state }) => state === "broken")
   const more = others.length === 0 ? "" : ` +${others.length}`
   if (first !== undefined)
     return [[`✗ ${first.name} is violated${more}`, `✗ ${first.name}${more}`], style("bad", "bold")]
-  return statuses.some(({ state }) => state === "holds")
-    ? [["✔ invariants hold", "✔ holds"], "ok"]
-    : [["… not checked yet"], "dim"]
+  if (!statuses.some(({ state }) => state === "holds")) return [["… not checked yet"], "dim"]
+  // Before the end, a violation may be only one step away.
+  return [mode === "over" ? ["✔ invariants hold", "✔ holds"] : ["✔ holds so far", "✔ so far"], "ok"]
 }
 
 export const header: Panel = (canvas, scene) => {

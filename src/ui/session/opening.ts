@@ -12,7 +12,9 @@ export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Scen
   opening ?? {
     at: faults.length === 0 ? 0 : Math.max(0, Math.min(...faults.map(({ at }) => at)) - leadMicros),
     question:
-      faults.length === 0 ? "Press x. Does every invariant hold?" : "Faults are coming. Does every invariant hold?",
+      faults.length === 0
+        ? "Press x. Does every invariant hold?"
+        : "The script injects faults. Does every invariant hold?",
   }
 
 /** Whether the scenario's violation can be detected only after faults have stopped. */

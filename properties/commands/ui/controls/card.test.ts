@@ -63,7 +63,7 @@ describe("a script", () => {
   it("pauses at each step, past its violation, and its tally then has the numbers of its card", () => {
     const controller = openScenario(name)
     expect([1, 2, 3].map(() => stepOf(settle(press(controller, "space"))))).toEqual(["1", "2", "3"])
-    const [, all, lost] = /(\d+) published = .* (\d+) lost/.exec(textOf(controller)) ?? []
+    const [, all, lost] = /(\d+) acknowledged = .* (\d+) lost/.exec(textOf(controller)) ?? []
     expect(stepOf(press(controller, "left"))).not.toBe("3")
     expect(stepOf(press(controller, "right"))).toBe("3")
     expect(settle(press(controller, "space")).scene().card?.card.answer).toBe(`No: ${lost} of ${all} are lost.`)

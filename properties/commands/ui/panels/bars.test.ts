@@ -20,9 +20,9 @@ describe("the header", () => {
   it("leaves out the earlier design first, and then shortens the verdict", () => {
     const at = (width: number) => lineOf(header, { ...opening, designRuns }, width).replace(/ +/g, " ")
     expect(at(120)).toBe(
-      " SNOWGLOBE replication/lost-write ack=quorum promote=fenced (before: ack=local ✗) ✔ invariants hold",
+      " SNOWGLOBE replication/lost-write ack=quorum promote=fenced (before: ack=local ✗) ✔ holds so far",
     )
-    expect(at(80)).toMatch(/lost-write ack=quorum promote=fenced ✔ (invariants hold|holds)$/)
+    expect(at(80)).toMatch(/lost-write ack=quorum promote=fenced ✔ (holds )?so far$/)
   })
 
   it("shows the verdict at the displayed time, at any width and with any name", async () => {
@@ -33,7 +33,8 @@ describe("the header", () => {
       }),
     )
     expect(tokenOfText(paint(header, broken, 120, 1), "✗")).toBe("bad")
-    expect(lineOf(header, press(scenes["just broken"](), "left").scene(), 120)).toContain("✔ invariants hold")
+    expect(lineOf(header, press(scenes["just broken"](), "left").scene(), 120)).toContain("✔ holds so far")
+    expect(lineOf(header, { ...opening, mode: "over" }, 120)).toContain("✔ invariants hold")
   })
 })
 

@@ -21,13 +21,13 @@ const horizons = merge(
 )
 
 export const dotsAreUnique = agreement(
-  "No 2 writes have the same dot, even if their coordinator restarts.",
+  "No two writes have the same dot (a coordinator's id and counter), even if their coordinator restarts.",
   siblings.map((write) => ({ key: `write ${write.counter} of ${write.node}`, value: formatWrite(write) })),
   (dot, write, node) => `${node} stores ${write} as ${dot}`,
 )
 
 export const coveredWritesArePresent = always(
-  "If the version vector of a row or a node's horizon covers a write, that node has the value, or a client has replaced it.",
+  "If a node's version vectors include a write, the node stores that write's value, unless a client has replaced it.",
   (watch) => {
     const { on, check, parameters } = watch
     const disks = watchDisks(watch)
@@ -69,17 +69,20 @@ export const coveredWritesArePresent = always(
   },
 )
 
-export const siblingsAreConcurrent = always("No row has both a value and a write that has replaced it.", (watch) => {
-  const writes = new Writes(watch)
-  watch.on(copies, ({ values }, at) => {
-    for (const write of values.flatMap((value) => writes.byValue.get(value) ?? [])) {
-      const old = write.replaces.find(({ value }) => value !== null && values.includes(value))
-      watch.check(old === undefined, () => ({
-        because: `${at.node} keeps ${formatWrite(old ?? write)} as a sibling of ${formatWrite(write)}, which has replaced it`,
-        steps: [
-          [write.sent, `${write.sent.node} has read ${formatWrite(old ?? write)}, and writes ${formatWrite(write)}`],
-        ],
-      }))
-    }
-  })
-})
+export const siblingsAreConcurrent = always(
+  "Siblings are concurrent: no row keeps a value beside the write that replaced it.",
+  (watch) => {
+    const writes = new Writes(watch)
+    watch.on(copies, ({ values }, at) => {
+      for (const write of values.flatMap((value) => writes.byValue.get(value) ?? [])) {
+        const old = write.replaces.find(({ value }) => value !== null && values.includes(value))
+        watch.check(old === undefined, () => ({
+          because: `${at.node} keeps ${formatWrite(old ?? write)} as a sibling of ${formatWrite(write)}, which has replaced it`,
+          steps: [
+            [write.sent, `${write.sent.node} has read ${formatWrite(old ?? write)}, and writes ${formatWrite(write)}`],
+          ],
+        }))
+      }
+    })
+  },
+)

@@ -131,7 +131,7 @@ export const dnsInvariants = {
     },
   ),
   "status-changes-have-a-quorum": always(
-    "A name server changes a region's status only if a majority of the probers has each reported that result several times in a row.",
+    "A name server changes a region's status only after a majority of probers have each reported the new status several times in a row.",
     ({ on, check, parameters: given }) => {
       const parameters = parametersOf(given)
       const history = new ProbeHistory(parameters, on)
@@ -169,7 +169,7 @@ export const dnsInvariants = {
     },
   ),
   "failback-is-gradual": always(
-    "While another region is warm, a recovered region gets at most 25 % more work than usual, although its pages take up to 3× as long.",
+    "While a recovered region warms up, its pages take up to 3× as long. It gets at most 25 % more work than usual, unless no other region is warm.",
     (watch) => {
       const { on, check } = watch
       const parameters = parametersOf(watch.parameters)
@@ -214,7 +214,7 @@ export const dnsInvariants = {
     },
   ),
   "records-expire-in-time": always(
-    "A resolver never returns a longer TTL than remains of the name server's record, apart from its known margin.",
+    "A resolver never returns a TTL that exceeds the record's remaining lifetime plus the resolver's known margin.",
     (watch) => {
       const { on, check, design } = watch
       const { ttl, negative, overstay } = parametersOf(watch.parameters)

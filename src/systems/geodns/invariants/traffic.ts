@@ -243,26 +243,23 @@ export const trafficInvariants = {
       })
     },
   ),
-  "responses-name-their-region": always(
-    "The region that a response names has handled the request.",
-    ({ on, check }) => {
-      const handled = new Set<string>()
-      const admitted = facts(Admission).filter(({ decision }) => decision === "accepted")
-      on(
-        merge(admitted, requests(DocumentRpcs, "edit", "read"), requests(OrderRpcs, "buy")),
-        (_, { node, operation }) => {
-          if (operation !== "") handled.add(`${localName(node)} ${operation}`)
-        },
-      )
-      on(successes(Site), ({ id, call, response: { region } }, { node }) =>
-        check(
-          handled.has(`${region} ${id}`),
-          () =>
-            `${node} gets a response to ${call._tag} (${operationName(id)}) from "${region}", which did not handle it`,
-        ),
-      )
-    },
-  ),
+  "responses-name-their-region": always("A response names the region that handled the request.", ({ on, check }) => {
+    const handled = new Set<string>()
+    const admitted = facts(Admission).filter(({ decision }) => decision === "accepted")
+    on(
+      merge(admitted, requests(DocumentRpcs, "edit", "read"), requests(OrderRpcs, "buy")),
+      (_, { node, operation }) => {
+        if (operation !== "") handled.add(`${localName(node)} ${operation}`)
+      },
+    )
+    on(successes(Site), ({ id, call, response: { region } }, { node }) =>
+      check(
+        handled.has(`${region} ${id}`),
+        () =>
+          `${node} gets a response to ${call._tag} (${operationName(id)}) from "${region}", which did not handle it`,
+      ),
+    )
+  }),
 }
 
 export const availability = {

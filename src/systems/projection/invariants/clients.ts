@@ -172,7 +172,7 @@ const maxSteps = 5
 
 export const clients = {
   "commands-match-the-log": always(
-    "Acknowledged commands have distinct positions in real-time order. A command is accepted only if it is valid there, and rejected only for a reason.",
+    "Acknowledged commands get distinct log positions, in real-time order. Only valid commands are accepted, and every rejection is justified.",
     ({ on, check }) => {
       const sent = commandsSent(on)
       const taken = new Map<number, Sent>()
@@ -208,7 +208,7 @@ export const clients = {
     },
   ),
   "queries-match-the-log": always(
-    "A query returns the fold of the commands up to the position that it reports. A command with an unknown outcome may be included.",
+    "A query returns the state that results from the commands up to the position that it reports. A command with an unknown outcome may be included.",
     ({ on, check }) => {
       const sent = commandsSent(on)
       /**

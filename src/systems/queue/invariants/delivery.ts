@@ -172,11 +172,14 @@ export const deliveryInvariants = {
     },
   ),
   // Without a redelivery, `effects-happen-once` would hold trivially.
-  "redelivery-under-load": sometimes("A message is redelivered after its effect is on disk.", ({ on, check }) => {
-    const done = new Set<string>()
-    on(effects, ({ key }) => void done.add(key))
-    on(facts(AttemptStarted), ({ group, id }) => check(done.has(`${group}/${id}`)))
-  }),
+  "redelivery-under-load": sometimes(
+    "At least one message is redelivered after its effect is on disk.",
+    ({ on, check }) => {
+      const done = new Set<string>()
+      on(effects, ({ key }) => void done.add(key))
+      on(facts(AttemptStarted), ({ group, id }) => check(done.has(`${group}/${id}`)))
+    },
+  ),
 }
 
 /** Messages as brokers send them to workers. An attempt counts even if the network loses the message. */
@@ -273,7 +276,7 @@ const trackAttempts = ({ on, parameters: { lease = 0 } }: Watch) => {
 }
 
 const noEarlyDelivery = always(
-  "While clocks are right, a message is delivered only after its delay, and retried only after a nack or an expired lease, plus the backoff.",
+  "Without clock faults, no message is delivered before its delay ends. A retry waits for a nack or an expired lease, and then for the backoff.",
   (watch) => {
     const { on, check, design } = watch
     const { initialBackoff, maxBackoff } = timing
@@ -330,7 +333,7 @@ const leasesAreExclusive = always(
 export const faultGracePeriod = 1000
 
 const deadLetterAfterLastAttempt = always(
-  "A message is dead-lettered only after its last attempt has failed, and without faults only if it is a poison message.",
+  "A message is dead-lettered only after its last attempt has failed. Without faults, that happens only to poison messages.",
   (watch) => {
     const { on, check, parameters } = watch
     const { tries = 0 } = parameters

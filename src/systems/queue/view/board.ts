@@ -143,12 +143,14 @@ export const board: BoardSpec = (watch) => {
   const workerBox = (id: string): Box => {
     const job = jobs.get(id)
     const { started = 0, failed = 0 } = attempts.get(id) ?? {}
-    const number = job && histories.get(operations.get(job.id) ?? job.id)?.number
+    const history = job && histories.get(operations.get(job.id) ?? job.id)
+    const number = history?.number
     const progress = job === undefined ? 0 : Math.min(1, (cluster.now - job.since) / Math.max(1, parameters.work ?? 1))
     const colour = job !== undefined && job.attempt > 1 ? "warn" : "accent"
     return {
       id,
-      note: job === undefined ? "idle" : "busy",
+      // The tally counts a message as done once it has taken effect, which is before the worker acknowledges it.
+      note: job === undefined ? "idle" : history && fateOf(history) === "done" ? "done" : "busy",
       rows: [
         { left: job ? [["◆ ", colour], [[`message ${number}`, `#${number}`]]] : [[["no message", "–"], "dim"]] },
         { meter: [[progress, colour]], drop: 1 },
@@ -199,7 +201,7 @@ export const board: BoardSpec = (watch) => {
       const processed = ["acknowledged-messages-are-processed", "every-group-gets-every-message"]
       return {
         tally: {
-          of: "published",
+          of: "acknowledged",
           terms: [
             { count: done, label: "done", colour: "ok" },
             { count: running, label: ["in progress", "running"], colour: "accent" },

@@ -33,7 +33,7 @@ export const compareAndSet: CardSpec = {
     ]
   },
   text: (_, fix) => ({
-    answer: "No. Both succeed, and B overwrites A unseen.",
+    answer: "No. Both succeed, and B silently overwrites A.",
     steps: [
       "The first comparison passes, and A is logged.",
       "A is not applied yet, so the second passes too.",

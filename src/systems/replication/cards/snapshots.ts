@@ -97,8 +97,8 @@ const outageOf = (run: Recording) => {
 
 export const earlyCompaction: CardSpec = {
   concept: "Crash consistency",
-  hook: "the log is cut before the snapshot is durable",
-  headings: ["Cut the log first", "Save the snapshot first"],
+  hook: "the log is deleted before the snapshot is durable",
+  headings: ["Truncate the log first", "Save the snapshot first"],
   views: (run, { isFix, problem }) => {
     const changes = run.events(facts(Appended, Compacted, SnapshotSaved))
     const contentsOf = (name: string) => {

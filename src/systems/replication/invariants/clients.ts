@@ -172,7 +172,7 @@ export const readsReturnWrittenValues = always(
 )
 
 export const availableUnlessSlow = available(
-  "Without faults, every read and write succeeds, unless nodes take time to apply entries.",
+  "Without faults, every read and write succeeds, unless nodes are set to apply entries slowly.",
   AllCalls,
   {
     // Nodes that apply slowly reject writes (backpressure), and may not reach a session's token before its read times out.

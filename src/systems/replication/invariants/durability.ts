@@ -281,7 +281,7 @@ export const commitsSurviveAnyElection = always(
     on(facts(Compacted), ({ lsn }, at) => {
       if (lsn <= (saved.get(at.node) ?? 0)) return
       cut.add(at.node)
-      checkCandidates(at, `cuts its log up to entry ${lsn}, without a snapshot on disk`)
+      checkCandidates(at, `truncates its log up to entry ${lsn}, without a snapshot on disk`)
     })
   },
 )
@@ -377,7 +377,7 @@ export const recoversTheDurablePrefix = always(
 
 /** A coverage condition: a run without a failover under load shows little about durability. */
 export const failoverUnderLoad = sometimes(
-  "A primary is replaced after it has acknowledged writes.",
+  "At least one primary is replaced after it has acknowledged writes.",
   ({ on, check }) => {
     let hasWritten = false
     let latest = 0

@@ -75,7 +75,7 @@ interface PendingRead {
 
 /** The primary's half of ReadIndex and of a lease. */
 export const readsHaveAQuorum = always(
-  "A primary serves a read only if a majority with intact disks has confirmed it since, or has promised not to vote.",
+  "A primary serves a read only if a majority with intact disks has confirmed its role since the read arrived, or has granted it a lease.",
   ({ on, check, parameters }) => {
     const quorumOf = observeQuorums(on, parameters.nodes ?? 1)
     /** For each primary, when the latest round began that each replica has acknowledged. */

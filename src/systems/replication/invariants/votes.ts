@@ -28,7 +28,7 @@ interface Campaign {
  * either the node follows a primary of that epoch or a later one, or the candidate can no longer win.
  */
 export const votesAreBinding = always(
-  "A node votes once per epoch. After a disk loss, it takes part again only when no forgotten vote can elect a primary.",
+  "A node votes once per epoch. After it loses its disk, it rejoins only once its forgotten votes can no longer elect a primary.",
   ({ on, check, parameters: { nodes = 1 } }) => {
     const quorumOf = observeQuorums(on, nodes)
     const lostDisks = observeLostDisks(on)

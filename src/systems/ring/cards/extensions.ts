@@ -68,7 +68,7 @@ export const transfer: CardSpec = {
     steps: [
       "The debit commits on the payer's shard.",
       "The credit is refused: the account is full.",
-      prose`No step undoes the debit, in ${problem.events(refusedCredits).length} transfers.`,
+      prose`The debit is never rolled back (${problem.events(refusedCredits).length} transfers).`,
     ],
     why: "Each shard commits alone. No transaction covers both updates.",
     fix: prose`Reserve on both accounts, then commit or abort. The total ends at ${initialBalance * fix.parameter("people") - fix.last(missingMoney).value}. A saga only refunds, without isolation.`,

@@ -107,7 +107,7 @@ export const flipFirst: CardSpec = {
         prose`The copy of x arrives ${(arrival.at - read.at) * 1000} ms too late.`,
       ],
       why: "The new shard cannot distinguish a key that has not arrived from one that does not exist.",
-      fix: "The old shard serves x, and forwards it, until the copy is verified. The cutover comes last.",
+      fix: "The old shard serves x, and forwards writes, until the copy is verified. The cutover comes last.",
       price: prose`Resharding takes ${fix.metric("4 to 8: took")} ms instead of ${problem.metric("4 to 8: took")} ms.`,
     }
   },

@@ -26,7 +26,7 @@ const graphOf = ({ design, parameters: { people = 1 } }: Pick<Watch, "design" | 
   new (graphClass(design))(people)
 
 export const feedsShowWhatWasPosted = always(
-  "A feed has only real posts of followed authors, and loses none. Without faults, a post appears within 1 s, or at once if pulled.",
+  "A feed has only real posts of followed authors, and loses none. Without faults, a post appears within 1 s, or at once with fan-out on read.",
   (watch) => {
     const { on, check, parameters } = watch
     const { people = 1 } = parameters

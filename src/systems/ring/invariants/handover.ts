@@ -33,7 +33,7 @@ const onCutover = (
 }
 
 export const oneOwnerAtATime = always(
-  "A recipient begins to serve a key only after the donor has adopted the map in which it no longer owns that key.",
+  "A key's new shard begins to serve it only after the old shard has adopted the new shard map.",
   (watch) => {
     const epochs = new Map<string, number>()
     watch.on(facts(Adopted), ({ map }, { node }) => {

@@ -41,7 +41,7 @@ export const keysAreLinearizable = {
 }
 
 export const readsReturnWrittenValues = always(
-  "Every get, scan, page and crowd returns only values that were put under that key, with the version of that put.",
+  "Every kind of read returns only values that were put under that key, with the version of that put.",
   ({ on, check, parameters: { keys = 1 } }) => {
     /** The puts by value. `version` is the first version that a response reported for that value. */
     const puts = new Map<string, { readonly key: string; readonly at: EventOrigin; version?: string }>()
@@ -173,7 +173,7 @@ const onPages = (
 }
 
 export const partialResultsAreFlagged = always(
-  "A scan that reports no missing shard has each key once, with every write acknowledged before it began or a later one.",
+  "A complete scan returns each key once, with the last write that was acknowledged before the scan, or a later write.",
   (watch) =>
     onPages(watch, "scan", (id, { missing, pages }, { at: started, known }, returned) => {
       if (missing.length > 0) return

@@ -222,15 +222,18 @@ export const reshardingSettles = eventually(
 )
 
 /** A resharding without concurrent writes would test little. */
-export const reshardedUnderLoad = sometimes("A write is acknowledged during resharding.", ({ on, check }) => {
-  let isMoving = false
-  let epoch = 0
-  on(merge(published, facts(Served)), (fact) => {
-    if (fact._tag === "Served") check(fact.wrote && isMoving)
-    // A restarted coordinator publishes the earlier maps again.
-    else if (fact.map.epoch >= epoch) {
-      epoch = fact.map.epoch
-      isMoving = fact.step !== "settled"
-    }
-  })
-})
+export const reshardedUnderLoad = sometimes(
+  "At least one write is acknowledged during resharding.",
+  ({ on, check }) => {
+    let isMoving = false
+    let epoch = 0
+    on(merge(published, facts(Served)), (fact) => {
+      if (fact._tag === "Served") check(fact.wrote && isMoving)
+      // A restarted coordinator publishes the earlier maps again.
+      else if (fact.map.epoch >= epoch) {
+        epoch = fact.map.epoch
+        isMoving = fact.step !== "settled"
+      }
+    })
+  },
+)
