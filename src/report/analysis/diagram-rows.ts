@@ -307,7 +307,7 @@ export class RowSelector {
       const { kind, cause, value } = trace.entry(index)
       const isOperation = kind === Kind.call || kind === Kind.return
       const counts =
-        isOperation && (!isSelective || trail.has(index) || named.some(({ id }) => id === (value as Called).id))
+        isOperation && (!isSelective || trail.has(index) || named.some(({ id }) => id === (value as Invocation).id))
       if (counts || effects.has(cause)) effects.add(index)
     }
     return effects
