@@ -105,6 +105,24 @@ describe("a search", () => {
   )
   const withText = (text: string): Input => Result.getOrThrow(withFaults(scenario, scenario.script(1), text))
 
+  /** The rule: no generated fault ends the server's process. A rolling restart may be generated if it covers only other nodes. */
+  const endsServer = /(crash|bounce|stop|wipe):server|upgrade:[^@]*(\*|server)|power:east/
+
+  it.each([
+    "crash:server@1s+1s",
+    "bounce:server@1s",
+    "stop:server@1s+1s",
+    "wipe:server@1s+1s",
+    "power:east@1s+1s",
+    "upgrade:*@1s+1s",
+    "upgrade:other+server@1s+1s",
+    "upgrade:other@1s+1s,pause:server@1s+1s",
+    "crash:other@1s+1s,reset:c1->server@1s",
+  ])("is checked by a rule that matches %s only if the server restarts", async (faults) => {
+    const { invariants } = await outsidePromises(() => run(scenario, withText(faults), { only: "one-start" }))
+    expect(endsServer.test(formatFaults(withText(faults).faults))).toBe(invariants[0]?.verdict === "violated")
+  })
+
   it("generates resets in both modes, and ends only the nodes that may crash", { tags: "slow" }, async () => {
     const random = Array.from({ length: 60 }, (_, nth) => inputOfRun(scenario, 1, nth + 1))
     const [batch = [], ...exhaustive] = await outsidePromises(() =>
@@ -119,8 +137,9 @@ describe("a search", () => {
     for (const inputs of [random, targeted]) expect(faultsOf(inputs)).toMatch(/reset:[^=,]*@.*one-sided@/)
     for (const inputs of [random, targeted, ...exhaustive]) {
       expect(faultsOf(inputs)).toMatch(/(crash|bounce):other/)
-      expect(faultsOf(inputs)).not.toMatch(/(crash|bounce|stop|wipe):server|upgrade:[^@]*(\*|server)|power:east/)
+      expect(faultsOf(inputs)).not.toMatch(endsServer)
     }
+    expect(faultsOf(targeted)).toMatch(/upgrade:other@/)
   })
 
   it("names a crash of an exempt node, injected by hand, as a fault that is not tolerated", async () => {
