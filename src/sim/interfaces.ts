@@ -8,6 +8,8 @@ import type { Trace } from "./trace.ts"
 export interface NodeRuntime {
   /** The process's own environment variables. */
   readonly env: Record<string, string | undefined>
+  /** Its pending timers and file operations, and its bound ports. Those that have a reference keep its event loop alive. */
+  readonly activeHandles: Set<{ hasRef(): boolean }>
   /** The simulated version of a built-in function, if there is one. The module of a global is `globalThis`. */
   simulated(module: string, name: string): unknown
   /** Assigns to a global variable of the process. */

@@ -1,5 +1,7 @@
 /** How plain Node programs start and stop: readiness, restarts during start-up, deploys, and the faults that suit them. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { createSocket } from "node:dgram"
+import { existsSync, readFileSync, writeFile, writeFileSync } from "node:fs"
+import { createServer as createHttpServer } from "node:http"
 import { connect, createServer, type Socket } from "node:net"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -242,7 +244,7 @@ describe("an uncaught exception", () => {
 })
 
 describe("a graceful stop", () => {
-  const ignores = () => void process.on("SIGTERM", () => {})
+  const ignores = () => void process.on("SIGTERM", () => setInterval(() => {}, 1000))
   const timesOf = async (nodes: Spec["nodes"], faults: string, wanted: Kind) =>
     [...(await runUnder(scenarioWith(nodes), faults)).trace].flatMap(({ kind, at }) =>
       kind === wanted ? at / 1000 : [],
@@ -256,6 +258,32 @@ describe("a graceful stop", () => {
     expect(() => scenarioWith({ app: { program: db, gracePeriod: "30s" as never } })).toThrow(
       "nodes.app.gracePeriod must be a duration",
     )
+  })
+
+  const web = () => void createHttpServer((_, response) => response.end()).listen(80)
+  const closing = (server: { close(): unknown }) => () => server.close()
+
+  /** Each program returns its listener for SIGTERM. The number is how many milliseconds it should then live. */
+  it.each<[string, () => () => unknown, number]>([
+    ["nothing to do", () => () => {}, 0],
+    ["a port that it closes", () => closing(echo()), 0],
+    ["a port that stays open", () => echo() && (() => {}), 10_000],
+    ["a port without a reference", () => echo().unref() && (() => {}), 0],
+    ["a UDP port", () => createSocket("udp4").bind(7) && (() => {}), 10_000],
+    ["an HTTP server that it closes", () => closing(createHttpServer().listen(80)), 0],
+    ["a request of fetch, whose connection stays idle", () => () => fetch("http://web").then(() => sleep(100)), 100],
+    ["a chain of timers", () => () => sleep(300).then(() => sleep(400)), 700],
+    ["a timer that it clears", () => () => clearTimeout(setTimeout(() => {}, 5000)), 0],
+    ["timers without a reference", () => () => [setInterval(() => {}, 50).unref(), AbortSignal.timeout(5000)], 0],
+    ["an open connection", () => () => connect(7, "db"), 10_000],
+    ["a connection without a reference", () => () => connect(7, "db").unref(), 0],
+    ["a connection that it ends", () => () => setTimeout((socket) => socket.end(), 500, connect(7, "db")), 500],
+    ["a file to write, and then a timer", () => () => writeFile("/tmp/state", "x", () => void sleep(200)), 200],
+    ["work that starts in beforeExit", () => () => process.once("beforeExit", () => void sleep(600)), 600],
+  ])("ends a program with %s when its event loop is empty, as Node does", async (_, start, millis) => {
+    const app = () => void process.on("SIGTERM", start())
+    const [stopped = 0] = await timesOf({ db, web, app }, "stop:app@1s+100", Kind.stopped)
+    expect(Math.floor(stopped / 100) * 100 - 1000).toBe(millis)
   })
 
   it("reaches the next node of a rolling restart only when the last one listens again", async () => {

@@ -40,7 +40,10 @@ class Socket extends EventEmitter {
   /** After `connect`, the only peer that the socket sends to and receives from. */
   #peer: { readonly node: string; readonly port: number } | undefined
   #isClosed = false
+  #hasRef = true
+  #release: (() => void) | undefined
   readonly #unbind = () => {
+    this.#release?.()
     if (this.#os.closers.delete(this.#unbind)) this.#ports.delete(this.#port as number)
   }
 
@@ -82,6 +85,7 @@ class Socket extends EventEmitter {
       this.#later(() => this.emit("message", bytes, sender))
     })
     this.#os.closers.add(this.#unbind)
+    this.#release = this.#os.hold(() => this.#hasRef)
     this.#later(() => this.emit("listening"))
     return this
   }
@@ -142,6 +146,16 @@ class Socket extends EventEmitter {
     if (!this.#isClosed) await new Promise<void>((resolve) => this.close(resolve))
   }
 
+  ref(): this {
+    this.#hasRef = true
+    return this
+  }
+
+  unref(): this {
+    this.#hasRef = false
+    return this
+  }
+
   address(): AddressInfo {
     this.#expectOpen()
     if (this.#port === undefined) throw networkError("getsockname", "EBADF")
@@ -155,7 +169,7 @@ class Socket extends EventEmitter {
 }
 
 // These settings have no effect on the simulated network.
-for (const name of ["ref", "unref", "setTTL", "setRecvBufferSize", "setSendBufferSize"])
+for (const name of ["setTTL", "setRecvBufferSize", "setSendBufferSize"])
   Reflect.set(Socket.prototype, name, function (this: Socket) {
     return this
   })

@@ -58,7 +58,13 @@ const runLater = (os: OperatingSystem, { disk }: SystemCalls, steps: Steps<unkno
     try {
       const { done, value } = steps.next()
       if (done) process.nextTick(callback, null, value)
-      else os.call(value ? disk.sync(value.node, value.path) : os.afterDiskDelay(poolMicros()), () => step(false))
+      else {
+        const release = os.hold()
+        os.call(value ? disk.sync(value.node, value.path) : os.afterDiskDelay(poolMicros()), () => {
+          release()
+          step(false)
+        })
+      }
     } catch (error) {
       if (isFirst && (error as Error).name !== "AbortError") throw error
       process.nextTick(callback, error)

@@ -49,7 +49,7 @@ class Server extends listening(http.Server) {
     for (const listener of this.listeners("listening"))
       if (listener.name === connectionTracker) this.off("listening", listener as () => void)
     this.on("connection", (socket) => this.#track(socket)).on("listening", () => {
-      this.#checking = setInterval(() => this.#endSlowRequests(), this.connectionsCheckingInterval)
+      this.#checking = setInterval(() => this.#endSlowRequests(), this.connectionsCheckingInterval).unref()
     })
   }
 

@@ -73,6 +73,7 @@ export class Socket extends inheritable(Duplex) {
   #idleTimer: NodeJS.Timeout | undefined
   #keepAliveMillis: number | undefined
   #isReading = false
+  #hasRef = true
   /** The plain socket that this TLS socket continues, and the reverse. Only the TLS socket reads. */
   #plain: Socket | undefined
   #successor: Socket | undefined
@@ -311,7 +312,7 @@ export class Socket extends inheritable(Duplex) {
     if (this.destroyed) return this
     this.timeout = millis
     clearTimeout(this.#idleTimer)
-    this.#idleTimer = millis > 0 ? setTimeout(() => this.emit("timeout"), millis) : undefined
+    this.#idleTimer = millis > 0 ? setTimeout(() => this.emit("timeout"), millis).unref() : undefined
     if (callback === undefined) return this
     return millis > 0 ? this.once("timeout", callback) : this.off("timeout", callback)
   }
@@ -328,11 +329,19 @@ export class Socket extends inheritable(Duplex) {
   }
 
   ref(): this {
+    this.#hasRef = true
     return this
   }
 
   unref(): this {
+    this.#hasRef = false
     return this
+  }
+
+  /** Whether it keeps the event loop alive. As in libuv, a connection attempt or a write does that even after `unref`. */
+  get keepsLoopAlive(): boolean {
+    const isReading = this.#isReading && !this.readableEnded && this.#successor === undefined
+    return this.connecting || this.writableLength > 0 || (this.#hasRef && isReading)
   }
 
   address(): Partial<net.AddressInfo> {
@@ -385,7 +394,10 @@ export const listening = (
     readonly #os = currentOs()
     #address: net.AddressInfo | null = null
     #connections = 0
+    #hasRef = true
+    #release: (() => void) | undefined
     readonly #unbind = () => {
+      this.#release?.()
       if (this.#address !== null) this.#os.connections.ports.delete(this.#address.port)
       this.#os.closers.delete(this.#unbind)
       this.#address = null
@@ -411,6 +423,7 @@ export const listening = (
       this.#address = { address, family: "IPv4", port }
       connections.ports.set(port, (connection) => this.#os.dispatch(() => this.#admit(connection)))
       this.#os.closers.add(this.#unbind)
+      this.#release = this.#os.hold(() => this.#hasRef)
       process.nextTick(() => this.listening && this.emit("listening"))
       return this
     }
@@ -462,6 +475,16 @@ export const listening = (
 
     async [Symbol.asyncDispose](): Promise<void> {
       if (this.listening) await new Promise((resolve) => this.close(resolve))
+    }
+
+    ref(): this {
+      this.#hasRef = true
+      return this
+    }
+
+    unref(): this {
+      this.#hasRef = false
+      return this
     }
 
     getConnections(callback: (error: null, count: number) => void): this {

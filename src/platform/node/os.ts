@@ -77,6 +77,13 @@ export class OperatingSystem {
     return this.fork(Effect.map(Effect.exit(effect), (exit) => this.dispatch(() => bound(exit))))
   }
 
+  /** Keeps the event loop of this process alive while `hasRef` returns true, until the returned function is called. */
+  hold(hasRef = () => true): () => void {
+    const handle = { hasRef }
+    this.runtime?.activeHandles.add(handle)
+    return () => void this.runtime?.activeHandles.delete(handle)
+  }
+
   /** Appends a fact to the trace. */
   record(fact: object): void {
     Context.get(this.#services, Facts).record(fact)

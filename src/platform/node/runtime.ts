@@ -20,7 +20,7 @@ import { simulatedFs } from "./fs.ts"
 import { simulatedHttp, simulatedHttps } from "./http.ts"
 import { undiciScript } from "./internals.ts"
 import { type MainModule, Modules } from "./modules.ts"
-import { simulatedNet } from "./net.ts"
+import { openSockets, simulatedNet } from "./net.ts"
 import { callbackIn, type OperatingSystem, systemError } from "./os.ts"
 import { simulatedSqlite } from "./sqlite/module.ts"
 import { simulatedTls } from "./tls.ts"
@@ -154,7 +154,11 @@ const processTable = () => new Map<number, Runtime>()
 export class Runtime implements NodeRuntime {
   readonly os: OperatingSystem
   readonly env: Record<string, string | undefined>
+  readonly activeHandles: NodeRuntime["activeHandles"] = new Set()
   #hasExited = false
+  /** After SIGTERM, the process exits once its event loop is empty. `ending` means that it has emitted `beforeExit`. */
+  #shutdown: "none" | "draining" | "ending" = "none"
+  #isCheckQueued = false
   readonly #onExit: (code: number) => void
   /** The listeners on `process`. */
   readonly #events = new EventEmitter()
@@ -198,7 +202,7 @@ export class Runtime implements NodeRuntime {
       cwd: () => os.deployment.cwd,
       loadEnvFile: (path = ".env") => this.#loadEnvFile(path),
       exitCode: undefined,
-      exit: (code?: number) => this.#exit(Number(code ?? (this.#process as NodeJS.Process).exitCode ?? 0)),
+      exit: (code?: number) => this.#exit(Number(code ?? this.#exitCode)),
       kill: (target: number, signal?: string | number) => this.#kill(processes.get(Number(target)), signal),
       getBuiltinModule: (name: string) => (isBuiltin(name) ? this.require(name) : undefined),
       setSourceMapsEnabled: () => {},
@@ -322,8 +326,33 @@ export class Runtime implements NodeRuntime {
     return () => {
       if (this.#hasExited) return
       this.os.activate()
+      if (this.#shutdown !== "none") this.#checkLoopSoon()
       context.runInAsyncScope(task)
     }
+  }
+
+  /** The check is a task of its own, so that it follows the ticks and promises of the current task. */
+  #checkLoopSoon(): void {
+    if (!this.#isCheckQueued) this.os.incarnation.after(0, { run: () => this.#exitIfIdle() }, undefined)
+    this.#isCheckQueued = true
+  }
+
+  #exitIfIdle(): void {
+    this.#isCheckQueued = false
+    const sockets = [...this.os.state(openSockets)]
+    if ([...this.activeHandles].some((each) => each.hasRef()) || sockets.some((each) => each.keepsLoopAlive)) {
+      this.#shutdown = "draining"
+      return
+    }
+    this.os.dispatch(() => {
+      if (this.#shutdown === "ending") this.#exit(this.#exitCode)
+      this.#shutdown = "ending"
+      this.#emit("beforeExit", this.#exitCode)
+    })
+  }
+
+  get #exitCode(): number {
+    return Number((this.#process as NodeJS.Process).exitCode ?? 0)
   }
 
   handles(error: unknown, promise?: Promise<unknown>): boolean {
@@ -348,6 +377,10 @@ export class Runtime implements NodeRuntime {
   /** Delivers a signal. Without a listener, most signals end the process. */
   signal(name: NodeJS.Signals): void {
     if (this.#isFatal(name)) this.#exit(128 + constants.signals[name], "by-signal")
+    if (name === "SIGTERM") {
+      this.#shutdown = "draining"
+      this.#checkLoopSoon()
+    }
     this.#emit(name, name)
   }
 

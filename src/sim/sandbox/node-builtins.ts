@@ -176,7 +176,12 @@ const writingTo: BuiltinReplacement = (real, args) => {
 const timerNames = ["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"]
 const timers: Virtuals = Object.fromEntries(timerNames.map((name) => [name, viaGlobal(name)]))
 
-const sleep = (millis: number, value?: unknown, { signal }: { readonly signal?: AbortSignal } = {}) =>
+interface TimerOptions {
+  readonly signal?: AbortSignal
+  readonly ref?: boolean
+}
+
+const sleep = (millis: number, value?: unknown, { signal, ref }: TimerOptions = {}) =>
   new Promise((resolve, reject) => {
     const abort = () => {
       clearTimeout(timer)
@@ -187,6 +192,7 @@ const sleep = (millis: number, value?: unknown, { signal }: { readonly signal?: 
       signal?.removeEventListener("abort", abort)
       resolve(value)
     }, millis)
+    if (ref === false) timer.unref()
     if (signal?.aborted === true) abort()
     else signal?.addEventListener("abort", abort, { once: true })
   })
@@ -359,7 +365,7 @@ export const defaultToNow: BuiltinReplacement = (real, [date = Date.now()]) => r
 export const abortAfter: BuiltinReplacement = (_, [millis]) => {
   const controller = new AbortController()
   const abort = () => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"))
-  setTimeout(abort, Number(millis))
+  setTimeout(abort, Number(millis)).unref()
   return controller.signal
 }
 

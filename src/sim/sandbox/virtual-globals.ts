@@ -92,6 +92,12 @@ class Timeout {
   restart = (): void => {}
   seq = 0
   isOver = false
+  readonly #handles = runningRuntime()?.activeHandles
+  #hasRef = true
+
+  setActive(isActive: boolean): void {
+    this.#handles?.[isActive ? "add" : "delete"](this)
+  }
 
   refresh(): this {
     if (this.isOver || this.timer === undefined) return this
@@ -112,15 +118,17 @@ class Timeout {
   }
 
   ref(): this {
+    this.#hasRef = true
     return this
   }
 
   unref(): this {
+    this.#hasRef = false
     return this
   }
 
   hasRef(): boolean {
-    return true
+    return this.#hasRef
   }
 }
 
@@ -148,8 +156,11 @@ const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
   const at = last.now + micros(Math.max(0, Number(millis) || 0))
   // A timer that comes due while its node is paused has already left the event queue, so check again whether it was cleared.
   const unlessCleared = () => {
-    if (!timeout.isOver && timeout.seq === seq) task()
+    if (timeout.isOver || timeout.seq !== seq) return
+    timeout.setActive(false)
+    task()
   }
+  timeout.setActive(true)
   timeout.timer = last.timeline.set(at, last.runningProcess(), runTask, unlessCleared)
   const { seq } = timeout.timer
   timeout.seq = seq
@@ -161,6 +172,7 @@ const clear = (given: Timeout | number | string | undefined): void => {
   const timeout = typeof given === "object" ? given : numbered.get(last)?.[Number(given) - 1]
   if (timeout?.timer === undefined) return
   timeout.isOver = true
+  timeout.setActive(false)
   last.timeline.cancel(timeout.timer, timeout.seq)
 }
 
