@@ -33,6 +33,13 @@ export interface UnevenRead {
 
 export const isUnevenRead = (fact: unknown): fact is UnevenRead => (fact as UnevenRead | null)?._tag === "~uneven"
 
+/** The fact that a node has given up a connection with `ETIMEDOUT`. `id` is the one that its segments have. */
+export interface TcpTimeout {
+  readonly _tag: "~timeout"
+  readonly id: string
+  readonly peer: string
+}
+
 /** A UDP datagram from the sender's port `from` to the receiver's `port`. */
 export interface Datagram {
   readonly _tag: "~datagram"
@@ -81,7 +88,7 @@ const formatBody = (body: HttpBody, format: Format): string => {
 
 /** Formats an HTTP or TCP message. Returns undefined for any other value. */
 export const formatHttpOrTcp = (value: object, format: Format): string | undefined => {
-  const message = value as TcpSegment | Datagram | UnevenRead
+  const message = value as TcpSegment | Datagram | UnevenRead | TcpTimeout
   switch (message._tag) {
     case "~known":
       return "probes the connection"
@@ -102,6 +109,8 @@ export const formatHttpOrTcp = (value: object, format: Format): string | undefin
       return message.bytes < message.sent
         ? `split read: ${message.bytes} of ${message.sent} bytes`
         : `joined read: ${message.writes} writes`
+    case "~timeout":
+      return `its connection to ${message.peer} times out`
     case "~end":
       return "ends the connection"
     case "~reset":

@@ -2,7 +2,15 @@
  * Reconstructs the state of TCP connections from the trace: transactions, locks, half-open ends, and requests that took effect although
  * their response never arrived.
  */
-import { connectionEnded, isRedisCommand, isSqlStatement, isStatement, isUnevenRead, type TcpSegment } from "#kit"
+import {
+  connectionEnded,
+  isRedisCommand,
+  isSqlStatement,
+  isStatement,
+  isUnevenRead,
+  type TcpSegment,
+  type TcpTimeout,
+} from "#kit"
 import { callOf, entryFormatter, formatInstant, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { cutMiddle, plural } from "#text"
@@ -113,6 +121,10 @@ export const connectionsAt = (trace: Trace, last: number): readonly Connection[]
     if (all.size === 0) continue
     const [own, causing] = [all.get(keyOf(segment)), all.get(keyOf(segmentAt(cause)))]
     if (own !== undefined && (kind === Kind.send || kind === Kind.deliver)) onSegment(own, entry, segment)
+    if (own !== undefined && kind === Kind.fact && (value as TcpTimeout)._tag === "~timeout") {
+      own.ends[segment.id.endsWith("'") ? 0 : 1] ??= entry
+      continue
+    }
     // A blocked Redis command ends because of another connection's command, and a rollback may follow a reset or a timer.
     const woken =
       (isRedisCommand(value) || (isSqlStatement(value) && value.result === connectionEnded)) &&

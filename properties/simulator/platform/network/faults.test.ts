@@ -9,6 +9,7 @@ import { defineNodeSystem } from "#platform/node"
 import { entryFormatter, formatFaults, type Input, run, scenarioOf, withFaults } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { oneNode } from "../../../../demos/register.ts"
+import { connectionsAt } from "../../../../src/report/analysis/connections.ts"
 import { simulate, sleep } from "./simulate.ts"
 
 describe("a reset", () => {
@@ -62,6 +63,20 @@ describe("a reset", () => {
     expect(withFaults(scenario, scenario.script(1), "reset:c1->*@1s")).toMatchObject({
       failure: expect.stringContaining("no TCP connections"),
     })
+  })
+})
+
+describe("a connection that times out", () => {
+  it.each([
+    ["client", ["c1", undefined]],
+    ["server", [undefined, "server"]],
+  ])("at the %s has ended there for a report", async (side, enders) => {
+    const probe = (own: string, socket: Socket) => socket.on("error", () => {}).setKeepAlive(own === side, 1000)
+    const server = () => createServer((socket) => probe("server", socket)).listen(7)
+    const client = () => probe("client", connect(7, "server")) && sleep(20_000)
+    const { trace, world } = await simulate({ server }, client, "isolate:server@500ms+15s")
+    const [connection] = connectionsAt(trace, trace.length - 1)
+    expect([0, 1].map((nth) => world.nodes[connection?.ends[nth]?.node ?? -1]?.id)).toEqual(enders)
   })
 })
 
