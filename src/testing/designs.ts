@@ -6,6 +6,7 @@ import {
   type AnySystem,
   type DesignOf,
   type Input,
+  isInJest,
   replayCommand,
   run,
   type Scenario,
@@ -14,7 +15,7 @@ import {
   withLoadFlags,
 } from "#run"
 import { assertedBy, expectDesign, searchedScenario, simulate } from "./holds.ts"
-import { assertInChild, isInJest } from "./jest.ts"
+import { assertInChild } from "./jest.ts"
 
 /** The replay command for an input, as an extra line of an error message. */
 const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {

@@ -24,9 +24,6 @@ const jestLoader = (): ((file: string) => Promise<object>) | undefined =>
     ? (file) => import(pathToFileURL(file).href)
     : Reflect.get(globalThis, Symbol.for("snowglobe/jest-require"))
 
-/** Whether the code of a system or a scenario belongs to Jest's context. */
-export const isInJest = ({ file }: Scenario | AnySystem): boolean => file !== undefined && jestLoader() !== undefined
-
 /** Runs an assertion in a child process, and throws its error. It blocks, so Jest's timeout of 5 s does not end the test. */
 export const assertInChild = async (
   assertion: AssertionRequest["assertion"],

@@ -1,4 +1,4 @@
-const { breaks, holds, matrix } = require("snowglobe")
+const { breaks, holds, matrix, run, scenarioOf, shake } = require("snowglobe")
 const { defineNodeSystem } = require("snowglobe/node")
 const { ids } = require("./system.js")
 
@@ -18,6 +18,12 @@ test("a system that the child process cannot load is refused", async () => {
   const own = defineNodeSystem({ name: "own", description: "A test.", nodes: { idle() {} }, invariants: () => ({}) })
   for (const system of [own, { ...ids, invariants: [] }])
     await expect(holds(system)).rejects.toThrow(/define and export it in a separate module$/)
+})
+
+test("run and shake are refused", () => {
+  const scenario = scenarioOf(ids)
+  expect(() => run(scenario, scenario.script(1))).toThrow(/do not work under Jest; use holds/)
+  expect(() => shake(scenario, { seed: 1, runs: 2 })).toThrow(/do not work under Jest; use holds/)
 })
 
 test("an option that is a function is refused", () =>
