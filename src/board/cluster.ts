@@ -6,7 +6,6 @@ import {
   type ClusterViewModel,
   type Colour,
   isAnswered,
-  isDataLoss,
   type MessageStyle,
   type TextSpan,
 } from "#kit"
@@ -194,8 +193,6 @@ export class Cluster implements ClusterState {
         this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)
     } else if (kind === Kind.calm) this.state.shutdownEntry = index
     if (member === undefined) return
-    if (kind === Kind.fact && isDataLoss(value) && value.how !== "expired")
-      this.say(`${member.id} ${value.text}.`, "warn")
     this.#seeCall(entry, member.name)
     if (!member.client) this.#seeHealth(entry, member)
     this.picture?.see(entry)

@@ -6,6 +6,7 @@ import {
   type ClusterViewModel,
   type Colour,
   clone,
+  isDataLoss,
   isTcpUpkeep,
   type LiveBoard,
   listen,
@@ -100,6 +101,8 @@ export class PartBoard {
     this.cluster.see(entry, member)
     if (member === undefined && node >= 0) return
     for (const see of this.#listeners[kind] ?? []) see(entry)
+    if (kind === Kind.fact && isDataLoss(value) && value.how !== "expired")
+      this.cluster.say(withNamesOf(this.#setting.run.input, `${member?.id} ${value.text}.`), "warn")
     if (kind !== Kind.send || member === undefined) return
     const [from, to] = [member.name, names[peer] ?? ""]
     const { flow } = this.#live

@@ -2,13 +2,13 @@
 /** The promotion of a real standby: what it loses, what sessions and other replicas see, and the search for it. */
 import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
+import { Boards } from "#board"
 import { targetedRun } from "#explore"
 import { isDataLoss } from "#kit"
 import { postgres } from "#platform/postgres"
 import { type Input, type RunResult, run, scenarioOf } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { holds } from "#testing"
-import { Cluster, initialState } from "../../../../src/board/cluster.ts"
 import { findPostgres } from "../../../../src/platform/postgres/supervisor.ts"
 import { runCliInline } from "../../../commands/cli/run-cli.ts"
 import { orders } from "../../../support/fixtures/postgres/failover.ts"
@@ -135,13 +135,14 @@ describe.skipIf(findPostgres() === undefined)("a promotion", () => {
     begun?.stop()
     const result = await simulate(scenario, input)
     expect([result.verdict, ...input.faults.map(({ kind }) => kind)]).toEqual(["violated", "late", "promote"])
-    const members = new Map(result.world.nodes.map((node, index) => [node.id, { ...node, name: node.id, index }]))
-    const cluster = new Cluster(members, initialState(), undefined)
-    for (const entry of result.trace) cluster.see(entry, [...members.values()][entry.node])
-    expect(cluster.state.captions.map(({ text }) => text).slice(-3)).toEqual([
+    const boards = await outsidePromises(() => Boards.of(begun ?? expect.fail()))
+    for (const entry of result.trace) boards.see(entry)
+    expect(boards.captions.map(({ text }) => text).slice(-3)).toEqual([
       "Fault: promotion replica.",
       "db is shut down for the rest of the run.",
-      expect.stringMatching(/^replica takes over from db, and has lost \d+ commits? .*: INSERT INTO orders/),
+      expect.stringMatching(
+        /^replica takes over from db, and has lost \d+ commits? .*: INSERT INTO orders VALUES \('#\d+'\)/,
+      ),
     ])
   })
 
