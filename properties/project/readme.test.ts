@@ -201,7 +201,8 @@ describe("the page on faults", () => {
     ([, kind = "", rest = "", name = "replication/lost-write"]) => {
       const named = () =>
         kind === "promote" ? scenarioOf(orders) : name === "deposits/storm" ? scenarioOf(deposits) : scenarioNamed(name)
-      const scenario = kind === "evict" ? withRedis(async () => {}, { evicts: "allkeys" }) : named()
+      const scenario =
+        kind === "evict" ? withRedis(async () => {}, { evicts: "allkeys", setup: [["SET", "key", 1]] }) : named()
       const fault = `${kind}:${rest.replace("\\|", "|")}`
       return { kind, fault, scenario, input: withFaults(scenario, { ...scenario.script(1), faults: [] }, fault) }
     },

@@ -34,6 +34,10 @@ export interface FormatOptions {
 
 const signs = { holds: "✔", violated: "✗", unknown: "?" } as const
 
+/** The singular of a unit that counts things, such as `messages`. */
+const singular = (unit: string): string =>
+  /^[a-z]{3,}[^s]s$/.test(unit) ? unit.replace(/ies$/, "ys").slice(0, -1) : unit
+
 /** The width of the column of times, which fits every time of the run with 2 decimals. */
 const timeWidthOf = ({ virtualMicros }: RunResult): number =>
   Math.max(10, `${Math.floor(virtualMicros / 1000)}.00 ms`.length)
@@ -199,7 +203,9 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     "",
     ...withNamesOf(input, invariantLines(result, options.reported).map(textSanitizer(input))),
     "",
-    ...result.metrics.map(({ name, value, unit }) => `  ${padEnd(name, metricWidth)} ${value} ${unit}`.trimEnd()),
+    ...result.metrics.map(({ name, value, unit }) =>
+      `  ${padEnd(name, metricWidth)} ${value} ${value === 1 ? singular(unit) : unit}`.trimEnd(),
+    ),
     "",
     ...(fired.length === 0
       ? []

@@ -88,7 +88,7 @@ describe("a value that the scenario is not tuned for", { tags: "slow" }, () => {
       await runCliInline("shake", "list/trim-race", "--param", "batch=11", "--runs", "1", "--jobs", "1"),
     ).toMatchObject({
       code: 1,
-      err: [expect.stringContaining("tuned for batch=10; with batch=11")],
+      err: expect.arrayContaining([expect.stringContaining("tuned for batch=10; with batch=11")]),
     })
   })
 })

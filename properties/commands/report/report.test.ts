@@ -54,7 +54,7 @@ describe("the report of the smallest counterexample", () => {
     const workload = section(lines, "WORKLOAD")
     for (const { id, client, call, answer } of withOperationNames(report.workload, report.operationNames).slice(-3)) {
       expect(workload).toContain(`${id} ${client} at `)
-      expect(workload).toContain(`: ${call} → ${answer ?? "no response yet"}`)
+      expect(workload).toContain(`: ${call} → ${answer ?? "no response before the violation"}`)
     }
     if (input.operations.length <= 8) expect(report.workload).toHaveLength(input.operations.length)
     expect(report.faults.map(({ number }) => number)).toEqual(input.faults.map((_, nth) => nth + 1))

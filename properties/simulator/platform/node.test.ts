@@ -260,7 +260,7 @@ describe("a system without calls", () => {
       nodes: { worker: ({ record }) => record("starts", "worker") },
       invariants: ({ facts }) => ({ once: atMostOnce("It starts once.", facts("starts").map(String)) }),
     })
-    await expect(holds(system)).rejects.toThrow(/worker occurs twice.*no client sends a request.*① .* worker/s)
+    await expect(holds(system)).rejects.toThrow(/worker occurs twice.*no operations.*① .* worker/s)
   })
 })
 

@@ -5,7 +5,16 @@
  */
 
 import { DefinitionError } from "#kit"
-import { endsExemptNode, formatDuration, type Input, resolveParts, run, type Scenario, withinBudget } from "#run"
+import {
+  endsExemptNode,
+  formatDuration,
+  type Input,
+  maxStartupWait,
+  resolveParts,
+  run,
+  type Scenario,
+  withinBudget,
+} from "#run"
 import { plural } from "#text"
 import type { Fault } from "#world"
 import { type Step, stepsOf } from "./trace-analysis.ts"
@@ -25,6 +34,20 @@ interface InjectionPoint {
   readonly after: string
   /** Computed lazily, because there are thousands of injection points. */
   readonly faults: () => readonly Fault[]
+}
+
+/**
+ * The steps of the servers. During the start-up, a client makes a call only while all servers are up, so each such call counts as a step
+ * of every server.
+ */
+export const serverSteps = (steps: readonly Step[]): readonly Step[] => {
+  const started = new Set<string>()
+  return steps.flatMap((step) => {
+    if (!step.isClient) started.add(step.node)
+    if (!step.isClient) return step
+    const isEarlyCall = step.at < maxStartupWait && step.what.includes("calls")
+    return isEarlyCall ? [...started].map((node) => ({ ...step, node, isClient: false, what: "", before: "" })) : []
+  })
 }
 
 /**
@@ -114,7 +137,7 @@ const injectionPointsOf = (
     !parts.some((part) => endsExemptNode(part, { id: "f1", kind: "crash", target, at: 0 }))
   if (kind === "crash")
     return crashes(
-      own.filter(({ node }) => mayCrash(node)),
+      serverSteps(steps).filter(({ node }) => mayCrash(node)),
       faultFree.calmAt,
     )
   const nodes = [...new Set(own.map(({ node }) => node))]

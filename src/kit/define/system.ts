@@ -24,7 +24,7 @@ export type Design = Readonly<Record<string, string>>
 /** The value of each parameter. */
 export type ParameterValues = Readonly<Record<string, number>>
 
-/** What a design declares about the invariants of its system. A correct design promises every invariant that applies to it. A flawed design promises none. */
+/** The invariants that a design is known to violate, and those that do not apply to it. A correct design promises every invariant that applies to it. A flawed design promises none. */
 export interface DesignDeclaration {
   /** The invariants that the design is known to violate. A random search finds each violation. */
   readonly breaks: readonly string[]

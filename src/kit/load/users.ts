@@ -40,7 +40,7 @@ export const attempts: Events<typeof Attempts.Type> = facts(Attempts)
 export const sliceResults: Events<Answered> = facts(Answered)
 export const isAnswered = Schema.is(Answered)
 
-/** Formats a fact that `users` records. Returns undefined for any other value. */
+/** Formats an event that the load generator `users` has recorded in the trace. Returns undefined for any other value. */
 export const formatLoadFact = (fact: unknown): string | undefined => {
   if (isAnswered(fact)) return `${fact.inTime} of ${fact.first + fact.again} served in time`
   return isAttempts(fact) ? `${fact.first} requests, ${fact.again} retries` : undefined

@@ -171,7 +171,7 @@ export interface LiveBoard {
 /** A board, as a function that subscribes to events. It returns undefined if the default board suits the parameters better. */
 export type BoardSpec = (watch: BoardWatch) => LiveBoard | undefined
 
-/** What a fold needs that both an invariant and a board use. Only a board has to keep its state. */
+/** Subscribes to trace events, for code that an invariant and a board (a view in the UI) share. `keep` lets the UI rewind a board. */
 export type TraceObserver = Pick<BoardWatch, "on"> & Partial<Pick<BoardWatch, "keep">>
 export const keptState = <State extends object>({ keep }: TraceObserver, initial: State): State =>
   keep?.(initial) ?? initial

@@ -98,7 +98,7 @@ export const coldCache: Lesson = {
   invariant: "recovers-after-faults",
   questions: [
     {
-      prompt: "cache1 restarts now, and is empty. When do requests succeed in time again?",
+      prompt: "cache1 restarts now, and is empty. When do requests stop timing out?",
       at: "10s",
       measure: readMetric(
         "late until",

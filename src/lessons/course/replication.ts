@@ -116,7 +116,7 @@ export const replicationLag: Lesson = {
   read: "Bailis et al., Probabilistically Bounded Staleness for Practical Partial Quorums (2012)",
   file: "src/systems/replication/extensions/reads.ts",
   notes: [
-    "Ask who has saved a form, and then seen the old value.",
+    "Ask whether anyone has seen an old value after saving a form.",
     "40 ms of every 500 ms are 8 %, but c1 does not read at a random time.",
     "A replica that is partitioned keeps responding, with ever older data.",
     "The 2 nodes that have stored a write need not include the one that is read.",

@@ -379,7 +379,7 @@ export const invariants = {
     },
   ),
   "slowest-traces-match-the-log": always(
-    "The slowest trace belongs to a real order. Without faults, it matches the log, and no sampled trace is slower.",
+    "The slowest trace belongs to a real order. Without faults, the log shows no sampled order that took longer.",
     (watch) => {
       const { orders, faultFreeFor, servers } = ordersSent(watch)
       /** The log that an operator has read last, and when. */

@@ -10,7 +10,7 @@ import { scenarios } from "#scenarios"
 import { type Entry, Kind } from "#sim"
 import { holds } from "#testing"
 import type { Fault } from "#world"
-import { exhaustiveFaults } from "../../../../src/explore/targeted/exhaustive.ts"
+import { exhaustiveFaults, serverSteps } from "../../../../src/explore/targeted/exhaustive.ts"
 import { type Step, stepsOf } from "../../../../src/explore/targeted/trace-analysis.ts"
 import { isThorough, runs } from "../../../support/thorough/scale.ts"
 
@@ -45,11 +45,12 @@ interface Gap {
 }
 
 const gapsOf = (steps: readonly Step[], calmAt: number): readonly Gap[] => {
-  const own = steps.filter(({ isClient, onlyReceives }) => !isClient && !onlyReceives)
-  return own.map(({ node, at }, nth) => {
+  const own = serverSteps(steps).filter(({ onlyReceives }) => !onlyReceives)
+  const gaps = own.map(({ node, at }, nth) => {
     const next = own.slice(nth + 1).find((each) => each.node === node)?.at ?? calmAt - 1
     return { node, after: at, until: Math.min(next, at + 400_000) }
   })
+  return gaps.filter(({ after, until }) => until > after)
 }
 
 describe("crashes with no step between them", () => {
@@ -91,8 +92,15 @@ describe("an exhaustive search", () => {
     ).toEqual(targets.sort())
     for (const { after, until, node } of gapsOf(stepsOf(run(scenario(name), input)), input.calmAt)) {
       const own = crashes.filter(({ target, at }) => target === node && at > after && at <= until)
-      if (until > after) expect(own.length, `${node} after ${after}`).toBe(1)
+      expect(own.length, `${node} after ${after}`).toBe(1)
     }
+  })
+
+  it("crashes an idle node before and after the first call, which waits for all nodes", () => {
+    const [storm, script] = [scenario("projection/storm"), faultFree("projection/storm")]
+    const { at } = [...run(storm, script).trace].find(({ kind }) => kind === Kind.call) as Entry
+    const crashes = exhaustiveFaults(storm, script, "crash").flatMap((faults) => faults())
+    expect(crashes).toContainEqual(expect.objectContaining({ target: "p2", at: at + 1 }))
   })
 
   it("restarts all nodes in a blackout, and takes down the largest minority in a burst", () => {

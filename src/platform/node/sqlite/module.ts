@@ -23,7 +23,7 @@ const nativeMethods = ["aggregate", "createSession", "enableDefensive", "enableL
 
 const openDatabases = () => new Set<Sqlite.DatabaseSync>()
 
-/** Frees the databases that are still open. The functions that are registered in them would keep their whole run in memory. */
+/** Frees the databases that are still open. Otherwise their user-defined functions would keep the finished run in memory. */
 export const freeDatabases = (os: OperatingSystem): void => {
   for (const database of os.state(openDatabases)) database.close()
 }
