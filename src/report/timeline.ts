@@ -118,7 +118,7 @@ export const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY)
     }
     for (const { part, name, violation } of violations.get(entry.index) ?? []) {
       summary()
-      line(`${formatInstant(entry.at)} ms`, "✗", `${inPart(part, name)}: ${violation?.because}`)
+      line(`${formatInstant(violation?.at ?? entry.at)} ms`, "✗", `${inPart(part, name)}: ${violation?.because}`)
     }
   }
   summary()
@@ -195,7 +195,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
   const isShort = options.reported !== undefined && options.trace !== true && usesTcp(scenario)
   const metricWidth = Math.max(32, ...result.metrics.map(({ name }) => widthOf(name)))
   const lines = [
-    `${scenario.name} · seed ${input.seed} · ${firstFew(servers)} and ${plural(clients, "client")}`,
+    `${scenario.name} · seed ${input.seed} · ${firstFew(servers)}${clients === 0 ? "" : ` and ${plural(clients, "client")}`}`,
     `${scenario.summary}`,
     ...(design.length > 0 ? [`design: ${design.join(" ")}`] : []),
     "",

@@ -147,7 +147,7 @@ describe("the cause", () => {
       ),
     )
     expect(textOf(card, "Rerun")).toBe("Passes without the call “compact”. Still fails without “crash server”.")
-    expect(textOf(card, "What")).toBe("c1 calls “compact”.")
+    expect(textOf(card, "What")).toBe("c1 calls “compact” (call 3).")
   })
 })
 

@@ -356,6 +356,22 @@ describe("a liveness violation", () => {
     expect(late).toMatch(/restarts.*connection gone: ping/s)
   })
 
+  it("has its own time in the timeline, and not that of the last event", async () => {
+    const app = ({ record }: { readonly record: (name: string) => void }) => {
+      record("begins")
+      setInterval(() => {}, 1000)
+    }
+    const system = defineNodeSystem({
+      name: "idle",
+      description: "A node idles.",
+      nodes: { app },
+      invariants: finishes,
+    })
+    const scenario = defineScenario({ system, name: "test/script", script: { calls: [], calmAt: 3000, until: 9000 } })
+    const result = await outsidePromises(() => run(scenario, scenario.script(1)))
+    expect(formatRun(result).join("\n")).toMatch(/^ +9000 ms +✗ +done: /m)
+  })
+
   it("does not mention faults in a run that has none", async () => {
     const nodes = { app: ({ record }: { readonly record: (name: string) => void }) => record("begins") }
     const system = defineNodeSystem({ name: "idle", description: "A node idles.", nodes, invariants: finishes })
@@ -391,6 +407,10 @@ it("a report has no sections for connections and standard error if they would be
     invariants: ({ facts }) => ({ unique: atMostOnce("Ids are unique.", facts("id").map(Number)) }),
   })
   expect(await reportOfScript(system, [])).not.toMatch(/CONNECTIONS|STDERR|DIFF|NEAREST/)
+})
+
+it("an empty string in a value is visible", () => {
+  expect(formatPlainData({ _tag: "set", payload: { key: "a", text: "" } })).toBe('set key a, text ""')
 })
 
 it("a value keeps its keys at any depth", () =>

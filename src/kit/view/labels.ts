@@ -34,7 +34,7 @@ const isRecord = (value: unknown): value is object =>
 
 /** Formats a value inside another. A record without a tag keeps its keys, as in `{ r2: 1 }`. */
 const formatField = (value: unknown): string => {
-  if (!isRecord(value)) return formatPlainData(value)
+  if (!isRecord(value)) return value === "" ? '""' : formatPlainData(value)
   const fields = Object.entries(value).map(([name, each]) => `${name}: ${formatField(each)}`)
   return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`
 }

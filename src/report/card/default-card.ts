@@ -67,7 +67,10 @@ const defaultSteps = ({ problem: run, violated, causes, clues }: Analysis): read
   const called = causes.flatMap((cause) =>
     entriesOf(run, [cause], Kind.call)
       .slice(0, 1)
-      .map((entry) => ({ entry, what: `${cause.client} calls “${formatCall(run.result, cause)}”` })),
+      .map((entry) => ({
+        entry,
+        what: `${cause.client} calls “${formatCall(run.result, cause)}” (${operationName(cause.id)})`,
+      })),
   )
   const past = pastOfViolation(run.result, violated)
   const before = Array.from({ length: last }, (_, index) => index).filter((index) => past.has(index))
