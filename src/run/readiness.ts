@@ -7,7 +7,7 @@ import { canRetryWithPromises, type Entry, Kind, withoutStack } from "#sim"
 import type { Fault } from "#world"
 import { drawValues } from "./draw.ts"
 import type { Input } from "./input/input.ts"
-import { targetsOf } from "./resolve.ts"
+import { realServersOf, targetsOf } from "./resolve.ts"
 import { endedInError } from "./result.ts"
 import { maxStartup, Run } from "./run.ts"
 import type { Scenario } from "./scenario/scenario.ts"
@@ -116,7 +116,9 @@ export const readyAt = (scenario: Scenario, input: Input): number => {
   const times = samples.map(({ at }) => at)
   const spread = Math.max(...times) - Math.min(...times)
   // The samples stand for all runs, unless the start depends on chance or may depend on a parameter.
-  const isTypical = spread <= 10_000 + Math.max(...times) / 10 && Object.keys(size).length === 0
+  // A step of a real server takes up to 20 ms, and a trial for each input would nearly double the cost of its run.
+  const noise = realServersOf(scenario).length > 0 ? 60_000 : 10_000
+  const isTypical = spread <= noise + Math.max(...times) / 10 && Object.keys(size).length === 0
   const own = isTypical ? undefined : measure(scenario, input, samples[0]?.workers)
   const at = isTypical || own instanceof DefinitionError ? Math.max(...times) + 2 * spread : (own?.at ?? 0)
   return at <= 1 ? 0 : Math.ceil((1.05 * at + 10_000) / grain) * grain
