@@ -6,6 +6,7 @@
  * draws are keyed by their cause, so a removal does not change unrelated draws.
  */
 import { type Input, type Scenario, usesTcp } from "#run"
+import { removeAndAimAgain } from "./aim.ts"
 import { alignLateMessages, mergeDelays } from "./delays.ts"
 import { halveDurations, mergeFaults, replaceRatesWithMessages, simplifyFaults } from "./faults.ts"
 import { mergeOperations, raceTwoOperations, removeOperationPairs, shortenCalls, simplifyCalls } from "./operations.ts"
@@ -49,6 +50,7 @@ const removalPasses: readonly Pass[] = [
   mergeDelays,
   useActualCallTimes,
   lowerSize,
+  removeAndAimAgain,
   removeOperations,
   truncateAtViolation,
   shiftEarlier,
