@@ -10,12 +10,14 @@ import type { Nemesis } from "./nemesis.ts"
 
 const begins = /(?:^|; )(?:begin|start transaction)\b/i
 const ends = /(?:^|; )(?:commit|end|abort|rollback(?! to))\b[^;]*$/i
-const writes = /^(?:insert|update|delete|merge)\b/i
+const writes = /^(?:with\b.*[()] ?)?(?:insert|update|delete|merge)\b/i
+const reads = /^(?:select|with)\b/i
 const handshake = /^(?:hello|auth|client|info|select|ping)\b/i
 
 /**
  * Where a fault can fall, with its weight in `openTransactions`. A response is the last moment before the client sends its next
- * statement. A single write is one outside a transaction. The client of a commit on its way to a replica is that replica.
+ * statement. A single write or read is one outside a transaction. The client of a commit on its way to a replica is that replica.
+ * A remote call is a request to another program, such as a payment API, whose effect no transaction can undo.
  */
 const places = {
   "before COMMIT": 4,
@@ -24,30 +26,37 @@ const places = {
   "after COMMIT": 1,
   "after a write": 2,
   "after a statement": 1,
+  "after a single read": 1,
   "before a replica": 6,
   "before a command": 3,
   "after a command": 3,
+  "after a remote call": 4,
 } as const
 type Place = keyof typeof places
 
 /** Returns a function that follows the connections to real servers in a trace. For an entry at one of the places, it also returns the two nodes. */
-const followStatements = (run: Run) => {
+export const followStatements = (run: Run) => {
   const servers = new Map(
     run.parts.flatMap(({ nodes }) => nodes.flatMap(({ id, server }) => (server ? [[id, server]] : []))),
   )
   /** The connections that are in a transaction, or past the handshake of Redis. Both ends use one id, except for a final `'`. */
   const open = new Set<string>()
+  /** The latest request on each connection. A response has only its result, which need not show a write. */
+  const requests = new Map<string, string>()
 
   const placeOf = (connection: string, text: string, isResponse: boolean): Place | undefined => {
     if (text.startsWith("WAL up to")) return "before a replica"
     const isOpen = open.has(connection)
+    if (!isResponse) requests.set(connection, text)
     if (!isResponse && !isOpen) return writes.test(text) ? "before a single write" : undefined
     if (!isResponse) return ends.test(text) ? "before COMMIT" : "before a statement"
     if (ends.test(text)) return open.delete(connection) ? "after COMMIT" : undefined
     if (begins.test(text)) open.add(connection)
     // A write outside a transaction has committed, too.
-    if (writes.test(text)) return isOpen ? "after a write" : "after COMMIT"
-    return open.has(connection) ? "after a statement" : undefined
+    const request = requests.get(connection) ?? ""
+    if (writes.test(text) || writes.test(request)) return isOpen ? "after a write" : "after COMMIT"
+    if (open.has(connection)) return "after a statement"
+    return reads.test(request) ? "after a single read" : undefined
   }
 
   /** Each command is atomic, so the races are between any two. */
@@ -62,12 +71,17 @@ const followStatements = (run: Run) => {
     const segment = value as TcpSegment | null
     if (kind !== Kind.send || segment?._tag !== "~bytes") return undefined
     const [from, to] = [run.nodeInfos[node], run.nodeInfos[peer]]
-    const isResponse = servers.has(from?.id ?? "")
+    // The side that has accepted a connection sends its id without a final `'`.
+    const isResponse = !segment.id.endsWith("'")
     const [client, server] = isResponse ? [to, from] : [from, to]
-    if (client === undefined || server === undefined || !servers.has(server.id)) return undefined
+    if (client === undefined || server === undefined) return undefined
     const text = segment.messages?.map(({ head }) => head).join("; ") ?? ""
     const { protocol, evicts } = servers.get(server.id) ?? {}
-    const place = (protocol === "redis" ? placeInRedis : placeOf)(segment.id.replace(/'$/, ""), text, isResponse)
+    const place: Place | undefined = servers.has(server.id)
+      ? (protocol === "redis" ? placeInRedis : placeOf)(segment.id.replace(/'$/, ""), text, isResponse)
+      : isResponse && !client.client
+        ? "after a remote call"
+        : undefined
     return place && { place, text, client, server, protocol, evicts }
   }
 }
@@ -86,7 +100,7 @@ const drawPerKind = (run: Run, prng: Prng) => {
 }
 
 /** The fault that delays a message, if `delay` is not 0. No data is still delayed in the recovery phase. */
-const delayed = (run: Run, { from, to, key }: OutgoingMessage, delay: number) =>
+export const delayed = (run: Run, { from, to, key }: OutgoingMessage, delay: number) =>
   delay === 0
     ? undefined
     : ({ kind: "late", target: `${from}->${to}#${key}`, value: Math.min(delay, run.input.calmAt - run.now) } as const)
@@ -111,7 +125,7 @@ export const openTransactions = (run: Run, prng: Prng, protocol?: "redis"): Neme
     isTrigger: (entry) => {
       delay = 0
       const seen = follow(entry)
-      if (seen === undefined || seen.protocol !== protocol) return false
+      if (seen === undefined || (seen.protocol !== protocol && seen.place !== "after a remote call")) return false
       if (!isDrawn(seen.place, (faultsPerPlace * places[seen.place]) / 2)) return false
       const { client, server } = seen
       const action = prng.pick(chosen)
