@@ -4,10 +4,16 @@ import { execFileSync } from "node:child_process"
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import * as Result from "effect/Result"
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { inputOfBatch, shake, shrink, sweep } from "#explore"
+import { type Input, readSaved, run, type Scenario } from "#run"
+import { outsidePromises } from "#sim"
+import { loadScenarios } from "../../../src/cli/load/catalogue.ts"
+import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { runCli, runCliJson } from "../../commands/cli/run-cli.ts"
 import { hasRedis } from "../../support/fixtures/redis/conversation.ts"
-import { isThorough, sample } from "../../support/thorough/scale.ts"
+import { isThorough, sample, seed } from "../../support/thorough/scale.ts"
 
 const folder = fileURLToPath(new URL("../../../demos/real-packages", import.meta.url))
 
@@ -61,6 +67,19 @@ describe.each(findings)("the counterexample for $invariant in $system", ({ syste
   })
 })
 
+/** Runs random inputs of a system in two processes, in opposite orders. */
+const expectEqualDigests = (system: string): void => {
+  const script = join(import.meta.dirname, "../../support/fixtures/redis/digests.ts")
+  const runs = Array.from({ length: isThorough ? 20 : 2 }, (_, nth) => String(nth + 1))
+  const digests = (order: readonly string[]) => {
+    const args = ["--conditions=snowglobe-source", script, join(folder, system, "system.js"), ...order]
+    return execFileSync(process.execPath, args, { encoding: "utf8" }).trim().split("\n")
+  }
+  const forwards = digests(runs)
+  expect(new Set(forwards).size).toBe(runs.length)
+  expect(digests(runs.toReversed()).reverse()).toEqual(forwards)
+}
+
 describe.skipIf(!hasRedis)("with a real Redis", () => {
   const load = (system: string) => ["--load", join(folder, system, "system.js")]
   const replay = (system: string, invariant: string, ...flags: readonly string[]) =>
@@ -84,23 +103,7 @@ describe.skipIf(!hasRedis)("with a real Redis", () => {
 
   it.each(sample(["bullmq", "ioredis"], 2))(
     "gives %s the same digests in two processes, in opposite orders",
-    (system) => {
-      const script = join(import.meta.dirname, "../../support/fixtures/redis/digests.ts")
-      const runs = Array.from({ length: isThorough ? 20 : 2 }, (_, nth) => String(nth + 1))
-      const digests = (order: readonly string[]) =>
-        execFileSync(
-          process.execPath,
-          ["--conditions=snowglobe-source", script, join(folder, system, "system.js"), ...order],
-          {
-            encoding: "utf8",
-          },
-        )
-          .trim()
-          .split("\n")
-      const forwards = digests(runs)
-      expect(new Set(forwards).size).toBe(runs.length)
-      expect(digests(runs.toReversed()).reverse()).toEqual(forwards)
-    },
+    expectEqualDigests,
   )
 
   it.each([
@@ -130,4 +133,57 @@ describe("the Express tutorial", () => {
     expect(flawed).toMatchObject({ code: 1, out: expect.stringMatching(/✗ charged-once.*POST \/charges → 201/s) })
     expect((await replayIn(files)).code).toBe(0)
   })
+})
+
+describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () => {
+  let shop: Scenario
+  beforeAll(async () => {
+    const scenarios = await loadScenarios([join(folder, "bookshop/system.js")])
+    shop = scenarios.find(({ name }) => name === "bookshop/storm") as Scenario
+  })
+
+  const expectSmall = ({ operations, faults }: Input) => {
+    expect(operations.length).toBeLessThanOrEqual(4)
+    expect(faults.length).toBeLessThanOrEqual(2)
+  }
+
+  describe.each([
+    { invariant: "sees-own-order", design: { reads: "replica" } },
+    { invariant: "fresh-price", design: { fills: "plain" } },
+    { invariant: "every-order-charged", design: { jobs: "after-commit" } },
+    { invariant: "charged-once", design: { retries: "blind" } },
+  ])("with $design", ({ invariant, design }) => {
+    it(`violates ${invariant} in a small counterexample, which passes with the fix`, async () => {
+      const { input } = Result.getOrThrow(readSaved(join(folder, "bookshop", `${invariant}.json`)))
+      const verdictsWith = async (design: Input["design"]) => {
+        const result = await outsidePromises(() => run(shop, { ...input, design }, { stopAtViolation: true }))
+        return Object.fromEntries(result.invariants.map(({ name, verdict }) => [name, verdict]))
+      }
+      expectSmall(input)
+      expect(input.design).toEqual(design)
+      expect(await verdictsWith(design)).toMatchObject({ [invariant]: "violated" })
+      const fixed = await verdictsWith({})
+      expect(fixed).toMatchObject({ [invariant]: "holds" })
+      expect(Object.values(fixed)).not.toContain("violated")
+    })
+
+    // A run takes over 1 CPU second, so the seed is fixed, and shrinking gets only enough candidates to remove calls and faults.
+    it("has a flaw that the search finds and shrinks", { tags: "thorough" }, () =>
+      outsidePromises(() => {
+        const batch = { seed: 1, design }
+        const [found] = sweep(shop, batch, 0, 200).findings
+        expect(found).toMatchObject({ invariant })
+        expectSmall(shrink(shop, inputOfBatch(shop, batch, found?.run ?? 0), invariant, { maxCandidates: 30 }).input)
+      }),
+    )
+  })
+
+  it("holds with all its fixes", { tags: "thorough" }, async () => {
+    const { verdict, violation, inconclusive } = await outsidePromises(() => shake(shop, { seed, runs: 30 }))
+    expect({ verdict, violation: violation?.invariant, inconclusive }).toEqual({ verdict: "holds" })
+  })
+
+  it("gives the same digests in two processes, in opposite orders", { tags: "thorough" }, () =>
+    expectEqualDigests("bookshop"),
+  )
 })
