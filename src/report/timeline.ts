@@ -212,6 +212,9 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
       : [`  faults: ${fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")}`, ""]),
     ...unknownHostsAdvice(result.unknownHosts),
     ...(result.defect === undefined ? [] : [`no verdict because of an error: ${result.defect}`]),
+    ...(scenario.needsFault && input.faults.length === 0
+      ? ["This scenario needs a fault: inject one with --faults or in --tui, or let shake find one."]
+      : []),
     `${signs[result.verdict]} ${result.verdict} after ${formatInstant(result.virtualMicros)} ms, digest ${result.digest}`,
     ...(options.reported === undefined ? [replayLine(result, options.load ?? [])] : []),
   ].map(printable)

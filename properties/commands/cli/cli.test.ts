@@ -327,7 +327,7 @@ describe("the built binary", () => {
     const file = fileURLToPath(new URL("../../support/fixtures/stuck.ts", import.meta.url))
     const { code, errText } = await start(["run", "restless/storm", "--load", file]).ended
     expect(code).toBe(1)
-    expect(errText).toMatch(/^snowglobe: restless is stuck in an infinite loop at \S+stuck\.ts:\d+:\d+\n$/)
+    expect(errText).toMatch(/^snowglobe: restless is stuck in an infinite loop at .+stuck\.ts:\d+:\d+\n$/)
   })
 
   it("exits quietly when its output pipe is closed", async () => {

@@ -128,7 +128,7 @@ describe("explain", () => {
       pathOf("../../../demos/register.ts"),
     )
     expect(code).toBe(0)
-    expect(out).toMatch(/✗ linearizable.*shake register\/storm --design write=in-memory --load \S+register\.ts$/s)
+    expect(out).toMatch(/✗ linearizable.*shake register\/storm --design write=in-memory --load .+register\.ts'?$/s)
   })
 
   it.each([

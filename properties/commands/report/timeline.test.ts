@@ -126,6 +126,11 @@ describe("formatRun", () => {
     expect(neverChecked(lines)).not.toEqual([])
   })
 
+  it("says so if the scenario shows its flaw only with a fault that the run lacks", () => {
+    expect(formatRun(runWith(invariant)).join("\n")).toContain("This scenario needs a fault")
+    for (const result of [lost, held]) expect(formatRun(result).join("\n")).not.toContain("needs a fault")
+  })
+
   it("omits events after the given time", () => {
     const instant = /^ *([\d.]+) ms {2}/
     const instants = (lines: readonly string[]) =>

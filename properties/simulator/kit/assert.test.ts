@@ -28,6 +28,6 @@ const withdraw = (cents: number) => runScript(account, { calls: [[10, { _tag: "w
 it("a failed assertion is a defect of its node, with the assumption and its line", () => {
   expect(defectOf(withdraw(1))).toBeUndefined()
   expect(defectOf(withdraw(0))).toMatch(
-    /^server: AssertionError: expected that an amount is positive at \S+assert\.test\.ts:\d+:\d+$/,
+    /^server: AssertionError: expected that an amount is positive at .+assert\.test\.ts:\d+:\d+$/,
   )
 })

@@ -24,7 +24,7 @@ it.each([
   const cwd = mkdtempSync(join(tmpdir(), "snowglobe-leak-"))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: "utf8" })
-  expect(stdout + stderr).toMatch(/writeFileSync of node:fs at \S+leak\.ts:\d+/)
+  expect(stdout + stderr).toMatch(/writeFileSync of node:fs at .+leak\.ts:\d+/)
   expect(stdout).not.toMatch(/\bholds\b/)
   expect(status).not.toBe(0)
   expect(readdirSync(cwd)).toEqual([])

@@ -98,7 +98,7 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
     worker.end()
     const incompatible = start("work", "--jobs", "1")
     const coordinator = start("shake", "register/storm", ...load)
-    await incompatible.waitForLog(/skipping register\/storm: it needs snowglobe work --load \S+register\.ts/)
+    await incompatible.waitForLog(/skipping register\/storm: it needs snowglobe work --load .+register\.ts/)
     await coordinator.waitForLog(/no worker yet, and 1 with different code or --load files/)
   })
 

@@ -183,8 +183,8 @@ describe("a program in a node", () => {
 
   const Hidden = Effect.runSync(Queue.unbounded<number>())
   it.each<readonly [what: string, program: Effect.Effect<unknown, unknown, NodeServices>, line: RegExp]>([
-    ["async functions", Effect.tryPromise(async () => 1), /a promise at \S+effect-features\.test\.ts/],
-    ["runPromise", Effect.sync(() => void Effect.runPromise(Effect.void)), /a promise at \S+effect-features\.test\.ts/],
+    ["async functions", Effect.tryPromise(async () => 1), /a promise at .+effect-features\.test\.ts/],
+    ["runPromise", Effect.sync(() => void Effect.runPromise(Effect.void)), /a promise at .+effect-features\.test\.ts/],
     [
       "fetch",
       Effect.provide(HttpClient.get("http://localhost"), FetchHttpClient.layer),
@@ -226,7 +226,7 @@ describe("a program in a node", () => {
     const dies = Effect.die(new Error("gone", { cause: new Error("the disk") }))
     expect(logs(Effect.andThen(Effect.forkDetach(dies), Effect.sleep(1)))).toEqual([
       expect.stringMatching(
-        /^a fiber died: Error: gone (?:.|\n)*the disk(?:.|\n)* at \S+effect-features\.test\.ts:\d+:\d+$/,
+        /^a fiber died: Error: gone (?:.|\n)*the disk(?:.|\n)* at .+effect-features\.test\.ts:\d+:\d+$/,
       ),
     ])
     expect(logs(Effect.exit(dies))).toEqual([])

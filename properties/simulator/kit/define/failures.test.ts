@@ -146,7 +146,7 @@ describe("a background fiber", () => {
     ["again and again", Effect.forever(Effect.andThen(forkScoped(dies), Effect.sleep(400)))],
   ])("that dies unobserved is a defect: %s", (how, program) => {
     const { flaw } = beside(program)
-    expect(flaw?.because).toMatch(/^server: \w*Error: .* at \S+failures\.test\.ts:\d+:\d+$/)
+    expect(flaw?.because).toMatch(/^server: \w*Error: .* at .+failures\.test\.ts:\d+:\d+$/)
     expect(flaw?.at).toBe(how === "at once" || how === "thrown" ? 0 : 300_000)
   })
 
@@ -202,7 +202,7 @@ describe("a background fiber", () => {
     expect(flaw).toBeUndefined()
     expect(logs).toEqual([
       expect.stringMatching(
-        /^a fiber failed, and no other fiber observed it: Refused.* at \S+failures\.test\.ts:\d+:\d+$/s,
+        /^a fiber failed, and no other fiber observed it: Refused.* at .+failures\.test\.ts:\d+:\d+$/s,
       ),
     ])
   })
@@ -243,7 +243,7 @@ describe("an invalid handler", () => {
   it("is reported if it fails with an undeclared error", () => {
     const fails = () => Effect.suspend(() => Effect.fail(new NotLeader({ leader: null })))
     expect(flawWith(fails)).toMatch(
-      /^server: Error: "ask" fails with NotLeader, which its Rpc does not declare: add `error: NotLeader` at \S+failures\.test\.ts/,
+      /^server: Error: "ask" fails with NotLeader, which its Rpc does not declare: add `error: NotLeader` at .+failures\.test\.ts/,
     )
     expect(flawWith(() => Effect.fail("full"))).toContain('fails with "full", which its Rpc does not declare')
   })
@@ -262,7 +262,7 @@ describe("an invariant that throws", () => {
     })
   const gone = (): boolean => (undefined as unknown as { readonly is: boolean }).is
   const line =
-    /^invariant "wrong" throws at \S+failures\.test\.ts:\d+:\d+: TypeError: Cannot read properties of undefined/
+    /^invariant "wrong" throws at .+failures\.test\.ts:\d+:\d+: TypeError: Cannot read properties of undefined/
 
   it.each([
     ["checks", always("It holds.", ({ on, check }) => on(successes(Ask), () => check(gone())))],
@@ -278,7 +278,7 @@ describe("an invariant that throws", () => {
       on(successes(Ask), ({ response: answer }) => check(answer < 100 || answer > 1e6 || gone())),
     )
     const system = watched(rarely)
-    await expect(holds(system, { seed: 1 })).rejects.toThrow(/invariant "wrong" throws at \S+failures\.test\.ts:\d+/)
+    await expect(holds(system, { seed: 1 })).rejects.toThrow(/invariant "wrong" throws at .+failures\.test\.ts:\d+/)
     const { defect } = shake(scenarioOf(system), { seed: 1, runs: 100 })
     expect(defect?.line).toMatch(line)
   })

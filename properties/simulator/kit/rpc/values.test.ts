@@ -209,7 +209,7 @@ describe("a value that does not match its Schema", () => {
       { ...many, by: { x: 1 } },
       { ...many, at: ["1"] },
     ]) {
-      expect(storing(no, "client")).toMatch(/^c1: Error: the payload of "put" .* at \S+values\.test\.ts:\d+:\d+$/)
+      expect(storing(no, "client")).toMatch(/^c1: Error: the payload of "put" .* at .+values\.test\.ts:\d+:\d+$/)
       expect(storing(no, "node")).toMatch(/^server: Error: what is written to \/sort does not match its Schema: /)
     }
   })

@@ -124,7 +124,7 @@ describe("Node's built-in API", () => {
       { level: "Info", words: ["a"] },
       { level: "Error", words: ["b"] },
       { level: "Info", words: ["c"] },
-      { level: "Error", words: [expect.stringMatching(/^Error: d at \S+node-builtins\.test\.ts:\d+:\d+$/)] },
+      { level: "Error", words: [expect.stringMatching(/^Error: d at .+node-builtins\.test\.ts:\d+:\d+$/)] },
     ])
   })
 
