@@ -92,11 +92,36 @@ describe("a wrong response", () => {
         const report = await reportOfScript(chain, calls, "cut:b->c@900")
         const path = [`●.*write ${old}`, "■", `copy ${old}`, "■", `copy ${old}`, "■", "╳①", `●.*write ${old + 1}`, "✗"]
         expect(diagramOf(report)).toMatch(new RegExp(path.join(".*"), "s"))
-        expect(report).toMatch(new RegExp(`write ${old}” sent that value, and c responded after “copy ${old}” from b`))
+        expect(report).toMatch(
+          new RegExp(`write ${old}” last sent that value, and c responded after “copy ${old}” from b`),
+        )
         expect(diagramOf(report).match(/╳/g)?.length, "the lost copies are folded").toBeLessThanOrEqual(2)
       }),
       { numRuns: runs(5) },
     ))
+
+  it("is not attributed to a call that has sent the same number in another field", async () => {
+    const Book = RpcGroup.make(
+      Rpc.make("reprice", { payload: { price: Schema.Int } }),
+      Rpc.make("view", { success: Schema.Struct({ price: Schema.Int, version: Schema.Int }) }),
+    )
+    const handlers = { reprice: () => Effect.void, view: () => Effect.succeed({ price: 20, version: 1 }) }
+    const system = defineSystem({
+      name: "book",
+      description: "A price never changes.",
+      nodes: { shop: serve(Book, Effect.succeed(handlers)) },
+      calls: Book,
+      client: () => client(Book, "shop"),
+      invariants: {
+        fresh: always("A view is fresh.", ({ on, check }) =>
+          on(successes(Book, "view"), () => check(false, () => "old")),
+        ),
+      },
+    })
+    const reportAfter = (price: number) => reportOfScript(system, [call(100, "reprice", { price }), call(500, "view")])
+    expect(await reportAfter(1)).not.toContain("sent that value")
+    expect(await reportAfter(20)).toContain("sent that value")
+  })
 
   it("is shown with the delayed message that is still in flight, and without later calls", async () => {
     const [first, second] = [call(100, "write", { value: 1 }), call(1000, "write", { value: 2 })]

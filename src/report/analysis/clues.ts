@@ -310,7 +310,7 @@ export class Clues {
     const rows = [...news, ...path].map((each) => ({ entry: each.index, ...(isKey(each) && { rank: 0 }) }))
     const after =
       last && `, and ${this.#id(response.node)} responded after ${this.#quote(last)} from ${this.#id(last.peer)}`
-    const what = source && `“${this.#format(source)}” sent that value${after ?? ""}`
+    const what = source && `“${this.#format(source)}” last sent that value${after ?? ""}`
     return what === undefined ? rows : [...rows, { entry: returned.index, what }]
   }
 
@@ -319,8 +319,12 @@ export class Clues {
     const { trace } = this.#result
     const { id, call, outcome } = returned.value as Completion
     const asked = tokensOf([id, call]).map(withoutKey)
-    const values = outcome._tag === "ok" ? tokensOf([outcome.value]).map(withoutKey) : []
-    const isValue = (token: string) => values.includes(withoutKey(token)) && !asked.includes(withoutKey(token))
+    const values = outcome._tag === "ok" ? tokensOf([outcome.value]) : []
+    // Among several numbers, only the key tells which one a call has sent.
+    const keyed = values.filter((token) => token !== withoutKey(token))
+    const comparable = (token: string) => (keyed.length > 1 ? token : withoutKey(token))
+    const isValue = (token: string) =>
+      values.some((each) => comparable(each) === comparable(token)) && !asked.includes(withoutKey(token))
     const isSource = ({ kind, cause, value }: Entry) =>
       kind === Kind.call && cause < 0 && tokensOf(value).some((token) => token !== "null" && isValue(token))
     // The response of a final check is a sentence, and not a value.

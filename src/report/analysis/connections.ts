@@ -171,9 +171,12 @@ export const unansweredIn = (result: RunResult, connections: readonly Connection
   return [...ofTcp, ...ofRpc].sort((a, b) => a.index - b.index)
 }
 
-/** The text of a message or the SQL of a statement, in quotation marks. */
-export const quoteOf = (format: (entry: Entry) => string, entry: Entry): string =>
-  `“${cutMiddle(isSqlStatement(entry.value) ? entry.value.sql : isRedisCommand(entry.value) ? entry.value.command : format(entry), 60)}”`
+/** The text of a message or the SQL of a statement, in quotation marks. A long one loses whole words, because part of an id would mislead. */
+export const quoteOf = (format: (entry: Entry) => string, entry: Entry): string => {
+  const { value } = entry
+  const text = isSqlStatement(value) ? value.sql : isRedisCommand(value) ? value.command : format(entry)
+  return `“${cutMiddle(text, 60).replace(/\w{0,12}…\w{0,12}/, "…")}”`
+}
 
 /** If only one side of a connection has ended, and not just now: the other side, and a clause that says so. */
 export const halfOpen = ({ world }: RunResult, { nodes, ends }: Connection, now: number) => {
