@@ -8,7 +8,7 @@
 import { existsSync } from "node:fs"
 import { dirname, extname } from "node:path"
 import { type MessagePort, workerData } from "node:worker_threads"
-import { type BuildFailure, build, type Loader, type PluginBuild, type ResolveResult, transform } from "esbuild"
+import { type BuildFailure, build, type Loader, type PluginBuild, type ResolveResult, stop, transform } from "esbuild"
 import { assignmentsIn, compilerOption, dynamicImport, isInPackage, tsconfigOf } from "./source-files.ts"
 
 /** An `import` or `export … from` statement. */
@@ -225,7 +225,13 @@ const failureOf = ({ errors = [], message }: Partial<BuildFailure>): CompileErro
 const { port, responses } = workerData as { readonly port: MessagePort; readonly responses: Int32Array }
 
 port.on("message", async ([method, args]: readonly [keyof Methods, readonly unknown[]]) => {
-  const result: Promise<unknown> = Reflect.apply(methods[method], undefined, args)
+  const attempt = (): Promise<unknown> => Reflect.apply(methods[method], undefined, args)
+  // Ctrl-C also ends esbuild's own process, but the report that follows may still compile files. After `stop`, esbuild starts a new one.
+  const result = attempt().catch((error: Error) =>
+    /^The service (was stopped|is no longer running)/.test(error.message)
+      ? stop().then(attempt)
+      : Promise.reject(error),
+  )
   port.postMessage(
     await result.then(
       (value) => ({ value }),

@@ -209,7 +209,7 @@ const splitBrain = defineScenario({
   about: ["one-primary-per-epoch", "acknowledged-writes-survive"],
   opening: {
     at: 700_000,
-    question: "Partitions separate all 3 nodes from each other. How many primaries will there be?",
+    question: "n1, n2 and n3 cannot reach each other. How many primaries will there be?",
     selects: "n1",
   },
   card: cards.splitBrain,
