@@ -320,7 +320,7 @@ export class Clues {
     const { id, call, outcome } = returned.value as Completion
     const asked = tokensOf([id, call]).map(withoutKey)
     const values = outcome._tag === "ok" ? tokensOf([outcome.value]) : []
-    // Among several numbers, only the key tells which one a call has sent.
+    // Among several numbers, only the key identifies the one that a call has sent.
     const keyed = values.filter((token) => token !== withoutKey(token))
     const comparable = (token: string) => (keyed.length > 1 ? token : withoutKey(token))
     const isValue = (token: string) =>
