@@ -123,6 +123,12 @@ const competingConsumers = defineScenario({
 })
 
 /**
+ * The recovery phase of random runs with slow work. Every attempt of a poison message occupies a worker, so 12 of them with 4 attempts
+ * of 5 s keep 2 workers busy for 120 s. A run ends as soon as the queue is empty.
+ */
+const drainMillis = 300_000
+
+/**
  * "1,000 uploads in 1 minute? Queue holds them; processors work through them steadily" (article 004, line 606), with 10
  * workers and 4 s per image. Nothing is lost, but the last image is ready 5.5 minutes after the burst.
  */
@@ -145,7 +151,7 @@ const uploads = defineScenario({
     until: 600_000,
   },
   // Random runs with the full workload would take minutes each.
-  storm: { millis: 3000, operations: 10, faults: 6, settleMillis: 60_000, parameters: ["clients"] },
+  storm: { millis: 3000, operations: 10, faults: 6, settleMillis: drainMillis, parameters: ["clients"] },
 })
 
 /** A queue whose producer uploads 5 MB images at `uplink` Mbit/s. Each image takes 5 s to process. */
@@ -173,7 +179,7 @@ const slowUpload = defineScenario({
   },
   card: cards.slowUpload,
   script: { calls: [every(2500, 4, (at) => publish(at, 1), 500)], calmAt: 11_000, until: 60_000 },
-  storm: { millis: 3000, operations: 10, faults: 6, settleMillis: 60_000, parameters: [] },
+  storm: { millis: 3000, operations: 10, faults: 6, settleMillis: drainMillis, parameters: [] },
 })
 
 /**
