@@ -58,6 +58,8 @@ const withAimed = (reduction: Reduction, input: Input, fault: Fault, old: Sent |
 /** Removes faults and operations, and moves each remaining fault with the message that it aims at. */
 export const removeAndAimAgain = (reduction: Reduction): void => {
   if (realServersOf(reduction.scenario).length === 0 || reduction.smallest.faults.length > maxFaults) return
+  // A rolling restart stops its nodes at different times, so it aims at no single message, and the replays would be wasted.
+  if (reduction.smallest.faults.every(({ kind }) => kind === "upgrade")) return
   let sent: readonly Sent[] | undefined
   const tryAimed = ({ faults, ...rest }: Input): boolean => {
     if (faults.length === 0 || !reduction.hasBudget) return false
