@@ -88,7 +88,11 @@ describe("a value that the scenario is not tuned for", { tags: "slow" }, () => {
       await runCliInline("shake", "list/trim-race", "--param", "batch=11", "--runs", "1", "--jobs", "1"),
     ).toMatchObject({
       code: 1,
-      err: expect.arrayContaining([expect.stringContaining("tuned for batch=10; with batch=11")]),
+      err: [
+        expect.stringMatching(/^snowglobe: run 1 violates /),
+        expect.stringMatching(/^snowglobe: shrinking; /),
+        expect.stringContaining("tuned for batch=10; with batch=11"),
+      ],
     })
   })
 })
