@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
 import { SweepAggregator, shake } from "#explore"
-import { decodeToken, quote, run, scenarioOf } from "#run"
+import { decodeToken, run, scenarioOf, shellQuote } from "#run"
 import { scenarios } from "#scenarios"
 import { oneNode } from "../../../../demos/register.ts"
 import { formatProgress } from "../../../../src/cli/output/progress.ts"
@@ -217,7 +217,7 @@ describe("shake", () => {
     )
     expect(violated).toMatchObject({ code: 1, json: { violation: { invariant: "linearizable", operations: 2 } } })
     for (const { replay } of [violated.json.report, violated.json.report.nearest])
-      expect(replay).toContain(`--load ${quote(load)}`)
+      expect(replay).toContain(`--load ${shellQuote(load)}`)
     const again = await runCliInlineJson("replay", violated.json.violation.token, "--load", load)
     expect(again).toMatchObject({ code: 1, err: [], json: { changed: false } })
     expect(decodeToken(violated.json.violation.token)).toMatchObject({ success: { invariant: "linearizable" } })
