@@ -138,9 +138,10 @@ const wrapCrypto = (module: Owner): void => {
   for (const [made, methods] of Object.entries(cryptoMethods))
     for (const [name, virtual] of Object.entries(methods)) wrapMethod(prototypeOf(module[made]), name, virtual)
   for (const [name, virtual] of Object.entries(cryptoFunctions)) wrap(module, name, virtual)
-  // Node does not export the class of private keys, so this finds it through an Ed25519 key of zeros.
+  // Node does not export the class of private keys, so this finds it through an Ed25519 key of zeros, in PKCS #8.
   const { createPrivateKey } = module as Partial<Record<string, (key: object) => object>>
-  const key = createPrivateKey?.({ key: { kty: "OKP", crv: "Ed25519", d: "A".repeat(43), x: "" }, format: "jwk" })
+  const zeros = `302e020100300506032b657004220420${"00".repeat(32)}`
+  const key = createPrivateKey?.({ key: zeros, encoding: "hex", format: "der", type: "pkcs8" })
   wrapMethod(key && Object.getPrototypeOf(key), "export", exportKey)
 }
 
@@ -338,17 +339,27 @@ export const refuse = (name: string, instead = plainNodeHint, site?: string): ne
 }
 
 let isWrapped = false
+/** The error that has left the platform partly wrapped. */
+let wrapFailure: Error | undefined
 
 /**
  * Wraps the platform's functions. Call it before user code is loaded: a module that has already copied a function into a variable
  * keeps the real one.
+ *
+ * @throws If this version of Node cannot be wrapped. Every later call throws too, so that no simulation runs without its sandbox.
  */
 export const wrapPlatform = (): void => {
+  if (wrapFailure !== undefined) throw wrapFailure
   if (isWrapped) return
   isWrapped = true
-  wrapModules()
-  wrapGlobals()
-  syncBuiltinESMExports()
+  try {
+    wrapModules()
+    wrapGlobals()
+    syncBuiltinESMExports()
+  } catch (cause) {
+    wrapFailure = new Error(`Snowglobe cannot install its sandbox on Node ${process.version}: ${cause}`, { cause })
+    throw wrapFailure
+  }
 }
 
 /** Sets or clears the active sandbox. Returns the previous one, because simulations can be nested. */
