@@ -4,11 +4,12 @@ import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { inputOfBatch, SweepAggregator } from "#explore"
-import { scenarioOf } from "#run"
+import { type Input, scenarioOf } from "#run"
 import { outsidePromises } from "#sim"
 import { StartWorker, shakeInPool } from "../../../../src/cli/pool/pool.ts"
 import { WorkerProcess } from "../../../../src/cli/pool/worker-process.ts"
 import { slowStart } from "../../../support/fixtures/slow-start.ts"
+import { stuckAfterRestart } from "../../../support/fixtures/stuck-after-restart.ts"
 
 it("a worker times out after 60 s of silence, but not after the command was suspended for a day", async () => {
   const onLost = vi.fn()
@@ -56,4 +57,24 @@ it("a killed run of plain Node programs is reported with its input, whose calls 
   const input = await outsidePromises(() => inputOfBatch(scenario, batch, 0))
   expect(input.operations[0]?.at).toBeGreaterThan(3_000_000)
   expect(result.defect).toMatchObject({ hung: true, input })
+})
+
+it("a killed run of Effect programs is reported with the faults that its strategy had chosen", async () => {
+  const scenario = scenarioOf(stuckAfterRestart)
+  const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
+  const load = [join(import.meta.dirname, "../../../support/fixtures/stuck-after-restart.ts")]
+  const restartsIn = ({ faults = [] }: Partial<Input> = {}) => faults.filter(({ kind }) => /crash|bounce/.test(kind))
+  // The strategy of run 14 chooses its faults while the run proceeds.
+  expect(restartsIn(inputOfBatch(scenario, batch, 13, false))).toEqual([])
+  const options = {
+    batch,
+    load,
+    sum: new SweepAggregator(batch, 13, 14),
+    jobs: 1,
+    watchdogMillis: 3000,
+    onProgress: () => {},
+  }
+  const { result } = await Effect.runPromise(shakeInPool(scenario, options))
+  expect(result.defect?.hung).toBe(true)
+  expect(restartsIn(result.defect?.input)).not.toEqual([])
 })
