@@ -255,8 +255,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
       const { questions, challenge, repairs } = lesson
       const file = join(folder, "lesson.html")
       expect(await runCli("lesson", lesson.name, "--save", file)).toMatchObject({ code: 0 })
-      // The largest pages, those of the ring, have 477 kB.
-      expect(readFileSync(file, "utf8").length).toBeLessThan(500_000)
+      expect(readFileSync(file, "utf8").length).toBeLessThan(420_000)
       const page = await browser.open(file, true)
       await untilLessonShows(page, "1 PREDICT")
       await page.until(`document.body.classList.contains("alive")`)

@@ -1,4 +1,5 @@
 /** Bundles the script of a page: the simulator, the viewer and the page's scenarios. Built-in scenarios share one script per system. */
+import { readFileSync } from "node:fs"
 import { dirname, resolve } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
@@ -26,6 +27,11 @@ const bundle = async (program: string, page: string): Promise<string> => {
       onLoad({ filter: /^/, namespace: "globals" }, () => ({
         contents: `export { Buffer, process, setImmediate } from ${quoted(shims)}`,
         resolveDir,
+      }))
+      // A page needs to know which invariants a design can violate, but not the stored tokens, which do not compress.
+      onLoad({ filter: /[\\/]systems[\\/][\w-]+[\\/]counterexamples\.[jt]s$/ }, ({ path }) => ({
+        contents: readFileSync(path, "utf8").replaceAll(/"sg1\.[^"]+"/g, '""'),
+        loader: "ts",
       }))
     },
   }
