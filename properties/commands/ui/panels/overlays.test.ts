@@ -57,6 +57,12 @@ describe("a menu", () => {
     )
   })
 
+  it("does not count its headings as items", () => {
+    const items = Array.from({ length: 40 }, (_, nth) => item(nth, { isHeading: nth % 4 === 0 }))
+    expect(menuOf(items, 1).toString()).toContain(" 1/30 ")
+    expect(menuOf(items, 39).toString()).toContain(" 30/30 ")
+  })
+
   it("truncates the description before the label or the note", () => {
     const frame = menuOf([item(0, { description: "x ".repeat(80), note: "unsound" })], 0).toString()
     expect(frame).toMatch(/▸ a fault0 {2}(x )+x?… {2}unsound │/)
