@@ -46,7 +46,7 @@ const formatTally = (
 ): readonly string[] => {
   const { verdict, runs } = tally
   // No invariant was violated, but a run did not finish. A separate note gives the reason.
-  if (verdict === "violated") return [`${scenario.name}, seed ${seed}: no verdict after ${runs} passing runs`]
+  if (verdict === "violated") return [`${scenario.name}, seed ${seed}: no verdict after ${plural(runs, "passing run")}`]
   return formatPass({ ...tally, verdict, scenario, seed, design: designOf(scenario, design) }, { ascii })
 }
 
@@ -157,7 +157,7 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
             ? leaked.length > 0
               ? [`${scenario.name}, seed ${seed}: violated only after other runs, and not in a fresh process`]
               : !isRepeatable
-                ? [`${scenario.name}, seed ${seed}: no verdict after ${result.runs} passing runs`]
+                ? [`${scenario.name}, seed ${seed}: no verdict after ${plural(result.runs, "passing run")}`]
                 : formatTally(scenario, seed, final, design, ascii)
             : reports.flatMap((report, nth) => [...(nth === 0 ? [] : ["", ""]), ...styledReport(report, ascii)])),
           ...(isInterrupted ? ["", "interrupted, so these results are partial"] : []),

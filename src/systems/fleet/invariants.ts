@@ -5,6 +5,7 @@ import {
   always,
   available,
   calls,
+  counted,
   type EventOrigin,
   type Events,
   eventually,
@@ -44,6 +45,9 @@ import { imageLease } from "./services.ts"
 
 /** Responses to the cohorts of users that a server accepted. */
 const accepted = responses(Machine, "handle").map((exchange) => (exchange.isOk ? exchange : undefined))
+
+const serversAre = (count: number): string =>
+  count === 0 ? "no server is" : `${counted(count, "server")} ${count === 1 ? "is" : "are"}`
 
 const isNode = (role: string, { node }: EventOrigin): boolean => node === role || node.endsWith(`.${role}`)
 
@@ -236,10 +240,7 @@ const onStop = ({ on }: Watch, handle: (stop: Stop, steps: readonly ViolationSte
     handle({ ...stopped, machines: [...stopReasons.values()], remaining }, [
       [servingSince.get(node), `${node} serves requests`],
       [assignedAt.get(node), `the orchestrator orders ${node} to stop`],
-      [
-        at,
-        `${node} stops, and ${remaining === 0 ? "no server is left" : remaining === 1 ? "1 server is left" : `${remaining} servers are left`}`,
-      ],
+      [at, `${node} stops, and ${serversAre(remaining)} left`],
     ])
   })
 }
@@ -306,7 +307,7 @@ export const invariants = {
     (watch) =>
       onStop(watch, ({ why, demand, remaining }, steps) => {
         if (why !== "release") return
-        const because = `${remaining} servers are left for ${demand} requests per second`
+        const because = `${serversAre(remaining)} left for ${demand} requests per second`
         watch.check(remaining * capacity >= demand, () => ({ because, steps }))
       }),
   ),
@@ -359,7 +360,7 @@ export const invariants = {
     "The number of servers is at least the minimum, and at most 1.5 × N + 1 if the peak load needs N servers.",
     ({ on, check, parameters }) => {
       let peak = 0
-      const evidence = new RecentValues<number>((running) => `${running} servers are running or starting`)
+      const evidence = new RecentValues<number>((running) => `${serversAre(running)} running or starting`)
       on(assignmentChanges, ({ machine: id, assignment: { release }, running, plan }, at) => {
         // Some assignments may have been made under a higher load than the current one.
         peak = Math.max(peak, ...Object.values(plan.orders).map(({ load }) => serversFor(load, parameters)))
@@ -368,11 +369,11 @@ export const invariants = {
           ...evidence.steps,
           [at, `the orchestrator orders ${id} to ${release === null ? "stop" : "start"} its server`] as const,
         ]
-        const because = `${running} servers are running or starting, but ${peak} are enough`
+        const because = `${serversAre(running)} running or starting, but the peak load needs only ${peak}`
         check(running <= 1.5 * peak + 1, () => ({ because, steps }))
         const minimum = serversFor({ requests: 0, images: 0 }, parameters)
         check(running >= minimum, () => ({
-          because: `${running} servers are running or starting, but the minimum is ${minimum}`,
+          because: `${serversAre(running)} running or starting, but the minimum is ${minimum}`,
           steps,
         }))
       })
@@ -417,16 +418,19 @@ export const invariants = {
       return () => {
         const forRequests = serversFor({ requests, images: 0 }, parameters)
         if (running < forRequests)
-          return `${requests} requests per second need ${forRequests} servers, but have ${running}`
+          return `${requests} requests per second need ${counted(forRequests, "server")}, but have ${running}`
         const needed = serversFor({ requests: 0, images }, parameters)
         return images === 0 || running >= needed
           ? undefined
           : {
-              because: `a backlog of ${images} images needs ${needed} servers, but has ${running}`,
+              because: `a backlog of ${counted(images, "image")} needs ${counted(needed, "server")}, but has ${running}`,
               steps: [
-                [assignedAt, `${running} servers are running`],
-                [peakAt, `the backlog peaks at ${peak} images`],
-                [updatedAt, `${images} images remain, which need ${needed} servers but have ${running}`],
+                [assignedAt, `${serversAre(running)} running`],
+                [peakAt, `the backlog peaks at ${counted(peak, "image")}`],
+                [
+                  updatedAt,
+                  `the backlog still has ${counted(images, "image")}, and needs ${counted(needed, "server")}`,
+                ],
               ],
             }
       }
