@@ -4,9 +4,13 @@ import type { Counterexamples } from "#kit"
 export const counterexamples: Counterexamples = {
   "method=dump": {
     "latest-backup-is-restorable":
-      "sg1.i1ZyBIFUS4sSw0gFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAAVyBB",
+      "sg1.i1ZyBIEQM2dPcwsFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAAjXIa",
     "restores-are-exact":
       "sg1.VZNNCoMwEIWvErJVYYyN1E1R6AW6Ll1EnVax_jCJpS569zISRLPIYjLJvHy8d5cFr9vVZVMn9mkjZDJoI0MY4ddUbLDSVN08bcxUlgIIzVtshdYAMpQuFaTOzI2h7Sk5MoN9IsnDx9YxMpTNOJMtXqOXuEbPUNW0H8xVDBDEAOFanajtDS15on2VPWmdGepyiS7b6QkgUDY8PJRkAIFmmb5N-HvCdwhbNVjPbyS2Y21WZ7HeHl0zcrrquZ_k7_EHUg0o",
+  },
+  "overlap=start": {
+    "latest-backup-is-restorable":
+      "sg1.VZPBDoIwDIZfZenZJTgnoidNvHsyMTEeyhgZAWHpBgaf3hSICZce2kv79fuf8Hlcb4rkvb5kYpW2SSqZo6l7L6sgyTKqJXxz-w9vq9VRJ0KnXPdJAhvodqn7HhjfilQkbENpCXgNDg2ScdVgz0pnmu3wVL2RRhEitkU-imUugnG26BtLrInrepo1KXD6PV_bDZYa9HCCEJHi7Hip1GAMvH45mHF",
   },
   "target=byte": {
     "restores-match-transfers":

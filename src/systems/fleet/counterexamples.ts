@@ -10,6 +10,10 @@ export const counterexamples: Counterexamples = {
     "users-get-a-good-release":
       "sg1.bZOxDoIwEIZf5dKZJhREoxtPoJOLcTjLCU0oJe0RB-O7m2JKMOGmb_rT--7vTdRxrvY1nmtY_7YpkA-yJZYoW-ca6aknDDHn2RPxIu5oobSgojoLhzzEHiqYFPh47C1bqyQ0fbiQ1zSwOFXrR09j7-adjcU2NqHI_4VsZ8zriUw4rzsK7JGdB4u6MwOpBEWCMsEuQZVgDw0yPjAQzAX6CRFZnr2FdgN71BzdGu4WNZ_7FwvE3p",
   },
+  "deploy=all-at-once": {
+    "no-flapping":
+      "sg1.ZZNNC8IwDIb_SujZgd1Wpx4FQT35dRORuGVz0o_R1oMH_7t0WD_w9kACyfuQHNhKLUVzmqV2N4fvb9MmqSV2XasbNmC1JPJvV1woyBQUIz7OIePpUAAvJulY9MoWVIlrtl_Ot3rz0ffjqyKFOgTqyJakPZvmxdfC_2Ux-ZEhCV1IVGMr3To29dHYgBlbXsh5i95YUFheWk08Qhohi5BHEBFGUKHHMzqC_njg5si6cJ9hsH9pr6iT5h7-TcoEfWJ0SexxfAIAqNv",
+  },
   "rollout=everywhere": {
     "users-get-a-good-release":
       "sg1.VZPBCoNADER_ZcnZBe3WQr35B71K6SHVVIXVhSQipfTfy1q22JzeJWGYzFyhjtNYV6-r2bdtEWKxPalF24fQWSZPKPHOwxPpz7jzZNxkilxiAKNp_9bs1nD0ciFuaVaoyk0IZBC4HUiUUQObCdthnKlIcEjgEhwTlAlOpkPFOwqZ7dVf6ZDl2Qs4eB8WhQpitZ_rQEzwvn0A8nI9",

@@ -17,6 +17,8 @@ export const counterexamples: Counterexamples = {
   "queue=no": {
     available:
       "sg1.i1by8I5M1nX0M_UvT1dAzm2JZYmZOdCsVpxZkgoPKGMDYwMDBRMQYWxsYaCko5RvVGKYZwgOKeRASSqtVAJZpqSjBMpMCuWpxSUKuYmZOQrJpcUl-bmpRcWgKE9JBIUNOEDAMaVkpZSXr1QbCwA7_Sb",
+    "pages-render-in-time":
+      "sg1.VZNBC4MwDIX_Ssl1FtrqHPHgycGunnaQMWSWUVirmJbhvx_pQDbI8cuDl7w3wHLp-tpd7_12Fr9tW8anJbnaMNlVuiCj86xBLtr9ZqXRSolaKwUF5BlYnBv3SBRnb1eSbW6SqRAREx20Rn0yR5WoyODbUpStH93rj1EVok4EBfC6YEowJHZhjss0btDUbDU_GRoI8zfb3ghfwu0DcDNK",
   },
   "servers=no": {
     available:
