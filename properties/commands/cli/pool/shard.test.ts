@@ -61,11 +61,13 @@ describe("shards", () => {
   })
 
   it.runIf(isThorough)("merge to the same counterexample without the shards after it", async () => {
-    // The first violation is in run 14.
-    const flawed = ["shake", storm.name, "--runs", "30", "--design", "recover=trust-length", "--jobs", "1"]
+    // The first violation is in run 53, which belongs to the second shard.
+    const flawed = ["shake", storm.name, "--runs", "120", "--design", "recover=trust-length", "--jobs", "1"]
     const merged = await runCliInlineJson("merge", await runShard(1, 3, flawed, "a"), await runShard(2, 3, flawed, "b"))
     const whole = await runCliInlineJson(...flawed)
-    expect(merged).toMatchObject({ code: 1, err: whole.err })
+    // Only the search itself announces the violation on standard error.
+    expect(whole.err[0]).toContain("run 53 violates")
+    expect(merged).toMatchObject({ code: 1, err: [] })
     expect(withoutTimings(merged.out)).toBe(withoutTimings(whole.out))
   })
 
