@@ -167,7 +167,7 @@ const expectToWork = async (folder: string): Promise<void> => {
 
 describe.concurrent("an install", { timeout }, () => {
   // npm installs all development dependencies to build the clone, which takes too long for the slow tier.
-  it.runIf(isThorough)("from a git URL has type declarations that check the README's code", async () => {
+  it("from a git URL has type declarations that check the README's code", { tags: "thorough" }, async () => {
     const folder = project("from-git", { type: "module" })
     const others = ["effect", "fast-check", "vitest", "@types/node"].map((name) => `${name}@${locked[name]}`)
     await run(folder, "npm", "i", "-D", "--prefer-offline", `git+${pathToFileURL(clone)}`, ...others)
@@ -179,10 +179,10 @@ describe.concurrent("an install", { timeout }, () => {
     await run(folder, "npx", "--no", "--", "snowglobe", "run", "register/storm", "--load", "register.ts")
   })
 
-  it.runIf(isThorough).each([
+  it.each([
     ["publint@0.3.25", "publint", "run", "--strict"],
     ["@arethetypeswrong/cli@0.18.5", "attw"],
-  ])("from the tarball passes %s", async (tool, ...command) => {
+  ])("from the tarball passes %s", { tags: "thorough" }, async (tool, ...command) => {
     await run(clone, "npx", "--yes", "--package", tool, "--", ...command, await tarball())
   })
 

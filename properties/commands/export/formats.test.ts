@@ -195,8 +195,9 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
-  it.runIf(isThorough).each(scenarios.map(({ name }) => name))(
+  it.each(scenarios.map(({ name }) => name))(
     "of %s has the command line's digest, also after a crash",
+    { tags: "thorough" },
     async (name) => {
       const page = await open(name)
       const first = await finishedRun(page)

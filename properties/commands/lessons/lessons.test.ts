@@ -20,7 +20,7 @@ describe.each(lessons.map((each) => [each.title, each] as const))("%s", (_, less
   const isShort = runner.input(lesson, {}).input.until <= maxCheapMicros
 
   // This takes hundreds of runs.
-  it.runIf(isThorough && isShort)("has a par that no shorter fault beats", () => {
+  it.runIf(isThorough && isShort)("has a par that no shorter fault beats", { tags: "thorough" }, () => {
     expect(failures(proveParIsMinimal(runner, lesson, starts))).toEqual([])
   })
 })

@@ -9,7 +9,6 @@ import { GamePlayer } from "../../../src/ui/growing/player.ts"
 import type { Remedy } from "../../../src/ui/growing/remedies.ts"
 import { symptomText } from "../../../src/ui/growing/text.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
-import { isThorough } from "../../support/thorough/scale.ts"
 
 const scenario = scenarios.find(({ name }) => name === "site/growing-up") as Scenario
 
@@ -59,7 +58,7 @@ describe("the growing site", () => {
     ])
   })
 
-  it.runIf(isThorough).each<[string, number, readonly Remedy[]]>([
+  it.each<[string, number, readonly Remedy[]]>([
     ["a cache", 6, ["cache", "replicas", "cdn", "servers", "regions", "queue", "shards", "index", "pooler", "rolling"]],
     [
       "a second region",
@@ -71,11 +70,15 @@ describe("the growing site", () => {
       6,
       ["index", "cores", "servers", "replicas", "pooler", "rolling", "queue", "cache", "shards", "regions", "cdn"],
     ],
-  ])("also lasts if the player starts with %s, and %i remedies gain no day", (_, inVain, order) => {
-    const game = playedBy(order)
-    expect(game.step).toBe("end")
-    expect(game.wastedRemedies).toBe(inVain)
-  })
+  ])(
+    "also lasts if the player starts with %s, and %i remedies gain no day",
+    { tags: "thorough" },
+    (_, inVain, order) => {
+      const game = playedBy(order)
+      expect(game.step).toBe("end")
+      expect(game.wastedRemedies).toBe(inVain)
+    },
+  )
 
   it("accepts a fault at any hour, heals it, and produces a replayable result", () => {
     const game = playedBy(["index"])

@@ -15,7 +15,7 @@ import { defineScenario, run } from "#run"
 import { outsidePromises } from "#sim"
 import { breaks, holds } from "#testing"
 import { bank } from "../../../demos/services/bank/simulation.ts"
-import { isThorough, runs } from "../../support/thorough/scale.ts"
+import { runs } from "../../support/thorough/scale.ts"
 
 it("is found to charge a customer twice when a client retries", { tags: "thorough" }, () =>
   breaks(bank, { design: { retries: "blind" }, invariant: "charged-once", seed: 1, numRuns: 100 }),
@@ -45,7 +45,7 @@ it.each([
 })
 
 // Each run loads Effect once per node, so shrinking and long searches take minutes.
-it.runIf(isThorough)("shrinks the double charge, and reports it on one page", async () => {
+it("shrinks the double charge, and reports it on one page", { tags: "thorough" }, async () => {
   let message = ""
   try {
     await holds(bank, { seed: 1, design: { retries: "blind" } })
@@ -59,7 +59,7 @@ it.runIf(isThorough)("shrinks the double charge, and reports it on one page", as
   expect(lines.length).toBeLessThanOrEqual(43)
 })
 
-it.runIf(isThorough)("charges no customer twice with idempotency keys", async () => {
+it("charges no customer twice with idempotency keys", { tags: "thorough" }, async () => {
   await holds(bank, { seed: 1, numRuns: runs(30) })
 })
 

@@ -6,7 +6,6 @@ import { Kind, outsidePromises } from "#sim"
 import { breaks, holds } from "#testing"
 import { frozenRunner, slowTakeover, storm } from "../../../demos/services/cluster/simulation.ts"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
-import { isThorough } from "../../support/thorough/scale.ts"
 
 const runScript = async (scenario: Scenario, fence: string) => {
   const { digest, verdict, invariants, trace } = await outsidePromises(() =>
@@ -37,7 +36,7 @@ describe.skipIf(findPostgres() === undefined)("the cluster demo", () => {
     expect((await runScript(frozenRunner, "locked-row")).verdict).toBe("holds")
   })
 
-  it.runIf(isThorough)("fails a search without the lock, and passes one with it", async () => {
+  it("fails a search without the lock, and passes one with it", { tags: "thorough" }, async () => {
     await breaks(storm, { design: { fence: "max-token" }, invariant: "one-runner-at-a-time", seed: 2, numRuns: 500 })
     await holds(storm, { seed: 2, numRuns: 100 })
   })

@@ -4,9 +4,8 @@ import { formatReport, formatRun, reportOf } from "#report"
 import { firstViolated, inPart, run } from "#run"
 import { scenarios } from "#scenarios"
 import { effectiveWidth } from "../../commands/report/line-width.ts"
-import { isThorough } from "./scale.ts"
 
-describe.runIf(isThorough)("thoroughly", () => {
+describe("thoroughly", { tags: "thorough" }, () => {
   it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
     "the report of %s fits on one page",
     (_, scenario) => {

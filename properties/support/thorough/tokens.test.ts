@@ -4,9 +4,8 @@ import { describe, expect, it } from "vitest"
 import { scenarios } from "#scenarios"
 import { hostileTokens } from "../../commands/cli/hostile-tokens.ts"
 import { costOf } from "./command-cost.ts"
-import { isThorough } from "./scale.ts"
 
-describe.runIf(isThorough)("thoroughly", () => {
+describe("thoroughly", { tags: "thorough" }, () => {
   it("each hostile token ends in a verdict or one line within 10 s and 500 MB", async () => {
     await fc.assert(
       fc.property(hostileTokens(scenarios), (token) => {

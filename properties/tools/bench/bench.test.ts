@@ -6,7 +6,6 @@ import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { topics } from "#scenarios"
-import { isThorough } from "../../support/thorough/scale.ts"
 import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./baselines.ts"
 import { groups, runLimits } from "./groups.ts"
 import {
@@ -137,7 +136,7 @@ describe("the command", () => {
     })
   })
 
-  it.runIf(isThorough)("prints the selected group as JSON", () => {
+  it("prints the selected group as JSON", { tags: "thorough" }, () => {
     const { groups } = JSON.parse(bench("--json", "--only", "timers").stdout)
     expect(groups).toEqual({ timers: expect.objectContaining({ unit: "ns" }) })
   })

@@ -20,7 +20,7 @@ it("stays linearizable while its processes are killed", { tags: "thorough" }, ()
   expect(status).toBe(0)
 })
 
-it.runIf(isThorough)("returns stale reads on real hardware too under read=any", () => {
+it("returns stale reads on real hardware too under read=any", { tags: "thorough" }, () => {
   const { status, stdout } = runCluster(30, "--design", "read=any")
   expect(stdout).toContain("stale read")
   expect(status).toBe(1)

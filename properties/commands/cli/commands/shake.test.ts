@@ -152,7 +152,7 @@ describe("shake", () => {
     expect(seen).toBe(json.verdicts.violated)
   })
 
-  it.runIf(isThorough)("saves counterexamples in a corpus, and runs them first", async () => {
+  it("saves counterexamples in a corpus, and runs them first", { tags: "thorough" }, async () => {
     const corpus = join(folder, "corpus")
     const args = [
       "shake",

@@ -8,7 +8,6 @@ import { shake } from "#explore"
 import type { Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { shakeJson } from "../../../../src/cli/output/json.ts"
-import { isThorough } from "../../../support/thorough/scale.ts"
 import { runCliInline, runCliInlineJson, withoutTimings } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-shard-"))
@@ -60,7 +59,7 @@ describe("shards", () => {
     }
   })
 
-  it.runIf(isThorough)("merge to the same counterexample without the shards after it", async () => {
+  it("merge to the same counterexample without the shards after it", { tags: "thorough" }, async () => {
     // The first violation is in run 53, which belongs to the second shard.
     const flawed = ["shake", storm.name, "--runs", "120", "--design", "recover=trust-length", "--jobs", "1"]
     const merged = await runCliInlineJson("merge", await runShard(1, 3, flawed, "a"), await runShard(2, 3, flawed, "b"))
@@ -71,7 +70,7 @@ describe("shards", () => {
     expect(withoutTimings(merged.out)).toBe(withoutTimings(whole.out))
   })
 
-  it.runIf(isThorough)("merge to the same result with --every", async () => {
+  it("merge to the same result with --every", { tags: "thorough" }, async () => {
     const every = ["shake", "replication/lost-write", "--every", "crash", "--keep-going", "--jobs", "2"]
     const files = [await runShard(1, 2, every, "a"), await runShard(2, 2, every, "b")]
     expect(withoutTimings((await runCliInlineJson("merge", ...files)).out)).toBe(

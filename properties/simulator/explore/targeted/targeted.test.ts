@@ -209,7 +209,7 @@ describe("targeted runs", () => {
     [{ vote: "in-memory" }, "one-primary-per-epoch"],
     [{ ack: "unsynced-primary" }, "acknowledged-writes-survive"],
   ] as const
-  it.runIf(isThorough).each(hard)("find a subtle protocol bug within 500 runs: %o", (design, invariant) => {
+  it.each(hard)("find a subtle protocol bug within 500 runs: %o", { tags: "thorough" }, (design, invariant) => {
     const { violation } = shake(baseline, { seed: 1, runs: 500, design, invariant })
     expect(violation).toMatchObject({ invariant, how: expect.not.stringMatching(/^random faults/) })
   })
