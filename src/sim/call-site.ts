@@ -7,6 +7,8 @@ export const decodeLocation = (location: string): string =>
     ? location
         .replace(/^file:\/\/(?:\/(?=[A-Z]:))?|[?#].*?(?=(?::\d+){0,2}$)/gi, "")
         .replace(/(?:%[\da-f]{2})+/gi, decodeURIComponent)
+        // On Windows, a file must have the same name whether a frame gives its URL or its path.
+        .replace(/^[A-Z]:.*/is, (path) => path.replaceAll("/", "\\"))
     : location
 
 const ownFolder = decodeLocation(new URL("..", import.meta.url).href)
@@ -53,7 +55,7 @@ const original = (site: string): string | undefined => {
 export const onHost = (site: string): string => site.replace(fileOf(site), (path) => programFiles.get(path) ?? path)
 
 const isUserCode = (site: string): boolean =>
-  !site.startsWith(ownFolder) && !site.startsWith("node:") && !site.includes("/node_modules/")
+  !site.startsWith(ownFolder) && !site.startsWith("node:") && !/[\\/]node_modules[\\/]/.test(site)
 
 /**
  * Rewrites a stack trace for a plain Node program, which may send it to another node, as Express does. It names the lines of the

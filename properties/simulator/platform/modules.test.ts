@@ -1,7 +1,7 @@
 /** The module loader of plain Node programs, compared with Node's own, and the paths at which it finds programs. */
 import { execFileSync } from "node:child_process"
 import { createRequire } from "node:module"
-import { join } from "node:path"
+import { join, posix, sep } from "node:path"
 import { runInThisContext } from "node:vm"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -233,11 +233,13 @@ describe("the loader", () => {
     ["\nconst a = {;", 'Expected identifier but found ";" at FOLDER/used.mjs:2:12'],
     [
       'import { Gone } from "errors"; new Gone()',
-      '/hostFOLDER/node_modules/errors/index.js has no export "Gone" at FOLDER/used.mjs',
+      'MOUNT/node_modules/errors/index.js has no export "Gone" at FOLDER/used.mjs',
     ],
   ])("reports an error in an imported file when the system is defined: %j", (source, message) => {
     const folder = project({ ...errors, "main.mjs": 'import "./used.mjs"', "used.mjs": source })
-    expect(() => systemIn(folder, "main.mjs")).toThrow(`test: client: ${message.replaceAll("FOLDER", () => folder)}`)
+    const mount = posix.join("/host", ...folder.split(sep))
+    const expected = message.replace("MOUNT", () => mount).replace("FOLDER/", () => folder + sep)
+    expect(() => systemIn(folder, "main.mjs")).toThrow(`test: client: ${expected}`)
   })
 
   it.each(["main.mjs", "main.ts", "main.cts"])(
@@ -393,4 +395,13 @@ describe("the file that defines a system", () => {
       "test: cannot tell which file calls defineNodeSystem",
     )
   })
+})
+
+it("a program has POSIX paths on any host, and finds the files beside it", async () => {
+  const imports = ["fs", "os", "path", "url"].map((name) => `import ${name} from "node:${name}"`).join(";")
+  const body = `const file = path.join(url.fileURLToPath(import.meta.url), "../data.txt")
+    const texts = [file, url.pathToFileURL(file), path.relative(".", file)].map((each) => fs.readFileSync(each, "utf8"))
+    return [path.sep, os.EOL, ...texts]`
+  const folder = project({ "main.mjs": client(body, imports), "data.txt": "7" })
+  expect(await responseOf(systemIn(folder, "main.mjs"))).toEqual(["/", "\n", "7", "7", "7"])
 })

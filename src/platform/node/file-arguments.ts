@@ -1,9 +1,9 @@
 /** Reads and validates the arguments of the functions of `node:fs`. The errors have Node's codes, but shorter messages. */
 import { constants } from "node:fs"
-import { fileURLToPath } from "node:url"
 import { inspect } from "node:util"
 import type { OpenFlag } from "effect/FileSystem"
 import { accessOf, epochMillis, type OpenMode } from "#world"
+import { posixUrl, withSlashes } from "./posix.ts"
 
 /** The options of all functions. Each function reads those that Node documents for it. */
 export interface Options {
@@ -48,9 +48,9 @@ export const descriptorOf = (value: unknown): number => integerOf(value, "fd", 0
 
 export const pathOf = (value: unknown): string => {
   const path =
-    value instanceof URL ? fileURLToPath(value) : value instanceof Uint8Array ? `${Buffer.from(value)}` : value
+    value instanceof URL ? posixUrl.fileURLToPath(value) : value instanceof Uint8Array ? `${Buffer.from(value)}` : value
   if (typeof path !== "string") return invalid("ERR_INVALID_ARG_TYPE", "path", value)
-  return path.includes("\0") ? invalid("ERR_INVALID_ARG_VALUE", "path", value) : path
+  return path.includes("\0") ? invalid("ERR_INVALID_ARG_VALUE", "path", value) : withSlashes(path)
 }
 
 /** Reads an object of options, or an encoding in its place. */

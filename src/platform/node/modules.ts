@@ -9,6 +9,7 @@ import { callSiteHere, refuse } from "#world"
 import type { processScope } from "./compiler.ts"
 import { EsModules, type Exports, ModuleGraph, type Target } from "./es-modules.ts"
 import { builtInTarget, LoaderHooks, targetOf, urlOf } from "./loader-hooks.ts"
+import { packageFoldersOf } from "./posix.ts"
 import { type FileCode, type ModuleScope, Project } from "./project.ts"
 import { programPath } from "./source-files.ts"
 
@@ -41,10 +42,6 @@ export interface ModuleHost {
   /** Runs the body of a file. */
   readonly evaluate: <A>(code: FileCode, body: () => A) => A
   readonly loadAddon: (path: string) => never
-}
-
-const { _nodeModulePaths: packageFoldersOf } = RealModule as unknown as {
-  readonly _nodeModulePaths: (folder: string) => string[]
 }
 
 const ignored = () => {}

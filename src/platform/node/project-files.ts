@@ -4,9 +4,10 @@
  * A file or directory is copied from the host when a program first reaches it, and is then durable like any other. Only names and
  * contents are copied, so a run does not depend on the host's timestamps, permissions or inode numbers. Nothing is copied back.
  */
-import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { Directory, type DiskNode, hashText, Inode, IoError, outsideSandbox } from "#world"
+import { isWindowsHost } from "./posix.ts"
 import { hostPath, packageRoot, programPath, projectRoot } from "./source-files.ts"
 
 export interface Deployment {
@@ -63,6 +64,14 @@ const follow = (link: string) => {
   }
 }
 
+/** Windows has no root directory, so `/host` contains its drives. */
+const copyDrives = (directory: Directory): void => {
+  for (const drive of Array.from("ABCDEFGHIJKLMNOPQRSTUVWXYZ", (letter) => `${letter}:`)) {
+    const origin: Origin = { path: `/host/${drive}`, trail: [`${drive}\\`] }
+    if (existsSync(origin.trail[0])) origins.set(install(directory, drive, Directory, origin.path), origin)
+  }
+}
+
 const copyEntries = (directory: Directory, { path, trail }: Origin): void => {
   for (const entry of readdirSync(trail[0], { withFileTypes: true })) {
     const file = join(trail[0], entry.name)
@@ -80,9 +89,11 @@ export const copyIn = (node: DiskNode | undefined): void => {
   const origin = node && origins.get(node)
   if (node === undefined || origin === undefined) return
   try {
-    outsideSandbox(() =>
-      node instanceof Inode ? node.install(readFileSync(origin.trail[0])) : copyEntries(node, origin),
-    )
+    outsideSandbox(() => {
+      if (node instanceof Inode) node.install(readFileSync(origin.trail[0]))
+      else if (isWindowsHost && origin.path === "/host") copyDrives(node)
+      else copyEntries(node, origin)
+    })
   } catch {
     throw new IoError("PermissionDenied", "the host cannot read it", "EACCES")
   }

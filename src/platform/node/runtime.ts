@@ -22,6 +22,7 @@ import { undiciScript } from "./internals.ts"
 import { type MainModule, Modules } from "./modules.ts"
 import { openSockets, simulatedNet } from "./net.ts"
 import { callbackIn, type OperatingSystem, systemError } from "./os.ts"
+import { isWindowsHost, posixUrl } from "./posix.ts"
 import { simulatedSqlite } from "./sqlite/module.ts"
 import { simulatedTls } from "./tls.ts"
 
@@ -59,6 +60,7 @@ const replacements: Readonly<Record<string, (runtime: Runtime) => object>> = {
   async_hooks: (runtime) => ({ createHook: (callbacks: HookCallbacks) => hookOf(runtime, callbacks) }),
   // undici marks its objects with this function, which starts no thread.
   worker_threads: () => ({ markAsUncloneable: () => {} }),
+  ...(isWindowsHost && { url: () => posixUrl, os: () => ({ EOL: "\n", devNull: "/dev/null" }) }),
 }
 
 /** The simulated modules whose classes all processes share. */
@@ -192,6 +194,7 @@ export class Runtime implements NodeRuntime {
       }
     this.#ownProcess = {
       ...Object.fromEntries(listenerMethods.map((name) => [name, forward(name)])),
+      ...(isWindowsHost && { platform: "linux" }),
       pid,
       env: this.env,
       stdout: outputTo(process.stdout, 1),
@@ -289,6 +292,7 @@ export class Runtime implements NodeRuntime {
   #load(name: string): unknown {
     if (name === "module")
       return this.#modules?.Module ?? refuse("node:module in a function", "make the program a module")
+    if (name === "path" && isWindowsHost) return this.require("path/posix")
     const replaced = this.#replacedIn(name)
     const real = this.#builtIns.load(name, sharedClasses.includes(name) ? replaced : undefined)
     return replaced === undefined ? real : { ...real, ...replaced }

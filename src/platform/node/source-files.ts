@@ -1,7 +1,7 @@
 /** How the files of a program on the host are named and classified. The compiler's thread imports this file, so it imports only Node. */
 import { existsSync, readFileSync } from "node:fs"
 import { createRequire } from "node:module"
-import { dirname, extname, join, posix, relative, sep } from "node:path"
+import { dirname, extname, isAbsolute, join, posix, relative, sep } from "node:path"
 import { compileFunction } from "node:vm"
 
 /** The result of a call, or undefined if it throws. */
@@ -52,14 +52,19 @@ export const compilerOption = (tsconfig: string, name: string): unknown => {
 
 /** The path under which a program sees a file. The project is at `/app`, because its real path would make traces depend on the host. */
 export const programPath = (root: string, file: string): string => {
-  const names = relative(root, file).split(sep)
-  return names[0] === ".." ? posix.join("/host", ...file.split(sep)) : posix.join("/app", ...names)
+  const inRoot = relative(root, file)
+  const names = inRoot.split(sep)
+  // On Windows, there is no relative path to another drive.
+  return names[0] === ".." || isAbsolute(inRoot)
+    ? posix.join("/host", ...file.split(sep))
+    : posix.join("/app", ...names)
 }
 
 /** The inverse of `programPath`. It is undefined for a path that belongs to the simulated disk alone. */
 export const hostPath = (root: string, path: string): string | undefined => {
   const [, mount, rest = ""] = /^\/(app|host)(?:\/(.*))?$/s.exec(path) ?? []
-  return mount === undefined ? undefined : join(mount === "app" ? root : "/", rest)
+  if (mount !== "host") return mount && join(root, rest)
+  return sep === "/" ? join("/", rest) : join(rest.replace(/^([A-Z]:)?$/i, "$&/"))
 }
 
 export const isInPackage = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file)

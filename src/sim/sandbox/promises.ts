@@ -61,7 +61,7 @@ export const outsidePromises = <A>(work: () => A): Promise<A> =>
   })
 
 /** Effect's default scheduler. It is on the stack when a promise comes from a runtime other than the node's. */
-const othersScheduler = /\bSchedulerDispatcher\b|effect\/(?:dist|src)\/Scheduler\./
+const othersScheduler = /\bSchedulerDispatcher\b|effect[\\/](?:dist|src)[\\/]Scheduler\./
 /** The number of stack frames to search for Effect's default scheduler. */
 const nearby = 8
 

@@ -2,10 +2,10 @@
 import type * as NodeFs from "node:fs"
 import { posix } from "node:path"
 import type * as Sqlite from "node:sqlite"
-import { fileURLToPath } from "node:url"
 import { outsideSandbox, refuse } from "#world"
 import { simulatedFs } from "../fs.ts"
 import { currentOs, type OperatingSystem } from "../os.ts"
+import { posixUrl, withSlashes } from "../posix.ts"
 import { FileConnection } from "./connection.ts"
 import { Functions, nativeDatabase, type SqlFunction } from "./functions.ts"
 import { TransactionLog } from "./transaction-log.ts"
@@ -59,7 +59,7 @@ class DatabaseSync {
   }
 
   constructor(path: NodeFs.PathLike, { open = true, readOnly = false, ...options }: Sqlite.DatabaseSyncOptions = {}) {
-    const name = path instanceof URL ? fileURLToPath(path) : String(path)
+    const name = path instanceof URL ? posixUrl.fileURLToPath(path) : withSlashes(String(path))
     if (name.startsWith("file:")) refuse("a URI as the name of an SQLite database", "use a path")
     this.#native = nativeDatabase({ ...options, open: false })
     this.#path = name === "" || name === ":memory:" ? null : posix.resolve(name)
