@@ -1,6 +1,6 @@
 /** The first command in a fresh clone installs the dependencies, once. These tests replace npm with a script that only pretends to. */
 import { execFile } from "node:child_process"
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, utimesSync } from "node:fs"
+import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { awkwardFolder, writeFiles } from "../support/folders.ts"
@@ -18,8 +18,9 @@ cpSync("package-lock.json", "node_modules/.package-lock.json")
 const freshClone = () => {
   const folder = awkwardFolder("fresh")
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (const path of ["package.json", "package-lock.json", "src/setup"])
-    cpSync(join(root, path), join(folder, path), { recursive: true })
+  // On Windows, `cpSync` of Node 22 garbles a path that is not ASCII.
+  for (const path of ["package.json", "package-lock.json", "src/setup/install.js", "src/setup/build.js"])
+    writeFiles(folder, { [path]: readFileSync(join(root, path), "utf8") })
   writeFiles(folder, { "npm-cli.js": fakeNpm })
   /** Returns the exit code, and whether the dependencies were there when the script ended. */
   const install = (env: object = {}) =>

@@ -7,7 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 const read = (file: string): unknown => JSON.parse(readFileSync(join(root, file), "utf8"))
@@ -62,7 +62,7 @@ describe.skipIf(process.platform === "win32")("the linters", () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
   mkdirSync(join(folder, "src/systems/planted"), { recursive: true })
   mkdirSync(join(folder, "node_modules"))
-  symlinkSync(join(root, "node_modules/effect"), join(folder, "node_modules/effect"), "junction")
+  beforeAll(() => symlinkSync(join(root, "node_modules/effect"), join(folder, "node_modules/effect")))
   // Biome does not read types through a symbolic link.
   cpSync(join(root, "node_modules/fast-check"), join(folder, "node_modules/fast-check"), { recursive: true })
   writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module", devDependencies: expected }))

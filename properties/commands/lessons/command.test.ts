@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { fileURLToPath } from "node:url"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
@@ -118,7 +118,7 @@ describe("a custom lesson", () => {
     const without = join(folder, "without-par.ts")
     writeFileSync(
       without,
-      `import { lostWrite, oneNode } from ${JSON.stringify(file)}
+      `import { lostWrite, oneNode } from ${JSON.stringify(pathToFileURL(file))}
       export { oneNode }
       export const lesson = { ...lostWrite, challenge: { ...lostWrite.challenge, par: "" } }`,
     )

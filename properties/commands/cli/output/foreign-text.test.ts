@@ -39,7 +39,8 @@ describe("control characters", () => {
     ["list", ["list", ...load]],
     ["list SYSTEM", ["list", "noisy", ...load]],
     ["--load", ["list", "--load", controls]],
-    ["present", ["present", file(`talk${controls}`, controls), "--rehearse"]],
+    // Windows does not allow control characters in the name of a file.
+    ["present", ["present", file(process.platform === "win32" ? "talk" : `talk${controls}`, controls), "--rehearse"]],
   ])("%s prints none", async (_, args) => {
     const { out, err } = await runCli(...args)
     const printed = [out, ...err].join("\n")

@@ -11,7 +11,8 @@ const open = (): number => {
   return descriptor
 }
 
-it("has no name, so a killed command leaves no file", () => {
+// Windows may keep the name of a deleted file until its last handle is closed.
+it.skipIf(process.platform === "win32")("has no name, so a killed command leaves no file", () => {
   expect(fstatSync(open()).nlink).toBe(0)
 })
 

@@ -809,7 +809,8 @@ describe("the vote", () => {
   })
 })
 
-describe("on a real disk", () => {
+// Windows cannot sync a directory.
+describe.skipIf(process.platform === "win32")("on a real disk", () => {
   it("the log and the vote work unchanged", async () => {
     const root = mkdtempSync(join(tmpdir(), "snowglobe-"))
     const directory = join(root, "node", "wal")
