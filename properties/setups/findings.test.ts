@@ -26,7 +26,8 @@ const findings = [
     file: "migrates",
     invariant: "migrates",
     workaround: ["lock=advisory"],
-    cause: /insert into "knex_migrations_lock".*insert into "knex_migrations_lock".*already locked/s,
+    cause:
+      /app1 and app2 each write with “insert.*insert into "knex_migrations_lock".*insert into "knex_migrations_lock".*already locked/s,
   },
   {
     system: "trpc",

@@ -17,6 +17,7 @@ import {
   sequence,
   withinTime,
 } from "#run"
+import { Kind } from "#sim"
 
 const Store = RpcGroup.make(
   Rpc.make("write", { payload: { value: Schema.Int } }),
@@ -134,6 +135,14 @@ describe("the cause", () => {
     const card = cardFor(scenarioWith(memory, `crash:server@600+100,${crash}`, {}, calls))
     expect(textOf(card, "Rerun")).toMatch(/^Also fails with “crash server at 600 ms for 100 ms” alone/)
     expect(card.problem.views).toMatchObject([{ bands: [{ from: 0.3 }] }])
+  })
+
+  it("names a fault of one message by its link and time, and not by its key", () => {
+    const calls = [...writeAndRead, { ...call(200, "write", { value: 8 }), client: 2 }].toSorted((a, b) => a.at - b.at)
+    const { trace, keyOf } = resultOf(scenarioWith({}, undefined, {}, calls))
+    const first = [...trace].find(({ kind }) => kind === Kind.send) ?? expect.fail("No message is sent.")
+    const card = cardFor(scenarioWith({}, `late:c1->server#${keyOf(first.n)}=400ms@0`, {}, calls))
+    expect(textOf(card, "Rerun")).toMatch(/^Passes without “[a-z ]+ c1→server [^#]*at 100 ms”\.$/)
   })
 
   it("may be an operation that the checker's evidence lacks", () => {

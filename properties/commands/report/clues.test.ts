@@ -177,6 +177,15 @@ describe("a request that took effect without a response", () => {
     },
   )
 
+  it("is shown with only the first close of its connection", () =>
+    fc.assert(
+      fc.asyncProperty(fc.integer({ min: 420, max: 600 }), async (pause) => {
+        const report = await reportOfScript(payments, [call(100, "pay", { input: null })], `pause:server@200+${pause}`)
+        expect(diagramOf(report).match(/─ (ends the connection|connection reset) ─/g), report).toHaveLength(1)
+      }),
+      { numRuns: runs(3) },
+    ))
+
   it("does not blame the server for closing a connection that its caller had closed", async () => {
     const report = await reportOfScript(payments, [call(100, "pay", { input: null })], "clog:server->c1@200+400")
     expect(report).toContain("the response never reaches c1.")
@@ -239,6 +248,30 @@ it("data that arrives after its receiver has lost the connection is drawn as los
   expect(diagramOf(report)).toMatch(/connection gone: hello─*╳②/)
   expect(report).toContain("becomes pending.")
 })
+
+it.each(["/app.db", ":memory:"])(
+  "a diagram shows the program's own files, and the statements in place of the file of SQLite: %s",
+  async (path) => {
+    const system = defineNodeSystem({
+      name: "ledger",
+      description: "A program writes a file and a row.",
+      nodes: {
+        app: ({ record }) => {
+          const database = new (process.getBuiltinModule("node:sqlite").DatabaseSync)(path)
+          database.exec("CREATE TABLE orders (id)")
+          process.getBuiltinModule("node:fs").writeFileSync("/receipt", "1")
+          database.exec("INSERT INTO orders VALUES (1)")
+          for (const id of [1, 1]) record("id", id)
+        },
+      },
+      invariants: ({ facts }) => ({ unique: atMostOnce("Ids are unique.", facts("id").map(Number)) }),
+    })
+    const diagram = diagramOf(await reportOfScript(system, []))
+    expect(diagram).toContain("write /receipt")
+    expect(diagram.includes("INSERT INTO orders")).toBe(path !== ":memory:")
+    expect(diagram).not.toContain("app.db")
+  },
+)
 
 describe("state on disk", () => {
   const Notes = RpcGroup.make(Rpc.make("add"))

@@ -55,8 +55,11 @@ it("shrinks the double charge, and reports it on one page", { tags: "thorough" }
   expect(message).toContain("No customer is charged twice.")
   expect(message.replace(/\s+/g, " ")).toMatch(/shrunk in \d+ steps to [12] operations?, 1 fault/)
   const lines = message.split("\n")
-  expect(lines.findIndex((line) => line.startsWith("replay  npx snowglobe replay sg1."))).toBeLessThan(40)
-  expect(lines.length).toBeLessThanOrEqual(43)
+  // The card comes first, and ends at an empty line. The counterexample and its diagram follow.
+  const evidence = lines.slice(lines.indexOf(""))
+  expect(evidence.slice(0, 40)).toContainEqual(expect.stringMatching(/^replay {2}npx snowglobe replay sg1\./))
+  expect(evidence.length).toBeLessThanOrEqual(43)
+  expect(lines.length - evidence.length).toBeLessThanOrEqual(10)
 })
 
 it("charges no customer twice with idempotency keys", { tags: "thorough" }, async () => {

@@ -214,7 +214,18 @@ export class Clues {
     const writes = this.#entries.filter((entry) => entry.index < start.index && isWrite(entry)).slice(-2 * few)
     const what = `After each restart, an error stops ${listed(loops.map(({ node }) => this.#id(node)))} again`
     const rows = loops.map(({ index, more }) => ({ entry: index, more, ...(index === start.index && { what }) }))
-    return [...rows, ...writes.map(({ index }) => ({ entry: index }))]
+    return [...rows, ...writes.map(({ index }) => ({ entry: index })), ...this.#raceAmong(writes)]
+  }
+
+  /** The first of the `writes` that repeats another node's change to a database, as when 2 instances both initialize it. */
+  #raceAmong(writes: readonly Entry[]): readonly Clue[] {
+    const changes = writes.filter(({ value }) => changesData(value))
+    for (const [text, same] of Map.groupBy(changes, (write) => this.#withTag(write))) {
+      const actors = [...new Set(same.map((write) => this.#id(this.#actorOf(write))))].sort()
+      if (actors.length > 1)
+        return [{ entry: (same[1] as Entry).index, what: `${listed(actors)} each write with ${text}` }]
+    }
+    return []
   }
 
   /** The servers at which the invariant's events happen. If those are clients or databases, any other server may be stuck. */

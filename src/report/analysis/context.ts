@@ -110,6 +110,15 @@ export const unsyncedWriteIn = (result: RunResult, past: CausalPast): number | u
   return undefined
 }
 
+/** The SQLite statement that is recorded right after a series of operations on one file, if `operation` is in such a series. */
+const statementAfter = (trace: Trace, operation: Entry): Entry | undefined => {
+  for (let index = operation.index + 1; index < trace.length; index++) {
+    const { path, _tag } = Object(trace.entry(index).value)
+    if (path !== pathOf(operation)) return _tag === "SQLite" ? trace.entry(index) : undefined
+  }
+  return undefined
+}
+
 /** The last check-then-act race among file operations: a process reads a path, other processes change it, and then the first does too. */
 const lastRaceIn = (operations: readonly Entry[]): readonly Entry[] => {
   for (const write of operations
@@ -130,7 +139,7 @@ const lastRaceIn = (operations: readonly Entry[]): readonly Entry[] => {
 /**
  * The file operations of plain Node programs in the causal past. A recent race between processes is `essential`. So are the operations
  * around a crash that lost changes: the last ones before it, and the first reads of the affected paths after it. `recent` has the last
- * ones of all.
+ * ones of all, with the statements of SQLite in place of the operations on its files.
  */
 export const fileOperationsIn = (
   result: RunResult,
@@ -147,9 +156,16 @@ export const fileOperationsIn = (
       ...after.slice(0, maxReadsAfterCrash),
     ]
   })
+  // Each statement starts with an `fstat` of its database, which sets that file apart from the program's own.
+  const isStart = (entry: Entry) => fileOperationOf(entry)?.includes("fstat ") && statementAfter(result.trace, entry)
+  const databases = new Set(all.filter(isStart).map(pathOf))
+  const recent = all
+    .filter((entry) => !ofRuntime.test(pathOf(entry)))
+    .slice(-2 * maxWrites)
+    .flatMap((entry) => (databases.has(pathOf(entry)) ? (statementAfter(result.trace, entry) ?? []) : entry))
   const indexesOf = (entries: readonly Entry[]) => entries.map(({ index }) => index)
   return {
     essential: indexesOf([...essential, ...lastRaceIn(all)]),
-    recent: new Set(indexesOf(all.filter((entry) => !ofRuntime.test(pathOf(entry))).slice(-2 * maxWrites))),
+    recent: new Set(indexesOf(recent)),
   }
 }

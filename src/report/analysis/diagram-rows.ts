@@ -18,7 +18,7 @@ import { changesData } from "./connections.ts"
 import { fileOperationsIn, messagesBefore, triggersOf, turningPointsIn, unsyncedWriteIn, writesOf } from "./context.ts"
 import { FaultAttribution, longTransit } from "./fault-attribution.ts"
 import { type CausalPast, causalChainOf, proofOf, type ViolatedInvariant } from "./happened-before.ts"
-import { isUpkeep, lateArrivalsIn, unevenReadsBefore } from "./tcp-events.ts"
+import { isUpkeep, lateArrivalsIn, redundantClosesIn, unevenReadsBefore } from "./tcp-events.ts"
 
 /** How a row is drawn. */
 type RowKind =
@@ -252,6 +252,7 @@ export class RowSelector {
     const statements = past.map((index) => trace.entry(index)).filter(({ value }) => isStatement(value))
     const databases = new Set(statements.map(({ node }) => node))
     const isWithDatabase = ({ node, peer }: Entry) => databases.has(node) || databases.has(peer)
+    const redundantCloses = redundantClosesIn(trace)
     const chosen: RankedEntry[] = []
     for (let index = 0; index <= last; index++) {
       const entry = trace.entry(index)
@@ -273,7 +274,8 @@ export class RowSelector {
         // The driver of a database copes with reads of any size.
         if (isUnevenRead(entry.value) && (!context.has(index) || isWithDatabase(trace.entry(entry.cause))))
           return undefined
-        if (isUpkeep(trace, entry) && !this.#isSingledOut(entry)) return undefined
+        const isTeardown = redundantCloses.has(entry.cause) && !trail.has(index)
+        if ((isTeardown || isUpkeep(trace, entry)) && !this.#isSingledOut(entry)) return undefined
         if (isStatement(entry.value)) {
           if (this.#clues.healthy.has(index)) return undefined
           if ((trail.has(entry.cause) && isFromCall) || context.has(entry.cause)) return essentialRank

@@ -3,9 +3,25 @@
  * link.
  */
 
-import type { RunResult } from "#run"
+import {
+  describeFaultWithTime,
+  entryFormatter,
+  formatDuration,
+  formatFaultValue,
+  nameOfFault,
+  type RunResult,
+} from "#run"
 import { type DropReason, dropReasons, type Entry, Kind } from "#sim"
-import { endOf, type Fault, type FaultKind, linkEnds, linksOf, parseMessageTarget, targetsOneMessage } from "#world"
+import {
+  endOf,
+  type Fault,
+  type FaultKind,
+  faultShape,
+  linkEnds,
+  linksOf,
+  parseMessageTarget,
+  targetsOneMessage,
+} from "#world"
 
 /** The kinds of fault that can cause each drop or hold reason. `receiver down` is attributed separately. */
 const kindsBehind: Partial<Record<DropReason, readonly FaultKind[]>> = {
@@ -148,3 +164,18 @@ export class FaultAttribution {
 }
 
 const networkKinds = new Set<FaultKind>(["partition", "isolate", "sever", "degrade"])
+
+/** A fault's label and description. A fault of a single message is described by that message, because its key means nothing to a reader. */
+export const faultWordsOf = (
+  result: RunResult,
+  fault: Fault,
+): { readonly label: string; readonly description: string } => {
+  const attribution = new FaultAttribution(result)
+  for (const sent of targetsOneMessage(fault.kind) ? result.trace : []) {
+    if (!attribution.targets(fault, sent)) continue
+    const link = [sent.node, sent.peer].map((node) => result.world.nodes[node]?.id).join("→")
+    const label = `${nameOfFault(fault.kind)} ${link} ${formatFaultValue(fault)}`.trimEnd()
+    return { label: `${label} at ${formatDuration(sent.at)}`, description: `“${entryFormatter(result)(sent)}”` }
+  }
+  return { label: describeFaultWithTime(fault), description: faultShape(fault.kind).description }
+}

@@ -11,6 +11,9 @@ import { causalChainOf } from "./happened-before.ts"
 
 const segmentOf = ({ value }: Entry): TcpSegment | undefined => (value ?? undefined) as TcpSegment | undefined
 
+/** The two ends of a connection have the same id, except that the server's ends with a prime. */
+const connectionOf = (entry: Entry): string => `${segmentOf(entry)?.id}`.replace("'", "")
+
 const isData = (entry: Entry): boolean => entry.kind === Kind.deliver && segmentOf(entry)?._tag === "~bytes"
 
 const isClose = (entry: Entry): boolean =>
@@ -23,6 +26,22 @@ export const isUpkeep = (trace: Trace, { kind, cause }: Entry): boolean => {
   const request = sent.detail === MessageKind.answer && sent.cause >= 0 ? trace.entry(sent.cause) : sent
   if (!isTcpUpkeep(request.value)) return false
   return segmentOf(request)?._tag !== "~connect" || (kind === Kind.deliver && sent.value !== "connection refused")
+}
+
+/**
+ * The sends of the closes that arrive, but say nothing. After the first close of a connection, the others only complete its teardown. The first
+ * one says nothing either if a client closes a connection that it has never used.
+ */
+export const redundantClosesIn = (trace: Trace): ReadonlySet<number> => {
+  const deliveries = [...trace].filter(({ kind }) => kind === Kind.deliver)
+  const used = new Set(deliveries.filter(isData).map(connectionOf))
+  const isSpare = (close: Entry) => !used.has(connectionOf(close)) && segmentOf(close)?.id.endsWith("'")
+  const closes = Map.groupBy(
+    deliveries.filter(({ cause }) => isClose(trace.entry(cause))),
+    connectionOf,
+  )
+  const redundant = [...closes.values()].flatMap((all) => all.filter((close, nth) => nth > 0 || isSpare(close)))
+  return new Set(redundant.map(({ cause }) => cause))
 }
 
 /** Data whose sender waited, and then closed the connection before the data arrived. */
@@ -80,12 +99,10 @@ export const tcpStepOf = (
     return earlier.filter((entry) => isData(entry) && format(entry) === text).length >= heartbeatRepeats
   }
   // If the receiver closed first, as a caller does after its timeout, the sender has only followed it.
-  const hasFollowed = ({ arrival, close }: LateArrival): boolean => {
-    const keyOf = (entry: Entry) => `${segmentOf(entry)?.id}`.replace("'", "")
-    return Array.from({ length: close.index }, (_, index) => trace.entry(index)).some(
-      (entry) => isClose(entry) && entry.node === arrival.node && keyOf(entry) === keyOf(close),
+  const hasFollowed = ({ arrival, close }: LateArrival): boolean =>
+    Array.from({ length: close.index }, (_, index) => trace.entry(index)).some(
+      (entry) => isClose(entry) && entry.node === arrival.node && connectionOf(entry) === connectionOf(close),
     )
-  }
   const late = lateArrivalsIn(trace, past).findLast((each) => !isHeartbeat(each) && !hasFollowed(each))
   if (late !== undefined) {
     const { arrival, close, overtaker } = late

@@ -72,7 +72,7 @@ export function* analyse(
     others,
     causes,
     subjects: result.input.operations.filter((operation) => named.includes(operation) || causes.includes(operation)),
-    rerun: formatCause(input.faults, faults, calls),
+    rerun: formatCause(result, input.faults, faults, calls),
   }
 }
 

@@ -4,17 +4,10 @@
  */
 import type { Invocation } from "#consistency"
 import { removalCandidates } from "#explore"
-import {
-  describeFault,
-  describeFaultWithTime,
-  type Input,
-  type Operation,
-  type RunResult,
-  resolveParts,
-  textSanitizer,
-} from "#run"
+import { describeFault, type Input, type Operation, type RunResult, resolveParts, textSanitizer } from "#run"
 import { type Entry, Kind } from "#sim"
-import type { Fault } from "#world"
+import { type Fault, targetsOneMessage } from "#world"
+import { faultWordsOf } from "../analysis/fault-attribution.ts"
 import { proofOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
 import type { Rerunner, Steps, Traced } from "./rerunner.ts"
 
@@ -103,6 +96,7 @@ const quoted = (text: string): string => `“${text}”`
 
 /** The "Rerun" line of a card. `calls` are the hidden causes. */
 export const formatCause = (
+  result: RunResult,
   all: readonly Fault[],
   { kept, isMinimal }: Reduced<Fault>,
   calls: readonly string[],
@@ -110,7 +104,11 @@ export const formatCause = (
   const isAmbiguous = (fault: Fault) => all.filter((each) => describeFault(each) === describeFault(fault)).length > 1
   const name = ([fault, ...others]: readonly Fault[], many: string) =>
     fault !== undefined && others.length === 0
-      ? quoted((isAmbiguous(fault) ? describeFaultWithTime : describeFault)(fault))
+      ? quoted(
+          isAmbiguous(fault) || targetsOneMessage(fault.kind)
+            ? faultWordsOf(result, fault).label
+            : describeFault(fault),
+        )
       : `${many} ${others.length + 1} faults`
   if (kept.length > 0 && !isMinimal)
     return `Fails with ${name(kept, "these")}. ${kept.length > 1 ? "Fewer may suffice" : "It may also fail without it"}.`
