@@ -54,7 +54,7 @@ export const exportRun = async (extension: string, exported: RunExport): Promise
 export const exportLesson = async (request: LessonExport): Promise<Result.Result<string, string>> => {
   const { lesson, load, runner } = request
   const { scenario } = runner.input(lesson, {})
-  const script = await scriptFor(scenario, lessons.includes(lesson) ? [] : load)
+  const script = await scriptFor(scenario, lesson, lessons.includes(lesson) ? [] : load)
   return Result.map(script, (script) => renderLessonPage(request, script))
 }
 

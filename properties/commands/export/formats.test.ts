@@ -1,5 +1,6 @@
 // @module-tag slow
 /** Tests of exporting a run as a Mermaid diagram, an SVG image and an HTML page. The page tests are skipped without Chromium. */
+import { spawnSync } from "node:child_process"
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -116,10 +117,17 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
   afterAll(() => browser[Symbol.asyncDispose]())
 
   const open = async (...run: readonly string[]): Promise<Page> => {
-    const html = await save("run.html", ...run)
+    // Users save pages with the built command. A bundle of the sources has unused code too, which the build has separated.
+    const [bin, file] = [
+      fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url)),
+      join(folder, "run.html"),
+    ]
+    rmSync(file, { force: true })
+    spawnSync(process.execPath, [bin, "run", ...run, "--save", file], { stdio: "ignore" })
+    const html = readFileSync(file, "utf8")
     const { parts = {} } = scenarios.find(({ name }) => name === run[0]) ?? {}
     expect(html.length).toBeLessThan(Object.keys(parts).length > 1 ? 520_000 : 440_000)
-    return browser.open(join(folder, "run.html"), true)
+    return browser.open(file, true)
   }
 
   it("has the same digest as the command line, also after the user changes the design and the faults", async () => {

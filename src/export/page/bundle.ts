@@ -4,6 +4,7 @@ import { dirname, resolve } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import type { BuildFailure, Plugin } from "esbuild"
+import type { Lesson } from "#lessons"
 import * as course from "#lessons/course"
 import type { Scenario } from "#run"
 import { folderOf } from "#scenarios"
@@ -56,25 +57,27 @@ const quoted = (file: string): string => JSON.stringify(file)
 /** The scripts that this process has already bundled. */
 const scripts = new Map<string, Promise<string>>()
 
-/** The script for the built-in scenarios of one system. */
-const makeScript = (folder: string, isMonitored: boolean, page: string): Promise<string> => {
-  // Import the lessons by name, so that the bundler can drop the others.
-  const lessonNames = Object.entries(course).flatMap(([name, each]) =>
-    "scenario" in each && folderOf(each.scenario) === folder ? name : [],
-  )
+/** The script for the built-in scenarios of one system, and for a `lesson` about one of them. */
+const builtInScript = (
+  folder: string,
+  isMonitored: boolean,
+  lesson: Lesson | undefined,
+  page: string,
+): Promise<string> => {
+  // Import the lesson by name, so that the bundler can drop the others.
+  const [name] = Object.entries(course).find(([, each]) => each === lesson) ?? []
   const program = [
     `import { open, teach } from ${quoted(page)}`,
     `import { scenarios } from ${quoted(resolveImport(`#systems/${folder}/scenarios`))}`,
     ...(isMonitored
       ? [`import { monitored } from ${quoted(resolveImport("#scenarios"))}`, "open(scenarios.map(monitored))"]
-      : lessonNames.length === 0
+      : name === undefined
         ? ["open(scenarios)"]
-        : [
-            `import { ${lessonNames} } from ${quoted(resolveImport("#lessons/course"))}`,
-            `teach(scenarios, [${lessonNames}])`,
-          ]),
-  ]
-  return bundle(program.join("\n"), page)
+        : [`import { ${name} } from ${quoted(resolveImport("#lessons/course"))}`, `teach(scenarios, [${name}])`]),
+  ].join("\n")
+  const script = scripts.get(program) ?? bundle(program, page)
+  scripts.set(program, script)
+  return script
 }
 
 /** Matches test files, which only a test runner can load. */
@@ -114,17 +117,10 @@ const userScript = async (
   }
 }
 
-/** `makeScript`, memoized. */
-const builtInScript = (folder: string, isMonitored: boolean, page: string): Promise<string> => {
-  const key = `${folder} ${isMonitored}`
-  const script = scripts.get(key) ?? makeScript(folder, isMonitored, page)
-  scripts.set(key, script)
-  return script
-}
-
 /** The script for a scenario's page, or a one-line reason why it cannot be bundled. `lessonFiles` define a user's own lesson. */
 export const scriptFor = async (
   scenario: Scenario,
+  lesson?: Lesson,
   lessonFiles: readonly string[] = [],
 ): Promise<Result.Result<string, string>> => {
   const page = resolveImport("#export/page")
@@ -132,5 +128,5 @@ export const scriptFor = async (
   const folder = folderOf(name)
   return folder === undefined || lessonFiles.length > 0
     ? userScript(lessonFiles.length > 0 ? lessonFiles : [scenario.file ?? ""], folder, page)
-    : Result.succeed(await builtInScript(folder, added !== undefined, page))
+    : Result.succeed(await builtInScript(folder, added !== undefined, lesson, page))
 }

@@ -13,7 +13,7 @@ export const boardRules = `
 .board .wall{stroke-width:2px;stroke-dasharray:7 5}
 .board .head{fill-opacity:.14}
 .board .wire{stroke-width:1.6px;opacity:.75}
-.board .arc{stroke-linecap:butt}
+.board .arc{fill:none;stroke:currentColor;stroke-linecap:butt}
 .board .message{stroke-width:11px}
 .board .dots{stroke-width:8.4px}
 .board .holes{stroke-width:5.4px}
@@ -78,24 +78,21 @@ const drawLevel = ({ x, y, height, share: [share, colour] }: Of<"level">): strin
   return filled > 0 ? rect(colour, x * cellWidth + 1, (y + height) * cellHeight - filled, cellWidth - 2, filled, 2) : ""
 }
 
+/** A ring can have 1,000 segments, so those of one colour are the dashes of one circle, whose unit of length is a segment. */
 const drawRing = ({ x, y, height, thickness, segments }: Of<"ring">): string => {
   const radius = (height - thickness / 2) * cellWidth
-  const pointAt = (segment: number): string => {
-    const angle = (2 * Math.PI * segment) / segments.length
-    return `${round((x + height) * cellWidth + radius * Math.sin(angle))} ${round((y + height / 2) * cellHeight - radius * Math.cos(angle))}`
-  }
-  // Segments are about 1.5 units apart, unless there are too many for that.
-  const gap = Math.min(0.15, (0.75 * segments.length) / (2 * Math.PI * radius))
-  const arc = `A${radius} ${radius} 0 ${Number(segments.length === 1)} 1`
-  const arcs = segments.map(({ colour }, nth) => ({
-    colour,
-    path: `M${pointAt(nth + gap)}${arc} ${pointAt(nth + 1 - gap)}`,
-  }))
-  return Array.from(
-    Map.groupBy(arcs, ({ colour }) => colour),
-    ([colour, alike]) =>
-      `<path class="${colour} arc" stroke-width="${thickness * cellWidth}" d="${alike.map(({ path }) => path).join("")}"/>`,
-  ).join("")
+  const centre = `${(x + height) * cellWidth} ${(y + height / 2) * cellHeight}`
+  const circle = `r="${radius}" transform="translate(${centre})rotate(-90)" pathLength="${segments.length}"`
+  // Segments are about 1.5 units of the picture apart, unless there are too many for that.
+  const gap = Number(Math.min(0.3, (1.5 * segments.length) / (2 * Math.PI * radius)).toFixed(3))
+  const byColour = Map.groupBy(segments.keys(), (nth) => segments[nth]?.colour)
+  return Array.from(byColour, ([colour, positions]) => {
+    const spaces = positions.map((at, nth) => at - 1 + gap - (positions[nth - 1] ?? gap / 2 - 1))
+    const dashes = [0, ...spaces.flatMap((space) => [space, 1 - gap]), segments.length].map((each) =>
+      Number(each.toFixed(3)),
+    )
+    return `<circle class="${colour} arc" ${circle} stroke-width="${thickness * cellWidth}" stroke-dasharray="${dashes.join(" ")}"/>`
+  }).join("")
 }
 
 /** A wire with round corners. It ends before its last cell, which has an arrowhead or a cross. */
