@@ -50,7 +50,7 @@ const results: SearchResult[] = []
 for (const [nth, search] of searches.entries()) {
   current = { query: `?search=${nth}`, prefixes: prefixesOf(search), search }
   const { shrinkFound, sweep } = await import("#explore")
-  const { run, scenariosIn, tokenOfRun } = await import("#run")
+  const { builtInInvariants, inPart, run, scenariosIn, tokenOfRun } = await import("#run")
   // Add the query to the specifier, because Node would otherwise return the module of an earlier search.
   const { scenarios }: typeof import("#scenarios") = await import(`${src}scenarios/index.ts?${nth}`)
   const isNamed = ({ name }: { readonly name: string }) => name === search.scenario
@@ -58,6 +58,15 @@ for (const [nth, search] of searches.entries()) {
     scenarios.find(isNamed) ?? scenariosIn(await import("../../../demos/published-bugs/index.ts")).find(isNamed)
   if (scenario === undefined) throw new Error(`there is no scenario ${search.scenario}`)
   const { seed, design, invariant, runs } = search
+  const names = Object.entries(scenario.parts).flatMap(([as, { system }]) =>
+    system.invariants.map(({ name }) => inPart(as, name)),
+  )
+  const isBuiltIn = Object.values(builtInInvariants).some(({ name }) => name === invariant)
+  // A search for an invariant that does not exist would report that the mutant has survived.
+  if (invariant !== undefined && !names.includes(invariant) && !isBuiltIn) {
+    results.push({ error: `${scenario.name} has no invariant ${invariant}; it has ${names.join(", ")}`, cpuSeconds: 0 })
+    continue
+  }
   const options = { seed, design, ...(invariant !== undefined && { invariant }) }
   const before = process.cpuUsage()
   const [first] = sweep(scenario, options, 0, runs).findings
