@@ -21,7 +21,7 @@ const Attempts = Schema.TaggedStruct("Attempts", { first: Schema.Int, again: Sch
 const isAttempts = Schema.is(Attempts)
 /**
  * The results of the requests of one time slice. Any node may record this fact to get the metrics, invariants and views
- * of `users`.
+ * of `users` that are about responses.
  */
 export const Answered = Schema.TaggedStruct("Answered", {
   first: Schema.Int,

@@ -1,6 +1,6 @@
 /** The definition of the `cache-load` system: its designs, parameters, nodes and metrics. */
 import * as fc from "fast-check"
-import { client, defineSystem, facts, loadMetrics, maximum, percentage } from "#kit"
+import { client, defineSystem, facts, loadMetrics, maximum, percentage, sliceResults } from "#kit"
 import { cacheNode, clientTimeoutMillis, database, Lookups, Site, webServer } from "./cache-tier.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { invariants } from "./invariants.ts"
@@ -81,6 +81,8 @@ export const cacheLoad = defineSystem({
   invariants,
   metrics: {
     ...loadMetrics,
+    // The web server generates this load itself, and records only its results.
+    requests: sliceResults.map(({ first }) => first),
     "hits before 10 s": hitRate(0, 10_000),
     "hits until 12 s": hitRate(10_000, 12_000),
     "hits from 75 s on": hitRate(75_000),
