@@ -79,6 +79,7 @@ export const tickets = defineSystem({
       "The box office never sells more seats than a show has.",
       Events.stored(Orders).map(({ value: orders }) => orders.length),
       ({ parameters }) => parameters.seats ?? 0,
+      "the number of sold seats",
     ),
     "tickets-are-printed": Invariant.leadsTo(
       "Every acknowledged order eventually gets a printed ticket.",

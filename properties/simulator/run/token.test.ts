@@ -235,8 +235,8 @@ describe("file", () => {
   it.each([
     ["text", "not JSON", "it is not JSON"],
     ["nothing", "", "it is not JSON"],
-    ["a list", "[]", "invalid input"],
-    ["null", "null", "invalid input"],
+    ["a list", "[]", "it is not a file from --save"],
+    ["null", "null", "it is not a file from --save"],
     ["another format", '{ "format": 2 }', "it has format 2, but this version reads 1"],
     ["half an input", '{ "format": 1, "digest": "a1b2c3d4", "scenario": 7 }', "invalid input"],
     ["an input without a digest", JSON.stringify(minimal), "its digest must be 8 hex digits"],

@@ -95,19 +95,24 @@ export const atMostOnce = (description: string, events: Events<string | number>)
     })
   })
 
-/** No value exceeds `limit`. Use it for a queue length, a backlog or a lag. */
-export const bounded = (description: string, events: Events<number>, limit: (watch: Watch) => number): InvariantSpec =>
+/** No value exceeds `limit`. Use it for a queue length, a backlog or a lag. Reports call the value `quantity`, such as "the backlog". */
+export const bounded = (
+  description: string,
+  events: Events<number>,
+  limit: (watch: Watch) => number,
+  quantity = "the value",
+): InvariantSpec =>
   always(description, (watch) => {
     const max = limit(watch)
     const evidence = new RecentValues<number>(
-      (value, node) => `the value at ${node} is ${value}, with a limit of ${max}`,
+      (value, node) => `${quantity} at ${node} is ${value}, with a limit of ${max}`,
     )
     watch.on(events, (value, at) => {
       const { node } = at
       evidence.add(value, at)
-      watch.near(max - value, "below the limit", () => `the value at ${node} is ${value}, with a limit of ${max}`)
+      watch.near(max - value, "below the limit", () => `${quantity} at ${node} is ${value}, with a limit of ${max}`)
       watch.check(value <= max, () => ({
-        because: `the value at ${node} is ${value}, above the limit of ${max}`,
+        because: `${quantity} at ${node} is ${value}, above the limit of ${max}`,
         steps: evidence.steps,
       }))
     })

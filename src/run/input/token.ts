@@ -359,6 +359,7 @@ export const readSaved = (path: string): Result.Result<SavedInput, string> => {
   try {
     const value: unknown = JSON.parse(text)
     const { format, digest } = (value ?? {}) as { readonly format?: unknown; readonly digest?: unknown }
+    if (format === undefined) return refuse("it is not a file from --save")
     if (typeof format === "number" && format !== inputFormat) {
       return refuse(`it has format ${format}, but this version reads ${inputFormat}`)
     }

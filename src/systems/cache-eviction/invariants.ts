@@ -22,6 +22,7 @@ export const invariants = {
     "The cache never holds more entries than its capacity.",
     facts(Occupancy).map(({ entries }) => entries),
     ({ parameters: { room: capacity = 0 } }) => capacity,
+    "the number of entries",
   ),
   "pinned-entries-stay": always("A pinned entry is always in the cache.", ({ on, check }) => {
     const pinned = new Map<number, EventOrigin>()

@@ -19,6 +19,7 @@ export const invariants = {
     "No query waits for the database longer than the client's timeout.",
     facts(QueueDelay).map(({ millis }) => millis),
     () => clientTimeoutMillis,
+    "the queueing delay in ms",
   ),
   "other-caches-keep-their-keys": always(
     "A key moves only from a failed cache node, or to a recovered one.",

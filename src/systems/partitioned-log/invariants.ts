@@ -7,6 +7,7 @@ import {
   atMostOnce,
   available,
   calls,
+  counted,
   type EventOrigin,
   eventually,
   facts,
@@ -77,7 +78,7 @@ const acknowledgedWritesSurvive = always(
         because: `${write.at.node} gets an acknowledgement for ${id} at ${where}, but ${election}`,
         reason: "a later leader lacks the entry",
         required: `${id} at ${where} on ${at.node}`,
-        seen: log[offset] ?? `a log of ${log.length} entries`,
+        seen: log[offset] ?? `a log of ${counted(log.length, "entry")}`,
         steps: [
           [write.at, `${write.at.node} gets an ack for ${id}, which is on the disk of ${holders.join(" and ")}`],
           ...write.losses,

@@ -81,6 +81,7 @@ export const invariants = {
     "At most 20 database connections are in use at a time.",
     facts(PoolUsage).map(({ busy }) => busy),
     () => poolSize,
+    "the number of busy connections",
   ),
   "checkouts-meet-their-deadline": always(
     "No request gets a connection after waiting for more than 250 ms.",

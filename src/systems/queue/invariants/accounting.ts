@@ -1,5 +1,5 @@
 /** The invariants of the brokers' state: every message is accounted for, and the queues are bounded and eventually empty. */
-import { always, calls, type EventOrigin, eventually, facts, responses, returns, starts } from "#kit"
+import { always, calls, counted, type EventOrigin, eventually, facts, responses, returns, starts } from "#kit"
 import { leadership } from "#systems/replication"
 import {
   AttemptFailed,
@@ -90,7 +90,7 @@ const everyMessageIsAccountedFor = always(
       const doCountsMatch = messageStates.every((state, nth) => ledger.count(state) === counts[nth])
       check(doCountsMatch, () => {
         const reported = messageStates.map((state, nth) => `${counts[nth]} ${formatState(state)}`).join(", ")
-        return `${node} received ${ledger.states.size} messages for ${group}, and has ${reported}`
+        return `${node} received ${counted(ledger.states.size, "message")} for ${group}, and has ${reported}`
       })
       if (isFinal(to)) checkFinalState(id, group, to, at)
     })
@@ -135,7 +135,10 @@ const depthIsBounded = always(
       const deepest = Math.max(0, ...Array.from(brokers.get(at.node)?.pending.values() ?? [], ({ size }) => size))
       if (design.full === "drop-oldest")
         check(false, () => `${at.node} rejects ${op}, but should drop the oldest message`)
-      check(deepest >= depth, () => `${at.node} rejects ${op}, but it has ${deepest} messages and room for ${depth}`)
+      check(
+        deepest >= depth,
+        () => `${at.node} rejects ${op}, but it has ${counted(deepest, "message")} and room for ${depth}`,
+      )
     })
     on(facts(StateChanged), ({ id, group, to, counts }, { node }) => {
       const pending = pendingIn(counts)
@@ -153,7 +156,7 @@ const depthIsBounded = always(
       }
       if (isFinal(to)) ids.delete(id)
       else ids.add(id)
-      const what = () => `${node} has ${pending} messages for ${group}, and the limit is ${depth}`
+      const what = () => `${node} has ${counted(pending, "message")} for ${group}, and the limit is ${depth}`
       near(depth - pending, "messages", what)
       if (pending >= depth) check(pending === depth, what)
     })
@@ -196,7 +199,7 @@ const poisonIsDeadLettered = always(
       )
     })
     on(facts(AttemptFailed), ({ id, group }, at) => {
-      const message = `${id} for ${group}`
+      const message = `message ${id} of group ${group}`
       const all = [...(failures.get(message) ?? []), at]
       const count = all.length
       failures.set(message, all)
@@ -227,7 +230,7 @@ const queueDrains = eventually("After faults stop, the queue becomes empty.", fa
   return () => {
     for (const node of core) {
       for (const [group, count] of pending.get(node) ?? []) {
-        if (count > 0) return `${node} has ${count} messages for ${group}`
+        if (count > 0) return `${node} has ${counted(count, "message")} for ${group}`
       }
     }
     return undefined

@@ -111,7 +111,7 @@ export const deliveryInvariants = {
           const missing = groups.filter((group) => !by.has(group))
           if (missing.length === 0) continue
           return {
-            because: `${missing.join(", ")} never got ${id}`,
+            because: `${missing.join(", ")} never received message ${id}`,
             required: `${id} in ${groups.join(", ")}`,
             seen: by.size === 0 ? "in none of them" : `only in ${[...by.keys()].join(", ")}`,
             steps: [
@@ -119,7 +119,7 @@ export const deliveryInvariants = {
               ...Array.from(by, ([group, at]) => [at, `${group} has processed ${id}`] as const),
               ...missing.map((group) => {
                 const [op, at] = latest.get(group) ?? []
-                return [at, `${group} has processed ${op}, and never got ${id}`] as const
+                return [at, `${group} has processed ${op}, and never received ${id}`] as const
               }),
             ],
           }

@@ -1,6 +1,6 @@
 /** Formats the queue's messages and facts for traces and reports. */
 import { formatEntry } from "#consistency"
-import { type Labels, labelFor, labels } from "#kit"
+import { counted, type Labels, labelFor, labels } from "#kit"
 import { leaderLogLabels } from "#systems/replication"
 import {
   Accepted,
@@ -41,7 +41,10 @@ export const queueLabels: readonly Labels[] = [
   labelFor(Rejected, ({ id }) => `refuses ${id}: the queue is full`),
   labelFor(StateChanged, ({ id, group, to }) => `${id} for ${group} is ${formatState(to)}`),
   labelFor(TopicReset, () => "resets its state"),
-  labelFor(QueueRestored, ({ group, messages }) => `loads ${messages.length} messages for ${group} from a snapshot`),
+  labelFor(
+    QueueRestored,
+    ({ group, messages }) => `loads ${counted(messages.length, "message")} for ${group} from a snapshot`,
+  ),
   labelFor(AttemptStarted, (attempt) => `processes ${formatAttempt(attempt)}`),
   labelFor(AttemptFailed, (attempt) => `fails to process ${formatAttempt(attempt)}`),
   leaderLogLabels,

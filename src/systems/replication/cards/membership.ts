@@ -57,7 +57,7 @@ export const twoMajorities: CardSpec = {
       `The others are 3 of 5, and elect ${problem.last(facts(Elected)).node} without it.`,
     ],
     times: { 1: problem.last(configurationsOfN1, problem.last(facts(Elected)).at).at, 2: lastWrite(problem)?.to ?? 0 },
-    why: "Nodes learn of a change at different times. Until all have, a majority of the old members and one of the new can share no node.",
+    why: "Nodes learn of a change at different times. Until all have, a majority of the old members and one of the new need not overlap.",
     fix: "Remove 1 node first. 3 of 4 always overlaps 3 of 5, so n1 and n2 alone cannot commit, and acknowledge nothing.",
     price: "Each added or removed node needs its own entry, and a majority to commit it.",
   }),

@@ -2,6 +2,7 @@
 import { formatEntry } from "#consistency"
 import {
   always,
+  counted,
   type EventOrigin,
   type Explanation,
   exits,
@@ -93,7 +94,7 @@ export const acknowledgedWritesSurviveOn = (
           `${formatSurvivors(write)}; ${node} became ${role} of epoch ${epoch} without it`,
         reason: "",
         required: `${request}, acknowledged as ${formatEntry(write)}, in the log of ${node}, ${role} of epoch ${epoch}`,
-        seen: `a log of ${logs.of(node).length} entries without it`,
+        seen: `a log of ${counted(logs.of(node).length, "entry")} without it`,
         // The violation begins with the election, although a majority follows the new primary only later.
         since: elected.entry > (ack?.at.entry ?? 0) ? elected : undefined,
         steps: [
@@ -344,7 +345,7 @@ export const recoversTheDurablePrefix = always(
       const isComplete = damage !== undefined || entries.commonLength(log) >= synced.lsn
       if (log.length > 0 || !isWritten || !isComplete) {
         check(isWritten && isComplete, () => {
-          const got = `${node} recovered ${entries.length} entries`
+          const got = `${node} recovered ${counted(entries.length, "entry")}`
           const foreign = entries
             .entries()
             .findIndex((entry, nth) => !versions.some((version) => isSameEntry(version.entry(nth + 1), entry)))
@@ -356,14 +357,15 @@ export const recoversTheDurablePrefix = always(
               : `${got}, but it had synced ${synced.lsn}${entries.length >= synced.lsn ? " others" : ""}`,
             required: !isWritten
               ? `only entries in ${node}'s log that it wrote before (it had ${log.length})`
-              : `the ${synced.lsn} entries that ${node} had synced`,
-            seen: wrong === undefined ? `${entries.length} entries` : `entry ${foreign + 1} ${formatRecovered(wrong)}`,
+              : `the ${counted(synced.lsn, "entry")} that ${node} had synced`,
+            seen:
+              wrong === undefined ? counted(entries.length, "entry") : `entry ${foreign + 1} ${formatRecovered(wrong)}`,
             steps: [
               [synced.at, `${node} syncs its log up to entry ${synced.lsn}`],
               [compacted?.at, `${node} compacts its log up to entry ${compacted?.lsn}`],
               [stopped.get(node), `${node} goes down`],
               [damage?.[0], `${node}'s disk is ${damage?.[1]}`],
-              [at, `${node} reads ${entries.length} entries from its disk${end}`],
+              [at, `${node} reads ${counted(entries.length, "entry")} from its disk${end}`],
             ],
           }
         })
