@@ -1,6 +1,9 @@
 /**
  * The file through which workers share the outcomes of shrink candidates. A worker cannot receive messages while it shrinks, but it can
- * read a file. Each line is a claim or an outcome. Appends are atomic, so all workers agree on which claim came first.
+ * read a file. Each line is a claim or an outcome. The first claim of a candidate wins.
+ *
+ * A line can be lost or damaged if the disk is full, or if appends are not atomic, as on NFS. That costs only time, because a worker that
+ * gets no outcome runs the candidate itself.
  */
 import { hash, randomUUID } from "node:crypto"
 import { openSync, readSync, unlinkSync, writeSync } from "node:fs"
@@ -32,6 +35,17 @@ const isRunning = (pid: number): boolean => {
     return false
   }
 }
+
+const parseLine = (text: string): readonly Line[] => {
+  try {
+    return [JSON.parse(text)]
+  } catch {
+    return []
+  }
+}
+
+/** How long a worker waits for an outcome, whose line may have been lost, in real milliseconds. */
+const maxWaitMillis = 10_000
 
 const sleeper = new Int32Array(new SharedArrayBuffer(4))
 
@@ -66,16 +80,21 @@ export class OutcomeLog implements SharedOutcomes {
     return this.#outcomes.get(idOf(key))
   }
 
-  wait(key: string): CandidateOutcome | undefined {
+  wait(key: string, millis = maxWaitMillis): CandidateOutcome | undefined {
     const owner = this.#owners.get(idOf(key))
     // After the parent's death, a dead owner may stay a zombie, which looks like a running process.
     const canPublish = () => owner !== undefined && isRunning(owner) && process.ppid === this.#parent
-    while (this.get(key) === undefined && canPublish()) Atomics.wait(sleeper, 0, 0, 1)
+    const deadline = performance.now() + millis
+    while (this.get(key) === undefined && canPublish() && performance.now() < deadline) Atomics.wait(sleeper, 0, 0, 1)
     return this.get(key)
   }
 
   #append(line: Line): void {
-    writeSync(this.#descriptor, `${JSON.stringify(line)}\n`)
+    try {
+      writeSync(this.#descriptor, `${JSON.stringify(line)}\n`)
+    } catch {
+      // The other workers do without this line.
+    }
   }
 
   #read(): void {
@@ -85,7 +104,7 @@ export class OutcomeLog implements SharedOutcomes {
       this.#position += length
       const lines = (this.#partialLine + this.#decoder.write(this.#buffer.subarray(0, length))).split("\n")
       this.#partialLine = lines.pop() ?? ""
-      for (const [id, pid, outcome] of lines.map((line): Line => JSON.parse(line))) {
+      for (const [id, pid, outcome] of lines.flatMap(parseLine)) {
         if (outcome !== undefined) this.#outcomes.set(id, outcome)
         else if (!this.#owners.has(id)) this.#owners.set(id, pid)
       }

@@ -1,7 +1,7 @@
 /** Tests the file through which workers share the outcomes of shrink candidates. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { closeSync, fstatSync } from "node:fs"
+import { closeSync, fstatSync, writeSync } from "node:fs"
 import { expect, it, onTestFinished } from "vitest"
 import { OutcomeLog, openOutcomeLog } from "../../../../src/cli/pool/outcome-log.ts"
 
@@ -32,4 +32,14 @@ it("grants a candidate to the first process that claims it, and does not wait fo
   const log = new OutcomeLog(descriptor)
   expect(["a", "b", "c"].map((key) => log.claim(key))).toEqual([false, false, true])
   expect(["a", "b"].map((key) => log.wait(key))).toEqual([{ events: 1 }, undefined])
+})
+
+it("skips a damaged line, wherever it was cut, and does not wait forever for its outcome", () => {
+  const descriptor = open()
+  const log = new OutcomeLog(descriptor)
+  const line = JSON.stringify(["id", 1, { events: 7 }])
+  log.claim("a")
+  for (let cut = 1; cut < line.length; cut++) writeSync(descriptor, `${line.slice(0, cut)}\n${line.slice(cut)}\n`)
+  log.publish("b", { events: 1 })
+  expect([log.wait("a", 5), log.wait("b")]).toEqual([undefined, { events: 1 }])
 })
