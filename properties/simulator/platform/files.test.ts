@@ -52,7 +52,7 @@ it.runIf(process.platform === "linux" && process.umask() === 0o22)(
 )
 
 describe("the real disk is out of reach", () => {
-  const refused = /^(link|symlink|glob|statfs|lchmod|(un)?watch(File)?|openAsBlob|mkdtempDisposable)(Sync)?$/
+  const refused = /^(link|symlink|glob|statfs|lchmod|(un)?watch(File)?|openAsBlob|mkdtempDisposable|mkstemp)(Sync)?$/
   const functions = Object.entries({ fs, "fs/promises": fs.promises }).flatMap(([module, exports]) =>
     Object.entries(exports).flatMap(([name, call]) =>
       typeof call === "function" && /^[a-z]/.test(name) ? [{ module, name }] : [],

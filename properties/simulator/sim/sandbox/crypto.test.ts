@@ -241,7 +241,7 @@ describe("node:crypto", () => {
 
   /** These functions are synchronous and draw no random numbers. */
   const pure =
-    /^(?:(?:create)?(?:Hash|Hmac|Verify|Decipheriv)|create\w+Key|get(?:Ciphers|CipherInfo|Curves|Hashes|Fips)|private(?:En|De)crypt|publicDecrypt|hash|timingSafeEqual|setEngine|setFips|secureHeapUsed|KeyObject|(?:X509)?Certificate)$/
+    /^(?:(?:create)?(?:Hash|Hmac|Mac|Verify|Decipheriv)|create\w+Key|get(?:Ciphers|CipherInfo|Curves|Hashes|Macs|Fips)|parsePKCS12|private(?:En|De)crypt|publicDecrypt|hash|timingSafeEqual|setEngine|setFips|secureHeapUsed|KeyObject|(?:X509)?Certificate)$/
 
   it("has no function that this file does not know", () => {
     const known = (name: string) => pure.test(name) || operations.some(([each]) => each === name)
