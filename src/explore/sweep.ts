@@ -464,6 +464,13 @@ const textsIn = (value: unknown): readonly string[] => {
   return Object.entries(value).flatMap(([key, each]) => (key === "_tag" ? [] : textsIn(each)))
 }
 
+/** It is equal for the singular and the regular plural of a noun. */
+const stemOf = (word: string): string =>
+  word
+    .replace(/ies?$/, "y")
+    .replace(/(?<=ch|sh|ss|x)es?$/, "")
+    .replace(/s$/, "")
+
 /**
  * The signature of a violation, which distinguishes two bugs behind one invariant. It is the explanation without the
  * names, numbers and plurals that vary between runs. Source locations stay. It is empty if the violation gives no
@@ -474,8 +481,5 @@ export const reasonOf = ({ input, world }: RunResult, { violation }: InvariantRe
   const names = new Set(textsIn([world.nodes, input.operations]).flatMap((text) => text.match(wordPattern) ?? []))
   const isSignificant = (word: string) =>
     sourceLocation.test(word) || !(word.length === 1 || /\p{N}/u.test(word) || names.has(word) || grammar.has(word))
-  return (violation.reason.match(wordPattern) ?? [])
-    .filter(isSignificant)
-    .map((word) => word.replace(/s$/, ""))
-    .join(" ")
+  return (violation.reason.match(wordPattern) ?? []).filter(isSignificant).map(stemOf).join(" ")
 }

@@ -4,8 +4,9 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
 import { always, client, defineSystem, serve, successes } from "#kit"
-import { type Input, scenarioOf } from "#run"
+import { type Input, run, scenarioOf } from "#run"
 import { holds } from "#testing"
+import { reasonOf } from "../../../src/explore/sweep.ts"
 
 const Digit = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 9 }))
 const Desk = RpcGroup.make(Rpc.make("ask", { payload: { n: Digit }, success: Schema.String }))
@@ -106,3 +107,16 @@ describe("a defect", () => {
     ])
   })
 })
+
+it.each(["key keys", "entry entries", "cookie cookies", "batch batches", "cache caches", "process processes"])(
+  "a signature is the same for the singular and the plural: %s",
+  (nouns) => {
+    const result = run(scenarioOf(desk), scenarioOf(desk).script(1))
+    const [one, many, other] = [...nouns.split(" "), "vote"].map((noun) => {
+      const violation = { because: "", reason: `lost ${noun}`, evidence: [], entry: 0, at: 0 }
+      return reasonOf(result, { ...(result.invariants[0] ?? expect.fail()), violation })
+    })
+    expect(one).toBe(many)
+    expect(one).not.toBe(other)
+  },
+)
