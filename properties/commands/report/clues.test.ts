@@ -309,6 +309,12 @@ describe("state on disk", () => {
     expect(diagram).not.toContain("…")
   })
 
+  it.each([4, 6])("is shown with a restart after each of %i crashes", async (count) => {
+    const faults = Array.from({ length: count }, (_, nth) => `crash:app@${1000 + 100 * nth}+50`)
+    const diagram = diagramOf(await reportOfScript(notes, calls, faults.join()))
+    expect(diagram.match(/[✝↑]/g)?.join("")).toBe("✝↑".repeat(count))
+  })
+
   it("is named if a crash loses it", async () => {
     const diagram = diagramOf(await reportOfScript(notes, calls, "slow:app=100x@400+600,crash:app@510+600"))
     expect(diagram).toMatch(/ \/note.*, not yet synced.*unsynced writes? lost/s)

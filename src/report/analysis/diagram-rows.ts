@@ -444,11 +444,16 @@ export class RowSelector {
     const counted = new Set(all.flatMap(({ entry, more }) => (more === undefined ? [] : this.#clues.shapeOf(entry))))
     const isCounted = ({ entry, rank }: RankedEntry) =>
       counted.size > 0 && rank > essentialRank && counted.has(this.#clues.shapeOf(entry))
+    // Without its own restart, a crash would leave the lane of a running node dotted.
+    const crashes = this.#past.faults.size > fewFaults ? [] : all.filter(({ entry }) => entry.kind === Kind.crash)
+    const restartAfter = ({ node, index }: Entry) =>
+      all.find(({ entry }) => entry.kind === Kind.boot && entry.node === node && entry.index > index)?.entry
+    const outages = new Set(crashes.flatMap(({ entry }) => [entry, restartAfter(entry)]))
     const alike = Map.groupBy(
       all.filter((each) => !isCounted(each)),
       ({ entry, rank, more }) => {
         const { kind, node, peer, detail, cause } = entry
-        if (rank === 0 || more !== undefined) return `${entry.index}`
+        if (rank === 0 || more !== undefined || outages.has(entry)) return `${entry.index}`
         // Lost and held messages are grouped by link, reason and rank, regardless of the message.
         if (rank > essentialRank && isStopped(entry))
           return `${kind} ${trace.entry(cause).node} ${trace.entry(cause).peer} ${detail} ${rank}`
