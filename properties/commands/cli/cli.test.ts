@@ -68,6 +68,7 @@ describe("invalid input gives a one-line error and exit code 3", () => {
     [["run", storm, "--save", join(folder, "no", "such")], "cannot write"],
     [["run", storm, "--jobs", "2"], "unknown flag '--jobs'"],
     [["run", storm, "--json=maybe"], "--json 'maybe' is invalid"],
+    [["run", storm, "ack=local"], "put a flag such as --design"],
     [["run", storm, "extra"], "unexpected argument 'extra'"],
     [["shake", "zebra"], "unknown scenario 'zebra'"],
     [["shake", storm, "--runs", "0"], "--runs '0' must be a whole number from 1"],

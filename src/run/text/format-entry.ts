@@ -119,7 +119,7 @@ export const entryFormatter = (result: FormattableRun): ((entry: Entry) => strin
         return entry.n === 0 ? "starts" : "restarts"
       case Kind.calm: {
         const { core } = value as { readonly core: readonly string[] }
-        return `faults have stopped${core.length === 0 ? "" : `, ${firstFew(core)} ${core.length === 1 ? "is" : "are"} healthy`}`
+        return `faults have stopped${core.length === 0 ? "" : ` (healthy: ${firstFew(core)})`}`
       }
       case Kind.pause:
         return "is paused"
