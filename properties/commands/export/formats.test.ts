@@ -36,6 +36,11 @@ const save = async (name: string, ...run: readonly string[]): Promise<string> =>
   return readFileSync(file, "utf8")
 }
 
+const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
+
+/** Runs the built command, with which users save pages, and returns its exit code. A bundle of the sources has unused code too. */
+const runBuilt = (...args: readonly string[]) => spawnSync(process.execPath, [bin, ...args], { stdio: "ignore" }).status
+
 describe("a Mermaid diagram", () => {
   it("shows the messages and the violation in order", async () => {
     const text = await save("lost-write.mmd", ...crashed)
@@ -117,13 +122,9 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
   afterAll(() => browser[Symbol.asyncDispose]())
 
   const open = async (...run: readonly string[]): Promise<Page> => {
-    // Users save pages with the built command. A bundle of the sources has unused code too, which the build has separated.
-    const [bin, file] = [
-      fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url)),
-      join(folder, "run.html"),
-    ]
+    const file = join(folder, "run.html")
     rmSync(file, { force: true })
-    spawnSync(process.execPath, [bin, "run", ...run, "--save", file], { stdio: "ignore" })
+    runBuilt("run", ...run, "--save", file)
     const html = readFileSync(file, "utf8")
     const { parts = {} } = scenarios.find(({ name }) => name === run[0]) ?? {}
     expect(html.length).toBeLessThan(Object.keys(parts).length > 1 ? 520_000 : 440_000)
@@ -263,7 +264,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     async (lesson: Lesson) => {
       const { questions, challenge, repairs } = lesson
       const file = join(folder, "lesson.html")
-      expect(await runCli("lesson", lesson.name, "--save", file)).toMatchObject({ code: 0 })
+      expect(runBuilt("lesson", lesson.name, "--save", file)).toBe(0)
       expect(readFileSync(file, "utf8").length).toBeLessThan(420_000)
       const page = await browser.open(file, true)
       await untilLessonShows(page, "1 PREDICT")

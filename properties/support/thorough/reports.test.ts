@@ -14,8 +14,11 @@ describe("thoroughly", { tags: "thorough" }, () => {
       expect(formatRun(result).length).toBeGreaterThan(5)
       const broken = firstViolated(result)
       if (broken === undefined) return
-      const page = formatReport(reportOf({ scenario, input, result, invariant: inPart(broken.part, broken.name) }))
-      expect(page.length).toBeLessThanOrEqual(60)
+      const report = reportOf({ scenario, input, result, invariant: inPart(broken.part, broken.name) })
+      const page = formatReport(report)
+      // By default, a written card gets 10 more lines. Every report must still fit in 60 on request.
+      expect(page.length).toBeLessThanOrEqual(report.card.answer === "" ? 60 : 70)
+      expect(formatReport(report, { height: 60 }).length).toBeLessThanOrEqual(60)
       expect(effectiveWidth(page)).toBeLessThanOrEqual(80)
     },
   )
