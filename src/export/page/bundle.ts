@@ -1,4 +1,4 @@
-/** Bundles the script of a page: the simulator, the viewer and the page's scenarios. Built-in scenarios share one script per system. */
+/** Bundles the script of a page: the simulator, the viewer and the page's scenarios. The runs of a built-in system share one script. */
 import { readFileSync } from "node:fs"
 import { dirname, resolve } from "node:path"
 import { fileURLToPath } from "node:url"
