@@ -1,15 +1,36 @@
 // @module-tag slow
 /** A run must not depend on where it is paused. */
-import { expect, it } from "vitest"
-import { run, runInSteps } from "#run"
+import { describe, expect, it } from "vitest"
+import { Run, run } from "#run"
 import { scenarios } from "#scenarios"
+import { sample } from "../../support/thorough/scale.ts"
+
+const steps: Readonly<Record<string, (paused: Run) => void>> = {
+  "after every event": (paused) => paused.advance(paused.input.until, 1),
+  "after every 250 events": (paused) => paused.advance(paused.input.until, 250),
+  "every 7 ms": (paused) => paused.advance(paused.now + 7000),
+  "by a breakpoint at every trace entry": (paused) => {
+    paused.breakpoint = () => true
+    paused.advance(paused.input.until)
+  },
+}
 
 // This scenario has events at exactly the time of its first completion check.
-const scenario = scenarios.find(({ name }) => name === "fleet/self-healing-outage") ?? expect.fail("It is missing.")
+const coinciding = scenarios.find(({ name }) => name === "fleet/self-healing-outage") ?? expect.fail("It is missing.")
 
-it.each([7, 250])("a run in steps of %i events has the digest of an uninterrupted run", (events) => {
-  const steps = runInSteps(scenario, scenario.script(1), {}, events)
-  let next = steps.next()
-  while (next.done !== true) next = steps.next()
-  expect(next.value.digest).toBe(run(scenario, scenario.script(1)).digest)
+describe.each([...new Set([coinciding, ...sample(scenarios, 40)])])("$name", (scenario) => {
+  it.each(Object.entries(steps))("has the same trace and verdicts if it is paused %s", (_, step) => {
+    const paused = new Run(scenario, scenario.script(1))
+    // Entering the sandbox for each step would take most of the time.
+    paused.world.simulation.sandbox.enter(() => {
+      while (!paused.ended) step(paused)
+    })
+    const { digest, outcome, virtualMicros, invariants } = run(scenario, scenario.script(1))
+    expect(paused.result()).toMatchObject({
+      digest,
+      outcome,
+      virtualMicros,
+      invariants: invariants.map(({ verdict }) => ({ verdict })),
+    })
+  })
 })
