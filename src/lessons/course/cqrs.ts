@@ -149,7 +149,7 @@ export const changeDataCapture: Lesson = {
       return `no row committed after olap had copied a later one; the slowest call took ${formatDuration(slowest)}`
     },
     control: { when: "if olap follows the log", design: { capture: "log" } },
-    par: "isolate:c2@1150+20",
+    par: "isolate:store@1200+1",
     hints: [
       "A row must commit after a row with a later timestamp has been copied.",
       "Isolate c2 between 700 ms and 1 s, and reconnect it between 1.3 s and 1.6 s.",
