@@ -184,8 +184,20 @@ describe("replay", () => {
     writeFileSync(saved, JSON.stringify({ ...input, digest: "00000000" }))
     const again = await runCliJson("replay", saved)
     expect(again.err).toHaveLength(1)
-    expect(again.err[0]).toContain("the code has changed since this was recorded (digest 00000000 then, ")
+    expect(again.err[0]).toContain("the code or the input has changed since this was recorded (digest 00000000 then, ")
     expect(again).toMatchObject({ code: codes[json.verdict], json: { digest: json.digest, changed: true } })
+  })
+
+  it.each([
+    [1, "pause:n1@100ms+50s outlasts calmAt at "],
+    [3, "pause:n1@100ms+50s and 2 other faults outlast calmAt at "],
+  ])("says in the same line that an edit has made %i of the faults too long", async (count, message) => {
+    const saved = join(folder, `too-long-${count}.json`)
+    await runCli("run", storm, "--faults", "pause:n1@100+10,pause:n2@200+10,pause:n3@300+10", "--save", saved)
+    const input = JSON.parse(readFileSync(saved, "utf8"))
+    for (const fault of input.faults.slice(-3).slice(0, count)) fault.for = 50_000_000
+    writeFileSync(saved, JSON.stringify(input))
+    expect((await runCliJson("replay", saved)).err).toEqual([expect.stringContaining(message)])
   })
 
   it("says in one line when other versions recorded the run", async () => {

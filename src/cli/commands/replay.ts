@@ -1,5 +1,5 @@
 /**
- * `snowglobe replay TOKEN|FILE` repeats a recorded run. If the digest differs, it reports that the code has changed and checks the invariants
+ * `snowglobe replay TOKEN|FILE` repeats a recorded run. If the digest differs, it says so and checks the invariants
  * again. If two runs of the input differ from each other, it reports where they diverge.
  */
 
@@ -11,6 +11,7 @@ import {
   describeVersionChange,
   formatFault,
   formatTime,
+  type Input,
   ifTimeAllows,
   inPart,
   nodeRelease,
@@ -19,6 +20,7 @@ import {
   tokenOfRun,
   withoutVerdict,
 } from "#run"
+import { plural } from "#text"
 import { isCutShort } from "#world"
 import * as flags from "../flags.ts"
 import { loadRecorded, withDesign } from "../input.ts"
@@ -33,6 +35,14 @@ import { exitWithRunError, exitWithVerdict } from "../process/invocation.ts"
 import { requireTui } from "../terminal-ui.ts"
 import { acceptOr, note, parseDuration, refuse } from "../usage.ts"
 import { root } from "./root.ts"
+
+/** A search draws faults that outlast `calmAt` on purpose, but in an input that has changed, the user may have written the duration. */
+const describeCutShort = ({ faults, calmAt }: Input): readonly string[] => {
+  const [first, ...others] = faults.filter((each) => isCutShort(each, calmAt))
+  if (first === undefined) return []
+  const outlast = others.length === 0 ? "outlasts" : `and ${plural(others.length, "other fault")} outlast`
+  return [`${formatFault(first)} ${outlast} calmAt at ${formatTime(calmAt)}, when all faults stop`]
+}
 
 export const replay = Command.make(
   "replay",
@@ -88,13 +98,11 @@ export const replay = Command.make(
       const why =
         otherVersions ??
         (node === nodeRelease
-          ? `the code${realServersOf(scenario).length > 0 ? " or the version of the database" : ""} has changed since this was recorded`
+          ? `the code${realServersOf(scenario).length > 0 ? ", the version of the database" : ""} or the input has changed since this was recorded`
           : `this was recorded on Node ${node}, and Node ${nodeRelease} may resume promises in a different order`)
-      yield* note(`${why} (digest ${recorded.digest} then, ${digest} now); the invariants were checked again`)
+      const digests = `digest ${recorded.digest} then, ${digest} now`
+      yield* note([`${why} (${digests})`, "the invariants were checked again", ...describeCutShort(input)].join("; "))
     } else if (otherVersions !== undefined) yield* note(otherVersions)
-    // A search draws such faults on purpose, but in an input that has changed, the user may have written the duration.
-    for (const fault of changed ? input.faults.filter((each) => isCutShort(each, input.calmAt)) : [])
-      yield* note(`${formatFault(fault)} outlasts calmAt at ${formatTime(input.calmAt)}, when all faults stop`)
     // A run that ended in an error, or under another design, says nothing about the recorded violation.
     const isComparable = sameDesign && !["stopped", "escape", "defect"].includes(result.outcome)
     const isStillViolated = result.invariants.some(
