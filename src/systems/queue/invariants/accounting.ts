@@ -174,10 +174,11 @@ const depthIsBounded = always(
         const falseAck = () => `${at.node} got an acknowledgement for ${id}, but the queue was full and dropped it`
         check(enqueued.has(id), falseAck, before)
       }
+      // After an attempt that timed out, `Full` leaves the outcome unknown. It must still be true.
+      if (outcome._tag !== "ok" && outcome.reason === new Full()._tag)
+        check(before !== undefined, () => `message ${id} of ${at.node} was rejected, but the queue was not full`)
       if (outcome._tag !== "refused") return
       rejectedToProducer.set(id, at)
-      if (outcome.reason === new Full()._tag)
-        check(before !== undefined, () => `message ${id} of ${at.node} was rejected, but the queue was not full`)
       check(!enqueued.has(id), () => `${id} was rejected, but the queue had accepted it`)
     })
   },
