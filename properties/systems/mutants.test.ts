@@ -19,6 +19,11 @@ describe.each(systems)("the mutants of $name", ({ name, invariants }) => {
   })
 })
 
+it("a search for an unknown invariant is an error, not a surviving mutant", { tags: "slow" }, async () => {
+  const [result] = await search([{ scenario: "queue/storm", design: {}, invariant: "typo", seed: 1, runs: 1 }])
+  expect(result?.error).toMatch(/^queue\/storm has no invariant typo; it has .*depth-is-bounded/)
+})
+
 // One test, because one child process for all mutants is several times faster than one for each system.
 it("every blatant mutant violates an invariant of its system", { tags: "slow", timeout: 600_000 }, async () => {
   const blatant = sample(systems, 5).flatMap((system) =>
