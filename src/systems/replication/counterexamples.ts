@@ -195,6 +195,8 @@ export const counterexamples: Counterexamples = {
       "sg1.i1aqck4zyMw0C3Hx91VAzm2JJfm5mcm6yfm5BYlFqbqJeSm6xamQRIYZeEbmxQqGxQqmoOjNNykvS0oHhRtKEGEahHAOPAFBEouRsam5hUVpMVraKM5LLCjOyC_BSAg5IAsswUFRlFpSlAlKN0pp-UXp-SUlqXmQtF5soBQLAAwUMs",
     "reads-return-written-values":
       "sg1.bZNdC8IgFIb_yhC6aTPm3HBeBIMY9AeKPujClrXAdKirvx9HalvQjVcHfc_j8x5RuxG7fV2r7NxE07bBiw5b6XurMdzgpcZPoXrp0BDgh2DGeJpGJBxZCT9tyKvIy4BwSqsxj05YiYW-YCf9yA2SfWo7ByGXlC7IrMp5GhPCSDJ4RyvKWcxZ8V8fOqqQIKdF51rjgyoKAjBgY6W3dxhGV2NvBtb7tqJbb83q4At0egMx1n8",
+    "responses-are-final":
+      "sg1.bZTBCsIwDEB_ZQS8uBVS7YYXwYNe_ITJDmN2mzCa0VTEv5c4dSt4CIVCaJO8lws8y_Ox7E50R0qWtnnLIzm2rGpvVXtz9QC_h6PObYoCMZEwBiED2vVjLjjGPZISFD2cir8TFVxlMJssIK73GnF1wNRw9hV-ul8KpHMUa1LD_3HazmjI3uje5xIldvXIPYXPYLwN_iaJ0JLvKATrJmMafU0aPUD1AgANB_",
   },
   "vote=in-memory": {
     "acknowledged-writes-survive":
