@@ -12,6 +12,10 @@ import { scenarios } from "#scenarios"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
 const found = {
+  "a call that happens to draw fewer popular keys does not count against a scan": [
+    "scans-do-not-flush-the-cache",
+    "sg1.zZO9CgJBDIRfZUitkGT3bvEJrrK0EoubZVELFVzw5-3lDsS1sJekyTTD90G2MuSnr4e6eZz2aL5t4h7zoSzL7Zi_RCVXRVTFZ3y-QqcISWF9koUwgh3YgwlcgWagOWgBtIga5grDz_VWMK-Xey3SQP1bUvN4lsnt25zsXgx08F",
+  ],
   "a report of a converted image that waits behind a stalled disk does not count against a later lease": [
     "load-metrics-are-accurate",
     "sg1.lVXbatwwEP0VYehL5QTPSKNLIcU0bTeQkIakG0pKKapXe4u969hOaSAfX6xdBW-7SSn44cCMZs4cj46-Jpdn7t3sWHwxdzM2uG1JmkxL77snfYAqJiomkUAyUNYQMkXaWKYok4JJYYmYRQ3EbKaQSSDQQcPb8v16inejsi5OD9RD8-l0LK5Hc7W0o59qfHWz1Xj4bfTe0bjxpXdtP8fULcr2wjeFX3W7k0585Va9UHWMot5RcX8JGta4r8t1EHtRuVlYQfNSFPGlqMH_bf_3CID9L9t4U3AlAIskOVjKdBpMaOI698O1_kj-yoEABXKpMxRp7Zpu0e_5m3VTzH3bNa5bN7xyxXyx8hiBiIAiUDzW5OH-8PvWNy0v4HGbADFT8gJzpTVYbixok25sMJzKLWpD3JDSasDl2fbyz64bI9rHHfZQDhxzzARlHMlKkUbjf52TlpoDWLl1ptg6t5k1ggMR_UMt2CPbQJvHpxme17LXA5CTAGPT-FLF8gdvh12PBB2qV7khUJKjMplM0mSYwOK5CDACEYGMgCJQLFJhgToL1Hvn7VezC8aUbd6Gi65pP19bvzz5ePzQ3tbyO4z1yYfl6JLmk_kNFqvzs-TbbwxLkO",

@@ -4,8 +4,8 @@ import type { Counterexamples } from "#kit"
 export const counterexamples: Counterexamples = {
   "pin=unbounded": {
     "hit-counts-are-plausible":
-      "sg1.dVNNC8IwDP0rIecV2mYF9eYP8ODBk4h0XXEF6cK26sn_LsEPtsNCCEkeBN4j74x7Ce-up8MR5m7r0qRCX_I0Kj9ExXdfxvRxXvChiyo-UlgouCWtwToptdZgpDMbGc13hxU21gGTBSYCphqYnFz86ys5V7YZ-ucYccaGU8YKb0NfeElzAZg1wK4BJML82GGlxWIp4w5LlgdvY4uvyxsBjJn",
+      "sg1.dVO7CsMwDPwVoTkG20qg7da9ZOtUOiSOaUyLI5y4mfrvRfRBMkQIIelAcIfugkeJ86zr0x2WbuvDpNyQ4zSqJnnFjyaP4eM817jeK_8MbqXgnrQGW0kptQYjndnJaL47LLC1FTBZYCJgKoGpkot_fSWXyrZpmEePCzYcIhZ4S0PmNc0VYLYAuwWQCPNjh4UWi4WIB8xRHrzzHb6ubwfZ8q",
     "scans-do-not-flush-the-cache":
-      "sg1.dVPNCoMwDH6VkHMLqVodu-0ddhnDg6udCqMRq-60dx8ZDCqbIeTvC4F88F3xJNas5666QKq26JoQdcs68KzvjyX2eu69do3r5dYna78ObsOizYjASMhKsARGWktQEEEltSFChWyAM-AcuAC2wCXwQY4a-PGU5nEIqLCbeBm3H24Aswdke0CeALeJn9FjMhEm8M9GrfBLBCoSRQ4Bj7gE0UPrW3zVbw4hLq",
+      "sg1.dVPNCsIwDH6VkHML6bZO8eYLePEkssPsqh1IM9ZNT767RBA6dCHk7wuBfPCdcS92vB-CPUGutuTamHTHOvKkr_c5BT0Fr13rgtz6ZO0fvVuwaAsiMBKKGiyBkdYSVESwkdoQoUI2wAVwCVwBW-AaeCtHDfx4TvPQR1R4G3kelh8uALMGFGtAmQGXkZ_JYzYRJvDPRqPwSwQqEkX2EXc4R9FD5zt8NW8ikrI",
   },
 }

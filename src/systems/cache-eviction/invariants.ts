@@ -17,6 +17,8 @@ import {
 } from "#kit"
 import { Cache, keysOf, Occupancy, originValue, Pinned, Site } from "./nodes.ts"
 
+const percent = (share: number): string => `${Math.round(100 * share)} %`
+
 export const invariants = {
   "size-stays-within-capacity": bounded(
     "The cache never holds more entries than its capacity.",
@@ -40,13 +42,13 @@ export const invariants = {
     })
   }),
   "scans-do-not-flush-the-cache": always(
-    "A single scan of all keys reduces the other clients' cache hits by at most 10 %.",
+    "A single scan of all keys reduces the other clients' hits by at most 10 %, relative to an ideal cache.",
     ({ on, check }) => {
       /**
        * The last `browse` before any scan. Only the first scan is checked, because repeated scans make every key
        * popular.
        */
-      let before: { readonly hits: number; readonly at: EventOrigin } | undefined
+      let before: { readonly share: number; readonly at: EventOrigin } | undefined
       let scans = 0
       let scanned: EventOrigin | undefined
       /** For each `browse` call since the last restart, pin or `need`: the value of `before` when the call began. */
@@ -73,16 +75,18 @@ export const invariants = {
         servedBatches.add(batch)
       })
       on(calls(Site, "browse"), ({ id }) => void baselines.set(id, before))
-      on(successes(Site, "browse"), ({ id, response: { hits } }, at) => {
+      on(successes(Site, "browse"), ({ id, response: { hits, idealHits } }, at) => {
+        // Each call draws its own keys. One that draws fewer popular keys gets fewer hits from any cache.
+        const share = hits / idealHits
         const baseline = baselines.get(id)
-        if (scans === 0 && baselines.has(id)) before = { hits, at }
+        if (scans === 0 && baselines.has(id)) before = { share, at }
         if (scans !== 1 || baseline === undefined) return
-        check(hits >= 0.9 * baseline.hits, () => ({
-          because: `${hits} hits after a scan, and ${baseline.hits} before`,
+        check(share >= 0.9 * baseline.share, () => ({
+          because: `users get ${percent(share)} of an ideal cache's hits after a scan, and ${percent(baseline.share)} before`,
           steps: [
-            [baseline.at, `requests for popular keys get ${baseline.hits} hits`],
+            [baseline.at, `users get ${percent(baseline.share)} of an ideal cache's hits`],
             [scanned, `${scanned?.node} scans all keys`],
-            [at, `requests for popular keys get ${hits} hits`],
+            [at, `users get ${percent(share)} of an ideal cache's hits`],
           ],
         }))
       })

@@ -22,6 +22,8 @@ export const originValue = (key: number): number => 100_000 + key
 export const Hits = Schema.Struct({
   hits: Schema.Int,
   requests: Schema.Int,
+  /** The hits of an ideal cache for the same requests. It holds the most popular keys that fit. */
+  idealHits: Schema.Int,
   /**
    * One key of each batch and the value that the client received for it. Recording all values would make traces 100× larger.
    */
@@ -121,7 +123,8 @@ export const workloads = ({ parameters: { keys, room: capacity } }: Config) => {
       const index = keys.length - 1 - (samples.length % keys.length)
       samples.push([keys[index] as number, found.values[index] ?? null])
     }
-    return { hits, requests: requested.length, samples }
+    const idealHits = requested.filter((key) => key < capacity).length
+    return { hits, requests: requested.length, idealHits, samples }
   })
   return {
     browse: Effect.fnUntraced(function* () {
