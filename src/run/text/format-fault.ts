@@ -29,7 +29,7 @@ const faultLabels: Readonly<Record<string, string>> = {
   skew: "clock skew",
   drift: "clock drift",
   jump: "clock jump",
-  power: "power loss",
+  power: "region outage",
   sever: "region partition",
   degrade: "slow region",
 } satisfies Partial<Record<FaultKind, string>>

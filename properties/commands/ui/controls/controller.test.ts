@@ -153,7 +153,7 @@ describe("fault keys", () => {
     const controller = press(openScenario(first), "f")
     const common = menu(controller)
     expect(labelsOf(controller).join()).toBe(
-      "crash,isolate,pause,partition,latency,loss,slow disk,power loss,more…,link…",
+      "crash,isolate,pause,partition,latency,loss,slow disk,region outage,more…,link…",
     )
     const all = menu(press(controller, "m"))
     // Single-message faults need an intercepted message, slow-cpu needs a node that does CPU work, reset needs TCP, and the last two a real server.
