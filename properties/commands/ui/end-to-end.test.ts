@@ -34,9 +34,17 @@ it("a user traces an order, cuts a link on its path, and switches to a design th
     expect(screen.text()).toMatch(expected)
   }
 
-  // Filter first: on a busy machine, the entry could scroll out of view between two frames.
+  /** Turns a known number of pages. On a busy machine, `pressUntil` could press tab again before the UI has reacted. */
+  const turnPages = (count: number, expected: string) => {
+    screen.press("\t".repeat(count))
+    return screen.until(expected, 60_000)
+  }
+
   await screen.until("Where does the time go?", 60_000)
-  await pressUntil("\t", /╭ trace/)
+  // Until the view is computed, the board stands in for it, and there is one page fewer.
+  await screen.until("▸● web1", 60_000)
+  // Filter first: on a busy machine, the entry could scroll out of view between two frames.
+  await turnPages(2, "╭ trace")
   screen.press("/placed in ap")
   await screen.until("filter: placed in ap")
   screen.press(`${keys.enter}++ `)
@@ -53,7 +61,7 @@ it("a user traces an order, cuts a link on its path, and switches to a design th
   await screen.until(() => !screen.text().includes("events caused by #"))
 
   // Cut the link from the event store to the projection.
-  await pressUntil("\t", /x crash/)
+  await turnPages(2, "x crash")
   await pressUntil(keys.down, /▸● events\.store/)
   screen.press(`fi/events.p1${keys.enter}`)
   await screen.until("faults for events.store→events.p1")

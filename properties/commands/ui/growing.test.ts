@@ -1,6 +1,6 @@
 // @module-tag slow
 /** Tests of the growing-site game, played with the right remedies and with three wrong strategies. */
-import { describe, expect, it } from "vitest"
+import { beforeEach, describe, expect, it } from "vitest"
 import { run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { Game, gameFaults } from "../../../src/ui/growing/game.ts"
@@ -104,7 +104,10 @@ describe("the growing site", () => {
 })
 
 describe("the game's UI", () => {
-  const player = new GamePlayer(new Game(scenario), scenarios)
+  let player: GamePlayer
+  beforeEach(() => {
+    player = new GamePlayer(new Game(scenario), scenarios)
+  })
   const seen = (columns: number, rows: number): string => {
     const canvas = new Canvas(columns, rows)
     paintGrowing(canvas, player.scene(true))
@@ -124,12 +127,14 @@ describe("the game's UI", () => {
   })
 
   it("describes the effect of a remedy that did not help", () => {
+    playUntilChoice(player.game)
     player.press("j")
     playUntilChoice(player.game)
     expect(seen(80, 24)).toMatch(/% of the pages were cache hits\. A search still takes \d+ ms\./)
   })
 
   it("opens the scenario that simulates the symptom in detail", () => {
+    playUntilChoice(player.game)
     player.press("e")
     expect(player.exit).toMatchObject({ name: "web/slow-query" })
   })

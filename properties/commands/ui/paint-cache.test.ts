@@ -61,7 +61,8 @@ describe("a frame painted with a warm cache", () => {
           canvas.clear()
           paintScreen(canvas, perform(watched, each).scene())
           expectSame(canvas, paintCold(watched, canvas))
-          perform(glanced, each)
+          // The views that were last read stay on screen while new ones are computed, and keys act on what is on screen.
+          if (perform(glanced, each).page === "view") void glanced.narrator.views
         }
         expectSame(canvas, paintCold(glanced, canvas))
       }),
