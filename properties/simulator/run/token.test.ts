@@ -220,9 +220,8 @@ describe("token", () => {
 })
 
 describe("file", () => {
-  const path = join(folder, "input.json")
-
   it("round-trips any input", async () => {
+    const path = join(folder, "input.json")
     await fc.assert(
       fc.property(inputs, invariants, (input, invariant) => {
         expect(saveInput(path, input, `${digest}00000000`, invariant)).toEqual(Result.succeed(undefined))
@@ -243,6 +242,7 @@ describe("file", () => {
     ["a seed out of range", JSON.stringify({ ...minimal, digest, seed: -1 }), "invalid input"],
     ["a megabyte", " ".repeat(1024 * 1024 + 1), "it has 1048577 bytes, but the limit is 1048576"],
   ])("rejects %s", (_, text, line) => {
+    const path = join(folder, "invalid.json")
     writeFileSync(path, text)
     expect(refusal(readSaved(path))).toContain(line)
   })

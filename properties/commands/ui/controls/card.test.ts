@@ -6,7 +6,8 @@ import { openScenario, press, select, settle, startScenario, textOf, wait } from
 
 const stepOf = (controller: Controller) => controller.scene().board.caption?.label
 
-describe("the card of a crash that the user injects", () => {
+// These tests are the steps of one session.
+describe("the card of a crash that the user injects", { shuffle: false }, () => {
   let controller: Controller
   beforeAll(() => {
     // This clock advances by 10 ms whenever it is read, so a frame has time for a few steps only.
