@@ -197,7 +197,7 @@ export const outcome =
 
 /** The facts of a run that have this tag, or its messages if `kind` is `Kind.send`. Each has its node's id, and its time in microseconds. */
 export const recorded = <Fields = unknown>({ trace, world }: RunResult, tag: string, kind: number = Kind.fact) =>
-  [...trace]
+  trace
     .filter((entry) => entry.kind === kind && (entry.value as { readonly _tag?: string } | undefined)?._tag === tag)
     .map(({ node, at, value }) => ({ ...(value as Fields), node: world.nodes[node]?.id, at }))
 

@@ -333,6 +333,16 @@ export class Trace {
     for (let index = 0; index < this.#length; index++) yield this.entry(index)
   }
 
+  /** The entries that satisfy a predicate. A trace can have millions, so this needs far less memory than spreading it. */
+  filter(predicate: (entry: Entry) => boolean): Entry[] {
+    const found: Entry[] = []
+    for (let index = 0; index < this.#length; index++) {
+      const entry = this.entry(index)
+      if (predicate(entry)) found.push(entry)
+    }
+    return found
+  }
+
   /**
    * The index of the first entry at or after a time in microseconds. Throws a `RangeError` if that part is discarded and there is
    * no `recall`.

@@ -145,7 +145,7 @@ export const fileOperationsIn = (
   result: RunResult,
   past: CausalPast,
 ): { readonly essential: readonly number[]; readonly recent: ReadonlySet<number> } => {
-  const all = [...result.trace].filter((entry) => past.has(entry.index) && fileOperationOf(entry) !== undefined)
+  const all = result.trace.filter((entry) => past.has(entry.index) && fileOperationOf(entry) !== undefined)
   const essential = lossesIn(result, past).flatMap(({ index, node, paths }) => {
     const own = all.filter((entry) => entry.node === node)
     const isLost = (entry: Entry) => paths.includes(pathOf(entry))

@@ -16,10 +16,12 @@ export interface DiskDependence {
 
 /** The crashes in the causal past that lost or tore changes, each with the paths of those changes. */
 export const lossesIn = ({ trace }: RunResult, past: CausalPast) =>
-  [...trace].flatMap(({ kind, index, node, value }) => {
-    const paths = kind === Kind.crash && past.has(index) ? (value as { readonly paths: readonly string[] }).paths : []
-    return paths.length === 0 ? [] : [{ index, node, paths }]
-  })
+  trace
+    .filter(({ kind, index }) => kind === Kind.crash && past.has(index))
+    .flatMap(({ index, node, value }) => {
+      const { paths } = value as { readonly paths: readonly string[] }
+      return paths.length === 0 ? [] : [{ index, node, paths }]
+    })
 
 /** Returns undefined if no crash lost anything, or if the system names no model and the model makes no difference. */
 export const diskDependenceOf = (

@@ -33,11 +33,10 @@ export const isUpkeep = (trace: Trace, { kind, cause }: Entry): boolean => {
  * one says nothing either if a client closes a connection that it has never used.
  */
 export const redundantClosesIn = (trace: Trace): ReadonlySet<number> => {
-  const deliveries = [...trace].filter(({ kind }) => kind === Kind.deliver)
-  const used = new Set(deliveries.filter(isData).map(connectionOf))
+  const used = new Set(trace.filter(isData).map(connectionOf))
   const isSpare = (close: Entry) => !used.has(connectionOf(close)) && segmentOf(close)?.id.endsWith("'")
   const closes = Map.groupBy(
-    deliveries.filter(({ cause }) => isClose(trace.entry(cause))),
+    trace.filter(({ kind, cause }) => kind === Kind.deliver && isClose(trace.entry(cause))),
     connectionOf,
   )
   const redundant = [...closes.values()].flatMap((all) => all.filter((close, nth) => nth > 0 || isSpare(close)))

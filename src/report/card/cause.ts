@@ -87,7 +87,7 @@ export function* hiddenCauses(
 /** An operation's call, in the words of its system. It is read from the trace, where its references are resolved. */
 export const formatCall = ({ scenario, input, trace }: RunResult, { id, client, call: stored }: Operation): string => {
   const isCalled = ({ kind, value }: Entry) => kind === Kind.call && (value as Invocation).id === id
-  const { call = stored } = ([...trace].find(isCalled)?.value ?? {}) as Partial<Invocation>
+  const { call = stored } = (trace.filter(isCalled)[0]?.value ?? {}) as Partial<Invocation>
   const part = resolveParts(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
   return textSanitizer(input)(part?.system.format(call, undefined, part.parameters) ?? "")
 }
