@@ -1,7 +1,7 @@
 // @module-tag slow
 /** A run must not depend on where it is paused. */
 import { describe, expect, it } from "vitest"
-import { Run, run } from "#run"
+import { Run, run, runInSteps } from "#run"
 import { scenarios } from "#scenarios"
 import { sample } from "../../support/thorough/scale.ts"
 
@@ -33,4 +33,11 @@ describe.each([...new Set([coinciding, ...sample(scenarios, 40)])])("$name", (sc
       invariants: invariants.map(({ verdict }) => ({ verdict })),
     })
   })
+})
+
+it.each([7, 250])("a run that leaves the sandbox every %i events has the digest of an uninterrupted run", (events) => {
+  const running = runInSteps(coinciding, coinciding.script(1), {}, events)
+  let next = running.next()
+  while (next.done !== true) next = running.next()
+  expect(next.value.digest).toBe(run(coinciding, coinciding.script(1)).digest)
 })
