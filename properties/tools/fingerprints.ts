@@ -5,10 +5,10 @@
  * The hash covers only verdicts and numbers, so descriptions, messages and the names of metrics can change freely.
  *
  * `npm run fingerprints` rewrites properties/systems/scenarios/fingerprints.tsv. With `--print` it prints the lines instead, and with
- * `--print --storms` only those of the storm scenarios and their designs.
+ * `--print --storms` only those of the storm scenarios and their designs. Other arguments select systems, as in `ring queue`.
  */
 import { createHash } from "node:crypto"
-import { writeFileSync } from "node:fs"
+import { readFileSync, writeFileSync } from "node:fs"
 import { inputOfRun, withBatchDesign } from "#explore"
 import { type Input, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
@@ -63,12 +63,16 @@ if (process.argv[1] === import.meta.filename) {
   const isPrinted = process.argv.includes("--print")
   const isStorm = ({ name }: Scenario) => name.endsWith("/storm")
   const selected = isPrinted && process.argv.includes("--storms") ? scenarios.filter(isStorm) : scenarios
-  const lines = inBatch(() =>
-    selected.flatMap((scenario) => [
-      fingerprint(scenario.name, scenario, scenario.script(1)),
-      ...(isStorm(scenario) ? designFingerprints(scenario) : []),
-    ]),
-  )
+  const systems = process.argv.slice(2).filter((argument) => !argument.startsWith("--"))
+  const recorded = readFileSync(fingerprintFile, "utf8").split("\n")
+  const linesOf = (scenario: Scenario): readonly string[] =>
+    systems.length === 0 || Object.values(scenario.parts).some(({ system }) => systems.includes(system.name))
+      ? [
+          fingerprint(scenario.name, scenario, scenario.script(1)),
+          ...(isStorm(scenario) ? designFingerprints(scenario) : []),
+        ]
+      : recorded.filter((line) => line.split(/\s/)[0] === scenario.name)
+  const lines = inBatch(() => selected.flatMap(linesOf))
   const text = `${lines.join("\n")}\n`
   if (isPrinted) process.stdout.write(text)
   else writeFileSync(fingerprintFile, text)
