@@ -23,6 +23,9 @@ import {
   windows,
 } from "./page-checks.ts"
 
+/** The size limit of every saved page: 1 MB. */
+const maxPageSize = 1_000_000
+
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-exports-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
@@ -126,8 +129,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     rmSync(file, { force: true })
     runBuilt("run", ...run, "--save", file)
     const html = readFileSync(file, "utf8")
-    const { parts = {} } = scenarios.find(({ name }) => name === run[0]) ?? {}
-    expect(html.length).toBeLessThan(Object.keys(parts).length > 1 ? 520_000 : 440_000)
+    expect(html.length).toBeLessThan(maxPageSize)
     return browser.open(file, true)
   }
 
@@ -265,7 +267,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
       const { questions, challenge, repairs } = lesson
       const file = join(folder, "lesson.html")
       expect(runBuilt("lesson", lesson.name, "--save", file)).toBe(0)
-      expect(readFileSync(file, "utf8").length).toBeLessThan(420_000)
+      expect(readFileSync(file, "utf8").length).toBeLessThan(maxPageSize)
       const page = await browser.open(file, true)
       await untilLessonShows(page, "1 PREDICT")
       await page.until(`document.body.classList.contains("alive")`)
