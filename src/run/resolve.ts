@@ -1,5 +1,5 @@
 /** Resolves a scenario and an input to concrete parts: their systems, designs, parameters and node names. */
-import type { Design, Neighbours, NodeSpec, ParameterValues, RealServer, System } from "#kit"
+import type { Design, NodeSpec, ParameterValues, RealServer, System } from "#kit"
 import type { Topology } from "#world"
 import { type FaultTargets, formatUnknownName } from "./input/fault-syntax.ts"
 import type { Input } from "./input/input.ts"
@@ -15,8 +15,6 @@ export interface ResolvedPart {
   readonly topology: Topology
   readonly nodes: readonly NodeSpec[]
   readonly clients: readonly ClientSpec[]
-  /** The clients that make calls on behalf of other parts' nodes. */
-  readonly proxies: readonly ClientSpec[]
 }
 
 interface ClientSpec {
@@ -56,31 +54,12 @@ export const resolveParts = (
       ...ofPart(as, input.size),
     }
     const nodes = system.nodes(size).map((node) => ({ ...node, id: inPart(as, node.id) }))
-    const placed = (name: string, many: number) =>
-      Array.from({ length: many }, (_, i) => ({
-        id: inPart(as, `${name}${i + 1}`),
-        region: topology.clients[Math.min(i, topology.clients.length - 1)] as string,
-      }))
-    const clients = placed("c", system.clients(size))
-    return {
-      as,
-      system,
-      design,
-      parameters: size,
-      topology,
-      nodes,
-      clients,
-      proxies: placed("proxy", part.proxies ?? 0),
-    }
+    const clients = Array.from({ length: system.clients(size) }, (_, i) => ({
+      id: inPart(as, `c${i + 1}`),
+      region: topology.clients[Math.min(i, topology.clients.length - 1)] as string,
+    }))
+    return { as, system, design, parameters: size, topology, nodes, clients }
   })
-
-/** The proxies of all other parts, by part name. */
-export const neighboursOf = (parts: readonly ResolvedPart[], { as }: ResolvedPart): Neighbours =>
-  Object.fromEntries(
-    parts
-      .filter((part) => part.as !== as && part.proxies.length > 0)
-      .map((part) => [part.as, part.proxies.map(({ id }) => id)]),
-  )
 
 /** Whether any system of a scenario has TCP connections. */
 export const usesTcp = ({ parts }: Pick<Scenario, "parts">): boolean =>
@@ -100,7 +79,7 @@ export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, 
   const nodes = parts.flatMap((part) => part.nodes)
   return {
     nodes: nodes.map(({ id }) => id),
-    clients: parts.flatMap((part) => [...part.clients, ...part.proxies].map(({ id }) => id)),
+    clients: parts.flatMap((part) => part.clients.map(({ id }) => id)),
     regions: [...new Set(nodes.map(({ region }) => region))],
     workers: parts.flatMap(({ system, nodes }) => (system.hasWork === true ? nodes.map(({ id }) => id) : [])),
     usesTcp: usesTcp(scenario),

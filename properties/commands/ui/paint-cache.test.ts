@@ -40,14 +40,7 @@ const expectSame = (canvas: Canvas, other: Canvas): void => {
   expect(canvas.styles).toEqual(other.styles)
 }
 
-const names = [
-  "shop/end-to-end",
-  "replication/storm",
-  "ring/storm",
-  "queue/storm",
-  "projection/storm",
-  "row-locks/deadlock",
-]
+const names = ["shop/small", "replication/storm", "ring/storm", "queue/storm", "projection/storm", "row-locks/deadlock"]
 
 describe("a frame painted with a warm cache", () => {
   it.each(sample(names, 3))("equals one painted with a cold cache, in %s", async (name) => {

@@ -116,7 +116,7 @@ describe("the caption of a step", () => {
 })
 
 describe("a frame of a search", () => {
-  it.each(["replication/storm", "ring/storm", "geodns/storm", "shop/end-to-end"])(
+  it.each(["replication/storm", "ring/storm", "geodns/storm", "checkout/storm"])(
     "has a lane for every node of %s, and keeps its borders at any size",
     async (name) => {
       const scenario = findByName(scenarios, name) ?? expect.fail()

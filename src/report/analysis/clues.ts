@@ -336,8 +336,8 @@ export class Clues {
     const comparable = (token: string) => (keyed.length > 1 ? token : withoutKey(token))
     const isValue = (token: string) =>
       values.some((each) => comparable(each) === comparable(token)) && !asked.includes(withoutKey(token))
-    const isSource = ({ kind, cause, value }: Entry) =>
-      kind === Kind.call && cause < 0 && tokensOf(value).some((token) => token !== "null" && isValue(token))
+    const isSource = ({ kind, value }: Entry) =>
+      kind === Kind.call && tokensOf(value).some((token) => token !== "null" && isValue(token))
     // The response of a final check is a sentence, and not a value.
     const source = this.#result.input.operations.some((each) => each.id === id) ? before.findLast(isSource) : undefined
     if (source === undefined) return { path: [] }

@@ -80,7 +80,6 @@ export function* recordingInSteps<Result extends RecordedRun>(
     add(kind, index)
     if (kind === Kind.fact) add((value as { readonly _tag?: string })._tag ?? "", index)
     if (kind === Kind.drop) lost.add(cause)
-    // The call of a proxy has a cause, and belongs to the operation behind that.
     operations.push(operations[cause] || (kind === Kind.call ? (value as Invocation).id : ""))
     if (index % entriesPerStep === 0) yield
   }

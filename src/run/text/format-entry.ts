@@ -1,7 +1,7 @@
 /** Formats trace entries with their system's labels, selects the notable ones, and makes text safe for a terminal. */
 
-import { type Completion, type Invocation, type Outcome, operationName } from "#consistency"
-import { type Forward, type Forwarded, isCheck } from "#kit"
+import { type Completion, type Invocation, operationName } from "#consistency"
+import { isCheck } from "#kit"
 import { type DropReason, dropReasons, type Entry, epochMillis, Kind } from "#sim"
 import { cellsOf, escapeControls, firstFew, plural, printable } from "#text"
 import { DefectKind, type Fault, faultShape, MessageKind } from "#world"
@@ -67,15 +67,9 @@ export const entryFormatter = (result: FormattableRun): ((entry: Entry) => strin
     const part = parts.get(result.world.nodes[node]?.part ?? "")
     return part === undefined ? "" : sanitize(part.system.format(value, call, part.parameters))
   }
-  /** Formats a message. A message between parts uses the labels of the system that is called. */
-  const formatMessage = (from: number, to: number, { detail, value }: Entry): string => {
-    const callee = detail === MessageKind.answer || to < 0 ? from : to
-    const message = value as Forward | Forwarded | undefined
-    if (message?._tag === "Forward") return `${operationName(message.id)}: ${label(callee, message.call)}?`
-    if (message?._tag !== "Forwarded") return label(callee, value)
-    const outcome = message.outcome as Outcome
-    return `${operationName(message.id)}: ${outcome._tag === "ok" ? label(callee, outcome) : `${outcome._tag}, ${outcome.reason}`}`
-  }
+  /** Formats a message with the labels of the system that is called. */
+  const formatMessage = (from: number, to: number, { detail, value }: Entry): string =>
+    label(detail === MessageKind.answer || to < 0 ? from : to, value)
   const format = (entry: Entry): string => {
     const { kind, node, value } = entry
     const fileOperation = fileOperationOf(entry)

@@ -44,11 +44,11 @@ export const mentionsOperation = (value: unknown, id: string): boolean => {
   return Object.values(value).some((each) => mentionsOperation(each, id))
 }
 
-/** The index of the client call that caused an entry, or -1. It follows the calls of proxies back to their causes. */
+/** The index of the client call that caused an entry, or -1. */
 export const callOf = (trace: Trace, index: number): number => {
   for (let at = index; at >= 0; ) {
     const { kind, cause } = trace.entry(at)
-    if (kind === Kind.call && cause < 0) return at
+    if (kind === Kind.call) return at
     at = cause
   }
   return -1

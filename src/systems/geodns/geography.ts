@@ -76,9 +76,6 @@ export const populations = (parameters: Parameters): readonly number[] => {
   })
 }
 
-/** A node's id without the prefix that it has in a scenario with several systems: `names.us-east` becomes `us-east`. */
-export const localName = (id: string): string => id.slice(id.lastIndexOf(".") + 1)
-
 /** Keeps the node ids that belong to regions. */
 export const regionsAmong = (ids: readonly string[]): readonly string[] =>
-  ids.filter((id) => everyRegion.some(({ name }) => name === localName(id)))
+  ids.filter((id) => everyRegion.some(({ name }) => name === id))

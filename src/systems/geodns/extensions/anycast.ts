@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import { notify } from "#kit"
 import type { Node, Parameters } from "../config.ts"
-import { localName, regionsOf } from "../geography.ts"
+import { regionsOf } from "../geography.ts"
 import { probeTimeout } from "../health-check.ts"
 import { RouterRpcs } from "../messages.ts"
 import { byDistance } from "../name-server.ts"
@@ -19,7 +19,7 @@ const missedAnnouncements = 3
 /** `address=anycast`: each region announces the shared address to the routers of all cities, for as long as the region is up. */
 export const announceForever = ({ id, nodes, parameters }: Node) => {
   const routers = nodes.resolver.map((node) => notify(RouterRpcs, node))
-  const announce = Effect.forEach(routers, ({ announce }) => announce({ region: localName(id) }), { discard: true })
+  const announce = Effect.forEach(routers, ({ announce }) => announce({ region: id }), { discard: true })
   return Effect.forever(Effect.andThen(announce, Effect.sleep(announceInterval(parameters))))
 }
 
