@@ -178,7 +178,7 @@ describe("a write to two stores", () => {
         readonly event?: { readonly request: string }
         readonly state?: { readonly label: string }
       }
-      if (fact?._tag === "Appended") return [`${fact.event?.request}1`]
+      if (fact?._tag === "EventAppended") return [`${fact.event?.request}1`]
       return fact?._tag === "ProductSaved" ? [`${fact.state?.label}2`] : []
     })
     return [order.join(" "), violated(result).includes("two-stores-agree")] as const

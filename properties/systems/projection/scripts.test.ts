@@ -80,7 +80,7 @@ goldenScripts(new URL("scripts/", import.meta.url), (print) => {
       const line = (text: string) => print(`${nameOf(entry)} ${text}`)
       if (kind === Kind.crash) line("crashes")
       if (kind === Kind.return) line(`returns ${format(entry).replace(/^\S+ /, "")}`)
-      if (kind === Kind.fact && _tag !== "Recovered") line(format(entry))
+      if (kind === Kind.fact && _tag !== "Reloaded") line(format(entry))
       if (kind === Kind.deliver && error !== undefined) line(`receives the error ${error._tag}`)
       if (kind === Kind.deliver && head !== undefined && version === undefined && events.length > 0) {
         line(`${payload === value ? "reads" : "is pushed"} event ${events.map(({ position }) => position).join(", ")}`)

@@ -1,14 +1,14 @@
 /** The explanation cards of the `projection` scenarios. */
 import { calls, facts, requests, responses, sentRequests } from "#kit"
 import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence } from "#run"
-import { Appended, Applied, Captured, ProductSaved, Switched } from "./facts.ts"
+import { Captured, EventAppended, EventApplied, ProductSaved, Switched } from "./facts.ts"
 import { type Batch, Calls, Copies, Feed, Store, Timestamps } from "./messages.ts"
 
 const kleppmann = "Kleppmann, Designing Data-Intensive Applications (2017)"
 
-const logOf = (run: Recording) => run.events(facts(Appended).map(({ event }) => event))
+const logOf = (run: Recording) => run.events(facts(EventAppended).map(({ event }) => event))
 
-const appliedToFirstView = facts(Applied).filter(({ view }) => view === "p1")
+const appliedToFirstView = facts(EventApplied).filter(({ view }) => view === "p1")
 
 const carries = ({ events }: Batch, position: number) => events.some((event) => event.position === position)
 
@@ -28,7 +28,7 @@ const repeats = appliedToFirstView.mapAccum(
   (seen, applied) => (seen.has(applied.position) ? [seen, [applied]] : [seen.add(applied.position), []]),
 )
 
-const itemsOf = ({ changes }: typeof Applied.Type) =>
+const itemsOf = ({ changes }: typeof EventApplied.Type) =>
   Object.values(changes).find((row) => row._tag === "payment")?.items ?? 0
 
 export const countsTwice: CardSpec = {
@@ -47,7 +47,7 @@ export const countsTwice: CardSpec = {
     const diagram = sequence(
       run,
       { actors: { store: "event store", p1: "view" } },
-      facts(Appended).map(({ event }) =>
+      facts(EventAppended).map(({ event }) =>
         event.position === position ? mark(`item ${event.version} added`, "plain", 1) : undefined,
       ),
       copies,
@@ -207,7 +207,7 @@ const stampNamesOf = (run: Recording, position: number) => {
 /** The first event that the analytical store never copies, and the poll that should have returned it. */
 const missedChangeOf = (run: Recording) => {
   const copied = new Set(run.events(facts(Captured)).map(({ value }) => value.sale.position))
-  const missed = run.first(facts(Appended).filter(({ event }) => !copied.has(event.position)))
+  const missed = run.first(facts(EventAppended).filter(({ event }) => !copied.has(event.position)))
   const poll = run.first(responses(Timestamps, "since"), missed.at)
   return { event: missed.value.event, poll, newest: poll.value.request.at }
 }
@@ -230,7 +230,7 @@ export const cdcToOlap: CardSpec = {
         sentRequests(Store, "append").map(({ request: { at } }) =>
           at === late.at ? mark(`row ${timeOf(at)}`, "warn", 1) : undefined,
         ),
-        facts(Appended).map(({ event: { at } }) => (isShown(at) ? `commits ${timeOf(at)}` : undefined)),
+        facts(EventAppended).map(({ event: { at } }) => (isShown(at) ? `commits ${timeOf(at)}` : undefined)),
         sentRequests(Feed, "push").map(({ request }) =>
           shown.flatMap(({ value: { position } }) => (carries(request, position) ? `position ${position}` : [])).at(0),
         ),
@@ -304,10 +304,10 @@ export const dualWrite: CardSpec = {
         sentRequests(Store, "append").map(({ request }) =>
           request.stream === product ? write(request.request) : undefined,
         ),
-        facts(Appended)
+        facts(EventAppended)
           .filter(({ event }) => event.stream === product)
           .map(({ event }) => mark(`label = ${nameOf(event.request)}`, "plain", event.version === 2 ? 1 : undefined)),
-        sentRequests(Copies, "copy").map(({ request: { event } }) =>
+        sentRequests(Copies, "mirror").map(({ request: { event } }) =>
           event.stream === product ? write(event.request) : undefined,
         ),
         sentRequests(Feed, "push").map(({ request }) => {
@@ -350,7 +350,7 @@ const stalenessOf = (run: Recording) => {
 }
 
 const messagesToView = (run: Recording) =>
-  run.events(responses(Store, "read")).length + run.events(sentRequests(Feed, "push")).length
+  run.events(responses(Store, "fetch")).length + run.events(sentRequests(Feed, "push")).length
 
 export const nightlySummary: CardSpec = {
   concept: "Batch and stream processing",

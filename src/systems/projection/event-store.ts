@@ -110,9 +110,9 @@ export class EventStore {
     for (const record of this.host.journal.restored) this.tryAppend(record, () => {})
     this.#published = this.head
     this.host.record({
-      _tag: "Recovered",
+      _tag: "Reloaded",
       part: "store",
-      past: this.events.map((event) => ({ _tag: "Appended", event })),
+      past: this.events.map((event) => ({ _tag: "EventAppended", event })),
     })
   }
 
@@ -123,7 +123,7 @@ export class EventStore {
       load: ({ stream, request }) => Effect.map(cpu, () => this.load(stream, request)),
       snapshot: ({ stream, ...snapshot }) => Effect.sync(() => this.saveSnapshot(stream, snapshot)),
       append: (request) => Effect.andThen(cpu, this.append(request)),
-      read: ({ after, live }, { from }) => Effect.sync(() => this.read(after, live ? from : undefined)),
+      fetch: ({ after, live }, { from }) => Effect.sync(() => this.read(after, live ? from : undefined)),
     })
     return [requests, Effect.forever(this.expireSubscribers())]
   }
@@ -162,7 +162,7 @@ export class EventStore {
 
   /** Runs atomically with each append, but not during recovery. */
   onAppended(event: Event): void {
-    this.host.record({ _tag: "Appended", event })
+    this.host.record({ _tag: "EventAppended", event })
   }
 
   // Loading a stream

@@ -6,11 +6,11 @@ import { Event } from "./payments.ts"
 import { Changes } from "./summaries.ts"
 
 /** The store has appended an event to the log. */
-export const Appended = Schema.TaggedStruct("Appended", { event: Event })
+export const EventAppended = Schema.TaggedStruct("EventAppended", { event: Event })
 
 const ofView = { view: Schema.String, position: Schema.Int }
 /** A view has durably applied an event. */
-export const Applied = Schema.TaggedStruct("Applied", { ...ofView, changes: Changes })
+export const EventApplied = Schema.TaggedStruct("EventApplied", { ...ofView, changes: Changes })
 /** A view continues after this position, because it has restarted or was emptied. */
 export const Resumed = Schema.TaggedStruct("Resumed", { ...ofView, emptied: Schema.Boolean })
 /** A view has lost its disk, and serves no query until it has caught up. */
@@ -45,26 +45,36 @@ export type Product = typeof Product.Type
 /** The catalogue has saved the new state of a product. */
 export const ProductSaved = Schema.TaggedStruct("ProductSaved", { product: Schema.String, state: Product })
 
-const schemas = [Appended, Applied, Resumed, Lost, CaughtUp, Switched, Captured, Reported, ProductSaved] as const
+const schemas = [
+  EventAppended,
+  EventApplied,
+  Resumed,
+  Lost,
+  CaughtUp,
+  Switched,
+  Captured,
+  Reported,
+  ProductSaved,
+] as const
 type PastSchema = (typeof schemas)[number]
 
 /** A component (`store`, `sink`, `catalogue` or a view) has started. `past` lists what it recovered from its disk, in order. */
-const Recovered = Schema.TaggedStruct("Recovered", { part: Schema.String, past: Schema.Array(Schema.Union(schemas)) })
+const Reloaded = Schema.TaggedStruct("Reloaded", { part: Schema.String, past: Schema.Array(Schema.Union(schemas)) })
 
-export const Fact = Schema.Union([...schemas, Recovered])
+export const Fact = Schema.Union([...schemas, Reloaded])
 export type Fact = typeof Fact.Type
 /** A fact that a component can recover from its disk. */
 export type Past = PastSchema["Type"]
 
-export const everyFact: Events<Fact> = facts(...schemas, Recovered)
+export const everyFact: Events<Fact> = facts(...schemas, Reloaded)
 
 /** Emits the name of a component when it starts. An invariant then resets its model of that component. */
-export const restarts: Events<string> = facts(Recovered).map(({ part }) => part)
+export const restarts: Events<string> = facts(Reloaded).map(({ part }) => part)
 
 /** The facts that components recover from their disks. */
 export const recovered = <const S extends readonly PastSchema[]>(...wanted: S): Events<S[number]["Type"]> => {
   const tags: readonly string[] = wanted.map(tagOf)
-  return facts(Recovered).flatMap(({ past }) => past.filter(({ _tag }) => tags.includes(_tag)))
+  return facts(Reloaded).flatMap(({ past }) => past.filter(({ _tag }) => tags.includes(_tag)))
 }
 
 /** Emits facts when they are recorded, and again when they are recovered after a restart. */

@@ -103,7 +103,7 @@ export const Store = RpcGroup.make(
   Rpc.make("snapshot", { payload: { stream: Schema.String, ...Snapshot.fields } }),
   Rpc.make("append", { payload: Append, success: position, error: Conflict }),
   /** Reads the events after a position. With `live`, the store also pushes future events. */
-  Rpc.make("read", { payload: { after: position, live: Schema.Boolean }, success: Batch }),
+  Rpc.make("fetch", { payload: { after: position, live: Schema.Boolean }, success: Batch }),
 )
 
 // The subscribers
@@ -160,4 +160,4 @@ export const Products = RpcGroup.make(
 )
 
 /** The second write of a dual write (`extract=dual-write`). */
-export const Copies = RpcGroup.make(Rpc.make("copy", { payload: { event: Event } }))
+export const Copies = RpcGroup.make(Rpc.make("mirror", { payload: { event: Event } }))

@@ -213,7 +213,7 @@ export const triggers = [
           const result = this.host.summaries.fold(view.rows, event)
           const changes = result instanceof Poison ? result.deadLetter : result
           view.update(event.position, changes)
-          return { _tag: "Applied", view: name, position: event.position, changes }
+          return { _tag: "EventApplied", view: name, position: event.position, changes }
         }
         #rebuild(name: string) {
           const view = new View()
@@ -225,7 +225,7 @@ export const triggers = [
           super.recover()
           for (const [name, view] of this.#views) {
             this.host.record({
-              _tag: "Recovered",
+              _tag: "Reloaded",
               part: name,
               past: this.events.map((each) => this.#apply(name, view, each)),
             })
@@ -396,7 +396,7 @@ export const dualWrite = [
         override afterAppend(event: Event) {
           const [catalogue] = this.context.nodes.catalogue
           if (catalogue === undefined || !event.stream.startsWith("product/")) return Effect.void
-          return Effect.ignore(client(Copies, catalogue, { timeout: timing.request }).copy({ event }))
+          return Effect.ignore(client(Copies, catalogue, { timeout: timing.request }).mirror({ event }))
         }
       },
   ),
@@ -409,7 +409,7 @@ export const dualWrite = [
           else this.trackReferences(event)
         }
         override tasks() {
-          return [...super.tasks(), serve(Copies, { copy: ({ event }) => this.save({ event, copied: true }) })]
+          return [...super.tasks(), serve(Copies, { mirror: ({ event }) => this.save({ event, copied: true }) })]
         }
       },
   ),

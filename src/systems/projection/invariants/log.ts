@@ -1,6 +1,6 @@
 /** The invariants of the write side: acknowledged events are durable, and concurrent commands lose no update. */
 import { always, calls, type EventOrigin, facts, returns, stored } from "#kit"
-import { Appended, commands, restarts, withReplays } from "../facts.ts"
+import { commands, EventAppended, restarts, withReplays } from "../facts.ts"
 import { Calls, StoreJournal } from "../messages.ts"
 import { type Event, upcast } from "../payments.ts"
 import { type Command, streamOf } from "./clients.ts"
@@ -44,7 +44,7 @@ export const log = {
       on(restarts, (part) => void (part === "store" && events.clear()))
       const sent = new Map<string, Command>()
       on(calls(Calls, ...commands), ({ id, call }) => void sent.set(id, call))
-      on(withReplays(Appended), ({ event }, now) => {
+      on(withReplays(EventAppended), ({ event }, now) => {
         const { request, position, stream, body } = event
         const call = sent.get(request)
         if (call !== undefined && !records(event, call)) {
@@ -81,7 +81,7 @@ export const log = {
     ({ on, check }) => {
       const onDisk = new Set<string>()
       on(stored(StoreJournal), ({ value }) => void onDisk.add(value.request))
-      on(facts(Appended), ({ event: { request, position } }) =>
+      on(facts(EventAppended), ({ event: { request, position } }) =>
         check(onDisk.has(request), () => `${request} is event ${position} of the log, but is not on disk yet`),
       )
     },
@@ -91,7 +91,7 @@ export const log = {
     ({ on, check }) => {
       const totals = new Map<string, { readonly total: number; readonly at: EventOrigin; readonly request: string }>()
       on(restarts, (part) => void (part === "store" && totals.clear()))
-      on(withReplays(Appended), ({ event }, now) => {
+      on(withReplays(EventAppended), ({ event }, now) => {
         const { stream, request } = event
         const body = upcast(event.body)
         if (body._tag !== "added" && body._tag !== "settled") return

@@ -1,6 +1,6 @@
 /** The metrics of a run: the lag and throughput of each view, and the state of the analytical store and the catalogue. */
 import { type ComputedMetrics, facts, latencyPercentiles, type Metric, successes, toMillis } from "#kit"
-import { Appended, Captured, everyFact, ProductSaved, Reported } from "../facts.ts"
+import { Captured, EventAppended, everyFact, ProductSaved, Reported } from "../facts.ts"
 import { Calls } from "../messages.ts"
 
 /** The measurements of one view. Times are in milliseconds. */
@@ -43,14 +43,14 @@ const viewMetrics: ComputedMetrics = (on) => {
   const views = new Map<string, Lag>()
   const appendedAt: number[] = []
   on(everyFact, (fact, { time }) => {
-    if (fact._tag === "Appended") {
+    if (fact._tag === "EventAppended") {
       const { position } = fact.event
       appendedAt[position] = time
       for (const lag of views.values()) lag.maxBacklog = Math.max(lag.maxBacklog, position - lag.position)
     } else if ("view" in fact) {
       const lag = views.get(fact.view) ?? new Lag()
       views.set(fact.view, lag)
-      if (fact._tag === "Applied") lag.onApplied(fact.position, time, appendedAt[fact.position])
+      if (fact._tag === "EventApplied") lag.onApplied(fact.position, time, appendedAt[fact.position])
       else lag.position = fact.position
     }
   })
@@ -61,7 +61,7 @@ const extensionMetrics: ComputedMetrics = (on) => {
   let [captured, valuesPerRow, compared, mismatches] = [0, 0, 0, 0]
   const [oldLabels, newLabels] = [new Map<string, string>(), new Map<string, string>()]
   on(
-    facts(Appended),
+    facts(EventAppended),
     ({ event: { stream, body } }) => void (body._tag === "labelled" && oldLabels.set(stream, body.label)),
   )
   on(facts(ProductSaved), ({ product, state }) => void newLabels.set(product, state.label))

@@ -55,7 +55,7 @@ const readResponses = ({ read, show, written }: MissedWrite, step: number) =>
 
 /** The messages that carry the key from its old owner to its new one. Those of the backfill belong to no operation. */
 const copies = ({ key, show }: MissedWrite, label: (value: string, isBackfill: boolean) => Label | undefined) =>
-  sentRequests(ShardRpcs, "receive").map(({ request }, { operation }) => {
+  sentRequests(ShardRpcs, "handOver").map(({ request }, { operation }) => {
     const copied = request.rows.find((each) => each.key === key)
     return copied && label(show(copied.row.content), operation === "")
   })
@@ -139,7 +139,7 @@ export const staleCopy: CardSpec = {
         if (node !== recipient) return undefined
         return show(content) === written ? written : mark(`${show(content)} again`, "bad", 3)
       }),
-      responses(ShardRpcs, "receive").map(({ request }, { operation }) =>
+      responses(ShardRpcs, "handOver").map(({ request }, { operation }) =>
         isFix && operation === "" && request.rows.some((row) => row.key === key)
           ? mark("older: ignored", "ok")
           : undefined,
