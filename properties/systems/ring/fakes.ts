@@ -4,6 +4,7 @@ import { ring } from "#systems/ring"
 import { type Cluster, connect, type Host } from "../../../src/systems/ring/cluster.ts"
 import { allShards, coordinators, type Parameters } from "../../../src/systems/ring/config.ts"
 import type { RingDesign } from "../../../src/systems/ring/designs.ts"
+import type { ExampleCluster } from "../../../src/systems/ring/nodes.ts"
 
 const defaultsOf = (all: Readonly<Record<string, { readonly default: unknown }>>) =>
   Object.fromEntries(Object.entries(all).map(([name, { default: value }]) => [name, value]))
@@ -12,7 +13,7 @@ export const defaultDesign = defaultsOf(ring.designs) as RingDesign
 export const defaultParameters = defaultsOf(ring.parameters) as Parameters
 
 /** A cluster of 3 shards and 2 spare ones, unless `overrides` changes that. */
-export const clusterOf = (overrides: Partial<Parameters> = {}): Cluster => {
+export const clusterOf = (overrides: Partial<Parameters> = {}): ExampleCluster => {
   const parameters = { ...defaultParameters, ...overrides }
   return { parameters, placement: "ring", ...connect({ shard: allShards(parameters), coordinator: coordinators }) }
 }

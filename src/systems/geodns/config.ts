@@ -63,6 +63,9 @@ export const parameters = {
 
 export type Parameters = { readonly [Name in keyof typeof parameters]: number }
 
+/** The parameters of the probers and the name servers. */
+export type DnsParameters = Pick<Parameters, "regions" | "probe" | "failures" | "ttl" | "negative" | "warm">
+
 const defaults = Record.map(parameters, ({ default: value }): number => value)
 
 /** Gives a run's parameter values their type, and fills in the defaults. */

@@ -65,11 +65,14 @@ export type Role = "store" | "projection" | "sink" | "catalogue"
 /** The identity and configuration of a node or client. It omits the design, which the algorithm must not depend on. */
 export type Context = Omit<NodeContext<keyof typeof parameters, Readonly<Record<never, never>>, Role>, "design">
 
-/** A node's context, with its disk, its CPU and the application's code. */
-export interface Host<Entry> extends Context {
+/** What the event store and its subscribers need from their node: its identity, its disk, its CPU and the application's code. */
+export interface Host<Entry> extends Pick<Context, "index" | "replaced"> {
+  readonly nodes: Pick<Context["nodes"], "store">
+  /** Without `work`, `query` or `report`, that step takes no time. */
+  readonly parameters: Pick<Context["parameters"], "batch"> & Partial<Context["parameters"]>
   readonly journal: Journal<Entry>
   /** The event handlers of the read model. */
-  readonly summaries: Summaries
+  readonly summaries: Pick<Summaries, "fold">
   /** Records a fact for the invariants. */
   readonly record: (fact: Fact) => void
   /** Waits for the node's only CPU, and uses it for `millis`. */
@@ -80,5 +83,5 @@ export interface Host<Entry> extends Context {
 export type Task<E = never> = Effect.Effect<void, E, NodeServices>
 
 /** The names of the projector nodes, which are also the names of their views. */
-export const viewsOf = ({ views }: { readonly views: number }): readonly string[] =>
+export const viewsOf = ({ views = 0 }: { readonly views?: number }): readonly string[] =>
   Array.from({ length: views }, (_, nth) => `p${nth + 1}`)

@@ -118,7 +118,7 @@ export class EventStore {
 
   /** The tasks that run until the node stops. */
   tasks(): readonly Task[] {
-    const cpu = this.host.compute(this.host.parameters.query)
+    const cpu = this.host.compute(this.host.parameters.query ?? 0)
     const requests = serve(Store, {
       load: ({ stream, request }) => Effect.map(cpu, () => this.load(stream, request)),
       snapshot: ({ stream, ...snapshot }) => Effect.sync(() => this.saveSnapshot(stream, snapshot)),

@@ -236,7 +236,7 @@ export const triggers = [
           for (const [name, view] of this.#views) this.host.record(this.#apply(name, view, event))
         }
         override append(request: Append) {
-          const millis = this.host.parameters.work * this.#views.size
+          const millis = (this.host.parameters.work ?? 0) * this.#views.size
           if (millis === 0) return super.append(request)
           return Effect.flatMap(Effect.exit(super.append(request)), (exit) =>
             Effect.andThen(Effect.sleep(millis), exit),
@@ -358,7 +358,7 @@ export const reportOnEventStore = [
       class extends Base {
         #report() {
           const [rows, sums] = [this.head, revenueOf(this.events.map(saleOf))]
-          const slices = Array.from({ length: Math.ceil(this.host.parameters.report / 10) }, () =>
+          const slices = Array.from({ length: Math.ceil((this.host.parameters.report ?? 0) / 10) }, () =>
             this.host.compute(10),
           )
           return Effect.map(Effect.all(slices, { concurrency: 8, discard: true }), () => {

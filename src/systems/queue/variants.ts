@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import { client, variant } from "#kit"
 import { Broker, timing } from "./broker.ts"
-import { Producer, retryPolicy } from "./client.ts"
+import { Producer, retryPolicy, Uploader } from "./client.ts"
 import { Consumer, IdempotentHandler } from "./consumer.ts"
 import { BrokerApi, DatabaseApi, type Delivery, type EffectRow, type Message } from "./messages.ts"
 import { type Nack, Topic } from "./queue.ts"
@@ -25,7 +25,7 @@ export const ackFromMemory = variant(
 
 /** `handoff=direct`: the producer waits for the work itself (a synchronous call), so it fails while the database is down. */
 export const synchronousCall = variant(
-  Producer,
+  Uploader,
   (Base) =>
     class extends Base {
       override handOff(message: Message, delay: number) {
@@ -44,7 +44,7 @@ export const newIdPerRetry = variant(
   Producer,
   (Base) =>
     class extends Base {
-      readonly #withoutRetries = client(BrokerApi, this.config.brokers, {
+      readonly #withoutRetries = client(BrokerApi, this.brokers, {
         ...retryPolicy,
         deadline: retryPolicy.timeout,
       })

@@ -26,7 +26,7 @@ import {
 } from "./placement/index.ts"
 
 export interface Cluster {
-  readonly parameters: Parameters
+  readonly parameters: Pick<Parameters, "shards" | "spare" | "pace">
   readonly placement: PlacementName
   /** The clients find the leader of a replicated shard or of the coordinators, but do not retry otherwise. */
   readonly shard: (name: string) => ShardClient

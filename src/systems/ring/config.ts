@@ -49,7 +49,7 @@ export const shardNames = (count: number): readonly string[] =>
 export const allShards = ({ shards, spare }: Pick<Parameters, "shards" | "spare">) => shardNames(shards + spare)
 
 /** The shard for celebrity keys. It is the last one, so it owns other keys only when all shards are in use. */
-export const dedicatedShard = ({ shards, spare }: Parameters): string => `s${shards + spare}`
+export const dedicatedShard = ({ shards, spare }: Pick<Parameters, "shards" | "spare">): string => `s${shards + spare}`
 
 /** The nodes of a shard: s1 alone, or s1a, s1b and s1c. */
 export const membersOf = (shard: string, replicas: number): readonly string[] =>
@@ -74,8 +74,8 @@ export const keyName = (index: number, count: number): string =>
 /** All plain keys, in order. */
 export const everyKey: readonly string[] = Array.from({ length: keySpace }, (_, index) => keyName(index, keySpace))
 
-/** Scans return only plain keys. */
-export const isPlain = (key: string): boolean => key.length === 4
+/** Scans return only plain keys. The rows of the extensions have a suffix, as in `k000:likes`. */
+export const isPlain = (key: string): boolean => !key.includes(":")
 
 /** The key of one of a user's rows. */
 export const userKey = (row: "account" | "posts" | "inbox", user: number, people: number): string =>
