@@ -48,7 +48,7 @@ export const designs = {
     description: "Which healthy region does DNS return?",
     values: {
       nearest: "DNS returns the nearest healthy region (geolocation routing).",
-      latency: "DNS returns the fastest healthy region, as last probed from the user's city (latency routing).",
+      latency: "DNS returns the fastest healthy region, as probed from the user's city (latency routing).",
       weighted: "DNS splits users by weight among the healthy regions, and keeps each user in one region.",
       "in-order": "DNS returns the first healthy region in a fixed list (failover routing).",
     },

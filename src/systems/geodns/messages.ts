@@ -15,12 +15,21 @@ export const RoundTrips = Schema.Record(Schema.String, Schema.Int)
 export type RoundTrips = typeof RoundTrips.Type
 export const timedOut = -1
 
+/** One round of probes from a city. `generation` grows with each start of the prober, and `round` with each report since then. */
+export const Report = Schema.Struct({
+  city: Schema.String,
+  generation: Schema.Int,
+  round: Schema.Int,
+  roundTrips: RoundTrips,
+})
+export type Report = typeof Report.Type
+
 export const ResolverRpcs = RpcGroup.make(Rpc.make("resolve", { payload: { subnet: Schema.String }, success: Answer }))
 
 export const NameServerRpcs = RpcGroup.make(
   Rpc.make("query", { payload: { subnet: Schema.String }, success: Answer }),
   /** A city's prober reports the results of one round of health checks. */
-  Rpc.make("report", { payload: { city: Schema.String, roundTrips: RoundTrips } }),
+  Rpc.make("report", { payload: Report.fields }),
 )
 
 export const RouterRpcs = RpcGroup.make(

@@ -51,6 +51,9 @@ export const noHealthChecks = variant(
       override onReport() {
         return []
       }
+      override isConfirmed() {
+        return true
+      }
       override isHealthy() {
         return true
       }

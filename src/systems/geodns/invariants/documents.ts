@@ -10,6 +10,7 @@ import {
   merge,
   returns,
   starts,
+  stored,
   successes,
   timeSinceFault,
   type Watch,
@@ -17,6 +18,7 @@ import {
 import { Applied, Reset } from "#systems/replication"
 import { parametersOf } from "../config.ts"
 import { emptyValue, kindOf, slots } from "../extensions/crdts.ts"
+import { DocumentsFile } from "../extensions/documents.ts"
 import { Edit, OrdersRestored, Persisted, Updated } from "../facts.ts"
 import { regionsAmong } from "../geography.ts"
 import { type DocumentKind, type DocumentValue, Site, type VersionVector } from "../messages.ts"
@@ -207,7 +209,7 @@ export const documentInvariants = {
     ({ on, check }) => {
       const lineage = new Lineage(on)
       const held = new Map<string, VersionVector>()
-      on(facts(Persisted), ({ versions }, { node }) => void held.set(node, versions))
+      on(stored(DocumentsFile), ({ value }, { node }) => void held.set(node, value.known))
       on(changes, ({ id }, { node }) => {
         const made = lineage.of(id)
         const holders = [...held].flatMap(([name, versions]) =>
