@@ -4,7 +4,11 @@ import type { Counterexamples } from "#kit"
 export const counterexamples: Counterexamples = {
   "analytics=always": {
     available:
-      "sg1.jZNNC8IwDIb_Ssi5hXVtnXoTvYgf4EFRRKSdhQ3qNlu3sYP_Xaoi8yaEQMgpT573iLSh6WLGDptqDv20qUbl9hO11ugvp5h7iD0wyYDGt0yCHA6BMqZ9CrTJrHhhO68miViPdDHfTW_LTLTb2T6gFJByCD1Un6AzVemCw5Vy4b9cELzm1uYexwOe8N45un77_P94IogEvXGNcXDRUHvjfNBNFcp29zwN-kQRQVuGAMnB43eHyraq8_g4PQEIzmG",
+      "sg1.jZPLCsIwEEV_ZZh1A22TturOB4j42CmCiCQx0ELsI7EpXfjvEhWpO2EYGGY1Z849IXFErpczV48lDNPGHS_0J2qdEl9OMbUQW4iSCEjc5AkkoxGQKBJWAnG5Zi9sl-00Y7uxKFeHebPJWbdfHD1KBpKC776GBI2qK-Mdrrnx_6UswFuhdWFxktKMDs4R7dvn_8dzgBigVcYpA1cBrVXGet14yXV_L6TXJwwD1JUPUJI-fnfIdcd7i4_zEwIxe4",
+  },
+  "database=4-cores": {
+    available:
+      "sg1.i1Yq9zHy8HUszAzyC1VAzm2JZYmZOdCsVp6aBA8nI0NzAwMFEDY0NFIwMTACB1Ogh3NohIlbCDS4TJADJ6kUkv6QubE6Sko6SsWpRWWpRQopSQqlxalFxaAEkJiXmFNZkplcDPZnTj4oQVtYgLSnJJYkJiUWgxK8iW5yflFqsVJtLAA4mvM",
   },
   "pool=leaky": {
     "recovers-after-faults":
@@ -20,7 +24,7 @@ export const counterexamples: Counterexamples = {
   },
   "retry=backoff": {
     "recovers-after-faults":
-      "sg1.jVRdT4MwFP0rN311TegHBX7AXIwkbnEzOmNMgbLhOpkXGMPE_25gOniYcUkfetucm_txznkm1_X4aTpZze9nNzBUG5o43xssqE5LgzTVlS0LMiK1iU4z4243KxkooIeN8oBGpeFAmf5UFTClgDZ1rYFy75AkQFkm_DVQpqyOgLJKFVtgnq-AMl5vW2AsKgVcBrIbfrhEb6ERvTwo8TacTmsUer44lDSU88gu69lkta4-m-WH4z683YWPPH_ldrz7WZrsDodYQB-y38fjRQzXGFVHpZwP0exybGW209hRkHkjss2szVqeKskuhwopeyhjjvgb-l8RjugzccnV5VDuuj3UFTy4uIhz4YlVhcG9wYH1Kc-5cv1WTscvSCKoCoNFK3ibt5blOyOi37Vtyixui-m6QFNi06bX8SZPU_I1sD-SBg4mCXn5BghfA6",
+      "sg1.jVRdS8MwFP0rl7y6QPPRtH13-mDBCZu4iUjapq4us_O2XbeB_13S6dqHiYM85Cacy_045zyTm3Y8n1xrM_XnMFQbmrTcGqyozmuDNNeNrSsyIq1JTjPjfjcrGSmgu5UKgCa14UCZPqgGmFJA922rgfJgl2VAWSHCJVCmrE6AskZVa2BBqIAy3q4dMBWNAi4j2Q0_XmAw04hBGdV4F08mLQo9ne1qGstpYhftw-3bsjnsF5-e__h-Hz_x8pXb8eZnabI7HFIBfch-H48XMVxj0hyVcj5EsynRyWyjsaMgC0ZkXVhbOJ4qyS6HCil7KGOe-Bv6XxGe6DNxydXlUO77PdQXPLq4iHPhiVWVwa3BgfWpwLvyQyen4xdkCTSVwcoJ3pbOskJvRPSHtvu6SF0xXRdoaty79DpdlXlOvgb2R_LIwywjL986SgD",
   },
   "retry=circuit-breaker": {
     "retries-stay-within-budget":

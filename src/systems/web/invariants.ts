@@ -130,7 +130,7 @@ export const invariants = {
       ),
   ),
   "recovers-after-faults": recoversUnderLoad,
-  "order-numbers-are-linearizable": ordersAreNumbered(["db"], calls(Site, "buy"), successes(Site, "buy")),
+  "order-numbers-are-linearizable": ordersAreNumbered(calls(Site, "buy"), successes(Site, "buy")),
   "responses-match-their-requests": always(
     "A client receives the static page that it requested, and all parts of an acknowledged report are queued.",
     ({ on, check }) => {
