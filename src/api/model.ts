@@ -6,7 +6,6 @@ export {
   keyValue,
   listAppend,
   type Model,
-  mutex,
   type Outcome,
   ok,
   queue,

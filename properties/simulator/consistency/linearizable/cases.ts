@@ -17,7 +17,6 @@ export const cases: readonly Case[] = [
   { name: "a register that holds nothing at first", toy: toys.emptyRegisters, shape: few },
   { name: "a cas-register", toy: toys.casRegisters, shape: few },
   { name: "a cas-register of unique values", toy: toys.uniqueCasRegisters, shape: few },
-  { name: "a mutex", toy: toys.mutexes, shape: { ...few, operations: 24 } },
   { name: "a text", toy: toys.keyValues, shape: fewer },
   { name: "a text of unique parts", toy: toys.uniqueKeyValues, shape: fewer },
   { name: "a list", toy: toys.listAppends, shape: fewer },

@@ -5,7 +5,6 @@ import { checkLinearizable, type NotLinearizable } from "../../../../src/consist
 import { illegal, type Model, type ModelValue } from "../../../../src/consistency/linearizable/model.ts"
 import { type KeyValueInput, keyValue } from "../../../../src/consistency/linearizable/models/key-value.ts"
 import { type ListAppendInput, listAppend } from "../../../../src/consistency/linearizable/models/list-append.ts"
-import { type MutexInput, mutex } from "../../../../src/consistency/linearizable/models/mutex.ts"
 import { empty, type QueueInput, queue } from "../../../../src/consistency/linearizable/models/queue.ts"
 import {
   type CasRegisterInput,
@@ -51,16 +50,6 @@ describe("the model of", () => {
       [3, cas, lost, "illegal"],
       [3, { _tag: "read" }, ok(3), 3],
       [3, { _tag: "write", value: null }, ok(null), null],
-    ])
-  })
-
-  it("a mutex", () => {
-    const [acquire, release]: MutexInput[] = [{ _tag: "acquire" }, { _tag: "release" }]
-    check(mutex(), [
-      ["free", acquire as MutexInput, ok(null), "held"],
-      ["held", acquire as MutexInput, ok(null), "illegal"],
-      ["held", release as MutexInput, ok(null), "free"],
-      ["free", release as MutexInput, lost, "illegal"],
     ])
   })
 

@@ -7,7 +7,6 @@ import type { History, HistoryEntry, Outcome } from "../../../../src/consistency
 import type { Model } from "../../../../src/consistency/linearizable/model.ts"
 import { type KeyValueInput, keyValue } from "../../../../src/consistency/linearizable/models/key-value.ts"
 import { type ListAppendInput, listAppend } from "../../../../src/consistency/linearizable/models/list-append.ts"
-import { type MutexInput, mutex } from "../../../../src/consistency/linearizable/models/mutex.ts"
 import { empty, type QueueInput, queue } from "../../../../src/consistency/linearizable/models/queue.ts"
 import {
   type CasRegisterInput,
@@ -106,20 +105,6 @@ export const uniqueCasRegisters: Toy<CasRegisterInput> = {
     }
   },
   lie: (input, pick, truth) => (input._tag === "read" ? pick % 8 : input._tag === "cas" ? true : truth),
-}
-
-export const mutexes: Toy<MutexInput> = {
-  model: mutex(),
-  input: (pick) => ({ _tag: pick % 2 === 0 ? "acquire" : "release" }),
-  create: () => {
-    let held = false
-    return ({ _tag }) => {
-      if (held !== (_tag === "release")) return refusal
-      held = !held
-      return null
-    }
-  },
-  lie: () => null,
 }
 
 const texts = (input: (pick: number, nth: number) => KeyValueInput): Toy<KeyValueInput> => ({
