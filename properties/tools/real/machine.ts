@@ -118,5 +118,5 @@ export const machine = (self: string, ports: Ports, folder: string): Layer.Layer
     network(self, ports),
     disk(folder),
     Layer.succeed(Facts, { record: () => {}, cause: CurrentCause.defaultValue }),
-    Layer.succeed(Processor, { speed: () => 1, usage: [] }),
+    Layer.succeed(Processor, { speed: () => 1 }),
   )

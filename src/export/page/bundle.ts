@@ -58,22 +58,15 @@ const quoted = (file: string): string => JSON.stringify(file)
 const scripts = new Map<string, Promise<string>>()
 
 /** The script for the built-in scenarios of one system, and for a `lesson` about one of them. */
-const builtInScript = (
-  folder: string,
-  isMonitored: boolean,
-  lesson: Lesson | undefined,
-  page: string,
-): Promise<string> => {
+const builtInScript = (folder: string, lesson: Lesson | undefined, page: string): Promise<string> => {
   // Import the lesson by name, so that the bundler can drop the others.
   const [name] = Object.entries(course).find(([, each]) => each === lesson) ?? []
   const program = [
     `import { open, teach } from ${quoted(page)}`,
     `import { scenarios } from ${quoted(resolveImport(`#systems/${folder}/scenarios`))}`,
-    ...(isMonitored
-      ? [`import { monitored } from ${quoted(resolveImport("#scenarios"))}`, "open(scenarios.map(monitored))"]
-      : name === undefined
-        ? ["open(scenarios)"]
-        : [`import { ${name} } from ${quoted(resolveImport("#lessons/course"))}`, `teach(scenarios, [${name}])`]),
+    ...(name === undefined
+      ? ["open(scenarios)"]
+      : [`import { ${name} } from ${quoted(resolveImport("#lessons/course"))}`, `teach(scenarios, [${name}])`]),
   ].join("\n")
   const script = scripts.get(program) ?? bundle(program, page)
   scripts.set(program, script)
@@ -124,9 +117,8 @@ export const scriptFor = async (
   lessonFiles: readonly string[] = [],
 ): Promise<Result.Result<string, string>> => {
   const page = resolveImport("#export/page")
-  const [name = "", added] = scenario.name.split("+")
-  const folder = folderOf(name)
+  const folder = folderOf(scenario.name)
   return folder === undefined || lessonFiles.length > 0
     ? userScript(lessonFiles.length > 0 ? lessonFiles : [scenario.file ?? ""], folder, page)
-    : Result.succeed(await builtInScript(folder, added !== undefined, lesson, page))
+    : Result.succeed(await builtInScript(folder, lesson, page))
 }

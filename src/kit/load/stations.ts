@@ -80,7 +80,7 @@ export const stations = Effect.fnUntraced(function* <const Options extends Reado
   tickMillis = defaultTickMillis,
 ): Effect.fn.Return<{ readonly [Name in keyof Options]: Station }, never, Scope.Scope | Processor | Facts> {
   const now = yield* monotonicClock
-  const { speed, usage } = yield* Processor
+  const { speed } = yield* Processor
   const emit = yield* stateEmitter
   const names = Object.keys(options)
   const all = grouped(
@@ -88,8 +88,6 @@ export const stations = Effect.fnUntraced(function* <const Options extends Reado
     Object.values(options).map((each) => ({ speed, ...each })),
     tickMillis,
   )
-  // A station with its own speed models remote work, so it does not count as CPU usage.
-  usage.push(...all.flatMap((station, nth) => (Object.values(options)[nth]?.speed ? [] : () => station.usage())))
   const byName = Object.fromEntries(all.map((station, nth) => [names[nth], station]))
   let before = ""
   const pass = Effect.sync(() => {

@@ -54,10 +54,12 @@ const withRequiredValues = (scenario: Scenario, fixed: ParameterValues): Paramet
 /** The parameters of a scenario, with the ranges that its systems declare. */
 export const parametersOf = (scenario: Scenario): readonly SettableParameter[] =>
   resolveParts(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters }) =>
-    Object.entries(system.parameters)
-      .map(([name, { min, max }]) => ({ name: inPart(as, name), value: parameters[name] ?? min, min, max }))
-      // Omit a parameter whose value is outside its range. Such a value disables a feature, like the 0 servers of `+monitoring`.
-      .filter(({ value, min, max }) => value >= min && value <= max),
+    Object.entries(system.parameters).map(([name, { min, max }]) => ({
+      name: inPart(as, name),
+      value: parameters[name] ?? min,
+      min,
+      max,
+    })),
   )
 
 /** The valid names and ranges, for an error message. */

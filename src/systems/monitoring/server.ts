@@ -5,7 +5,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { client, hashToUnit, journal, recorder, serve } from "#kit"
-import { hashPair, Processor } from "#world"
+import { hashPair } from "#world"
 import { agent, type Config, RequestTimed } from "./collector.ts"
 
 export const Server = RpcGroup.make(Rpc.make("handle", { payload: { hops: Schema.Int } }))
@@ -22,11 +22,10 @@ export const server = (config: Config) =>
       const { index, nodes } = config
       const orders = yield* Orders
       const record = yield* recorder
-      const { usage } = yield* Processor
       const seed = yield* Random.nextInt
       let samples = 0
-      usage.push(() => minUsage + (maxUsage - minUsage) * hashToUnit(hashPair(seed, samples++)))
-      yield* Effect.forkScoped(agent(config, (sample) => record(RequestTimed, sample)))
+      const cpuUsage = () => minUsage + (maxUsage - minUsage) * hashToUnit(hashPair(seed, samples++))
+      yield* Effect.forkScoped(agent(config, cpuUsage, (sample) => record(RequestTimed, sample)))
       const next = client(Server, nodes.server[(index + 1) % nodes.server.length], { timeout: "1 second" })
       return {
         handle: Effect.fnUntraced(function* ({ hops }, { id }) {

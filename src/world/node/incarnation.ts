@@ -128,7 +128,7 @@ export class Incarnation {
       [Network.key, this.#network()],
       [FileSystem.FileSystem.key, this.#disk()],
       [Facts.key, this.#facts()],
-      [Processor.key, { speed: () => 1 / node.slowdown.factor, usage: [] }],
+      [Processor.key, { speed: () => 1 / node.slowdown.factor }],
     ])
     this.context = Context.makeUnsafe<HardwareServices>(services)
   }

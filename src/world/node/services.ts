@@ -25,8 +25,6 @@ export class Processor extends Context.Service<
   {
     /** 1 at full speed, 0.2 under a 5× slowdown. In production it is always 1, because the real work takes longer instead. */
     readonly speed: () => number
-    /** Functions that each report a CPU utilization from 0 to 1. Code that simulates work adds one, and monitoring shows their sum. */
-    readonly usage: (() => number)[]
   }
 >()("snowglobe/Processor") {}
 
