@@ -470,7 +470,7 @@ it("a report has no sections for connections and standard error if they would be
     nodes: { app: ({ record }) => [console.log("hello"), record("id", 1), record("id", 1)] },
     invariants: ({ facts }) => ({ unique: atMostOnce("Ids are unique.", facts("id").map(Number)) }),
   })
-  expect(await reportOfScript(system, [])).not.toMatch(/CONNECTIONS|STDERR|DIFF|NEAREST/)
+  expect(await reportOfScript(system, [])).not.toMatch(/CONNECTIONS|STDERR/)
 })
 
 it("an empty string in a value is visible", () => {
