@@ -7,6 +7,7 @@ import type { SafetyMargin, Verdict } from "#consistency"
 import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, warningsOf } from "#explore"
 import {
   asciiOnly,
+  changedParametersOf,
   formatDuration,
   formatInstant,
   inPart,
@@ -201,10 +202,12 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
     .sort(([, a], [, b]) => b - a)
   const never = kindsNeverFired(scenario, faultsFired)
   const chosen = Object.entries(design).map(([choice, value]) => `${choice}=${value}`)
+  const parameters = changedParametersOf(scenario, scenario.fixed)
   const lines = [
     `${signs[verdict]} ${scenario.name} ${verdict === "holds" ? "holds" : "is unknown"} in ${plural(runs, "run")}, seed ${seed}`,
     ...beside("", scenario.summary, width, 2),
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
+    ...(parameters.length === 0 ? [] : section("PARAMS", parameters.join(" "))),
     ...section("VERDICT", verdictOf(batch, invariant)),
     ...(batch.atomicFunctions ? section("", formatAtomicFunctions(Object.keys(batch.atomicFunctions))) : []),
     ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, ...batch }).flatMap((each) =>

@@ -2,6 +2,7 @@
 
 import {
   asciiOnly,
+  changedParametersOf,
   entryFormatter,
   formatInstant,
   formatUntolerated,
@@ -188,6 +189,7 @@ const invariantLines = ({ invariants, trace }: RunResult, reported: string | und
 export const formatRun = (result: RunResult, options: FormatOptions = {}): readonly string[] => {
   const { scenario, input, world } = result
   const design = designOf(result)
+  const parameters = changedParametersOf(scenario, input.size)
   const fired = Object.entries(result.faultsFired)
   const servers = world.nodes.filter(({ client }) => !client).map(({ id }) => id)
   const clients = world.nodes.filter(({ client }) => client).length
@@ -198,6 +200,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     `${scenario.name} · seed ${input.seed} · ${firstFew(servers)}${clients === 0 ? "" : ` and ${plural(clients, "client")}`}`,
     `${scenario.summary}`,
     ...(design.length > 0 ? [`design: ${design.join(" ")}`] : []),
+    ...(parameters.length > 0 ? [`parameters: ${parameters.join(" ")}`] : []),
     "",
     ...withNamesOf(input, isShort ? shortened(events) : events),
     "",

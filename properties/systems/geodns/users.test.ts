@@ -3,11 +3,12 @@ import * as fc from "fast-check"
 import { Events } from "snowglobe"
 import { expect, it } from "vitest"
 import { facts } from "#kit"
+import { formatRun } from "#report"
 import { defineScenario, run } from "#run"
 import { Visited } from "../../../src/systems/geodns/facts.ts"
 import { earth, geodns } from "../../../src/systems/geodns/index.ts"
 import { runs } from "../../support/thorough/scale.ts"
-import { violated } from "../play.ts"
+import { faults as parsed, playing, violated } from "../play.ts"
 
 /** The regions that New York's users visit from `from` ms until the faults stop at 30 s. */
 const visited = (faults: string, from: number, policy: "nearest" | "latency" = "nearest") => {
@@ -66,3 +67,9 @@ it.for([
 
 it("latency routing leaves a region that stays slow", () =>
   expect(visited("latency:us-east->*=300ms@5s", 15_000, "latency")).toEqual(["us-west"]))
+
+it("a region that receives messages while it starts prints no warning", () => {
+  const storm = playing("geodns").named("storm")
+  const result = run(storm, { ...storm.script(1), faults: parsed("stall:us-west@900+600,bounce:us-west@1s") })
+  expect(formatRun(result).join()).not.toContain("no handler")
+})

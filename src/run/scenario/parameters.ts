@@ -3,12 +3,12 @@ import * as Result from "effect/Result"
 import type { ParameterValues } from "#kit"
 import { drawValues } from "../draw.ts"
 import { checkFault, closestName, formatFault, quote } from "../input/fault-syntax.ts"
-import type { Input } from "../input/input.ts"
+import { type Input, maxRunMicros } from "../input/input.ts"
 import { inPart, resolveParts, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import { applyConstraints, unmetConstraints } from "./constraints.ts"
 import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
 import type { Scenario } from "./scenario.ts"
-import { normaliseInput, StormArbitrary } from "./storm.ts"
+import { defaultStormOptions, normaliseInput, StormArbitrary } from "./storm.ts"
 
 /** A parameter that can be set for a scenario. */
 export interface SettableParameter {
@@ -23,15 +23,39 @@ export interface SettableParameter {
 
 /**
  * Applies the scenario's fixed parameters to an input. Added nodes join `core` (the nodes that are healed), and removed nodes leave it.
- * The input's other parameters follow if a constraint requires that.
+ * If a node becomes a group, such as s2a to s2c instead of s2, its faults hit the first member. The input's other parameters follow if
+ * a constraint requires that.
  */
 export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.fixed): Input => {
   if (fixed === undefined) return input
   const free = Object.keys(input.size).filter((name) => !Object.hasOwn(fixed, name))
   const next = { ...input, size: applyConstraints(scenario, { ...input.size, ...fixed }, free) }
   const before = targetsOf(scenario, input).nodes
-  const core = targetsOf(scenario, next).nodes.filter((id) => input.core.includes(id) || !before.includes(id))
-  return { ...next, core }
+  const after = targetsOf(scenario, next).nodes
+  const core = after.filter((id) => input.core.includes(id) || !before.includes(id))
+  const renamed = (id: string) => (!after.includes(id) && after.includes(`${id}a`) ? `${id}a` : id)
+  const faults = input.faults.map((fault) => ({ ...fault, target: fault.target.replace(/[\w.]+/g, renamed) }))
+  return { ...next, core, faults }
+}
+
+/** The parameters of an input that differ from the scenario's own values, each as `name=value`. */
+export const changedParametersOf = (scenario: Scenario, size: ParameterValues = {}): readonly string[] =>
+  parametersOf(scenario).flatMap(({ name, value }) => ((size[name] ?? value) === value ? [] : `${name}=${size[name]}`))
+
+/**
+ * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones, the recovery
+ * phase lasts at least the default time plus the `recoveryMillis` of its systems.
+ */
+export const horizonOf = (scenario: Scenario, { size, operations, calmAt, until }: Input): number => {
+  const calls = operations.map(({ call }) => call as { readonly _tag: string })
+  const millisWith = (size: ParameterValues) =>
+    resolveParts(scenario, { design: {}, size }).reduce(
+      (sum, { system, parameters }) => sum + (system.recoveryMillis?.(parameters, calls) ?? 0),
+      0,
+    )
+  const millis = millisWith(size)
+  const needed = calmAt + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
+  return millis > millisWith({}) ? Math.max(until, Math.min(needed, maxRunMicros)) : until
 }
 
 /** Describes anything that the script refers to but that does not exist with these parameter values. */
@@ -39,8 +63,26 @@ const missingAt = (scenario: Scenario, script: Input, size: ParameterValues): st
   const targets = targetsOf(scenario, { ...script, size: { ...script.size, ...size } })
   const client = script.operations.find(({ client }) => !targets.clients.includes(client))?.client
   if (client !== undefined) return `client ${client}`
-  const fault = script.faults.find((each) => checkFault(each, targets) !== undefined)
+  const fault = resizeInput(scenario, script, size).faults.find((each) => checkFault(each, targets) !== undefined)
   return fault && `the fault ${formatFault(fault)}`
+}
+
+/** Names a fixed value with which the script lacks a client or a node, and the nearest value that works. */
+const whyMissing = (scenario: Scenario, script: Input, fixed: ParameterValues): string | undefined => {
+  if (missingAt(scenario, script, fixed) === undefined) return undefined
+  const accepted: Record<string, number> = {}
+  for (const { name, value: own } of parametersOf(scenario)) {
+    const given = fixed[name] ?? own
+    accepted[name] = given
+    const missing = missingAt(scenario, script, accepted)
+    if (missing === undefined) continue
+    let nearest = given
+    while (nearest !== own && missingAt(scenario, script, { ...accepted, [name]: nearest }))
+      nearest += Math.sign(own - given)
+    const [how, beyond] = given < own ? ["small", "more"] : ["large", "less"]
+    return `${name}=${given} is too ${how} for ${scenario.name}, whose script has ${missing}; use ${name}=${nearest} or ${beyond}`
+  }
+  return undefined
 }
 
 /** The values for a script: the fixed ones, and those that a constraint then requires of the parameters that random runs vary. */
@@ -95,19 +137,8 @@ export const withParameters = (scenario: Scenario, fixed: ParameterValues = {}):
   const scripted = withRequiredValues(scenario, fixed)
   const invalid = validateDesignAndSize(scenario, { ...script, size: { ...script.size, ...scripted } })
   if (invalid !== undefined) return Result.fail(invalid)
-  const missing = missingAt(scenario, script, fixed)
-  if (missing !== undefined) {
-    const lowered = known.filter(({ name, value }) => (fixed[name] ?? value) < value)
-    const { name, value } = lowered.find(
-      (each) => !missingAt(scenario, script, { ...fixed, [each.name]: each.value }),
-    ) ??
-      lowered[0] ?? { name: Object.keys(fixed)[0] ?? "", value: 0 }
-    let minimum = (fixed[name] ?? value) + 1
-    while (minimum < value && missingAt(scenario, script, { ...fixed, [name]: minimum })) minimum++
-    return Result.fail(
-      `${name}=${fixed[name]} is too small for ${scenario.name}, whose script has ${missing}; use ${name}=${minimum} or more`,
-    )
-  }
+  const missing = whyMissing(scenario, script, fixed)
+  if (missing !== undefined) return Result.fail(missing)
   const { inputs } = scenario
   return Result.succeed({
     ...scenario,

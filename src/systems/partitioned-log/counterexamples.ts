@@ -26,7 +26,7 @@ export const counterexamples: Counterexamples = {
     "partitions-are-linearizable":
       "sg1.dZPBCsMwCIZfRTw3kDWs63VPsAcYO9jUjLHQBJNb2bsPaQllMEH-gwr68XvHq0YY_Y0KHL8tk9SXEiqGhM3P87UqzyamZ6PYX5y1MFgLZ01n1YgjiBt2kO6IjXLmpd31l4lujB1Okt4sJ9i039WBT0uVFCMLzFRposKg89q7ab-rw852K6YQCquJcOKQhA2HwL7i5_EFfJ4e",
     "read-to-the-end":
-      "sg1.XZOxDsIwDER_JcoKkZoUJMQEI2JkRAxJ6wBqqSPH0Il_R6ZVVcjiDI7v9Hw5672cUzy-Dr2a_zZRNIyGb2CgE_Hkie_CDGrT4nUiZ8JjlViZPjArt5HoyZp_CfmUhin_JkQHyO5csSmdfeZFWRR6qQNhA2TVUN1YS1Vhx4RtC6Rqzz74DGocIfmZ52Pym0f20jXce6RGb-36SwljzCBvdICIBAZihIr1-_IB46ev",
+      "sg1.XZPBCsIwDIZfpfSqhbVDHJ70ATwKonhoXTqlYxlpZCffXeLGmPaSHtL8P1_-XvVBzuW8PZ6SWv42UTSMhh9goBPx3hM_hRnUpsVmJmeaZG2tzBCYlaskerLmX0K-78cp_yZEB8juXVGVzr7yqiwKvdaBMAFZNVY31VLdsWPCtgVStWcffAY1jZD8LPMx-80Te-ka7wNS0ju7-VLCGDPIGx0gIoGBGOHO-n37AAg8ZP",
   },
   "reset=latest": {
     "partitions-are-linearizable":

@@ -36,6 +36,8 @@ export const partitionedLog = defineSystem({
     elections.filter(({ epoch }) => epoch > 0),
     facts(Rebalanced),
   ),
+  // A rebalance repeats the uncommitted entries.
+  recoveryMillis: ({ work }, calls) => 2 * calls.length * work,
   labels: allLabels,
   state: {
     // Cells are numbered from 1, and those above the high watermark are drawn as new.

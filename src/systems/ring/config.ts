@@ -1,4 +1,5 @@
 /** The parameters and timeouts of the store, and the names of its nodes and keys. */
+import type { ParameterConstraint } from "#kit"
 import { snapshotParameter } from "#systems/replication"
 
 export const parameters = {
@@ -14,6 +15,19 @@ export const parameters = {
 } as const
 
 export type Parameters = Readonly<Record<keyof typeof parameters, number>>
+
+/**
+ * An audit or a feed sends a request for each user at once, and 16 requests cover any other call. A shard may queue 100 ms of work, and gets
+ * about 40 % of the requests.
+ */
+export const constraints: readonly ParameterConstraint<keyof Parameters>[] = [
+  {
+    rule: "The shards are fast enough for one call of every client at once",
+    otherwise: "The shards are too slow for this many clients and users, so ordinary calls can overload one",
+    on: ["effort"],
+    holds: ({ clients, people, effort }) => clients * Math.max(people, 16) * effort <= 256_000,
+  },
+]
 
 /** Durations in milliseconds. */
 export const timing = {

@@ -31,7 +31,7 @@ export const designs = {
         description:
           "Bounded-load consistent hashing skips shards that hold 1.25× the mean, so a resize moves extra keys.",
       },
-      range: "Each shard owns a key range, and a range is split in half when a shard joins.",
+      range: "Each shard owns a key range. A new shard takes half of one range, so some shards own twice as many keys.",
       directory: "A lookup table maps keys to shards, and is rebalanced when a shard joins.",
     },
   },

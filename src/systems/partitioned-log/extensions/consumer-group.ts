@@ -193,9 +193,18 @@ export class Consumer {
     yield* this.commit(batch)
   }
 
+  /** Long work pauses for heartbeats (KIP-62). Otherwise the session would expire, and every owner would repeat the same batch. */
   *process({ generation, partition, offset, entries }: Batch): Consuming {
+    let untilHeartbeat: number = timing.longPoll
     for (const [nth, entry] of entries.entries()) {
-      yield* Effect.sleep(this.#workMillis)
+      let left = this.#workMillis
+      while (left > untilHeartbeat) {
+        yield* Effect.delay(this.cluster.coordinator.keepAlive({ generation }), untilHeartbeat)
+        left -= untilHeartbeat
+        untilHeartbeat = timing.longPoll
+      }
+      yield* Effect.sleep(left)
+      untilHeartbeat -= left
       yield* this.cluster.database.write({ entry, partition, offset: offset + nth, generation })
     }
   }
