@@ -178,13 +178,18 @@ const inSyncReplicasAreComplete = always(
     const states = new Map<number, { readonly members: readonly string[]; readonly at: EventOrigin }>()
     /** The brokers that have had a response from the controller since their start. Before that, it cannot know of a lost disk. */
     const registered = new Set<string>()
-    const verify = (partition: number) => {
+    /** A commit needs only its own entry checked. */
+    const verify = (partition: number, commit?: Commit) => {
       const [entries = [], state] = [committed.get(partition), states.get(partition)]
-      const last = entries.at(-1)
-      if (last === undefined) return
+      const newest = entries.at(-1)
+      if (newest === undefined) return
+      const from = commit === undefined ? 0 : entries.length - 1
       for (const broker of registered) {
         if (state?.members.includes(broker) === false) continue
-        check(logs.of(broker, partition)[entries.length - 1] === last.id, () => ({
+        const log = logs.of(broker, partition)
+        const lacked = entries.slice(from).findLast(({ id }, nth) => log[from + nth] !== id)
+        const last = lacked ?? newest
+        check(lacked === undefined, () => ({
           because: `the controller may elect ${broker}, which lacks the committed entry ${last.id} at ${last.where}`,
           reason: "a candidate lacks a committed entry",
           steps: [

@@ -1,5 +1,5 @@
 /** What the invariants observe: the writes that clients send, and the values on each disk. */
-import { type EventOrigin, facts, keptState, merge, stored, successes, type TraceObserver } from "#kit"
+import { type EventOrigin, facts, faults, keptState, merge, stored, successes, type TraceObserver } from "#kit"
 import { Writing } from "../facts.ts"
 import { Calls, HintsFile, RowsFile } from "../messages.ts"
 import { emptyRow, type Row, valuesOf } from "../versions.ts"
@@ -87,11 +87,17 @@ export const copies = merge(
   stored(HintsFile).map(({ value: { key, owner, row } }, at) => copyOf(key, owner, row, at)),
 )
 
+export const wipes = faults.filter(({ kind }) => kind === "wipe")
+
 /** Returns the latest copies on all disks, by key and then by place. */
 export const watchDisks = (observer: TraceObserver): ReadonlyMap<string, ReadonlyMap<string, Copy>> => {
   const disks = keptState(observer, new Map<string, Map<string, Copy>>())
   observer.on(copies, (copy, { node }) => {
     disks.set(copy.key, (disks.get(copy.key) ?? new Map<string, Copy>()).set(`${node} ${copy.owner}`, copy))
+  })
+  observer.on(wipes, (_, { node }) => {
+    for (const places of disks.values())
+      for (const [place, { at }] of places) if (at.node === node) places.delete(place)
   })
   return disks
 }
