@@ -4,7 +4,7 @@ import type { Counterexamples } from "#kit"
 export const counterexamples: Counterexamples = {
   "outbox=enqueue-then-write": {
     "row-and-event-agree":
-      "sg1.bZPBCsIwEER_ZdlzA03EIv0ALwqeBEVEmnRtRExCmxoR_HfZCNqDhz0tOwxvZw54W8-rFZntZreAadt6n0TjWkF3clE0XU8sYSyZqx_jF5uqpJKQpyxBlipT24fn8pS6M18wuimrXE8ssCXDjR6wRpyY_bMe7CUg28YCtQI9g1bDYH2AJCEpzs0vIyzlx6j9A2skl58voiUnPhhexzctmLL",
+      "sg1.bZPBCsIwEER_ZdlzA02kPfTmxYt-QEVEmnRtRExKkxoR_HfZCNqDhz0tOwxvZw5421X11shqatewbNvkk-hcL-hOLopumIgljCVz9XP8YlO1VBLylCXIUmVq-_G5OaXhzBeMbskq1xML7MlwowM2iAuzf9bBXkZk21igVqBX0GsI1o-QJCTFufllhKX8HLV_YIPk8vNFtOTEB8Pr-AYcAvE",
   },
   "outbox=write-then-enqueue": {
     "orders-settle":
