@@ -91,6 +91,13 @@ export interface Checker {
 export interface CheckerContext {
   /** Returns the id of the node at an index. */
   readonly name: (node: number) => string
+  /** The system's nodes and clients. */
+  readonly nodes?: readonly {
+    readonly id: string
+    readonly role: string
+    readonly region: string
+    readonly client: boolean
+  }[]
   /** The nodes that are healed after faults have stopped. */
   readonly core: readonly string[]
   /** The values of the system's parameters in this run. */
@@ -115,5 +122,7 @@ export interface Invariant {
   readonly assumes: readonly FaultAssumption[]
   /** For `eventually`: the time limit after faults stop, in microseconds. Default: until the run ends. */
   readonly within?: number
+  /** For an invariant that applies while a fault lasts: how long a fault must last to test it, in milliseconds. */
+  readonly lastingMillis?: (run: Required<Pick<CheckerContext, "parameters" | "design">>) => number
   readonly checker: (context: CheckerContext) => Checker
 }

@@ -1,4 +1,4 @@
-/** Availability without faults: the invariant that fails when a system never responds, or rejects every call. */
+/** Availability: the invariant that fails when a system never responds, rejects every call, or stalls during a fault. */
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Equal from "effect/Equal"
@@ -6,7 +6,15 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Completion, Invocation } from "#consistency"
 import { type Fault, faultShape, Kind } from "#world"
-import { type CompletedOperation, calls, type EventOrigin, returns, traceEntries } from "./events.ts"
+import { boundsOf, checkDuringFaults, type DuringFaultsOf } from "./during-faults.ts"
+import {
+  type ClientOperation,
+  type CompletedOperation,
+  calls,
+  type EventOrigin,
+  returns,
+  traceEntries,
+} from "./events.ts"
 import {
   always,
   defaultAttemptMillis,
@@ -29,6 +37,8 @@ export interface AvailableOptions<R extends Rpc.Any> {
    * that failed or hang, as new operations. Each must succeed within the retries of `atEnd`. Default: false, and true for Node systems.
    */
   readonly recovers?: boolean
+  /** Also requires that calls succeed while a fault lasts, if they have the nodes that they need. A search then adds runs with one long fault. */
+  readonly duringFaults?: DuringFaultsOf<ClientOperation<R>>
 }
 
 const maxRepeatedCalls = 5
@@ -65,17 +75,37 @@ const repeatFailedCalls = <R extends Rpc.Any>(
 /**
  * Every call succeeds unless a fault interferes. A safety invariant alone holds for a system that does nothing, so most
  * systems need this one too. Set `recovers` to also detect calls that hang, and a system that stays broken after a fault.
+ * Set `duringFaults` to state which faults must not interfere.
  *
  * @example
- * const available = Invariant.available("Without faults, every call succeeds.", Register, { recovers: true })
+ * const available = Invariant.available("A call succeeds while its client reaches 2 replicas.", Register, {
+ *   duringFaults: () => ({
+ *     settle: "1 second",
+ *     within: "500 millis",
+ *     needs: ({ client }, { nodes, connected }) => nodes("replica").filter((node) => connected(client, node)).length >= 2,
+ *   }),
+ * })
  */
 export const available = <R extends Rpc.Any>(
   description: string,
   group: RpcGroup.RpcGroup<R>,
-  { recovery = Duration.infinity, startup = 0, mayFail = () => false, recovers = false }: AvailableOptions<R> = {},
+  {
+    recovery = Duration.infinity,
+    startup = 0,
+    mayFail = () => false,
+    recovers = false,
+    duringFaults,
+  }: AvailableOptions<R> = {},
 ): InvariantSpec => ({
   ...(recovers && { atEnd: repeatFailedCalls(Duration.toMillis(recovery), mayFail) }),
-  ...always(description, ({ on, check, aftermath, design, parameters }) => {
+  ...(duringFaults && {
+    lastingMillis: ({ design, parameters }) => {
+      const { settle, call, work } = boundsOf(duringFaults({ on: () => {}, design, parameters }))
+      return settle + Math.max(call, work)
+    },
+  }),
+  ...always(description, (watch) => {
+    const { on, check, aftermath, design, parameters } = watch
     const recoveryMillis = Duration.toMillis(recovery)
     const inForce = new Set<number>()
     let recoveredAt = Duration.toMillis(startup)
@@ -132,5 +162,9 @@ export const available = <R extends Rpc.Any>(
         }
       })
     })
+    if (duringFaults === undefined) return
+    checkDuringFaults(watch, group, duringFaults(watch), Duration.toMillis(startup), (operation) =>
+      mayFail(operation, { design, parameters }),
+    )
   }),
 })

@@ -73,6 +73,13 @@ export interface Watch {
   readonly giveUp: (reason: string) => void
   /** Records the margin to a violation, in the unit `of`. Reports show the smallest margin. */
   readonly near: (value: number, of: string, what: () => string) => void
+  /** The system's nodes and clients. */
+  readonly nodes: readonly {
+    readonly id: string
+    readonly role: string
+    readonly region: string
+    readonly client: boolean
+  }[]
   /** The nodes that are healed when the faults stop. */
   readonly core: readonly string[]
   /** The value of each parameter. TypeScript needs a fallback, as in `parameters.seats ?? 0`. */
@@ -150,7 +157,7 @@ class Watcher {
   }
 
   get watch(): Watch {
-    const { core, parameters: size, design = {}, longestSync = 0, now } = this.#cursor.context
+    const { nodes = [], core, parameters: size, design = {}, longestSync = 0, now } = this.#cursor.context
     return {
       on: (events, handle) => this.#on(events, handle),
       check: (holds, explain, ...evidence) => this.#check(holds, explain, evidence),
@@ -161,6 +168,7 @@ class Watcher {
         if (this.nearest !== undefined && value >= this.nearest.value) return
         this.nearest = { value, of, what: what(), at: now() }
       },
+      nodes,
       core,
       parameters: size,
       design,

@@ -50,12 +50,14 @@ export const formatMessageKey = (key: number): string => (key >>> 0).toString(16
 
 const keyOf = ({ target }: Fault): string => parseMessageTarget(target)?.key ?? ""
 
-const matches = (pattern: string, end: LinkEnd): boolean => pattern === "*" || pattern === end.id
+type Place = Pick<LinkEnd, "id" | "region">
+
+const matches = (pattern: string, end: Place): boolean => pattern === "*" || pattern === end.id
 
 /**
  * A predicate for the links that a network or region fault affects. For a `swizzle` fault, these are the links of the node `clogged`.
  */
-export const linksOf = (fault: Fault, clogged: string | undefined): ((from: LinkEnd, to: LinkEnd) => boolean) => {
+export const linksOf = (fault: Fault, clogged: string | undefined): ((from: Place, to: Place) => boolean) => {
   switch (fault.kind) {
     case "partition": {
       const [left, right] = groupsOf(fault.target) ?? [[], []]
