@@ -79,9 +79,10 @@ const makeCommands = (print: (line: string) => void): Commands => {
       injected = []
       now = origin
     },
-    /** `publish m1`, `publish m1 poison` or `publish m1 delay 200`. */
-    publish: (id, option, delay = "0") => {
-      const call = { _tag: "publish", poison: option === "poison", delay: Number(delay) }
+    /** `publish m1`, `publish m1 poison` or `publish m1 delay 200`, each with an optional `key x`. */
+    publish: (id, ...words) => {
+      const [delay = 0, key] = ["delay", "key"].map((name) => words.find((_, nth) => words[nth - 1] === name))
+      const call = { _tag: "publish", poison: words.includes("poison"), delay: Number(delay), ...(key && { key }) }
       operations = [...operations, { id, client: "c1", at: now * 1000, call }]
     },
     /** `crash w1 for 500`, `pause w1 for 500` and `cut w1->b1 for 500`. */

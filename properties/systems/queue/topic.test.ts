@@ -29,6 +29,13 @@ const steps = fc.array(
   { maxLength: 60 },
 )
 
+/** Leases the next message of g1, as a broker does, and returns its id. */
+const lease = (topic: Parameters<typeof publish>[0], consumer: string, expiresAt: number) => {
+  const [id] = topic.deliverable("g1")
+  if (id !== undefined) topic.queues.get("g1")?.lease(id, consumer, expiresAt)
+  return id
+}
+
 describe("the messages of a queue", () => {
   it("match the model after any sequence of commands", async () => {
     await fc.assert(
@@ -44,7 +51,7 @@ describe("the messages of a queue", () => {
             publish(topic, `m${nth}`)
             model.publish(`m${nth}`)
           } else if (step === "take") {
-            expect(queue?.lease("w1", now + 1000)).toBe(model.take())
+            expect(lease(topic, "w1", now + 1000)).toBe(model.take())
           } else if (id !== undefined && step === "finish") {
             topic.apply({ _tag: "ack", group: "g1", id }, `d${nth}`)
             model.finish(id)
@@ -76,7 +83,7 @@ describe("the messages of a queue", () => {
         for (const [nth, { action, which, due, attempt }] of commands.entries()) {
           const target = { group: "g1", id: `m${which}` }
           if (action === "publish") publish(topic, target.id, due)
-          else if (action === "lease") topic.queues.get("g1")?.lease("w1", 9)
+          else if (action === "lease") lease(topic, "w1", 9)
           else if (action === "ack") topic.apply({ _tag: "ack", ...target }, `${nth}`)
           else topic.apply({ _tag: "nack", ...target, attempt, due: 5, expired: false }, `${nth}`)
           topic.queues.get("g1")?.releaseDue(nth)
@@ -116,18 +123,18 @@ describe("the messages of a queue", () => {
   it("are withheld until they are due, and after a failure", () => {
     const { topic, queue } = makeTopic()
     publish(topic, "m1", 50)
-    expect([queue?.lease("w1", 9), queue?.releaseDue(49), queue?.lease("w1", 9)]).toEqual([undefined, false, undefined])
-    expect([queue?.releaseDue(50), queue?.lease("w1", 99)]).toEqual([true, "m1"])
+    expect([lease(topic, "w1", 9), queue?.releaseDue(49), lease(topic, "w1", 9)]).toEqual([undefined, false, undefined])
+    expect([queue?.releaseDue(50), lease(topic, "w1", 99)]).toEqual([true, "m1"])
     fail(topic, 1, 80)
-    expect([queue?.releaseDue(79), queue?.releaseDue(80), queue?.lease("w1", 99)]).toEqual([false, true, "m1"])
+    expect([queue?.releaseDue(79), queue?.releaseDue(80), lease(topic, "w1", 99)]).toEqual([false, true, "m1"])
   })
 
   it("are redelivered by the next leader if they were leased", () => {
     const { topic, queue } = makeTopic()
     publish(topic, "m1")
-    expect([queue?.lease("w1", 9), queue?.lease("w2", 9)]).toEqual(["m1", undefined])
+    expect([lease(topic, "w1", 9), lease(topic, "w2", 9)]).toEqual(["m1", undefined])
     queue?.revokeLeases()
-    expect(queue?.lease("w2", 9)).toBe("m1")
+    expect(lease(topic, "w2", 9)).toBe("m1")
   })
 
   it("are dropped or permanently rejected when the queue is full", () => {

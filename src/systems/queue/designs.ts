@@ -77,12 +77,23 @@ export const designs = {
       fixed: { description: "The retry delay is constant.", variant: variants.fixedBackoff },
     },
   },
+  ordering: {
+    description: "In which order does the broker deliver messages that have the same key?",
+    values: {
+      "per-key": "A message waits until all earlier messages with its key are finished (message groups).",
+      none: {
+        description: "The broker delivers any ready message, even while an earlier one with its key is unfinished.",
+        variant: variants.ignoreKeys,
+        breaks: ["keys-keep-their-order"],
+      },
+    },
+  },
   full: {
     description: "What does the broker do when the queue is full?",
     values: {
       reject: "A full queue rejects new messages.",
       "drop-oldest": {
-        description: "A full queue drops its oldest message and reports that to the producer.",
+        description: "A full queue drops its oldest undelivered message and reports that to the producer.",
         variant: dropOldest,
       },
       grow: { description: "The queue grows without limit.", variant: unbounded, breaks: ["depth-is-bounded"] },

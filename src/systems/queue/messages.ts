@@ -10,6 +10,8 @@ export const Message = Schema.Struct({
   /** The client operation that published the message. */
   op: Schema.String,
   body: Schema.String,
+  /** Messages with the same key form a message group, and are processed in order. */
+  key: Schema.optionalKey(Schema.String),
 })
 export type Message = typeof Message.Type
 
@@ -64,6 +66,7 @@ export const ProducerApi = RpcGroup.make(
     payload: {
       poison: Schema.Boolean,
       delay: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 1000 })),
+      key: Message.fields.key,
     },
     success: Accepted,
   }),
@@ -98,6 +101,8 @@ export const formatState = (state: MessageState): string =>
 export const Enqueued = Schema.TaggedStruct("Enqueued", { id: Schema.String, op: Schema.String })
 /** A broker has rejected a message, because a queue is full. */
 export const Rejected = Schema.TaggedStruct("Rejected", { id: Schema.String, op: Schema.String })
+/** A broker has protected a message from being dropped, because a consumer is about to receive it (`full=drop-oldest`). */
+export const Pinned = Schema.TaggedStruct("Pinned", { id: Schema.String })
 /** A message has changed its state in one queue. `counts` has the queue's new number of messages in each of the `messageStates`. */
 export const StateChanged = Schema.TaggedStruct("StateChanged", {
   id: Schema.String,

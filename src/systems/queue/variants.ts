@@ -132,6 +132,17 @@ export const fixedBackoff = variant(
     },
 )
 
+/** `ordering=none`: the broker delivers any ready message, so a message that is retried or slow is overtaken by later ones of its key. */
+export const ignoreKeys = variant(
+  Topic,
+  (Base) =>
+    class extends Base {
+      override isBlocked() {
+        return false
+      }
+    },
+)
+
 // Deduplication
 
 /** `dedupe=none`: the handler is not idempotent, so every redelivery repeats the effect. */
