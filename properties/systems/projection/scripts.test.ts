@@ -28,6 +28,8 @@ const defaultPayloads = {
   show: { payment: 0, view: 0 },
   rebuild: { view: 0 },
   rename: { user: 0 },
+  settle: { payment: 0 },
+  withdraw: { product: 0 },
 }
 
 const scenario = defineScenario({

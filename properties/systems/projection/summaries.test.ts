@@ -2,7 +2,14 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Tables } from "../../../src/systems/projection/invariants/model.ts"
-import { type Body, type Event, paymentOf, upcast, userOf } from "../../../src/systems/projection/payments.ts"
+import {
+  type Added,
+  type Body,
+  type Event,
+  paymentOf,
+  upcast,
+  userOf,
+} from "../../../src/systems/projection/payments.ts"
 import { View } from "../../../src/systems/projection/projector.ts"
 import { Poison, Summaries } from "../../../src/systems/projection/summaries.ts"
 
@@ -19,13 +26,32 @@ const body: fc.Arbitrary<readonly [stream: string, body: Body]> = fc.oneof(
       return [paymentOf(payment), added] as const
     }),
   fc.nat({ max: 4 }).map((payment) => [paymentOf(payment), { _tag: "settled", total: 0 }] as const),
-  fc.nat({ max: 4 }).map((payment) => [paymentOf(payment), { _tag: "voided", item: "i" }] as const),
+  fc
+    .nat({ max: 4 })
+    .map((payment) => [paymentOf(payment), { _tag: "voided", item: "i", amount: 0, currency: "" }] as const),
   fc.tuple(fc.nat({ max: 2 }), word).map(([user, name]) => [userOf(user), { _tag: "named", name }] as const),
   word.map((label) => ["product/1", { _tag: "labelled", label }] as const),
 )
 
+/** Keeps what the write side allows: a settled payment only loses items, and a removal names the latest item of its payment. */
+const valid = (all: readonly (readonly [string, Body])[]) => {
+  const [items, settled] = [new Map<string, Added[]>(), new Set<string>()]
+  return all.flatMap(([stream, each], nth): (readonly [string, Body])[] => {
+    if (each._tag === "voided") {
+      const added = items.get(stream)?.pop()
+      return added ? [[stream, { ...each, item: added.item, amount: added.amount, currency: added.currency }]] : []
+    }
+    if (settled.has(stream)) return []
+    if (each._tag === "settled") settled.add(stream)
+    if (each._tag !== "added") return [[stream, each]]
+    const added = { ...each, item: `i${nth}` }
+    items.set(stream, [...(items.get(stream) ?? []), upcast(added) as Added])
+    return [[stream, added]]
+  })
+}
+
 const log: fc.Arbitrary<readonly Event[]> = fc.array(body, { maxLength: 40 }).map((all) =>
-  all.map(([stream, each], nth) => ({
+  valid(all).map(([stream, each], nth) => ({
     position: nth + 1,
     stream,
     version: nth + 1,

@@ -1,7 +1,7 @@
 /** The explanation cards of the `projection` scenarios. */
 import { calls, facts, requests, responses, sentRequests } from "#kit"
 import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence } from "#run"
-import { Captured, EventAppended, EventApplied, ProductSaved, Switched } from "./facts.ts"
+import { Captured, EventAppended, EventApplied, EventWithheld, GapOpened, ProductSaved, Switched } from "./facts.ts"
 import { type Batch, Calls, Copies, Feed, Store, Timestamps } from "./messages.ts"
 
 const kleppmann = "Kleppmann, Designing Data-Intensive Applications (2017)"
@@ -145,6 +145,65 @@ export const rebuildLive: CardSpec = {
     }
   },
   read: "Young, CQRS Documents (2010)",
+}
+
+/** The slow transaction, the commit of the event after it, and the time at which the view applies that event. */
+const gapOf = (run: Recording) => {
+  const {
+    at: began,
+    value: { position },
+  } = run.first(facts(GapOpened))
+  const commitOf = (wanted: number) =>
+    run.first(
+      facts(EventAppended, EventWithheld).filter(
+        ({ event }) => event.position === wanted && event.body._tag === "added",
+      ),
+    ).at
+  const passed = run.first(appliedToFirstView.filter((applied) => applied.position === position + 1)).at
+  const seen = commitOf(position + 1)
+  return { position, began, seen, passed, committed: commitOf(position), waited: 1000 * (passed - seen) }
+}
+
+export const skippedGap: CardSpec = {
+  concept: "Sequence gaps",
+  hook: "slow or aborted?",
+  headings: ["Skip a gap after a timeout", "Wait until the transaction ends"],
+  views: (run) => {
+    const { position, began, seen, passed, committed } = gapOf(run)
+    const isLost = passed < committed
+    return [
+      lanes(
+        { title: "2 transactions, and the view that follows them", from: 0.45, to: 0.95 },
+        {
+          [`event ${position}`]: [
+            { from: began, to: committed, label: mark("in progress", "info") },
+            { from: committed, label: mark("commits", isLost ? "bad" : "ok", 3) },
+          ],
+          [`event ${position + 1}`]: [{ from: seen, label: mark("commits", "ok", 1) }],
+          view: [
+            { from: seen, to: passed, label: mark("waits", "warn") },
+            { from: passed, label: isLost ? mark(`skips ${position}`, "bad", 2) : mark("has both", "ok") },
+          ],
+        },
+      ),
+    ]
+  },
+  text: (problem, fix) => {
+    const { position, waited } = gapOf(problem)
+    return {
+      answer: prose`No. Event ${position} commits behind its checkpoint.`,
+      steps: [
+        prose`Event ${position + 1} commits before ${position}, which leaves a gap.`,
+        prose`After ${waited} ms, the view skips the gap.`,
+        prose`Event ${position} commits, and the view never reads it.`,
+      ],
+      times: { 3: problem.operations(Calls, "add").find(({ call }) => call.hold !== undefined)?.to ?? problem.end },
+      why: "A position is assigned before the commit. A timeout cannot distinguish a slow transaction from an aborted one.",
+      fix: "Check which transactions are still in progress. Skip a gap only after its transaction has aborted.",
+      price: prose`The slowest transaction delays every later event: the view waits ${gapOf(fix).waited} ms instead of ${waited} ms.`,
+    }
+  },
+  read: `${kleppmann}, chapter 9`,
 }
 
 export const reportOnOltp: CardSpec = {

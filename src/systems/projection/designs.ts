@@ -1,4 +1,5 @@
 /** The design choices. The first value of each choice is the algorithm, and every other value names its variant. */
+import { skipAfterTimeout } from "./extensions/transactions.ts"
 import * as variants from "./variants.ts"
 
 const separateWrites = { "checkpoints-match-rows": "The checkpoint and the rows are separate writes." }
@@ -81,6 +82,17 @@ export const designs = {
         description: "A projection applies every delivery, including duplicates and out-of-order events.",
         variant: variants.applyOnArrival,
         breaks: ["each-event-once", "views-are-folds"],
+      },
+    },
+  },
+  gaps: {
+    description: "When may projections pass a position that a transaction has taken but not committed?",
+    values: {
+      wait: "Projections wait at a gap until its transaction has committed or aborted.",
+      timeout: {
+        description: "Projections skip a gap after 100 ms, although its transaction may still commit.",
+        variant: skipAfterTimeout,
+        breaks: ["gaps-hide-no-event"],
       },
     },
   },

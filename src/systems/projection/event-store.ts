@@ -62,8 +62,10 @@ export class CommandHandler {
         return yield* mayArrive ? new Unknown({ reason: body }) : new Refused({ reason: body })
       }
       const append = { stream, expected: this.expectedVersion(stream, loaded.version), request, at, body }
+      // Only the first attempt is slow. Otherwise faster commands could win every conflict.
+      const hold = command._tag === "add" && sent.length === 0 ? command.hold : undefined
       sent.push(append)
-      const position = yield* this.store.append(append)
+      const position = yield* this.store.append(hold === undefined ? append : { ...append, hold })
       const event: Event = { position, stream, version: loaded.version + 1, request, at, body }
       return { position, event }
     })
@@ -107,13 +109,17 @@ export class EventStore {
 
   /** Rebuilds the log from the journal. */
   recover(): void {
-    for (const record of this.host.journal.restored) this.tryAppend(record, () => {})
+    this.replay()
     this.#published = this.head
     this.host.record({
       _tag: "Reloaded",
       part: "store",
       past: this.events.map((event) => ({ _tag: "EventAppended", event })),
     })
+  }
+
+  replay(): void {
+    for (const record of this.host.journal.restored) this.tryAppend(record, () => {})
   }
 
   /** The tasks that run until the node stops. */
@@ -146,18 +152,36 @@ export class EventStore {
   }
 
   /** Adds an event to the log if its stream has the expected version. A retried request gets the position of its first event. */
-  tryAppend({ stream, expected, request, at, body }: Append, onAppended: (event: Event) => void): number | Conflict {
+  tryAppend(
+    { stream, expected, request, at, body, taken }: Append,
+    onAppended: (event: Event) => void,
+  ): number | Conflict {
     const known = this.#positions.get(request)
     if (known !== undefined) return known
     const events = this.#eventsOf(stream)
     if (expected !== anyVersion && expected !== events.length) return new Conflict({ version: events.length })
-    const event: Event = { position: this.head + 1, stream, version: events.length + 1, request, at, body }
-    this.events.push(event)
+    const event: Event = {
+      position: taken ?? this.nextPosition(),
+      stream,
+      version: events.length + 1,
+      request,
+      at,
+      body,
+    }
     events.push(event)
     this.#streams.set(stream, events)
     this.#positions.set(request, event.position)
-    onAppended(event)
+    this.addToLog(event, onAppended)
     return event.position
+  }
+
+  nextPosition(): number {
+    return this.head + 1
+  }
+
+  addToLog(event: Event, onAppended: (event: Event) => void): void {
+    this.events.push(event)
+    onAppended(event)
   }
 
   /** Runs atomically with each append, but not during recovery. */

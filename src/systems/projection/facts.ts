@@ -8,6 +8,11 @@ import { Changes } from "./summaries.ts"
 /** The store has appended an event to the log. */
 export const EventAppended = Schema.TaggedStruct("EventAppended", { event: Event })
 
+/** A slow transaction has taken a position, which is a gap in the log until the transaction ends. */
+export const GapOpened = Schema.TaggedStruct("GapOpened", { position: Schema.Int })
+/** The store has committed an event that it cannot publish, because its position is not the next one. */
+export const EventWithheld = Schema.TaggedStruct("EventWithheld", { event: Event })
+
 const ofView = { view: Schema.String, position: Schema.Int }
 /** A view has durably applied an event. */
 export const EventApplied = Schema.TaggedStruct("EventApplied", { ...ofView, changes: Changes })
@@ -27,7 +32,7 @@ const Sale = Schema.Struct({
   kind: Schema.String,
   stream: Schema.String,
   user: Schema.String,
-  /** The amount of an item that was bought in euros, and otherwise 0. */
+  /** The amount of an item that was bought in euros, its negative for a removal, and otherwise 0. */
   cents: Schema.Int,
 })
 export type Sale = typeof Sale.Type
@@ -47,6 +52,8 @@ export const ProductSaved = Schema.TaggedStruct("ProductSaved", { product: Schem
 
 const schemas = [
   EventAppended,
+  GapOpened,
+  EventWithheld,
   EventApplied,
   Resumed,
   Lost,

@@ -9,6 +9,10 @@ import { Changes, Row } from "./summaries.ts"
 const position = Schema.Int
 const ordinal = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
+/** How long a slow transaction stays open before it commits, in milliseconds. It is shorter than the timeout of a request. */
+export const maxHold = 250
+const hold = Schema.optionalKey(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: maxHold })))
+
 // The application
 
 /** A stream or row, with the position of the event that was written, or the position of the read model that responded. */
@@ -26,6 +30,7 @@ export const Calls = RpcGroup.make(
       euros: Schema.Int,
       build: Schema.Literals([1, 2]),
       currency: Schema.Literals(["EUR", "XTS"]),
+      hold,
     },
     success: Acknowledged,
   }),
@@ -89,8 +94,14 @@ const Append = Schema.Struct({
   request: Schema.String,
   at: Schema.Int,
   body: Body,
+  hold,
+  /** The position that a slow transaction took when it began. The store adds it for the commit. */
+  taken: Schema.optionalKey(position),
 })
 export type Append = typeof Append.Type
+
+/** Whether a request or a journal record begins a slow transaction. */
+export const isBegin = ({ hold, taken }: Append): boolean => hold !== undefined && taken === undefined
 
 /** The store's journal holds every append request, including rejected ones. Replaying it rejects the same requests again. */
 export const AppendRecord = Schema.TaggedStruct("append", Append.fields)

@@ -1,7 +1,7 @@
 /** The invariants of the write side: acknowledged events are durable, and concurrent commands lose no update. */
 import { always, calls, type EventOrigin, facts, returns, stored } from "#kit"
-import { commands, EventAppended, restarts, withReplays } from "../facts.ts"
-import { Calls, StoreJournal } from "../messages.ts"
+import { commands, EventAppended, EventWithheld, restarts, withReplays } from "../facts.ts"
+import { Calls, isBegin, StoreJournal } from "../messages.ts"
 import { type Event, upcast } from "../payments.ts"
 import { type Command, streamOf } from "./clients.ts"
 
@@ -44,7 +44,7 @@ export const log = {
       on(restarts, (part) => void (part === "store" && events.clear()))
       const sent = new Map<string, Command>()
       on(calls(Calls, ...commands), ({ id, call }) => void sent.set(id, call))
-      on(withReplays(EventAppended), ({ event }, now) => {
+      on(withReplays(EventAppended, EventWithheld), ({ event }, now) => {
         const { request, position, stream, body } = event
         const call = sent.get(request)
         if (call !== undefined && !records(event, call)) {
@@ -53,7 +53,7 @@ export const log = {
         }
         const before = events.get(request)
         events.set(request, { position, at: now })
-        if (before === undefined) compare(request, now)
+        if (before === undefined || before.position === position) compare(request, now)
         else
           check(false, () => ({
             because: `${request} has an event at position ${before.position}, and another at ${position}`,
@@ -80,22 +80,27 @@ export const log = {
     "An event is in the log, where clients and subscribers can see it, only after it is on the store's disk.",
     ({ on, check }) => {
       const onDisk = new Set<string>()
-      on(stored(StoreJournal), ({ value }) => void onDisk.add(value.request))
-      on(facts(EventAppended), ({ event: { request, position } }) =>
+      on(stored(StoreJournal), ({ value }) => void (isBegin(value) || onDisk.add(value.request)))
+      const events = facts(EventAppended, EventWithheld).filter(({ event }) => event.body._tag !== "skipped")
+      on(events, ({ event: { request, position } }) =>
         check(onDisk.has(request), () => `${request} is event ${position} of the log, but is not on disk yet`),
       )
     },
   ),
   "no-lost-update": always(
-    "The total in each event includes every earlier addition to the same payment.",
+    "The total in each event includes every earlier addition to the same payment, and no item that was removed.",
     ({ on, check }) => {
       const totals = new Map<string, { readonly total: number; readonly at: EventOrigin; readonly request: string }>()
+      const amounts = new Map<string, number>()
       on(restarts, (part) => void (part === "store" && totals.clear()))
       on(withReplays(EventAppended), ({ event }, now) => {
         const { stream, request } = event
         const body = upcast(event.body)
-        if (body._tag !== "added" && body._tag !== "settled") return
         const before = totals.get(stream)
+        if (body._tag === "added") amounts.set(body.item, body.amount)
+        if (body._tag === "voided")
+          totals.set(stream, { total: (before?.total ?? 0) - (amounts.get(body.item) ?? 0), at: now, request })
+        if (body._tag !== "added" && body._tag !== "settled") return
         const total = (before?.total ?? 0) + (body._tag === "added" ? body.amount : 0)
         totals.set(stream, { total, at: now, request })
         if (before === undefined && body.total === total) return

@@ -5,19 +5,18 @@
 import { type Event, isPayment, payerOf, productOf } from "../payments.ts"
 import type { Changes, Row } from "../summaries.ts"
 
-/** The amount of an item that was bought in euros, in cents. It is 0 for any other event. */
+/** The amount of an item that was bought in euros, in cents. It is negative for its removal, and 0 for any other event. */
 export const centsOf = ({ body }: Event): number => {
+  if (body._tag === "voided" && body.currency === "EUR") return -body.amount
   if (body._tag !== "added") return 0
   return body.version === 1 ? body.amount * 100 : body.currency === "EUR" ? body.amount : 0
 }
 
 interface Payment {
   /** The amount of each item, in cents. */
-  readonly amounts: number[]
+  readonly amounts: Map<string, number>
   readonly receipt: number
-  gone: number
-  /** The amount at settlement, in cents. */
-  paid: number | undefined
+  settled: boolean
   at: number
   /** The payer's name, if an event copied it (`names=by-hand`). */
   name?: string
@@ -42,14 +41,14 @@ export class Tables {
       this.parked.set(`parked/${position}`, body.currency)
       return this.rows([`parked/${position}`])
     }
-    const payment = this.payments.get(stream) ?? { amounts: [], receipt: position, gone: 0, paid: undefined, at }
+    if (body._tag === "voided" && !this.payments.get(stream)?.amounts.delete(body.item)) return {}
+    const payment: Payment = this.payments.get(stream) ?? { amounts: new Map(), receipt: position, settled: false, at }
     this.payments.set(stream, payment)
     payment.at = at
-    if (body._tag === "added") payment.amounts.push(centsOf(event))
-    if (body._tag === "settled") payment.paid = (payment.paid ?? 0) + costOf(payment)
-    if (body._tag === "voided") payment.gone++
+    if (body._tag === "added") payment.amounts.set(body.item, centsOf(event))
+    if (body._tag === "settled") payment.settled = true
     if ("name" in body && body.name !== undefined) payment.name = body.name
-    return this.rows(body._tag === "added" || body._tag === "settled" ? [stream, payerOf(stream)] : [stream])
+    return this.rows(body._tag === "addressed" ? [stream] : [stream, payerOf(stream)])
   }
 
   private rows(keys: readonly string[]): Changes {
@@ -63,22 +62,21 @@ export class Tables {
     const payment = this.payments.get(key)
     if (payment === undefined) {
       const theirs = [...this.payments].filter(([id]) => payerOf(id) === key).map(([, each]) => each)
-      const spent = theirs.reduce((sum, { paid = 0 }) => sum + paid, 0)
-      const items = theirs.reduce((sum, { amounts }) => sum + amounts.length, 0)
+      const spent = theirs.reduce((sum, each) => sum + (each.settled ? costOf(each) : 0), 0)
+      const items = theirs.reduce((sum, { amounts }) => sum + amounts.size, 0)
       return { _tag: "user", name: this.users.get(key) ?? key, items, spent }
     }
-    const { gone, paid, at, receipt } = payment
+    const { settled, at, receipt } = payment
     const user = payerOf(key)
     const name = payment.name ?? this.users.get(user) ?? user
-    const items = payment.amounts.length
+    const items = payment.amounts.size
     return {
       _tag: "payment",
       user,
       name,
       items,
-      gone,
       cents: costOf(payment),
-      settled: paid !== undefined,
+      settled,
       at,
       receipt,
     }
@@ -101,4 +99,4 @@ export class DanglingItems {
   }
 }
 
-const costOf = ({ amounts }: Payment): number => amounts.reduce((sum, cents) => sum + cents, 0)
+const costOf = ({ amounts }: Payment): number => [...amounts.values()].reduce((sum, cents) => sum + cents, 0)
