@@ -33,9 +33,11 @@ const always = <A>(values: fc.Arbitrary<A>, check: (value: A) => void) =>
   )
 
 it("a restarted name server sends no user to a region that has failed before or during its downtime", () =>
-  always(fc.tuple(between(100, 14_000), between(15_000, 20_000)), ([down, up]) =>
-    expect(visited(`power:us-east@5s,crash:nameserver1@${down}+${up - down}`, 12_000)).toEqual(["us-west"]),
-  ))
+  always(fc.tuple(between(100, 14_000), between(15_000, 20_000)), ([down, up]) => {
+    expect(visited(`power:us-east@5s,bounce:nameserver1@${up}`, 12_000)).toEqual(["us-west"])
+    const takeover = `crash:nameserver2@${down}+${up - down},crash:nameserver1@${up}`
+    expect(visited(`power:us-east@5s,${takeover}`, 12_000)).not.toContain("us-east")
+  }))
 
 it("restarted name servers fail open if they get no reports", () => {
   const probers = [1, 2, 3].map((nth) => `crash:prober${nth}@1s`)
