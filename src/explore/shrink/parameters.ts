@@ -36,6 +36,13 @@ const parametersOf = ({ scenario, parameters }: Reduction): readonly VariedParam
 
 const valueIn = ({ size }: Input, { name, defaultValue }: VariedParameter): number => size[name] ?? defaultValue
 
+/** A cost for each parameter that shrinking may change. An interval is simplest at its default. */
+export const parameterCosts = (reduction: Reduction, input: Input): readonly number[] =>
+  parametersOf(reduction).map((parameter) => {
+    const value = valueIn(input, parameter)
+    return parameter.isInterval && value === parameter.defaultValue ? 0 : 1 + value - parameter.min
+  })
+
 /** The parameters for which smaller values are simpler. */
 const amountsOf = (reduction: Reduction): readonly VariedParameter[] =>
   parametersOf(reduction).filter(({ isInterval }) => !isInterval)

@@ -24,6 +24,7 @@ import {
 import { withStackTraces } from "#sim"
 import { inputOfRun, variedIn } from "../random-input.ts"
 import { reasonOf } from "../sweep.ts"
+import { isSmaller } from "./order.ts"
 
 /** A candidate that needs more than this many times the events of the smallest input counts as passing. */
 const eventBudgetFactor = 4
@@ -176,11 +177,21 @@ export class Reduction {
   }
 
   /**
-   * Runs a candidate, and accepts it if it still violates the invariant. Returns whether it was accepted. Unless
-   * `effort` is given, it skips candidates that were tried before, and all candidates once the budget is used up.
+   * Runs a candidate that is smaller than the smallest input, and accepts it if it still violates the invariant. Returns whether it was
+   * accepted. Unless `effort` is given, it skips candidates that were tried before, and all candidates once the budget is used up.
    */
   tryCandidate(candidate: Input, effort?: "whatever it takes"): boolean {
+    if (effort === undefined && !this.hasBudget) return false
     const input = normaliseInput(this.scenario, candidate)
+    return isSmaller(this, input, this.#smallest) && this.#tryInput(input, effort)
+  }
+
+  /** Continues from an input of any size, if it violates the invariant. A pass must not call this, or the passes could cycle. */
+  restartFrom(input: Input): void {
+    this.#tryInput(normaliseInput(this.scenario, input), "whatever it takes")
+  }
+
+  #tryInput(input: Input, effort?: "whatever it takes"): boolean {
     // Parameters that violate a further constraint would replace the bug by a flawed configuration.
     const known = unmetConstraints(this.scenario, this.#smallest.size).map(({ rule }) => rule)
     if (unmetConstraints(this.scenario, input.size).some(({ rule }) => !known.includes(rule))) return false
@@ -192,7 +203,7 @@ export class Reduction {
     if (excessIn(input).some(({ id, kind }) => !excess.some((each) => each.id === id && each.kind === kind)))
       return false
     const key = JSON.stringify(input)
-    if (effort === undefined && (this.#seen.has(key) || !this.hasBudget)) return false
+    if (effort === undefined && this.#seen.has(key)) return false
     if (!this.#seen.has(key)) this.#seen.set(key, this.tried)
     this.tried++
     this.#onTry()
@@ -213,6 +224,11 @@ export class Reduction {
   /** Runs an input with its full trace. The default is the smallest input. */
   replay(input = this.#smallest): RunResult {
     return this.#run(input, { keep: "everything" })
+  }
+
+  /** Whether an input violates the invariant. It does not become the smallest input. */
+  violates(input: Input): boolean {
+    return this.#accepts(this.#outcomeOf(this.#run(input, {})))
   }
 
   /** Whether an input's run checks the invariant at all. */

@@ -63,25 +63,39 @@ export const restoreRecovery = (reduction: Reduction, { calmAt, until }: Input):
   const { smallest, violatedAt } = reduction
   // A violation in the recovery phase depends on when that phase starts, so the start stays.
   const over = violatedAt >= smallest.calmAt ? smallest.calmAt : Math.ceil((violatedAt + 1) / grain) * grain
-  reduction.tryCandidate({ ...smallest, calmAt: over, until: over + until - calmAt }, "whatever it takes")
+  reduction.restartFrom({ ...smallest, calmAt: over, until: over + until - calmAt })
   // The longer run may make more faults and operations unnecessary.
   const lists = reduction.isStopped ? [] : (["faults", "operations"] as const)
   for (const list of lists) removeUnneeded(reduction, list, "whatever it takes")
 }
 
-/** Sets each operation's time to when it was actually called, so that the operations that delayed it can be removed. */
-export const useActualCallTimes = (reduction: Reduction): void => {
-  if (reduction.smallest.operations.length < 2) return
+/** The operations that the smallest input's run calls, each at the time of its call. */
+const calledOperations = (reduction: Reduction): Input["operations"] => {
   const { trace } = reduction.replay()
   const calledAt = new Map<string, number>()
   for (const { kind, at, value } of trace) {
     if (kind === Kind.call) calledAt.set((value as { readonly id: string }).id, at)
   }
   trace.release()
-  const input = reduction.smallest
-  const operations = input.operations.flatMap((operation) => {
+  return reduction.smallest.operations.flatMap((operation) => {
     const at = calledAt.get(operation.id)
     return at === undefined ? [] : [{ ...operation, at }]
   })
-  reduction.tryCandidate({ ...input, operations })
+}
+
+/** Removes operations, and keeps the others at the times of their calls. An operation is often needed only because it delays the next. */
+export const removeOperationsInPlace = (reduction: Reduction): void => {
+  const input = reduction.smallest
+  let kept = input.operations
+  if (kept.length > 1 && reduction.hasBudget) {
+    const called = { ...input, operations: calledOperations(reduction) }
+    const differs = kept.some(({ at }, nth) => at !== called.operations[nth]?.at)
+    if (differs && (reduction.tryCandidate(called) || reduction.violates(called))) kept = called.operations
+  }
+  const candidates = removalCandidates(() => kept, false)
+  for (let next = candidates.next(); next.done !== true; ) {
+    const isAccepted = reduction.tryCandidate({ ...reduction.smallest, operations: next.value })
+    if (isAccepted) kept = reduction.smallest.operations
+    next = candidates.next(isAccepted)
+  }
 }

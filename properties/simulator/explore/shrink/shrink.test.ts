@@ -89,6 +89,23 @@ describe("shrinking", () => {
       expect(firstViolated(run(register, input))?.violation).toMatchObject({ because, at: violatedAt })
   })
 
+  it("never accepts a step back, although every earlier input violates the invariant", async () => {
+    const noise = ["latency:*->*=20ms@0+3s", "duplicate:*->*=30%@0+2s", "pause:server@907+200", "full:server@3s+100"]
+    const times = fc.array(fc.integer({ min: 0, max: 600 }), { minLength: 1, maxLength: 5 })
+    const property = fc.property(fc.subarray(noise), times, (faults, early) => {
+      const input = stormy([...faults, "power:east@1523+21"].join(), 13, 2609, ...early)
+      fc.pre(firstViolated(run(register, input))?.name === "linearizable")
+      const steps: Input[] = []
+      shrunk(register, input, { maxCandidates: 60, onStep: (step) => steps.push(step.input) })
+      // The last step restores the recovery phase.
+      for (const [nth, step] of steps.slice(0, -1).entries()) {
+        const reduction = new Reduction(register, step, "linearizable", { maxCandidates: 100, onTry: () => {} })
+        expect(steps.slice(0, nth).filter((earlier) => reduction.tryCandidate(earlier))).toEqual([])
+      }
+    })
+    await fc.assert(property, { seed, numRuns: runs(3) })
+  })
+
   it("takes the same steps however its candidates are shared with other processes", async () => {
     const many = stormy(
       "latency:*->*=20ms@0+3s,power:east@1523+21,pause:server@907+200",
