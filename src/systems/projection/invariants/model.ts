@@ -15,6 +15,8 @@ export const centsOf = ({ body }: Event): number => {
 interface Payment {
   /** The amount of each item, in cents. */
   readonly amounts: Map<string, number>
+  /** The sum of the amounts. */
+  cents: number
   readonly receipt: number
   settled: boolean
   at: number
@@ -41,11 +43,22 @@ export class Tables {
       this.parked.set(`parked/${position}`, body.currency)
       return this.rows([`parked/${position}`])
     }
-    if (body._tag === "voided" && !this.payments.get(stream)?.amounts.delete(body.item)) return {}
-    const payment: Payment = this.payments.get(stream) ?? { amounts: new Map(), receipt: position, settled: false, at }
+    if (body._tag === "voided" && !this.payments.get(stream)?.amounts.has(body.item)) return {}
+    const payment: Payment = this.payments.get(stream) ?? {
+      amounts: new Map(),
+      cents: 0,
+      receipt: position,
+      settled: false,
+      at,
+    }
     this.payments.set(stream, payment)
     payment.at = at
-    if (body._tag === "added") payment.amounts.set(body.item, centsOf(event))
+    if (body._tag === "added" || body._tag === "voided") payment.cents -= payment.amounts.get(body.item) ?? 0
+    if (body._tag === "voided") payment.amounts.delete(body.item)
+    if (body._tag === "added") {
+      payment.amounts.set(body.item, centsOf(event))
+      payment.cents += centsOf(event)
+    }
     if (body._tag === "settled") payment.settled = true
     if ("name" in body && body.name !== undefined) payment.name = body.name
     return this.rows(body._tag === "addressed" ? [stream] : [stream, payerOf(stream)])
@@ -62,7 +75,7 @@ export class Tables {
     const payment = this.payments.get(key)
     if (payment === undefined) {
       const theirs = [...this.payments].filter(([id]) => payerOf(id) === key).map(([, each]) => each)
-      const spent = theirs.reduce((sum, each) => sum + (each.settled ? costOf(each) : 0), 0)
+      const spent = theirs.reduce((sum, each) => sum + (each.settled ? each.cents : 0), 0)
       const items = theirs.reduce((sum, { amounts }) => sum + amounts.size, 0)
       return { _tag: "user", name: this.users.get(key) ?? key, items, spent }
     }
@@ -75,7 +88,7 @@ export class Tables {
       user,
       name,
       items,
-      cents: costOf(payment),
+      cents: payment.cents,
       settled,
       at,
       receipt,
@@ -83,20 +96,33 @@ export class Tables {
   }
 }
 
+interface Item {
+  readonly item: string
+  readonly payment: string
+  readonly product: string
+}
+
 /** Items whose product was withdrawn. The catalogue has its own code for this, which the invariants must not trust. */
 export class DanglingItems {
   readonly #withdrawn = new Set<string>()
-  #items: readonly { readonly item: string; readonly payment: string; readonly product: string }[] = []
-  items = this.#items
+  readonly #all = new Set<Item>()
+  readonly #byId = new Map<string, readonly Item[]>()
+  items: readonly Item[] = []
 
   apply({ stream, body }: Event): void {
-    if (body._tag === "withdrawn") this.#withdrawn.add(stream)
-    if (body._tag === "voided") this.#items = this.#items.filter(({ item }) => item !== body.item)
-    if (body._tag === "added") {
-      this.#items = [...this.#items, { item: body.item, payment: stream, product: productOf(body.product) }]
+    if (body._tag === "withdrawn" && !this.#withdrawn.has(stream)) {
+      this.#withdrawn.add(stream)
+      this.items = [...this.#all].filter(({ product }) => this.#withdrawn.has(product))
     }
-    this.items = this.#items.filter(({ product }) => this.#withdrawn.has(product))
+    if (body._tag === "voided") {
+      for (const item of this.#byId.get(body.item) ?? []) this.#all.delete(item)
+      this.items = this.items.filter(({ item }) => item !== body.item)
+    }
+    if (body._tag === "added") {
+      const item = { item: body.item, payment: stream, product: productOf(body.product) }
+      this.#all.add(item)
+      this.#byId.set(body.item, [...(this.#byId.get(body.item) ?? []), item])
+      if (this.#withdrawn.has(item.product)) this.items = [...this.items, item]
+    }
   }
 }
-
-const costOf = ({ amounts }: Payment): number => [...amounts.values()].reduce((sum, cents) => sum + cents, 0)
