@@ -4,7 +4,7 @@ import { monotonicClock, variant } from "#kit"
 import { Client } from "./client.ts"
 import type { PlacementName } from "./cluster.ts"
 import { allShards, dedicatedShard, isPlain, keyName, timing } from "./config.ts"
-import { type Delivery, FeedShard, SocialGraph } from "./extensions/feeds.ts"
+import { type Delivery, FeedShard, lastSeqOf, SocialGraph } from "./extensions/feeds.ts"
 import { MigratingCoordinator } from "./extensions/format-migration.ts"
 import { CoalescingRouter } from "./extensions/hot-keys.ts"
 import { allKeys, ScanClient, ScanShard } from "./extensions/scatter-gather.ts"
@@ -334,7 +334,7 @@ export const atMostOnceDelivery = variant(
     class extends Base {
       override readonly deliveryDeadline = timing.attempt
       override cursorOf({ name, posts }: Delivery) {
-        return this.cursors.get(name) ?? posts.length - 1
+        return this.cursors.get(name) ?? lastSeqOf(posts) - 1
       }
       override deliver(delivery: Delivery) {
         return Effect.ensuring(super.deliver(delivery), this.advanceCursor(delivery))

@@ -41,14 +41,16 @@ export const metrics: ComputedMetrics = (on) => {
   /** The value of each counter of likes. */
   const counts = new Map<string, number>()
   let inboxWrites = 0
-  /** The length of each inbox. */
+  /** For each inbox, the sum of its sequence numbers, which every new post raises. */
   const inboxes = new Map<string, number>()
   on(facts(Stored), ({ key, content }) => {
     keysStored.add(key)
     if (content._tag === "count") counts.set(key, Math.max(counts.get(key) ?? 0, content.count))
-    if (content._tag !== "inbox" || content.entries.length <= (inboxes.get(key) ?? 0)) return
+    if (content._tag !== "inbox") return
+    const progress = content.entries.reduce((sum, { seq }) => sum + seq, 0)
+    if (progress <= (inboxes.get(key) ?? 0)) return
     inboxWrites++
-    inboxes.set(key, content.entries.length)
+    inboxes.set(key, progress)
   })
 
   const reshards: Reshard[] = []
