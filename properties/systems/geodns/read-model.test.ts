@@ -1,6 +1,13 @@
 /** The rules for what a read may return, tested on hand-written histories. */
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { missed, type Read, type SentChange, unwritten } from "../../../src/systems/geodns/invariants/documents.ts"
+import {
+  missed,
+  type Read,
+  type SentChange,
+  SentChanges,
+  unwritten,
+} from "../../../src/systems/geodns/invariants/documents.ts"
 
 const at = (entry: number) => ({ node: "c1", time: entry, entry, operation: "" })
 
@@ -53,5 +60,50 @@ describe("a read that must reflect every change", () => {
   it("returns the sum of the likes", () => {
     const changes = [change("a", 0, "east"), change("b", 2, "west"), change("x", 4, "east", true)]
     expect([0, 1, 2, 3].filter((count) => isAllowed(read("likes", changes, count)))).toEqual([1])
+  })
+})
+
+describe("the changes that are relevant to a read", () => {
+  const step = fc.record({
+    undo: fc.boolean(),
+    region: fc.constantFrom("east", "west"),
+    /** The number of later calls that the change overlaps. Without it, the outcome is unknown. */
+    overlaps: fc.option(fc.nat(3)),
+    isShown: fc.nat(3).map((draw) => draw === 3),
+    isRequired: fc.boolean(),
+  })
+
+  it("give the same verdict as all changes", async () => {
+    const property = fc.property(fc.constantFrom("cart", "status"), fc.array(step), (kind, steps) => {
+      const changes = steps.map(({ undo, region, overlaps }, nth): SentChange => {
+        const sent = { op: `${nth}`, slot: "", undo, called: at(2 * nth), knownAt: new Map() }
+        if (overlaps === null) return sent
+        const acked = 2 * (nth + overlaps) + 1
+        return { ...sent, ack: { at: at(acked), region }, knownAt: new Map([[region, acked]]) }
+      })
+      const sent = new SentChanges()
+      for (const each of changes) sent.add(each)
+      const acknowledged = changes
+        .filter(({ ack }) => ack)
+        .sort((a, b) => Number(a.ack?.at.entry) - Number(b.ack?.at.entry))
+      for (const each of acknowledged) sent.settle(each)
+      const whole = read(
+        kind,
+        changes,
+        steps.flatMap(({ isShown }, nth) => (isShown ? `${nth}` : [])),
+      )
+      const verdictOn = (given: Read) => [
+        unwritten(given),
+        missed(given, ({ op }) => steps[Number(op)]?.isRequired === true),
+      ]
+      expect(verdictOn({ ...whole, changes: sent.relevantTo(kind, whole.value) })).toEqual(verdictOn(whole))
+    })
+    await fc.assert(property, { numRuns: 2000 })
+  })
+
+  it("do not include a long history that was overwritten", () => {
+    const sent = new SentChanges()
+    for (let nth = 0; nth < 100; nth++) sent.add(change(`${nth}`, 2 * nth, "east"))
+    expect(sent.relevantTo("status", { count: 0, ops: { "": ["98"] } })).toMatchObject([{ op: "98" }, { op: "99" }])
   })
 })

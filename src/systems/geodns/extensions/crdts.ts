@@ -5,7 +5,7 @@
  * The counter, set, register and map keep concurrent changes (Shapiro et al. 2011, "A comprehensive study of Convergent and
  * Commutative Replicated Data Types"). The last-write-wins types at the end of the file keep only one of them.
  */
-import { type DocumentKind, type DocumentValue, documentKinds } from "../messages.ts"
+import { type DocumentKind, type DocumentValue, documentKinds, type VersionVector } from "../messages.ts"
 
 // The sequential model: how documents behave if there is only one copy
 
@@ -96,38 +96,51 @@ const likes: DataType<Counter, string> = {
 }
 
 // A cart: an observed-remove set (OR-set). Each addition has a unique tag, and a removal deletes only the tags that its region
-// has observed. A concurrent addition therefore survives.
+// has observed. A concurrent addition therefore survives. A version vector takes the place of tombstones, so the state does not grow with
+// its history (Bieniusa et al. 2012, "An Optimized Conflict-free Replicated Set").
+
+/** An element, with the region that added it and the number of that addition in the region. */
+type Addition = readonly [element: string, region: string, seq: number]
 
 interface OrSet {
-  /** The elements, by tag. */
-  readonly alive: Readonly<Record<string, string>>
-  /** The tombstones: the sorted tags of the removed elements. */
-  readonly dead: readonly string[]
+  /** The additions that were not removed, by tag. */
+  readonly alive: Readonly<Record<string, Addition>>
+  /** How many additions of each region this copy has observed. */
+  readonly observed: VersionVector
 }
 
-const emptySet: OrSet = { alive: {}, dead: [] }
+const emptySet: OrSet = { alive: {}, observed: {} }
+
+const hasRemoved = ({ alive, observed }: OrSet, tag: string, [, region, seq]: Addition): boolean =>
+  seq <= (observed[region] ?? 0) && !(tag in alive)
 
 const mergeSets = (one: OrSet, other: OrSet): OrSet => {
-  const removed = new Set([...one.dead, ...other.dead])
-  const live = Object.entries(mergeRecords(one.alive, other.alive, (a) => a)).filter(([tag]) => !removed.has(tag))
-  return { alive: Object.fromEntries(live), dead: [...removed].sort() }
+  const all = Object.entries(mergeRecords(one.alive, other.alive, (a) => a))
+  const live = all.filter((entry) => !hasRemoved(one, ...entry) && !hasRemoved(other, ...entry))
+  return { alive: Object.fromEntries(live), observed: mergeRecords(one.observed, other.observed, Math.max) }
 }
 
-const add = (set: OrSet, tag: string, element: string): OrSet => mergeSets(set, { alive: { [tag]: element }, dead: [] })
+const add = (set: OrSet, tag: string, element: string, region: string): OrSet => {
+  const seq = (set.observed[region] ?? 0) + 1
+  return mergeSets(set, { alive: { ...set.alive, [tag]: [element, region, seq] }, observed: { [region]: seq } })
+}
 
-const remove = (set: OrSet, tags: readonly string[]): OrSet => mergeSets(set, { alive: {}, dead: tags })
+const remove = (set: OrSet, tags: readonly string[]): OrSet => ({
+  ...set,
+  alive: Object.fromEntries(Object.entries(set.alive).filter(([tag]) => !tags.includes(tag))),
+})
 
 const allTags = (set: OrSet): readonly string[] => Object.keys(set.alive)
 
 const tagsOf = (set: OrSet, element: string): readonly string[] =>
-  allTags(set).filter((tag) => set.alive[tag] === element)
+  allTags(set).filter((tag) => set.alive[tag]?.[0] === element)
 
 const cart: DataType<OrSet, string> = {
   empty: emptySet,
-  change: (set, { op, slot, undo }) => (undo ? remove(set, tagsOf(set, slot)) : add(set, op, slot)),
+  change: (set, { op, slot, undo }, region) => (undo ? remove(set, tagsOf(set, slot)) : add(set, op, slot, region)),
   merge: mergeSets,
   value: (set) => {
-    const items = [...new Set(Object.values(set.alive))].sort()
+    const items = [...new Set(Object.values(set.alive).map(([item]) => item))].sort()
     return { count: 0, ops: Object.fromEntries(items.map((item) => [item, tagsOf(set, item)])) }
   },
 }
@@ -135,9 +148,9 @@ const cart: DataType<OrSet, string> = {
 // A status: a multi-value register, built from an OR-set. A write removes the values that its region has observed. Concurrent
 // writes all stay visible until a later write replaces them.
 
-const assign = (register: OrSet, { op, undo }: Change): OrSet => {
+const assign = (register: OrSet, { op, undo }: Change, region: string): OrSet => {
   const cleared = remove(register, allTags(register))
-  return undo ? cleared : add(cleared, op, op)
+  return undo ? cleared : add(cleared, op, op, region)
 }
 
 const status: DataType<OrSet, string> = {
@@ -154,8 +167,8 @@ const status: DataType<OrSet, string> = {
 
 const profile: DataType<Readonly<Record<string, OrSet>>, string> = {
   empty: {},
-  change: (map, change) =>
-    mergeRecords(map, { [change.slot]: assign(map[change.slot] ?? emptySet, change) }, mergeSets),
+  change: (map, change, region) =>
+    mergeRecords(map, { [change.slot]: assign(map[change.slot] ?? emptySet, change, region) }, mergeSets),
   merge: (one, other) => mergeRecords(one, other, mergeSets),
   value: (map) => {
     const fields = Object.entries(map).map(([field, register]) => [field, allTags(register)] as const)

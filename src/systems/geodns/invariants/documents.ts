@@ -50,6 +50,11 @@ export class Lineage {
     return this.#changes.get(op)
   }
 
+  /** The changes that have replaced any of `ops`. */
+  successorsOf(ops: Iterable<string>): readonly string[] {
+    return [...ops].flatMap((op) => this.#successors.get(op) ?? [])
+  }
+
   /** Whether change `op`, or a change that replaced it, is visible. A removal survives if nothing that it removed is visible. */
   survives(op: string, visible: ReadonlySet<string>): boolean {
     const change = this.#changes.get(op)
@@ -82,7 +87,7 @@ export interface SentChange {
   readonly knownAt: Map<string, number>
 }
 
-/** A successful read, with the changes of its document that were sent before it returned. */
+/** A successful read, with the changes of its document that were sent before it returned, and that matter to it. */
 export interface Read {
   readonly key: string
   readonly kind: DocumentKind
@@ -97,33 +102,81 @@ export interface Read {
 const had = (region: string, change: SentChange, before: EventOrigin): boolean =>
   (change.knownAt.get(region) ?? Number.POSITIVE_INFINITY) < before.entry
 
+/** The changes of one document that were not rejected. */
+export class SentChanges {
+  readonly byId = new Map<string, SentChange>()
+  /** For each slot: its changes in the order of their calls, the removal that was acknowledged last, and the removals in doubt. */
+  readonly #slots = new Map<
+    string,
+    { readonly all: SentChange[]; cleared?: SentChange; readonly inDoubt: Set<SentChange> }
+  >()
+
+  add(change: SentChange): void {
+    const slot = this.#slots.get(change.slot) ?? { all: [] as SentChange[], inDoubt: new Set<SentChange>() }
+    this.#slots.set(change.slot, slot)
+    this.byId.set(change.op, change)
+    slot.all.push(change)
+    if (change.undo) slot.inDoubt.add(change)
+  }
+
+  /** Records that a change was acknowledged, or rejected if it has no `ack`. */
+  settle(change: SentChange): void {
+    const slot = this.#slots.get(change.slot)
+    slot?.inDoubt.delete(change)
+    if (change.ack === undefined) {
+      this.byId.delete(change.op)
+      slot?.all.splice(slot.all.lastIndexOf(change), 1)
+    } else if (change.undo && slot !== undefined) slot.cleared = change
+  }
+
+  /**
+   * The changes that matter to a read of `value`. It leaves out those that were sent before every visible change of their slot, and
+   * before a change that may have overwritten them. The read cannot miss them, and they cannot have replaced what it shows.
+   */
+  relevantTo(kind: DocumentKind, value: DocumentValue): readonly SentChange[] {
+    if (kind === "likes") return this.#slots.get("")?.all ?? []
+    const relevant = [...this.#slots].flatMap(([slot, { all, cleared, inDoubt }]) => {
+      const shown = (value.ops[slot] ?? [])
+        .flatMap((op) => this.byId.get(op) ?? [])
+        .filter((each) => each.slot === slot)
+      const clearedAt = kind !== "cart" && shown.length > 0 ? Number.POSITIVE_INFINITY : (cleared?.called.entry ?? 0)
+      const since = Math.min(clearedAt, ...shown.map(({ called }) => called.entry))
+      const recent = all.slice(all.findLastIndex(({ called }) => called.entry < since) + 1)
+      return [...recent, ...inDoubt, ...(cleared === undefined ? [] : [cleared])]
+    })
+    return [...new Set(relevant)].sort((a, b) => a.called.entry - b.called.entry)
+  }
+}
+
 /** Calls `handle` for each successful read. */
 const onReads = (on: Watch["on"], handle: (read: Read) => void): void => {
-  const documents = new Map<string, Map<string, SentChange>>()
+  const documents = new Map<string, SentChanges>()
   const began = new Map<string, EventOrigin>()
   const learn = (change: SentChange | undefined, region: string, { entry }: EventOrigin) => {
     if (change !== undefined && !change.knownAt.has(region)) change.knownAt.set(region, entry)
   }
   on(calls(Site, "change"), ({ id, call: { what, nth, slot, undo } }, called) => {
-    const changes = documents.get(`${what}/${nth}`) ?? new Map<string, SentChange>()
+    const changes = documents.get(`${what}/${nth}`) ?? new SentChanges()
     documents.set(`${what}/${nth}`, changes)
-    changes.set(id, { op: id, slot: slots[what][slot] ?? "", undo, called, knownAt: new Map() })
+    changes.add({ op: id, slot: slots[what][slot] ?? "", undo, called, knownAt: new Map() })
   })
   on(returns(Site, "change"), ({ id, call: { what, nth }, outcome }, at) => {
     const changes = documents.get(`${what}/${nth}`)
-    const change = changes?.get(id)
-    if (outcome._tag === "refused") changes?.delete(id)
-    if (outcome._tag !== "ok" || change === undefined) return
-    change.ack = { at, region: outcome.value.region }
-    learn(change, outcome.value.region, at)
+    const change = changes?.byId.get(id)
+    if (change === undefined || outcome._tag === "unknown") return
+    if (outcome._tag === "ok") {
+      change.ack = { at, region: outcome.value.region }
+      learn(change, outcome.value.region, at)
+    }
+    changes?.settle(change)
   })
   on(calls(Site, "look"), ({ id }, at) => void began.set(id, at))
   on(successes(Site, "look"), ({ id, call: { what, nth }, response: { region, value } }, returned) => {
     const key = `${what}/${nth}`
     const changes = documents.get(key)
     const called = began.get(id) ?? returned
-    handle({ key, kind: what, region, value, called, returned, changes: [...(changes?.values() ?? [])] })
-    for (const op of Object.values(value.ops).flat()) learn(changes?.get(op), region, returned)
+    handle({ key, kind: what, region, value, called, returned, changes: changes?.relevantTo(what, value) ?? [] })
+    for (const op of Object.values(value.ops).flat()) learn(changes?.byId.get(op), region, returned)
   })
 }
 
@@ -135,8 +188,9 @@ const rangeOfLikes = <Change extends { readonly undo: boolean }>(
   let [min, max] = [0, 0]
   for (const change of changes) {
     const step = change.undo ? -1 : 1
-    if (change.undo || required(change)) min += step
-    if (!change.undo || required(change)) max += step
+    const isRequired = required(change)
+    if (change.undo || isRequired) min += step
+    if (!change.undo || isRequired) max += step
   }
   return [min, max]
 }
@@ -277,6 +331,7 @@ export const documentInvariants = {
         )
       return () => {
         for (const region of regionsAmong(core)) {
+          const counted = new Set<string>()
           for (const [op, { key, at }] of acked) {
             const document = values.get(region)?.get(key) ?? emptyValue
             if (kindOf(key) !== "likes") {
@@ -284,6 +339,8 @@ export const documentInvariants = {
               const because = `${region} does not show ${operationName(op)}, which was acknowledged, nor anything that replaced it in ${key}`
               return { because, steps: [[at, `${at.node} gets an ack for ${operationName(op)}`]] }
             }
+            if (counted.has(key)) continue
+            counted.add(key)
             const [min, max] = boundsOf(key)
             if (document.count >= min && document.count <= max) continue
             const expected = min === max ? `${min}` : `${min} to ${max}`
@@ -300,21 +357,28 @@ export const documentInvariants = {
       // Under last-write-wins a cart is one value, so a removed item can return as part of a newer cart.
       const isCartOneValue = design.merge === "hybrid-clock" || design.merge === "wall-clock"
       const lineage = new Lineage(on)
-      /** The changes that each region has made or shown since it started. */
-      const known = new Map<string, Set<string>>()
+      /** The changes that each region has made or shown since it started, and for each document the latest that replaced another. */
+      const known = new Map<string, { readonly ops: Set<string>; readonly latest: Map<string, string> }>()
+      const observe = (node: string, op: string) => {
+        const change = lineage.of(op)
+        known.get(node)?.ops.add(op)
+        if (change !== undefined && change.replaces.length > 0) known.get(node)?.latest.set(change.key, op)
+      }
       const made = new Map<string, EventOrigin>()
-      on(starts, (_, { node }) => void known.set(node, new Set()))
+      on(starts, (_, { node }) => void known.set(node, { ops: new Set(), latest: new Map() }))
       on(facts(Edit), ({ op }, at) => {
-        known.get(at.node)?.add(op)
+        observe(at.node, op)
         if (!made.has(op)) made.set(op, at)
       })
       on(facts(Updated), ({ key, value }, at) => {
         const { node } = at
         const observed = known.get(node)
         const visible = visibleIn(value)
-        for (const op of isCartOneValue && kindOf(key) === "cart" ? [] : (observed ?? [])) {
+        if (observed === undefined || (isCartOneValue && kindOf(key) === "cart")) return
+        // Only a successor of a visible change can fail. The latest replacement is checked too, so that a correct run counts as a check.
+        for (const op of [...lineage.successorsOf(visible), observed.latest.get(key) ?? ""]) {
           const change = lineage.of(op)
-          if (change?.key !== key || change.replaces.length === 0) continue
+          if (change?.key !== key || !observed.ops.has(op)) continue
           const before = change.replaces.find((replaced) => visible.has(replaced))
           const [older, newer] = [operationName(before ?? ""), operationName(op)]
           check(before === undefined, () => ({
@@ -326,7 +390,7 @@ export const documentInvariants = {
             ],
           }))
         }
-        for (const op of visible) observed?.add(op)
+        for (const op of visible) observe(node, op)
       })
     },
   ),
@@ -336,7 +400,11 @@ export const documentInvariants = {
       const lineage = new Lineage(on)
       /** The acknowledged changes of each client, with the regions that made them. */
       const own = new Map<string, Map<string, { readonly region: string; readonly at: EventOrigin }>>()
+      /** By client and document: the acknowledged changes that a read could miss. */
+      const open = new Map<string, Set<string>>()
       on(changes, ({ id, response: { region } }, at) => {
+        const place = `${at.node} ${lineage.of(id)?.key}`
+        open.set(place, (open.get(place) ?? new Set<string>()).add(id))
         own.set(at.node, (own.get(at.node) ?? new Map()).set(id, { region, at }))
       })
       const readCalls = new Map<string, EventOrigin>()
@@ -349,8 +417,12 @@ export const documentInvariants = {
         const { region, value } = outcome.value
         const key = `${what}/${nth}`
         const visible = visibleIn(value)
-        for (const [op, made] of own.get(node) ?? []) {
-          if (lineage.of(op)?.key !== key) continue
+        const ops = open.get(`${node} ${key}`)
+        for (const op of new Set([...lineage.successorsOf(visible), ...(ops ?? [])])) {
+          const made = own.get(node)?.get(op)
+          if (made === undefined || lineage.of(op)?.key !== key) continue
+          // What was removed survives for good, and a removal fails only as the successor of a visible change.
+          if (lineage.survives(op, new Set())) ops?.delete(op)
           const name = operationName(op)
           check(lineage.survives(op, visible), () => ({
             because: `${made.region} acknowledged ${name} to ${node}, but ${region} shows ${key} without it (${operationName(id)})`,
@@ -387,8 +459,9 @@ export const documentInvariants = {
       const faultless = timeSinceFault(watch)
       onReads(on, (read) => {
         const { region, called, returned } = read
+        const calmSince = returned.time - faultless()
         const hasSpread = ({ ack }: SentChange) =>
-          ack !== undefined && called.time - Math.max(ack.at.time, returned.time - faultless()) > bound
+          ack !== undefined && called.time - Math.max(ack.at.time, calmSince) > bound
         const wrong = missed(read, (change) => had(region, change, called) || hasSpread(change))
         check(wrong === undefined, () => wrong ?? "")
       })
