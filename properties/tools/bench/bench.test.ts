@@ -22,7 +22,7 @@ import { type Effort, median, medianRatio, sideBySide, type Workload } from "./m
 import { formatTable } from "./table.ts"
 
 /** Enough to execute every workload, and too little for meaningful times. */
-const minimal: Effort = { rounds: 1, roundMillis: 0, warmMillis: 0, runs: 1, warmPasses: 0 }
+const minimal: Effort = { rounds: 1, roundMillis: 0, warmMillis: 0, runs: 1, warmPasses: 0, periodMillis: 200 }
 
 /** Workloads that can run any number of operations. Each counts its operations and throws on a mismatch. */
 const exact: readonly Workload[] = [

@@ -21,12 +21,14 @@ export interface Effort {
   readonly runs: number
   /** The number of passes that warm a system up. Its first runs are 2× to 3× slower than later ones. */
   readonly warmPasses: number
+  /** The length of each of the 5 periods of a long run, in simulated milliseconds. */
+  readonly periodMillis: number
 }
 
 /** Nanoseconds per operation, for each round. */
 export type Rounds = readonly number[]
 
-const cpuMicros = (): number => {
+export const cpuMicros = (): number => {
   const { user, system } = process.threadCpuUsage()
   return user + system
 }
