@@ -11,7 +11,7 @@ import { shop } from "./shop.ts"
 const known: readonly Scenario[] = [...scenarios, shop]
 const scenario = (name: string): Scenario => known.find((each) => each.name === name) as Scenario
 
-/** The session length in microseconds. It is enough for every test, and cheaper to generate than the default hour. */
+/** The session length in microseconds. It is enough for every test, and cheaper to generate than the default. */
 export const lasts = 180_000_000
 
 /** Opens a scenario, paused. Its clock never advances, so a card is computed within one frame. */

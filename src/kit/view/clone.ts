@@ -1,10 +1,11 @@
 /**
  * A deep copy that keeps prototypes and shared references. A frozen object is shared instead of copied. It uses no recursion, because
- * a history of writes can be a long chain.
+ * a history of writes can be a long chain. It adds the number of values that it has visited to `size`.
  */
-export const clone = <A>(root: A): A => {
+export const clone = <A>(root: A, size = { values: 0 }): A => {
   const copies = new Map<object, object>()
   const copyOf = (value: unknown): unknown => {
+    size.values++
     if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value
     if (value instanceof Date || ArrayBuffer.isView(value)) return structuredClone(value)
     const known = copies.get(value)

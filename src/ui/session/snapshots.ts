@@ -1,5 +1,5 @@
 /**
- * Periodic snapshots of a run's `ClusterView`, so that showing any time replays at most a few thousand entries. Snapshots and entries older
+ * Periodic snapshots of a run's `ClusterView`, so that showing any time replays only the entries since one. Snapshots and entries older
  * than a window are dropped, and recomputed on demand. What the timeline shows is collected here too.
  */
 import { Boards } from "#board"
@@ -85,9 +85,10 @@ class HistoryRerun implements TraceRecovery {
   }
 }
 
-/** The number of snapshots per trace chunk, and the number of entries between two snapshots. */
-const viewsPerChunk = 2
-const interval = chunkRows / viewsPerChunk
+/** The fewest entries between two snapshots. */
+const minInterval = chunkRows / 2
+/** The most values of the boards that snapshots copy for each entry. */
+const valuesPerEntry = 4
 
 /** The history to keep: at least the last `micros` microseconds, and at least `entries` entries. */
 export interface HistoryWindow {
@@ -130,6 +131,8 @@ export class Snapshots {
   readonly #kept: ClusterView[] = []
   readonly #marks: FaultMarker[] = []
   readonly #faultEntries: number[] = []
+  /** The entries between two snapshots. It grows with the boards, so that snapshots cost a bounded time and space for each entry. */
+  #interval = minInterval
   #head: ClusterView
   #lastView: ClusterView | undefined
   readonly #scriptEnd: number
@@ -193,20 +196,29 @@ export class Snapshots {
       this.#sample(entry.at)
       this.#head.see(entry)
       this.#note(entry)
-      if (this.#head.index % interval !== 0) continue
-      this.#kept.push(this.#head.copy())
+      if (this.#head.index % this.#interval !== 0) continue
+      const size = { values: 0 }
+      this.#kept.push(this.#head.copy(size))
+      while (this.#interval * valuesPerEntry < size.values) this.#interval *= 2
       this.#forget()
     }
     this.#sample(now)
     this.#head.reach(now)
   }
 
+  /** The snapshots at which the kept history can begin. */
+  get #atChunkStarts(): readonly ClusterView[] {
+    return this.#kept.filter(({ index }) => index % chunkRows === 0)
+  }
+
   /** Drops whole trace chunks that are older than the window. */
   #forget(): void {
     const { micros, entries } = this.#window
-    const isOld = (view: ClusterView | undefined) => view !== undefined && view.at < this.#head.at - micros
-    while (this.#head.index - this.from.index >= entries + chunkRows && isOld(this.#kept[2 * viewsPerChunk]))
-      this.#kept.splice(0, viewsPerChunk)
+    for (;;) {
+      const [, second, third] = this.#atChunkStarts
+      if (!second || !third || this.#head.index - second.index < entries || third.at >= this.#head.at - micros) break
+      this.#kept.splice(0, this.#kept.indexOf(second))
+    }
     this.trace.forget(this.from.index, this.from.entries)
     this.run.world.transport.details.forget(this.from.oldestMessage)
   }
@@ -214,7 +226,7 @@ export class Snapshots {
   /** Returns the rerun that is needed before the time `at` and the entry `index` can be shown, if any. */
   missing(at: number, index = Number.POSITIVE_INFINITY): PendingRerun | undefined {
     // Count the oldest chunk in memory as missing, because the trace panel also reads the entries before a position.
-    const first = this.#kept[viewsPerChunk] ?? this.from
+    const first = this.#atChunkStarts[1] ?? this.from
     if (this.from.index === 0 || (at >= first.at && index >= first.index)) return undefined
     const until = Math.min(at, first.at)
     const snapshots = this.#history.missing(until, index)
@@ -227,8 +239,11 @@ export class Snapshots {
     if (index < oldest.index) return this.#history.after(index).at(index, instant)
     const lastView = this.#lastView
     const near =
-      lastView !== undefined && lastView.index <= index && index - lastView.index < interval && lastView.at <= instant
-    const from = near ? lastView : (this.#kept[Math.floor((index - oldest.index) / interval)] as ClusterView).copy()
+      lastView !== undefined &&
+      lastView.index <= index &&
+      index - lastView.index < this.#interval &&
+      lastView.at <= instant
+    const from = near ? lastView : (this.#kept.findLast((view) => view.index <= index) ?? oldest).copy()
     while (from.index < index) from.see(trace.entry(from.index))
     from.reach(instant)
     this.#lastView = from

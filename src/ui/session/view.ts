@@ -59,9 +59,9 @@ export class ClusterView {
     this.#messages = messages
   }
 
-  copy(): ClusterView {
+  copy(size?: { values: number }): ClusterView {
     const { index, at, activeFaults, faultsStopped } = this
-    const copy = new ClusterView(this.cast, this.boards.copy(), this.#messages)
+    const copy = new ClusterView(this.cast, this.boards.copy(size), this.#messages)
     copy.#health = this.#health.slice()
     copy.#flights = new Map(this.#flights)
     copy.#lastMessage = this.#lastMessage

@@ -4,13 +4,14 @@
  * looks the same as if all history had been kept.
  */
 import * as fc from "fast-check"
-import { expect, it } from "vitest"
+import { expect, it, vi } from "vitest"
 import { layOut } from "#board"
 import type { Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { chunkRows } from "#sim"
 import { TraceList } from "../../../../src/ui/controls/trace-list.ts"
 import { Session, type SessionOptions } from "../../../../src/ui/session/session.ts"
+import { ClusterView } from "../../../../src/ui/session/view.ts"
 import { runs, sample } from "../../../support/thorough/scale.ts"
 import { lasts } from "../scenes.ts"
 
@@ -141,4 +142,32 @@ it("a session keeps at least its window, and little more", () => {
   session.seek(session.snapshots.from.at)
   settle(session)
   expect(rowsOf(session)).toHaveLength(30)
+})
+
+it("a session copies a large board less often, and shows the same past", () => {
+  const { copy } = ClusterView.prototype
+  const [small, large] = [0, 8 * chunkRows].map((values) => {
+    using spy = vi.spyOn(ClusterView.prototype, "copy").mockImplementation(function (this: ClusterView, size) {
+      if (size !== undefined) size.values = values
+      return copy.call(this)
+    })
+    const session = new Session(scenario("replication/failover"), { lasts, window: nothing })
+    for (let times = 0; times < 6; times++) advance(session)
+    const copies = spy.mock.calls.length
+    const past = [0.9, 0.5, 0.1].map((share) => {
+      session.seek(Math.round(share * session.head))
+      settle(session)
+      return [rowsOf(session), session.view.boards.parts[0]?.board]
+    })
+    return { copies, past }
+  })
+  expect(large?.copies).toBeLessThan((small?.copies ?? 0) / 2)
+  expect(large?.past).toEqual(small?.past)
+})
+
+it("a session outlasts a script of several hours, and keeps its faults", () => {
+  const night = scenario("monitoring/noisy-alert")
+  const { faults, calmAt } = new Session(night).run.input
+  expect(faults).toMatchObject(night.script(1).faults)
+  expect(calmAt).toBeGreaterThanOrEqual(night.script(1).calmAt)
 })
