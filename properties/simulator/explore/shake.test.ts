@@ -69,7 +69,6 @@ const coin = (
   perform: (side) => (side === "fatal" ? Effect.die("the table broke") : Effect.succeed(ok(side))),
   invariants,
   tolerates: () => ({ absent: 1, damaged: 0, damages: [], drift: 0, jump: 0 }),
-  cores: () => [["n1"]],
   collectMetrics: () => ({ see: () => {}, metrics: () => [] }),
   format: String,
   isTurningPoint: () => false,

@@ -38,6 +38,11 @@ const classesBeyond = (input: Input): ReadonlySet<string> =>
 
 const ids = (all: readonly { readonly id: string }[]) => all.map(({ id }) => id)
 
+const expectMajority = (input: Input): void => {
+  const { nodes } = targetsOf(correct, input)
+  expect(nodes.filter((id) => input.core.includes(id)).length).toBeGreaterThan(nodes.length / 2)
+}
+
 /** Asserts that a generated or shrunk input is valid. */
 const expectRunnable = (input: Input): void => {
   const plain: unknown = JSON.parse(JSON.stringify(input))
@@ -50,8 +55,7 @@ const expectRunnable = (input: Input): void => {
   expect(input.operations.filter(({ client, call }) => !targets.clients.includes(client) || !isCall(call))).toEqual([])
   const named = [...ids(input.operations), ...ids(input.faults)]
   expect(new Set(named).size).toBe(named.length)
-  const cores = part.system.cores({ ...input.size })
-  expect(cores.some((core) => core.every((node) => input.core.includes(node)))).toBe(true)
+  expectMajority(input)
   const beyond = classesBeyond(input)
   expect(beyond).not.toContain("damage")
   expect(beyond).not.toContain("time")
@@ -230,7 +234,7 @@ describe("normalise", () => {
           expect(at).toBeLessThanOrEqual(calmAt)
         }
         expect(new Set(ids(once.operations)).size).toBe(once.operations.length)
-        expect(part.system.cores(once.size).some((core) => core.every((node) => once.core.includes(node)))).toBe(true)
+        expectMajority(once)
       }),
     )
     expect(dropped).toBeGreaterThan(0)

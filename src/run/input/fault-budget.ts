@@ -16,7 +16,8 @@ import {
   nodesOf,
   plannedLength,
 } from "#world"
-import { inPart, type ResolvedPart } from "../resolve.ts"
+import type { ResolvedPart } from "../resolve.ts"
+import { hasQuorum } from "./core.ts"
 import type { Input } from "./input.ts"
 
 interface Absence {
@@ -175,10 +176,8 @@ export const canRecover = (part: ResolvedPart, { faults, core }: Pick<Input, "fa
   if (faults.some(({ kind, target }) => kind === "promote" && gone.includes(target))) return false
   const unhealthy = new Set([...gone, ...damagesIn(part, faults).map(({ target }) => target)])
   if (unhealthy.size > part.system.tolerates(part.parameters, part.design).absent) return false
-  // The budget counts all nodes together, but a replica group needs its own quorum. Its members are those that some core omits.
-  const cores = part.system.cores(part.parameters)
-  const isReplica = (id: string) => !cores.every((each) => each.includes(id))
-  return cores.some((each) => !each.some((id) => isReplica(id) && unhealthy.has(inPart(part.as, id))))
+  // The budget counts all nodes together, but a replica group needs its own quorum.
+  return hasQuorum(part, unhealthy)
 }
 
 /** Whether random faults may take down more nodes at a time than the budget allows. All other faults always stay within it. */

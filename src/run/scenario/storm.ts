@@ -8,6 +8,7 @@
 import * as fc from "fast-check"
 import { hashPair, hashText, type SchedulingStrategy, uniformBelow } from "#sim"
 import { type Fault, type FaultFamily, type FaultKind, faultShape, targetsOneMessage } from "#world"
+import { drawCore, isCore } from "../input/core.ts"
 import { type StormMode, withinBudget } from "../input/fault-budget.ts"
 import { allKinds, checkFault, type FaultTargets, nodesAllowing } from "../input/fault-syntax.ts"
 import { type Input, inputFormat } from "../input/input.ts"
@@ -221,11 +222,8 @@ export const normaliseInput = (scenario: Scenario, input: Input): Input => {
   const core = parts.flatMap((part) => {
     const ids = part.nodes.map(({ id }) => id)
     const chosen = ids.filter((each) => input.core.includes(each))
-    const enough = part.system
-      .cores(part.parameters)
-      .some((set) => set.every((each) => chosen.includes(inPart(part.as, each))))
     const damaged = faults.some((fault) => faultShape(fault.kind).class === "damage" && ids.includes(fault.target))
-    return enough && !damaged ? chosen : ids
+    return isCore(part, chosen) && !damaged ? chosen : ids
   })
   return { ...input, operations, faults, core }
 }
@@ -347,7 +345,7 @@ const stormsOf = (
         .map((withVictim) => withVictim(drawn.victim))
         .filter(({ kind }) => ((drawn.families >> families.indexOf(faultShape(kind).family)) & 1) === 1)
       const core = resolveParts(whole, { design: {}, size: drawn.size }).flatMap((part) =>
-        pick(part.system.cores(part.parameters), drawn.core).map((each) => inPart(part.as, each)),
+        drawCore(part, drawn.core, drawn.seed),
       )
       const input = normaliseInput(whole, {
         format: inputFormat,

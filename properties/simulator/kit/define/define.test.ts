@@ -193,7 +193,7 @@ describe("a system definition", () => {
       quorum: "peer",
     })
     expect(system.nodes({ keys: 2 }).map(({ id }) => id)).toEqual(["server", "worker1", "worker2", "airline", "hotel"])
-    expect(system.cores({ keys: 1 })).toEqual([["airline", "hotel", "server", "worker1"]])
+    expect(system.quorum?.({ keys: 1 })).toEqual({ members: [["airline"], ["hotel"]], needed: 2 })
     expect(system.tolerates({ keys: 1 }, {}).absent).toBe(0)
   })
 })
