@@ -5,7 +5,7 @@
 
 import { shrinkFound, sweep, type ViolationFound } from "#explore"
 import { defaultStormOptions, type Scenario, storm } from "#run"
-import { scenarios, systems } from "#scenarios"
+import { scenarios } from "#scenarios"
 import { firstViolations } from "./first-violations.ts"
 
 const defaultStorm = scenarios.find(({ name }) => name === "replication/storm") as Scenario
@@ -57,13 +57,14 @@ export const seedsInTests: Readonly<Record<string, number>> = {
  * The flawed designs, each with the first invariant that it violates. Flaws that need several elections are left out, because short
  * runs never find them.
  */
-export const shrinkCases = Object.entries(systems[0]?.designs ?? {}).flatMap(([choice, { values }]) =>
-  Object.entries(values).flatMap(([value, { breaks }]) => {
-    const name = `${choice}=${value}`
-    return breaks[0] !== undefined && name in minLines
-      ? [{ name, design: { [choice]: value }, invariant: breaks[0] }]
-      : []
-  }),
+export const shrinkCases = Object.entries(defaultStorm.parts[""]?.system.designs ?? {}).flatMap(
+  ([choice, { values }]) =>
+    Object.entries(values).flatMap(([value, { breaks }]) => {
+      const name = `${choice}=${value}`
+      return breaks[0] !== undefined && name in minLines
+        ? [{ name, design: { [choice]: value }, invariant: breaks[0] }]
+        : []
+    }),
 )
 
 export type FlawedDesign = (typeof shrinkCases)[number]
