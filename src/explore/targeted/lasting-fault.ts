@@ -27,6 +27,17 @@ export const withSteadyCalls = (scenario: Scenario, input: Input, prng: Prng): I
   return { ...input, operations, calmAt, until: calmAt + input.until - input.calmAt }
 }
 
+/** Takes down or isolates one whole region, from early in the run until the recovery phase. */
+export const withLostRegion = (scenario: Scenario, input: Input, prng: Prng): Input => {
+  const { region: target } = prng.pick(resolveParts(scenario, input).flatMap(({ nodes }) => nodes))
+  const kind = prng.pick(
+    (["power", "sever"] as const).filter((each) => scenario.faultLimits?.excluded.includes(each) !== true),
+  )
+  const at =
+    Math.ceil(input.calmAt * earliestStart) + prng.below(Math.ceil(input.calmAt * (latestStart - earliestStart)))
+  return { ...input, faults: [{ id: "f1", kind, target, at, for: input.calmAt - at }] }
+}
+
 type Shape = readonly Pick<Fault, "kind" | "target">[]
 
 /** The ways to take away a server, or its link to a peer. */
