@@ -36,6 +36,8 @@ export interface Member extends NodeInfo {
 }
 
 const maxCaptions = 8
+/** A caption names at most this many nodes. */
+const maxNamed = 3
 const maxMessages = 300
 /** A call that has taken longer than this many microseconds is shown as waiting. */
 const slowCall = 150_000
@@ -56,6 +58,8 @@ export const initialState = () => ({
   captions: [] as Caption[],
   /** The last entry that shuts nodes down for good: a promotion, or the start of the recovery phase. */
   shutdownEntry: Number.NaN,
+  /** When a region last lost or regained its power. One caption then stands for those of its nodes. */
+  powerChanges: new Map<string, number>(),
   micros: 0,
 })
 
@@ -122,6 +126,16 @@ export class Cluster implements ClusterState {
     return other && nameOfFault(other.kind).toUpperCase()
   }
 
+  #serversIn(region: string): readonly string[] {
+    return [...this.members.values()].flatMap((each) => (each.region === region && !each.client ? each.name : []))
+  }
+
+  /** What is wrong with all servers of a region, if it is the same. */
+  troubleOfRegion(region: string): string | undefined {
+    const [first, ...others] = new Set(this.#serversIn(region).map((node) => this.troubleOf(node)))
+    return others.length === 0 ? first : undefined
+  }
+
   /** The tallies that any system has. A board falls back on them while its own counts nothing. */
   get tallies(): readonly [calls: BoardTally, servers: BoardTally] {
     const { started, succeeded, failed, areRequests } = this.state.calls
@@ -153,7 +167,7 @@ export class Cluster implements ClusterState {
   #sayRecovery(text: string): void {
     const remaining = ["DOWN", "FROZEN", "CUT OFF"].flatMap((trouble) => {
       const ids = [...this.members.values()].flatMap(({ id, name }) => (this.troubleOf(name) === trouble ? id : []))
-      const subject = ids.length > 3 ? `${ids.length} nodes` : listed(ids)
+      const subject = ids.length > maxNamed ? `${ids.length} nodes` : listed(ids)
       return ids.length === 0 ? [] : `${subject} ${ids.length === 1 ? "is" : "are"} still ${trouble.toLowerCase()}.`
     })
     this.say([text, ...remaining].join(" "), remaining.length > 0 ? "warn" : "ok")
@@ -192,22 +206,33 @@ export class Cluster implements ClusterState {
       else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
         this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)
     } else if (kind === Kind.calm) this.state.shutdownEntry = index
+    if ((kind === Kind.fault || kind === Kind.heal) && (value as Fault).kind === "power") this.#seePower(entry)
     if (member === undefined) return
     this.#seeCall(entry, member.name)
     if (!member.client) this.#seeHealth(entry, member)
     this.picture?.see(entry)
   }
 
-  #seeHealth({ kind, cause }: Entry, { id, name }: Member): void {
-    const { health, shutdownEntry } = this.state
+  #seePower({ kind, at, value }: Entry): void {
+    const { target } = value as Fault
+    const { length } = this.#serversIn(target)
+    if (length <= maxNamed) return
+    this.state.powerChanges.set(target, at)
+    if (kind === Kind.fault) this.say(`The region ${target} goes down, with all its nodes.`, "bad")
+    else this.say(`The outage of the region ${target} ends.`)
+  }
+
+  #seeHealth({ kind, cause, at }: Entry, { id, name, region }: Member): void {
+    const { health, shutdownEntry, powerChanges } = this.state
+    const isNews = powerChanges.get(region) !== at || cause === shutdownEntry
     if (kind === Kind.boot || kind === Kind.resume) {
       const isBack = health.has(name)
       health.set(name, "up")
-      if (isBack) this.#sayRecovery(kind === Kind.boot ? `${id} restarts.` : `${id} runs again.`)
+      if (isBack && isNews) this.#sayRecovery(kind === Kind.boot ? `${id} restarts.` : `${id} runs again.`)
     } else if (kind === Kind.crash || kind === Kind.stopped) {
       const what =
         cause === shutdownEntry ? "is shut down for the rest of the run" : kind === Kind.crash ? "crashes" : "stops"
-      this.say(`${id} ${what}.`, "bad")
+      if (isNews) this.say(`${id} ${what}.`, "bad")
       health.set(name, "down")
     } else if (kind === Kind.pause) {
       this.say(`${id} freezes.`, "warn")

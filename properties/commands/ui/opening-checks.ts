@@ -30,7 +30,7 @@ export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => 
   expectShown(question)
   if (!name.endsWith("/storm")) expect(question).toBe(opening?.question)
   if (opening?.selects !== undefined) {
-    expect(controller.node.id).toBe(opening.selects)
+    expect(controller.focus.region ?? controller.node.id).toBe(opening.selects)
     expect(question).toContain(opening.selects)
   }
   if (!isRunToEnd || scenario.card === undefined) return

@@ -4,6 +4,9 @@ import type { FaultRequest } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
 import { deliveryMenu, faultRows } from "./menus.ts"
 
+/** What the keys for a node do to a whole region. */
+const regionalFaults: Partial<Record<FaultKind, FaultKind>> = { crash: "power", isolate: "sever" }
+
 export class FaultActions {
   readonly #controller: Commands
 
@@ -11,9 +14,16 @@ export class FaultActions {
     this.#controller = controller
   }
 
-  /** Toggles a fault of default strength on the selected node. */
+  /** Toggles a fault of default strength on the selected node or region. */
   toggle(kind: FaultKind): void {
-    const { node, session } = this.#controller
+    const { node, session, focus } = this.#controller
+    if (focus.region !== undefined) {
+      const row = faultRows(this.#controller, node).find((each) => each.kind === regionalFaults[kind])
+      if (row === undefined)
+        this.#controller.notify("That fault applies to one node. Click it, or open its tier with 1 to 5.")
+      else row.act?.()
+      return
+    }
     const health = session.view.healthOf(this.#controller.selected)
     if (kind === "crash" && (health === "down" || health === "stopping")) {
       const ids = session.view.activeFaults.flatMap(({ fault: { kind, target, id } }) =>

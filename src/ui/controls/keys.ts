@@ -77,8 +77,18 @@ export const bindings: readonly Binding[] = [
     keys: ["up", "down"],
     shown: "↑↓",
     hint: "select",
-    description: "select a node (or click it)",
+    description: "select a node or a region (or click it)",
     act: (controller, key) => controller.move(key === "up" ? -1 : 1),
+  },
+  {
+    group: "look",
+    keys: ["1", "2", "3", "4", "5"],
+    shown: "1-5",
+    hint: "zoom",
+    description: "open a tier of the cluster; again: its next shard or view",
+    disabledReason: ({ session }) =>
+      session.view.boards.parts[0]?.zooms.length ? undefined : "Only the board of the cluster has tiers to open.",
+    act: (controller, key) => controller.zoomIn(Number(key) - 1),
   },
   faultBinding("crash", "crash", "crash the node, or restart it"),
   faultBinding("isolate", "cut off", "cut the node off from the network, or reconnect it"),
@@ -175,6 +185,6 @@ const byKey = new Map(bindings.flatMap((binding) => binding.keys.map((key) => [k
 
 export const bindingOf = (key: string): Binding | undefined => byKey.get(key)
 
-/** Returns the lines of the help page, which fits the smallest terminal. */
+/** Returns the lines of the help page, which fits the smallest terminal without the key that has opened it. */
 export const helpLines = (): readonly string[] =>
-  bindings.map(({ shown, description }) => `${shown.padEnd(8)}${description}`)
+  bindings.filter(({ shown }) => shown !== "?").map(({ shown, description }) => `${shown.padEnd(8)}${description}`)

@@ -14,7 +14,7 @@ import {
   type TutorLine,
   type TutorOptions,
 } from "#lessons"
-import type { Card, NodeInfo, Scenario } from "#run"
+import type { Card, Scenario } from "#run"
 import type { FaultFamily } from "#world"
 import { Controller, type ControllerOptions } from "../controls/controller.ts"
 import { bindingOf } from "../controls/keys.ts"
@@ -54,7 +54,8 @@ const summaryRows = 5
 const showsWholeSummary = ({ width, height }: Size): boolean => showsBothSides({ width, height: height - summaryRows })
 
 /** Whether a key only navigates, without changing the run. */
-const isNavigationKey = (key: string): boolean => ["time", "look"].includes(bindingOf(key)?.group ?? "") && key !== "r"
+const isNavigationKey = (key: string): boolean =>
+  key === "escape" || (["time", "look"].includes(bindingOf(key)?.group ?? "") && key !== "r")
 
 export class Guide {
   readonly #lesson: Lesson
@@ -146,12 +147,15 @@ export class Guide {
 }
 
 /** Says which keys inject faults of a family into the selected node. */
-const faultKeysOf = (family: FaultFamily | undefined, { id: node, client }: NodeInfo): string =>
-  client && family === "node"
-    ? `${node} is a client, so select a server. x crashes it, z freezes it`
-    : client || family === "network"
-      ? `c isolates ${node}`
-      : `x crashes ${node}, z freezes it${family === "node" ? "" : ", c isolates it"}`
+const faultKeysOf = (
+  family: FaultFamily | undefined,
+  { node: { id, client }, focus: { region } }: Controller,
+): string => {
+  if (region !== undefined) return `x crashes all of ${region}, c isolates it`
+  if (client && family === "node") return `${id} is a client, so select a server. x crashes it, z freezes it`
+  if (client || family === "network") return `c isolates ${id}`
+  return `x crashes ${id}, z freezes it${family === "node" ? "" : ", c isolates it"}`
+}
 
 /** The tutor's `RunDisplay`, implemented by a controller. */
 class LessonStage implements RunDisplay {
@@ -216,7 +220,7 @@ class LessonStage implements RunDisplay {
 
   faultHelp(family: FaultFamily | undefined) {
     return {
-      text: `${faultKeysOf(family, this.controller.node)}. The same key undoes that.`,
+      text: `${faultKeysOf(family, this.controller)}. The same key undoes that.`,
       hints: [hint("↑↓", "select"), hint("f", "more faults")],
     }
   }
