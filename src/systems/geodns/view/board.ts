@@ -3,18 +3,22 @@ import {
   type BoardCell,
   type BoardRow,
   type BoardSpec,
+  type BoardWatch,
   type Box,
   type ColouredShare,
   counted,
+  type Events,
   entryOf,
   exits,
   facts,
   hueOf,
+  type LiveBoard,
+  merge,
   requests,
   responses,
   sends,
 } from "#kit"
-import { parametersOf } from "../config.ts"
+import { type DnsParameters, parametersOf } from "../config.ts"
 import { capacityOf } from "../extensions/admission-control.ts"
 import { Admission, StatusChanged, Visited } from "../facts.ts"
 import { cityOf } from "../geography.ts"
@@ -25,15 +29,49 @@ const labelOf = (region: string) => [region, region.replace("southeast", "se")]
 /** A caption is not repeated within this many milliseconds. */
 const captionInterval = 20_000
 
-export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) => {
-  const parameters = parametersOf(given)
+/** A user has sent a request to a region, or that request has ended. */
+type Visit = Pick<Visited, "subnet"> & Partial<Pick<Visited, "region" | "outcome">>
+
+/** What the board reads of the site behind the name. Times are in milliseconds. */
+interface Site {
+  readonly parameters: DnsParameters
+  /** A resolver has returned a record. */
+  readonly cached: Events<Answer & { readonly resolver: string; readonly subnet: string }>
+  readonly visits: Events<Visit>
+  /** A request has reached a region. The load is measured over `loadWindow`. */
+  readonly arrivals: Events<{ readonly region: string; readonly isRejected?: boolean }>
+  readonly loadWindow: number
+  /** How long the region with an index needs for a request, if its capacity is limited. */
+  readonly serviceTime?: (region: number) => number
+}
+
+const sentVisits = sends.map(({ to, message }): Visit | undefined => {
+  const { _tag, payload } = (message ?? {}) as { readonly _tag?: string; readonly payload: { readonly subnet: string } }
+  return _tag === "visit" ? { subnet: payload.subnet, region: to } : undefined
+})
+
+export const board: BoardSpec = (watch) => {
+  const parameters = parametersOf(watch.parameters)
   // Without users, a run is about documents or orders, which the default board shows.
   if (parameters.users === 0) return undefined
-  const { failures, pace, ttl } = parameters
+  return dnsBoard(watch, {
+    parameters,
+    cached: responses(ResolverRpcs, "resolve").map((each, { node }) =>
+      each.isOk ? { resolver: node, ...each.request, ...each.response } : undefined,
+    ),
+    visits: merge(sentVisits, facts(Visited)),
+    arrivals: facts(Admission).map(({ decision }, { node }) => ({ region: node, isRejected: decision === "rejected" })),
+    loadWindow: 2 * parameters.pace,
+    serviceTime: (region) => capacityOf(region, parameters).serviceTime,
+  })
+}
+
+export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): LiveBoard => {
+  const { loadWindow, serviceTime } = site
+  const { failures, ttl } = site.parameters
   const [regions, resolvers, cities] = [cluster.nodes("region"), cluster.nodes("resolver"), cluster.nodes("users")]
   const [nameServers, probers] = [cluster.nodes("nameserver"), cluster.nodes("prober")]
   const hue = (region: string) => (regions.includes(region) ? hueOf(regions.indexOf(region)) : "bad")
-  const loadWindow = 2 * pace
   /** By name server: the regions that it has marked as down, and for each region and prober the failed probes in a row. */
   const opinions = keep(
     new Map<string, { readonly down: Set<string>; readonly misses: Record<string, Record<string, number>> }>(),
@@ -42,7 +80,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
   /** By resolver: its cached records, by subnet. */
   const caches = keep(new Map<string, Map<string, { readonly region: string; readonly until: number }>>())
   /** By subnet: the region of the user's latest request, and the outcome of the latest one that has ended. */
-  const users = keep(new Map<string, Pick<Visited, "region" | "outcome">>())
+  const users = keep(new Map<string, Visit>())
   const arrivals = keep(new Map<string, number[]>())
   const said = keep(new Map<string, number>())
   const sayOnce: typeof say = (sentence, colour) => {
@@ -63,25 +101,15 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
     if (status === "down") sayOnce(`DNS marks ${region} as down. Cached records stay until their TTL ends.`, "warn")
     else sayOnce(`DNS marks ${region} as healthy again.`, "ok")
   })
-  on(responses(ResolverRpcs, "resolve"), (each, { node, time }) => {
-    if (!each.isOk || each.response.ttl === 0) return
-    const record = { region: each.response.region, until: time + each.response.ttl }
-    entryOf(caches, node, new Map()).set(each.request.subnet, record)
+  on(site.cached, ({ resolver, subnet, region, ttl }, { time }) => {
+    if (ttl > 0) entryOf(caches, resolver, new Map()).set(subnet, { region, until: time + ttl })
   })
-  on(sends, ({ to, message }) => {
-    const { _tag, payload } = (message ?? {}) as {
-      readonly _tag?: string
-      readonly payload?: { readonly subnet: string }
-    }
-    const user = _tag === "visit" ? users.get(payload?.subnet ?? "") : undefined
-    if (user !== undefined && regions.includes(to)) Object.assign(user, { region: to })
-  })
-  on(facts(Visited), ({ subnet, region, outcome }) => void users.set(subnet, { region, outcome }))
-  on(facts(Admission), ({ decision }, { node, time }) => {
-    const times = entryOf(arrivals, node, [])
+  on(site.visits, (visit) => void users.set(visit.subnet, { ...users.get(visit.subnet), ...visit }))
+  on(site.arrivals, ({ region, isRejected }, { time }) => {
+    const times = entryOf(arrivals, region, [])
     times.push(time)
     while ((times[0] ?? time) < time - loadWindow) times.shift()
-    if (decision === "rejected") sayOnce(`${node} is over its capacity, and rejects requests.`, "warn")
+    if (isRejected) sayOnce(`${region} is over its capacity, and rejects requests.`, "warn")
   })
 
   const nameServerBox = (id: string): Box => {
@@ -91,6 +119,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
       const counts = Object.values(misses?.[region] ?? {}).sort((a, b) => b - a)
       const missed = `${Math.min(failures, counts[Math.floor(probers.length / 2)] ?? 0)}/${failures}`
       const left: BoardRow["left"] = [[labelOf(region), hue(region)]]
+      if (!cluster.isUp(id) && down === undefined) return { left }
       if (down?.has(region)) return { left, right: [["down", "bad", "bold"]] }
       return { left, right: [missed.startsWith("0") ? ["up", "ok"] : [[`${missed} missed`, missed], "warn", "bold"]] }
     })
@@ -123,15 +152,18 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
   }
   const regionBox = (id: string, nth: number): Box => {
     const recent = arrivals.get(id)?.filter((time) => time > cluster.now - loadWindow).length ?? 0
-    const load = cluster.isUp(id) ? (recent * capacityOf(nth, parameters).serviceTime) / loadWindow : 0
-    const count = [...users.values()].filter(({ region }) => region === id).length
+    const load = cluster.isUp(id) ? (recent * (serviceTime?.(nth) ?? 0)) / loadWindow : 0
+    const rate = Math.round((1000 * recent) / loadWindow)
+    const count = [...users.values()].filter(({ region, outcome }) => outcome && region === id).length
     const colour = load > 1 ? "warn" : hue(id)
     const rows: BoardRow[] = [
-      {
-        left: [[["load ", ""], "dim"]],
-        meter: [[Math.min(1, load), colour]],
-        right: [[`${Math.round(100 * load)} %`.padStart(6), load > 1 ? "warn" : "dim"]],
-      },
+      serviceTime === undefined
+        ? { left: [[[`${rate} requests/s`, `${rate}/s`], "dim"]] }
+        : {
+            left: [[["load ", ""], "dim"]],
+            meter: [[Math.min(1, load), colour]],
+            right: [[`${Math.round(100 * load)} %`.padStart(6), load > 1 ? "warn" : "dim"]],
+          },
       { left: [[counted(count, "user"), !cluster.isUp(id) && count > 0 ? "bad" : "dim"]], drop: 1 },
       { drop: 3 },
     ]
@@ -139,7 +171,8 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
   }
 
   const draw = () => {
-    const states = [...users].map(([subnet, { region, outcome }]) => {
+    const states = [...users].flatMap(([subnet, { region = "", outcome }]) => {
+      if (outcome === undefined) return []
       const city = cityOf(subnet)
       const isDead = !cluster.isUp(region) || cluster.isCut(city, region)
       const state = !cluster.isUp(city) ? "offline" : region === "" ? "unresolved" : isDead ? "misled" : outcome
@@ -171,7 +204,10 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
           { count: count("misled"), label: ["sent to a dead region", "to a dead region", "misled"], colour: "bad" },
         ],
       },
-      links: resolvers.flatMap((id, nth) => [[nameServers[0] ?? "", id] as const, [id, cities[nth] ?? ""] as const]),
+      links: resolvers.flatMap((id, nth) => [
+        [nameServers.find(cluster.isUp) ?? "", id] as const,
+        [id, cities[nth] ?? ""] as const,
+      ]),
       columns: [
         { title: ["1 Name servers decide", "1 DNS decides"], weight: 24, boxes: deciders },
         { title: ["2 Resolvers cache: TTL left", "2 Cache: TTL left"], weight: 25, boxes: resolvers.map(resolverBox) },
@@ -182,7 +218,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters: given }) 
   }
 
   return {
-    crossing: Math.max(250, pace / 2),
+    crossing: Math.max(250, loadWindow / 4),
     flow: (message, from, to) => {
       const { region = "", ttl: left } = message as Partial<Answer>
       if (message._tag === "visit") return { colour: hue(to) }
