@@ -206,6 +206,38 @@ const conditionsOf = (nodes: readonly Located[], choice: Choice, value: string):
 /** Files that mention designs without implementing them. */
 const notImplementation = /^(scenarios|counterexamples|invariants|view)\b/
 
+/** The system behind a namespace that a file imports, as in `import { Ring } from "#systems/ring"`. */
+const systemOf = ({ body }: SourceFile, namespace: string | undefined): string | undefined =>
+  body
+    .filter((each) => each.type === "ImportDeclaration")
+    .find(({ specifiers }) => specifiers.some(({ local }) => local.name === namespace))
+    ?.source.value.match(/^#systems\/([\w-]+)$/)?.[1]
+
+/** The code of the values that a system takes from another, as in `borrow(Ring.designs.check, { epoch: …, cached: … })`. */
+const borrowedDesigns = (folder: string, nodes: readonly Located[]): SystemSource["designs"] => {
+  const borrowed = nodes.flatMap(({ node, file }) => {
+    const [choice, values] = node.type === "CallExpression" ? node.arguments : []
+    if (choice?.type !== "MemberExpression" || choice.object.type !== "MemberExpression") return []
+    const system = nameOf(choice.object) === "designs" ? systemOf(file, nameOf(choice.object.object)) : undefined
+    return system ? { system, names: propertiesOf(values).map(({ key }) => `${nameOf(choice)}=${nameOf(key)}`) } : []
+  })
+  const found: Record<string, readonly DesignSource[]> = {}
+  for (const [system, choices] of Map.groupBy(borrowed, (each) => each.system)) {
+    const { designs } = extractSystem(join(folder, "..", system))
+    const moved = <A extends Excerpt>(each: A): A => ({ ...each, file: `../${system}/${each.file}` })
+    const sourcesOf = (name = "") =>
+      (designs[name] ?? []).map((each) => ({ ...moved(each), overrides: each.overrides.map(moved) }))
+    for (const { names } of choices) {
+      // If the default here is a variant there, the algorithm's own methods are what differs from it.
+      const original = sourcesOf(names[0]).flatMap(({ overrides }) =>
+        overrides.map((each): DesignSource => ({ ...each, kind: "declaration", overrides: [], marked: [] })),
+      )
+      for (const name of names) found[name] = sourcesOf(name).length > 0 ? sourcesOf(name) : original
+    }
+  }
+  return found
+}
+
 /** Reads a system's folder. Throws if the folder does not exist. */
 export const extractSystem = (folder: string): SystemSource => {
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
@@ -225,7 +257,7 @@ export const extractSystem = (folder: string): SystemSource => {
     ),
   )
 
-  const designs: Record<string, readonly DesignSource[]> = {}
+  const designs: Record<string, readonly DesignSource[]> = { ...borrowedDesigns(folder, nodes) }
   for (const file of files)
     for (const declaration of file.body)
       for (const design of taggedDesigns(excerptOf(file, declaration)))
