@@ -11,7 +11,7 @@ import { playing, violated, withoutStacks } from "./play.ts"
 
 withoutStacks()
 
-const systems = ["replication", "ring", "dynamo", "queue", "projection", "geodns", "partitioned-log"]
+const systems = ["cluster", "replication", "ring", "dynamo", "queue", "projection", "geodns", "partitioned-log"]
 const stormOf = (system: string) => playing(system).named("storm")
 
 const correctDesigns = ({ parts }: Scenario) =>

@@ -1,7 +1,8 @@
 /** Reads the last hint of a challenge as a student does, so that tests follow its text and not a copy of it. */
 import { expect } from "vitest"
 import { isPuzzle, lessons, pausesOf } from "#lessons"
-import { parseTime } from "#run"
+import { parseTime, targetsOf } from "#run"
+import { scenarioNamed } from "#scenarios"
 
 /** For the verb that starts a fault: its kind, the verb that ends it, and the keys that do either in the terminal UI. */
 const verbs = {
@@ -16,9 +17,13 @@ const grammar = new RegExp(String.raw`^(\w+) (.+?)(?: from (.+?))? ${range}, and
 
 const microsOf = (text = ""): number => parseTime(text.replace(" ", "")) ?? expect.fail(`“${text}” is not a time.`)
 
-const parseHint = (text: string) => {
+/** The same keys apply these faults to a region. */
+const regional: Readonly<Record<string, string>> = { crash: "power", isolate: "sever" }
+
+const parseHint = (text: string, regions: readonly string[]) => {
   const [, verb = "", named = "", others, ...rest] = grammar.exec(text) ?? expect.fail(`No test can follow “${text}”`)
-  const { kind, undo, keys } = verbs[verb as keyof typeof verbs]
+  const { kind: own, undo, keys } = verbs[verb as keyof typeof verbs]
+  const kind = regions.includes(named) ? regional[own] : own
   expect(rest[2]).toBe(undo)
   const nodes = named.split(" and ")
   return {
@@ -37,11 +42,20 @@ const parseHint = (text: string) => {
 /** The lessons whose challenge takes faults, each with its pauses and its last hint. Times are in microseconds. */
 export const hinted = lessons.flatMap((lesson) => {
   const { name, challenge } = lesson
+  const { regions, nodes } = targetsOf(scenarioNamed(lesson.scenario), { design: {}, size: {} })
   return isPuzzle(challenge)
     ? []
-    : { name, lesson, pauses: pausesOf(lesson, challenge), ...parseHint(challenge.hints[1]) }
+    : {
+        name,
+        lesson,
+        pauses: pausesOf(lesson, challenge),
+        ...parseHint(
+          challenge.hints[1],
+          regions.filter((each) => !nodes.includes(each)),
+        ),
+      }
 })
 
 /** These lessons take longer than all the others together. */
 export const isExpensive = ({ name }: { readonly name: string }): boolean =>
-  ["cold-cache", "health-checks", "pool-exhaustion", "retry-storm", "wal-archiving"].includes(name)
+  ["cold-cache", "end-to-end", "health-checks", "pool-exhaustion", "retry-storm", "wal-archiving"].includes(name)

@@ -1,6 +1,7 @@
 /** The syllabus: the chapters in teaching order. A lesson's number is its position in the whole course. */
 import type { Chapter, Lesson } from "../lesson.ts"
 import { cachingChapter } from "./caching.ts"
+import { clusterChapter } from "./cluster.ts"
 import { cqrsChapter } from "./cqrs.ts"
 import { leaderlessChapter } from "./leaderless.ts"
 import { operationsChapter } from "./operations.ts"
@@ -13,6 +14,7 @@ import { testingChapter } from "./testing.ts"
 
 // Each lesson is also exported by name, so that an exported page bundles only those that it needs.
 export * from "./caching.ts"
+export * from "./cluster.ts"
 export * from "./cqrs.ts"
 export * from "./leaderless.ts"
 export * from "./operations.ts"
@@ -34,6 +36,7 @@ export const chapters: readonly Chapter[] = [
   cachingChapter,
   overloadChapter,
   operationsChapter,
+  clusterChapter,
 ]
 
 /** The built-in lessons, in the order of the course. */

@@ -1,0 +1,129 @@
+// @module-tag slow
+/** The cluster in the terminal UI: its regions, its zooms, and the truth of its tallies. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { Boards, type PartBoard } from "#board"
+import { inputOfRun } from "#explore"
+import { successes } from "#kit"
+import { collect, type Input, Run, type Scenario } from "#run"
+import { Kind } from "#sim"
+import { Calls } from "#systems/cluster"
+import { Controller } from "../../../src/ui/controls/controller.ts"
+import { Session } from "../../../src/ui/session/session.ts"
+import { runs } from "../../support/thorough/scale.ts"
+import { frameOf } from "../../tools/headless.ts"
+import { faults, playing, violated } from "../play.ts"
+
+const { named } = playing("cluster")
+
+/** Folds a run into the board and all its zooms, and calls `inspect` after each fact that `tag` matches. */
+const fold = (scenario: Scenario, input: Input, tag = /^$/, inspect = (_: readonly PartBoard[]) => {}) => {
+  const run = new Run(scenario, input)
+  const result = run.runToEnd()
+  const [whole = expect.unreachable()] = Boards.of(run).parts
+  const all = [whole, ...whole.zooms.flatMap((_, nth) => whole.zoom(nth) ?? [])]
+  for (const entry of result.trace) {
+    for (const each of all) each.see(entry)
+    if (entry.kind === Kind.fact && tag.test((entry.value as { readonly _tag: string })._tag)) inspect(all)
+  }
+  return { result, whole }
+}
+
+const countOf = ({ board }: PartBoard, label: RegExp): number =>
+  board.tally.terms.reduce((sum, term) => sum + (label.test(String(term.label)) ? term.count : 0), 0)
+
+describe("the tallies", () => {
+  it("show no damage under the correct design, and count every confirmed order", () =>
+    fc.assert(
+      fc.property(fc.noShrink(fc.nat()), (seed) => {
+        const { result, whole } = fold(
+          named("storm"),
+          inputOfRun(named("storm"), seed, 1),
+          /Elected|Followed|Event|Reloaded|Published/,
+          (all) => {
+            expect(
+              all.filter((each) => countOf(each, /lost|miss|twice|wrong|misplaced/) > 0).map(({ title }) => title),
+            ).toEqual([])
+          },
+        )
+        expect(countOf(whole, /in all views|waiting/)).toBe(collect(successes(Calls, "order"), result).length)
+      }),
+      { numRuns: runs(8) },
+    ))
+
+  it("call an order lost at the same event in the cluster and in the WAL", () => {
+    const { whole } = fold(
+      named("lost-order"),
+      named("lost-order").script(1),
+      /Elected|Followed|Stored/,
+      ([first, ...zooms]) => {
+        const inLogs = zooms.reduce((sum, zoom) => sum + (zoom.title?.startsWith("WAL") ? countOf(zoom, /lost/) : 0), 0)
+        expect(inLogs).toBe(first && countOf(first, /lost/))
+      },
+    )
+    expect(countOf(whole, /lost/)).toBeGreaterThan(0)
+  })
+
+  it.for([
+    [{ retry: "dead-letter" }, "cut:b1->p2@1200+6s"],
+    [{ settle: "auto" }, "cut:b1->p2@1200+2s"],
+    [{ commit: "buffered" }, "crash:p2@2150+500"],
+    [{ durability: "memory" }, "partition:b1|b2+b3@1800+3s,crash:p2@1800+3s"],
+  ] as const)("do not leave a dropped order in the queue: %o", ([design, text]) => {
+    const scenario = named("dead-letter")
+    const { result, whole } = fold(scenario, {
+      ...scenario.script(1),
+      design: { retry: "forever", ...design },
+      faults: faults(text),
+    })
+    expect(violated(result)).toContain("orders-reach-every-view")
+    expect(countOf(whole, /missing/)).toBeGreaterThan(0)
+    expect(countOf(whole, /queue/)).toBe(0)
+  })
+})
+
+describe.for([
+  [80, 24],
+  [120, 40],
+] as const)("the keys at %i×%i", ([width, height]) => {
+  const open = () => {
+    const controller = new Controller({ session: new Session(named("shard-joins"), {}), scenarios: [], at: 2_000_000 })
+    const press = (...keys: readonly string[]): string => {
+      for (const key of keys) {
+        controller.press(key)
+        while (controller.session.mode === "working") controller.frame(0)
+      }
+      return frameOf(controller, width, height).toString()
+    }
+    const active = () => controller.session.view.activeFaults.map(({ fault }) => `${fault.kind}:${fault.target}`)
+    return { press, active }
+  }
+
+  it("crash, isolate and heal whole regions, and single nodes in a zoom", () => {
+    const { press, active } = open()
+    expect(press("down", "x", "down", "c", "right")).toMatch(/us-west[ ─]+is DOWN.*eu-west[ ─]+is CUT OFF/s)
+    expect(active()).toEqual(["power:us-west", "sever:eu-west"])
+    press("h", "right", "4", "x", "right")
+    expect(active()).toEqual(["crash:b3"])
+  })
+
+  it("open each tier's board, and return", () => {
+    const { press } = open()
+    const whole = press()
+    expect(whole).toMatch(/1 GeoDNS.*2 Hash ring.*3 WAL.*4 Queue.*5 Projection/)
+    expect(press("1")).toMatch(/GeoDNS +6 users/)
+    expect(press("2")).toMatch(/Hash ring +\d+ keys/)
+    expect(press("3")).toMatch(/WAL of shard s1 +\d+ acknowledged/)
+    expect(press("3")).toContain("WAL of shard s2")
+    expect(press("4")).toMatch(/Queue +\d+ acknowledged/)
+    expect(press("5")).toMatch(/Projection in us-east +6 rows/)
+    expect(press("escape")).toBe(whole)
+  })
+
+  it("rewind a zoom", () => {
+    const { press } = open()
+    const [later, rewound] = [press("2", "right", "right"), press("left", "left")]
+    expect(rewound).not.toBe(later)
+    expect(press("escape", "2")).toBe(rewound)
+  })
+})

@@ -1,0 +1,345 @@
+/** The explanation cards of the cluster's scenarios. Times are in seconds. */
+import { counted, facts, responses } from "#kit"
+import { type CardSpec, chart, type LayerSpec, lanes, mark, prose, type Recording, sequence } from "#run"
+import { GeoDns } from "#systems/geodns"
+import { Cqrs } from "#systems/projection"
+import { Queue, StateChanged } from "#systems/queue"
+import { Elected } from "#systems/replication"
+import { Ring } from "#systems/ring"
+import { maxDeliveries } from "./config.ts"
+import { confirmations, savedPages, viewResets } from "./ledger.ts"
+import { Calls } from "./messages.ts"
+
+const kleppmann = "Kleppmann, Designing Data-Intensive Applications (2017)"
+
+const required = <A>(value: A | undefined, what: string): A => {
+  if (value === undefined) throw new Error(`The run has no ${what}.`)
+  return value
+}
+
+const faultOf = (run: Recording) => required(run.bands()[0], "fault")
+
+/** The duration of the slowest order and of the median one, in milliseconds. */
+const latenciesOf = (run: Recording) => {
+  const all = run
+    .operations(Calls, "order")
+    .map(({ millis }) => millis)
+    .sort((a, b) => a - b)
+  return { slowest: required(all.at(-1), "order"), median: required(all[all.length >> 1], "order") }
+}
+
+const failedCalls = (run: Recording): number =>
+  run.operations(Calls, "order", "look").filter(({ outcome }) => outcome._tag !== "ok").length
+
+const orderLatency = (run: Recording): LayerSpec => ({
+  label: "slowest order",
+  tone: "info",
+  peak: run.operations(Calls, "order").map(({ from, millis }) => ({ at: from, value: millis })),
+})
+
+/** The confirmed orders over time: those that a view has, and those that it lacks. */
+const ordersIn = (run: Recording, view: string): readonly LayerSpec[] => {
+  const confirmed = run.events(confirmations)
+  const [pages, resets] = [run.events(savedPages), run.events(viewResets)]
+  const count = (isPresent: boolean) => (time: number) => {
+    const since = resets.findLast(({ node, at }) => node === view && at <= time)?.at ?? 0
+    const saved = new Set(
+      pages.flatMap(({ node, at, value }) => (node === view && at >= since && at <= time ? value.added : [])),
+    )
+    return confirmed.filter(({ at, value }) => at <= time && saved.has(value) === isPresent).length
+  }
+  return [
+    { label: `in ${view}`, tone: "ok", level: count(true) },
+    { label: "not in it", tone: "bad", level: count(false) },
+  ]
+}
+
+const markedDown = facts(GeoDns.StatusChanged).filter(({ status }) => status === "down")
+
+/** When the slowest order of a run is confirmed. */
+const resumedAt = (run: Recording): number =>
+  required(run.operations(Calls, "order").toSorted((a, b) => b.millis - a.millis)[0], "order").to
+
+export const regionLost: CardSpec = {
+  concept: "Regional failover",
+  hook: "five tiers fail over at once",
+  headings: ["DNS records last 1 s", "DNS records last 0.2 s"],
+  change: "ttl=200",
+  views: (run) => {
+    const frame = { to: run.recoveryAt, bands: run.bands("us-east is down") }
+    const pins = { 1: run.first(markedDown).at, 2: resumedAt(run), 3: faultOf(run).to + 1 }
+    return [
+      chart({ title: "time to confirm an order, in ms", ...frame, every: 0.5, pins }, orderLatency(run)),
+      chart({ title: "confirmed orders, and the view of us-east", ...frame }, ...ordersIn(run, "p1")),
+    ]
+  },
+  text: (run, short) => {
+    const queries = (each: Recording) => each.events(responses(GeoDns.NameServerRpcs, "query")).length
+    return {
+      answer: prose`No. All ${run.events(confirmations).length} confirmed orders reach all 3 views.`,
+      steps: [
+        prose`DNS marks us-east as down after ${run.first(markedDown).at - faultOf(run).from} s.`,
+        prose`New leaders confirm the retries, within ${latenciesOf(run).slowest / 1000} s.`,
+        "us-east is back, and p1 reads its backlog.",
+      ],
+      why: "Every log has a replica in each region, so any 2 regions are a quorum with all confirmed orders.",
+      fix: prose`A shorter TTL moves customers sooner. The slowest order takes ${latenciesOf(short).slowest / 1000} s.`,
+      price: prose`The name servers get ${queries(short)} queries instead of ${queries(run)}.`,
+    }
+  },
+  read: `${kleppmann}, chapters 5 and 9`,
+}
+
+/** The first confirmed order that the next primary of its shard lacks, with the old primary and that election. */
+const lossOf = (run: Recording) => {
+  const rows = run.events(facts(Ring.Stored))
+  const elections = run.events(facts(Elected))
+  const losses = run.events(confirmations).flatMap(({ value: id, node: customer, at }) => {
+    const copies = rows.filter(({ value }) => value.key === id)
+    const { node: primary, at: storedAt } = required(copies[0], `row of ${id}`)
+    const election = elections.find((each) => each.at > storedAt && Ring.shardOf(each.node) === Ring.shardOf(primary))
+    return election === undefined || copies.some(({ node }) => node === election.node)
+      ? []
+      : { id, customer, at, primary, election }
+  })
+  return { ...required(losses[0], "lost order"), count: losses.length }
+}
+
+export const lostOrder: CardSpec = {
+  concept: "Asynchronous replication",
+  hook: "confirmed, and then lost",
+  headings: ["Confirm after 1 disk", "Confirm after 2 of 3 regions"],
+  prefer: "ack=quorum",
+  views: (run, { problem, isFix }) => {
+    const { id, customer, primary, election } = lossOf(problem)
+    const actors = { [customer]: "customer", [primary]: "old primary", [election.node]: "new primary" }
+    return [
+      sequence(
+        run,
+        { actors, from: faultOf(run).from - 1, to: faultOf(run).from + 3, bands: run.bands("us-east is down") },
+        facts(Ring.Stored).map(({ key, version }) => (key === id && version.lsn === 1 ? `commits ${id}` : undefined)),
+        confirmations.map((each) => (each === id ? mark(`${id} confirmed`, "ok", 1) : undefined)),
+        facts(Elected).map(() => (isFix ? "is elected" : mark(`elected, no ${id}`, "bad", 2))),
+      ),
+    ]
+  },
+  text: (run, fix) => {
+    const { id, primary, election, count } = lossOf(run)
+    return {
+      answer: `The cluster loses ${counted(count, "confirmed order")}.`,
+      steps: [
+        `${id} is confirmed, but only ${primary} has logged it.`,
+        `${election.node} is elected as primary without ${id}.`,
+      ],
+      why: "The log entry was only in the lost region. The customer has a confirmation, and does not retry.",
+      fix: "Confirm an order only when a quorum (2 of 3 regions) has it. Until then, the customer retries.",
+      price: prose`The median order takes ${latenciesOf(fix).median} ms instead of ${latenciesOf(run).median} ms.`,
+    }
+  },
+  read: `${kleppmann}, chapter 5`,
+}
+
+const stepAt = (run: Recording, name: string): number =>
+  run.first(facts(Ring.Published).filter(({ step, map }) => step === name && map.epoch > 1)).at
+const reshardingTime = (run: Recording): number => stepAt(run, "settled") - stepAt(run, "announcing")
+
+export const shardJoins: CardSpec = {
+  concept: "Live resharding",
+  hook: "a shard joins, and orders continue",
+  headings: ["Copy quickly", "Copy slowly"],
+  change: "pace=200",
+  views: (run) => {
+    const [start, cutover, end] = [stepAt(run, "announcing"), stepAt(run, "opening"), stepAt(run, "settled")]
+    const frame = { from: 2, to: run.recoveryAt }
+    return [
+      lanes(
+        { title: "the keys that move to s3", ...frame },
+        {
+          "s1, s2": [
+            { from: 0, to: start, label: mark("own them", "ok") },
+            { from: start, to: cutover, label: mark("copy", "info", 1) },
+            { from: end, label: mark("deleted", "dim", 3) },
+          ],
+          s3: [{ from: cutover, to: run.end, label: mark("owns them", "ok", 2) }],
+        },
+      ),
+      chart({ title: "time to confirm an order, in ms", ...frame, every: 0.25 }, orderLatency(run)),
+    ]
+  },
+  text: (run, slow) => ({
+    answer: prose`No. ${failedCalls(run)} calls fail, and the slowest order takes ${latenciesOf(run).slowest} ms.`,
+    steps: [
+      prose`s1 and s2 start to copy ${new Set(run.events(facts(Ring.Moved)).flatMap(({ value }) => value.keys)).size} orders to s3.`,
+      "At the cutover, s3 becomes their owner.",
+      "s1 and s2 have deleted their copies.",
+    ],
+    why: "An order's row is also its outbox entry, so the duty to publish it moves with the row.",
+    fix: "Pause between the batches of the copy, which leaves more capacity for customers.",
+    price: prose`The resharding takes ${reshardingTime(slow)} s instead of ${reshardingTime(run)} s.`,
+  }),
+  read: `${kleppmann}, chapter 6`,
+}
+
+const rebuildOf = (run: Recording) => {
+  const [from, to] = [run.first(facts(Cqrs.Lost)).at, run.first(facts(Cqrs.CaughtUp)).at]
+  const sizes = run
+    .events(responses(Ring.ShardRpcs, "range"))
+    .map(({ value }) => (value.isOk ? value.response.length : 0))
+  return { from, to, seconds: to - from, largest: Math.max(...sizes) }
+}
+
+export const viewRebuilt: CardSpec = {
+  concept: "Backfill",
+  hook: "a read model is derived data",
+  headings: ["Scan in small batches", "Scan in large batches"],
+  change: "batch=50",
+  views: (run) => {
+    const { from, to } = rebuildOf(run)
+    const frame = {
+      title: "confirmed orders",
+      from: 2,
+      to: run.recoveryAt,
+      bands: run.bands("no disk"),
+      pins: { 1: from, 2: (from + to) / 2, 3: to },
+    }
+    return [chart(frame, ...ordersIn(run, "p1"))]
+  },
+  text: (run, large) => ({
+    answer: prose`No. p1 is rebuilt in ${rebuildOf(run).seconds} s, and ${failedCalls(run)} calls fail.`,
+    steps: [
+      "p1 starts empty, so other views serve pages.",
+      "p1 scans the shards, and consumes the queue.",
+      "The scan has ended, and p1 serves again.",
+    ],
+    why: "The shards have every order. The inbox drops an order that both the scan and the queue deliver.",
+    fix: prose`Larger batches need fewer round trips, so the rebuild takes ${rebuildOf(large).seconds} s.`,
+    price: prose`A shard returns up to ${rebuildOf(large).largest} orders at once instead of ${rebuildOf(run).largest}.`,
+  }),
+  read: `${kleppmann}, chapter 12`,
+}
+
+/** The first order that a view shows, and that the new owner of its key lacks at the cutover. */
+const phantomOf = (run: Recording) => {
+  const rows = run.events(facts(Ring.Stored)).filter(({ at }) => at <= stepAt(run, "opening"))
+  const { now } = run.last(facts(Ring.Published)).value.map
+  const ownerOf = (id: string) => Ring.placementOf("ring", now.shards).owner(id)
+  const { value, node } = required(
+    rows.find(
+      ({ value: { key } }) => !rows.some((each) => each.value.key === key && Ring.shardOf(each.node) === ownerOf(key)),
+    ),
+    "discarded order",
+  )
+  const shown = run.first(savedPages.filter(({ added }) => added === value.key))
+  return { id: value.key, donor: node, owner: ownerOf(value.key), view: shown.node }
+}
+
+export const phantomOrder: CardSpec = {
+  concept: "Change data capture",
+  hook: "committed is not yet final",
+  headings: ["Publish each commit", "Publish after the handover"],
+  prefer: "publish=outbox",
+  views: (run, { problem, isFix }) => {
+    const { id, donor, owner, view } = phantomOf(problem)
+    const storedAt = (shard: string) =>
+      run.events(facts(Ring.Stored)).find(({ node, value }) => value.key === id && Ring.shardOf(node) === shard)?.at ??
+      run.end
+    const shownAt = run.first(savedPages.filter(({ added }, { node }) => added === id && node === view)).at
+    const [cutover, middle] = [stepAt(run, "opening"), stepAt(problem, "opening")]
+    return [
+      lanes(
+        { title: `where the order ${id} is`, from: middle - 0.3, to: middle + 0.7 },
+        {
+          "old shard": [{ from: storedAt(Ring.shardOf(donor)), to: cutover, label: mark("has it", "info", 1) }],
+          "new shard": [
+            { from: cutover, to: storedAt(owner), label: mark("lacks it", isFix ? "dim" : "bad", 3) },
+            { from: storedAt(owner), to: run.end, label: mark("has the retry", "ok") },
+          ],
+          view: [{ from: shownAt, to: run.end, label: mark("shows it", isFix ? "ok" : "warn", 2) }],
+        },
+      ),
+    ]
+  },
+  text: (run, fix) => {
+    const { id, donor, owner, view } = phantomOf(run)
+    const shownAt = (each: Recording) => each.first(savedPages.filter(({ added }) => added === id)).at
+    return {
+      answer: `No. The views show ${id}, which the cutover discards.`,
+      steps: [
+        `${donor} commits ${id}, but cannot forward it.`,
+        `${donor} has published ${id}, and ${view} shows it.`,
+        `${owner} takes over the key without ${id}.`,
+      ],
+      why: `The ring may discard an unconfirmed write. Only the customer's retry stores ${id} again.`,
+      fix: "Publish an order only after the new owner of its key has it too.",
+      price: prose`${id} appears in the views ${1000 * (shownAt(fix) - shownAt(run))} ms later.`,
+    }
+  },
+  read: "Das et al., All Aboard the Databus! (2012)",
+}
+
+const deadLetters = facts(StateChanged).filter(({ to }) => to === "dead")
+
+export const deadLetter: CardSpec = {
+  concept: "Dead-letter queue",
+  hook: "a permanent hole in a view",
+  headings: [`Give up after ${maxDeliveries} attempts`, "Retry forever"],
+  prefer: "retry=forever",
+  views: (run, { problem }) => {
+    const { at, value } = problem.first(deadLetters)
+    const frame = {
+      title: "confirmed orders",
+      to: problem.end,
+      bands: run.bands("deliveries are lost"),
+      pins: { 1: at, 2: faultOf(run).to + 2 },
+    }
+    return [chart(frame, ...ordersIn(run, value.group))]
+  },
+  text: (run) => {
+    const { id, group } = run.first(deadLetters).value
+    return {
+      answer: `No. ${group} lacks ${counted(new Set(run.events(deadLetters).map(({ value }) => value.id)).size, "order")} forever.`,
+      steps: [
+        `After ${maxDeliveries} lost deliveries, ${id} is a dead letter.`,
+        `The link works again, but ${group} never gets ${id}.`,
+      ],
+      why: "The broker cannot distinguish a poison message from a lost delivery, and a view needs every order.",
+      fix: "Retry until the view acknowledges the order.",
+      price: "A poison message is retried forever, so the consumer must set it aside itself.",
+    }
+  },
+  read: "Hohpe and Woolf, Enterprise Integration Patterns (2003)",
+}
+
+const failedPage = (run: Recording) =>
+  required(
+    run.operations(Calls, "look").find(({ outcome }) => outcome._tag !== "ok"),
+    "failed page",
+  )
+
+export const boundedQueue: CardSpec = {
+  concept: "Backpressure",
+  hook: "one lost region stops all views",
+  headings: ["Reject when any queue is full", "Let the backlog grow"],
+  prefer: "full=grow",
+  views: (run, { problem }) => {
+    const pins = { 1: problem.first(facts(Queue.Rejected)).at, 2: failedPage(problem).to }
+    const frame = {
+      title: "confirmed orders, and a healthy view",
+      to: problem.end,
+      bands: run.bands("eu-west is down"),
+      pins,
+    }
+    return [chart(frame, ...ordersIn(run, "p1"))]
+  },
+  text: (run, fix) => ({
+    answer: prose`The healthy views stop too, and ${failedCalls(run)} calls fail.`,
+    steps: [
+      prose`The queue is full, with ${run.parameter("depth")} orders for p3.`,
+      `No view has the order of ${failedPage(run).client}, so its page fails.`,
+    ],
+    why: "Every view must get every order, so the slowest consumer sets the pace of all.",
+    fix: "Keep the backlog of a lost region, however long it gets.",
+    price: prose`The brokers hold ${Math.max(...fix.events(facts(StateChanged)).map(({ value }) => value.counts[0] ?? 0))} orders for p3, and more in a longer outage.`,
+  }),
+  read: `${kleppmann}, chapter 11`,
+}

@@ -1,0 +1,5 @@
+/** What the `cluster` system uses to run this system as one of its tiers. */
+export { designs } from "./designs.ts"
+export { logsAgree, onePrimaryPerEpoch, stateIsAPrefix } from "./invariants/consensus.ts"
+export { commitsSurviveAnyElection } from "./invariants/durability.ts"
+export { board } from "./view/board.ts"
