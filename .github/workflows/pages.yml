@@ -24,7 +24,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - run: npm run pages public
+      - run: npm run generate -- site public
       - uses: actions/upload-pages-artifact@v4
         with:
           path: public

@@ -34,4 +34,5 @@ jobs:
           node-version: 24
       # The slow tier skips the tests of a server that is missing. The runner already has Chromium.
       - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
+      - run: npm ci
       - run: npm run test:slow

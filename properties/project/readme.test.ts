@@ -73,7 +73,7 @@ describe.each(pages)("%s", (page) => {
   // A report takes a search and shrinking to generate.
   const tags = /<!-- (short-)?report -->/.test(read(page)) ? ["slow"] : []
 
-  it("is what `npm run readme` generates", { tags }, async () => {
+  it("is what `npm run generate -- docs` generates", { tags }, async () => {
     expect(await regenerated(page)).toBe(read(page))
   })
 })

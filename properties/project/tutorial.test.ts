@@ -10,9 +10,13 @@ import { invoices } from "../../demos/guide/tutorial/final/invoices.ts"
 import { failureAfter, fix, pagesWithOutput, withOutput } from "../tools/docs/guide-output.ts"
 import { read } from "../tools/docs/sections.ts"
 
-it.each(pagesWithOutput)("%s shows the output that `npm run readme` generates", { tags: "thorough" }, async (page) => {
-  expect(await withOutput(page)).toBe(read(page))
-})
+it.each(pagesWithOutput)(
+  "%s shows the output that `npm run generate -- docs` generates",
+  { tags: "thorough" },
+  async (page) => {
+    expect(await withOutput(page)).toBe(read(page))
+  },
+)
 
 describe("the tutorial", () => {
   const page = read("demos/guide/writing-a-system.md")

@@ -1,7 +1,7 @@
 /**
  * Maintains each system's `counterexamples.ts`: the tokens behind the "can break" cells of the matrix.
  *
- *     npm run counterexamples -- SYSTEM... [--runs 100] [--seed 1] [--design "a=x b=y"]... [--add TOKEN]...
+ *     npm run generate -- counterexamples SYSTEM... [--runs 100] [--seed 1] [--design "a=x b=y"]... [--add TOKEN]...
  *
  * It replays the stored tokens, searches every design (or those given by `--design`) for violations that it does not declare, and stores a
  * shrunk token for each. `--add` stores the violations of a run that was found in another way. A token that no longer shows its
@@ -125,7 +125,7 @@ class Collection {
     const isNew = !existsSync(file)
     if (isNew && designs.length === 0) return
     const text = [
-      `/** Runs in which a flawed design violates more than its \`breaks\`. \`npm run counterexamples -- ${this.#system.name}\` writes this file. */`,
+      `/** Runs in which a flawed design violates more than its \`breaks\`. \`npm run generate -- counterexamples ${this.#system.name}\` writes this file. */`,
       'import type { Counterexamples } from "#kit"',
       "",
       `export const counterexamples: Counterexamples = ${JSON.stringify(Object.fromEntries(designs), null, 2)}`,
@@ -164,5 +164,5 @@ const update = async (name: string): Promise<void> => {
 }
 
 Error.stackTraceLimit = 0
-if (positionals.length === 0) fail("name at least one system, as in: npm run counterexamples -- replication")
+if (positionals.length === 0) fail("name at least one system, as in: npm run generate -- counterexamples replication")
 for (const name of positionals) await update(name)

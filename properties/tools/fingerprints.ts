@@ -4,7 +4,7 @@
  * A fingerprint is one line with 4 tab-separated columns: the run, the digest of its trace, its verdict, and a hash of its metrics.
  * The hash covers only verdicts and numbers, so descriptions, messages and the names of metrics can change freely.
  *
- * `npm run fingerprints` rewrites properties/systems/scenarios/fingerprints.tsv. With `--print` it prints the lines instead, and with
+ * `npm run generate -- fingerprints` rewrites properties/systems/scenarios/fingerprints.tsv. With `--print` it prints the lines instead, and with
  * `--print --storms` only those of the storm scenarios and their designs. Other arguments select systems, as in `ring queue`.
  */
 import { createHash } from "node:crypto"

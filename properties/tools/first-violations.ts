@@ -1,5 +1,5 @@
 /**
- * `npm run found [-- SEEDS]` regenerates explore/shrink/first-violations.ts, which caches the number of the first failing run for each
+ * `npm run generate -- first-violations [SEEDS]` regenerates explore/shrink/first-violations.ts, which caches the number of the first failing run for each
  * seed. The shrinking tests read it, so that they need not search for those runs.
  */
 import { writeFileSync } from "node:fs"
@@ -15,7 +15,7 @@ const rows = shrinkCases.map((value) => {
 })
 writeFileSync(
   new URL("../simulator/explore/shrink/first-violations.ts", import.meta.url),
-  `/** Written by \`npm run found\`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
+  `/** Written by \`npm run generate -- first-violations\`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
 export const firstViolations: Readonly<Record<string, readonly number[]>> = {
 ${rows.join("")}}
 `,

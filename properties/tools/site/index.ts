@@ -1,5 +1,5 @@
 /**
- * `npm run pages FOLDER [SYSTEM]` writes the course as a static site, which also works from `file://`. With SYSTEM, the site has only
+ * `npm run generate -- site FOLDER [SYSTEM]` writes the course as a static site, which also works from `file://`. With SYSTEM, the site has only
  * the lessons and scenarios of that system.
  */
 import { mkdirSync, writeFileSync } from "node:fs"
@@ -11,7 +11,9 @@ const [folder, system] = process.argv.slice(2)
 const selected = scenarios.filter(({ name }) => system === undefined || folderOf(name) === system)
 if (folder === undefined || selected.length === 0) {
   process.stderr.write(
-    folder === undefined ? "a folder is missing: npm run pages public\n" : `there is no scenario of ${system}\n`,
+    folder === undefined
+      ? "a folder is missing: npm run generate -- site public\n"
+      : `there is no scenario of ${system}\n`,
   )
   process.exit(3)
 }

@@ -1,4 +1,4 @@
-/** Runs in which a flawed design violates more than its `breaks`. `npm run counterexamples -- projection` writes this file. */
+/** Runs in which a flawed design violates more than its `breaks`. `npm run generate -- counterexamples projection` writes this file. */
 import type { Counterexamples } from "#kit"
 
 export const counterexamples: Counterexamples = {

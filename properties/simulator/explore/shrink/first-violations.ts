@@ -1,4 +1,4 @@
-/** Written by `npm run found`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
+/** Written by `npm run generate -- first-violations`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
 export const firstViolations: Readonly<Record<string, readonly number[]>> = {
   "ack=local": [
     34, 48, 32, 10, 39, 47, 14, 34, 99, 15, 224, 14, 31, 53, 27, 42, 107, 32, 40, 33, 51, 24, 3, 26, 40, 29, 20, 75, 36,
