@@ -4,10 +4,15 @@
  */
 import type { Input, Operation } from "#run"
 import { endOf, faultShape } from "#world"
-import { affectedNodes, clusterOf, complexity, isRate } from "./faults.ts"
-import { parameterCosts } from "./parameters.ts"
-import type { Reduction } from "./reduction.ts"
-import { precisionOf } from "./times.ts"
+import {
+  affectedNodes,
+  clusterOf,
+  complexity,
+  isRate,
+  parameterCosts,
+  precisionOf,
+  type ShrinkContext,
+} from "./measures.ts"
 
 const sum = <A>(all: readonly A[], costOf: (each: A) => number | boolean): number =>
   all.reduce((total, each) => total + Number(costOf(each)), 0)
@@ -20,7 +25,7 @@ const textOf = ({ call }: Operation): string =>
   JSON.stringify(call, (_, value) => (typeof value === "boolean" ? Number(value) : value))
 
 /** The costs of an input, most important first. The first 2 decide most comparisons, so the rest are computed on demand. */
-function* costsOf(reduction: Reduction, input: Input): Generator<number | string> {
+function* costsOf(context: ShrinkContext, input: Input): Generator<number | string> {
   const { faults, operations, calmAt } = input
   // A few lost messages explain more than one rate of loss.
   const rates = faults.filter(isRate)
@@ -28,8 +33,8 @@ function* costsOf(reduction: Reduction, input: Input): Generator<number | string
   yield linesOf(input)
 
   // The cluster
-  const cluster = clusterOf(reduction, input)
-  yield* parameterCosts(reduction, input)
+  const cluster = clusterOf(context, input)
+  yield* parameterCosts(context, input)
   yield cluster.nodes.length - input.core.length
   yield Number(input.strategy !== "fifo")
 
@@ -49,16 +54,16 @@ function* costsOf(reduction: Reduction, input: Input): Generator<number | string
   // The times. A `late` fault should begin just before its message, and not at a round time.
   yield input.until
   yield sum(faults, (fault) => fault.for !== undefined)
-  yield sum(operations, ({ at }) => (at === reduction.earliest ? 0 : 1 + precisionOf(at)))
+  yield sum(operations, ({ at }) => (at === context.earliest ? 0 : 1 + precisionOf(at)))
   yield sum(faults, ({ kind, at }) => (kind === "late" ? calmAt - at : precisionOf(at)))
   yield sum(faults, (fault) => precisionOf(fault.for ?? 0))
   yield sum(faults, ({ kind, value = 0 }) => (faultShape(kind).unit === "micros" ? precisionOf(value) : 0))
 }
 
 /** Whether `input` is strictly smaller than `other`. The first cost that differs decides. */
-export const isSmaller = (reduction: Reduction, input: Input, other: Input): boolean => {
-  const otherCosts = costsOf(reduction, other)
-  for (const cost of costsOf(reduction, input)) {
+export const isSmaller = (context: ShrinkContext, input: Input, other: Input): boolean => {
+  const otherCosts = costsOf(context, other)
+  for (const cost of costsOf(context, input)) {
     const { value } = otherCosts.next()
     if (cost !== value) return cost < value
   }

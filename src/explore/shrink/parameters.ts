@@ -2,7 +2,8 @@
  * Shrinking passes that lower parameters (nodes, clients, keys), heal all nodes and remove forced yields. Only
  * parameters that vary between random runs change.
  */
-import { type Input, inPart, resolveParts } from "#run"
+import { type Input, resolveParts } from "#run"
+import { parametersOf, type VariedParameter, valueIn } from "./measures.ts"
 import type { Reduction } from "./reduction.ts"
 
 /** Sets a parameter of an input. A value that equals the scenario's default is left out of the input. */
@@ -10,38 +11,6 @@ const sized = (input: Input, { name, defaultValue }: VariedParameter, value: num
   const { [name]: _, ...others } = input.size
   return { ...input, size: defaultValue === value ? others : { ...others, [name]: value } }
 }
-
-interface VariedParameter {
-  readonly name: string
-  readonly min: number
-  readonly max: number
-  /** The scenario's own value. */
-  readonly defaultValue: number
-  readonly isInterval: boolean
-}
-
-/** The parameters that vary between random runs. Changing any other would change the scenario. */
-const parametersOf = ({ scenario, parameters }: Reduction): readonly VariedParameter[] =>
-  resolveParts(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters: size }) =>
-    Object.entries(system.parameters)
-      .map(([parameter, { min, max, isInterval = false }]) => ({
-        name: inPart(as, parameter),
-        min,
-        max,
-        defaultValue: size[parameter] ?? min,
-        isInterval,
-      }))
-      .filter(({ name }) => parameters.has(name)),
-  )
-
-const valueIn = ({ size }: Input, { name, defaultValue }: VariedParameter): number => size[name] ?? defaultValue
-
-/** A cost for each parameter that shrinking may change. An interval is simplest at its default. */
-export const parameterCosts = (reduction: Reduction, input: Input): readonly number[] =>
-  parametersOf(reduction).map((parameter) => {
-    const value = valueIn(input, parameter)
-    return parameter.isInterval && value === parameter.defaultValue ? 0 : 1 + value - parameter.min
-  })
 
 /** The parameters for which smaller values are simpler. */
 const amountsOf = (reduction: Reduction): readonly VariedParameter[] =>

@@ -6,7 +6,7 @@
 import { type Input, resolveParts, usesTcp } from "#run"
 import { Kind } from "#sim"
 import { type Fault, type FaultKind, faultShape } from "#world"
-import { affectedNodes, clusterOf } from "./faults.ts"
+import { affectedNodes, clusterOf } from "./measures.ts"
 import { callsOf } from "./operations.ts"
 import { withMinParameters, withRaisedParameters } from "./parameters.ts"
 import type { Reduction } from "./reduction.ts"
