@@ -4,8 +4,8 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { inputOfRun, sweep } from "#explore"
 import { type Events, facts, requests, responses, successes } from "#kit"
-import { collect, run } from "#run"
-import { Calls, cluster } from "#systems/cluster"
+import { collect, defineScenario, run } from "#run"
+import { Calls, cluster, topology } from "#systems/cluster"
 import { GeoDns } from "#systems/geodns"
 import { Cqrs } from "#systems/projection"
 import { BrokerApi, Queue } from "#systems/queue"
@@ -123,4 +123,13 @@ it("the backlog of a long outage delays new orders, which is no violation", { ta
     faults: faults("crash:b1@1s+20s,crash:b2@1s+20s,power:eu-west@21s+11s"),
   }
   expect(violated(run(scenario, input, { keep: "nothing" }))).toEqual([])
+})
+
+it("an order that was stored without a confirmation does not stand in for a confirmed one on the page", () => {
+  const call = (at: number, _tag: string) => ({ at, client: 1, call: { _tag } })
+  const calls = [call(500, "order"), call(5000, "order"), call(5001, "look")]
+  const script = { calls, faults: "cut:g1->c1@400+4s,pause:b1@4990+200", calmAt: 6000, until: 20_000 }
+  const scenario = defineScenario({ system: cluster, topology, script })
+  const [order, page] = collect(successes(Calls), run(scenario, scenario.script(1)))
+  expect([order?.id, page?.response]).toMatchObject(["o2", { orders: ["o1", "o2"] }])
 })
