@@ -12,7 +12,7 @@ import {
 import { describeFault, type NodeInfo, nameOfFault } from "#run"
 import { dropReasons, type Entry, Kind } from "#sim"
 import { listed } from "#text"
-import { type Fault, faultShape, groupsOf, linkEnds } from "#world"
+import { type Fault, type FaultKind, faultShape, groupsOf, linkEnds } from "#world"
 
 /** A sentence about a notable event, at a time in microseconds. */
 export interface Caption {
@@ -45,6 +45,9 @@ const slowCall = 150_000
 /** The faults that the entries of their nodes describe better. */
 const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
 const cutsOff = ["partition", "isolate", "sever"]
+
+/** What the keys and clicks for a node do to a whole region. */
+export const regionalFaults: Readonly<Record<string, FaultKind>> = { crash: "power", isolate: "sever" }
 
 export const initialState = () => ({
   health: new Map<string, "up" | "down" | "frozen">(),

@@ -197,6 +197,17 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
+  it("runs the cluster, and takes down a region whose name is clicked", async () => {
+    const page = await open("cluster/region-lost")
+    const first = await finishedRun(page)
+    await page.tap(nodeOf("eu-west"))
+    const { line, digest } = await finishedRun(page, first.digest)
+    expect(line).toContain("power:eu-west@2800ms")
+    expect(await digestOf(line)).toBe(digest)
+    await untilShows(page, "still", /is DOWN/)
+    expect(page.problems()).toEqual([])
+  })
+
   it("escapes hostile names", async () => {
     const page = await open(...hostile, ...load)
     await finishedRun(page)

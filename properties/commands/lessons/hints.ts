@@ -1,5 +1,6 @@
 /** Reads the last hint of a challenge as a student does, so that tests follow its text and not a copy of it. */
 import { expect } from "vitest"
+import { regionalFaults } from "#board"
 import { isPuzzle, lessons, pausesOf } from "#lessons"
 import { parseTime, targetsOf } from "#run"
 import { scenarioNamed } from "#scenarios"
@@ -17,13 +18,10 @@ const grammar = new RegExp(String.raw`^(\w+) (.+?)(?: from (.+?))? ${range}, and
 
 const microsOf = (text = ""): number => parseTime(text.replace(" ", "")) ?? expect.fail(`“${text}” is not a time.`)
 
-/** The same keys apply these faults to a region. */
-const regional: Readonly<Record<string, string>> = { crash: "power", isolate: "sever" }
-
 const parseHint = (text: string, regions: readonly string[]) => {
   const [, verb = "", named = "", others, ...rest] = grammar.exec(text) ?? expect.fail(`No test can follow “${text}”`)
   const { kind: own, undo, keys } = verbs[verb as keyof typeof verbs]
-  const kind = regions.includes(named) ? regional[own] : own
+  const kind = regions.includes(named) ? regionalFaults[own] : own
   expect(rest[2]).toBe(undo)
   const nodes = named.split(" and ")
   return {

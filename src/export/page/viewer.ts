@@ -4,7 +4,7 @@
  * inject faults and change the design, and the page then simulates and explains the new run.
  */
 import * as Result from "effect/Result"
-import { type Boards, formatBoardTime } from "#board"
+import { type Boards, formatBoardTime, regionalFaults } from "#board"
 import { cardInSteps, viewsInSteps, withChange } from "#report"
 import { type Card, type CardView, formatTime, type Input, type Scenario, withFaults } from "#run"
 import { type CaptionStop, type CardPlayback, Film, leadMicros, storyOf } from "#ui/film"
@@ -384,7 +384,7 @@ export class Viewer {
   }
 
   /** Injects a fault into a node at the displayed time, or ends the one that it has. */
-  #toggle(kind: string, node: string): void {
+  #toggle(tool: string, node: string): void {
     if (!this.allows.faults || this.#player.isChanging) return
     const { scenario, from, pauses } = this.#shown
     const { input } = this.#current
@@ -393,6 +393,8 @@ export class Viewer {
     const at = shortestFault * Math.ceil((isLate ? from : this.#player.at) / shortestFault)
     const { activeFaults, cast } = this.#view
     const { part, client } = cast.find(({ id }) => id === node) ?? {}
+    const isRegion = part === undefined
+    const kind = (isRegion && regionalFaults[tool]) || tool
     const servers = cast.flatMap((each) => (each.part !== part || each.client || each.id === node ? [] : each.id))
     const target = kind === "partition" ? `${node}|${servers.join("+")}` : node
     const active = activeFaults.find(({ fault }) => fault.kind === kind && fault.target === target)?.fault
@@ -405,7 +407,11 @@ export class Viewer {
       : withFaults(scenario, input, `${kind}:${target}${value}@${formatTime(at)}`)
     if (Result.isSuccess(changed)) this.#change(changed.success, at)
     else {
-      this.#refusal = client ? `${node} is a client, so it can only be isolated.` : changed.failure
+      this.#refusal = client
+        ? `${node} is a client, so it can only be isolated.`
+        : isRegion
+          ? `${node} is a region, so it can only crash or be isolated.`
+          : changed.failure
       this.#draw()
     }
   }

@@ -1,11 +1,9 @@
 /** Injects and heals faults. The board's captions report their effects, so a notice appears only if nothing could be done. */
+import { regionalFaults } from "#board"
 import type { FaultKind } from "#world"
 import type { FaultRequest } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
 import { deliveryMenu, faultRows } from "./menus.ts"
-
-/** What the keys for a node do to a whole region. */
-const regionalFaults: Partial<Record<FaultKind, FaultKind>> = { crash: "power", isolate: "sever" }
 
 export class FaultActions {
   readonly #controller: Commands
