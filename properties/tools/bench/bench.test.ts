@@ -104,8 +104,11 @@ it.each(Object.entries(groups).filter(([name]) => name !== "redis"))(
 )
 
 it("the group systems has a limit for each main system", () => {
-  const storms = topics[0]?.entries.map(({ system }) => `${system.name}/storm`)
-  expect(Object.keys(runLimits)).toEqual(expect.arrayContaining(storms ?? []))
+  const storms = topics
+    .slice(0, 2)
+    .flatMap(({ entries }) => entries)
+    .map(({ system }) => `${system.name}/storm`)
+  expect(Object.keys(runLimits)).toEqual(expect.arrayContaining(storms))
 })
 
 it("a table has three significant digits, and marks a ratio that is over its limit", () => {
