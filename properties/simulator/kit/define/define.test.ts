@@ -63,6 +63,7 @@ describe("a system definition", () => {
       { constraints: [{ rule: "keys is negative", on: ["keys"], holds: ({ keys = 0 }) => keys < 0 }] },
       'small: the default parameters violate the constraint "keys is negative"',
     ],
+    [{ quorum: { regions: 9 } }, "small: quorum.regions is 9; give a number of regions from 1 to 1"],
     [{ nodes: {} }, "small: nodes is empty; define at least one node"],
     [{ invariants: undefined, invariant: {} }, 'small: unknown field "invariant"; expected invariants'],
     [{ parameter: {} }, 'small: unknown field "parameter"; expected name, description, nodes, '],
