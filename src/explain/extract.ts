@@ -213,6 +213,12 @@ const systemOf = ({ body }: SourceFile, namespace: string | undefined): string |
     .find(({ specifiers }) => specifiers.some(({ local }) => local.name === namespace))
     ?.source.value.match(/^#systems\/([\w-]+)$/)?.[1]
 
+/** If the default is a variant, a value without a variant differs from it by the algorithm's own methods. */
+const overriddenBy = (sources: readonly DesignSource[] = []): readonly DesignSource[] =>
+  sources.flatMap(({ overrides }) =>
+    overrides.map((each): DesignSource => ({ ...each, kind: "declaration", overrides: [], marked: [] })),
+  )
+
 /** The code of the values that a system takes from another, as in `borrow(Ring.designs.check, { epoch: …, cached: … })`. */
 const borrowedDesigns = (folder: string, nodes: readonly Located[]): SystemSource["designs"] => {
   const borrowed = nodes.flatMap(({ node, file }) => {
@@ -228,11 +234,8 @@ const borrowedDesigns = (folder: string, nodes: readonly Located[]): SystemSourc
     const sourcesOf = (name = "") =>
       (designs[name] ?? []).map((each) => ({ ...moved(each), overrides: each.overrides.map(moved) }))
     for (const { names } of choices) {
-      // If the default here is a variant there, the algorithm's own methods are what differs from it.
-      const original = sourcesOf(names[0]).flatMap(({ overrides }) =>
-        overrides.map((each): DesignSource => ({ ...each, kind: "declaration", overrides: [], marked: [] })),
-      )
-      for (const name of names) found[name] = sourcesOf(name).length > 0 ? sourcesOf(name) : original
+      for (const name of names)
+        found[name] = sourcesOf(name).length > 0 ? sourcesOf(name) : overriddenBy(sourcesOf(names[0]))
     }
   }
   return found
@@ -263,7 +266,11 @@ export const extractSystem = (folder: string): SystemSource => {
       for (const design of taggedDesigns(excerptOf(file, declaration)))
         designs[design] = [...(designs[design] ?? []), declarationSource(classes, file, declaration)]
   for (const choice of nodes.flatMap(choiceAt))
-    for (const value of choice.values) designs[`${choice.name}=${value}`] ??= conditionsOf(nodes, choice, value)
+    for (const value of choice.values) {
+      const name = `${choice.name}=${value}`
+      designs[name] ??= conditionsOf(nodes, choice, value)
+      if (designs[name].length === 0) designs[name] = overriddenBy(designs[`${choice.name}=${choice.default}`])
+    }
 
   const readme = join(folder, "README.md")
   const [overview = ""] = existsSync(readme) ? readFileSync(readme, "utf8").split(/^## /m) : []

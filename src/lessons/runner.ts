@@ -1,6 +1,6 @@
 /** Builds and executes the runs of lessons. It caches them, because several steps of a lesson need the same run. */
 
-import { DefinitionError, type Design, declarationOf, isCorrect } from "#kit"
+import { DefinitionError, type Design, declarationOf, isCorrect, type System } from "#kit"
 import { cardInSteps, scriptCardInSteps } from "#report"
 import {
   type Card,
@@ -169,9 +169,16 @@ export class LessonRunner {
   isCorrect(lesson: Lesson, repair: Repair): boolean {
     const { scenario, input } = this.input(lesson, repair)
     const parts = resolveParts(scenario, input)
+    // A lesson on safety may run on a simpler algorithm, whose only flaw is that it can stall.
+    const isGiven = ({ designs }: System, [choice, value]: readonly [string, string]) =>
+      lesson.invariant !== "available" &&
+      repair.design?.[choice] === undefined &&
+      designs[choice]?.values[value]?.breaks.join() === "available"
+    const repaired = ({ system, design }: (typeof parts)[number]) =>
+      Object.fromEntries(Object.entries(design).filter((each) => !isGiven(system, each)))
     if (lesson.repairsAreTests !== true)
       return (
-        parts.every(({ system, design }) => isCorrect(declarationOf(system, design))) &&
+        parts.every((part) => isCorrect(declarationOf(part.system, repaired(part)))) &&
         unmetConstraints(scenario, input.size).length === 0
       )
     const design: Design = Object.fromEntries(

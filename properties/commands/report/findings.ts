@@ -8,9 +8,9 @@ import { scenarios } from "#scenarios"
 
 const smallest = {
   "ack=local":
-    "sg1.i1aKSC0qdDPIKUpyc1WCG4wSMqBQMSlWMDYzA8VWfl5-SjkoVHAHANgKeBoxdjA2MTXUNjE2RsR9NbboNcQSkzpKOSDzjcwNdJRScyARqmRlZGqANUGnGWZbZiYrxQIA6YLF",
+    "sg1.i1aKSC0qdDNJiS_OCVVAzm2Jydl5-eU5qSnpqSm6YBOKdYtLi8oyy1KV4A5ACUFQ6JkWKxibmYFiNT8vP6UcFHq4AwrslILEopJMkDlWeYbQhGZsYmqobWhkYIBILNXY0oMhlqgHlQvpSlZG5gY6Sqk5kBSgZGVkaoCRA2IBdr5v",
   "ack=memory":
-    "sg1.i1aKSC0qdDM2Ka7K8VWCG4wSMqBQMSlWMDYzA8VWfl5-SjkoVHAHANgKeBoxdjA2MTXUNjE2RsR9NbboNcQSkzpKOSDzjcwNdJRScyARqmRlZGqASNDwFG6go5RmmG2ZmawUCwABFXs",
+    "sg1.i1aKSC0qdLNID_KtKFdAzm2Jydl5-eU5qSnpqSm6YBOKdYtLi8oyy1KV4A5ACUFQ6JkWKxibmYFiNT8vP6UcFHq4AwrslILEopJMkDlWeYbQhGZsYmqobWhkYIBILNXY0oMhlqgHlQvpSlZG5gY6Sqk5kBSgZGVkaoDIAbAsEQsAnbmd",
   "apply=on-arrival": "sg1.i1ZyBIGUSJ8It1AluMEoIWMEChkjAwMlHSUwikYyABK7FgYG2qZgBYi4NAClOEh8KOXn6SYWFWWWgRJeLAAFZU7",
   "backlog=unbounded":
     "sg1.7dbLatwwFAbgV_nxOgcsa3Rxl4Fu8wIhBPk6nnh87LE1kQ159-KOKA00i5R2UwoCIQT6QDrSr8fk60P7PN3f58tY4ufbVvJwrS9tPSc_uHf7RZ09-Q4kTswOSoNkO1uQHKUBydfzADpUnQYdvDuClMkcSNXegtS0CpDaFgnyQ-NBojl7B3J62QeqTjtQ0RQapN3ag_TAK0hvPgOZKh9BhjMJMmE6gqyTHmSHuQTlshWgvFISlF_YgPKNJ5BfW7M71_OU3CUsqqJcwd6oHmxMM49grdyrBKuDOHRgvbSDB0uV5gLsuajB65Ax2C7zicFyK48b2La2H8Hqaq8vYFFxdQGbLqxgMZV5F8BirVyz9zsabmqIbIhuiHCIcoh0uNnhhoeoh8iH6Ie9TgX-QvuwzNPfKL1_Y-LDSyc_vZT8tJH-n_gTB_V0l_w6euT-s2i_v7J1f0uQ5EuWq_fZE5NGpMLsRuHKl553xg97GlZ1lbw9fQMDwq6",
@@ -20,7 +20,7 @@ const smallest = {
   "read=cookie":
     "sg1.i1ZydHR0dIr0czHISleCG4wSMobmRgYGCobFCoYGBgqmBgYKlsYGSjpK5YaWCkUWlgpFliAeLIRwhgpRvjEjRpE5yAeQDJZn7GCgbWlggJKKDHSqYTkhOT8_OzMVktrTTJRiAQ9SNQ",
   "read=primary":
-    "sg1.i1ZydHR0dAoOznOp9FWCG4wSMoZmlgYGCuYGBgoGSjpK5eagIEHxPchxuvnlebqoFqE4M1ZHCZFMjA0M0OIdOV5zQIZaGsOj0wzsF2jaLijKzE0EJehYAAeiWv",
+    "sg1.i1ZydHR0dM2rKs4w8VVAzm0gG3Ur80uLdMHai5XgtqIEm6GZpYGBgrmBgYKBko5SuTkovFCCBmxOfnmeLqorUPwQq6OESEPGBgZoiQI50nNAhloaw-PaDOxRaMIvKMrMTQSl9lgAx_VQ",
   "read=sticky":
     "sg1.i1Yy9Mou9KgKK3MtylaCG4wSMqBQAYWIko5SfoZBFSjKUH0PcpxufnmeLqpFKF6J1VFCJIFqbLFriBmRhjpKOSAbDHSUUnMgsalkZWQK9hs0rReXZCZnVyrVxgIA3r-t",
   "recover=trust-length":

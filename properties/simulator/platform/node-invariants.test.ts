@@ -160,6 +160,20 @@ describe("available", () => {
     expect(await resultOf("stalls", invariants, false)).toBe("a call of c2 never returns although no fault interferes")
   })
 
+  it("passes the name and the client of a call to `needs`", async () => {
+    const promising: Invariants = ({ available }) => ({
+      available: available("Reads need the server.", {
+        duringFaults: () => ({
+          settle: 300,
+          within: 400,
+          needs: ({ name, client }, { connected }) => name === "read" && connected(client, "server"),
+        }),
+      }),
+    })
+    expect(await resultOf("none", promising)).toBe("holds")
+    expect(await resultOf("fails", promising)).toContain("the read call of c2 has the nodes that it needs, but fails")
+  })
+
   it("excuses the calls that may fail", async () => {
     const lenient: Invariants = ({ available }) => ({
       available: available("Writes succeed.", { mayFail: ({ name }) => name === "read" }),

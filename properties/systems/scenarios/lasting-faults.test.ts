@@ -3,7 +3,10 @@ import { expect, it } from "vitest"
 import type { System } from "#kit"
 import { defineScenario, every, run, type Script } from "#run"
 import { geodns } from "#systems/geodns"
+import { partitionedLog } from "#systems/partitioned-log"
 import { queue } from "#systems/queue"
+import { replication } from "#systems/replication"
+import { ring } from "#systems/ring"
 import { Kind } from "#world"
 
 const call = (at: number, _tag: string, fields = {}, client = 1) => ({ at, client, call: { _tag, ...fields } })
@@ -39,4 +42,25 @@ it("a region serves a session whose last change has left the document as it was"
     call(10_000, "look", { ...cart, via: 1 }),
   ]
   expectServed(geodns, "cut:us-east->us-west@2950+200", calls, { users: 0, regions: 3 })
+})
+
+it.each([
+  ["a donor", "s2"],
+  ["the recipient", "s4"],
+])("all keys stay readable during a resize while the coordinator cannot reach %s", (_, shard) => {
+  const calls = [
+    every(20, 24, (at, key) => call(at, "put", { key }), 200),
+    call(1100, "resize", { shards: 4 }, 2),
+    every(100, 48, (at, nth) => call(at, "get", { key: nth % 24 }), 4000),
+  ]
+  expectServed(ring, `cut:m1->${shard}@1s`, calls, { keys: 24 })
+})
+
+it("a client finds the new primary although the old one and its replica are still reachable", () => {
+  expectServed(replication, "partition:n1+n2|n3+n4+n5@1s", [call(4000, "write", { key: 0 })], { nodes: 5 })
+})
+
+it.each([1, 2, 3])("consumers leave broker%i when it is cut off from the controller", (nth) => {
+  const appends = every(500, 4, (at, key) => call(at, "append", { key: key % 2 }), 4000)
+  expectServed(partitionedLog, `partition:broker${nth}|controller@1s`, [appends])
 })

@@ -67,28 +67,38 @@ const shapesOf = (
 
 /**
  * Injects one fault that lasts until the recovery phase. It hits a link that has just been used, or one of its ends, so it favours leaders
- * and busy nodes. Each pair of roles has the same chance, however many messages it exchanges.
+ * and busy nodes. Each pair of roles has the same chance, however many messages it exchanges. But a third of the faults splits
+ * a group of replicas at its busiest node, because a leader that still reaches its clients is the hardest to replace.
  */
 export const lastingFault = (run: Run, prng: Prng): Nemesis => {
   const { nodeInfos, input, scenario } = run
   const share = (of: number) => Math.ceil((input.calmAt - run.now) * of)
   let startsAt = run.now + share(earliestStart) + prng.below(share(latestStart - earliestStart))
-  const links = new Map<string, readonly [server: NodeInfo, peer: string]>()
+  const links = new Map<string, readonly [server: NodeInfo, peer: NodeInfo]>()
+  const received = new Map<string, number>()
   return {
     isTrigger: ({ at, kind, node, peer }) => {
-      const [from, to] = [nodeInfos[node], nodeInfos[peer]]
+      const [to, from] = [nodeInfos[node], nodeInfos[peer]]
       if (kind !== Kind.deliver || from === undefined || to === undefined || from === to) return false
       const [server, other] = from.client || (!to.client && prng.chance(0.5)) ? [to, from] : [from, to]
-      links.set(`${server.part} ${server.role} ${other.role}`, [server, other.id])
+      links.set(`${server.part} ${server.role} ${other.role}`, [server, other])
+      received.set(to.id, (received.get(to.id) ?? 0) + 1)
       return at >= startsAt
     },
     nextFaults: (id) => {
       startsAt = input.calmAt
-      const allowed = shapesOf(nodeInfos, ...prng.pick([...links.values()]), prng).filter((shape) =>
+      const inGroups = [...links.values()].filter(([server, peer]) => server.role === peer.role)
+      const splits = inGroups.length > 0 && prng.chance(1 / 3)
+      const [one, other] = prng.pick(splits ? inGroups : [...links.values()])
+      const swaps = splits && (received.get(other.id) ?? 0) > (received.get(one.id) ?? 0)
+      const allowed = shapesOf(nodeInfos, swaps ? other : one, (swaps ? one : other).id, prng).filter((shape) =>
         shape.every(({ kind }) => scenario.faultLimits?.excluded.includes(kind) !== true),
       )
+      const onLinks = allowed.filter((shape) => shape.every(({ kind }) => kind === "partition" || kind === "cut"))
       const at = run.now + 1
-      return prng.pick(allowed).map((fault, nth) => ({ ...fault, id: `${id}-${nth}`, at, for: input.calmAt - at }))
+      return prng
+        .pick(splits && onLinks.length > 0 ? onLinks : allowed)
+        .map((fault, nth) => ({ ...fault, id: `${id}-${nth}`, at, for: input.calmAt - at }))
     },
   }
 }

@@ -5,7 +5,7 @@ import type { Watch } from "./invariant.ts"
 
 /** The state of the nodes and links under the current faults. A function throws if it gets an unknown node. */
 export interface Health {
-  /** The ids of the nodes that have a role. */
+  /** The ids of the nodes that have a role. The clients have the role `client`. */
   readonly nodes: (role: string) => readonly string[]
   /**
    * Whether no fault affects these nodes or clients, and all of them reach each other in both directions, without loss or added delay.

@@ -162,7 +162,7 @@ export const designs = {
       },
       async: {
         description: "Orders are always acknowledged at once, however large the replication lag is.",
-        variant: variants.unboundedLag,
+        variant: [variants.unboundedLag, variants.withoutCheckQuorum],
         breaks: ["losses-stay-within-the-rpo"],
         unspecified: beforeCommit,
       },

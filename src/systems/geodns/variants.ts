@@ -208,13 +208,24 @@ export const boundedLag = acknowledgeEarly(({ rpo }) => rpo)
 /** `ack=async`: replication lag is unlimited. A partitioned region keeps acknowledging orders, and the failover loses them all. */
 export const unboundedLag = acknowledgeEarly(() => Number.POSITIVE_INFINITY)
 
+/** `ack=async`: the active region never depends on the others, so it also keeps its role without their replies. */
+export const withoutCheckQuorum = variant(
+  OrderReplica,
+  (Base) =>
+    class extends Base {
+      override logDesign() {
+        return { ...super.logDesign(), guard: "none" as const }
+      }
+    },
+)
+
 /** `promote=at-once`: a region promotes itself without a majority. Both sides of a partition then accept orders (split brain). */
 export const promoteWithoutQuorum = variant(
   OrderReplica,
   (Base) =>
     class extends Base {
       override logDesign() {
-        return { ...super.logDesign(), promote: "latest" as const }
+        return { ...super.logDesign(), guard: "none", promote: "latest" } as const
       }
     },
 )

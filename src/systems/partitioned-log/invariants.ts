@@ -22,6 +22,7 @@ import {
   type Watch,
 } from "#kit"
 import { allPartitions, formatPartition, groupPartition } from "./config.ts"
+import { duringFaults } from "./during-faults.ts"
 import { EpochBegan, elections, HighWatermark, logChanges, logWrites, ObservedLogs } from "./facts.ts"
 import { DatabaseApi, Effects, PartitionStates, type Position, ProducerApi } from "./messages.ts"
 
@@ -354,7 +355,11 @@ export const invariants = {
     },
   ),
   "partitions-are-linearizable": partitionsAreLinearizable,
-  available: available("Without faults, every append and read succeeds.", ProducerApi),
+  available: available(
+    "Every append and read succeeds, and entries are processed in time, while the controller and 2 brokers are healthy and reachable.",
+    ProducerApi,
+    { duringFaults },
+  ),
   "read-to-the-end": eventually(
     "After faults stop, consumers read every partition to its end, and have processed every acknowledged entry.",
     merge(commits, successes(ProducerApi, "append")),

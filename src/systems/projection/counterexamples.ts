@@ -109,6 +109,8 @@ export const counterexamples: Counterexamples = {
       "sg1.TZPBDoIwEER_pdmjQkKLQOHkwT9QExPjodCSNFRai8X492ZBkl72tNnMzsy7w_VUprIs-r4aSEzbrNVnSoVXqVedGrFekaeba6zKspxQHIxDArasW_NC0w6xP0Kieie-T7yEoTpvZejeyzcqeIsBsgTaoI1ckw7eI9_QwO1yBlS9gbs78jrfU7awgUoUcZQ4RqwRjvwvT5BkSInVkx2hwT231r4vmOQzPH4Ha34",
   },
   "rebuild=in-place": {
+    available:
+      "sg1.jZNPC8IwDMW_SujVDtq0dpt3b8PzQDx0W2GDuhb3D_HLS92U6kkIOSXhvV94Z9KWjShuRXkajxCnTc-6s1vUIphvXAIVY6BCkyghVQI4ZwgizxShxCE4CU6Bw_DiWkIt1oqxWV0Zu95vpnr8tVxNnQ2u584s31aH1i1hT9-vph9fSNYh9s8QDwiilOcoUi6nYbfPFGKmpoFQEowa8Bw8grPawyZyIJTRx0fdgXR94q2uzZopzxJGLk8v2rc",
     "views-are-recent":
       "sg1.i1YqSgk3NDfJiIh3DVVAzm1lmanlxbqJRam6RanJqXmg5IUUprBQM7KwMDBQMAITZoYGCoYGBuBgy02Pctct8QRxwGGHHFhFqUmlmTkg74DsQPNDZklGSlFiOcS2lNLkEpB8rI6Sko4SyM5UhQJDhQIjhfycxAIFqIpiJR0DnWq4sVZKmXm6BTmJyalKtbEAgVvt",
   },

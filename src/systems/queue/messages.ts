@@ -60,12 +60,15 @@ export const BrokerApi = RpcGroup.make(
 )
 export type BrokerRpc = RpcGroup.Rpcs<typeof BrokerApi>
 
+/** The longest delay of a message, in milliseconds. */
+export const maxDelay = 1000
+
 /** The calls of clients. `delay` is in milliseconds. */
 export const ProducerApi = RpcGroup.make(
   Rpc.make("publish", {
     payload: {
       poison: Schema.Boolean,
-      delay: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 1000 })),
+      delay: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: maxDelay })),
       key: Message.fields.key,
     },
     success: Accepted,

@@ -68,19 +68,20 @@ describe("targeted runs", () => {
     })
   })
 
-  it("aim at quorums in 1 of 3 cases if the system has replicas", () => {
+  it("have one long fault in 1 of 7 cases, and aim at quorums in 1 of 3 others", () => {
     const hows = Array.from(
-      { length: 30 },
+      { length: 42 },
       (_, nth) => targetedRun(baseline, (input) => input, 1, nth, undefined, false).how,
     )
-    expect(hows.filter((how) => how.startsWith("bare quorums"))).toHaveLength(5)
-    expect(hows.filter((how) => how.startsWith("rounds"))).toHaveLength(5)
+    expect(hows.filter((how) => how.startsWith("steady calls"))).toHaveLength(6)
+    expect(hows.filter((how) => how.startsWith("bare quorums"))).toHaveLength(6)
+    expect(hows.filter((how) => how.startsWith("rounds"))).toHaveLength(6)
   })
 
   it.each(["acks", "quorums"] as const)("of the strategy %s obey the limits of random faults", (strategy) => {
     const scenario = named("queue/storm")
     let wipes = 0
-    for (const { input, begun } of runsOf(scenario, strategy, runs(12))) {
+    for (const { input, begun } of runsOf(scenario, strategy, runs(20))) {
       begun?.stop()
       expect(validateInput(scenario, input)).toBeUndefined()
       // The shrinker normalises every candidate, so it could not reproduce a run that this changes.

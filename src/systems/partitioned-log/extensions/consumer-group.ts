@@ -124,6 +124,7 @@ export class Coordinator {
 
   *keepAlive(consumer: string, generation: number): Coordinated {
     const group = yield* this.#renew(consumer)
+    yield* this.#replica.requireFollower()
     if (generation !== group.generation) return yield* new IllegalGeneration()
   }
 

@@ -53,8 +53,7 @@ const roleChanges = (run: Recording) => {
 const shortestRole = 0.03
 
 /** One lane of roles for each replica. `steps` pins a step at the time when a node is the primary. */
-export const roleLanes = (run: Recording, steps: Readonly<Record<string, number>> = {}) => {
-  const changes = roleChanges(run)
+export const roleLanes = (run: Recording, steps: Readonly<Record<string, number>> = {}, changes = roleChanges(run)) => {
   const pinned = (label: Label, step?: number) =>
     typeof label !== "string" && label.label.startsWith("primary") ? { ...label, step } : label
   const laneOf = (name: string) =>
@@ -130,7 +129,12 @@ export const lostWrite: CardSpec = {
   faults: "crash:n1@2s+3s",
   views: (run, { problem }) => {
     const from = Math.max(0, Math.floor(problem.first(faults).at - 0.5))
-    return [logsAtFailover(run), lanes({ title: "the role of each node", from, to: from + 3 }, roleLanes(run))]
+    // A split vote is too short for its labels, so a candidate counts as a replica.
+    const changes = roleChanges(run).filter(({ value }) => typeof value === "string" || value.label !== "candidate")
+    return [
+      logsAtFailover(run),
+      lanes({ title: "the role of each node", from, to: from + 3 }, roleLanes(run, {}, changes)),
+    ]
   },
   text: (problem, fix) => {
     const { fault, old, election, lost, acknowledged } = failoverOf(problem)

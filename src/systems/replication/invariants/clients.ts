@@ -20,6 +20,7 @@ import { expired, timedOut } from "../client.ts"
 import { snapshotParameter, timing } from "../config.ts"
 import { Appended, Applied, lastRecovered, Recovered, Reset, SnapshotInstalled, Truncated } from "../facts.ts"
 import { AllCalls, Calls, isReply, keyName } from "../messages.ts"
+import { duringFaults } from "./during-faults.ts"
 import { explainedEntries } from "./observed-logs.ts"
 
 const positionOf = (version: LogPosition | undefined) => version && ([version.epoch, version.lsn] as const)
@@ -172,9 +173,10 @@ export const readsReturnWrittenValues = always(
 )
 
 export const availableUnlessSlow = available(
-  "Without faults, every read and write succeeds, unless nodes are set to apply entries slowly.",
+  "Every read and write succeeds while its client reaches the primary of a healthy majority, unless nodes are set to apply entries slowly.",
   AllCalls,
   {
+    duringFaults,
     // Nodes that apply slowly reject writes (backpressure), and may not reach a session's token before its read times out.
     // A change of members may be invalid, or be replaced by a later one. With lag, its steps can exceed the deadline.
     // With frequent snapshots, the table of requests is so short that a session expires between two of its calls.
