@@ -32,7 +32,6 @@ export const counterexamples: Counterexamples = {
     "keys-keep-their-order":
       "sg1.tZRNi8IwEIb_yjDnBvJhGuu1rLCgoMiiy7IHQ6IGQy1ttfWw_10SKeS2uLCXnOZlMg_zzBee3e1QKb_-2HxCaluASs7W1qQ7WdeQaBVm-KQ5UuNqSimw-OSKAzHqaECIKUhFQUoFohBAI8oNX-zKVTls35ph3pWr9dwc9bss5G4Z1iBBO8LmKeP6qr1rT5hhfXHtpcLZYe9bm6Gxfv_EEgfEAZPZf0vlcvKnXKGKMXd_qR_jL1TTf6plMg9rgBlqBpqDFmA09Ax6Dr2AfhJcTL3rGhdsjH8P9xBnGG4paZ23Vefv-PP9AAYMnE",
   },
-  "producer=new-id": {},
   "release=forget": {
     "acknowledged-messages-are-processed":
       "sg1.VZMxDsIwDEWvEnmllZKGBSYYWbsihqRxQ9VAIrtVJ-6OTIXUerLk5ev5_TtcZdypadub2rbNdeM7LwlDxFC_kNlF5NoR1oVyh8wogVa2f4bCz1qtlWGooAjBPacy-zTwU4554PyGc-8SYwUBk9uHW8zF6KM-WK2hAm-Ub5S3Kni1GDElUp7L-vYl04i07ltBJhpEoR9rwoSOpS19pogTfB5fu1ba",
@@ -44,6 +43,8 @@ export const counterexamples: Counterexamples = {
   "release=never": {
     "acknowledged-messages-are-processed":
       "sg1.VZMxDsIwDEWvEnmllRLCxAQDHKEMiCFp3FI1NJFNlYm7I1MhtZ4sefl6fv8OZ5lb6JrrRa3b5tpxSiVi6DHUL2R2PXLtCOtMqUVmlEAL2z9D4Wet1sowVJCF4JZTnn0c-CnHNHCa4Ni5yFhBwOi24Yo5GX3QO6s1VOCN8nvlrQpeFSOm9JTmvLy9JBqRln0tyJsGUejHmjCiY2nLJCWHz-MLTucd",
+    available:
+      "sg1.TZNBCsIwEEWvMsw6QjOtprhyoxdQV-IioZEGQhsyTYO3l9BWuvvLz-O9F9Lt8Z3vST3zFfa16Vk7v6a2ENxIUctADAeZ9BEFjlVh1OxxhGS84x4FhtHxOOD5oz1bgZ31evuwWtOZS0tKSUq8iZTpIqk6VaQSo0AjwRCYGjoDWUImyDXkpujy16EROEVnl8WDDtyP04o5Wm81l1CG0vfifqAmQqjbiO8ftALU",
     "every-group-gets-every-message":
       "sg1.hZM9C4MwEIb_ypG1CjbRKh0LXRxKQToVh6TGD0iN5JTQf1_OUJB26JoLx917z3NnYq4u5aO8nm8WtraRCq-4c3aZ4k7PGIeHp0aUHXULsX7i4wUCRzikAvIkWaMTlZQn7YjFn8CmRZkBexaxyQ5oR3ZspUEdsUYb-TX-_781lUja0bq5D8TlOd-lRcoipvagOCgBjQK_B8_BC_Ap4bbFaXYDAbdexmmjJZJbI60ddGmzRbUZq98j3_E",
   },
