@@ -7,7 +7,7 @@ import { filesMatching } from "../support/glob.ts"
 /** Classes that are values or small utilities, and not parts of a node. */
 const unlisted = ["Poison", "Watermark"]
 
-describe.each(topics[0]?.entries.map(({ system }) => system.name) ?? [])("%s", (name) => {
+describe.each(topics.slice(0, 2).flatMap(({ entries }) => entries.map(({ system }) => system.name)))("%s", (name) => {
   const folder = new URL(`../../src/systems/${name}/`, import.meta.url)
   const read = (file: string) => readFileSync(new URL(file, folder), "utf8")
   const files = filesMatching("**/*.ts", folder).filter((file) => !/^(invariants|view|cards)\b/.test(file))

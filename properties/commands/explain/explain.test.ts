@@ -50,7 +50,7 @@ describe("extraction", () => {
   })
 })
 
-const mainSystems = topics[0]?.entries.map(({ system }) => system.name) ?? []
+const mainSystems = topics.slice(0, 2).flatMap(({ entries }) => entries.map(({ system }) => system.name))
 
 describe.each(systems.map((system) => [system.name, system] as const))("%s", (name, system) => {
   it("has code for every design, and its text fits the terminal", async () => {
