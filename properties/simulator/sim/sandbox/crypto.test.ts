@@ -83,7 +83,8 @@ describe("crypto.subtle", () => {
             subtle.sign(algorithm, signing, message),
             subtle.verify(algorithm, verifying, real, message),
             subtle.verify(algorithm, verifying, real, bytes(41)),
-            subtle.verify(algorithm, verifying, real.slice(1), message),
+            // Without its first byte, 1 in 256 RSA signatures is the same number, and still valid.
+            subtle.verify(algorithm, verifying, real.slice(0, -1), message),
           ]),
         )) as [string, ...boolean[]]
         expect(verdicts).toEqual([true, false, false])
