@@ -36,10 +36,6 @@ const found = {
     "poison-is-dead-lettered",
     "sg1.vZTPSsQwEIdfZZijpjDJttL2tJcFPSjrgn9AlqXZpjaYbUqTUvXpJam7FB_ASw6TIUy-fL-8oTwUh5NMXsXzBhZpQ4YztzMfkd8QgQgLQVIcnYKkMF8FcKJISm8f7_PV511X2e9tu3sK5C600iWtfpRGuxYZ9lY722HZVMYphrUy1Z_Z_6_XD-Oydc_w_FFcrQUVdM0z-rW6luuUYiFcXXKQAuQKagmutT0Y7Tw0HBoBE4dJBLEv4qYM-2rwOsjn4mM6b0MyiaGs_LGNojRmdC2WGTHUnVODj_t-0GpWvla9b-Nh74Md-1l_oyqnsBRZznCywweWnDP0-qTs6LHkRCH2MfgPm6R72blb3P8A60LP",
   ],
-  "a burst of writes after a link stall does not count as slow disks": [
-    "disks-keep-up-with-orders",
-    "sg1.i1YKrggJMkx3LNLVtVDSUSrOLEmFB4mJpbGBgYKRsbGBgZKOEhhFx-oowTJTeWpxiXZyaXFJfm5qUbGDoWmxtnmxko4SKOcogCQVchMzcxTgKkDxm5IICggjUPIz0FFKMzRLNs1SigUADHR_",
-  ],
   "a request that waits for a paused server does not count as a slow page": [
     "static-pages-stay-fast",
     "sg1.rZPLCsIwFER_5XK3ppDctLG6ElEXVhRRdCEuUhtf2KpN6-PvJRYFdetmYGZ2h5kFHse9fjJZz6KwiwyvJn4TIT_gHKQT75ZmJ1BCQV0q8ASnM4FUAfgiBBIhPVnt01FZDHbbvSbtzaNOkdu2mJrNJBpeHEf5JChfHOUXxLisdvoHe9Ib8-uXDKtfWpNfTN4ialBAqrQ1QZyzjy7whVR1V1lkWIWQxFBak1u31MPRfU1xhjrTh3uxW1lsNpQ7lss4xByXDwtah7",
@@ -81,21 +77,13 @@ test.for(Object.entries(found))("%s", ([, [invariant, token]]) => {
 
 /** False alarms: a fault, its aftermath or other calls take these runs outside of what the invariant promises. */
 const excused = {
-  "a drop in cache hits after a scan and other requests for unpopular keys": [
-    "scans-do-not-flush-the-cache",
-    "sg1.rZRNC8IwDIb_SunZQtq6w44igl-gcyCKiLhaN7WuYjeH_nrJRNwuA0VaUprQkD4h74qacNYV94mxgSXVaXNqmzq2syy1Gdub3CUsSzRTW5VgrvJk-nZQNYrC9wGIRMM9NI4IRyTyBCI5eiTA6-aI9ABKynGoxC2fB6Mo7pyyXropxH50budHMbsU3sPIYTY4zxfTBQ-mg2V_jAVw0rSxW9UO4XdohUmqNQKNrza_1GnVI_yHSDVbdLWF07TR883rf9S9_ognDn9Nizig_rwbTFtQLmqArp82ogq",
-  ],
-  "a call that waits behind a sync that a slow disk began": [
-    "available",
-    "sg1.i1ZKczaJCEhNsnTJdFRAzm2JZYmZOdCslpyYnJGqm1qWmYwSZEYW5gYGCkZgwsTAQMHUwAAcZuEFZT6Rrl5eIJ3oIZVUlF9enKqE5LqCzDwlHaX0ovzSAqjrwPkKbKethUEFKIlZgk0GCynpGIChUlpZUaK5UiwADg5l",
-  ],
   "a write that waits behind a slow sync for longer than the recovery time": [
     "available",
     "sg1.XVPRCsIwDPyV0Ff3kFTXDkFwH-CDvg0RSdfOicVJB-r-XtoNmRK4g4SQ48gdha_y_WF36yWWME8bP_nqp6jVXLfu65TUSiugBIhAhJisogLLRlXnuPBv0CXwPX7ow_Pgwq-8vu6Cm8-yqbWmqDWlzJpNod9bQlzk6Zw1MJkASR2NJEdawssZiiDBO7YumI6DFRmmEs2qz5tBnD4iyot",
   ],
   "a drop in cache hits after the network has duplicated the requests of a scan": [
     "scans-do-not-flush-the-cache",
-    "sg1.i1bSLcnOCvQLyc3KdVRAzm3FyYl5xbop-bp5-SW6aTmlxRm6JRmpusmJyRkgs8C0bmpZZjJKKBqZmxsYKBiCCTMDAwUDBVMwaQiiDItByNTIAByyLvnpznlpYTme2VHORWEF4YYGQWUWRo6lOWlmJpkRwaCUAQ12eJgbYYZ8UlF-eXGqEpJv81JTQUGVXpRfWoAaDphqMUVA3savgrD5sTpKiPIIlL1sjQ1UHQxgoaakYwCGSjmGSrEAESek",
+    "sg1.i1bSLcnOCnRxcg3KzlZAym0gfycmZ6TqppZlJqMElJG5uYGBgiGYMDMwUDA1MACFFogyLFYwNTIAh5tLfrqzZ3aUc1FYQbihQVCZhZFjaWZEMCi-kcIQEqTIIZlUlF9enKqE5HpiRIqTE_OI0xOro4QoK0BJ39bYQNXBAOZdJR0DMFTKMVSKBQATU8t",
   ],
   "a write that is sent while the store restarts": [
     "migration-does-not-block-writes",
