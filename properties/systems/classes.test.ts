@@ -13,7 +13,7 @@ describe.each(topics.slice(0, 2).flatMap(({ entries }) => entries.map(({ system 
   const files = filesMatching("**/*.ts", folder).filter((file) => !/^(invariants|view|cards)\b/.test(file))
   const classes = files.flatMap((file) =>
     [
-      ...read(file).matchAll(/^ *(?:export )?class ([A-Z]\w*)(?:<.*>)?(?: extends (\w+))?(?: implements \w+)? \{/gm),
+      ...read(file).matchAll(/^ *(?:export )?class ([A-Z]\w*)(?:<.*>)?(?: extends ([\w.]+))?(?: implements \w+)? \{/gm),
     ].map(([, name = "", base]) => ({ name, base, file })),
   )
   const [, section = ""] = /^## The classes of a node$(.*?)^## /ms.exec(read("README.md")) ?? []
@@ -28,7 +28,9 @@ describe.each(topics.slice(0, 2).flatMap(({ entries }) => entries.map(({ system 
     const combined = files.flatMap((file) =>
       [...read(file).matchAll(/= combine\(([^)]+)\)/g)].map(([, names = ""]) => names.match(/\w+/g)?.join(" → ")),
     )
-    const inherited = classes.flatMap(({ name, base }) => (base && base !== "Base" ? `${base} → ${name}` : []))
+    // A table does not repeat the classes of another system.
+    const isOwn = (base?: string) => classes.some(({ name }) => name === base)
+    const inherited = classes.flatMap(({ name, base }) => (isOwn(base) ? `${base} → ${name}` : []))
     const listed = cells.filter((cell) => cell.includes("→")).map((cell) => cell.replace(/\[(\w+)\]\(.*?\)/g, "$1"))
     expect(listed.toSorted()).toEqual([...combined, ...inherited].toSorted())
   })

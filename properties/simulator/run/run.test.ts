@@ -322,8 +322,10 @@ describe("a fault injected into a running simulation", () => {
       byHand.advance(fault.at - 1)
       byHand.inject(fault)
       const result = byHand.runToEnd()
-      expect(comparable(result), text).toEqual(comparable(run(correct, whole)))
-      expect(result.input).toEqual(whole)
+      const scripted = run(correct, whole)
+      expect(comparable(result), text).toEqual(comparable(scripted))
+      // Slow parameters can move the horizon of both runs.
+      expect(result.input).toEqual({ ...whole, until: scripted.input.until })
       exceeding.add(byHand.parts.some((part) => faultsOverBudget(part, whole.faults, whole.calmAt).size > 0))
     }
     expect(exceeding.size).toBe(2)
