@@ -78,6 +78,9 @@ it.for([
   expect([violated(result), result.input.faults.length]).toEqual([[], stormOf(system).script(1).faults.length])
 })
 
+it("a call that waits for a slow view may time out", () =>
+  expect(violated(playing("projection").play("storm", { size: { work: 120 }, faults: [] }))).toEqual([]))
+
 it("a slow node gets the time to apply its log, unless the user sets the end of the run", () => {
   const { play } = playing("replication")
   const slow = { size: { apply: 2000 }, until: 5_000_000 }
