@@ -66,6 +66,7 @@ export const stored = <Key, Value>({
 /** Emits each entry of a journal that is never truncated, once: when it becomes durable, or at recovery if a crash came first. */
 export const appended = <A>(journal: Storage<unknown, number, A>): Events<A> =>
   stored(journal).mapAccum(
-    () => 0,
-    (last, { key, value }) => (key > last ? [key, [value]] : [last, []]),
+    () => new Map<string, number>(),
+    (lengths, { key, value }, { node }) =>
+      key > (lengths.get(node) ?? 0) ? [lengths.set(node, key), [value]] : [lengths, []],
   )

@@ -4,6 +4,7 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import {
   always,
+  appended,
   atEnd,
   client,
   defineSystem,
@@ -17,6 +18,7 @@ import {
   successes,
   table,
 } from "#kit"
+import { collect } from "#run"
 import { outcomes, runScript, verdictOf } from "../helpers.ts"
 
 const Keeper = RpcGroup.make(
@@ -63,6 +65,26 @@ const keeper = (sync: boolean) => {
 }
 
 const put = (key: string, value: number) => ({ _tag: "put", key, value }) as const
+
+it("appended emits the entries of every node's journal once, also after a restart", () => {
+  const program = Effect.flatMap(Log, (log) => log.append(log.restored.length + 1))
+  const system = defineSystem({
+    name: "journals",
+    description: "Appends at each start.",
+    nodes: { a: program, b: program },
+    calls: Keeper,
+    client: client(Keeper, "a"),
+    invariants: {
+      positive: never("An entry is negative.", stored(Log), ({ value }) => value < 0 && `it is ${value}`),
+    },
+  })
+  const entries = appended(Log).map((value, { node }) => `${node}${value}`)
+  expect(collect(entries, runScript(system, { calls: [], faults: "crash:a@500+50" })).toSorted()).toEqual([
+    "a1",
+    "a2",
+    "b1",
+  ])
+})
 
 describe("stored state", () => {
   const script = {
