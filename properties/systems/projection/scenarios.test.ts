@@ -246,3 +246,15 @@ describe("an item whose product is withdrawn", () => {
     expect(violated(withdrawn("unchecked"))).toEqual(["no-reference-dangles"])
   })
 })
+
+describe("a bound that grows with the parameters still catches", () => {
+  it("a report on the operational store, if commands are expensive", () => {
+    const result = play("report-on-oltp", sized("report-on-oltp", { query: 10 }))
+    expect(violated(result)).toContain("reports-do-not-delay-commands")
+  })
+
+  it("a slow view that syncs too rarely, although calls to it may time out", () => {
+    const result = play("rebuild-live", { ...sized("rebuild-live", { work: 20 }), design: { sync: "nightly" } })
+    expect(violated(result)).toContain("views-are-recent")
+  })
+})

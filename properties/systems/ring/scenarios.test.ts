@@ -2,7 +2,8 @@
 /** The sharding scenarios: their metrics respond to their parameters. */
 import { describe, expect, it } from "vitest"
 import type { Input, RunResult } from "#run"
-import { firstViolated } from "#run"
+import { defineScenario, firstViolated, run } from "#run"
+import { ring } from "#systems/ring"
 import { placementOf } from "../../../src/systems/ring/cluster.ts"
 import { everyKey } from "../../../src/systems/ring/config.ts"
 import { fourTo } from "../../../src/systems/ring/scenarios.ts"
@@ -196,4 +197,14 @@ describe("a scenario with a flawed design", () => {
     expect(violated(result)).toEqual(["transfers-are-isolated"])
     expect(firstViolated(result)?.violation?.because).toMatch(/to 170, but .* can leave it at 220$/)
   })
+})
+
+it("the wider bound for over 15 shards still catches a ring without virtual nodes", () => {
+  const scenario = defineScenario({
+    system: ring,
+    parameters: { shards: 16 },
+    design: { placement: "bare-ring" },
+    script: { calls: [], calmAt: 500, until: 3000 },
+  })
+  expect(violated(run(scenario, scenario.script(1)))).toEqual(["load-is-balanced"])
 })
