@@ -64,6 +64,34 @@ describe("the tallies", () => {
     expect(countOf(whole, /lost/)).toBeGreaterThan(0)
   })
 
+  it("name only the views that an order waits for, and count a retried order once", () => {
+    const scenario = named("shard-joins")
+    const input = { ...scenario.script(1), faults: faults("crash:p2@1s+6s,cut:b1->s2b@2s+1s,crash:p3@6990+10") }
+    fold(
+      scenario,
+      { ...input, operations: input.operations.filter(({ at }) => at < 3e6) },
+      /./,
+      ([whole, ...zooms]) => {
+        expect(JSON.stringify(whole?.board.tally)).not.toContain("p3")
+        const queue = zooms.find(({ title }) => title === "Queue") ?? expect.unreachable()
+        const counts =
+          queue.board.columns[0]?.boxes?.map((box) => Number(/(\d+) ack/.exec(JSON.stringify(box))?.[1])) ?? []
+        expect(counts.reduce((sum, each) => sum + each)).toBe(countOf(queue, /done|waiting|progress|running/))
+      },
+    )
+  })
+
+  it("of a projection show the loss of its disk, and then its rebuild", () => {
+    const states: string[] = []
+    fold(named("view-rebuilt"), named("view-rebuilt").script(1), /EventApplied/, (all) => {
+      const zoom = all.find(({ title }) => title === "Projection in us-east") ?? expect.unreachable()
+      if (zoom.cluster.state.health.get("p1") === "down") expect(countOf(zoom, /match|behind/)).toBe(0)
+      const state = countOf(zoom, /match|behind/) === 0 ? "empty" : String(zoom.board.columns[2]?.boxes?.[0]?.note)
+      if (state !== states.at(-1)) states.push(state)
+    })
+    expect(states.slice(-4)).toEqual(["projector", "empty", "rebuilding", "projector"])
+  })
+
   it.for([
     [{ retry: "dead-letter" }, "cut:b1->p2@1200+6s"],
     [{ settle: "auto" }, "cut:b1->p2@1200+2s"],
