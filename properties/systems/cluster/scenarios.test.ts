@@ -133,3 +133,17 @@ it("an order that was stored without a confirmation does not stand in for a conf
   const [order, page] = collect(successes(Calls), run(scenario, scenario.script(1)))
   expect([order?.id, page?.response]).toMatchObject(["o2", { orders: ["o1", "o2"] }])
 })
+
+it("a view gets the time to drain a backlog that outlasts the recovery phase", { tags: "slow" }, () => {
+  const scenario = named("region-lost")
+  const input = { ...scenario.script(1, 45_000_000), faults: faults("power:eu-west@1s+44s") }
+  expect(violated(run(scenario, input, { keep: "nothing" }))).toEqual([])
+})
+
+it("both promises of availability apply to a view again after its rebuild", { tags: "slow" }, () => {
+  // The bounded queue stops the views while eu-west is down.
+  const outage = faults("wipe:p1@500+100,wipe:p2@500+100,power:eu-west@2s+8s")
+  expect(violated(play("bounded-queue", { faults: outage }))).toEqual(
+    expect.arrayContaining(["available", "service-survives-a-region"]),
+  )
+})

@@ -26,6 +26,8 @@ export interface DuringFaults<Call> {
   readonly needs: (operation: Call & { readonly client: string }, health: Health) => boolean
   /** The system's `leads`. With it, `Health.reachesLeader` ignores the faults of a stable leader's followers. */
   readonly leads?: Events<unknown>
+  /** A node emits this when it has rebuilt its damaged disk. Without it, that node counts as unhealthy for the rest of the run. */
+  readonly repairs?: Events<unknown>
   /** The work that follows a successful call, such as processing its message. It includes the calls from before the fault. */
   readonly work?: {
     /** How long the work may take, from the response or from the end of `settle`, whichever is later. */
@@ -64,7 +66,7 @@ export const checkDuringFaults = <R extends Rpc.Any>(
   mayFail: (operation: CompletedOperation<R>) => boolean,
 ): void => {
   const { on, check } = watch
-  const { needs, leads, work } = promise
+  const { needs, work } = promise
   const bounds = boundsOf(promise)
   let changed: EventOrigin | undefined
   let settledAt = startupMillis + bounds.settle
@@ -108,7 +110,7 @@ export const checkDuringFaults = <R extends Rpc.Any>(
       }))
     }
   }
-  const health = observeHealth(watch, leads, bounds.settle, (at, lingers) => {
+  const health = observeHealth(watch, promise, bounds.settle, (at, lingers) => {
     checkDeadlines(at)
     changed = at
     settledAt = Math.max(settledAt, at.time + lingers + bounds.settle)

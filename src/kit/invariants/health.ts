@@ -9,7 +9,7 @@ export interface Health {
   readonly nodes: (role: string) => readonly string[]
   /**
    * Whether no fault affects these nodes or clients, and all of them reach each other in both directions, without loss or added delay.
-   * A damaged disk or a clock jump affects its node for the rest of the run.
+   * A clock jump affects its node for the rest of the run, and so does a damaged disk that is not repaired.
    */
   readonly connected: (...nodes: readonly string[]) => boolean
   /** Whether no message gets from one node to another, because the link is down, or because either node is down or paused. */
@@ -56,7 +56,7 @@ const hasClique = (nodes: readonly string[], size: number, connected: Health["co
  */
 export const observeHealth = (
   { on, now, aftermath, nodes }: Watch,
-  leads: Events<unknown> | undefined,
+  { leads, repairs }: { readonly leads?: Events<unknown>; readonly repairs?: Events<unknown> },
   stableMillis: number,
   onChange: (at: EventOrigin, lingers: number) => void,
 ): Health => {
@@ -78,6 +78,14 @@ export const observeHealth = (
     if (lost.length > 0) onChange(at, 0)
     for (const { id } of lost) gone.add(id)
   })
+
+  if (repairs !== undefined) {
+    on(repairs, (_, at) => {
+      onChange(at, 0)
+      for (const [n, { kind, target }] of active)
+        if (target === at.node && faultShape(kind).class === "damage") active.delete(n)
+    })
+  }
 
   const electedAt = new Map<string, number>()
   if (leads !== undefined) {
