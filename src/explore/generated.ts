@@ -1,6 +1,7 @@
 /** The last step of every generated input, which adapts it to the scenario's fault limits, and to how its programs start and use files. */
 import {
   addFaults,
+  defaultStormOptions,
   type Input,
   limitFault,
   noLimits,
@@ -16,12 +17,20 @@ import {
 import { hashText, randomBits } from "#sim"
 import { type Fault, faultShape } from "#world"
 
+/** Drops the operations and faults that exceed the scenario's `storm.operations` and `storm.faults`. */
+export const withinCounts = ({ storm = defaultStormOptions }: Scenario, input: Input): Input => ({
+  ...input,
+  operations: input.operations.slice(0, storm.operations),
+  faults: input.faults.slice(0, storm.faults),
+})
+
 /** Applies the fault limits. The recovery phase is postponed until the longest fault has ended. */
 const withinLimits = (scenario: Scenario, drawn: Input): Input => {
   const { faultLimits: limits = noLimits } = scenario
-  const input = stretchFaultPhase(limits, drawn)
+  const input = stretchFaultPhase(limits, withinCounts(scenario, drawn))
   const faults = input.faults.flatMap((fault) => limitFault(limits, fault, input.calmAt) ?? [])
-  if (limits.duration === undefined && !limits.excluded.includes("crash")) return { ...input, faults }
+  const mayCrash = !limits.excluded.includes("crash") && scenario.storm?.faults !== 0
+  if (limits.duration === undefined && mayCrash) return { ...input, faults }
   // A node outside the core would crash for good.
   const whole = { ...input, core: targetsOf(scenario, input).nodes }
   return limits.duration === undefined ? { ...whole, faults } : addFaults({ ...whole, faults: [] }, faults)

@@ -74,7 +74,14 @@ const coin = (
   isTurningPoint: () => false,
 })
 
-const quick = { millis: 400, operations: 10, faults: 4, settleMillis: 1000, parameters: "all" } as const
+const quick = {
+  millis: 400,
+  operations: 10,
+  faults: 4,
+  randomFaults: 4,
+  settleMillis: 1000,
+  parameters: "all",
+} as const
 
 /** A scenario of the coin system, with the given tosses as its script. */
 const tossing = (

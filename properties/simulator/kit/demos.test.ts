@@ -11,6 +11,7 @@ import { cacheAside } from "../../../demos/protocols/cache-aside.ts"
 import { chat } from "../../../demos/protocols/chat.ts"
 import { cron } from "../../../demos/protocols/cron.ts"
 import { lease } from "../../../demos/protocols/lease.ts"
+import { paxos } from "../../../demos/protocols/paxos.ts"
 import { quorum } from "../../../demos/protocols/quorum.ts"
 import { rateLimiter } from "../../../demos/protocols/rate-limiter.ts"
 import { tickets } from "../../../demos/protocols/tickets.ts"
@@ -44,6 +45,14 @@ describe("a user-defined system", () => {
     // @ts-expect-error: an unknown design value is an error at compile time and at run time.
     await expect(holds(oneNode, { design: { write: "nowhere" } })).rejects.toThrow(/nowhere.*in-memory/)
   })
+})
+
+describe("Paxos", () => {
+  it("chooses one value", () => holds(paxos, { seed: 1, numRuns: runs(100) }))
+
+  it.each(["no-raise", "old-promise", "first-vote"] as const)("chooses two with the bug %s", (bug) =>
+    breaks(paxos, { design: { bug }, invariant: "agreement" }),
+  )
 })
 
 describe("cache-aside with plain fills", () => {

@@ -15,7 +15,9 @@ import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { matrixRowsOf } from "#explore"
 import { spellDesign } from "#kit"
+import type { AnySystem } from "#run"
 import { systems } from "#scenarios"
+import { paxos } from "../../../demos/protocols/paxos.ts"
 import * as published from "../../../demos/published-bugs/index.ts"
 import { blatantRuns, type Search, type SearchResult, search, searchFor } from "./mutant.ts"
 import { mutantsOf } from "./mutants.ts"
@@ -89,7 +91,7 @@ const mutantFlaws = systems.flatMap(({ name: system }) =>
   }),
 )
 
-const designFlaws = (flags.published ? Object.values(published) : systems).flatMap((system) =>
+const designFlawsOf = (system: AnySystem) =>
   matrixRowsOf(system).flatMap(({ design, declared }) =>
     Object.keys(declared)
       .filter((invariant) => declared[invariant] === "violated")
@@ -101,10 +103,14 @@ const designFlaws = (flags.published ? Object.values(published) : systems).flatM
           search: (seed) => ({ scenario: `${system.name}/storm`, design, invariant, seed, runs }),
         }),
       ),
-  ),
-)
+  )
 
-const flaws = (flags.designs || flags.published ? designFlaws : mutantFlaws).filter(
+// Paxos keeps the search from being tuned on long-running systems alone.
+const allFlaws = flags.published
+  ? Object.values(published).flatMap(designFlawsOf)
+  : [...(flags.designs ? systems.flatMap(designFlawsOf) : mutantFlaws), ...designFlawsOf(paxos)]
+
+const flaws = allFlaws.filter(
   ({ system, kind, description }) =>
     (flags.only?.includes(system) ?? true) && kind === (flags.kind ?? kind) && pattern.test(description),
 )

@@ -16,14 +16,16 @@ import { inPart, resolveParts, targetsOf } from "../resolve.ts"
 import { allowedValues } from "./constraints.ts"
 import type { Scenario } from "./scenario.ts"
 
-/** The limits of a scenario's random runs. */
+/** The limits of a scenario's generated runs. Only a `script` that you write may exceed them. */
 export interface StormOptions {
   /** The length of the phase with faults, in milliseconds. Default: 4000. */
   readonly millis: number
   /** The maximum number of operations. Default: 100, or 30 with a Postgres node. */
   readonly operations: number
-  /** The maximum number of faults. Default: 24. */
+  /** The maximum number of faults, under every strategy. Each delayed or dropped message counts as one. Default: 300. */
   readonly faults: number
+  /** How many of those faults may be drawn independently at random, as in `scenario.inputs`. Default: 24. */
+  readonly randomFaults: number
   /** The maximum length of the recovery phase, in milliseconds. Default: 26,000, or more if a `within` or a final check needs it. */
   readonly settleMillis: number
   /** The parameters that vary. The others keep the scenario's values. Default: `"all"`. */
@@ -33,7 +35,8 @@ export interface StormOptions {
 export const defaultStormOptions: StormOptions = {
   millis: 4000,
   operations: 100,
-  faults: 24,
+  faults: 300,
+  randomFaults: 24,
   settleMillis: 26_000,
   parameters: "all",
 }
@@ -326,7 +329,7 @@ const stormsOf = (
             : fc.array(fc.oneof(...operations), { maxLength: options.operations, size: "max" }),
         size,
         faults: fc.array(faultArbitrary(kinds, targets, options), {
-          maxLength: kinds.length === 0 ? 0 : options.faults,
+          maxLength: kinds.length === 0 ? 0 : Math.min(options.faults, options.randomFaults),
           size: "max",
         }),
         victim: fc.noShrink(fc.nat({ max: 0xffff })),

@@ -80,7 +80,7 @@ const checkoutStorm = defineScenario({
     calmAt: 3300,
     until: 30_000,
   },
-  storm: { millis: 2000, faults: 16, parameters: ["clients"] },
+  storm: { millis: 2000, randomFaults: 16, parameters: ["clients"] },
 })
 
 export const scenarios: readonly Scenario[] = [

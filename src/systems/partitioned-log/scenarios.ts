@@ -16,7 +16,7 @@ const small = (times: readonly number[], faults: string, calmAt: number) =>
       calmAt,
       until: 20_000,
     },
-    storm: { millis: 2000, faults: 16, parameters: ["clients"] },
+    storm: { millis: 2000, randomFaults: 16, parameters: ["clients"] },
   }) as const
 
 const leaderAcks = defineScenario({
@@ -125,7 +125,7 @@ const partitionedLogStorm = defineScenario({
     calmAt: 3300,
     until: 30_000,
   },
-  storm: { millis: 2000, faults: 16, parameters: ["clients"] },
+  storm: { millis: 2000, randomFaults: 16, parameters: ["clients"] },
 })
 
 /**

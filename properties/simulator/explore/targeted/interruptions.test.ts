@@ -8,6 +8,7 @@ import { defineNodeSystem, type NodeSystemEvents } from "#platform/node"
 import { redis } from "#platform/redis"
 import { run, type Scenario, scenarioOf } from "#run"
 import { Kind, outsidePromises } from "#sim"
+import { scheduleOf } from "../../../../src/explore/schedule.ts"
 import { removeAndAimAgain } from "../../../../src/explore/shrink/aim.ts"
 import { Reduction } from "../../../../src/explore/shrink/reduction.ts"
 import { removeUnneeded } from "../../../../src/explore/shrink/removal.ts"
@@ -121,11 +122,8 @@ describe.skipIf(!hasRedis)("interrupted calls", () => {
       expect(remaining()).toEqual(["slow", "fast"])
     }))
 
-  it("are 1 in 14 targeted runs of a system with a real server", () => {
-    const hows = Array.from(
-      { length: 420 },
-      (_, nth) => targetedRun(lostUpdate, (input) => input, 1, nth, undefined, false).how,
-    )
-    expect(hows.filter((how) => how.includes("interrupted"))).toHaveLength(30)
+  it("are at least 1 in 14 runs of a system with a real server", () => {
+    const cycle = scheduleOf(lostUpdate)
+    expect(cycle.filter((name) => name === "interruptions").length).toBeGreaterThanOrEqual(cycle.length / 14)
   })
 })

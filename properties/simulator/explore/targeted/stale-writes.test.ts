@@ -7,6 +7,7 @@ import { defineNodeSystem } from "#platform/node"
 import { postgres } from "#platform/postgres"
 import { defineScenario, run } from "#run"
 import { outsidePromises } from "#sim"
+import { scheduleOf } from "../../../../src/explore/schedule.ts"
 import { findPostgres } from "../../../../src/platform/postgres/supervisor.ts"
 
 const lease = defineScenario({
@@ -36,9 +37,9 @@ it.skipIf(findPostgres() === undefined)("finds a write that an uncommitted takeo
   outsidePromises(() => {
     // Like `shake`, this runs the script first, because the first run of a process only finds out that promises are needed.
     run(lease, lease.script(1))
-    // Targeted runs 2, 6, 10 and so on use the strategy, unless one for services takes over.
+    expect(scheduleOf(lease)).toContain("writes")
     const isFound = Array.from({ length: 20 }, (_, nth) => 4 * nth + 2).some((nth) => {
-      const next = targetedRun(lease, (input) => input, 1, nth)
+      const next = targetedRun(lease, (input) => input, 1, nth, "writes")
       const { verdict } = executeBatchRun(lease, next)
       return next.how === "late writes from paused nodes" && verdict === "violated"
     })

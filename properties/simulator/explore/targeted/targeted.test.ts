@@ -1,6 +1,6 @@
 // @module-tag slow
 /**
- * Tests targeted runs: 4 of 5 runs of a batch aim their faults at a family of bugs. Each depends only on the seed and its
+ * Tests targeted runs: most runs of a batch aim their faults at a family of bugs. Each depends only on the seed and its
  * number, and is an ordinary input.
  */
 import { execFileSync } from "node:child_process"
@@ -66,16 +66,6 @@ describe("targeted runs", () => {
       "the scenario's workload with one long outage": 1,
       "no faults": 1,
     })
-  })
-
-  it("have one long fault in 1 of 7 cases, and aim at quorums in 1 of 3 others", () => {
-    const hows = Array.from(
-      { length: 42 },
-      (_, nth) => targetedRun(baseline, (input) => input, 1, nth, undefined, false).how,
-    )
-    expect(hows.filter((how) => how.startsWith("steady calls"))).toHaveLength(6)
-    expect(hows.filter((how) => how.startsWith("bare quorums"))).toHaveLength(6)
-    expect(hows.filter((how) => how.startsWith("rounds"))).toHaveLength(6)
   })
 
   it.each(["acks", "quorums"] as const)("of the strategy %s obey the limits of random faults", (strategy) => {
@@ -165,7 +155,13 @@ describe("targeted runs", () => {
     })
     for (let turn = nth; turn < nth + runs(2); turn++)
       await outsidePromises(() => {
-        const attacked = targetedRun(scenario, (input) => input, 1, turn, withNemesis[turn % withNemesis.length])
+        const attacked = targetedRun(
+          scenario,
+          (input) => input,
+          1,
+          turn,
+          withNemesis[turn % withNemesis.length] as StrategyName,
+        )
         expect(attacked.begun).toBeDefined()
         const continued = ending(executeBatchRun(scenario, attacked))
         expect(continued.outcome).not.toBe("escape")

@@ -151,6 +151,7 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
         (drawn) => ({ ...drawn, operations: drawn.operations.slice(0, 2) }),
         1,
         2 * nth,
+        "transactions",
       )
       begun?.stop()
       const result = run(scenario, input)

@@ -12,6 +12,7 @@ import { formatPlainData, isRedisCommand } from "#kit"
 import { redis } from "#platform/redis"
 import { entryFormatter, Run, type RunResult } from "#run"
 import { Kind, outsidePromises } from "#sim"
+import { scheduleOf } from "../../../../src/explore/schedule.ts"
 import { findRedis, Server } from "../../../../src/platform/redis/server.ts"
 import { runCliInline } from "../../../commands/cli/run-cli.ts"
 import {
@@ -353,9 +354,11 @@ describe.skipIf(!hasRedis)("the faults of a Redis node", () => {
       for (const send = open(); ; await sleep(500)) await send("INCR", "n")
     })
     await repliesTo([])
-    const runs = await outsidePromises(() => [0, 2, 4, 8].map((nth) => targetedRun(scenario, (input) => input, 1, nth)))
+    const runs = await outsidePromises(() =>
+      [0, 2, 4, 8].map((nth) => targetedRun(scenario, (input) => input, 1, nth, "commands")),
+    )
     for (const { begun } of runs) begun?.stop()
-    expect(new Set(runs.map(({ how }) => how))).toEqual(new Set(["faults before and after Redis commands"]))
+    expect(scheduleOf(scenario)).toContain("commands")
     expect(runs.flatMap(({ input }) => input.faults.map(({ kind }) => kind))).toContain("late")
   })
 
