@@ -30,5 +30,4 @@ export {
   ring,
   sequence,
   spansOf,
-  worldMap,
 } from "#run"

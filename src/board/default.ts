@@ -192,7 +192,9 @@ export const defaultBoard = (
         // A role such as `n` only names its nodes.
         const names = [...first.map(({ id }) => id), ...roles.map(([role]) => (role.length > 1 ? role : "servers"))]
         const boxes = roles.flatMap((each) => (isMinor(each) ? groupOf(...each) : each[1].map(boxOf)))
-        const weight = roles.every(isMinor) ? (stages.length > 2 ? 3 : 2) : 5
+        // A long name and the mark of the selection do not fit on the border of a narrow box.
+        const extra = names.some(({ length }) => length > 9) ? 1 : 0
+        const weight = roles.every(isMinor) ? (stages.length > 2 ? 3 : 2) + extra : 5
         return { title: [names.join(", "), `${names[0]} …`, ""], weight, boxes: [...first, ...boxes] }
       }
       // If there is room for another column, the groups leave theirs to the nodes with state.

@@ -30,7 +30,7 @@ export const gradeAnswer = (
   question: Question,
   given: number | undefined,
 ): GradedAnswer => {
-  const reading = question.measure(runner.run(lesson, {}))
+  const reading = question.measure(runner.run(lesson, question.on ?? {}))
   const nth = correctAnswerIndex(question, reading)
   const [right, answer] = [question.answers[nth], question.answers[given ?? -1]]
   if (right === undefined)

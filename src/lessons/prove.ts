@@ -88,7 +88,7 @@ export const proved = (holds: boolean, text: string): ProofResult => ({ holds, t
 /** Checks that each answer is right in its `rightIf` run, and that the answer without one is right in the lesson's own run. */
 export function* proveAnswers(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
   for (const question of lesson.questions) {
-    const reading = question.measure(runner.run(lesson, {}))
+    const reading = question.measure(runner.run(lesson, question.on ?? {}))
     const right = correctAnswerIndex(question, reading)
     for (const [nth, { text, rightIf, because }] of question.answers.entries()) {
       if (nth === right) yield proved(rightIf === undefined, `“${text}” is right: ${reading.text}`)

@@ -154,7 +154,7 @@ export class LessonRunner {
   /** Executes all runs of a lesson ahead of time, in slices, so that the student does not wait for them later. */
   *prefetch(lesson: Lesson): Generator<void> {
     const { challenge, questions, repairs } = lesson
-    const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? []))
+    const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? each.on ?? []))
     for (const spec of [{}, ...answers, challenge.on]) yield* this.executeInSlices(this.input(lesson, spec))
     for (const repair of repairs) {
       for (const trial of this.trials(lesson, repair)) yield* this.#runTrialInSlices(lesson, trial)

@@ -3,43 +3,13 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Boards, layOut, type Mark } from "#board"
 import { declarationOf, isCorrect } from "#kit"
-import { drawValues, type Input, inPart, normaliseInput, type Run, resolveParts, type Scenario } from "#run"
+import { drawValues, type Input, type Run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { isMain, isThorough, runs, sample, seed } from "../../support/thorough/scale.ts"
-import { faults, withoutStacks } from "../../systems/play.ts"
-import { defectsOf, fold, runUpTo, sizes, violationBefore } from "./frames.ts"
+import { withoutStacks } from "../../systems/play.ts"
+import { defectsOf, designsOf, fold, improvised, runUpTo, sizes, violationBefore } from "./frames.ts"
 
 withoutStacks()
-
-/** One choice of one part is set to any of its values. */
-const designsOf = ({ parts }: Scenario): fc.Arbitrary<Input["design"]> =>
-  fc.constantFrom(
-    {},
-    ...Object.entries(parts).flatMap(([part, { system }]) =>
-      Object.entries(system.designs).flatMap(([choice, { values }]) =>
-        Object.keys(values).map((value) => ({ [inPart(part, choice)]: value })),
-      ),
-    ),
-  )
-
-/** The script with what a speaker does: one server fails, and another is partitioned from the rest. Both begin before `early` µs. */
-const improvised = (scenario: Scenario, early: number): fc.Arbitrary<Input> => {
-  const script = scenario.script(1)
-  const servers = resolveParts(scenario, script).flatMap(({ nodes }) => nodes.map(({ id }) => id))
-  const [server, time] = [fc.constantFrom(...servers), fc.integer({ min: 1, max: Math.ceil(early / 1000) })]
-  const kind = fc.constantFrom("crash", "pause", "isolate", "stop")
-  return fc
-    .tuple(kind, server, server, time, time, time, designsOf(scenario))
-    .map(([kind, one, other, first, second, length, design]) => {
-      const rest = servers.filter((id) => id !== other).join("+")
-      const cut = rest === "" ? `isolate:${other}` : `partition:${other}|${rest}`
-      const added = faults(`${kind}:${one}@${first}+${length},${cut}@${second}+${length}`).map((fault) => ({
-        ...fault,
-        id: `by-hand-${fault.id}`,
-      }))
-      return normaliseInput(scenario, { ...script, design, faults: [...script.faults, ...added] })
-    })
-}
 
 /** The labels of the terms that count a broken promise. */
 const broken = /^(lost|wrong|missed by a group|done twice|not on their owner|skipped)$/

@@ -1,8 +1,9 @@
 /** What boards show in particular runs, and how a selection, a violation and a small or colourless screen change them. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { layOut, layOutPage, nodeAt } from "#board"
+import { layOut, layOutPage, layOutRing, nodeAt } from "#board"
 import { clone } from "#kit"
+import { scriptCardInSteps } from "#report"
 import { type Input, Run, scenarioOf } from "#run"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
@@ -109,6 +110,15 @@ describe("a scenario with two clusters", () => {
     expect(textOf(boards, 80, 21, { selected: "ring.s2" })).toContain("vnodes")
     expect(text).not.toContain("vnodes")
   })
+})
+
+it("a card and the board show the same ring, in the same colours", { tags: "slow" }, () => {
+  const steps = scriptCardInSteps(playing("ring").named("join-under-load"), 1)
+  let step = steps.next()
+  while (!step.done) step = steps.next()
+  const view = step.value?.problem.views.find((each) => each.kind === "ring") ?? expect.fail("The card has no ring.")
+  const [onCard] = layOutRing(view, { x: 0, y: 0, width: 60, height: 30 })
+  expect(onCard).toHaveProperty("segments", at("ring/join-under-load", 3).parts[0]?.board.columns.at(-1)?.dial?.items)
 })
 
 it("a system's own board replaces the default", () => {

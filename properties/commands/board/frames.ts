@@ -1,14 +1,46 @@
 /** Draws the boards of a run, and finds what is wrong with a frame. */
+import * as fc from "fast-check"
 import { Boards, type Layout, type LayoutOptions, type Mark } from "#board"
-import { type Input, inPart, Run, type Scenario } from "#run"
+import { type Input, inPart, normaliseInput, Run, resolveParts, type Scenario } from "#run"
 import { paintBoards } from "../../../src/ui/board.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
+import { faults } from "../../systems/play.ts"
 
 /** What is left for the board on screens of 80×24 and 120×40. */
 export const sizes = [
   [80, 21],
   [120, 37],
 ] as const
+
+/** One choice of one part is set to any of its values. */
+export const designsOf = ({ parts }: Scenario): fc.Arbitrary<Input["design"]> =>
+  fc.constantFrom(
+    {},
+    ...Object.entries(parts).flatMap(([part, { system }]) =>
+      Object.entries(system.designs).flatMap(([choice, { values }]) =>
+        Object.keys(values).map((value) => ({ [inPart(part, choice)]: value })),
+      ),
+    ),
+  )
+
+/** The script with what a speaker does: one server fails, and another is partitioned from the rest. Both begin before `early` µs. */
+export const improvised = (scenario: Scenario, early: number): fc.Arbitrary<Input> => {
+  const script = scenario.script(1)
+  const servers = resolveParts(scenario, script).flatMap(({ nodes }) => nodes.map(({ id }) => id))
+  const [server, time] = [fc.constantFrom(...servers), fc.integer({ min: 1, max: Math.ceil(early / 1000) })]
+  const kind = fc.constantFrom("crash", "pause", "isolate", "stop")
+  return fc
+    .tuple(kind, server, server, time, time, time, designsOf(scenario))
+    .map(([kind, one, other, first, second, length, design]) => {
+      const rest = servers.filter((id) => id !== other).join("+")
+      const cut = rest === "" ? `isolate:${other}` : `partition:${other}|${rest}`
+      const added = faults(`${kind}:${one}@${first}+${length},${cut}@${second}+${length}`).map((fault) => ({
+        ...fault,
+        id: `by-hand-${fault.id}`,
+      }))
+      return normaliseInput(scenario, { ...script, design, faults: [...script.faults, ...added] })
+    })
+}
 
 /** Runs an input to its end, or until it has `maxEntries` entries. */
 export const runUpTo = (scenario: Scenario, input: Input, maxEntries = Number.POSITIVE_INFINITY): Run => {

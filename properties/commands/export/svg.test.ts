@@ -18,7 +18,7 @@ const canvases = fc
       x: fc.integer({ min: 0, max: 18 }),
       y: fc.integer({ min: 0, max: 4 }),
       text: fc.string({
-        unit: fc.constantFrom("a", "b", " ", "<", "&", ">", '"', "→", "é", "━", "✔", "█", "⣿"),
+        unit: fc.constantFrom("a", "b", " ", "<", "&", ">", '"', "→", "é", "━", "✔", "█"),
         maxLength: 20,
       }),
       id: fc.constantFrom<Style>(
@@ -70,21 +70,20 @@ describe("a still SVG", () => {
   })
 
   it("draws every terminal glyph as a shape, except those that all fonts have", () => {
-    const drawn = [...Object.values(glyphs), ...heights, ..."╭╮╰╯│┌┐└┘├┤┬┴┼┏┓┗┛▀╌", "⠁", "⣿"].filter(
+    const drawn = [...Object.values(glyphs), ...heights, ..."╭╮╰╯│┌┐└┘├┤┬┴┼┏┓┗┛▀╌"].filter(
       (glyph) => shapeOf(glyph) === undefined,
     )
     expect(new Set(drawn)).toEqual(new Set(["…", "→", "↑"]))
   })
 
-  it("draws a bar as one line, a block from the bottom, and braille as dots", () => {
+  it("draws a bar as one line, and a block from the bottom", () => {
     const canvas = new Canvas(8, 1)
     canvas.bar(0, 0, 4, [{ share: 0.5, style: "ok" }])
-    canvas.text(4, 0, "▄▄⠃")
+    canvas.text(4, 0, "▄▄")
     const svg = still(canvas)
     expect(svg).toContain('<path class="ok heavy" d="M0 9h18"/>')
     expect(svg).toContain('<path class="faint thin" d="M18 9h18"/>')
     expect(svg).toContain('<path class="plain fill" d="M36 9h18v9h-18z"/>')
-    expect(svg).toContain('d="M56.25 2.25h0M56.25 6.75h0"')
   })
 
   it("splits text at 2 spaces or a change of style, but not at 1 space", () => {
@@ -118,7 +117,7 @@ describe("a still SVG", () => {
     for (let y = 0; y < 40; y++) {
       for (let x = 0; x < 120; x += 6) canvas.text(x, y, "word1", x % 12 === 0 ? "ok" : "bad")
     }
-    canvas.fill({ x: 30, y: 5, width: 40, height: 20 }, "⠗", "faint")
+    canvas.fill({ x: 30, y: 5, width: 40, height: 20 }, "●", "faint")
     expect(still(canvas).length).toBeLessThan(200_000)
   })
 })

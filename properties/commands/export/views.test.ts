@@ -17,12 +17,11 @@ const textsIn = (svg: string): readonly string[] =>
 
 const isText = (key: string): boolean => ["title", "label", "name", "role"].includes(key)
 
-/** The words of all texts in a view. The role of a place on a map is not a text. */
+/** The words of all texts in a view. */
 const wordsOf = (view: CardView): readonly string[] => {
   const words: string[] = []
   JSON.stringify(view, (key, value: unknown) => {
-    const isShown = isText(key) && !(view.kind === "map" && key === "role")
-    if (isShown && typeof value === "string") words.push(...value.split(" "))
+    if (isText(key) && typeof value === "string") words.push(...value.split(" "))
     return value
   })
   return words
@@ -73,7 +72,7 @@ it("two views share the height that they are given", () => {
 })
 
 it("a description for screen readers has the values of a view", () => {
-  expect(describeView(views.ring)).toMatch(/^Hash ring: .*s1: \d+ %/)
+  expect(describeView(views.ring)).toMatch(/^Hash ring: .*s1: 11 keys/)
   expect(describeView(views.sequence)).toMatch(/\w+ to \w+: ack \(lost\)/)
 })
 

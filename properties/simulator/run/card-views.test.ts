@@ -1,6 +1,6 @@
 /** Tests the builders of a card's views, and the format of its numbers. */
 import { describe, expect, it } from "vitest"
-import { chart, formatNumber, lanes, logs, mark, prose, ring, spansOf, worldMap } from "#run"
+import { chart, formatNumber, lanes, logs, mark, prose, ring, spansOf } from "#run"
 
 const samples = [
   { at: 0.1, value: 2 },
@@ -43,20 +43,12 @@ it("logs show a window of each log", () => {
   ])
 })
 
-it("a ring gives each point the arc that ends at it, and marks the arcs that moved", () => {
-  const before = [
-    { at: 0.75, owner: "b" },
-    { at: 0.25, owner: "a" },
-  ]
-  const { owners, moved } = ring({ title: "", before }, [...before, { at: 0.5, owner: "c" }])
-  expect(owners.map(({ share }) => share)).toEqual([0.5, 0.25, 0.25])
-  expect(moved).toEqual([{ from: 0.25, to: 0.5 }])
-})
-
-it("a map refers to places by index, and rejects an unknown one", () => {
-  const places = ["a", "b"].map((name) => ({ name, latitude: 0, longitude: 0, role: "region" as const }))
-  expect(worldMap("", places, [{ from: "b", to: "a", tone: "ok" }]).routes).toEqual([{ from: 1, to: 0, tone: "ok" }])
-  expect(() => worldMap("", places, [{ from: "b", to: "c", tone: "ok" }])).toThrow('"c"')
+it("a ring counts the keys of each owner, marks those that moved, and rejects an unknown owner", () => {
+  const options = { title: "", owners: ["a", "b", "c"], before: ["a", "b", "b", "a"] }
+  const { owners, keys } = ring(options, ["a", "c", "b", "a"])
+  expect(owners.map(({ count }) => count)).toEqual([2, 1, 1])
+  expect(keys.filter(({ hasMoved }) => hasMoved)).toEqual([{ owner: 2, hasMoved: true }])
+  expect(() => ring(options, ["d"])).toThrow('"d"')
 })
 
 it("numbers are rounded and grouped, and must be finite", () => {

@@ -76,7 +76,8 @@ describe("the tallies", () => {
         const queue = zooms.find(({ title }) => title === "Queue") ?? expect.unreachable()
         const counts =
           queue.board.columns[0]?.boxes?.map((box) => Number(/(\d+) ack/.exec(JSON.stringify(box))?.[1])) ?? []
-        expect(counts.reduce((sum, each) => sum + each)).toBe(countOf(queue, /done|waiting|progress|running/))
+        // Each of the 3 views gets its own copy of an order.
+        expect(3 * counts.reduce((sum, each) => sum + each)).toBe(countOf(queue, /done|waiting|progress|running/))
       },
     )
   })
@@ -143,7 +144,7 @@ describe.for([
     expect(press("2")).toMatch(/Hash ring +\d+ keys/)
     expect(press("3")).toMatch(/WAL of shard s1 +\d+ acknowledged/)
     expect(press("3")).toContain("WAL of shard s2")
-    expect(press("4")).toMatch(/Queue +\d+ acknowledged/)
+    expect(press("4")).toMatch(/Queue +\d+ copies/)
     expect(press("5")).toMatch(/Projection in us-east +6 rows/)
     expect(press("escape")).toBe(whole)
   })

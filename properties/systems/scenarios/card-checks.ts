@@ -31,9 +31,7 @@ const isEmpty = (view: CardView): boolean => {
     case "sequence":
       return view.rows.every(({ from }) => from === undefined)
     case "ring":
-      return view.points.length === 0
-    case "map":
-      return view.places.length === 0
+      return view.keys.length === 0
   }
 }
 

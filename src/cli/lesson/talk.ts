@@ -20,9 +20,9 @@ async-replication verify     # Ask which of these fixes they would have built.
 async-replication summary    # Ask how many disks have their last order.
 
 section Consistent hashing | How much data moves when you add a server? # One machine no longer holds all keys.
-consistent-hashing predict   # Let the audience divide 12 by 4 and by 5.
-consistent-hashing watch     # Every shard sends keys. In a cache, each moved key is a miss.
-consistent-hashing summary   # On a ring, only the new shard's keys move.
+consistent-hashing predict   # Let the audience point at a place on the ring for s4.
+consistent-hashing watch     # One arc is split, and the other 2 shards do nothing.
+consistent-hashing summary   # Without a ring, most keys move. In a cache, each is a miss.
 
 section Queues | Does each job run exactly once?         # A broker hands jobs to workers.
 duplicate-delivery predict   # Ask who has been promised exactly-once delivery.

@@ -4,7 +4,7 @@ export const cellWidth = 9
 export const cellHeight = 18
 
 /** How a path is drawn: filled, or stroked with one of these line widths. */
-export type Stroke = "fill" | "thin" | "heavy" | "sign" | "dot" | "speck"
+export type Stroke = "fill" | "thin" | "heavy" | "sign" | "speck"
 
 export interface GlyphShape {
   readonly stroke: Stroke

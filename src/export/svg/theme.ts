@@ -12,7 +12,7 @@ const classes = ["plain", "strong", ...Object.keys(themes.light.colours)]
   .map((token) => `.${token}{color:var(--${token})}`)
   .join("")
 
-const strokes = { thin: 1, heavy: 2.4, sign: 1.7, dot: 2.9, speck: 2 }
+const strokes = { thin: 1, heavy: 2.4, sign: 1.7, speck: 2 }
 
 /** The colour variables and classes, named after the theme's tokens. Print uses the light theme. */
 export const colours = `:root{color-scheme:light dark;${variables(themes.light)}}@media screen and (prefers-color-scheme:dark){:root{${variables(themes.dark)}}}${classes}.on{color:var(--ground)}`

@@ -1,6 +1,7 @@
 /** Draws a card as HTML or as one SVG file: the problem and the fix side by side, or below each other on a phone. */
 import type { Card, CardLine, CardSide } from "#run"
 import { signOf, sum } from "#ui/views"
+import { boardRules } from "../svg/board.ts"
 import { colours, svgRules } from "../svg/theme.ts"
 import { escapeXml } from "../svg/xml.ts"
 import { Drawing, labelOf, markup, pinOf, pinSize } from "./drawing.ts"
@@ -176,7 +177,7 @@ export const renderCardSvg = (card: Card): string => {
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${wide.width}" height="${wide.height}" role="img">
 <title>${escapeXml(title + subtitle)}</title>
 <desc>${escapeXml([lead, answer, ...description].join(" ").trim())}</desc>
-<style>${colours}${svgRules}${viewRules}${phone}</style>
+<style>${colours}${svgRules}${boardRules}${viewRules}${phone}</style>
 <rect class="on fill" width="100%" height="100%"/>
 ${layout(wide, 'class="view wide"')}
 ${layout(narrow, 'class="view narrow" display="none"')}

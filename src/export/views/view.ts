@@ -3,14 +3,13 @@
  * terminal's painters, these are pure functions of the JSON, and know no system.
  */
 import type { CardView, ChartView, LanesView } from "#run"
-import { listed } from "#text"
+import { listed, plural } from "#text"
 import { clamp, formatTick, isMessage, rowsOf, sum } from "#ui/views"
 import { escapeXml } from "../svg/xml.ts"
 import { chartGutter, drawChart } from "./chart.ts"
 import { Drawing, fontSize, markup } from "./drawing.ts"
 import { drawLanes, lanesGutter } from "./lanes.ts"
 import { drawLogs } from "./logs.ts"
-import { drawMap } from "./map.ts"
 import { drawRing } from "./ring.ts"
 import { drawSequence } from "./sequence.ts"
 
@@ -18,7 +17,7 @@ import { drawSequence } from "./sequence.ts"
 export const viewRules = [
   `.view{font:${fontSize}px system-ui,"Segoe UI",Roboto,Helvetica,Arial,sans-serif;overflow:visible}`,
   ".view svg{overflow:hidden}.middle{text-anchor:middle}.end{text-anchor:end}.dashed{stroke-dasharray:5 4}",
-  ".outline{fill:var(--ground);stroke:currentColor;stroke-width:1.5px}.view .arc{stroke-linecap:butt}",
+  ".outline{fill:var(--ground);stroke:currentColor;stroke-width:1.5px}.view .board{font:15px ui-monospace,monospace}",
   ".on-ground,.on-band{stroke:var(--ground);stroke-width:4px;stroke-linejoin:round;paint-order:stroke}",
   ".on-band{stroke:var(--band)}",
 ].join("")
@@ -47,8 +46,7 @@ export const drawView = (view: CardView, { width, height }: Room, peers: readonl
   if (view.kind === "chart") drawChart(drawing, view, gutterOf(view, peers, width), height)
   else if (view.kind === "lanes") drawLanes(drawing, view, gutterOf(view, peers, width), height)
   else if (view.kind === "logs") drawLogs(drawing, view, alike(view, peers), height)
-  else if (view.kind === "map") drawMap(drawing, view, height)
-  else if (view.kind === "ring") drawRing(drawing, view, alike(view, peers), height)
+  else if (view.kind === "ring") drawRing(drawing, view, height)
   else drawSequence(drawing, view, alike(view, peers), height)
   return drawing.finish()
 }
@@ -74,12 +72,10 @@ export const describeView = (view: CardView): string => {
         `Logs: ${view.title}`,
         view.rows.map(({ name, role, entries }) => `${name}, ${role}: ${labels(entries)}`),
       )
-    case "map":
-      return sentences(`Map: ${view.title}`, [labels(view.places)])
     case "ring":
       return sentences(
         `Hash ring: ${view.title}`,
-        view.owners.map(({ name, share }) => `${name}: ${Math.round(100 * share)} %`),
+        view.owners.map(({ name, count }) => `${name}: ${plural(count, "key")}`),
       )
     case "sequence": {
       const nameOf = (actor: number) => view.actors[actor]?.name

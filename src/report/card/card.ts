@@ -91,8 +91,6 @@ export const pinsOf = (view: CardView): readonly (number | undefined)[] => {
       return view.rows.map(({ step }) => step)
     case "ring":
       return view.owners.map(({ step }) => step)
-    case "map":
-      return view.places.map(({ step }) => step)
   }
 }
 

@@ -88,16 +88,14 @@ export interface LogsView {
   readonly legend?: readonly [committed: string, other: string] | undefined
 }
 
-/** A hash space from 0 to 1. Each point owns the arc that ends at it. */
+/** Keys on a hash ring, as a board draws them. */
 export interface RingView {
   readonly kind: "ring"
   readonly title: string
-  /** `share` is from 0 to 1. */
-  readonly owners: readonly (Numbered & { readonly name: string; readonly share: number })[]
-  /** In ascending order. `owner` is an index into `owners`. */
-  readonly points: readonly { readonly at: number; readonly owner: number }[]
-  /** The arcs whose keys have changed their owner. */
-  readonly moved?: readonly { readonly from: number; readonly to: number }[] | undefined
+  /** `count` is the number of keys. The index of an owner is its tone. */
+  readonly owners: readonly (Numbered & { readonly name: string; readonly count: number })[]
+  /** In hash order. `owner` is an index into `owners`. */
+  readonly keys: readonly { readonly owner: number; readonly hasMoved: boolean }[]
 }
 
 /** A message, a change of state (without `to`), or the start of a fault (also without `from`). */
@@ -121,23 +119,7 @@ export interface SequenceView {
   readonly bands: readonly TimeBand[]
 }
 
-/** Regions and their users on a world map. */
-export interface WorldMapView {
-  readonly kind: "map"
-  readonly title: string
-  /** The position is in degrees. */
-  readonly places: readonly (Numbered & {
-    readonly label: string
-    readonly latitude: number
-    readonly longitude: number
-    readonly role: "region" | "users"
-    readonly tone: Tone
-  })[]
-  /** Traffic between places, as indexes into `places`. */
-  readonly routes: readonly { readonly from: number; readonly to: number; readonly tone: Tone }[]
-}
-
-export type CardView = ChartView | LanesView | LogsView | RingView | SequenceView | WorldMapView
+export type CardView = ChartView | LanesView | LogsView | RingView | SequenceView
 
 /** One sentence of a card, or a few. */
 export interface CardLine extends Numbered {

@@ -14,7 +14,6 @@ import type {
   SequenceView,
   TimeBand,
   Tone,
-  WorldMapView,
 } from "./model.ts"
 import { type Recording, type Sample, toSeconds } from "./recording.ts"
 
@@ -226,46 +225,26 @@ export const logs = (
 
 // Ring
 
-/** A virtual node. Its position is from 0 to 1. */
-export interface RingPoint {
-  readonly at: number
-  readonly owner: string
-}
-
 export interface RingOptions {
   readonly title: string
-  /** The points before a change. The arcs that had another owner then are marked as moved. */
-  readonly before?: readonly RingPoint[]
+  /** All owners, in the order of their colours on the board. */
+  readonly owners: readonly string[]
+  /** The owner of each key before a change. The keys that had another owner then are marked as moved. */
+  readonly before?: readonly string[]
   /** The step to pin at an owner: `{ s5: 1 }`. */
   readonly steps?: Readonly<Record<string, number>>
 }
 
-const clockwise = (points: readonly RingPoint[]) => points.toSorted((a, b) => a.at - b.at)
-
-/** The arcs between the given positions, from 0 to 1. */
-const arcsBetween = (points: readonly RingPoint[]) =>
-  [...new Set([...clockwise(points).map(({ at }) => at), 1])].map((to, nth, all) => ({ from: all[nth - 1] ?? 0, to }))
-
-const ownerAt = (sorted: readonly RingPoint[], position: number) =>
-  (sorted.find(({ at }) => at >= position) ?? sorted[0])?.owner
-
-/** A consistent-hashing ring. It computes the share of each owner from the points. */
-export const ring = ({ title, before, steps = {} }: RingOptions, points: readonly RingPoint[]): RingView => {
-  const [now, earlier] = [clockwise(points), clockwise(before ?? [])]
-  const names = [...new Set(points.map(({ owner }) => owner))].sort()
-  const arcs = Map.groupBy(arcsBetween(now), ({ to }) => ownerAt(now, to))
-  return {
-    kind: "ring",
-    title,
-    owners: names.map((name) => ({
-      name,
-      share: sum(arcs.get(name)?.map(({ from, to }) => to - from) ?? []),
-      step: steps[name],
-    })),
-    points: now.map(({ at, owner }) => ({ at, owner: names.indexOf(owner) })),
-    moved: before && arcsBetween([...now, ...earlier]).filter(({ to }) => ownerAt(now, to) !== ownerAt(earlier, to)),
-  }
-}
+/** A hash ring. `keys` has the owner of each key, in hash order. It throws if one of them is not in `owners`. */
+export const ring = ({ title, owners, before, steps = {} }: RingOptions, keys: readonly string[]): RingView => ({
+  kind: "ring",
+  title,
+  owners: owners.map((name) => ({ name, count: keys.filter((owner) => owner === name).length, step: steps[name] })),
+  keys: keys.map((owner, nth) => {
+    if (!owners.includes(owner)) throw new Error(`A key belongs to "${owner}", which is not an owner on the ring.`)
+    return { owner: owners.indexOf(owner), hasMoved: owner !== (before?.[nth] ?? owner) }
+  }),
+})
 
 // Sequence
 
@@ -345,38 +324,5 @@ export const sequence = (
     actors: Object.entries(actors).map(([name, role]) => ({ name, role })),
     rows: [...faults, ...rows].sort((a, b) => a.at - b.at),
     bands: shown,
-  }
-}
-
-// Map
-
-/** A region, or a city with users. */
-export interface PlaceSpec extends Pick<WorldMapView["places"][number], "latitude" | "longitude" | "role"> {
-  readonly name: string
-  /** The default is the name. */
-  readonly label?: Label
-}
-
-/** Regions and users on a world map. A route names its 2 places. */
-export const worldMap = (
-  title: string,
-  places: readonly PlaceSpec[],
-  routes: readonly { readonly from: string; readonly to: string; readonly tone: Tone }[],
-): WorldMapView => {
-  const indexOf = (name: string) => {
-    const index = places.findIndex((place) => place.name === name)
-    if (index < 0) throw new Error(`A route names "${name}", which is not on the map.`)
-    return index
-  }
-  return {
-    kind: "map",
-    title,
-    places: places.map(({ name, label = name, latitude, longitude, role }) => ({
-      ...expand(label),
-      latitude,
-      longitude,
-      role,
-    })),
-    routes: routes.map(({ from, to, tone }) => ({ from: indexOf(from), to: indexOf(to), tone })),
   }
 }

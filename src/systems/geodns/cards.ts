@@ -1,6 +1,6 @@
 /** The explanation cards of the `geodns` scenarios. */
 import { facts, faults, requests, responses, sentRequests } from "#kit"
-import { type CardSpec, chart, type Label, lanes, mark, prose, type Recording, sequence, spansOf, worldMap } from "#run"
+import { type CardSpec, chart, type Label, lanes, mark, prose, type Recording, sequence, spansOf } from "#run"
 import { Applied, leadership } from "#systems/replication"
 import { parametersOf } from "./config.ts"
 import { capacityOf } from "./extensions/admission-control.ts"
@@ -60,25 +60,6 @@ const capacityOfUsWest = (run: Recording) => {
 
 const ttlOf = (run: Recording) => run.parameter("ttl") / 1000
 
-/** Where the users of New York send their requests at a time. The city is marked if some of them still use us-east. */
-const trafficAt = (run: Recording, title: string, time: number) => {
-  const used = latestVisits(run)(time).flatMap(({ subnet, region }) => (cityOf(subnet) === "new-york" ? region : []))
-  const stuck = used.filter((region) => region === "us-east").length
-  const toneOf = (region: string) => (region === "us-east" ? "bad" : "ok")
-  const shown = everyRegion.filter(({ name }) => name === "us-east" || used.includes(name))
-  const label = stuck > 0 ? mark(`${stuck} stuck`, "bad") : mark("0 stuck", "ok")
-  return worldMap(
-    title,
-    [
-      ...shown.map((region) => ({ ...region, role: "region" as const, label: mark(region.name, toneOf(region.name)) })),
-      ...everyCity
-        .filter(({ name }) => name === "new-york")
-        .map((city) => ({ ...city, role: "users" as const, label })),
-    ],
-    shown.flatMap(({ name }) => (used.includes(name) ? { from: "new-york", to: name, tone: toneOf(name) } : [])),
-  )
-}
-
 export const regionLost: CardSpec = {
   concept: "DNS failover",
   hook: "as slow as detection plus TTL",
@@ -93,7 +74,6 @@ export const regionLost: CardSpec = {
     const frame = { from: 108, to: 228, every: 2, bands: run.bands("us-east is down"), pins }
     return [
       chart({ title: "users who are sent to the dead region", ...frame }, { label: "no response", tone: "bad", level }),
-      trafficAt(run, "New York's users, 60 s after the power loss", outage + 60),
     ]
   },
   text: (problem, fix) => {

@@ -1,4 +1,4 @@
-/** The facts that nodes record in the trace. Invariants, metrics and the map read them. */
+/** The facts that nodes record in the trace. Invariants, metrics and the board read them. */
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import type { recorder } from "#kit"

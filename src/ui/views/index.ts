@@ -1,10 +1,8 @@
 /** What the SVG painters share with those of the terminal: everything about a view that does not depend on cells or pixels. */
-export { coastlines, mapBounds } from "../panels/earth/map.ts"
 export { maxOf } from "./chart.ts"
 export { isTimed, lastChange, viewAt } from "./growing.ts"
 export { isPoint, type LaneSpan, tracksOf } from "./lanes.ts"
 export { legendOf } from "./logs.ts"
-export { maxLabelledPoints } from "./ring.ts"
 export { clockOf, isMessage, rowsOf } from "./sequence.ts"
 export { clamp, inkOf, range, signOf, sum } from "./sheet.ts"
 export { formatNumber as formatTick, roundStep, timeTicks } from "./time-axis.ts"

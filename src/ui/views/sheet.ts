@@ -1,8 +1,9 @@
 /** What all views share: a canvas that keeps texts from overwriting each other and reports those that do not fit, and the tones' styles. */
+import { hueOf } from "#kit"
 import type { Tone } from "#run"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { cellOf } from "../terminal/glyphs.ts"
-import { backgroundOf, type ColourRole, has, hue, on, type Style, style } from "../terminal/theme.ts"
+import { backgroundOf, type ColourRole, has, on, type Style, style } from "../terminal/theme.ts"
 
 export type Position = readonly [x: number, y: number]
 
@@ -108,10 +109,8 @@ export const pinWidth = 3
 
 const isDrawable = (glyph: string): boolean => cellOf(glyph.codePointAt(0) ?? 0) === glyph.codePointAt(0)
 
-/** The order of the hues. Those that resemble success or a fault come last. */
-const hues = [0, 2, 3, 5, 4, 7, 1, 6]
-
-export const inkOf = (tone: Tone): ColourRole => (typeof tone === "number" ? hue(hues[tone % hues.length] ?? 0) : tone)
+/** A numbered tone has the colour that the same number has on a board. */
+export const inkOf = (tone: Tone): ColourRole => (typeof tone === "number" ? hueOf(tone) : tone)
 
 /** Returns a sign that distinguishes success from failure without colour, followed by a space. */
 export const signOf = (tone: Tone): string => (tone === "ok" ? "✔ " : tone === "bad" ? "✗ " : "")

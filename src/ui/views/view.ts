@@ -3,7 +3,6 @@ import type { CardView, ChartView, LanesView } from "#run"
 import { chartGutter, chartHeight, paintChart } from "./chart.ts"
 import { lanesGutter, lanesHeight, paintLanes } from "./lanes.ts"
 import { logsHeight, paintLogs } from "./logs.ts"
-import { mapHeight, paintMap } from "./map.ts"
 import { paintRing, ringHeight } from "./ring.ts"
 import { paintSequence, sequenceHeight } from "./sequence.ts"
 import { type HeightRange, range, type Sheet, sum } from "./sheet.ts"
@@ -28,8 +27,6 @@ export const viewHeight = (view: CardView, peers: readonly CardView[], width: nu
       return lanesHeight(view)
     case "logs":
       return logsHeight(view)
-    case "map":
-      return mapHeight(width)
     case "ring":
       return ringHeight(view)
     case "sequence":
@@ -41,8 +38,7 @@ export const paintView = (sheet: Sheet, view: CardView, peers: readonly CardView
   if (view.kind === "chart") paintChart(sheet, view, gutterOf(view, peers))
   else if (view.kind === "lanes") paintLanes(sheet, view, gutterOf(view, peers))
   else if (view.kind === "logs") paintLogs(sheet, view, alike(view, peers))
-  else if (view.kind === "map") paintMap(sheet, view)
-  else if (view.kind === "ring") paintRing(sheet, view, alike(view, peers))
+  else if (view.kind === "ring") paintRing(sheet, view)
   else paintSequence(sheet, view, alike(view, peers))
 }
 

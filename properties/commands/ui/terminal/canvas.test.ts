@@ -96,7 +96,7 @@ describe("text", () => {
   it.each([
     ["controls and combining marks are omitted", "a\u001b[31m\u0007b\u0301\u200dc\u009b", "a[31mbc"],
     ["glyphs of two columns or of no known width become ?", "中🌐\ud800⚡", "????"],
-    ["letters and the screen's own glyphs are kept", "é ß λ Ж ± ⣿ ✔ ▅ ┃", "é ß λ Ж ± ⣿ ✔ ▅ ┃"],
+    ["letters and the screen's own glyphs are kept", "é ß λ Ж ± █ ✔ ▅ ┃", "é ß λ Ж ± █ ✔ ▅ ┃"],
   ])("%s", (_, text, shown) => {
     expect(line(20, (canvas) => canvas.text(0, 0, text))).toBe(shown)
   })

@@ -11,7 +11,7 @@ describe("the allowed glyphs", () => {
   it("take one column each", async () => {
     const terminal = new xterm.Terminal({ cols: entering.length + 1, rows: 1, allowProposedApi: true })
     await new Promise<void>((resolve) => terminal.write(String.fromCodePoint(...entering), resolve))
-    expect(entering.length).toBeGreaterThan(900)
+    expect(entering.length).toBeGreaterThan(644)
     expect(terminal.buffer.active.cursorX).toBe(entering.length)
     const line = terminal.buffer.active.getLine(0)
     expect(entering.filter((each, column) => line?.getCell(column)?.getCode() !== each)).toEqual([])
@@ -22,7 +22,7 @@ describe("the allowed glyphs", () => {
   })
 
   it("include the UI's glyphs, and exclude wide and zero-width characters", () => {
-    for (const glyph of [...Object.values(glyphs), ...heights, ..."╭╮╰╯│─━┃⠿×±−µ≤"])
+    for (const glyph of [...Object.values(glyphs), ...heights, ..."╭╮╰╯│─━┃×±−µ≤"])
       expect(cellOf(code(glyph))).toBe(code(glyph))
     for (const glyph of ["⚡", "⛔", "⌛", "中", "Ａ", "\u0301", "\u200b", "\u00ad", "\u009b", "\n"]) {
       expect([glyph, cellOf(code(glyph))]).toEqual([glyph, code("?")])
@@ -45,7 +45,7 @@ describe("in ASCII", () => {
     expect(new Set(marks.map(ascii)).size).toBe(marks.length)
   })
 
-  it("borders and bars keep their shape, braille keeps its density, and accented letters become ?", () => {
-    expect(Array.from("╭─╮│╰╯━─▸→⠀⠁⠛⣿é", ascii).join("")).toBe("+-+|++=->> .=#?")
+  it("borders and bars keep their shape, and accented letters become ?", () => {
+    expect(Array.from("╭─╮│╰╯━─▸→é", ascii).join("")).toBe("+-+|++=->>?")
   })
 })

@@ -1,15 +1,5 @@
 /** Small hand-written views and cards. */
-import type {
-  Card,
-  CardSide,
-  CardView,
-  ChartView,
-  LanesView,
-  LogsView,
-  RingView,
-  SequenceView,
-  WorldMapView,
-} from "#run"
+import type { Card, CardSide, CardView, ChartView, LanesView, LogsView, RingView, SequenceView } from "#run"
 
 const chart: ChartView = {
   kind: "chart",
@@ -79,18 +69,13 @@ const logs: LogsView = {
 
 const ring: RingView = {
   kind: "ring",
-  title: "share of all keys",
+  title: "keys in hash order",
   owners: [
-    { name: "s1", share: 0.55, step: 1 },
-    { name: "s2", share: 0.3 },
-    { name: "s3", share: 0.15 },
+    { name: "s1", count: 11, step: 1 },
+    { name: "s2", count: 6 },
+    { name: "s3", count: 3 },
   ],
-  points: [
-    { at: 0.1, owner: 1 },
-    { at: 0.25, owner: 2 },
-    { at: 0.8, owner: 0 },
-  ],
-  moved: [{ from: 0.1, to: 0.25 }],
+  keys: Array.from("11222000000000001111", (owner) => ({ owner: Number(owner), hasMoved: owner === "2" })),
 }
 
 const sequence: SequenceView = {
@@ -113,22 +98,7 @@ const sequence: SequenceView = {
   bands: [{ from: 1.011, to: 1.5, label: "the link to the broker is down" }],
 }
 
-const map: WorldMapView = {
-  kind: "map",
-  title: "where users send requests",
-  places: [
-    { label: "us-east", latitude: 39, longitude: -77, role: "region", tone: "bad", step: 1 },
-    { label: "eu-west", latitude: 53, longitude: -6, role: "region", tone: "ok" },
-    { label: "São Paulo", latitude: -23, longitude: -46, role: "users", tone: "bad" },
-    { label: "Mumbai", latitude: 19, longitude: 73, role: "users", tone: "plain" },
-  ],
-  routes: [
-    { from: 2, to: 0, tone: "bad" },
-    { from: 3, to: 1, tone: "ok" },
-  ],
-}
-
-export const views = { chart, lanes, logs, ring, sequence, map }
+export const views = { chart, lanes, logs, ring, sequence }
 
 /** Returns a card that has these views on both sides. */
 export const cardWith = (...shown: readonly CardView[]): Card & { readonly fix: CardSide } => ({

@@ -152,8 +152,8 @@ describe("any view", () => {
       }),
       ring: () => ({
         ...views.ring,
-        owners: many((nth) => ({ name: label(), share: value(nth) })),
-        points: many((nth) => ({ at: nth / count, owner: nth })),
+        owners: many(() => ({ name: label(), count: 1 })),
+        keys: many((nth) => ({ owner: nth, hasMoved: value(nth) > 0 })),
       }),
       sequence: () => ({
         kind: "sequence",
@@ -166,10 +166,6 @@ describe("any view", () => {
           tone: 0,
         })),
         bands: [],
-      }),
-      map: () => ({
-        ...views.map,
-        places: many((nth) => ({ label: label(), latitude: 60 * value(nth), longitude: nth, role: "region", tone: 0 })),
       }),
     }
     return { view: makers[kind](), labels }

@@ -1,5 +1,6 @@
 /** The board of the leaderless store: clients, the owners of the key x, and the stand-ins that keep hints for them. */
 import {
+  type BoardCell,
   type BoardRow,
   type BoardSpec,
   type Box,
@@ -8,15 +9,31 @@ import {
   exits,
   facts,
   returns,
-  sends,
   sentRequests,
+  type TextSpan,
 } from "#kit"
 import { preferenceLists } from "../dynamo.ts"
 import { Detected, Repaired, Writing } from "../facts.ts"
-import { copies, formatValues, formatWrite, type Write, Writes, watchDisks } from "../invariants/observations.ts"
+import { copies, formatValues, formatWrite, type Write, Writes, watchDisks, wipes } from "../invariants/observations.ts"
 import { Calls, NodeRpcs } from "../messages.ts"
+import { observeQuorums } from "./quorums.ts"
 
 const keys = ["x", "y"]
+
+/** The states of an owner's copy of a key. Its row and the tally use the same words. */
+const states = {
+  current: [["up to date", "current"], "ok"],
+  ahead: [["unacknowledged", "new"], "info"],
+  away: [["unreachable", "away"], "warn"],
+  stale: ["stale", "warn"],
+} as const satisfies Record<string, TextSpan>
+
+/** Whether values include a write, or one that replaces it. A delete leaves no value to look for. */
+const reflects = (values: readonly number[], write: Write): boolean => {
+  const later = new Set([write])
+  for (const { replacedBy } of later) for (const each of replacedBy) later.add(each)
+  return [...later].some(({ value }) => value === null || values.includes(value))
+}
 
 export const board: BoardSpec = (watch) => {
   const { on, keep, say, cluster } = watch
@@ -27,20 +44,24 @@ export const board: BoardSpec = (watch) => {
   /** The hints that are waiting, as `holder owner key`. */
   const hinted = keep(new Set<string>())
   const disks = watchDisks(watch)
+  const quorums = observeQuorums(watch)
   const doubts = keep(new Map<string, Set<string>>())
-  /** For each client: its coordinator, its latest write, the result of its latest call, and what that call must see. */
+  /** For each client: its latest write, the result of its latest call, and what that call must see. */
   const clients = keep(
-    new Map<string, { via?: string; write?: string; result?: BoardRow; since?: number; required?: readonly Write[] }>(),
+    new Map<string, { write?: string; result?: BoardRow; since?: number; required?: readonly Write[] }>(),
   )
 
   /** Whether some values lack an acknowledged write, or include one that was obsolete at a time. */
   const isStale = (values: readonly number[], required: readonly Write[], time = Number.POSITIVE_INFINITY): boolean =>
-    required.some(({ value, replacedBy }) => replacedBy.length === 0 && !values.includes(value ?? 0)) ||
+    required.some((write) => !reflects(values, write)) ||
     values.some((value) => (writes.byValue.get(value)?.obsoletedBy?.acknowledged?.time ?? time) < time)
   const valuesOn = (node: string, owner: string, key: string) => disks.get(key)?.get(`${node} ${owner}`)?.values ?? []
   const hints = () => [...hinted].map((hint) => hint.split(" ") as [holder: string, owner: string, key: string])
 
   on(exits, (_, { node }) => void doubts.delete(node))
+  on(wipes, (_, { node }) => {
+    for (const hint of hinted) if (hint.startsWith(`${node} `)) hinted.delete(hint)
+  })
   on(facts(Detected), ({ member, status }, { node }) => {
     entryOf(doubts, node, new Set())[status === "alive" ? "delete" : "add"](member)
   })
@@ -51,19 +72,21 @@ export const board: BoardSpec = (watch) => {
     else if (hinted.delete(`${node} ${owner} ${key}`)) say(`${node} hands its hint for ${key} over to ${owner}.`, "ok")
   })
   on(calls(Calls), ({ call: { key } }, { node, time }) => {
-    Object.assign(entryOf(clients, node, {}), { since: time, required: writes.current(key) })
+    clients.set(node, { since: time, required: writes.current(key) })
   })
   on(facts(Writing), (write, { node }) => void Object.assign(entryOf(clients, node, {}), { write: formatWrite(write) }))
   on(sentRequests(NodeRpcs, "hint"), ({ request: { key, owner } }, { node }) => {
     if (!hints().some((hint) => hint[1] === owner))
-      say(`${node} cannot reach ${owner}, and sends ${key} to a stand-in.`, "warn")
+      say(`${node} sends ${key} to a stand-in, as a hint for ${owner}.`, "warn")
   })
   on(returns(Calls), ({ call: { _tag, key }, outcome }, { node }) => {
     const client = entryOf(clients, node, {})
     const what = _tag === "get" ? "read" : _tag === "put" ? "write" : _tag
     if (outcome._tag !== "ok") {
-      client.result = { left: [[[`${what} of ${key} failed`, `${what} failed`], "bad", "bold"]] }
-      say(`${node} gets no quorum for its ${what} of ${key}.`, "warn")
+      const isSent = client.write !== undefined
+      const how = isSent ? "in doubt" : "failed"
+      client.result = { left: [[[`${what} of ${key} ${how}`, `${what} ${how}`], "bad", "bold"]] }
+      say(`${node}'s ${what} of ${key} ${isSent ? "is not acknowledged, but may still take effect" : "fails"}.`, "warn")
     } else if (Array.isArray(outcome.value)) {
       const text = formatValues(key, outcome.value)
       const isWrong = isStale(outcome.value, client.required ?? [], client.since)
@@ -71,7 +94,7 @@ export const board: BoardSpec = (watch) => {
         left: [[[`read ${text}`, text], isWrong ? "bad" : "plain", "bold"]],
         right: [isWrong ? [["✗ stale", "✗"], "bad"] : ["✔", "ok"]],
       }
-      if (isWrong) say(`${node} reads ${text}, although a later write was acknowledged.`, "bad")
+      if (isWrong) say(`${node} reads ${text}, which misses an acknowledged write.`, "bad")
     } else {
       const text = _tag === "put" ? [`wrote ${client.write}`, `${client.write}`] : `deleted ${key}`
       client.result = { left: [[text, "plain", "bold"]], right: [["✔", "ok"]] }
@@ -79,33 +102,31 @@ export const board: BoardSpec = (watch) => {
   })
 
   const nodes = cluster.nodes("replica")
-  const isInMinority = (id: string) => nodes.filter((other) => cluster.isCut(other, id)).length > nodes.length / 2
+  const isInMinority = (id: string) =>
+    nodes.filter((other) => cluster.isCut(other, id) || cluster.isCut(id, other)).length > nodes.length / 2
 
   const draw = () => {
     const used = keys.filter((key) => key === "x" || disks.has(key))
-    const isBehind = (node: string, owner: string, key: string) =>
-      isStale(valuesOn(node, owner, key), writes.current(key))
-    const stale = used.flatMap((key) =>
-      (owners.get(key) ?? []).flatMap((id) => (isBehind(id, id, key) ? { id, key } : [])),
-    )
-    const covered = stale.filter(({ id, key }) =>
-      hints().some(([holder, owner, of]) => owner === id && of === key && !isBehind(holder, owner, key)),
-    )
-    const offline = used.flatMap((key) =>
-      (owners.get(key) ?? []).filter((id) => !isBehind(id, id, key) && (!cluster.isUp(id) || isInMinority(id))),
-    )
+    const stateOf = (id: string, key: string): keyof typeof states => {
+      if (isStale(valuesOn(id, id, key), writes.current(key))) return "stale"
+      if (!cluster.isUp(id) || isInMinority(id)) return "away"
+      const values = valuesOn(id, id, key)
+      const isAcknowledged =
+        values.every((value) => writes.byValue.get(value)?.acknowledged !== undefined) &&
+        writes.current(key).every(({ value }) => values.includes(value ?? 0))
+      return isAcknowledged ? "current" : "ahead"
+    }
+    const replicas = used.flatMap((key) => (owners.get(key) ?? []).map((id) => ({ id, key, state: stateOf(id, key) })))
     const nodeBox = (id: string, note: string): Box => {
-      const own = used.flatMap((key): BoardRow[] => {
-        if (!owners.get(key)?.includes(id)) return []
-        const isOld = isBehind(id, id, key)
-        if (key !== "x" && !isOld && valuesOn(id, id, key).length === 0) return []
-        const left: BoardRow["left"] = [
-          [` ${formatValues(key, valuesOn(id, id, key))} `, isOld ? "warn" : "ok", "chip"],
-        ]
-        const isAhead = valuesOn(id, id, key).some((value) => writes.byValue.get(value)?.acknowledged === undefined)
-        const right: BoardRow["right"] = [isAhead ? [["unacknowledged", "new"], "info"] : [["up to date", "✔"], "ok"]]
-        return [{ left, right: isOld ? [["stale", "warn", "bold"]] : right, isPinned: isOld }]
-      })
+      const own = replicas
+        .filter((replica) => replica.id === id)
+        .map(
+          ({ key, state }): BoardRow => ({
+            left: [[` ${formatValues(key, valuesOn(id, id, key))} `, states[state][1], "chip"]],
+            right: [states[state]],
+            isPinned: state === "stale",
+          }),
+        )
       const held = hints().flatMap(([holder, owner, key]): BoardRow[] => {
         const left: BoardRow["left"] = [[` ${formatValues(key, valuesOn(id, owner, key))} `, "info", "chip"]]
         return holder === id ? [{ left, right: [[[`hint for ${owner}`, `for ${owner}`], "info"]], isPinned: true }] : []
@@ -130,23 +151,44 @@ export const board: BoardSpec = (watch) => {
       }
     }
     const clientBox = (id: string): Box => {
-      const { via, result = { left: [[via ? "no result yet" : "no call yet", "dim"]] } } = clients.get(id) ?? {}
+      const quorum = quorums.get(id)
+      if (quorum === undefined) return { id, rows: [{ left: [["no call yet", "dim"]] }, {}, { drop: 1 }, { drop: 2 }] }
+      const { kind, key, coordinator, size, members } = quorum
       const { status } = cluster.client(id)
-      const state: BoardRow["left"] = status[1] === "warn" ? [status] : via ? [[`through ${via}`, "dim"]] : []
-      return { id, rows: [{ drop: 3 }, result, { left: state, drop: 1 }, { drop: 3 }] }
+      const pending: BoardRow = { left: [[`${kind}s ${key}`]], right: status[1] === "warn" ? [status] : [] }
+      const votes = `${members.size} of ${kind === "read" ? "R" : "W"} = ${size}`
+      const others = owners.get(key)?.filter((node) => !members.has(node)) ?? []
+      const cells = [...members, ...others].map((node): BoardCell => {
+        if (!members.has(node)) return { glyph: `○${node}`, colour: "dim" }
+        return { glyph: `✔${node}`, colour: owners.get(key)?.includes(node) ? "ok" : "info" }
+      })
+      return {
+        id,
+        rows: [
+          clients.get(id)?.result ?? pending,
+          {
+            left: [
+              [["quorum: ", ""], "dim"],
+              [votes, members.size < size ? "warn" : "ok"],
+            ],
+          },
+          { cells, drop: 1 },
+          { left: [[[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]], drop: 2 },
+        ],
+      }
     }
     return {
       tally: {
         of: [`replicas of ${used.join(" and ")}`, "replicas"],
-        terms: [
-          { count: n * used.length - stale.length - offline.length, label: "up to date", colour: "ok" },
-          { count: offline.length, label: "unreachable", colour: "warn", isOptional: true },
-          { count: covered.length, label: ["stale with a hint", "hinted"], colour: "info", isOptional: true },
-          { count: stale.length - covered.length, label: "stale", colour: "warn" },
-        ],
+        terms: Object.entries(states).map(([name, [label, colour]]) => ({
+          count: replicas.filter(({ state }) => state === name).length,
+          label,
+          colour,
+          isOptional: name !== "current" && name !== "stale",
+        })),
       },
-      links: [...clients]
-        .flatMap(([id, { via = "" }]) => [[id, via] as const])
+      links: [...quorums]
+        .map(([id, { coordinator }]) => [id, coordinator] as const)
         .concat(hints().map(([holder, owner]) => [holder, owner])),
       columns: [
         {
@@ -159,20 +201,19 @@ export const board: BoardSpec = (watch) => {
           weight: 36,
           boxes: listOf("x")
             .slice(0, n)
-            .map((id) => nodeBox(id, "owner")),
+            .map((id) => nodeBox(id, "owns x")),
         },
         {
-          title: ["Stand-ins, next on the ring", "Stand-ins"],
+          title: ["Stand-ins for x, next on the ring", "Stand-ins for x"],
           weight: 34,
           boxes: listOf("x")
             .slice(n)
-            .map((id) => nodeBox(id, "stand-in")),
+            .map((id) => nodeBox(id, used.includes("y") && owners.get("y")?.includes(id) ? "owns y" : "stand-in")),
         },
       ],
     } as const
   }
 
-  on(sends, ({ to }, { node }) => void (clients.has(node) && Object.assign(entryOf(clients, node, {}), { via: to })))
   return {
     crossing: 120,
     flow: (message) => {

@@ -32,9 +32,21 @@ const captionInterval = 20_000
 /** A user has sent a request to a region, or that request has ended. */
 type Visit = Pick<Visited, "subnet"> & Partial<Pick<Visited, "region" | "outcome">>
 
+/** What a name server knows. */
+interface Opinion {
+  /** The regions that it has marked as down. */
+  readonly down: Set<string>
+  /** By region and prober: the failed probes in a row. */
+  readonly misses: Record<string, Record<string, number>>
+  /** By prober: its latest report. */
+  readonly reports: Record<string, readonly [generation: number, round: number]>
+}
+
 /** What the board reads of the site behind the name. Times are in milliseconds. */
 interface Site {
   readonly parameters: DnsParameters
+  /** The node from which the user of a subnet sends requests. */
+  readonly hostOf: (subnet: string) => string
   /** A resolver has returned a record. */
   readonly cached: Events<Answer & { readonly resolver: string; readonly subnet: string }>
   readonly visits: Events<Visit>
@@ -54,10 +66,15 @@ export const board: BoardSpec = (watch) => {
   const parameters = parametersOf(watch.parameters)
   // Without users, a run is about documents or orders, which the default board shows.
   if (parameters.users === 0) return undefined
+  const { nodes } = watch.cluster
+  // Without the client's subnet, a resolver has one record, which is for its own city.
+  const cacheKeyOf = (resolver: string, subnet: string) =>
+    watch.design.locate === "resolver" ? (nodes("users")[nodes("resolver").indexOf(resolver)] ?? "") : subnet
   return dnsBoard(watch, {
+    hostOf: cityOf,
     parameters,
     cached: responses(ResolverRpcs, "resolve").map((each, { node }) =>
-      each.isOk ? { resolver: node, ...each.request, ...each.response } : undefined,
+      each.isOk ? { resolver: node, ...each.response, subnet: cacheKeyOf(node, each.request.subnet) } : undefined,
     ),
     visits: merge(sentVisits, facts(Visited)),
     arrivals: facts(Admission).map(({ decision }, { node }) => ({ region: node, isRejected: decision === "rejected" })),
@@ -67,16 +84,13 @@ export const board: BoardSpec = (watch) => {
 }
 
 export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): LiveBoard => {
-  const { loadWindow, serviceTime } = site
+  const { loadWindow, serviceTime, hostOf } = site
   const { failures, ttl } = site.parameters
   const [regions, resolvers, cities] = [cluster.nodes("region"), cluster.nodes("resolver"), cluster.nodes("users")]
   const [nameServers, probers] = [cluster.nodes("nameserver"), cluster.nodes("prober")]
   const hue = (region: string) => (regions.includes(region) ? hueOf(regions.indexOf(region)) : "bad")
-  /** By name server: the regions that it has marked as down, and for each region and prober the failed probes in a row. */
-  const opinions = keep(
-    new Map<string, { readonly down: Set<string>; readonly misses: Record<string, Record<string, number>> }>(),
-  )
-  const opinionOf = (id: string) => entryOf(opinions, id, { down: new Set<string>(), misses: {} })
+  const opinions = keep(new Map<string, Opinion>())
+  const opinionOf = (id: string) => entryOf(opinions, id, { down: new Set<string>(), misses: {}, reports: {} })
   /** By resolver: its cached records, by subnet. */
   const caches = keep(new Map<string, Map<string, { readonly region: string; readonly until: number }>>())
   /** By subnet: the region of the user's latest request, and the outcome of the latest one that has ended. */
@@ -91,15 +105,19 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
   on(exits, (_, { node }) => {
     for (const memory of [opinions, caches]) memory.delete(node)
   })
-  on(requests(NameServerRpcs, "report"), ({ request: { city, roundTrips } }, { node }) => {
-    const { misses } = opinionOf(node)
+  on(requests(NameServerRpcs, "report"), ({ request: { city, generation, round, roundTrips } }, { node }) => {
+    const { misses, reports } = opinionOf(node)
+    const [lastGeneration, lastRound] = reports[city] ?? [0, 0]
+    // A duplicated or overtaken report is not another probe.
+    if ((generation - lastGeneration || round - lastRound) <= 0) return
+    reports[city] = [generation, round]
     for (const [region, time] of Object.entries(roundTrips))
       misses[region] = { ...misses[region], [city]: time === timedOut ? (misses[region]?.[city] ?? 0) + 1 : 0 }
   })
   on(facts(StatusChanged), ({ region, status }, { node }) => {
     opinionOf(node).down[status === "down" ? "add" : "delete"](region)
-    if (status === "down") sayOnce(`DNS marks ${region} as down. Cached records stay until their TTL ends.`, "warn")
-    else sayOnce(`DNS marks ${region} as healthy again.`, "ok")
+    if (status === "down") sayOnce(`${node} marks ${region} as down. Cached records stay until they expire.`, "warn")
+    else sayOnce(`${node} marks ${region} as healthy again.`, "ok")
   })
   on(site.cached, ({ resolver, subnet, region, ttl }, { time }) => {
     if (ttl > 0) entryOf(caches, resolver, new Map()).set(subnet, { region, until: time + ttl })
@@ -111,6 +129,14 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
     while ((times[0] ?? time) < time - loadWindow) times.shift()
     if (isRejected) sayOnce(`${region} is over its capacity, and rejects requests.`, "warn")
   })
+
+  const isCutOff = (subnet: string, region: string) =>
+    cluster.isCut(hostOf(subnet), region) || cluster.isCut(region, hostOf(subnet))
+  /** No record can help a user who reaches no region. */
+  const isOffline = (subnet: string) => !cluster.isUp(hostOf(subnet)) || regions.every((each) => isCutOff(subnet, each))
+  /** Whether a region is dead to a user, who cannot distinguish a crash from a partition. Records and users share this rule. */
+  const isDead = (subnet: string, region: string) =>
+    !cluster.isUp(region) || (isCutOff(subnet, region) && !isOffline(subnet))
 
   const nameServerBox = (id: string): Box => {
     const rows = regions.map((region): BoardRow => {
@@ -126,10 +152,10 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
     return { id, title: [id, id.replace("nameserver", "ns")], rows: [{ list: rows, lines: rows.length }] }
   }
   const resolverBox = (id: string): Box => {
-    const live = [...(caches.get(id)?.values() ?? [])]
+    const live = Array.from(caches.get(id) ?? [], ([subnet, record]) => ({ subnet, ...record }))
       .filter(({ until }) => until > cluster.now)
       .sort((a, b) => a.until - b.until)
-    const isStale = ({ region }: (typeof live)[number]) => region === "" || !cluster.isUp(region)
+    const isStale = ({ subnet, region }: (typeof live)[number]) => isDead(subnet, region)
     const stale = live.filter(isStale)
     const left = Math.ceil(((stale.at(-1)?.until ?? 0) - cluster.now) / 1000)
     const levels = live.map(
@@ -154,7 +180,9 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
     const recent = arrivals.get(id)?.filter((time) => time > cluster.now - loadWindow).length ?? 0
     const load = cluster.isUp(id) ? (recent * (serviceTime?.(nth) ?? 0)) / loadWindow : 0
     const rate = Math.round((1000 * recent) / loadWindow)
-    const count = [...users.values()].filter(({ region, outcome }) => outcome && region === id).length
+    const own = [...users.values()].filter(
+      ({ subnet, region, outcome }) => outcome && region === id && !isOffline(subnet),
+    )
     const colour = load > 1 ? "warn" : hue(id)
     const rows: BoardRow[] = [
       serviceTime === undefined
@@ -164,7 +192,7 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
             meter: [[Math.min(1, load), colour]],
             right: [[`${Math.round(100 * load)} %`.padStart(6), load > 1 ? "warn" : "dim"]],
           },
-      { left: [[counted(count, "user"), !cluster.isUp(id) && count > 0 ? "bad" : "dim"]], drop: 1 },
+      { left: [[counted(own.length, "user"), own.some(({ subnet }) => isDead(subnet, id)) ? "bad" : "dim"]], drop: 1 },
       { drop: 3 },
     ]
     return { id, title: labelOf(id), colour: hue(id), rows }
@@ -174,12 +202,19 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
     const states = [...users].flatMap(([subnet, { region = "", outcome }]) => {
       if (outcome === undefined) return []
       const city = cityOf(subnet)
-      const isDead = !cluster.isUp(region) || cluster.isCut(city, region)
-      const state = !cluster.isUp(city) ? "offline" : region === "" ? "unresolved" : isDead ? "misled" : outcome
+      const state = isOffline(subnet)
+        ? "offline"
+        : region === ""
+          ? "unresolved"
+          : isDead(subnet, region)
+            ? "misled"
+            : outcome
       const failed: BoardCell = state === "rejected" ? { glyph: "!", colour: "warn" } : { glyph: "✗", colour: "bad" }
-      return { city, state, cell: state === "served" ? { glyph: "●", colour: hue(region) } : failed }
+      return { city, region, state, cell: state === "served" ? { glyph: "●", colour: hue(region) } : failed }
     })
     const count = (state: (typeof states)[number]["state"]) => states.filter((user) => user.state === state).length
+    const isPartition = states.some(({ state, region }) => state === "misled" && cluster.isUp(region))
+    const target = isPartition ? "an unreachable region" : "a dead region"
     const cityBox = (id: string): Box => {
       const own = states.filter(({ city }) => city === id)
       const failing = own.filter(({ state }) => state !== "served").length
@@ -198,10 +233,10 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
         terms: [
           { count: count("served"), label: "served", colour: "ok" },
           { count: count("rejected"), label: "rejected", colour: "warn", isOptional: true },
-          { count: count("failed"), label: "timed out", colour: "bad", isOptional: true },
+          { count: count("failed"), label: ["without a response", "no response"], colour: "bad", isOptional: true },
           { count: count("offline"), label: "offline", colour: "info", isOptional: true },
           { count: count("unresolved"), label: ["without an address", "no address"], colour: "bad", isOptional: true },
-          { count: count("misled"), label: ["sent to a dead region", "to a dead region", "misled"], colour: "bad" },
+          { count: count("misled"), label: [`sent to ${target}`, `to ${target}`, "misled"], colour: "bad" },
         ],
       },
       links: resolvers.flatMap((id, nth) => [

@@ -1,0 +1,77 @@
+/** The words and numbers of the boards are true, under generated faults and designs. */
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { Boards } from "#board"
+import type { Input, Scenario } from "#run"
+import { scenarios } from "#scenarios"
+import { runs, seed } from "../../support/thorough/scale.ts"
+import { faults, withoutStacks } from "../../systems/play.ts"
+import { designsOf, improvised, runUpTo } from "./frames.ts"
+import { frameOf, readings, type Seen, zoomReadings } from "./readings.ts"
+
+withoutStacks()
+
+const named = (name: string): Scenario => scenarios.find((each) => each.name === name) ?? expect.fail(name)
+
+const [maxEntries, frames] = [20_000, 25]
+
+const expectTrueBoards = (scenario: Scenario, input: Input): void => {
+  const run = runUpTo(scenario, input, maxEntries)
+  const [[part], [main]] = [run.parts, Boards.of(run).parts]
+  if (part === undefined || main === undefined || main.isDefault) return
+  const boards = [
+    { board: main, read: readings[part.system.name as keyof typeof readings] },
+    ...main.zooms.map(({ column }, nth) => ({ board: main.zoom(nth) ?? main, read: zoomReadings[column] })),
+  ]
+  const nameOf = (node: number) => run.nodeInfos[node]?.id ?? ""
+  const past: Seen[] = []
+  for (let nth = 1; nth <= frames; nth++) {
+    const { at } = run.trace.entry(Math.floor((nth * run.trace.length) / frames) - 1)
+    for (const end = run.trace.since(at + 1); past.length < end; ) {
+      const entry = run.trace.entry(past.length)
+      past.push({ ...entry, node: nameOf(entry.node), peer: nameOf(entry.peer) })
+      for (const { board } of boards) board.see(entry)
+    }
+    for (const { board, read } of boards) {
+      const frame = frameOf(board, past, part)
+      try {
+        read?.(frame)
+      } catch (cause) {
+        throw new Error(
+          `${board.title ?? scenario.name} is false at ${at} µs:\n${frame.text().replace(/\n+/g, " | ")}`,
+          { cause },
+        )
+      }
+    }
+  }
+}
+
+it.for([
+  "ring/join-under-load",
+  "dynamo/sloppy-quorum",
+  "queue/broker-crash",
+  "projection/rebuild-live",
+  "geodns/region-lost",
+  "cluster/shard-joins",
+])("the board agrees with the trace in %s with more faults, and in random runs", { tags: "slow" }, async (name) => {
+  const [scripted, storm] = [named(name), named(name.replace(/\/.*/, "/storm"))]
+  const early = Math.min(runUpTo(scripted, scripted.script(1), maxEntries / 2).now, scripted.script(1).calmAt / 2)
+  const random = fc.tuple(storm.inputs, designsOf(storm)).map(([input, design]) => ({ ...input, design }))
+  for (const [scenario, inputs] of [
+    [scripted, improvised(scripted, early)],
+    [storm, random],
+  ] as const)
+    await fc.assert(
+      fc.property(inputs, (input) => expectTrueBoards(scenario, input)),
+      { seed, numRuns: runs(3), endOnFailure: true },
+    )
+})
+
+it.for([
+  ["keys do not move to a shard that is down", "ring/join-under-load", "crash:s5@1600+2s"],
+  ["each consumer group has its own copy of a message", "queue/storm", "none"],
+  ["a record is stale if its region is partitioned", "geodns/region-lost", "isolate:us-east@20s+60s"],
+  ["a view has one backlog, and a group one leader", "cluster/shard-joins", "sever:us-east@1s+2s"],
+] as const)("%s", { tags: "slow" }, ([, name, given]) => {
+  expectTrueBoards(named(name), { ...named(name).script(1), faults: given === "none" ? [] : faults(given) })
+})
