@@ -16,7 +16,7 @@ interface Cell {
   readonly inverse: boolean
 }
 
-export type Cells = readonly (readonly Cell[])[]
+type Cells = readonly (readonly Cell[])[]
 
 /** xterm's values for the 16 ANSI colours. Other terminals use other values. */
 const ansiColours = [
@@ -38,7 +38,7 @@ const colourIn = (cell: IBufferCell): number | undefined =>
   cell.isFgDefault() ? undefined : cell.isFgRGB() ? cell.getFgColor() : paletteColour(cell.getFgColor())
 
 /** Reads the glyph, colour and attributes of each visible cell of a terminal, row by row. */
-export const cellsOf = (terminal: Terminal): Cells => {
+const cellsOf = (terminal: Terminal): Cells => {
   const { active } = terminal.buffer
   return Array.from({ length: terminal.rows }, (_, row) =>
     Array.from({ length: terminal.cols }, (_, column): Cell => {

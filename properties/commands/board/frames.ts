@@ -2,9 +2,9 @@
 import * as fc from "fast-check"
 import { Boards, type Layout, type LayoutOptions, type Mark } from "#board"
 import { type Input, inPart, normaliseInput, Run, resolveParts, type Scenario } from "#run"
-import { paintBoards } from "../../../src/ui/board.ts"
-import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 import { faults } from "../../systems/play.ts"
+import { Board } from "../../tools/components.ts"
+import { canvasOf } from "../../tools/ink-frame.ts"
 
 /** What is left for the board on screens of 80×24 and 120×40. */
 export const sizes = [
@@ -71,11 +71,8 @@ export const violationBefore = ({ invariants }: Run, index: number): LayoutOptio
     )
     .sort((a, b) => a.entry - b.entry)[0]
 
-export const textOf = (boards: Boards, width: number, height: number, options: LayoutOptions = {}): string => {
-  const canvas = Canvas.withColours(width, height, "none")
-  paintBoards(canvas, boards, options)
-  return canvas.toString()
-}
+export const textOf = (boards: Boards, width: number, height: number, options: LayoutOptions = {}): string =>
+  canvasOf(Board, { boards, options, width, height }, "none").toString()
 
 /** The cells that a mark covers. */
 const cellsOf = (mark: Mark): readonly (readonly [number, number])[] => {

@@ -78,7 +78,8 @@ describe("a still SVG", () => {
 
   it("draws a bar as one line, and a block from the bottom", () => {
     const canvas = new Canvas(8, 1)
-    canvas.bar(0, 0, 4, [{ share: 0.5, style: "ok" }])
+    canvas.text(0, 0, "━━", "ok")
+    canvas.text(2, 0, "──", "faint")
     canvas.text(4, 0, "▄▄")
     const svg = still(canvas)
     expect(svg).toContain('<path class="ok heavy" d="M0 9h18"/>')

@@ -3,20 +3,17 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { LessonRunner, lessons } from "#lessons"
 import { folderOf, scenarios } from "#scenarios"
-import { Canvas } from "#ui/terminal"
 import { parseTalk, tenMinutes } from "../../../src/cli/lesson/talk.ts"
 import { Presenter } from "../../../src/ui/lesson/presenter.ts"
+import { talkFrameOf } from "../../tools/headless.ts"
 
 const parse = (text: string) => Result.getOrThrow(parseTalk(text, lessons, scenarios))
 
 const present = (...lines: readonly string[]): Presenter =>
   new Presenter({ beats: parse(lines.join("\n")), scenarios, runner: new LessonRunner(scenarios), begins: () => {} })
 
-const screenOf = (presenter: Presenter, columns = 80, rows = 24): string => {
-  const canvas = new Canvas(columns, rows)
-  presenter.paint(canvas)
-  return canvas.toString()
-}
+const screenOf = (presenter: Presenter, columns = 80, rows = 24): string =>
+  talkFrameOf(presenter, columns, rows).toString()
 
 /** The rows of a screen that have block letters, without their common indentation. */
 const lettersOn = (screen: string): readonly string[] => {

@@ -3,9 +3,8 @@ import { describe, expect, it } from "vitest"
 import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import { Guide } from "../../../src/ui/lesson/guide.ts"
-import { paintGuide } from "../../../src/ui/lesson/paint.ts"
-import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 import { isThorough, sample } from "../../support/thorough/scale.ts"
+import { lessonFrameOf } from "../../tools/headless.ts"
 import { hinted, isExpensive } from "../lessons/hints.ts"
 
 const runner = new LessonRunner(scenarios)
@@ -22,11 +21,7 @@ const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], b
   const number = lessons.indexOf(lesson) + 1
   const share = ({ answers }: LessonProgress) => `lesson ${number} --answers ${answers}`
   const guide = new Guide({ lesson, number, runner, scenarios, notes, keep, share, now: () => 0 })
-  const screen = () => {
-    const canvas = new Canvas(columns, rows)
-    paintGuide(canvas, guide)
-    return canvas.toString()
-  }
+  const screen = () => lessonFrameOf(guide, columns, rows).toString()
   return {
     guide,
     screen,
@@ -40,9 +35,7 @@ const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], b
       for (let tenths = 0; !isThere(); tenths++) {
         expect(tenths, `${label} is not on\n${screen()}`).toBeLessThan(900)
         guide.work()
-        // The terminal draws only the frames that report a change.
-        const isDrawn = guide.frame(100)
-        if (isThere() && guide.scene().step === "break it") expect(isDrawn).toBe(true)
+        guide.frame(100)
       }
       return screen()
     },
@@ -118,7 +111,7 @@ it("a lesson resumes at the saved step, and restarts if it was finished", () => 
 
 describe("the picture of a lesson", () => {
   it("is the board at first, then the problem without its fix, and at last the whole card", {
-    tags: ["slow", "thorough"],
+    tags: "slow",
   }, () => {
     const lesson = named("async-replication")
     const learner = learnerOf(lesson, [80, 24])

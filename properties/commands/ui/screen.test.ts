@@ -2,15 +2,12 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Scene } from "../../../src/ui/scene.ts"
-import { paintScreen } from "../../../src/ui/screen.ts"
-import { Canvas } from "../../../src/ui/terminal/canvas.ts"
+import { RunScreen } from "../../tools/components.ts"
+import { canvasOf } from "../../tools/ink-frame.ts"
 import { type SceneName, scenes } from "./scenes.ts"
 
-const frameOf = (scene: Scene, columns: number, rows: number): string => {
-  const canvas = new Canvas(columns, rows)
-  paintScreen(canvas, scene)
-  return canvas.toString()
-}
+const frameOf = (scene: Scene, width: number, height: number): string =>
+  canvasOf(RunScreen, { scene, width, height }).toString()
 
 const made = new Map<SceneName, Scene>()
 
@@ -37,13 +34,6 @@ describe("a frame", () => {
     await expect(`${frame}\n`).toMatchFileSnapshot(`frames/${name.replaceAll(" ", "-")}-${columns}x${rows}.txt`)
   })
 
-  it("states the minimum size on a terminal that is too small", () => {
-    const scene = sceneOf("the opening")
-    expect(frameOf(scene, 79, 24).trim()).toBe("terminal too small: 79x24, need 80x24")
-    expect(frameOf(scene, 80, 10).trim()).toBe("terminal too small: 80x10, need 80x24")
-    expect(frameOf(scene, 10, 1)).toBe("terminal …")
-  })
-
   it.each([
     ["just broken", "✗ acknowledged-writes-survive is violated", "DOWN", "3 lost", "‖ 2.87 s"],
     ["five nodes in a storm", "FROZEN", "CUT OFF", "▸ 2.90 s"],
@@ -60,7 +50,7 @@ describe("a frame", () => {
         const scene = { ...sceneOf(name), card: undefined }
         const rows = frameOf(scene, width, height).split("\n")
         expect(rows[0]).toMatch(/^ SNOWGLOBE {2}\S+ .*[✔✗…] \S/)
-        expect(rows.at(-1)).toMatch(/(q quit|esc close)$/)
+        expect(rows.at(-1)).toMatch(/(q quit|esc close|any key closes)$/)
         if (scene.overlay === undefined) expect(rows.at(-2)).toMatch(/^ [━─▲✗●]+ +[▸‖■] [\d.]+ s$/)
       }),
       { numRuns: 60 },

@@ -6,9 +6,8 @@ import { cardInSteps, pinsOf } from "../../../src/report/card/card.ts"
 import { neededFaults } from "../../../src/report/card/cause.ts"
 import { choicesOf, withChange } from "../../../src/report/card/fix.ts"
 import { finish, type Rerunner } from "../../../src/report/card/rerunner.ts"
-import { Canvas } from "../../../src/ui/terminal/canvas.ts"
-import { paintCard } from "../../../src/ui/views/card.ts"
 import { expectTallyAgrees } from "../../commands/board/tally-checks.ts"
+import { cardFrameOf } from "../../commands/ui/views/card-frame.ts"
 
 const verdictsOnly = { keep: "nothing", digest: false, metrics: false } as const
 
@@ -64,9 +63,9 @@ const expectWellFormed = (card: Card): void => {
 
 const expectNothingCut = (card: Card): void => {
   const cut = {
-    "80×24, left": paintCard(Canvas.withColours(80, 24, "none"), card, "problem"),
-    "80×24, right": paintCard(Canvas.withColours(80, 24, "none"), card, "fix"),
-    "120×40": paintCard(Canvas.withColours(120, 40, "none"), card),
+    "80×24, left": cardFrameOf(card, 80, 24, "none", "problem").omitted,
+    "80×24, right": cardFrameOf(card, 80, 24, "none", "fix").omitted,
+    "120×40": cardFrameOf(card, 120, 40, "none").omitted,
   }
   expect(Object.entries(cut).filter(([, texts]) => texts.length > 0)).toEqual([])
 }

@@ -157,7 +157,7 @@ export const bindings: readonly Binding[] = [
     group: "session",
     keys: [":"],
     shown: ":",
-    description: "find any other command, such as the light theme",
+    description: "find any other command, such as the failure report",
     keepsCard: true,
     act: (controller) => controller.overlays.open(commandMenu(controller)),
   },

@@ -69,8 +69,6 @@ export class Guide {
   #isFlipped = false
   /** Whether the last step has turned from its card to its references. */
   #isTextOnly = false
-  /** Whether the tutor was waiting for a run in the last frame. Its result needs one more frame to appear. */
-  #isBusy = false
   /** Whether the learner has quit, or asked for the next lesson. */
   exit: "no" | "quit" | "next" = "no"
 
@@ -86,14 +84,11 @@ export class Guide {
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */
   frame(millis: number): boolean {
-    // The frame in which a run pauses must still be drawn.
     const hasMoved = this.#stage.controller.frame(millis)
     this.#tutor.frame(millis)
     const summary = this.#tutor.step === "summary" ? this.#summary : undefined
     summary?.work(this.#now)
-    const wasBusy = this.#isBusy
-    this.#isBusy = this.#tutor.isBusy
-    return hasMoved || this.#stage.controller.moving || wasBusy || this.#isBusy || summary?.isWorking === true
+    return hasMoved || this.#stage.controller.moving || this.#tutor.isBusy || summary?.isWorking === true
   }
 
   resize(width: number, height: number): void {

@@ -5,11 +5,24 @@
 import { type Lesson, type LessonRunner, type LessonStep, noProgress, type RunnableInput } from "#lessons"
 import type { Scenario } from "#run"
 import { Controller } from "../controls/controller.ts"
-import { paintScreen } from "../screen.ts"
+import type { Scene } from "../scene.ts"
 import { Session } from "../session/session.ts"
-import type { Canvas } from "../terminal/canvas.ts"
-import { Guide } from "./guide.ts"
-import { type Heading, paintHeading, paintStep } from "./slides.ts"
+import type { Size } from "../terminal/canvas.ts"
+import { Guide, type LessonScene } from "./guide.ts"
+
+/** A title slide or a section slide. */
+interface Heading {
+  readonly _tag: "title" | "section"
+  readonly title: string
+  readonly subtitle: string
+}
+
+/** What one frame of a talk shows. */
+export type Slide =
+  | { readonly _tag: "black" }
+  | { readonly _tag: "heading"; readonly heading: Heading; readonly sections: readonly Heading[] }
+  | { readonly _tag: "step"; readonly scene: LessonScene }
+  | { readonly _tag: "run"; readonly scene: Scene }
 
 export type TalkStep = {
   /** The slide's line in the talk file. */
@@ -25,8 +38,6 @@ export type TalkStep = {
 export interface PresenterOptions {
   /** The clock and the repaint of a real terminal. A rehearsal has neither. */
   readonly live?: { readonly now: () => number; readonly wake: () => void }
-  /** The size of the screen, until it is painted. */
-  readonly size?: Pick<Canvas, "width" | "height">
   readonly beats: readonly TalkStep[]
   readonly runner: LessonRunner
   readonly scenarios: readonly Scenario[]
@@ -41,13 +52,12 @@ export class Presenter {
   #nth = 0
   /** The controller of the current slide. A heading has none. */
   #shown: Guide | Controller | undefined
-  #size: Pick<Canvas, "width" | "height">
+  #size: Size = { width: 80, height: 24 }
   #isBlack = false
   hasQuit = false
 
   constructor(options: PresenterOptions) {
     this.#options = options
-    this.#size = options.size ?? { width: 80, height: 24 }
     this.#shown = this.#begin(0)
   }
 
@@ -117,9 +127,7 @@ export class Presenter {
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */
   frame(millis: number): boolean {
-    const shown = this.#shown
-    if (shown instanceof Guide) return shown.frame(millis)
-    return shown !== undefined && (shown.frame(millis) || shown.moving)
+    return this.#shown?.frame(millis) ?? false
   }
 
   /** Precomputes a slice of the runs that later steps need. Returns whether work remains. */
@@ -127,22 +135,22 @@ export class Presenter {
     return this.#shown instanceof Guide && this.#shown.work()
   }
 
-  paint(canvas: Canvas): void {
-    this.#size = { width: canvas.width, height: canvas.height }
-    if (this.#isBlack) return
+  resize(width: number, height: number): void {
+    this.#size = { width, height }
+    this.#shown?.resize(width, height)
+  }
+
+  scene(): Slide {
     const { beats } = this.#options
-    const beat = beats[this.#nth]
-    if (beat?._tag === "title" || beat?._tag === "section")
-      paintHeading(
-        canvas,
-        beat,
-        beats.flatMap((each) => (each._tag === "section" ? each : [])),
-      )
-    else if (this.#shown instanceof Guide) paintStep(canvas, this.#shown)
-    else if (this.#shown !== undefined) {
-      this.#shown.resize(canvas.width, canvas.height)
-      paintScreen(canvas, this.#shown.scene())
-    }
+    const [beat, shown] = [beats[this.#nth], this.#shown]
+    if (!this.#isBlack && (beat?._tag === "title" || beat?._tag === "section"))
+      return {
+        _tag: "heading",
+        heading: beat,
+        sections: beats.flatMap((each) => (each._tag === "section" ? each : [])),
+      }
+    if (this.#isBlack || shown === undefined) return { _tag: "black" }
+    return shown instanceof Guide ? { _tag: "step", scene: shown.scene() } : { _tag: "run", scene: shown.scene() }
   }
 
   /** The names of the invariants violated so far on this slide. */

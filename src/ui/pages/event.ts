@@ -13,7 +13,7 @@ import {
 import { type Entry, Kind } from "#sim"
 import type { DetailPage } from "../controls/overlays.ts"
 import { formatActor } from "../controls/trace-list.ts"
-import { formatMillis, formatSeconds } from "../panels/format.ts"
+import { formatMillis, formatSeconds } from "../format.ts"
 import type { StyledLine } from "../scene.ts"
 import type { Session } from "../session/session.ts"
 import { glyphs } from "../terminal/glyphs.ts"

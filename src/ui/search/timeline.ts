@@ -174,6 +174,7 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
     y += height
   }
 
+  canvas.fill({ x: 0, y: rows, width: canvas.width, height: 1 }, glyphs.empty, "border")
   const mark = violatedAt === undefined ? "" : ` ${formatDuration(violatedAt)} ${isLate ? "→ ✗" : "✗"} `
   const markAt = Math.max(0, Math.min(canvas.width, (violation ?? canvas.width) + 2) - columnsOf(mark))
   for (const { at, text } of timeTicks({ from: 0, to: span / 1e6 }, width / 12)) {

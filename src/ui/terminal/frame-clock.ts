@@ -1,19 +1,15 @@
 /** The frame clock. It schedules frames while something is animated, and otherwise holds no timer until it is woken. */
 
-export interface FrameClockOptions {
-  /** Receives the wall milliseconds since the previous frame or wake-up. Returning false stops the clock. */
-  readonly frame: (wallMillis: number) => boolean
-  /** Returns the frame rate. It is read before each frame. */
-  readonly fps: () => number
-}
-
 export class FrameClock {
-  readonly #options: FrameClockOptions
+  readonly #intervalMillis: number
+  readonly #frame: (wallMillis: number) => boolean
   #timer: ReturnType<typeof setTimeout> | undefined
   #last = 0
 
-  constructor(options: FrameClockOptions) {
-    this.#options = options
+  /** `frame` receives the wall milliseconds since the previous frame or wake-up. Returning false stops the clock. */
+  constructor(fps: number, frame: (wallMillis: number) => boolean) {
+    this.#intervalMillis = 1000 / fps
+    this.#frame = frame
   }
 
   /** Starts the clock if it is stopped. */
@@ -29,7 +25,7 @@ export class FrameClock {
   }
 
   #schedule(from: number): void {
-    const due = from + 1000 / this.#options.fps()
+    const due = from + this.#intervalMillis
     this.#timer = setTimeout(() => this.#tick(due), Math.max(0, due - performance.now()))
   }
 
@@ -37,11 +33,11 @@ export class FrameClock {
     const now = performance.now()
     const wallMillis = now - this.#last
     this.#last = now
-    const moves = this.#options.frame(wallMillis)
+    const moves = this.#frame(wallMillis)
     this.#timer = undefined
     if (!moves) return
     // Keep the schedule after a frame that was on time. After a late one, wait a full interval so that keys are handled.
     const done = performance.now()
-    this.#schedule(done - due < 1000 / this.#options.fps() ? due : done)
+    this.#schedule(done - due < this.#intervalMillis ? due : done)
   }
 }

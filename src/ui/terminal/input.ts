@@ -3,6 +3,7 @@
  * characters are removed from pastes, so a pasted newline or escape triggers nothing.
  */
 import type { Key } from "ink"
+import { overriding } from "./process.ts"
 
 /** The names of the keys that Ink reports as flags. */
 const named = [
@@ -58,7 +59,7 @@ export const pastedKeys = (paste: string): readonly string[] =>
     .filter((character) => !isControl(character))
     .flatMap(nameOf)
 
-// Mouse reports (SGR mode 1006) are removed from the input before Ink can parse them as keys.
+// Reports of the mouse (SGR mode 1006) and the background (OSC 11) are removed from the input before Ink can parse them as keys.
 
 /** A mouse event, with the column and row of its cell (from 0). */
 export interface MouseInput {
@@ -73,29 +74,44 @@ export const mouseMode = (isOn: boolean): string => {
   return `\u001b[?1000${end}\u001b[?1002${end}\u001b[?1006${end}`
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: mouse reports start with the escape character
-const report = /\u001b\[<(\d+);(\d+);(\d+)([Mm])/g
+/** The escape sequence that requests a report of the background colour. */
+export const askBackground = "\u001b]11;?\u0007"
+
+// biome-ignore-start lint/suspicious/noControlCharactersInRegex: reports are escape sequences
+const mouseReport = /\u001b\[<(\d+);(\d+);(\d+)([Mm])/g
+const backgroundReport = /\u001b\]11;rgba?:([\da-f/]+)(?:\u0007|\u001b\\)/gi
+/** A slow connection may deliver a report in pieces. */
+const unfinishedReport = /\u001b(?:\[<[\d;]*|\](?:1[\da-gr;:/]{0,28}\u001b?)?)$/i
+// biome-ignore-end lint/suspicious/noControlCharactersInRegex: reports are escape sequences
 
 const kinds: Readonly<Record<number, MouseInput["what"]>> = { 0: "press", 32: "drag", 64: "wheel up", 65: "wheel down" }
 
-/** Wraps stdin, so that mouse reports go to the callback instead of the reader. */
-export const withoutMouse = (stdin: NodeJS.ReadStream, onMouse: (event: MouseInput) => void): NodeJS.ReadStream => {
-  const read = (size?: number): unknown => {
-    const chunk: unknown = stdin.read(size)
-    if (typeof chunk !== "string" && !(chunk instanceof Uint8Array)) return chunk
-    const text = chunk.toString()
-    if (!text.includes("\u001b[<")) return chunk
-    return text.replace(report, (_, button: string, x: string, y: string, end: string) => {
-      const what = kinds[Number(button)]
-      if (what !== undefined && end === "M") onMouse({ what, x: Number(x) - 1, y: Number(y) - 1 })
-      return ""
-    })
+interface ReportListeners {
+  readonly onMouse: (event: MouseInput) => void
+  /** Receives the colour as 0xRRGGBB. */
+  readonly onBackground: (rgb: number) => void
+}
+
+/** Wraps stdin, so that the terminal's reports go to the listeners instead of the reader. */
+export const withoutReports = (stdin: NodeJS.ReadStream, { onMouse, onBackground }: ReportListeners) => {
+  let held = ""
+  const read = (): string | null => {
+    const chunk: unknown = stdin.read()
+    if (chunk === null) return null
+    const text = `${held}${chunk}`
+      .replace(mouseReport, (_, button: string, x: string, y: string, end: string) => {
+        const what = kinds[Number(button)]
+        if (what !== undefined && end === "M") onMouse({ what, x: Number(x) - 1, y: Number(y) - 1 })
+        return ""
+      })
+      .replace(backgroundReport, (_, colour: string) => {
+        // Each channel has 1 to 4 hexadecimal digits.
+        const bytes = colour.split("/", 3).map((digits) => digits.repeat(2).slice(0, 2))
+        onBackground(Number.parseInt(bytes.join(""), 16))
+        return ""
+      })
+    held = unfinishedReport.exec(text)?.[0] ?? ""
+    return text.slice(0, text.length - held.length)
   }
-  return new Proxy(stdin, {
-    get: (target, property) => {
-      if (property === "read") return read
-      const value: unknown = Reflect.get(target, property, target)
-      return typeof value === "function" ? value.bind(target) : value
-    },
-  })
+  return overriding(stdin, { read })
 }

@@ -1,40 +1,21 @@
-/**
- * Guards the process while the UI runs. It watches for reasons to exit, and keeps other output from drawing over the UI: Ink may
- * only switch terminal modes (alternate screen, cursor, bracketed paste), and console output is buffered until the UI exits.
- */
-import { mouseMode } from "./input.ts"
+/** Guards the process while the UI runs: it wraps the streams for Ink, holds back console output, and watches for reasons to exit. */
+import { asciiOf } from "./glyphs.ts"
 
-const escapeCharacter = "\u001b"
-
-/** Matches an allowed mode switch, after its escape character. */
-const mode = /^\[\?(?:1049|25|2004)[hl]/
-
-const modesIn = (text: string): string =>
-  text
-    .split(escapeCharacter)
-    .map((sequence) => mode.exec(sequence)?.[0])
-    .filter((found) => found !== undefined)
-    // Mouse reporting is on exactly while the alternate screen is.
-    .map(
-      (found) =>
-        `${found === "[?1049l" ? mouseMode(false) : ""}${escapeCharacter}${found}${found === "[?1049h" ? mouseMode(true) : ""}`,
-    )
-    .join("")
-
-/** Wraps stdout for Ink, so that only mode switches are written. */
-export const modesOnly = (stdout: NodeJS.WriteStream): NodeJS.WriteStream => {
-  const write = (text: string, ...rest: readonly unknown[]): boolean => {
-    const done = rest.findLast((each) => typeof each === "function")
-    return stdout.write(modesIn(text), () => done?.())
-  }
-  return new Proxy(stdout, {
-    get: (target, property) => {
-      if (property === "write") return write
-      const value: unknown = Reflect.get(target, property, target)
+/** Returns a stream with some methods replaced. */
+export const overriding = <Stream extends object>(stream: Stream, methods: object): Stream =>
+  new Proxy(stream, {
+    get: (target, name) => {
+      const value: unknown = Reflect.get(Object.hasOwn(methods, name) ? methods : target, name)
       return typeof value === "function" ? value.bind(target) : value
     },
   })
-}
+
+const toAscii = (text: string): string =>
+  text.replace(/\P{ASCII}/gu, (glyph) => String.fromCharCode(asciiOf(glyph.charCodeAt(0))))
+
+/** Wraps stdout, so that each glyph becomes its ASCII fallback, including those of Ink's own borders. */
+export const inAscii = (stdout: NodeJS.WriteStream): NodeJS.WriteStream =>
+  overriding(stdout, { write: (text: string, done?: () => void) => stdout.write(toAscii(text), done) })
 
 // Console capture keeps the last lines that were logged, to print them after the UI exits.
 

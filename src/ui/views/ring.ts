@@ -2,8 +2,8 @@
 import { layOutRing } from "#board"
 import type { RingView } from "#run"
 import { plural } from "#text"
-import { paintMarks } from "../board.ts"
 import { style } from "../terminal/theme.ts"
+import { isDrawing, paintDrawings } from "./drawings.ts"
 import { clamp, type HeightRange, inkOf, pinWidth, type Sheet, widest } from "./sheet.ts"
 
 export const ringHeight = ({ owners }: RingView): HeightRange => ({
@@ -18,7 +18,10 @@ export const paintRing = (sheet: Sheet, ring: RingView): void => {
   const x = clamp(sheet.width - names - counts - pinWidth, 0, 2 * sheet.height + 4)
   const top = Math.max(1, (sheet.height + 1 - owners.length) >> 1)
   sheet.write(0, 0, title, "dim")
-  paintMarks(sheet.canvas, layOutRing(ring, { x: 0, y: 1, width: x - 1, height: sheet.height - 1 }))
+  const marks = layOutRing(ring, { x: 0, y: 1, width: x - 1, height: sheet.height - 1 })
+  paintDrawings(sheet.canvas, marks.filter(isDrawing))
+  for (const label of marks.filter((mark) => mark.kind === "text"))
+    sheet.canvas.text(label.x, label.y, label.text, label.look ? style(label.colour, "bold") : label.colour)
   for (const [nth, { name, count, step }] of owners.entries()) {
     sheet.write(x, top + nth, name, style(inkOf(nth), "bold"))
     sheet.write(x + names, top + nth, plural(count, "key"), "plain")

@@ -10,10 +10,9 @@ import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
 import type { Controller } from "../../../../src/ui/controls/controller.ts"
 import { bindings, helpLines } from "../../../../src/ui/controls/keys.ts"
 import { faultKeys } from "../../../../src/ui/controls/menus.ts"
-import { handleMouse } from "../../../../src/ui/controls/mouse.ts"
 import type { Overlay } from "../../../../src/ui/scene.ts"
 import { runs } from "../../../support/thorough/scale.ts"
-import { openScenario, press, scenes, select, settle, startScenario, textOf, turnTo, wait } from "../scenes.ts"
+import { openScenario, press, scenes, settle, startScenario, textOf, turnTo, wait } from "../scenes.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
 
@@ -302,12 +301,11 @@ describe("navigation", () => {
   it("searches commands, scenarios, designs and faults together, and ranks name matches first", {
     tags: "slow",
   }, () => {
-    const themes: string[] = []
-    const controller = openScenario(first, {}, { theme: (next) => themes.push(next), now: undefined })
+    const controller = openScenario(first, {}, { now: undefined })
     expect(labelsOf(press(controller, ":", ..."ack=q"))[0]).toBe("ack=quorum")
     expect(faultsOf(press(controller, "escape", ":", ..."isolate", "enter"))).toEqual(["isolate:n1"])
-    press(controller, ":", ..."theme", "enter", ":", ..."torn-tail", "enter")
-    expect([themes, controller.session.scenario.name]).toEqual([["light"], "replication/torn-tail"])
+    press(controller, ":", ..."torn-tail", "enter")
+    expect(controller.session.scenario.name).toBe("replication/torn-tail")
   })
 
   it("copies a command that replays the session", () => {
@@ -323,26 +321,6 @@ describe("navigation", () => {
     const { input, digest } = Result.getOrThrow(decodeToken(token, scenarios))
     expect(run(controller.session.scenario, input).digest.slice(0, 8)).toBe(digest)
     expect(input.faults).toEqual(controller.session.run.input.faults)
-  })
-})
-
-describe("the mouse", () => {
-  const size = { width: 120, height: 40 }
-
-  it("selects the clicked node", () => {
-    const controller = select(openScenario(first), "n1")
-    const rows = textOf(controller).split("\n")
-    const y = rows.findIndex((row) => row.includes(" n2 "))
-    handleMouse(controller, size, { what: "press", x: (rows[y]?.indexOf(" n2 ") ?? 0) + 3, y })
-    expect(controller.node.id).toBe("n2")
-  })
-
-  it("seeks on the timeline, and scrolls the trace with the wheel", () => {
-    const controller = openScenario(first)
-    handleMouse(controller, size, { what: "drag", x: 10, y: 38 })
-    expect(textOf(controller).split("\n")[38]?.indexOf("●")).toBe(10)
-    handleMouse(turnTo(controller, "trace"), size, { what: "wheel up", x: 10, y: 10 })
-    expect(controller.scene().scroll).toBe(3)
   })
 })
 

@@ -1,7 +1,7 @@
 /** Tests of the canvas: clipping, truncation and each drawing primitive. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type BoxBorder, Canvas, columnsOf, type Rect } from "../../../../src/ui/terminal/canvas.ts"
+import { Canvas, columnsOf, printable, type Rect } from "../../../../src/ui/terminal/canvas.ts"
 import { style } from "../../../../src/ui/terminal/theme.ts"
 
 const rects: fc.Arbitrary<Rect> = fc.record({
@@ -23,20 +23,7 @@ const scribble = (canvas: Canvas, { x, y, width, height }: Rect, text: string): 
   canvas.put(x, y, "✗", "bad")
   canvas.text(x, y + 1, text, "ok")
   canvas.text(x, y + 1, text, "ok", width)
-  canvas.right(x, y + 2, text, "warn")
   canvas.fill({ x, y: y + 3, width, height }, "█", "info")
-  canvas.box({ x, y, width, height }, { title: text, badge: text }).fill({ x: -9, y: -9, width: 99, height: 99 }, "▒")
-  canvas.bar(x, y, width, [{ share: 2, style: "ok" }])
-  canvas.clear({ x, y, width: 2, height: 1 })
-  const label = (place: Canvas, text: string) => void place.text(0, 0, text)
-  for (const content of [text, text, ""]) canvas.within({ x, y, width, height }).paintCached(label, content)
-}
-
-/** Returns the top border of a box. */
-const top = (width: number, frame: BoxBorder): string => {
-  const canvas = new Canvas(width, 2)
-  canvas.box({ x: 0, y: 0, width, height: 2 }, frame)
-  return canvas.toString().split("\n")[0] ?? ""
 }
 
 const line = (width: number, stroke: (canvas: Canvas) => void): string => {
@@ -88,7 +75,6 @@ describe("text", () => {
         const canvas = new Canvas(8, 1)
         const taken = canvas.text(x, 0, text, "plain", width)
         expect(taken).toBe(Math.max(0, Math.min(columnsOf(text), width, 8 - x)))
-        expect(canvas.right(8, 0, text)).toBe(Math.min(8, columnsOf(text)))
       }),
     )
   })
@@ -99,96 +85,17 @@ describe("text", () => {
     ["letters and the screen's own glyphs are kept", "é ß λ Ж ± █ ✔ ▅ ┃", "é ß λ Ж ± █ ✔ ▅ ┃"],
   ])("%s", (_, text, shown) => {
     expect(line(20, (canvas) => canvas.text(0, 0, text))).toBe(shown)
+    expect(printable(text)).toBe(shown)
   })
 
   it("ends in … only if it is truncated", () => {
     expect(line(5, (canvas) => canvas.text(0, 0, "abcde"))).toBe("abcde")
     expect(line(5, (canvas) => canvas.text(0, 0, "abcdef"))).toBe("abcd…")
     expect(line(9, (canvas) => canvas.text(1, 0, "abcdef", "plain", 3))).toBe(" ab…")
-    expect(line(9, (canvas) => canvas.right(8, 0, "abcdef", "plain", 3))).toBe("     ab…")
-    expect(line(9, (canvas) => canvas.right(8, 0, "abc"))).toBe("     abc")
-  })
-})
-
-describe("a box", () => {
-  it.each<readonly [string, number, BoxBorder]>([
-    ["╭ nodes ─────────────────────────────────── term 7 ╮", 52, { title: "nodes", badge: "term 7" }],
-    ["╭ ring ────── 72 vnodes · RF 3 ╮", 32, { title: "ring", badge: "72 vnodes · RF 3" }],
-    ["╭ ring 72 vnodes · RF 3 ╮", 25, { title: "ring", badge: "72 vnodes · RF 3" }],
-    ["╭ timeline ────── −7.3s ╮", 25, { title: "timeline", badge: "−7.3s" }],
-    ["╭───────── −7.3s ╮", 18, { badge: "−7.3s" }],
-    ["╭ ring 72 … ╮", 13, { title: "ring", badge: "72 vnodes · RF 3" }],
-    ["╭ ring ────╮", 12, { title: "ring", badge: "72 vnodes · RF 3" }],
-    ["╭ ring 72 ╮", 11, { title: "ring", badge: "72" }],
-    ["╭ ri…╮", 6, { title: "ring", badge: "72" }],
-    ["╭╮", 2, { title: "ring" }],
-  ])("reads %s", (shown, width, frame) => {
-    expect(top(width, frame)).toBe(shown)
-  })
-
-  it("has rounded corners, and returns its inner canvas", () => {
-    const canvas = new Canvas(6, 4)
-    const inside = canvas.box({ x: 0, y: 0, width: 6, height: 4 })
-    inside.text(0, 0, "abcdef")
-    expect([inside.width, inside.height]).toEqual([4, 2])
-    expect(canvas.toString()).toBe("╭────╮\n│abc…│\n│    │\n╰────╯")
-  })
-
-  it("uses the border style, the focus style or an explicit style", () => {
-    const corner = (frame: BoxBorder): number | undefined => {
-      const canvas = new Canvas(3, 3)
-      canvas.box({ x: 0, y: 0, width: 3, height: 3 }, frame)
-      return canvas.styles[8]
-    }
-    expect([corner({}), corner({ focused: true }), corner({ focused: true, style: "bad" })]).toEqual(
-      (["border", "focus", "bad"] as const).map((token) => style(token)),
-    )
-  })
-})
-
-describe("bars and sparklines", () => {
-  it("a bar's length is its share, rounded to the nearest column", () => {
-    const bar = (share: number): string => line(10, (canvas) => canvas.bar(0, 0, 10, [{ share, style: "ok" }]))
-    expect([0, 0.04, 0.05, 0.5, 0.96, 1, 3].map((share) => bar(share).indexOf("─"))).toEqual([0, 0, 1, 5, -1, -1, -1])
-  })
-
-  it("a bar's segments are contiguous, and rounding errors do not accumulate", async () => {
-    await fc.assert(
-      fc.property(fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 6 }), (shares) => {
-        const canvas = new Canvas(12, 1)
-        canvas.bar(
-          1,
-          0,
-          10,
-          shares.map((share) => ({ share, style: "ok" })),
-        )
-        const total = shares.reduce((sum, share) => sum + share, 0)
-        expect(canvas.toString().match(/━/g)?.length ?? 0).toBe(Math.min(10, Math.round(total * 10)))
-        expect(canvas.toString()).toMatch(/^ ━*─*$/)
-      }),
-    )
-  })
-
-  it("each segment of a bar keeps its own style", () => {
-    const canvas = new Canvas(5, 1)
-    canvas.bar(0, 0, 5, [
-      { share: 0.4, style: "ok" },
-      { share: 0.4, style: "bad" },
-    ])
-    expect(Array.from(canvas.styles)).toEqual(
-      (["ok", "ok", "bad", "bad", "faint"] as const).map((token) => style(token)),
-    )
   })
 })
 
 describe("a canvas as text", () => {
-  it("is empty once it is cleared", () => {
-    const canvas = new Canvas(4, 2)
-    canvas.fill({ x: 0, y: 0, width: 4, height: 2 }, "x", style("bad", "inverse"))
-    canvas.clear()
-    expect([canvas.toString(), ...canvas.styles]).toEqual(["\n", 0, 0, 0, 0, 0, 0, 0, 0])
-  })
-
   it("keeps the style of a blank only if it is visible", () => {
     const canvas = new Canvas(6, 1)
     canvas.text(0, 0, "a b", style("bad", "bold"))

@@ -1,5 +1,6 @@
 /** Tests that every allowed glyph is one column wide, and that ASCII fallbacks keep states distinct. */
 import xterm from "@xterm/headless"
+import stringWidth from "string-width"
 import { describe, expect, it } from "vitest"
 import { asciiOf, cellOf, glyphs, heights } from "../../../../src/ui/terminal/glyphs.ts"
 
@@ -15,6 +16,10 @@ describe("the allowed glyphs", () => {
     expect(terminal.buffer.active.cursorX).toBe(entering.length)
     const line = terminal.buffer.active.getLine(0)
     expect(entering.filter((each, column) => line?.getCell(column)?.getCode() !== each)).toEqual([])
+  })
+
+  it("take one column each in Ink's layout", () => {
+    expect(entering.filter((each) => stringWidth(String.fromCodePoint(each)) !== 1)).toEqual([])
   })
 
   it("are single UTF-16 code units, as the encoder assumes", () => {

@@ -67,15 +67,6 @@ describe("the terminal is restored", () => {
   })
 })
 
-describe("the mouse", () => {
-  it.concurrent("is reported with its position, and never as keys", async () => {
-    using pty = await openFixture()
-    pty.press("j\u001b[<0;5;7M\u001b[<0;5;7m\u001b[<32;6;7Mk\u001b[<65;1;1M")
-    await pty.until("wheel down@0,0")
-    expect(pty.text()).toMatch(/keys (press@4,6 drag@5,6 wheel down@0,0 j k|j press@4,6 drag@5,6 k wheel down@0,0)\./)
-  })
-})
-
 describe("a terminal that hangs up", () => {
   it.concurrent("ends the process without an error", async () => {
     using pty = await openFixture()
@@ -85,17 +76,16 @@ describe("a terminal that hangs up", () => {
 })
 
 describe("an idle screen", () => {
-  it.concurrent("writes nothing, and responds to a key immediately even at a low frame rate", async () => {
-    using pty = await openFixture(["0.2", "still"])
+  it.concurrent("writes nothing, and responds to a key", async () => {
+    using pty = await openFixture(["still"])
     await pty.until("╯")
     await pause(300)
     const before = pty.bytes()
     await pause(700)
     expect(pty.bytes()).toBe(before)
-    const start = performance.now()
     pty.press("j")
     await pty.until("keys j.")
-    expect(performance.now() - start).toBeLessThan(2500)
+    await pause(300)
     const after = pty.bytes()
     await pause(500)
     expect(pty.bytes()).toBe(after)
@@ -104,7 +94,7 @@ describe("an idle screen", () => {
 
 describe("a screen that is resized rapidly", () => {
   it.concurrent("is unchanged when it returns to its original size", async () => {
-    using pty = await openFixture(["30", "still"], { columns: 120, rows: 40 })
+    using pty = await openFixture(["still"], { columns: 120, rows: 40 })
     await pty.until("╯")
     const before = JSON.stringify(pty.cells())
     for (let turn = 0; turn < 12; turn++) {
@@ -134,16 +124,11 @@ describe("environment variables", () => {
       [/[[;]1m/, /[[;]2m/, /\+ holds x violated ~ unknown/],
       [/\[(\d+;)*[39]\d(;\d+)*m/, /\P{ASCII}/u],
     ],
-    [
-      "COLORTERM enables true colour, in CI too",
-      { CI: "", INK_SCREEN_READER: "true" },
-      [/38;2;\d+;\d+;\d+m/],
-      [/38;5;/],
-    ],
+    ["COLORTERM enables true colour, in CI too", { CI: "" }, [/38;2;\d+;\d+;\d+m/], [/38;5;/]],
     ["TERM enables 256 colours", bare, [/38;5;\d+m/], [/38;2;/]],
     ["another TERM enables 16 colours", { ...bare, TERM: "xterm" }, [/\[92m/], [/38;/]],
   ])("%s", async (_, env, has, lacks) => {
-    using pty = await openFixture(["30", "still"], { env: env ?? {} })
+    using pty = await openFixture(["still"], { env: env ?? {} })
     expect(pty.modes().mainScreen).toBe(false)
     for (const pattern of has) expect(pty.output()).toMatch(pattern)
     for (const pattern of lacks) expect(pty.output()).not.toMatch(pattern)

@@ -2,22 +2,16 @@
 
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Card, CardView } from "#run"
-import { type ColourLevel, to256 } from "../../../../src/ui/terminal/ansi.ts"
-import { Canvas } from "../../../../src/ui/terminal/canvas.ts"
+import type { CardView } from "#run"
+import { to256 } from "../../../../src/ui/terminal/ansi.ts"
 import { asciiOf } from "../../../../src/ui/terminal/glyphs.ts"
 import { backgroundOf, type ColourRole, colourOf, has, themes, tokenOf } from "../../../../src/ui/terminal/theme.ts"
-import { paintCard, type SideName } from "../../../../src/ui/views/card.ts"
+import type { SideName } from "../../../../src/ui/views/card.ts"
 import { lastChange, viewAt } from "../../../../src/ui/views/growing.ts"
 import { paletteColour } from "../../../tools/pty.ts"
 import { contrast } from "../terminal/contrast.ts"
+import { cardFrameOf as painted } from "./card-frame.ts"
 import { cardWith, views } from "./models.ts"
-
-const painted = (card: Card, columns: number, rows: number, level: ColourLevel = "none", side?: SideName) => {
-  const canvas = Canvas.withColours(columns, rows, level)
-  const omitted = paintCard(canvas, card, side)
-  return { canvas, omitted, text: canvas.toString() }
-}
 
 const sizes = [
   [80, 24],

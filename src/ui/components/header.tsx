@@ -1,0 +1,41 @@
+/** The scenario, its design, and the verdict at the displayed time. The least important parts go first if space is short. */
+import { Spacer } from "ink"
+import type { SceneProps } from "../scene.ts"
+import { columnsOf } from "../terminal/canvas.ts"
+import { glyphs } from "../terminal/glyphs.ts"
+import type { ColourRole } from "../terminal/theme.ts"
+import { Cell, Chip, Row, Span } from "./text.tsx"
+
+/** Returns alternatives for the verdict, longest first, and its colour. */
+const verdictOf = ({ statuses, mode }: SceneProps["scene"]): readonly [texts: readonly string[], tone: ColourRole] => {
+  const [first, ...others] = statuses.filter(({ state }) => state === "broken")
+  const more = others.length === 0 ? "" : ` +${others.length}`
+  if (first !== undefined) return [[`✗ ${first.name} is violated${more}`, `✗ ${first.name}${more}`], "bad"]
+  if (!statuses.some(({ state }) => state === "holds")) return [["… not checked yet"], "dim"]
+  // Before the end, a violation may be only one step away.
+  return [mode === "over" ? ["✔ invariants hold", "✔ holds"] : ["✔ holds so far", "✔ so far"], "ok"]
+}
+
+export const Header = ({ scene, width }: Omit<SceneProps, "height">) => {
+  const { scenario, designRuns } = scene
+  const seed = scene.seed === 1 ? "" : `seed ${scene.seed}  `
+  const room = width - columnsOf(` SNOWGLOBE  ${scenario}  ${seed}`)
+  const [verdicts, tone] = verdictOf(scene)
+  const [current, earlier] = [designRuns.at(-1)?.label ?? "", designRuns.at(-2)]
+  const compared = earlier ? [`${current}  (before: ${earlier.label} ${glyphs[earlier.verdict]})`] : []
+  const [design = "", verdict = tone === "bad" ? "✗ violated" : verdicts.at(-1)] =
+    [...compared, current, ""]
+      .flatMap((each) => verdicts.map((text) => [each, text]))
+      .find((pair) => columnsOf(pair.join("  ").trim()) < room) ?? []
+  return (
+    <Row paddingRight={1}>
+      <Chip>SNOWGLOBE</Chip>
+      <Span tone="strong">{` ${scenario}  `}</Span>
+      <Cell tone="dim">{seed + design}</Cell>
+      <Spacer />
+      <Cell tone={tone} bold={tone === "bad"}>
+        {verdict}
+      </Cell>
+    </Row>
+  )
+}

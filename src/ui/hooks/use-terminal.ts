@@ -1,0 +1,47 @@
+/** The terminal's modes while the UI is open, and the two keys that a full-screen program handles for the shell. */
+import { useApp, useStdout } from "ink"
+import { useEffect, useRef } from "react"
+import { askBackground, mouseMode } from "../terminal/input.ts"
+
+/** Line wrap is off, because Ink loses its place if a row wraps, as those of the old frame do after a resize. */
+const modes = (isOpen: boolean): string => `${mouseMode(isOpen)}\u001b[?7${isOpen ? "l" : "h"}`
+const clearScreen = "\u001b[H\u001b[J"
+
+/** How long to wait for SIGTSTP to take effect, in milliseconds. */
+const stopMillis = 50
+
+/** Returns the actions of Ctrl+L and Ctrl+Z. Call it after `useKeys`, whose raw mode keeps the terminal's reports from being echoed. */
+export const useTerminal = (process: NodeJS.Process) => {
+  const { suspendTerminal, exit } = useApp()
+  const { stdout, write } = useStdout()
+  const isSuspended = useRef(false)
+  useEffect(() => {
+    // Ink paints its whole frame again after a write. A resize needs that, because the terminal may have moved or cut rows.
+    const redraw = () => write(clearScreen)
+    stdout.write(modes(true) + askBackground)
+    stdout.on("resize", redraw)
+    return () => {
+      stdout.off("resize", redraw)
+      stdout.write(modes(false))
+    }
+  }, [stdout, write])
+  const stop = async () => {
+    stdout.write(modes(false))
+    // Stop the whole process group, as a terminal does. Otherwise the shell waits for npm, which waits for its stopped child.
+    process.kill(0, "SIGTSTP")
+    await new Promise((resolve) => setTimeout(resolve, stopMillis))
+    stdout.write(modes(true))
+    // A stopped job gets no signal when the window is resized.
+    process.kill(process.pid, "SIGWINCH")
+  }
+  return {
+    redraw: () => write(clearScreen),
+    suspend: () => {
+      if (isSuspended.current || process.platform === "win32") return
+      isSuspended.current = true
+      suspendTerminal(stop).then(() => {
+        isSuspended.current = false
+      }, exit)
+    },
+  }
+}

@@ -1,0 +1,49 @@
+/** Breaks the text of a lesson into rows. The run gets the rows that are left, so a screen needs their number before Ink lays it out. */
+import { blankLine, type TutorLine } from "#lessons"
+import { wrapHard } from "#text"
+import type { StyledLine } from "../scene.ts"
+import { columnsOf } from "../terminal/canvas.ts"
+
+type TextRow = readonly StyledLine[]
+
+/** Whether a line is a multiple-choice option. */
+export const isOption = ({ lead = "" }: TutorLine): boolean => /^[a-z]$/.test(lead)
+
+/** Puts options in as few rows as possible. */
+const optionRows = (options: readonly TutorLine[], width: number): readonly TextRow[] => {
+  const rows: StyledLine[][] = []
+  for (const { lead, text, look = "plain" } of options) {
+    const [last, after] = [rows.at(-1), `     ${lead}  `]
+    const fits = last !== undefined && columnsOf([...last.map((span) => span.text), after, text].join("")) <= width
+    if (!fits) rows.push([])
+    rows.at(-1)?.push({ text: fits ? after : after.trimStart(), look: "mark" }, { text, look })
+  }
+  return rows
+}
+
+/** Returns the width of the widest line prefix before the next gap. */
+const prefixWidth = (lines: readonly TutorLine[]): number => {
+  const end = lines.indexOf(blankLine)
+  return Math.max(0, ...lines.slice(0, end < 0 ? lines.length : end).map(({ lead = "" }) => columnsOf(lead) + 2))
+}
+
+/** Wraps text, and keeps each number on the line of its unit. A private-use character stands in for the space between them. */
+const wrapWithUnits = (text: string, width: number): readonly string[] =>
+  wrapHard(text.replace(/(?<=\d) (?=m?s\b|%)/g, "\ue000"), width).map((line) => line.replaceAll("\ue000", " "))
+
+/** Unless `isRoomy`, blank lines are dropped, and options share their rows. */
+export const rowsOfText = (lines: readonly TutorLine[], width: number, isRoomy: boolean): readonly TextRow[] => {
+  const options = isRoomy ? [] : lines.filter(isOption)
+  const others = lines.filter((line) => !options.includes(line))
+  const rows = others.flatMap(({ lead, text, look = "plain", isInline }, nth): readonly TextRow[] => {
+    if (text === "") return isRoomy ? [[]] : []
+    if (lead === undefined) return wrapWithUnits(text, width).map((line) => [{ text: line, look }])
+    // Align the text of all prefixed lines between two gaps.
+    const indent = isInline ? 0 : prefixWidth(others.slice(others.lastIndexOf(blankLine, nth) + 1))
+    return wrapWithUnits(isInline ? `${lead} ${text}` : text, width - indent).map((line, row) => [
+      { text: (row === 0 ? lead : "").padEnd(indent), look: isInline || look === "plain" ? "mark" : look },
+      { text: isInline && row === 0 ? line.slice(lead.length) : line, look },
+    ])
+  })
+  return [...rows, ...optionRows(options, width)]
+}
