@@ -105,7 +105,7 @@ export const rateLimiter = defineSystem({
       },
     },
   },
-  tolerates: { drift: 100_000, jump: 10_000_000 },
+  tolerates: { drift: 100_000, jump: 10_000 },
   clients: 4,
   calls: Visits,
   client: ({ index, nodes }) => client(Visits, nodes.gateway[index % 2], { timeout: "1 second" }),

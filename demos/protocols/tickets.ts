@@ -96,7 +96,7 @@ export const lateAnswer = defineScenario({
   design: { again: "new" },
   expects: "violated",
   about: ["one-seat-each"],
-  topology: { sync: [1000, 20_000] },
+  topology: { sync: [1, 20] },
   storm: { operations: 200 },
   script: {
     calls: [{ at: 100, client: 1, call: { _tag: "buy", show: 0 } }],

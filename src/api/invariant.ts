@@ -25,7 +25,5 @@ export {
   progresses,
   readYourWrites,
   recovers,
-  staleness,
-  timeSinceFault,
   type Watch,
 } from "#kit"

@@ -1,7 +1,5 @@
 /** Simulates thousands of requests per second: queues with workers, a load generator with retry policies, and invariants for overload. */
 export {
-  acquireWorker,
-  attempts,
   type Cohort,
   type CohortResult,
   Cohorts,
@@ -9,14 +7,10 @@ export {
   occupyWorker,
   type RetryPolicy,
   recoversUnderLoad,
-  releaseWorker,
-  retriesStayWithinBudget,
   type Station,
   type StationOptions,
   serveCohort,
-  sliceResults,
   stations,
   type UsersOptions,
   users,
-  withWorker,
 } from "#kit"

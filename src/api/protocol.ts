@@ -15,4 +15,4 @@ export {
   variant,
   withVariants,
 } from "#kit"
-export { defaultTopology, Facts, Network, Processor, type Topology } from "#world"
+export { Facts, Network, Processor, type Topology } from "#world"

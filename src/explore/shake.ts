@@ -26,7 +26,7 @@ import type { ExhaustiveKind } from "./targeted/exhaustive.ts"
 /** The options of `shake`. It also takes a `seed` (required), a `design`, and the only `invariant` to check. */
 export interface ShakeOptions extends BatchOptions {
   /** The maximum number of runs. */
-  readonly runs: number
+  readonly numRuns: number
   /** Narrows the system's `faults`. `include` and `duration` replace those of the system. */
   readonly faults?: FaultOptions
   /** The time limit, in wall-clock milliseconds. After it, the partial result is returned. */
@@ -155,22 +155,16 @@ export const toShakeResult = (
   }
 }
 
-/**
- * Searches many runs of a scenario for a violation, synchronously and in this process, and shrinks what it finds.
- * Unlike `holds`, it returns a violation as data. For a system of plain Node programs, call it inside `setImmediate`, as for `run`.
- *
- * @example
- * const { verdict, violation } = shake(scenarioOf(system), { seed: 1, runs: 200 })
- */
+/** Searches many runs of a scenario for a violation, and shrinks what it finds. */
 export const shake = (subject: Scenario, options: ShakeOptions): ShakeResult => {
   const scenario = withFaultLimits(subject, options.faults && faultLimitsOf(options.faults, subject.name))
-  const { runs, timeMillis, keepGoing = false, onProgress, corpus = [] } = options
+  const { numRuns, timeMillis, keepGoing = false, onProgress, corpus = [] } = options
   const started = performance.now()
   const onRun = (_: number, { runs: done }: SweepTally): boolean => {
     if (done > 0) onProgress?.({ runs: done, shrinks: 0 })
     return timeMillis === undefined || performance.now() - started < timeMillis
   }
-  const { tally, findings } = sweep(scenario, { ...options, keepGoing, onRun }, 0 - corpus.length, runs)
+  const { tally, findings } = sweep(scenario, { ...options, keepGoing, onRun }, 0 - corpus.length, numRuns)
   onProgress?.({ runs: tally.runs, shrinks: 0 })
   let shrinks = 0
   const violations = toShrink(findings).map((each) =>

@@ -2,12 +2,14 @@
  * Steps, for writing a protocol as its paper does: on each message or timer, a node updates its state, syncs the changes to disk,
  * and only then sends its messages.
  */
+
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
+import * as Is from "./define/shapes.ts"
 import type { NodeServices } from "./define/system.ts"
 import { type Fact, record } from "./invariants/events.ts"
 import { notify } from "./rpc/client.ts"
@@ -38,7 +40,8 @@ export type StepSender<R extends Rpc.Any> = (to: string) => {
 export interface Steps {
   /**
    * Runs `change` as one step, and returns its result once the step has ended. The step writes its changes to disk, file by file in
-   * the order of their first change, and then sends its messages. No other step runs in between.
+   * the order of their first change, and then sends its messages. No other step runs in between. `change` is synchronous:
+   * it is a defect if it returns an Effect or a promise.
    */
   readonly run: <A>(change: () => A) => Effect.Effect<A, never, NodeServices>
   /** Opens a `Storage.durable` value for use in steps. */
@@ -67,6 +70,17 @@ interface Waiter {
   readonly resume: (result: Effect.Effect<void>) => void
 }
 
+/** Checks the results of a callback. By then the user's code has left the stack, so the error gets the stack of this call. */
+const returning = <A>(shape: Is.Shape, callback: () => A, what: string): (() => A) => {
+  const origin = Error.stackTraceLimit > 0 ? new Error() : undefined
+  return () => {
+    const result = callback()
+    if (shape.test(result)) return result
+    const error = new Error(Is.mismatch(shape, result, what))
+    throw Object.assign(error, { stack: origin?.stack?.replace(/^.*/, () => `${error}`) })
+  }
+}
+
 class NodeSteps implements Steps {
   readonly #scope: Scope.Scope
   readonly #lock = Semaphore.makeUnsafe(1)
@@ -80,7 +94,9 @@ class NodeSteps implements Steps {
     this.#scope = scope
   }
 
-  readonly run: Steps["run"] = (change) =>
+  readonly run: Steps["run"] = (change) => this.#run(returning(Is.finished, change, "the result of a step"))
+
+  readonly #run: Steps["run"] = (change) =>
     this.#lock.withPermit(
       Effect.suspend(() => {
         this.#phase = "changing"
@@ -169,6 +185,9 @@ class NodeSteps implements Steps {
   }
 
   readonly until: Steps["until"] = (condition) =>
+    this.#until(returning(Is.boolean, condition, "the condition of `until`"))
+
+  readonly #until: Steps["until"] = (condition) =>
     Effect.callback((resume) => {
       if (this.#phase === "idle" && condition()) return resume(Effect.void)
       const waiter = { condition, resume }

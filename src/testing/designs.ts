@@ -1,7 +1,7 @@
 /** Assertions about designs: `breaks` for one flawed design, and `matrix` for all designs of a system. */
 
 import { checkMatrixRow, defaultMatrixRuns, emptyTally, filesToLoad, inputOfBatch, matrixRowsOf, sweep } from "#explore"
-import { type Design, type FaultOptions, spellDesign } from "#kit"
+import { type Design, type FaultOptions, Is, spellDesign } from "#kit"
 import {
   type AnySystem,
   type DesignOf,
@@ -16,6 +16,7 @@ import {
 } from "#run"
 import { assertedBy, expectDesign, searchedScenario, simulate } from "./holds.ts"
 import { assertInChild } from "./jest.ts"
+import { optionShapesOf } from "./options.ts"
 
 /** The replay command for an input, as an extra line of an error message. */
 const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
@@ -58,10 +59,12 @@ export const breaks = <Subject extends Scenario | AnySystem>(
   options: BreaksOptions<DesignOf<Subject>>,
 ): Promise<void> =>
   assertedBy(breaks, () => {
-    if (isInJest(subject)) return assertInChild("breaks", subject, options)
+    const shape = Is.struct<BreaksOptions>(optionShapesOf("breaks", subject), "invariant")
+    const valid = Is.argument("breaks", shape, options as BreaksOptions)
+    if (isInJest(subject)) return assertInChild("breaks", subject, valid)
     return simulateWith(subject, () => {
-      const scenario = searchedScenario(subject, options)
-      const { design, invariant, seed = defaultSeed, numRuns = defaultRuns } = options as BreaksOptions
+      const scenario = searchedScenario(subject, valid)
+      const { design, invariant, seed = defaultSeed, numRuns = defaultRuns } = valid
       expectDesign(scenario, design)
       const batch = { seed, design, invariant }
       const { tally, findings } = sweep(scenario, batch, 0, numRuns)
@@ -96,11 +99,11 @@ export interface MatrixOptions {
  * @example
  * test("every design behaves as declared", () => matrix(system))
  */
-export const matrix = (
-  system: AnySystem,
-  { seed = defaultSeed, numRuns = defaultMatrixRuns }: MatrixOptions = {},
-): Promise<void> =>
+export const matrix = (system: AnySystem, options: MatrixOptions = {}): Promise<void> =>
   assertedBy(matrix, () => {
+    const shapes = optionShapesOf("matrix", system)
+    const shape = Is.struct<MatrixOptions>({ seed: shapes.seed, numRuns: shapes.numRuns })
+    const { seed = defaultSeed, numRuns = defaultMatrixRuns } = Is.argument("matrix", shape, options)
     if (isInJest(system)) return assertInChild("matrix", system, { seed, numRuns })
     return simulateWith(system, () => {
       const scenario = scenarioOf(system)

@@ -2,4 +2,4 @@
 export { type BreaksOptions, breaks, type MatrixOptions, matrix } from "./designs.ts"
 export { type HoldsOptions, holds } from "./holds.ts"
 export type { AssertionRequest } from "./jest.ts"
-export { run } from "./run.ts"
+export { type RunOptions, run, shake } from "./run.ts"

@@ -1,6 +1,23 @@
-/** The library's `run`. A user may have written its input by hand, so it validates the input first. */
-import { DefinitionError } from "#kit"
-import { type Input, type RunOptions, type RunResult, run as runValid, type Scenario, validateInput } from "#run"
+/** The library's `run` and `shake`. They validate what a user has written, and then call the functions of the lower layers. */
+
+import { exhaustiveKinds, type ShakeOptions, type ShakeResult, shake as shakeValid } from "#explore"
+import { DefinitionError, Is } from "#kit"
+import { Input, type RunResult, run as runValid, type Scenario, validateInput } from "#run"
+import { optionShapesOf } from "./options.ts"
+
+/** The options of `run`. */
+export interface RunOptions {
+  /** Checks only this invariant, given as `part.name`. */
+  readonly invariant?: string
+  /** How much of the trace to keep: `"everything"` (the default), `"rows"` without their values, or `"nothing"`. */
+  readonly keep?: "everything" | "rows" | "nothing"
+  /** Ends the run at the first violation. */
+  readonly stopAtViolation?: boolean
+  /** Reports an invariant as unknown if the faults exceed what the design tolerates, unless it was violated before they did. */
+  readonly toleratedOnly?: boolean
+  /** The maximum number of events (tasks and timers). It stops runaway programs. */
+  readonly budget?: number
+}
 
 /**
  * Runs an input to its end, synchronously. The same input always gives the same trace. A violation is part of the
@@ -13,7 +30,40 @@ import { type Input, type RunOptions, type RunResult, run as runValid, type Scen
  * const { verdict, digest } = run(scenario, scenario.script(1))
  */
 export const run = (scenario: Scenario, input: Input, options: RunOptions = {}): RunResult => {
+  const shape = Is.struct<RunOptions>({
+    invariant: optionShapesOf("run", scenario).invariant,
+    keep: Is.oneOf("everything", "rows", "nothing"),
+    stopAtViolation: Is.boolean,
+    toleratedOnly: Is.boolean,
+    budget: Is.atLeast(1),
+  })
+  const { invariant: only, ...others } = Is.argument("run", shape, options)
+  Is.argument("run", Is.keyedBy(Object.keys(Input.fields), Is.any), input, "the input")
   const wrong = validateInput(scenario, input)
   if (wrong !== undefined) throw new DefinitionError(`${scenario.name}: ${wrong}`)
-  return runValid(scenario, input, options)
+  return runValid(scenario, input, { ...others, ...(only !== undefined && { only }) })
+}
+
+/**
+ * Searches many runs of a scenario for a violation, synchronously and in this process, and shrinks what it finds.
+ * Unlike `holds`, it returns a violation as data. For a system of plain Node programs, call it inside `setImmediate`, as for `run`.
+ *
+ * @example
+ * const { verdict, violation } = shake(scenarioOf(system), { seed: 1, numRuns: 200 })
+ */
+export const shake = (scenario: Scenario, options: ShakeOptions): ShakeResult => {
+  const shape = Is.struct<ShakeOptions>(
+    {
+      ...optionShapesOf("shake", scenario),
+      corpus: Is.list(Is.any),
+      every: Is.oneOf(...exhaustiveKinds),
+      after: Is.string,
+      timeMillis: Is.atLeast(0),
+      keepGoing: Is.boolean,
+      onProgress: Is.callback,
+    },
+    "seed",
+    "numRuns",
+  )
+  return shakeValid(scenario, Is.argument("shake", shape, options))
 }

@@ -43,7 +43,6 @@ describe("invalid input gives a one-line error and exit code 3", () => {
     [["run", storm, "--seed", "1e3"], "--seed '1e3' must be"],
     [["run", storm, "--seed", ""], "--seed"],
     [["run", storm, "--until", "-5s"], "--until '-5s' is negative; it must be a time such as 60s, 1500ms or 250us"],
-    [["run", "replication"], "did you mean replication/storm?"],
     [["shake", "replication", "--invariant", "nope"], "unknown invariant 'nope'; valid values: "],
     [["run", storm, "--until", "0"], "--until '0' must be from 1us"],
     [["run", storm, "--until", "soon"], "--until 'soon' must be a time such as"],

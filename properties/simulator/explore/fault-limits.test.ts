@@ -24,7 +24,7 @@ const scenarioWith = (invariants: Record<string, InvariantSpec>, faults?: FaultO
       description: "Three servers respond.",
       nodes: { n: { count: 3, program: serve(Ping, { ping: () => Effect.void }) } },
       quorum: "n",
-      tolerates: { jump: 1_000_000, drift: 100_000, damages: ["wipe", "rot"] },
+      tolerates: { jump: 1000, drift: 100_000, damages: ["wipe", "rot"] },
       usesTcp,
       calls: Ping,
       client: ({ nodes }) => client(Ping, nodes.n),
@@ -90,7 +90,7 @@ describe("the faults of a search", () => {
 
   it.each(["stop", "upgrade", "bounce", "power"] as const)("stay the kind %s and short while they shrink", (kind) => {
     const faults = { include: [kind], duration: { max: 300 } }
-    const { violation } = shake(scenarioWith({ staysUp }), { seed: 1, runs: 50, faults })
+    const { violation } = shake(scenarioWith({ staysUp }), { seed: 1, numRuns: 50, faults })
     expect(violation?.input.faults.map(({ kind, for: lasts }) => [kind, (lasts ?? 1e9) <= 300_000])).toEqual([
       [kind, kind !== "bounce"],
     ])
@@ -106,7 +106,7 @@ describe("the faults of a search", () => {
 
   it("are named by a pass if they were left out", () => {
     const scenario = scenarioWith({ responds }, { exclude: ["deploy"], duration: { min: 1000, max: "3 seconds" } })
-    const result = shake(scenario, { seed: 1, runs: 3 })
+    const result = shake(scenario, { seed: 1, numRuns: 3 })
     const text = formatPass({ ...result, verdict: "holds", scenario, seed: 1, design: {} })
       .join(" ")
       .replace(/\s+/g, " ")

@@ -129,8 +129,10 @@ const fewTails = atMost("few-tails", "tails", 1)
 describe("shake on a coin", () => {
   it("is deterministic for a seed", () => {
     const scenario = tossing({ heads: 1, tails: 4, edge: 20 }, [fewHeads, fewTails])
-    const found = [1, 2, 3, 4].map((seed) => shake(scenario, { seed, runs: 40 }))
-    expect([1, 2, 3, 4].map((seed) => comparable(shake(scenario, { seed, runs: 40 })))).toEqual(found.map(comparable))
+    const found = [1, 2, 3, 4].map((seed) => shake(scenario, { seed, numRuns: 40 }))
+    expect([1, 2, 3, 4].map((seed) => comparable(shake(scenario, { seed, numRuns: 40 })))).toEqual(
+      found.map(comparable),
+    )
     expect(new Set(found.map(({ violation }) => violation?.input.seed)).size).toBe(4)
   })
 
@@ -140,7 +142,7 @@ describe("shake on a coin", () => {
     const scenario = tossing({ heads: 2, tails: 1 }, [fewHeads, fewTails])
     const found = new Set<string>()
     for (let seed = 1; seed <= 12; seed++) {
-      const { violation } = shake(scenario, { seed, runs: 20 })
+      const { violation } = shake(scenario, { seed, numRuns: 20 })
       found.add(violation?.invariant ?? "none")
       const min = violation?.invariant === "few-heads" ? ["heads", "heads", "heads"] : ["tails", "tails"]
       expect(tossed(violation?.input ?? { operations: [] })).toEqual(min)
@@ -209,12 +211,12 @@ describe("shake on a coin", () => {
 
   it("continues with keepGoing, and runs the corpus first", () => {
     const scenario = tossing({ heads: 4, tails: 2, edge: 20 }, [fewHeads, fewTails])
-    const all = shake(scenario, { seed: 4, runs: 60, keepGoing: true })
+    const all = shake(scenario, { seed: 4, numRuns: 60, keepGoing: true })
     expect(all.runs).toBe(60)
     expect(all.violations.map(({ invariant }) => invariant).sort()).toEqual(["few-heads", "few-tails"])
     expect(all.verdicts.violated).toBe(all.violations.reduce((sum, { seenIn }) => sum + seenIn, 0))
     const corpus = all.violations.map(({ input }) => input)
-    const { violation, runs } = shake(scenario, { seed: 77, runs: 60, corpus: [scenario.script(1), ...corpus] })
+    const { violation, runs } = shake(scenario, { seed: 77, numRuns: 60, corpus: [scenario.script(1), ...corpus] })
     expect({ run: violation?.run, runs }).toEqual({ run: -2, runs: 2 })
     expect(violation?.invariant).toBe(all.violations[0]?.invariant)
   })
@@ -223,7 +225,7 @@ describe("shake on a coin", () => {
     const script: readonly Side[] = ["edge", "tails", "heads", "edge", "tails", "tails"]
     const { violation, runs, verdict } = shake(tossing({ edge: 1 }, [fewHeads, fewTails], script), {
       seed: 9,
-      runs: 40,
+      numRuns: 40,
     })
     expect({ verdict, runs, run: violation?.run }).toEqual({ verdict: "violated", runs: 1, run: 0 })
     expect(violation?.input.seed).toBe(9)
@@ -235,14 +237,14 @@ describe("shake on a coin", () => {
     const seldom = atMost("seldom", "edge", 99)
     const happens: Invariant = { ...atMost("happens", "edge", 99), kind: "sometimes" }
     const tosses = { heads: 400, edge: 1 }
-    const both = shake(tossing(tosses, [often, seldom]), { seed: 1, runs: 40 })
+    const both = shake(tossing(tosses, [often, seldom]), { seed: 1, numRuns: 40 })
     expect(both.exercised.often).toBeGreaterThan(20)
     expect(both.exercised.seldom).toBeLessThan(minExercisedRuns(tossing(tosses, [seldom]), "seldom", 40))
     expect(both.verdict).toBe("unknown")
-    expect(shake({ ...tossing(tosses, [often, seldom]), about: ["often"] }, { seed: 1, runs: 40 }).verdict).toBe(
+    expect(shake({ ...tossing(tosses, [often, seldom]), about: ["often"] }, { seed: 1, numRuns: 40 }).verdict).toBe(
       "holds",
     )
-    expect(shake(tossing(tosses, [often]), { seed: 1, runs: 2 }).verdict).toBe("unknown")
+    expect(shake(tossing(tosses, [often]), { seed: 1, numRuns: 2 }).verdict).toBe("unknown")
     const needed = (name: string) => (runs: number) => minExercisedRuns(tossing(tosses, [often, happens]), name, runs)
     expect([1, 100, 300, 301, 20_000].map(needed("often"))).toEqual([3, 3, 3, 4, 200])
     expect([1, 20_000].map(needed("happens"))).toEqual([1, 1])
@@ -251,18 +253,18 @@ describe("shake on a coin", () => {
   it("with one selected invariant finds no other, and is unknown if that one was never checked", () => {
     const scenario = tossing({ heads: 1, tails: 1 }, [fewHeads, fewTails, atMost("no-edge", "edge", 0)])
     for (const invariant of ["few-heads", "few-tails"]) {
-      const { violation, exercised } = shake(scenario, { seed: 3, runs: 30, invariant })
+      const { violation, exercised } = shake(scenario, { seed: 3, numRuns: 30, invariant })
       expect(violation?.invariant).toBe(invariant)
       expect(Object.keys(exercised)).toEqual([invariant])
       expect(violation?.result.invariants.map(({ name }) => name)).toEqual([invariant])
     }
-    expect(shake(scenario, { seed: 3, runs: 30, invariant: "no-edge" }).verdict).toBe("unknown")
+    expect(shake(scenario, { seed: 3, numRuns: 30, invariant: "no-edge" }).verdict).toBe("unknown")
     const other = { ...scenario, about: ["few-heads"] }
-    expect(shake(other, { seed: 3, runs: 30, invariant: "no-edge" }).verdict).toBe("unknown")
+    expect(shake(other, { seed: 3, numRuns: 30, invariant: "no-edge" }).verdict).toBe("unknown")
   })
 
   it("finds a defect like any other violation, in the script or in a later run", () => {
-    const early = shake(tossing({ heads: 1 }, [fewHeads], ["heads", "fatal"]), { seed: 1, runs: 20 })
+    const early = shake(tossing({ heads: 1 }, [fewHeads], ["heads", "fatal"]), { seed: 1, numRuns: 20 })
     expect(early).toMatchObject({ verdict: "violated", violation: { run: 0, invariant: "no-defects" } })
     expect(tossed(early.violation?.input ?? { operations: [] })).toEqual(["fatal"])
     const [flaw] = early.violation?.result.invariants.filter(({ name }) => name === "no-defects") ?? []
@@ -271,7 +273,7 @@ describe("shake on a coin", () => {
     const drawn = Array.from({ length: 200 }, (_, nth) => inputOfBatch(scenario, { seed: 1 }, nth))
     const first = drawn.findIndex((input) => tossed(input).includes("fatal"))
     expect(first).toBeGreaterThan(0)
-    expect(shake(scenario, { seed: 1, runs: 200 }).violation).toMatchObject({ run: first, drawnFrom: drawn[first] })
+    expect(shake(scenario, { seed: 1, numRuns: 200 }).violation).toMatchObject({ run: first, drawnFrom: drawn[first] })
   })
 
   it("ignores a defect that only a shrinking candidate reaches", () => {
@@ -283,7 +285,7 @@ describe("shake on a coin", () => {
     })
     const { violation, defect } = shake(
       { ...scenario, script: (seed) => last(scenario.script(seed)) },
-      { seed: 1, runs: 5 },
+      { seed: 1, numRuns: 5 },
     )
     expect(defect).toBeUndefined()
     expect(tossed(violation?.input ?? { operations: [] })).toEqual(["heads", "heads", "heads"])
@@ -292,9 +294,9 @@ describe("shake on a coin", () => {
   it("reports progress, and stops at the time limit", () => {
     const scenario = tossing({ heads: 1, edge: 3 }, [atMost("heads", "heads", 99)])
     const seen: number[] = []
-    shake(scenario, { seed: 1, runs: 25, onProgress: ({ runs }) => seen.push(runs) })
+    shake(scenario, { seed: 1, numRuns: 25, onProgress: ({ runs }) => seen.push(runs) })
     expect(seen).toEqual(Array.from({ length: 25 }, (_, nth) => nth + 1))
-    expect(shake(scenario, { seed: 1, runs: 1_000_000, timeMillis: 150 }).runs).toBeLessThan(1_000_000)
+    expect(shake(scenario, { seed: 1, numRuns: 1_000_000, timeMillis: 150 }).runs).toBeLessThan(1_000_000)
   })
 })
 
@@ -308,7 +310,7 @@ describe("shake on a log with asynchronous replication", () => {
     parameters: ["nodes", "clients", "keys", "lag"],
   }
   const scenario: Scenario = { ...baseline, inputs: storm(baseline, small) }
-  const options = { seed: 8, runs: 60, design: { ack: "local" } }
+  const options = { seed: 8, numRuns: 60, design: { ack: "local" } }
   const found = shake(scenario, options)
   const violation = found.violation as NonNullable<ShakeResult["violation"]>
   const { input, invariant } = violation

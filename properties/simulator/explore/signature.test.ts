@@ -52,7 +52,7 @@ describe("two bugs that violate one invariant", () => {
   }, () => {
     const found = new Set<string>()
     for (let seed = 1; seed <= 6; seed++) {
-      const { reason = "", input, otherwise } = shake(storm, { seed, runs: 20 }).violation ?? {}
+      const { reason = "", input, otherwise } = shake(storm, { seed, numRuns: 20 }).violation ?? {}
       found.add(reason)
       const numbers = input === undefined ? [] : requested(input)
       if (reason === counterexamples.many.reason) {
@@ -65,7 +65,7 @@ describe("two bugs that violate one invariant", () => {
   })
 
   it("are separate findings with keepGoing", { tags: "thorough" }, () => {
-    const { violations, untold, verdicts } = shake(storm, { seed: 1, runs: 40, keepGoing: true })
+    const { violations, untold, verdicts } = shake(storm, { seed: 1, numRuns: 40, keepGoing: true })
     const found = violations.map(({ reason, input }) => ({ reason, calls: input.operations.length }))
     expect(new Set(found)).toEqual(new Set([counterexamples.many, counterexamples.nought]))
     expect(violations.reduce((sum, { seenIn }) => sum + seenIn, 0)).toBe(verdicts.violated)
@@ -100,7 +100,7 @@ describe("a defect", () => {
   })
 
   it("is identified by its source location", () => {
-    const { violations } = shake(scenarioOf(clumsy), { seed: 2, runs: 20, keepGoing: true })
+    const { violations } = shake(scenarioOf(clumsy), { seed: 2, numRuns: 20, keepGoing: true })
     expect(violations.map(({ invariant, input }) => [invariant, requested(input)]).sort()).toEqual([
       ["no-defects", [0]],
       ["no-defects", [8]],

@@ -57,7 +57,7 @@ describe("Paxos", () => {
 
 describe("cache-aside with plain fills", () => {
   it.each([1, 2, 3])("has a stale fill within 100 random runs, and shrinks to that race (seed %i)", (seed) => {
-    const { violation } = shake(scenarioOf(cacheAside), { seed, runs: 100, design: { fill: "plain" } })
+    const { violation } = shake(scenarioOf(cacheAside), { seed, numRuns: 100, design: { fill: "plain" } })
     const { input, trace } = violation?.result ?? {}
     expect(input?.faults).toEqual([])
     expect(input?.operations).toHaveLength(2)

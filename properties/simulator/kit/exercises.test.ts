@@ -34,7 +34,7 @@ const firstViolation = (scenario: Scenario, runs: number) => {
 it.each(filesLike("*/solution.ts"))("%s holds", async (file) => {
   // The runs of Raft cost the most.
   const runs = file.startsWith("commit-rule") ? 12 : 25
-  expect(shake(await load(file), { seed: 1, runs }).verdict).toBe("holds")
+  expect(shake(await load(file), { seed: 1, numRuns: runs }).verdict).toBe("holds")
 })
 
 it("has a stored counterexample for each wrong attempt", () => {

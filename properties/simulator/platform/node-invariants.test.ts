@@ -100,7 +100,7 @@ describe("atEnd", () => {
 describe("a pass warns", () => {
   const warningsFor = async (invariants: Invariants) => {
     const scenario = scenarioOf(systemOf("none", invariants))
-    return warningsOf(scenario, await outsidePromises(() => shake(scenario, { seed: 1, runs: 1 })))
+    return warningsOf(scenario, await outsidePromises(() => shake(scenario, { seed: 1, numRuns: 1 })))
   }
 
   it("if a final check passes only because its first attempt has removed the evidence", async () => {
@@ -260,7 +260,7 @@ describe("linearizable", () => {
 describe("the library's run and shake", () => {
   const scenario = scenarioOf(systemOf("none", () => ({})))
 
-  it.each([() => run(scenario, scenario.script(1)), () => shake(scenario, { seed: 1, runs: 1 })])(
+  it.each([() => run(scenario, scenario.script(1)), () => shake(scenario, { seed: 1, numRuns: 1 })])(
     "throw after an await, and work where the error says: %#",
     async (execute) => {
       await Promise.resolve()

@@ -179,7 +179,7 @@ describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () =>
   })
 
   it("holds with all its fixes", { tags: "thorough" }, async () => {
-    const { verdict, violation, inconclusive } = await outsidePromises(() => shake(shop, { seed, runs: 30 }))
+    const { verdict, violation, inconclusive } = await outsidePromises(() => shake(shop, { seed, numRuns: 30 }))
     expect({ verdict, violation: violation?.invariant, inconclusive }).toEqual({ verdict: "holds" })
   })
 

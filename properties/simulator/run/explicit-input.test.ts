@@ -180,7 +180,7 @@ describe("the library", () => {
   it("refuses a misspelled design or node instead of running without it", async () => {
     const design = { write: "in-memroy" }
     const misdirected = { ...script, faults: [{ ...faultOf("crash", 1, 1), target: "sever" }] }
-    expect(() => shake(storm, { seed: 1, runs: 1, design })).toThrow("did you mean in-memory?")
+    expect(() => shake(storm, { seed: 1, numRuns: 1, design })).toThrow("did you mean in-memory?")
     expect(() => library.run(storm, { ...script, design })).toThrow("did you mean in-memory?")
     expect(() => library.run(storm, misdirected)).toThrow("unknown node 'sever'")
     await expect(library.holds(storm, { examples: [[misdirected]] })).rejects.toThrow("unknown node 'sever'")

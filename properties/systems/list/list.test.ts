@@ -80,7 +80,7 @@ describe("a flush with LRANGE and LTRIM", () => {
   })
 
   it("shrinks to at most 5 steps", () => {
-    const { violation } = shake(scenario("trim-race"), { seed: 1, runs: 10 })
+    const { violation } = shake(scenario("trim-race"), { seed: 1, numRuns: 10 })
     const { operations, faults } = violation?.result.input ?? { operations: [], faults: [] }
     expect(operations.length + faults.length).toBeLessThanOrEqual(5)
     expect(operations.length).toBeGreaterThan(0)

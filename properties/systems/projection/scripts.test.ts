@@ -34,7 +34,7 @@ const defaultPayloads = {
 
 const scenario = defineScenario({
   system: projection,
-  topology: { local: [ms, ms], remote: [ms, ms], sync: [2 * ms, 2 * ms] },
+  topology: { local: [1, 1], remote: [1, 1], sync: [2, 2] },
 })
 
 /** A run is a function of its input, so each command extends the input, repeats the run, and prints the new part of the trace. */

@@ -54,7 +54,7 @@ const scenarioOf = (words: readonly string[]) => {
     summary: "A golden script.",
     design: Object.fromEntries(design ?? []),
     parameters: { clients: 1, ...Object.fromEntries(parameters?.map(([name, value]) => [name, Number(value)]) ?? []) },
-    topology: { local: [1000, 1000], remote: [1000, 1000], sync: [1000, 1000] },
+    topology: { local: [1, 1], remote: [1, 1], sync: [1, 1] },
     expects: "holds",
     script: { calls: [], calmAt: origin, until: origin },
   })

@@ -2,7 +2,6 @@
 import { describe } from "vitest"
 import { defineScenario } from "#run"
 import { schemaMigration } from "#systems/schema-migration"
-import { defaultTopology } from "#world"
 import { baselineOf, calls, testCrashPoints } from "../crash-points.ts"
 import { withoutStacks } from "../play.ts"
 
@@ -11,7 +10,7 @@ withoutStacks()
 const migrated = defineScenario({
   system: schemaMigration,
   parameters: { clients: 3, orders: 6, batch: 2, fill: 0, pause: 2 },
-  topology: defaultTopology,
+  topology: { sync: [1, 6] },
 })
 const migration = baselineOf(
   migrated,

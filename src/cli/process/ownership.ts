@@ -106,7 +106,12 @@ export const ownProcess = ({ isWorker }: { readonly isWorker: boolean }): void =
   for (const stream of [process.stdout, process.stderr]) {
     // After the reader has left, as `head` does, or the terminal has hung up, the exit code is still the verdict.
     const isGone = (code?: string) => code === "EPIPE" || (code === "EIO" && stream.isTTY)
-    stream.on("error", (error: NodeJS.ErrnoException) => isGone(error.code) || exitAfterBug(error))
+    stream.on("error", (error: NodeJS.ErrnoException) => {
+      if (isGone(error.code)) return
+      if (error.syscall === undefined) exitAfterBug(error)
+      noteOnce(`cannot write the output: ${error.message}`)
+      exit(3)
+    })
   }
 }
 

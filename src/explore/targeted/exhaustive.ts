@@ -86,7 +86,10 @@ const crashes = (steps: readonly Step[], calmAt: number): readonly InjectionPoin
 const burst = (scenario: Scenario, faultFree: Input, nodes: readonly string[], at: number, first: "crash" | "wipe") => {
   const parts = resolveParts(scenario, faultFree)
   const budgets = parts.map(({ system, parameters, design }) => system.tolerates(parameters, design))
-  const [drift, jump] = [Math.max(...budgets.map((each) => each.drift)), Math.max(...budgets.map((each) => each.jump))]
+  const [drift, jump] = [
+    Math.max(...budgets.map((each) => each.drift)),
+    Math.max(...budgets.map((each) => each.jump * 1000)),
+  ]
   const faults = nodes.flatMap((target, nth): readonly Fault[] => {
     const sign = nth % 2 === 0 ? 1 : -1
     return [

@@ -23,16 +23,6 @@ const formatError = (error: unknown): string => {
   return typeof reason === "string" ? reason : formatReason(error)
 }
 
-/** A check that returns a sentence or `false` may have meant a violation, so it must not pass. */
-const outcomeOfSuccess = (value: unknown): Outcome => {
-  const what = value instanceof Error ? "an error" : `a ${typeof value}`
-  return ["a string", "a boolean", "an error"].includes(what)
-    ? unknown(
-        `its check succeeded with ${what}; use Effect.fail with a sentence for a violation, and return nothing otherwise`,
-      )
-    : ok({})
-}
-
 const retried = Effect.fnUntraced(function* (
   description: string,
   attempt: Effect.Effect<unknown, unknown, NodeServices>,
@@ -45,7 +35,7 @@ const retried = Effect.fnUntraced(function* (
     const ended = yield* Effect.timeoutOption(Effect.exit(attempt), timeoutMillis)
     let lastError = `it did not finish within ${timeoutMillis / 1000} s`
     if (Option.isSome(ended)) {
-      if (Exit.isSuccess(ended.value)) return outcomeOfSuccess(ended.value.value)
+      if (Exit.isSuccess(ended.value)) return ok({})
       const { cause } = ended.value
       const error = Cause.squash(cause)
       if (error instanceof Undecidable) return unknown(error.reason)

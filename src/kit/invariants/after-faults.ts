@@ -1,8 +1,10 @@
 /** What most services promise once the faults have stopped: no acknowledged write is lost, and work continues. */
+
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { Kind } from "#world"
+import * as Is from "../define/shapes.ts"
 import type { NodeServices } from "../define/system.ts"
 import { formatPlainData, labelFor } from "../view/labels.ts"
 import { type EventOrigin, type Events, facts, merge, record, traceEntries } from "./events.ts"
@@ -26,7 +28,8 @@ const formatKeys = (keys: readonly string[]): string =>
 export const finalReadLabel = labelFor(FinalRead, ({ keys }) => `finds ${formatKeys(keys)}`)
 
 /** Databases often return a number as a string, so both have the same key. */
-const keyOf = (write: unknown): string => (typeof write === "object" ? JSON.stringify(write) : String(write))
+const keyOf = (write: unknown): string =>
+  typeof Is.checked(Is.finished, write, "the key of a write") === "object" ? JSON.stringify(write) : String(write)
 
 const calm = traceEntries(Kind.calm)
 

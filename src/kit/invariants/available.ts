@@ -1,4 +1,5 @@
 /** Availability: the invariant that fails when a system never responds, rejects every call, or stalls during a fault. */
+
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Equal from "effect/Equal"
@@ -6,6 +7,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Completion, Invocation } from "#consistency"
 import { type Fault, faultShape, Kind } from "#world"
+import * as Is from "../define/shapes.ts"
 import { boundsOf, checkDuringFaults, type DuringFaultsOf } from "./during-faults.ts"
 import {
   type ClientOperation,
@@ -40,6 +42,14 @@ export interface AvailableOptions<R extends Rpc.Any> {
   /** Also requires that calls succeed while a fault lasts, if they have the nodes that they need. A search then adds runs with one long fault. */
   readonly duringFaults?: DuringFaultsOf<ClientOperation<R>>
 }
+
+const optionsShape = Is.struct<AvailableOptions<never>>({
+  recovery: Is.duration,
+  startup: Is.duration,
+  mayFail: Is.callback,
+  recovers: Is.boolean,
+  duringFaults: Is.callback,
+})
 
 const maxRepeatedCalls = 5
 
@@ -89,13 +99,19 @@ const repeatFailedCalls = <R extends Rpc.Any>(
 export const available = <R extends Rpc.Any>(
   description: string,
   group: RpcGroup.RpcGroup<R>,
-  {
-    recovery = Duration.infinity,
-    startup = 0,
-    mayFail = () => false,
-    recovers = false,
-    duringFaults,
-  }: AvailableOptions<R> = {},
+  options: AvailableOptions<R> = {},
+): InvariantSpec => {
+  const { mayFail = () => false, ...others } = Is.argument("available", optionsShape, options)
+  return availability(description, group, others, (...given) =>
+    Is.checked(Is.boolean, mayFail(...given), "the result of `mayFail`"),
+  )
+}
+
+const availability = <R extends Rpc.Any>(
+  description: string,
+  group: RpcGroup.RpcGroup<R>,
+  { recovery = Duration.infinity, startup = 0, recovers = false, duringFaults }: AvailableOptions<R>,
+  mayFail: NonNullable<AvailableOptions<R>["mayFail"]>,
 ): InvariantSpec => ({
   ...(recovers && { atEnd: repeatFailedCalls(Duration.toMillis(recovery), mayFail) }),
   ...(duringFaults && {

@@ -1,9 +1,11 @@
 /** The part of `available` that applies while a fault lasts. */
+
 import * as Duration from "effect/Duration"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Completion } from "#consistency"
 import { Kind } from "#world"
+import * as Is from "../define/shapes.ts"
 import {
   type ClientOperation,
   type CompletedOperation,
@@ -39,6 +41,21 @@ export interface DuringFaults<Call> {
   }
 }
 
+const promiseShape = Is.struct<DuringFaults<never>>(
+  {
+    // `boundsOf` checks the durations.
+    settle: Is.any,
+    within: Is.any,
+    needs: Is.callback,
+    leads: Is.stream,
+    repairs: Is.stream,
+    work: Is.struct({ within: Is.any, backlog: Is.stream, missing: Is.callback }, "within", "missing"),
+  },
+  "settle",
+  "within",
+  "needs",
+)
+
 /** States the promise for the parameters and the design of one run. Keep any state that `on` collects inside this function. */
 export type DuringFaultsOf<Call> = (run: Pick<Watch, "on" | "parameters" | "design">) => DuringFaults<Call>
 
@@ -66,7 +83,7 @@ export const checkDuringFaults = <R extends Rpc.Any>(
   mayFail: (operation: CompletedOperation<R>) => boolean,
 ): void => {
   const { on, check } = watch
-  const { needs, work } = promise
+  const { needs, work } = Is.checked(promiseShape, promise, "duringFaults")
   const bounds = boundsOf(promise)
   let changed: EventOrigin | undefined
   let settledAt = startupMillis + bounds.settle
@@ -122,7 +139,8 @@ export const checkDuringFaults = <R extends Rpc.Any>(
   on(ticks, (_, at) => void (at.time > settledAt && checkDeadlines(at)))
   on(calls(group), (called, began) => {
     const operation = { ...(called as ClientOperation<R>), client: began.node }
-    if (began.time >= settledAt && needs(operation, health)) open.set(called.id, { operation, began })
+    if (began.time >= settledAt && Is.checked(Is.boolean, needs(operation, health), "the result of `needs`"))
+      open.set(called.id, { operation, began })
   })
   on(returns(group), (operation, at) => {
     const { id, outcome } = operation as Completion

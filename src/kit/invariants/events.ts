@@ -2,6 +2,7 @@
  * Typed event streams over the trace of a run: calls, responses, facts, messages, faults, starts and crashes.
  * Invariants, metrics and views are built on them.
  */
+
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import type * as Rpc from "effect/rpc/Rpc"
@@ -9,7 +10,9 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
 import type { CheckerContext, Completion, Invocation, Outcome } from "#consistency"
 import { type Entry, Facts, type Fault, Kind, MessageKind } from "#world"
+import * as Is from "../define/shapes.ts"
 import { isFailed, type RequestMessage, rpcCodecsOf, type WireCodec, wireCodecOf } from "../rpc/wire.ts"
+import { clone } from "../view/clone.ts"
 
 /** Where and when an event occurred. */
 export interface EventOrigin {
@@ -155,7 +158,7 @@ export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: r
       }),
     filter: (isWanted) =>
       derive((emit) => (value, cursor) => {
-        if (isWanted(value, cursor.at)) emit(value, cursor)
+        if (Is.checked(Is.finished, isWanted(value, cursor.at), "the result of a filter")) emit(value, cursor)
       }),
     flatMap: (read) =>
       derive((emit) => (value, cursor) => {
@@ -163,7 +166,7 @@ export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: r
       }),
     scan: (initial, step) =>
       mapAccum(
-        () => initial,
+        () => clone(initial),
         (state, value) => {
           const next = step(state, value)
           return [next, [next]]
@@ -286,10 +289,16 @@ type Succeeded<R extends Rpc.Any> = R extends Rpc.Any
   ? ClientOperation<R, { readonly response: Rpc.Success<R> }>
   : never
 
+/** The codecs of the requests with these tags, or of all requests if there are no tags. */
+const selectedIn = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>, tags: readonly string[]) => {
+  const wires = rpcCodecsOf(group)
+  for (const tag of tags) Is.argument("Events", Is.oneOf(...wires.keys()), tag, "the name of a request")
+  return new Map([...wires].filter(([tag]) => tags.length === 0 || tags.includes(tag)))
+}
+
 /** Decodes calls with the group's Schemas. Returns undefined for a call that `tags` does not select. */
 const callDecoder = (group: RpcGroup.RpcGroup<never>, tags: readonly string[]) => {
-  const wires = rpcCodecsOf(group as unknown as RpcGroup.RpcGroup<Rpc.Any>)
-  const selected = new Map([...wires].filter(([tag]) => tags.length === 0 || tags.includes(tag)))
+  const selected = selectedIn(group, tags)
   return (call: unknown) => {
     const { _tag: tag, ...payload } = call as { readonly _tag: string }
     const wire = selected.get(tag)
@@ -375,12 +384,11 @@ const requestsAt =
     group: RpcGroup.RpcGroup<R>,
     ...tags: readonly Tag[]
   ): Events<Requested<Tagged<R, Tag>>> => {
-    const wires = rpcCodecsOf(group)
-    const selected = new Set<string>(tags.length === 0 ? wires.keys() : tags)
+    const selected = selectedIn(group, tags)
     return events([kind], (emit) => ({ node, peer, value }, cursor) => {
       const { _tag: tag, payload } = (value ?? {}) as Partial<RequestMessage>
       if (tag === undefined || !selected.has(tag)) return
-      const read = wires.get(tag)?.payload.read(payload) as object | undefined
+      const read = selected.get(tag)?.payload.read(payload) as object | undefined
       const from = cursor.context.name(kind === Kind.send ? node : peer)
       emit({ from, request: { _tag: tag, ...read } } as never, cursor)
     })
@@ -389,7 +397,7 @@ const requestsAt =
 /** The requests of a group when they reach the server: all of them, or those with the given tags. */
 export const requests = requestsAt(Kind.deliver)
 
-/** The requests of a group when they are sent. Unlike `requests`, it includes those that the network loses. */
+/** The requests of a group when they are sent. It includes those that the network loses. */
 export const sentRequests = requestsAt(Kind.send)
 
 /** All messages, when they are delivered. */
@@ -410,12 +418,12 @@ type Responded<R extends Rpc.Any> = R extends Rpc.Any
     } & ({ readonly isOk: true; readonly response: Rpc.Success<R> } | { readonly isOk: false })
   : never
 
-/** Responses to the named requests, at the time when the server sends them. The network may still lose them. */
+/** Responses to all requests of a group or to the named ones, at the time when the server sends them. The network may still lose them. */
 export const responses = <R extends Rpc.Any, Tag extends R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
 ): Events<Responded<Extract<R, { readonly _tag: Tag }>>> => {
-  const selected = new Map([...rpcCodecsOf(group)].filter(([tag]) => tags.includes(tag as Tag)))
+  const selected = selectedIn(group, tags)
   return events([Kind.deliver, Kind.send], (emit, keep = (state) => state) => {
     /**
      * Pending requests by the index of their delivery entry, which is the cause of every message that the handler

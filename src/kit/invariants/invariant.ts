@@ -2,6 +2,7 @@
  * The invariant API: `always`, `sometimes`, `eventually` and `atEnd`. An invariant is a description and a function that
  * watches the events of a run.
  */
+
 import * as Data from "effect/Data"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -16,8 +17,9 @@ import type {
   Violation,
   ViolationDetails,
 } from "#consistency"
-import { type Entry, type Fault, faultShape, Kind } from "#world"
+import { callSiteHere, type Entry, type Fault, faultKinds, faultShape, Kind } from "#world"
 import { DefinitionError } from "../define/errors.ts"
+import * as Is from "../define/shapes.ts"
 import type { FinalCheckContext, NodeServices } from "../define/system.ts"
 import type { Client } from "../rpc/client.ts"
 import {
@@ -63,9 +65,13 @@ export interface Watch {
   readonly on: <A>(events: Events<A>, handle: (value: A, at: EventOrigin) => void) => void
   /**
    * Exercises the invariant. An `always` invariant is violated if `holds` is false, and a `sometimes` invariant is met
-   * if it is true. `explain` is called only for a violation.
+   * if it is true. `explain` is a sentence, or a function that is called only for a violation.
    */
-  readonly check: (holds: boolean, explain?: () => string | Explanation, ...evidence: readonly EventOrigin[]) => void
+  readonly check: (
+    holds: boolean,
+    explain?: string | (() => string | Explanation),
+    ...evidence: readonly EventOrigin[]
+  ) => void
   /**
    * Records that a check could not finish, for example because a search exhausted its budget. `reason` is one clause. The
    * verdict of the run, and of any batch that contains it, is then unknown, unless there is a violation.
@@ -125,16 +131,20 @@ const violationOf = (explained: string | Explanation, evidence: readonly EventOr
 
 type Handler = (entry: Entry, cursor: TraceCursor) => void
 
-/**
- * Throws if a value stands for work that has not been done. Invariants are synchronous, so that work would never run, or would
- * run too late, and its checks would be lost. `what` names the value.
- */
-const refuseDeferred = (value: unknown, what: string): void => {
-  if (typeof value !== "object" || value === null) return
-  const isGenerator = /Generator$/.test((value as { readonly [Symbol.toStringTag]?: string })[Symbol.toStringTag] ?? "")
-  const kind = "then" in value ? "a promise" : Effect.isEffect(value) ? "an Effect" : isGenerator && "a generator"
-  if (kind) throw new TypeError(`${what} is ${kind}, but invariants are synchronous; use a plain function, or atEnd`)
+/** Explains a failed `assert` or `expect` of any test library. Rethrows every other error, which is a bug in the invariant. */
+const failedAssertion = (error: unknown): Explanation => {
+  const { name, message, matcherResult } = Object(error) as Error & { readonly matcherResult?: unknown }
+  if (name !== "AssertionError" && matcherResult === undefined) throw error
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: test libraries colour their messages
+  const plain = message.replace(/\u001b\[[\d;]*m/g, "")
+  return { because: plain.replace(/\s+/g, " ").trim(), reason: "an assertion fails" }
 }
+
+const explanation = Is.either(
+  Is.string,
+  Is.shape("{ because }", (value) => typeof Object(value).because === "string"),
+)
+const assumes = Is.list(Is.oneOf(...new Set(Object.values(faultKinds).map((kind) => kind.class))))
 
 /** The state of one invariant during a run. */
 class Watcher {
@@ -159,10 +169,10 @@ class Watcher {
   get watch(): Watch {
     const { nodes = [], core, parameters: size, design = {}, longestSync = 0, now } = this.#cursor.context
     return {
-      on: (events, handle) => this.#on(events, handle),
+      on: (events, handle) => this.#on(Is.checked(Is.stream, events, "the first argument of `on`"), handle),
       check: (holds, explain, ...evidence) => this.#check(holds, explain, evidence),
       giveUp: (reason) => {
-        this.undecided ??= reason
+        this.undecided ??= Is.checked(Is.string, reason, "the reason of `giveUp`")
       },
       near: (value, of, what) => {
         if (this.nearest !== undefined && value >= this.nearest.value) return
@@ -182,7 +192,9 @@ class Watcher {
 
   #on<A>({ facts, kinds, to }: Events<A>, handle: (value: A, at: EventOrigin) => void): void {
     if (kinds.includes(Kind.fact)) this.facts = facts && this.facts?.concat(facts)
-    const see = to((value, cursor) => refuseDeferred(handle(value, cursor.at), "the result of a handler of `on`"))
+    const see = to((value, cursor) =>
+      Is.checked(Is.finished, handle(value, cursor.at), "the result of a handler of `on`"),
+    )
     for (const tag of facts ?? []) {
       const handlers = this.#factHandlers.get(tag) ?? []
       if (!handlers.includes(see)) this.#factHandlers.set(tag, [...handlers, see])
@@ -196,14 +208,15 @@ class Watcher {
 
   #check(
     holds: boolean,
-    explain: () => string | Explanation = () => "it does not hold",
+    explain: Parameters<Watch["check"]>[1] = "it does not hold",
     evidence: readonly EventOrigin[],
   ): void {
-    refuseDeferred(holds, "the condition of `check`")
-    if (typeof holds === "function") throw new TypeError("the condition of `check` is a function; pass its result")
+    Is.checked(Is.boolean, holds, "the condition of `check`")
     if (this.#kind === "sometimes" && !holds) return
     this.tests++
-    if (!holds) this.#violation ??= violationOf(explain(), [...evidence, this.#cursor.at])
+    if (holds || this.#violation !== undefined) return
+    const explained = Is.checked(explanation, typeof explain === "function" ? explain() : explain, "the explanation")
+    this.#violation = violationOf(explained, [...evidence, this.#cursor.at])
   }
 
   see(entry: Entry): Violation | undefined {
@@ -212,7 +225,14 @@ class Watcher {
       entry.kind === Kind.fact && this.facts !== undefined
         ? this.#factHandlers.get((entry.value as { readonly _tag: string })._tag)
         : this.#handlers[entry.kind]
-    for (const see of handlers ?? []) see(entry, this.#cursor)
+    for (const see of handlers ?? []) {
+      try {
+        see(entry, this.#cursor)
+      } catch (error) {
+        const explained = failedAssertion(error)
+        this.#check(false, () => explained, [])
+      }
+    }
     const found = this.#violation
     this.#violation = undefined
     return found
@@ -228,10 +248,16 @@ const makeChecker =
     // `eventually` has no `check`, so each event in `about` counts as exercising it.
     if (about !== undefined) given.on(about, () => void watcher.tests++)
     const watching = watch(given)
-    refuseDeferred(watching, "the result of its function")
-    if (kind === "eventually" && typeof watching !== "function")
+    if (kind !== "eventually") Is.checked(Is.finished, watching, "the result of its function")
+    else if (typeof watching !== "function")
       throw new TypeError("`eventually` must return a function that describes what is still missing")
-    const missing = kind === "eventually" ? (watching as PendingReason) : undefined
+    const missing: PendingReason = () => {
+      try {
+        return (watching as PendingReason)()
+      } catch (error) {
+        return failedAssertion(error)
+      }
+    }
     return {
       kinds: watcher.kinds,
       facts: watcher.facts,
@@ -239,10 +265,10 @@ const makeChecker =
       exercised: () => watcher.tests,
       undecided: () => watcher.undecided,
       closest: () => watcher.nearest,
-      ...(missing && {
+      ...(kind === "eventually" && {
         waits: () => {
           const what = missing()
-          refuseDeferred(what, "the description of what is missing")
+          Is.checked(Is.finished, what, "the description of what is missing")
           const because = typeof what === "object" ? what?.because : what
           if (what === undefined || what === null || typeof because === "string") return because
           throw new TypeError(
@@ -259,7 +285,8 @@ const makeChecker =
 
 /**
  * A safety invariant: every `check` must be true. `watch` is called once per run, so keep the invariant's state inside
- * it. If it throws, the run fails with a `DefinitionError`.
+ * it. A failed `assert` or `expect` in a handler is a violation too, but only `check` counts as exercising the invariant.
+ * If it throws anything else, the run fails with a `DefinitionError`.
  *
  * @example
  * const solvent = always("A balance is never negative.", ({ on, check }) =>
@@ -269,8 +296,14 @@ const makeChecker =
 export const always = (
   description: string,
   watch: (watch: Watch) => void,
-  { assumes = ["damage", "time"] }: InvariantOptions = {},
-): InvariantSpec => ({ kind: "always", description, assumes, checker: makeChecker("always", watch) })
+  options: InvariantOptions = {},
+): InvariantSpec => ({
+  kind: "always",
+  description,
+  assumes: ["damage", "time"],
+  ...Is.argument("always", Is.struct<InvariantOptions>({ assumes }), options),
+  checker: makeChecker("always", watch),
+})
 
 /**
  * A coverage condition: a `check` should be true at least once in most runs. It shows that the runs reach the case of
@@ -304,14 +337,22 @@ export const eventually = (
   description: string,
   about: Events<unknown>,
   watch: (watch: Omit<Watch, "check">) => PendingReason,
-  { assumes = ["damage", "time"], within }: EventuallyOptions = {},
-): InvariantSpec => ({
-  kind: "eventually",
-  description,
-  assumes,
-  ...(within !== undefined && { within: Duration.toMillis(within) * 1000 }),
-  checker: makeChecker("eventually", watch, about),
-})
+  options: EventuallyOptions = {},
+): InvariantSpec => {
+  const { within, ...given } = Is.argument(
+    "eventually",
+    Is.struct<EventuallyOptions>({ assumes, within: Is.duration }),
+    options,
+  )
+  return {
+    kind: "eventually",
+    description,
+    assumes: ["damage", "time"],
+    ...given,
+    ...(within !== undefined && { within: Duration.toMillis(within) * 1000 }),
+    checker: makeChecker("eventually", watch, about),
+  }
+}
 
 /**
  * Returns a function that gives the milliseconds since the last fault and its aftermath ended, or 0 until then. It ignores
@@ -383,8 +424,8 @@ export interface AtEndOptions {
 
 /**
  * An invariant that a client checks after the faults have stopped and all operations have returned. It waits at most 30 s for them, and
- * `history` has the others with an unknown outcome. It is violated if `check` fails with a string. If `check` succeeds with a string, a
- * boolean or an error, which could mean either verdict, the verdict is unknown.
+ * `history` has the others with an unknown outcome. It is violated if `check` fails with a string. If `check` succeeds with any
+ * value, which could mean either verdict, the verdict is unknown.
  *
  * After any other failure, such as a lost connection or the `timeout`, `check` is retried up to 60 times, 1 s apart, for at most 2 minutes.
  * If it never succeeds, the invariant is violated with the last error. If the scenario's own `until` or `settleMillis` ends the run
@@ -404,9 +445,25 @@ export const atEnd = <R extends Rpc.Any>(
   check: (
     client: Client<R>,
     history: readonly CompletedOperation<R>[],
-  ) => Effect.Effect<unknown, unknown, NodeServices>,
-  { timeout = defaultAttemptMillis }: AtEndOptions = {},
+    // biome-ignore lint/suspicious/noConfusingVoidType: an Effect of any value would be assignable to one of only `void`
+  ) => Effect.Effect<void | undefined, unknown, NodeServices>,
+  options: AtEndOptions = {},
 ): InvariantSpec => {
+  const { timeout = defaultAttemptMillis } = Is.argument(
+    "atEnd",
+    Is.struct<AtEndOptions>({ timeout: Is.duration }),
+    options,
+  )
+  const site = callSiteHere()
+  const expectNothing = (value: unknown) => {
+    if (value === undefined) return Effect.void
+    const problem = Is.mismatch(
+      Is.nothing,
+      value,
+      `the result of its check${site && ` in ${site.replace(/^.*[\\/]|:\d+:\d+$/gs, "")}`}`,
+    )
+    return Effect.fail(new Undecidable({ reason: `${problem}, or yield* Effect.fail with a sentence for a violation` }))
+  }
   const timeoutMillis = Duration.toMillis(timeout)
   if (!(timeoutMillis > 0 && timeoutMillis <= maxAttemptMillis))
     throw new DefinitionError(`atEnd: the timeout of “${description}” must be more than 0 and at most 1 hour`)
@@ -417,7 +474,7 @@ export const atEnd = <R extends Rpc.Any>(
       plan:
         ({ history }) =>
         (client) =>
-          check(client as Client<R>, history as readonly CompletedOperation<R>[]),
+          Effect.flatMap(check(client as Client<R>, history as readonly CompletedOperation<R>[]), expectNothing),
     },
   }
 }

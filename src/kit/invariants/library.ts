@@ -1,6 +1,8 @@
 /** A library of common invariants. Each one takes the event streams that it checks. */
+
 import * as Duration from "effect/Duration"
 import { Kind } from "#world"
+import * as Is from "../define/shapes.ts"
 import { type EventOrigin, type Events, merge, traceEntries } from "./events.ts"
 import {
   always,
@@ -13,6 +15,8 @@ import {
   type SeenEvent,
   type Watch,
 } from "./invariant.ts"
+
+const conflictResult = Is.either(Is.string, Is.oneOf(false, undefined))
 
 /**
  * A safety invariant over all pairs of events. `conflict` returns an explanation if the later event contradicts the
@@ -32,7 +36,7 @@ export const never = <A>(
     const seen: SeenEvent<A>[] = []
     on(events, (value, at) => {
       for (const before of seen) {
-        const because = conflict(before.value, value)
+        const because = Is.checked(conflictResult, conflict(before.value, value), "the result of `conflict`")
         check(!because, () => because || "", before.at)
       }
       seen.push({ value, at })
@@ -48,6 +52,8 @@ export const agreement = <Key extends string | number, Value extends string | nu
   always(description, ({ on, check }) => {
     const first = new Map<Key, SeenEvent<Value>>()
     on(events, ({ key, value }, at) => {
+      Is.checked(Is.scalar, key, "the key of an event")
+      Is.checked(Is.scalar, value, "the value of an event")
       const known = first.get(key) ?? { value, at }
       first.set(key, known)
       check(known.value === value, () => {
@@ -68,7 +74,7 @@ export const agreement = <Key extends string | number, Value extends string | nu
 export const conserved = (description: string, sums: Events<number>): InvariantSpec => ({
   ...agreement(
     description,
-    sums.map((value) => ({ key: "sum", value })),
+    sums.map((sum) => ({ key: "sum", value: Is.checked(Is.number, sum, "a sum") })),
     (_, value, node) => `${node} reads ${value}`,
   ),
 })
@@ -83,7 +89,7 @@ export const atMostOnce = (description: string, events: Events<string | number>)
   always(description, ({ on, check }) => {
     const first = new Map<string | number, EventOrigin>()
     on(events, (name, at) => {
-      const before = first.get(name)
+      const before = first.get(Is.checked(Is.scalar, name, "an id"))
       // A sentence that starts with digits would run into the number of its step.
       const subject = typeof name === "number" ? `the value ${name}` : name
       const steps: Explanation["steps"] = [
@@ -103,11 +109,12 @@ export const bounded = (
   quantity = "the value",
 ): InvariantSpec =>
   always(description, (watch) => {
-    const max = limit(watch)
+    const max = Is.checked(Is.number, limit(watch), "the limit")
     const evidence = new RecentValues<number>(
       (value, node) => `${quantity} at ${node} is ${value}, with a limit of ${max}`,
     )
     watch.on(events, (value, at) => {
+      Is.checked(Is.number, value, quantity)
       const { node } = at
       evidence.add(value, at)
       watch.near(max - value, "below the limit", () => `${quantity} at ${node} is ${value}, with a limit of ${max}`)
@@ -142,10 +149,10 @@ export const leadsTo = <Name extends string | number>(
       const open = new Map<Name, EventOrigin>()
       const done = new Set<Name>()
       on(ended, (name) => {
-        done.add(name)
+        done.add(Is.checked(Is.scalar, name, "an id"))
         open.delete(name)
       })
-      on(begun, (name, at) => void (done.has(name) || open.set(name, at)))
+      on(begun, (name, at) => void (done.has(Is.checked(Is.scalar, name, "an id")) || open.set(name, at)))
       return () => {
         const [first] = open
         return (
@@ -184,7 +191,10 @@ export const converges = (
         core = planned.filter((node) => (value as { readonly core: readonly string[] }).core.includes(node))
         for (const node of shown.keys()) if (!core.includes(node)) shown.delete(node)
       })
-      on(states, (value, at) => void (core.includes(at.node) && shown.set(at.node, { value, at })))
+      on(states, (value, at) => {
+        Is.checked(Is.scalar, value, "a state")
+        if (core.includes(at.node)) shown.set(at.node, { value, at })
+      })
       return () => {
         const all = [...shown]
         const other = all.find(([, { value }]) => value !== all[0]?.[1].value)
@@ -215,7 +225,7 @@ export const recovers = (
   const calm = traceEntries(Kind.calm).map(() => "calm" as const)
   const afterwards = merge(
     calm,
-    events.map((wrong) => ({ wrong })),
+    events.map((wrong) => ({ wrong: wrong === false ? wrong : Is.checked(Is.string, wrong, "a problem") })),
   ).mapAccum(
     () => false,
     (isRecovering, event) => (event === "calm" ? [true, []] : [isRecovering, isRecovering ? [event.wrong] : []]),

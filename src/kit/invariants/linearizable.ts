@@ -1,9 +1,11 @@
 /**
  * The linearizability invariant. It is checked online, and fails at the first response that no linearization explains.
  */
+
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { LinearizabilityMonitor, type Model, type Outcome, unknown } from "#consistency"
+import * as Is from "../define/shapes.ts"
 import { type CompletedOperation, calls, type EventOrigin, returns } from "./events.ts"
 import { always, type InvariantSpec, type Watch } from "./invariant.ts"
 
@@ -11,6 +13,16 @@ import { always, type InvariantSpec, type Watch } from "./invariant.ts"
 export interface ModelOperation<Input, Output> {
   readonly input: Input
   readonly outcome: Outcome<Output>
+}
+
+/** Any result of `step` other than `illegal` allows the operation, so it must really be a state. */
+const withCheckedSteps = <State, Input, Output>(model: Model<State, Input, Output>): typeof model => {
+  const result = Is.shape("the next state, or Model.illegal", (next) =>
+    next === undefined ? model.initial === undefined : Is.finished.test(next),
+  )
+  const step: typeof model.step = (state, input, output) =>
+    Is.checked(result, model.step(state, input, output), "the result of `step`")
+  return Object.create(model, { step: { value: step } })
 }
 
 /**
@@ -36,7 +48,7 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
   always(
     `The ${model.name} is linearizable: each operation appears to take effect atomically between its call and its return.`,
     ({ on, check, giveUp, parameters }) => {
-      const monitor = new LinearizabilityMonitor(model, giveUp)
+      const monitor = new LinearizabilityMonitor(withCheckedSteps(model), giveUp)
       const ended = new Map<string, EventOrigin>()
       on(calls(group), ({ id, call }, { node, time }) => {
         const operation = read(

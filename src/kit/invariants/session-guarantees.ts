@@ -1,7 +1,9 @@
 /** Session guarantees (Terry et al., 1994) and bounded staleness, checked on the responses that clients receive. */
+
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { Kind } from "#world"
+import * as Is from "../define/shapes.ts"
 import { calls, type EventOrigin, type Events, merge, traceEntries } from "./events.ts"
 import { always, type InvariantSpec, type ViolationStep, type Watch } from "./invariant.ts"
 
@@ -19,6 +21,14 @@ interface VersionAt<P extends KeyVersion = KeyVersion> {
   readonly version: P
   readonly at: EventOrigin
 }
+
+const version = Is.either(Is.number, Is.list(Is.number))
+
+const checkedAccess = <P extends KeyVersion>({ key, wrote, read }: KeyAccess<P>): KeyAccess<P> => ({
+  key: Is.checked(Is.scalar, key, "the key of an access"),
+  wrote: wrote === undefined ? undefined : Is.checked(version, wrote, "the written version"),
+  read: read === undefined ? undefined : Is.checked(version, read, "the read version"),
+})
 
 const isOlder = (a: KeyVersion, b: KeyVersion): boolean => {
   if (typeof a === "number" && typeof b === "number") return a < b
@@ -57,7 +67,7 @@ const sessionGuarantee = <P extends KeyVersion>(
     const requested = new Map<string, EventOrigin>()
     const servedTo = servedBy?.(watch)
     watch.on(traceEntries(Kind.call), (_, at) => void requested.set(at.node, at))
-    watch.on(accesses, ({ key, wrote, read }, at) => {
+    watch.on(accesses.map(checkedAccess), ({ key, wrote, read }, at) => {
       const session = `${at.node} ${key}`
       if (wrote !== undefined && verb === "writes") remember(session, wrote, at)
       if (read === undefined) return
@@ -132,7 +142,7 @@ export const staleness = <R extends Rpc.Any>(
 ): Events<Staleness> =>
   merge(
     calls(group).map(() => null),
-    accesses,
+    accesses.map(checkedAccess),
   ).mapAccum<Acknowledged, Staleness>(
     () => ({ requested: new Map(), writes: new Map() }),
     (known, access, at) => {
@@ -164,7 +174,7 @@ export const boundedStaleness = <R extends Rpc.Any>(
   always(
     "A read returns every write that was acknowledged more than the staleness bound before it began, or a later write.",
     (watch) => {
-      const max = limit(watch)
+      const max = Is.checked(Is.number, limit(watch), "the limit")
       watch.on(staleness(group, accesses), ({ key, read, age, requested, missed }, at) =>
         watch.check(age <= max, () => ({
           because: `${key} was written ${Math.round(age)} ms before ${at.node} requested it, but the read returns version ${formatVersion(read)}`,

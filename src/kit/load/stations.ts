@@ -139,11 +139,3 @@ export const acquireWorker = (station: Station): Effect.Effect<void, Refused> =>
 /** Releases the worker that `acquireWorker` acquired. */
 export const releaseWorker = (station: Station): Effect.Effect<void> =>
   Effect.sync(() => station.leave(station.group.now()))
-
-/** Holds a worker while `use` runs. Fails with `Refused` on a queue timeout. */
-export const withWorker = <A, E, R>(station: Station, use: Effect.Effect<A, E, R>): Effect.Effect<A, E | Refused, R> =>
-  Effect.acquireUseRelease(
-    acquireWorker(station),
-    () => use,
-    () => releaseWorker(station),
-  )

@@ -2,6 +2,7 @@
  * The RPC client: one function for each request of an `RpcGroup`, with timeouts, retries, leader discovery and quorum calls. The
  * errors that it interprets determine the outcome of an operation, or redirect the client.
  */
+
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -11,6 +12,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { CallTimeout, monotonicClock, Network } from "#world"
+import * as Is from "../define/shapes.ts"
 import { isFailed, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
 
 /** The node is not the leader and did not execute the request. `leader` is the leader that it knows of, if any. */
@@ -52,6 +54,8 @@ export interface ClientOptions {
    */
   readonly ordered?: boolean
 }
+
+const clientOptions = Is.struct<ClientOptions>({ timeout: Is.duration, deadline: Is.duration, ordered: Is.boolean })
 
 /** The delay between attempts, in milliseconds. */
 const retryDelay = 25
@@ -196,10 +200,11 @@ export const client: {
 } = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   to: string | undefined | readonly string[],
-  { timeout: each = 200, deadline, ordered = false }: ClientOptions = {},
+  options: ClientOptions = {},
 ): Client<R> => {
+  const { timeout: each = 200, deadline, ordered = false } = Is.argument("client", clientOptions, options)
   const timeout = Duration.toMillis(each)
-  const nodes = typeof to === "object" ? to : [String(to)]
+  const nodes = typeof to === "object" ? [...to] : [String(to)]
   const targets = new Targets(nodes)
   const twiceEach = targets.areSeveral ? 2 * nodes.length * timeout : 0
   const policy = { timeout, retryFor: deadline === undefined ? twiceEach : Duration.toMillis(deadline), ordered }

@@ -1,4 +1,5 @@
 /** The RPC server: routes the requests of an `RpcGroup` to handlers. */
+
 import type * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -6,6 +7,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { CallTimeout, type MessageHandler, Network } from "#world"
 import { expectEffect, handlerOf, undeclaredError } from "../define/errors.ts"
+import * as Is from "../define/shapes.ts"
 import type { NodeServices } from "../define/system.ts"
 import { failedWith, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
 
@@ -164,6 +166,11 @@ export interface ServeOptions {
   readonly refuses?: () => unknown
 }
 
+const serveOptions = Is.struct<ServeOptions>({
+  concurrency: Is.either(Is.atLeast(1), Is.oneOf("unbounded")),
+  refuses: Is.callback,
+})
+
 interface Serve {
   // No call matches this signature. Trying it makes TypeScript resolve a first argument such as `Calls.merge(Peer)`, which it would
   // otherwise put off until it has typed the handlers, because a group has a constructor.
@@ -187,9 +194,10 @@ interface Serve {
 export const serve: Serve = <R extends Rpc.Any, E = never, Services = never>(
   group: RpcGroup.RpcGroup<R>,
   handlers: NoInfer<Handlers<R>> | Effect.Effect<NoInfer<Handlers<R>>, E, Services>,
-  { concurrency = "unbounded", refuses = () => undefined }: ServeOptions = {},
-): Effect.Effect<never, E, Services | NodeServices> =>
-  Effect.gen(function* () {
+  options: ServeOptions = {},
+): Effect.Effect<never, E, Services | NodeServices> => {
+  const { concurrency = "unbounded", refuses = () => undefined } = Is.argument("serve", serveOptions, options)
+  return Effect.gen(function* () {
     const network = yield* Network
     const made = (Effect.isEffect(handlers) ? yield* handlers : handlers) as Readonly<Record<string, Handler>>
     // An empty group must not replace a handler that was installed directly with `Network.serve`.
@@ -199,3 +207,4 @@ export const serve: Serve = <R extends Rpc.Any, E = never, Services = never>(
     }
     return yield* Effect.never
   })
+}

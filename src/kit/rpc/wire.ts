@@ -9,6 +9,7 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import type * as SchemaAST from "effect/SchemaAST"
 import { refuseCycle } from "#world"
+import * as Is from "../define/shapes.ts"
 import { copied, copiedOr, formatMismatch, isPlainData } from "./plain-data.ts"
 import { validatorOf } from "./validate.ts"
 
@@ -79,7 +80,9 @@ const lazily = <A>(make: () => A): (() => A) => {
 
 /** Builds the codec of a Schema. Encoding throws on an invalid or cyclic value, which the message calls `what`. */
 export const wireCodecOf = (schema: Schema.Top, what: string): WireCodec => {
-  if (schema.ast._tag === "Void") return nothing
+  // A handler that lacks a `yield*` succeeds with an Effect, which no Schema would notice here.
+  if (schema.ast._tag === "Void")
+    return { ...nothing, out: (value) => nothing.out(Is.checked(Is.finished, value, what)) }
   const codec = lazily(() => codecOf(schema))
   const refuse = (value: unknown, error?: Schema.SchemaError): never => {
     throw new Error(`${what} does not match its Schema: ${formatMismatch(error, value)}`)

@@ -1,8 +1,11 @@
 /** A single value that survives power loss. */
+
 import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
 import type { Mutable } from "effect/Types"
+import * as Is from "../define/shapes.ts"
+import { wireCodecOf } from "../rpc/wire.ts"
 import { nameOf, type StateFact, stateEmitter } from "../view/state.ts"
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored.ts"
@@ -17,8 +20,10 @@ export interface Durable<A> {
   readonly update: (change: (value: A) => A) => Effect.Effect<A>
 }
 
+const setOptions = Is.struct({ sync: Is.boolean })
+
 /**
- * Stores one value at `path`. It is `initial` until the first write. Disk errors are retried forever, and a value that
+ * Stores one value at `path`. It is a copy of `initial` until the first write. Disk errors are retried forever, and a value that
  * does not match the Schema is a defect.
  *
  * @example
@@ -29,8 +34,9 @@ export const durable = <A>(
   path: string,
   schema: Schema.Codec<A, unknown>,
   initial: A,
-): Storage<Durable<A>, string, A> =>
-  storage(path, schema, (wire) =>
+): Storage<Durable<A>, string, A> => {
+  const first = wireCodecOf(schema, `what is written to ${path}`).out(initial)
+  return storage(path, schema, (wire) =>
     Effect.gen(function* () {
       const log = yield* openJournal<unknown>(path)
       const listener = yield* stateEmitter
@@ -39,7 +45,7 @@ export const durable = <A>(
       const emit = (value: unknown, more: Pick<StateFact, "durable" | "isAtRisk">) =>
         listener({ name, of: "value", things: [[name, value]], ...more })
       const [last] = log.restored.slice(-1)
-      const restored = last === undefined ? initial : (wire.in(last) as A)
+      const restored = wire.in(last === undefined ? first : last) as A
       emit(wire.out(restored), last === undefined ? {} : { durable: "found" })
 
       const update = (change: (value: A) => A) =>
@@ -58,8 +64,8 @@ export const durable = <A>(
       const cell: Mutable<Durable<A>> = {
         value: restored,
         update,
-        set: (next, { sync = true } = {}) =>
-          sync
+        set: (next, options) =>
+          options === undefined || Is.checked(setOptions, options, "the options of set").sync !== false
             ? Effect.asVoid(update(() => next))
             : Effect.sync(() => {
                 cell.value = next
@@ -69,3 +75,4 @@ export const durable = <A>(
       return cell
     }),
   )
+}

@@ -1,8 +1,10 @@
 /** Key-value tables, on disk or in memory. */
+
 import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
 import { Kind } from "#world"
+import * as Is from "../define/shapes.ts"
 import { type Events, events } from "../invariants/events.ts"
 import { snapshotOf } from "../rpc/plain-data.ts"
 import { type EmitState, isStateFact, nameOf, stateEmitter } from "../view/state.ts"
@@ -46,7 +48,7 @@ export const table = <Row, Key extends string | number = string | number>(
       const update = (key: Key, change: (row: Row | undefined) => Row) =>
         lock.withPermit(
           Effect.suspend(() => {
-            const next = change(rows.get(key))
+            const next = change(rows.get(Is.checked(Is.scalar, key, "the key of a row")))
             const written = [key, wire.out(next)] as const
             return Effect.map(log.append(written), () => {
               rows.set(key, next)

@@ -149,7 +149,7 @@ export const faultsOverBudget = (
   const isWrongTime = ({ kind, value = 0, target }: Fault): boolean =>
     (kind === "drift"
       ? Math.abs(value) > budget.drift
-      : (kind === "skew" || kind === "jump") && Math.abs(value) > budget.jump) &&
+      : (kind === "skew" || kind === "jump") && Math.abs(value) > budget.jump * 1000) &&
     part.nodes.some(({ id }) => id === target)
   const byClass: readonly (readonly [FaultAssumption, readonly Fault[]])[] = [
     [

@@ -1,6 +1,6 @@
 /** Scripts: a compact notation for a workload and its faults, and its conversion to the input of a run. */
 import * as Result from "effect/Result"
-import { DefinitionError } from "#kit"
+import { DefinitionError, Is } from "#kit"
 import { isCutShort, toId } from "#world"
 import { checkFault, formatFault, parseFaults } from "../input/fault-syntax.ts"
 import { type Input, inputFormat, type Operation } from "../input/input.ts"
@@ -54,6 +54,19 @@ export interface Script<Call = AnyCall> {
    */
   readonly extend?: (script: Script<Call>, until: number) => readonly ScriptCall<Call>[]
 }
+
+/** `checkedFaults` checks the times and the faults. */
+export const scriptShape = Is.struct<Script>(
+  {
+    calls: Is.list(Is.record(Is.any)),
+    faults: Is.any,
+    calmAt: Is.any,
+    until: Is.any,
+    sorted: Is.boolean,
+    extend: Is.callback,
+  },
+  "calls",
+)
 
 /** The calls of a script, with periodic calls expanded. */
 const expand = <Call>({ calls }: Script<Call>): readonly ScriptCall<Call>[] =>

@@ -117,5 +117,5 @@ export const backup = defineSystem({
     "log missing before the target": gauge(facts(TargetMissed), ({ hours }) => Math.round(hours * 100) / 100, "hours"),
   },
   labels: labelFor(Change, ({ transaction, kind }) => `${transaction} ${kind}`),
-  tolerates: { damages: ["wipe", "rot"], drift: 100_000, jump: 10_000_000 },
+  tolerates: { damages: ["wipe", "rot"], drift: 100_000, jump: 10_000 },
 })

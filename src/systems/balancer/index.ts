@@ -144,5 +144,5 @@ export const balancer = defineSystem({
     labelFor(GaveUp, ({ attempts }) => `gives up: none of ${attempts} servers responds`),
   ],
   hasWork: true,
-  tolerates: { drift: 100_000, jump: 10_000_000 },
+  tolerates: { drift: 100_000, jump: 10_000 },
 })

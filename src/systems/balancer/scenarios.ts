@@ -5,7 +5,7 @@ import * as cards from "./cards.ts"
 import { balancer } from "./index.ts"
 
 /** Slow disks make it likely that a fault interrupts a write. */
-const slowDisks: Partial<Topology> = { sync: [1000, 20_000] }
+const slowDisks: Partial<Topology> = { sync: [1, 20] }
 
 const browsers = 40
 

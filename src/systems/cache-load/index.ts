@@ -89,5 +89,5 @@ export const cacheLoad = defineSystem({
     "most queries at once": maximum(facts(Lookups), ({ queries }) => queries, ""),
   },
   hasWork: true,
-  tolerates: { drift: 100_000, jump: 10_000_000 },
+  tolerates: { drift: 100_000, jump: 10_000 },
 })

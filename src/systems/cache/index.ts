@@ -198,5 +198,5 @@ export const cache = defineSystem({
     labelFor(Served, ({ from }) => `responds from the ${from}`),
   ],
   // Only the database holds data that cannot be rebuilt.
-  tolerates: { drift: 200_000, jump: 3_600_000_000, damages: ["wipe", "lie", "rot", "misdirect"] },
+  tolerates: { drift: 200_000, jump: 3_600_000, damages: ["wipe", "lie", "rot", "misdirect"] },
 })

@@ -5,7 +5,7 @@ import * as cards from "./cards.ts"
 import { cache } from "./index.ts"
 
 /** Slow disks make it likely that a fault interrupts a write. */
-const slowDisks: Partial<Topology> = { sync: [1000, 20_000] }
+const slowDisks: Partial<Topology> = { sync: [1, 20] }
 
 /** The times of the read and the write, and the delay before the write's second step, in milliseconds. */
 const fillOrders = [

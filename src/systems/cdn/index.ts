@@ -150,5 +150,5 @@ export const cdn = defineSystem({
     },
   ),
   hasWork: true,
-  tolerates: { drift: 100_000, jump: 3_600_000_000 },
+  tolerates: { drift: 100_000, jump: 3_600_000 },
 })

@@ -13,11 +13,11 @@ const cities = ["new-york", "los-angeles", "london", "tokyo"] as const
  * Tokyo.
  */
 const worldwide: Partial<Topology> = {
-  local: [9000, 11_000],
-  remote: [9000, 11_000],
+  local: [9, 11],
+  remote: [9, 11],
   earth: { ...earth, microsPerKilometre: 7.4 },
   clients: [...cities, ...cities],
-  sync: [1000, 20_000],
+  sync: [1, 20],
 }
 
 /** A user in each city, and another one in Tokyo. */

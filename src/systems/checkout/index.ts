@@ -147,5 +147,5 @@ export const checkout = defineSystem({
   state: queueState,
   quorum: "broker",
   // One node may be down at a time: a majority of brokers remains, and unreplicated nodes restart.
-  tolerates: { absent: 1, damaged: 1, drift: 200_000, jump: 10_000_000 },
+  tolerates: { absent: 1, damaged: 1, drift: 200_000, jump: 10_000 },
 })

@@ -42,7 +42,7 @@ const outbox = defineScenario({
   name: "checkout/outbox",
   summary: "Dual write: without a transactional outbox, the shop saves an order but its event is lost.",
   design: { outbox: "write-then-enqueue" },
-  topology: { sync: [5000, 15_000] },
+  topology: { sync: [5, 15] },
   expects: "violated",
   about: ["row-and-event-agree"],
   opening: {
@@ -68,7 +68,7 @@ const checkoutStorm = defineScenario({
   // Slow disks make crashes likely to interrupt a write. Low stock and a short timeout exercise rejections and
   // retries.
   parameters: { work: 30, stock: 4, timeout: 100 },
-  topology: { sync: [2000, 20_000] },
+  topology: { sync: [2, 20] },
   script: {
     calls: [
       every(250, 12, (at, nth) => ({ at, client: 1, call: { _tag: "order", declines: declined[nth % 4] } }), 110),

@@ -151,7 +151,7 @@ const keyOf = (nth: number): string => (nth % 2 === 0 ? "x" : "y")
 const randomFaults = defineScenario({
   system: dynamo,
   summary: "The leaderless store runs under random faults, with every N, R and W for which R + W > N.",
-  topology: { sync: [1000, 20_000] },
+  topology: { sync: [1, 20] },
   opening: { at: 900_000, question: "A node crashes, and the network splits. Do reads stay fresh?", showsView: true },
   script: {
     calls: [

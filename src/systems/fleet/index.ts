@@ -188,5 +188,5 @@ export const fleet = defineSystem({
     ),
   },
   hasWork: true,
-  tolerates: { drift: 100_000, jump: 10_000_000 },
+  tolerates: { drift: 100_000, jump: 10_000 },
 })

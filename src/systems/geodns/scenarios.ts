@@ -9,7 +9,7 @@ import type { DocumentKind } from "./messages.ts"
 /** Each client is in a city, with a last-mile latency of 10 ms on top of the distance. */
 const worldwide: Partial<Topology> = {
   clients: ["new-york", "los-angeles", "london", "tokyo"],
-  remote: [8000, 12_000],
+  remote: [8, 12],
   earth,
 }
 
@@ -328,7 +328,7 @@ const geodnsStorm = defineScenario({
   },
   topology: {
     clients: ["new-york", "los-angeles", "london", "new-york"],
-    remote: [500, 1500],
+    remote: [0.5, 1.5],
     earth: { ...earth, microsPerKilometre: earth.microsPerKilometre / 10 },
   },
   script: {

@@ -93,5 +93,5 @@ export const list = defineSystem({
     labels(RedisApi, { run: formatPlainData }),
   ],
   // One node may be down at a time. No data is replicated, so disk damage is not tolerated.
-  tolerates: { absent: 1, drift: 200_000, jump: 10_000_000 },
+  tolerates: { absent: 1, drift: 200_000, jump: 10_000 },
 })

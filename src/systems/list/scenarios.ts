@@ -36,7 +36,7 @@ const listStorm = defineScenario({
   summary: "Two jobs flush a list under random faults.",
   // Slow disks make crashes likely to interrupt a write.
   parameters: { flushers: 2 },
-  topology: { sync: [2000, 20_000] },
+  topology: { sync: [2, 20] },
   script: {
     calls: [
       every(100, 30, (at, nth) => ({ at, client: 1 + (nth % 2), call: { _tag: "push", count: 1 } }), 40),

@@ -62,5 +62,5 @@ export const partitionedLog = defineSystem({
   },
   // Any 2 brokers suffice for progress, because at least 2 replicas are in sync or eligible until a disk is damaged.
   quorum: "broker",
-  tolerates: { absent: 1, damaged: 1, drift: 200_000, jump: 10_000_000 },
+  tolerates: { absent: 1, damaged: 1, drift: 200_000, jump: 10_000 },
 })

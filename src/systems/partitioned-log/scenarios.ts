@@ -114,7 +114,7 @@ const partitionedLogStorm = defineScenario({
   summary: "The partitioned log runs under random faults.",
   // Slow disks make crashes likely to interrupt a write.
   parameters: { clients: 3, readers: 3, work: 30 },
-  topology: { sync: [2000, 20_000] },
+  topology: { sync: [2, 20] },
   script: {
     calls: [
       every(80, 35, (at, nth) => ({ at, client: 1 + (nth % 2), call: { _tag: "append", key: nth % 5 } }), 60),

@@ -66,5 +66,5 @@ export const rowLocks = defineSystem({
   labels: messageLabels,
   metrics,
   turningPoints: facts(Aborted),
-  tolerates: { drift: 200_000, jump: 10_000_000 },
+  tolerates: { drift: 200_000, jump: 10_000 },
 })

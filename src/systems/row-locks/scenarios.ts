@@ -15,7 +15,7 @@ const hotCounter = defineScenario({
   summary: "Lock contention: every action increments the same row and holds its lock for 6 ms.",
   design: { count: "one-row" },
   parameters: { clients: 4, hold: 6 },
-  topology: { sync: [100, 200] },
+  topology: { sync: [0.1, 0.2] },
   expects: "holds",
   about: ["counts-add-up", "transactions-end"],
   opening: {
@@ -64,7 +64,7 @@ const storm = defineScenario({
   summary: "Transactions increment sharded counters under random faults.",
   parameters: { clients: 4, hold: 20 },
   // Slow disks make crashes likely to interrupt a commit.
-  topology: { sync: [2000, 20_000] },
+  topology: { sync: [2, 20] },
   script: {
     calls: [every(300, 7, (at, nth) => act(at, 1, 2 + (nth % 4)), 20), every(450, 5, (at) => act(at, 2, 2), 50)],
     faults: "crash:store@1400+150,loss:*->*=15%@1600+500",

@@ -92,5 +92,5 @@ export const schemaMigration = defineSystem({
   labels: messageLabels,
   metrics,
   turningPoints: facts(StepDone),
-  tolerates: { drift: 200_000, jump: 10_000_000 },
+  tolerates: { drift: 200_000, jump: 10_000 },
 })

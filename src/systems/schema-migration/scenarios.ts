@@ -101,7 +101,7 @@ const storm = defineScenario({
   // A scan of the whole table takes longer than a request's timeout.
   parameters: { clients: 4, fill: 60 },
   // Slow disks make crashes likely to interrupt a write.
-  topology: { sync: [2000, 20_000] },
+  topology: { sync: [2, 20] },
   script: {
     calls: [
       every(60, 30, (at, nth) => request(at, 3, { _tag: "price", order: nth % 4, euros: 10 + nth }), 10),

@@ -77,5 +77,5 @@ export const table = defineSystem({
     labelFor(PagesRead, ({ pages }) => `reads ${pages} pages`),
     labelFor(PagesWritten, ({ id, pages }) => `writes ${pages} pages for ${id}`),
   ],
-  tolerates: { absent: 1, damages: [], drift: 200_000, jump: 10_000_000 },
+  tolerates: { absent: 1, damages: [], drift: 200_000, jump: 10_000 },
 })

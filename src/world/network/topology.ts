@@ -10,7 +10,7 @@ export interface Geography {
   readonly microsPerKilometre: number
 }
 
-/** The latencies of the network and the disks, and the regions of the clients. Ranges are in microseconds. */
+/** The latencies of the network and the disks, and the regions of the clients. `defineScenario` takes the ranges in milliseconds, and converts them to microseconds. */
 export interface Topology {
   /** The one-way latency within a region. */
   readonly local: Range

@@ -30,7 +30,7 @@ describe("shards", () => {
   })
 
   it("merge to the result of a single process", async () => {
-    const whole = shake(storm, { seed: 1, runs })
+    const whole = shake(storm, { seed: 1, numRuns: runs })
     const { out, err } = await runCliInlineJson("merge", fileOf("2"), fileOf("1"))
     expect(err).toEqual([])
     expect(out).toBe(JSON.stringify(shakeJson(storm, 1, whole, [])))

@@ -23,7 +23,7 @@ test("a system that the child process cannot load is refused", async () => {
 test("run and shake are refused", () => {
   const scenario = scenarioOf(ids)
   expect(() => run(scenario, scenario.script(1))).toThrow(/do not work under Jest; use holds/)
-  expect(() => shake(scenario, { seed: 1, runs: 2 })).toThrow(/do not work under Jest; use holds/)
+  expect(() => shake(scenario, { seed: 1, numRuns: 2 })).toThrow(/do not work under Jest; use holds/)
 })
 
 test("an option that is a function is refused", () =>

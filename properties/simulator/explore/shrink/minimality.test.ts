@@ -50,7 +50,7 @@ const designs = scenarios.flatMap((storm) => {
 it.each(sample(designs, 160))(
   "$name: nothing can be removed from the counterexample",
   ({ storm, design, invariant }) => {
-    const { violation } = shake(storm, { seed: 1, runs: 1000, design, invariant })
+    const { violation } = shake(storm, { seed: 1, numRuns: 1000, design, invariant })
     if (violation === undefined) expect.fail("It found nothing.")
     expectMinimal(storm, violation)
   },

@@ -138,9 +138,9 @@ describe("an exhaustive search", () => {
   })
 
   it("holds only if all planned runs were executed", () => {
-    const all = shake(short, { seed: 1, runs: 1000, every: "crash" })
+    const all = shake(short, { seed: 1, numRuns: 1000, every: "crash" })
     expect(all).toMatchObject({ verdict: "holds", runs: all.planned })
-    expect(shake(short, { seed: 1, runs: 5, every: "crash" })).toMatchObject({
+    expect(shake(short, { seed: 1, numRuns: 5, every: "crash" })).toMatchObject({
       verdict: "unknown",
       planned: all.planned,
     })
@@ -154,6 +154,6 @@ describe("an exhaustive search", () => {
     await expect(holds(short, { every: "drop", numRuns: 5 })).rejects.toThrow(
       /^every: "drop" and numRuns cannot be combined/,
     )
-    await expect(holds(short, { runs: 5 } as object)).rejects.toThrow("runs is not an option; pass numRuns")
+    await expect(holds(short, { runs: 5 } as object)).rejects.toThrow(/unknown field "runs"; expected .*numRuns/)
   })
 })

@@ -207,7 +207,7 @@ describe("targeted runs", () => {
     [{ ack: "unsynced-primary" }, "acknowledged-writes-survive"],
   ] as const
   it.each(hard)("find a subtle protocol bug within 500 runs: %o", { tags: "thorough" }, (design, invariant) => {
-    const { violation } = shake(baseline, { seed: 1, runs: 500, design, invariant })
+    const { violation } = shake(baseline, { seed: 1, numRuns: 500, design, invariant })
     expect(violation).toMatchObject({ invariant, how: expect.not.stringMatching(/^random faults/) })
   })
 })

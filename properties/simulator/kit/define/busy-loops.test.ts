@@ -69,7 +69,7 @@ describe("a node in a busy loop", () => {
   })
 
   it("shrinks to the one call that triggers it", { tags: ["slow", "thorough"] }, () => {
-    const { violation } = shake(scenarioOf(waits(waiting["by yielding"])), { seed: 1, runs: 30 })
+    const { violation } = shake(scenarioOf(waits(waiting["by yielding"])), { seed: 1, numRuns: 30 })
     expect(violation).toMatchObject({ invariant: "no-busy-loops", input: { faults: [] } })
     expect(violation?.input.operations.map(({ call }) => call)).toEqual([{ _tag: "ask", n: 42 }])
   })

@@ -67,7 +67,7 @@ describe("a system definition", () => {
     [{ nodes: {} }, "small: nodes is empty; define at least one node"],
     [{ invariants: undefined, invariant: {} }, 'small: unknown field "invariant"; expected invariants'],
     [{ parameter: {} }, 'small: unknown field "parameter"; expected name, description, nodes, '],
-    [{ calls: undefined, client: undefined }, "small: the definition must include calls and client"],
+    [{ client: undefined }, "small: the definition must include client"],
     [{ name: undefined }, "defineSystem: the definition must include name"],
     [{ name: "My Counter" }, "My Counter: the name must be in kebab case, such as my-counter"],
     [{ pairs: [{ values: { hw: "badly" } }] }, 'small: pairs[0] refers to the unknown name "hw"; valid names: how'],

@@ -23,7 +23,7 @@ describe("the refunds example", () => {
     "is shrunk to 1 order and 2 refunds, which the report names: seed %d",
     { tags: "slow" },
     (seed) => {
-      const { violation } = shake(scenario, { seed, runs: 200, design: { repeats: "paid" } })
+      const { violation } = shake(scenario, { seed, numRuns: 200, design: { repeats: "paid" } })
       if (violation === undefined) throw new Error("no violation was found")
       const [create, first, second, ...more] = callsOf(violation.result)
       expect([create, second, more, violation.input.faults]).toEqual([{ _tag: "create" }, first, [], []])
@@ -35,7 +35,7 @@ describe("the refunds example", () => {
   )
 
   it("holds with the fix", () => {
-    expect(shake(scenario, { seed: 1, runs: 20 }).verdict).toBe("holds")
+    expect(shake(scenario, { seed: 1, numRuns: 20 }).verdict).toBe("holds")
   })
 
   it("skips a refund without an order, which leaves the invariant unknown", () => {
@@ -132,6 +132,6 @@ it("a plain Node client receives earlier responses as fields or as its whole inp
       ),
     }),
   })
-  const { verdict, violation } = await outsidePromises(() => shake(scenarioOf(system), { seed: 1, runs: 25 }))
+  const { verdict, violation } = await outsidePromises(() => shake(scenarioOf(system), { seed: 1, numRuns: 25 }))
   expect([verdict, violation?.result.invariants.find((each) => each.violation)]).toEqual(["holds", undefined])
 })

@@ -79,7 +79,7 @@ it.each([{}, { every: "crash" } as const])("a batch in which no client call succ
     client: client(Door, "server"),
     invariants: { vacuous: always("Clients make calls.", ({ on, check }) => on(calls(Door), () => check(true))) },
   })
-  expect(shake(scenarioOf(wall), { seed: 1, runs: "every" in more ? 1000 : 5, ...more })).toMatchObject({
+  expect(shake(scenarioOf(wall), { seed: 1, numRuns: "every" in more ? 1000 : 5, ...more })).toMatchObject({
     verdict: "unknown",
     inconclusive: expect.stringContaining("no client call succeeded"),
   })
@@ -157,7 +157,7 @@ describe("available during faults", () => {
 
   it("gets runs whose fault outlasts the time to settle", () => {
     const search = (known: readonly string[]) =>
-      shake(scenarioOf(doors(known, { settle: "1 minute" })), { seed: 1, runs: 40 }).verdict
+      shake(scenarioOf(doors(known, { settle: "1 minute" })), { seed: 1, numRuns: 40 }).verdict
     expect([search(servers), search(["server1"])]).toEqual(["holds", "violated"])
   })
 

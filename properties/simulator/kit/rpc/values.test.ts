@@ -99,7 +99,7 @@ describe("a value", () => {
     ({ schema, value, line }) => {
       const { system, seen } = echo(schema, value)
       expect(() => scenarioOf(system).script(1)).toThrow(/^echo: the payload of "echo" does not match its Schema: /)
-      expect(() => shake(scenarioOf(system), { seed: 1, runs: 1 })).toThrow(line)
+      expect(() => shake(scenarioOf(system), { seed: 1, numRuns: 1 })).toThrow(line)
       expect(seen).toEqual([])
     },
   )
@@ -131,7 +131,7 @@ describe("a call with NaN in it", () => {
 
   it("is found and shrunk, and its token reproduces the violation", () => {
     const scenario = scenarioOf(total)
-    const { violation } = shake(scenario, { seed: 1, runs: 20 })
+    const { violation } = shake(scenario, { seed: 1, numRuns: 20 })
     if (violation === undefined) throw new Error("It held.")
     const { input, result } = violation
     expect(input.operations.map(({ call }) => call)).toEqual([{ _tag: "add", n: "NaN" }])

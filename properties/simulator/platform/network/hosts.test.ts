@@ -191,7 +191,7 @@ describe("the advice to add a node for an unknown host", () => {
 
   it("is in a pass", async () => {
     const scenario = scenarioOf(() => charge().catch(() => null))
-    const batch = await outsidePromises(() => shake(scenario, { seed: 1, runs: 1 }))
+    const batch = await outsidePromises(() => shake(scenario, { seed: 1, numRuns: 1 }))
     expect(unwrapped(formatPass({ ...batch, scenario, seed: 1, verdict: "holds", design: {} }))).toContain(advice)
   })
 
