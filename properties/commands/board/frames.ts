@@ -24,11 +24,11 @@ export const designsOf = ({ parts }: Scenario): fc.Arbitrary<Input["design"]> =>
   )
 
 /** The script with what a speaker does: one server fails, and another is partitioned from the rest. Both begin before `early` µs. */
-export const improvised = (scenario: Scenario, early: number): fc.Arbitrary<Input> => {
+export const improvised = (scenario: Scenario, early: number, ...moreKinds: readonly string[]): fc.Arbitrary<Input> => {
   const script = scenario.script(1)
   const servers = resolveParts(scenario, script).flatMap(({ nodes }) => nodes.map(({ id }) => id))
   const [server, time] = [fc.constantFrom(...servers), fc.integer({ min: 1, max: Math.ceil(early / 1000) })]
-  const kind = fc.constantFrom("crash", "pause", "isolate", "stop")
+  const kind = fc.constantFrom("crash", "pause", "isolate", "stop", ...moreKinds)
   return fc
     .tuple(kind, server, server, time, time, time, designsOf(scenario))
     .map(([kind, one, other, first, second, length, design]) => {

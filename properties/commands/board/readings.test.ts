@@ -58,7 +58,7 @@ it.for([
   const early = Math.min(runUpTo(scripted, scripted.script(1), maxEntries / 2).now, scripted.script(1).calmAt / 2)
   const random = fc.tuple(storm.inputs, designsOf(storm)).map(([input, design]) => ({ ...input, design }))
   for (const [scenario, inputs] of [
-    [scripted, improvised(scripted, early)],
+    [scripted, improvised(scripted, early, "wipe")],
     [storm, random],
   ] as const)
     await fc.assert(
@@ -69,6 +69,10 @@ it.for([
 
 it.for([
   ["keys do not move to a shard that is down", "ring/join-under-load", "crash:s5@1600+2s"],
+  ["the keys on a lost disk are lost", "ring/join-under-load", "wipe:s2@900+200"],
+  ["the effects on a lost disk are not done", "queue/broker-crash", "wipe:db@900+100"],
+  ["a view can be ahead of a lost log", "projection/rebuild-live", "wipe:store@1500+100"],
+  ["the queue of the cluster needs a majority", "cluster/shard-joins", "crash:b1@1s+4s,crash:b2@1s+4s"],
   ["each consumer group has its own copy of a message", "queue/storm", "none"],
   ["a record is stale if its region is partitioned", "geodns/region-lost", "isolate:us-east@20s+60s"],
   ["a view has one backlog, and a group one leader", "cluster/shard-joins", "sever:us-east@1s+2s"],

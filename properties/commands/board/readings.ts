@@ -86,7 +86,7 @@ const ring = (frame: Frame): void => {
   const incoming = /(?:gets |\+)(\d+)/
   expect(stated(text(), incoming), "incoming keys").toBe(stated(text(), /(?:gives |−)(\d+)/))
   const down = [...shards].flatMap(([name, group]) => (group.filter(isUp).length > group.length / 2 ? [] : name))
-  expect(term(/offline/), "offline").toBeGreaterThanOrEqual(stated(text("", ...down), /^(\d+) keys?/))
+  expect(term(/offline|lost/), "offline").toBeGreaterThanOrEqual(stated(text("", ...down), /^(\d+) keys?/))
   expect(term(/stuck|offline|lost/), "keys for a shard that is down").toBeGreaterThanOrEqual(
     stated(text("", ...down), incoming),
   )
@@ -99,8 +99,10 @@ const ring = (frame: Frame): void => {
         else for (const key of value.keys) keys.delete(key)
       return keys.size
     })
+    if (group.length === 1 && frame.wipedAt(name) >= 0 && facts("Moved").length === 0)
+      expect(term(/lost/), `the keys of ${name}`).toBeGreaterThanOrEqual(stated(text(name), /^(\d+) keys?/))
     const shown = items.filter(({ glyph, label }) => label === name && /\d/.test(glyph)).length
-    expect(shown - term(/moving|stuck/), `keys in place on ${name}`).toBeLessThanOrEqual(Math.max(...held))
+    expect(shown - term(/moving|locked|stuck/), `keys in place on ${name}`).toBeLessThanOrEqual(Math.max(...held))
   }
 }
 
@@ -191,20 +193,21 @@ const queue = (frame: Frame): void => {
     design,
   } = frame
   const acknowledged = succeeded("publish")
-  if (acknowledged.length > 0) {
+  if (acknowledged.length > 0 && design.fanout === "one-queue") {
+    expect(term(), "messages that the groups share").toBe(acknowledged.length)
+  } else if (acknowledged.length > 0) {
     expect(stated(text(), /(\d+) acked/)).toBe(acknowledged.length)
     const rows = new Map<number, Seen["value"]>(
-      facts("~holds").flatMap(({ value }) => (value.name === "effects" ? value.things : [])),
+      facts("~holds").flatMap(({ value, index }) =>
+        value.name === "effects" && index > frame.wipedAt("db") ? value.things : [],
+      ),
     )
     const operations = new Map(facts("Enqueued").map(({ value }) => [value.id, value.op]))
     const dead = facts("StateChanged").filter(({ value }) => value.to === "dead")
     const copies = acknowledged.flatMap((op) =>
       Array.from({ length: groups }, (_, nth) => ({
         effects: [...rows.values()].filter((row) => row.op === op && row.group === `g${nth + 1}`).length,
-        isDead: dead.some(
-          ({ value }) =>
-            operations.get(value.id) === op && (value.group === `g${nth + 1}` || design.fanout === "one-queue"),
-        ),
+        isDead: dead.some(({ value }) => operations.get(value.id) === op && value.group === `g${nth + 1}`),
       })),
     )
     expect(term(), "all copies").toBe(copies.length)
@@ -226,7 +229,7 @@ const projection = ({ board, text, term, nodes, saved }: Frame): void => {
     const start = own.findLastIndex(({ _tag, emptied }) => _tag === "Switched" || _tag === "Lost" || emptied)
     const position = Math.max(0, ...own.slice(Math.max(0, start)).map((fact) => fact.position))
     expect(text(view)).toContain(
-      `event ${position} ${position < length ? `${length - position} behind` : `of ${length}`}`,
+      `event ${position} ${position < length ? `${length - position} behind` : position > length ? `${position - length} ahead` : `of ${length}`}`,
     )
     if (position >= length) expect(text(view)).not.toContain("…")
     for (const [line, shown, expected] of text(view).matchAll(/ (-?[\d.]+|–) (-?[\d.]+|–) ✔$/gm))
@@ -292,11 +295,12 @@ const geodns = (frame: Frame): void => {
 }
 
 const cluster = (frame: Frame): void => {
-  const { board, text, term, nodes, succeeded, saved, design } = frame
+  const { board, text, term, nodes, facts, isUp, succeeded, saved, design } = frame
   for (const [, node = ""] of text().matchAll(/^(\w+) ◆/gm)) expectLeads(frame, node)
   const confirmed = succeeded("order")
   if (confirmed.length === 0) return
   expect(term(), "confirmed").toBe(confirmed.length)
+  if (facts("Enqueued").length > 0 && nodes("broker").filter(isUp).length < 2) expect(board.warning).toBeDefined()
   if (design.publish === "dual-write") expect(JSON.stringify(board)).not.toContain("outbox")
   if (term(/lost|twice|missing/) > 0) return
   const lacking = nodes("view").map((view) => {

@@ -83,7 +83,8 @@ export const board: BoardSpec = (watch) => {
   })
 }
 
-export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): LiveBoard => {
+export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: Site): LiveBoard => {
+  const isAnycast = design.address === "anycast"
   const { loadWindow, serviceTime, hostOf } = site
   const { failures, ttl } = site.parameters
   const [regions, resolvers, cities] = [cluster.nodes("region"), cluster.nodes("resolver"), cluster.nodes("users")]
@@ -116,7 +117,8 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
   })
   on(facts(StatusChanged), ({ region, status }, { node }) => {
     opinionOf(node).down[status === "down" ? "add" : "delete"](region)
-    if (status === "down") sayOnce(`${node} marks ${region} as down. Cached records stay until they expire.`, "warn")
+    if (status === "down")
+      sayOnce(`${node} marks ${region} as down.${isAnycast ? "" : " Cached records stay until they expire."}`, "warn")
     else sayOnce(`${node} marks ${region} as healthy again.`, "ok")
   })
   on(site.cached, ({ resolver, subnet, region, ttl }, { time }) => {
@@ -240,12 +242,20 @@ export const dnsBoard = ({ on, keep, say, cluster }: BoardWatch, site: Site): Li
         ],
       },
       links: resolvers.flatMap((id, nth) => [
-        [nameServers.find(cluster.isUp) ?? "", id] as const,
+        [isAnycast ? "" : (nameServers.find(cluster.isUp) ?? ""), id] as const,
         [id, cities[nth] ?? ""] as const,
       ]),
       columns: [
-        { title: ["1 Name servers decide", "1 DNS decides"], weight: 24, boxes: deciders },
-        { title: ["2 Resolvers cache: TTL left", "2 Cache: TTL left"], weight: 25, boxes: resolvers.map(resolverBox) },
+        {
+          title: isAnycast ? "1 DNS is not used" : ["1 Name servers decide", "1 DNS decides"],
+          weight: 24,
+          boxes: deciders,
+        },
+        {
+          title: isAnycast ? "2 Routers decide" : ["2 Resolvers cache: TTL left", "2 Cache: TTL left"],
+          weight: 25,
+          boxes: resolvers.map(resolverBox),
+        },
         { title: "3 Users follow", weight: 23, boxes: cities.map(cityBox) },
         { title: ["4 Regions serve", "4 Regions"], weight: 23, boxes: regions.map(regionBox) },
       ],
