@@ -4,8 +4,6 @@ declare module "vitest" {
   interface TaskMeta {
     /** Measured in setup.ts. */
     cpuSeconds?: number
-    /** A summary of the cases that a test in thorough/systems.test.ts completed within its time budget. */
-    covered?: string
   }
 }
 
@@ -24,13 +22,13 @@ const printLongest = (heading: string, all: readonly Measured[]): void => {
 }
 
 /**
- * Prints the CPU time of the files that ran slow tests, and names every other test that is too long for the fast tier. CPU time includes
+ * Prints the CPU time of the files that ran slow or thorough tests, and names every other test that is too long for the fast tier. CPU time includes
  * child processes, and depends much less on the machine's load than wall time does.
  */
 export default class CpuReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
     const passed = modules.flatMap((module) => [...module.children.allTests("passed")])
-    const { slow = [], fast = [] } = Object.groupBy(passed, ({ tags }) => (tags.includes("slow") ? "slow" : "fast"))
+    const { slow = [], fast = [] } = Object.groupBy(passed, ({ tags }) => (tags.length > 0 ? "slow" : "fast"))
     const files = [...new Set(slow.map(({ module }) => module))].map((module) => ({
       name: module.relativeModuleId,
       seconds: module.meta().cpuSeconds ?? 0,

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Replaying any token ends in a verdict or a one-line error. `npm run thorough` tries 500 tokens. */
+/** Replaying any token ends in a verdict or a one-line error. `npm run thorough` also limits its time and memory. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { scenarios } from "#scenarios"

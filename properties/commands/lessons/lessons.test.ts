@@ -3,7 +3,6 @@
 import { describe, expect, it } from "vitest"
 import { type Lesson, LessonRunner, lessons, proveAnswers, provePar, proveTrials } from "#lessons"
 import { scenarios } from "#scenarios"
-import { isThorough } from "../../support/thorough/scale.ts"
 import { proveParIsMinimal } from "./minimal-par.ts"
 
 /** How many start times are tried in the search for a fault that beats the lesson's best known solution (par). */
@@ -15,14 +14,11 @@ const maxCheapMicros = 15_000_000
 const failures = (all: Iterable<{ readonly holds: boolean; readonly text: string }>) =>
   [...all].flatMap(({ holds, text }) => (holds ? [] : [text]))
 
-describe.each(lessons.map((each) => [each.title, each] as const))("%s", (_, lesson) => {
-  const runner = new LessonRunner(scenarios)
-  const isShort = runner.input(lesson, {}).input.until <= maxCheapMicros
+const short = lessons.filter((each) => new LessonRunner(scenarios).input(each, {}).input.until <= maxCheapMicros)
 
-  // This takes hundreds of runs.
-  it.runIf(isThorough && isShort)("has a par that no shorter fault beats", { tags: "thorough" }, () => {
-    expect(failures(proveParIsMinimal(runner, lesson, starts))).toEqual([])
-  })
+// This takes hundreds of runs.
+it.for(short)("$name has a par that no shorter fault beats", { tags: "thorough" }, (lesson) => {
+  expect(failures(proveParIsMinimal(new LessonRunner(scenarios), lesson, starts))).toEqual([])
 })
 
 describe("the prover", () => {

@@ -1,8 +1,8 @@
 // @module-tag slow
 /**
  * Completes whole lessons in a real terminal. It gives a wrong answer, watches the run in which that answer would be right,
- * enters the best known solution (par), and chooses a flawed and then a correct repair. By default 2 lessons run. `npm run
- * thorough` runs all of them, in a small and a large terminal.
+ * enters the best known solution (par), and chooses a flawed and then a correct repair. By default 2 lessons run.
+ * `SNOWGLOBE_THOROUGH` runs all of them, in a small and a large terminal.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"

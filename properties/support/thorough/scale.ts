@@ -1,33 +1,13 @@
-/**
- * Scales the tests. `SNOWGLOBE_THOROUGH=SEED` gives them that seed and 10 times as many runs. `npm run thorough` sets this
- * variable, and passes its time budget in another one.
- */
+/** Scales the tests. `SNOWGLOBE_THOROUGH=SEED` gives them that seed and 10 times as many runs. `npm run thorough` sets it. */
 import { resolve } from "node:path"
 import * as fc from "fast-check"
 import { drawValues } from "../../../src/run/draw.ts"
 
-const { SNOWGLOBE_THOROUGH: givenSeed, SNOWGLOBE_TIME_BUDGET: givenBudget } = process.env
+const givenSeed = process.env.SNOWGLOBE_THOROUGH
 
 export const isThorough = givenSeed !== undefined
 /** The fast and the slow tests always use seed 1, so a new failure in them comes from a change to the code. */
 export const seed = Number(givenSeed ?? 1)
-
-interface Budget {
-  /** No test starts after this time, in milliseconds since the Unix epoch. */
-  readonly lastStart: number
-  /** A file starts no more tests after it has run for this many milliseconds. */
-  readonly millisPerFile: number
-}
-
-export const hasBudget = givenBudget !== undefined
-const unlimited = { lastStart: Number.POSITIVE_INFINITY, millisPerFile: Number.POSITIVE_INFINITY }
-const budget: Budget = givenBudget === undefined ? unlimited : JSON.parse(givenBudget)
-export const { millisPerFile } = budget
-
-export const millisLeft = (): number => budget.lastStart - Date.now()
-
-/** The test files that start first in a thorough test, and are never skipped. */
-export const isPriority = (file: string): boolean => /(thorough\/systems|project\/install)\.test\.ts$/.test(file)
 
 /** Whether a test file is one of the specifications at the top of `properties`. */
 export const isSpecification = (file: string): boolean => resolve(file, "..") === resolve(import.meta.dirname, "../..")
@@ -36,7 +16,7 @@ export const isSpecification = (file: string): boolean => resolve(file, "..") ==
 export const runs = (baseline: number): number => (isThorough ? 10 * baseline : baseline)
 
 /** Whether a scenario simulates minutes or days, which makes its runs expensive. */
-export const isLong = (name: string): boolean => /^(backup|fleet|monitoring|site)\//.test(name)
+export const isLong = (name: string): boolean => /^(backup|fleet|monitoring)\//.test(name)
 
 /** Whether a scenario belongs to one of the six main systems, which CI checks more closely than the others. */
 export const isMain = (name: string): boolean => /^(replication|ring|dynamo|queue|projection|geodns)\//.test(name)
@@ -45,6 +25,9 @@ export const isMain = (name: string): boolean => /^(replication|ring|dynamo|queu
 export const shuffled = <A>(all: readonly A[]): readonly A[] =>
   drawValues(fc.shuffledSubarray([...all], { minLength: all.length }), { seed, numRuns: 1 })[0] ?? []
 
+/** One case in `every`. The seed decides which, and seed 1 starts with the first. */
+export const rotating = <A>(all: readonly A[], every: number): readonly A[] =>
+  all.filter((_, nth) => (nth + 1) % every === seed % every)
+
 /** One case in `every`, starting with the first. A thorough test gets all cases. */
-export const sample = <A>(all: readonly A[], every: number): readonly A[] =>
-  isThorough ? all : all.filter((_, nth) => nth % every === 0)
+export const sample = <A>(all: readonly A[], every: number): readonly A[] => (isThorough ? all : rotating(all, every))

@@ -15,7 +15,7 @@ describe("thoroughly", { tags: "thorough" }, () => {
         expect(cpuSeconds).toBeLessThan(10)
         expect(megabytes).toBeLessThan(500)
       }),
-      { numRuns: 50, endOnFailure: true },
+      { numRuns: 20, endOnFailure: true },
     )
   })
 })

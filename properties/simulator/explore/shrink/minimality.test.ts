@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import { shake, type ViolationFound } from "#explore"
 import { encodeToken, type Input, inPart, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { isThorough, sample } from "../../../support/thorough/scale.ts"
+import { isThorough, rotating, sample } from "../../../support/thorough/scale.ts"
 import { withoutStacks } from "../../../systems/play.ts"
 import { linesOf, minLines, seedsInTests, shrinkCases, shrinkSeed, smallStorm } from "./cases.ts"
 
@@ -47,7 +47,7 @@ const designs = scenarios.flatMap((storm) => {
   )
 })
 
-it.each(sample(designs, 160))(
+it.each(rotating(designs, isThorough ? 40 : 160))(
   "$name: nothing can be removed from the counterexample",
   ({ storm, design, invariant }) => {
     const { violation } = shake(storm, { seed: 1, numRuns: 1000, design, invariant })

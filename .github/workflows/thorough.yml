@@ -1,0 +1,29 @@
+# Runs the thorough tier every night. Its log starts with the seed, which a manual run can repeat.
+name: Thorough
+
+on:
+  schedule:
+    - cron: "17 3 * * *"
+  workflow_dispatch:
+    inputs:
+      seed:
+        description: The seed of the random runs
+        default: random
+
+permissions:
+  contents: read
+
+jobs:
+  thorough:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
+      - run: npm ci
+      - run: npm run thorough
+        env:
+          SNOWGLOBE_THOROUGH: ${{ inputs.seed || 'random' }}

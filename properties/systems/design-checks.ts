@@ -1,0 +1,22 @@
+/** Checks one row of a system's matrix. */
+import { expect } from "vitest"
+import { checkMatrixRow, type MatrixRow, scriptsOfMatrixRow } from "#explore"
+import type { Scenario } from "#run"
+import { scenarios } from "#scenarios"
+
+/** Each system with its storm. */
+export const systems = scenarios.flatMap((storm) => {
+  const [part, ...others] = Object.values(storm.parts)
+  if (part === undefined || others.length > 0 || storm.name !== `${part.system.name}/storm`) return []
+  return [{ name: part.system.name, system: part.system, storm }]
+})
+
+/** Asserts that the search finds the declared violations of a design, and no further one. Another seed than 1 may miss a rare flaw. */
+export const expectAsDeclared = (storm: Scenario, row: MatrixRow, runs: number): void => {
+  const known = scriptsOfMatrixRow(scenarios, storm, row)
+  const { cells, defect } = checkMatrixRow(storm, row, { seed: 1, runs, known })
+  expect(defect).toBeUndefined()
+  expect(cells.filter(({ agrees }) => !agrees)).toEqual([])
+  // The matrix allows this, but the documentation of a built-in design should list every violation that is known.
+  expect(cells.filter(({ declared, observed }) => declared === "undeclared" && observed === "violated")).toEqual([])
+}
