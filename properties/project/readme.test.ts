@@ -101,7 +101,7 @@ describe.each(allPages)("%s", (page) => {
     for (const line of commandsIn(text)) {
       const [name] = found(line, /^(?:run|shake) ([a-z][\w/-]*)/g)
       if (name === undefined) continue
-      const scenario = scenarioNamed(name)
+      const scenario = scenarioNamed(name.includes("/") ? name : `${name}/storm`)
       const design = Object.fromEntries(found(line, /--design (\S+)/g).map((pair) => pair.split("=")))
       expect(applyDesign(scenario, scenario.script(1), design), line).toMatchObject({ _tag: "ok" })
       for (const faults of found(line, /--faults (\S+)/g))

@@ -205,6 +205,12 @@ export class Cluster implements ClusterState {
     } else if (kind === Kind.heal) {
       const fault = value as Fault
       faults.delete(cause)
+      // The caption of a partition that replaces this one stays.
+      if (
+        fault.kind === "partition" &&
+        [...faults.values()].some(({ kind, at }) => kind === "partition" && at === entry.at)
+      )
+        return
       if (cutsOff.includes(fault.kind)) this.#sayRecovery("The partition heals.")
       else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
         this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)

@@ -1,4 +1,5 @@
 /** The board of a system that defines none: a column for each role in call order, the state of each node, and a tally of calls. */
+
 import {
   type BoardCell,
   type BoardColumn,
@@ -14,7 +15,7 @@ import {
   type System,
   traceEntries,
 } from "#kit"
-import { type Input, inPart, Run, type Scenario } from "#run"
+import { type Input, inPart, isManual, Run, type Scenario } from "#run"
 import { Kind } from "#sim"
 import { MessageKind } from "#world"
 import type { Cluster, Member } from "./cluster.ts"
@@ -41,7 +42,9 @@ export const surveyOf = (scenario: Scenario, input: Input): BaselineSurvey => {
   const key = JSON.stringify([input.seed, input.size])
   const known = surveys.get(scenario)
   if (known?.key === key) return known.survey
-  const run = new Run(scenario, { ...input, faults: [] }, { only: "", digest: false, metrics: false })
+  // A quiet session has no calls yet, so the script has to show their paths.
+  const { operations } = input.operations.every(({ id }) => isManual(id)) ? scenario.script(input.seed) : input
+  const run = new Run(scenario, { ...input, operations, faults: [] }, { only: "", digest: false, metrics: false })
   while (!run.ended && run.trace.length < surveyedEntries && run.now < input.calmAt) run.advance(input.calmAt, 200)
   run.stop()
   const roles = run.nodeInfos.map(roleOf)

@@ -25,6 +25,26 @@ const observe = (more: Partial<Input>) => {
   return { result, all }
 }
 
+describe("a shard in the middle of the list", () => {
+  const operations = join
+    .script(1)
+    .operations.map((each) =>
+      (each.call as { readonly _tag: string })._tag === "resize"
+        ? { ...each, call: { _tag: "resize", shards: 3, without: ["s2"] } }
+        : each,
+    )
+
+  it.each([
+    ["ring", ["s2"]],
+    ["rendezvous", ["s2"]],
+    ["jump", []],
+  ])("is the only donor, if placement=%s lets it leave", (placement, donors) => {
+    const { result, all } = observe({ operations, design: { placement } })
+    expect([...new Set(all(facts(Moved)).map(({ node }) => node))]).toEqual(donors)
+    expect(violated(result)).toEqual([])
+  })
+})
+
 describe("while a reshard is announced", () => {
   it("a moving key is not served while its new owner is unreachable, but other keys are", () => {
     // s1 cannot reach the shard that joins.

@@ -4,7 +4,7 @@
  * A token is `sg1.`, the input as base64url of raw-deflated JSON, and a checksum of 4 characters. The JSON is columnar,
  * and deflate uses a preset dictionary, which keeps a minimal counterexample at about 200 characters. Changing either
  * needs a new format number. The first column also holds the versions and the violated invariant. Key order is
- * preserved, because the digest depends on it. Operations are omitted if they equal the scenario's script, so the token
+ * preserved, because the digest depends on it. Operations are omitted if they come from the scenario's script, so the token
  * of an interactive session holds only the user's actions.
  *
  * Tokens are untrusted: decoding has size limits, validates with Schema, and fails with a one-line error.
@@ -24,6 +24,7 @@ import { formatFault, formatFaults, formatTime, parseFaults, parseTime, quote } 
 import { formatFileError, writeOutput } from "./files.ts"
 import { Input, inputFormat, type Versions, versions } from "./input.ts"
 import { withFaults } from "./validate.ts"
+import { mergeWorkload, splitWorkload } from "./workload.ts"
 
 /** An input, with the first 8 hex digits of its run's digest. */
 export interface SavedInput {
@@ -55,6 +56,16 @@ const maxScriptMicros = 3_600_000_000
 const maxScriptOperations = 200_000
 /** Stands in for the list of calls in a token if the operations equal the scenario's script. */
 const scriptMarker = "="
+/** A token with more operations refers to the parts of the script that they come from, if it can. */
+const maxListedOperations = 20
+/** The form that the calls then have. */
+const hasTraffic = Schema.is(
+  Schema.Struct({
+    switches: Schema.Array(Schema.Int).check(Schema.isMaxLength(maxTokenLength)),
+    tags: Schema.Array(Schema.String),
+    calls: Schema.Unknown,
+  }),
+)
 const maxInflatedBytes = 64 * 1024
 const maxFileBytes = 1024 * 1024
 
@@ -175,8 +186,12 @@ const scriptOperations = (scenario: Scenario | undefined, { seed, calmAt }: Inpu
 }
 
 const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: string): readonly unknown[] => {
-  const isScript = isDeepStrictEqual(scriptOperations(scenario, input), input.operations)
-  const operations = isScript ? [] : input.operations
+  const script = scriptOperations(scenario, input)
+  const isScript = isDeepStrictEqual(script, input.operations)
+  const isLong = !isScript && input.operations.length > maxListedOperations
+  const split = script && isLong ? splitWorkload(script, input.operations, input.calmAt) : undefined
+  const operations = isScript ? [] : (split?.manual ?? input.operations)
+  const calls = operations.map((operation) => operation.call)
   const [faults, faultIds] = faultColumns(input.faults)
   const row = [
     [stamp(input.seed, digest), versions.snowglobe, versions.effect].concat(invariant ?? []).join(" "),
@@ -184,7 +199,7 @@ const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: 
     [input.until, input.calmAt, ...operations.map((operation) => operation.at)].map(shortTime).join(" "),
     column(operations.map((operation) => operation.id)),
     column(operations.map((operation) => operation.client)),
-    isScript ? scriptMarker : operations.map((operation) => operation.call),
+    isScript ? scriptMarker : split ? { ...split.traffic, calls } : calls,
     faults,
     column(input.core),
     orZero(input.size),
@@ -226,7 +241,8 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
   const names = fromColumn(opIds)
   const clients = fromColumn(opClients)
   const isScript = opCalls === scriptMarker
-  const calls = isScript ? [] : (opCalls ?? [])
+  const traffic = hasTraffic(opCalls) ? opCalls : undefined
+  const calls = isScript ? [] : (traffic?.calls ?? opCalls ?? [])
   if (bytes.length !== 8 || !Array.isArray(names) || !Array.isArray(clients) || !Array.isArray(calls)) {
     return Result.fail("invalid input")
   }
@@ -248,7 +264,8 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
   })
   return Result.flatMap(input, (whole) => {
     const known = findByName(scenarios, whole.scenario)
-    const operations = isScript ? scriptOperations(known, whole) : whole.operations
+    const base = isScript || traffic ? scriptOperations(known, whole) : whole.operations
+    const operations = base && traffic ? mergeWorkload(base, traffic, whole.operations, whole.calmAt) : base
     return operations === undefined
       ? Result.fail(
           `the script of ${quote(whole.scenario)} up to ${formatTime(whole.calmAt)} is unknown or too long; load your own scenario with --load FILE`,

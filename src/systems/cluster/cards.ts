@@ -222,7 +222,7 @@ export const viewRebuilt: CardSpec = {
 const phantomOf = (run: Recording) => {
   const rows = run.events(facts(Ring.Stored)).filter(({ at }) => at <= stepAt(run, "opening"))
   const { now } = run.last(facts(Ring.Published)).value.map
-  const ownerOf = (id: string) => Ring.placementOf("ring", now.shards).owner(id)
+  const ownerOf = (id: string) => Ring.placementOf("ring", now.shards, now.without).owner(id)
   const { value, node } = required(
     rows.find(
       ({ value: { key } }) => !rows.some((each) => each.value.key === key && Ring.shardOf(each.node) === ownerOf(key)),

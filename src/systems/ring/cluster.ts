@@ -69,14 +69,22 @@ const placements = {
 export type PlacementName = keyof typeof placements
 export const placementNames = Object.keys(placements) as readonly PlacementName[]
 
+/** These placements derive each layout from the one with a shard less, so only their last shard can leave. */
+export const sequentialPlacements: readonly string[] = [
+  "doubling",
+  "jump",
+  "range",
+  "directory",
+] satisfies PlacementName[]
+
 const placementCache = new Map<string, Placement>()
 
-/** The placement of keys on a number of shards. It is immutable, so all nodes and runs share it. */
-export const placementOf = (name: PlacementName, shards: number): Placement => {
-  const id = `${name} ${shards}`
+/** The placement of keys on a `ShardSet`. It is immutable, so all nodes and runs share it. */
+export const placementOf = (name: PlacementName, shards: number, without?: readonly string[]): Placement => {
+  const id = `${name} ${shards} ${without ?? ""}`
   let placement = placementCache.get(id)
   if (placement === undefined) {
-    placement = placements[name](shardNames(shards))
+    placement = placements[name](shardNames(shards, without))
     placementCache.set(id, placement)
   }
   return placement

@@ -1,6 +1,8 @@
 /** The parameters and timeouts of the store, and the names of its nodes and keys. */
+
 import type { ParameterConstraint } from "#kit"
 import { snapshotParameter } from "#systems/replication"
+import type { ShardSet } from "./messages.ts"
 
 export const parameters = {
   shards: { description: "Initial number of shards", min: 1, max: 64, default: 3 },
@@ -55,9 +57,22 @@ export const forwardAttempts = 3
 
 export const coordinators: readonly string[] = ["m1", "m2", "m3"]
 
-/** Shards are numbered from s1, and join and leave at the end of the list. */
-export const shardNames = (count: number): readonly string[] =>
-  Array.from({ length: count }, (_, index) => `s${index + 1}`)
+/** The first `count` of the shards s1, s2 and so on, skipping those in `without`. */
+export const shardNames = (count: number, without: readonly string[] = []): readonly string[] =>
+  Array.from({ length: count + without.length }, (_, index) => `s${index + 1}`)
+    .filter((name) => !without.includes(name))
+    .slice(0, count)
+
+export const namesIn = ({ shards, without }: ShardSet): readonly string[] => shardNames(shards, without)
+
+export const hasSameShards = (a: ShardSet, b: ShardSet): boolean => namesIn(a).join() === namesIn(b).join()
+
+/** The inverse of `namesIn`. It has `without` only if the names have a gap. */
+export const shardSetOf = (names: readonly string[]): ShardSet => {
+  const last = Math.max(...names.map((name) => Number(name.slice(1))))
+  const without = shardNames(last).filter((name) => !names.includes(name))
+  return { shards: names.length, ...(without.length > 0 && { without }) }
+}
 
 /** The names of all shards, including the spare ones. */
 export const allShards = ({ shards, spare }: Pick<Parameters, "shards" | "spare">) => shardNames(shards + spare)

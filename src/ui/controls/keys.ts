@@ -1,17 +1,23 @@
 /** The table of commands. Key dispatch, the footer, the help and the command menu are all generated from it, so they cannot disagree. */
+
 import type { FaultKind } from "#world"
+import { formsOf } from "./call-forms.ts"
+import { callMenu, memberMenu, partitionMenu, sizeParameters } from "./cluster-menus.ts"
 import type { Commands } from "./commands.ts"
 import { commandMenu, designMenu, faultKeys, faultMenu, scenarioMenu } from "./menus.ts"
+import { partOf, sendDefault, switchTraffic } from "./request-actions.ts"
 
 export interface Binding {
-  readonly group: "time" | "faults" | "look" | "session"
+  readonly group: "time" | "requests" | "faults" | "look" | "session"
   readonly keys: readonly string[]
   /** The keys as shown in the footer and the help. */
   readonly shown: string
   /** The label in the footer. Bindings without one appear only in the help. */
   readonly hint?: string
-  /** The description in the help. */
-  readonly description: string
+  /** The description in the help. A binding without one shares the line of the previous binding. */
+  readonly description?: string | undefined
+  /** Whether the footer has it only in a quiet session, or once the user has sent a request. */
+  readonly isByHand?: true
   /** Whether the card stays open. */
   readonly keepsCard?: true
   /** Returns why the binding is currently disabled, or undefined if it is enabled. */
@@ -23,7 +29,7 @@ const afterFaultsStop = ({ session }: Commands): string | undefined =>
   session.view.faultsStopped ? "Faults have stopped. Press ← to go back, or r to restart." : undefined
 
 /** Creates a binding that toggles a fault on the selected node. */
-const faultBinding = (kind: FaultKind, hint: string, description: string): Binding => ({
+const faultBinding = (kind: FaultKind, hint: string, description?: string): Binding => ({
   group: "faults",
   keys: [faultKeys[kind]],
   shown: faultKeys[kind],
@@ -32,6 +38,31 @@ const faultBinding = (kind: FaultKind, hint: string, description: string): Bindi
   disabledReason: afterFaultsStop,
   act: ({ faultActions }) => faultActions.toggle(kind),
 })
+
+/** Creates a binding for using the cluster by hand. A lesson has none of them, because it grades only its own kinds of faults. */
+const byHand = (key: string, hint: string, more: Pick<Binding, "act" | "description" | "disabledReason">): Binding => ({
+  ...more,
+  group: "requests",
+  keys: [key],
+  shown: key,
+  hint,
+  isByHand: true,
+  disabledReason: (controller) => {
+    const { options, session } = controller
+    if (options.isLesson === true) return "This key is not available in a lesson."
+    if (session.view.faultsStopped || (session.run.ended && session.at === session.head))
+      return "The run accepts no more actions. Press ← to go back, or r to restart."
+    return more.disabledReason?.(controller)
+  },
+})
+
+const withoutCall =
+  (kind: "write" | "read" | "all") =>
+  (controller: Commands): string | undefined => {
+    const part = partOf(controller)
+    if (part.clients.length === 0) return `${part.system.name} has no clients. Its nodes work on their own.`
+    return formsOf(part)[kind] ? undefined : `${part.system.name} has no call to ${kind} with. Press e for its calls.`
+  }
 
 /** All bindings, in the order of the help. */
 export const bindings: readonly Binding[] = [
@@ -69,7 +100,7 @@ export const bindings: readonly Binding[] = [
     group: "time",
     keys: ["r"],
     shown: "r",
-    description: "restart, without your faults and designs",
+    description: "restart, without your actions and designs",
     act: (controller) => controller.restart(),
   },
   {
@@ -90,15 +121,38 @@ export const bindings: readonly Binding[] = [
       session.view.boards.parts[0]?.zooms.length ? undefined : "Only the board of the cluster has tiers to open.",
     act: (controller, key) => controller.zoomIn(Number(key) - 1),
   },
-  faultBinding("crash", "crash", "crash the node, or restart it"),
-  faultBinding("isolate", "cut off", "cut the node off from the network, or reconnect it"),
-  faultBinding("pause", "freeze", "freeze the node, or resume it"),
+  byHand("w", "write", {
+    description: "write or read (get), from the client or through the node",
+    disabledReason: withoutCall("write"),
+    act: (controller) => sendDefault(controller, "write"),
+  }),
+  byHand("g", "read", { disabledReason: withoutCall("read"), act: (controller) => sendDefault(controller, "read") }),
+  byHand("e", "requests", {
+    description: "edit and send any request; turn background traffic on or off",
+    disabledReason: withoutCall("all"),
+    act: (controller) => controller.overlays.open(callMenu(controller)),
+  }),
+  byHand("t", "traffic", { disabledReason: withoutCall("all"), act: switchTraffic }),
+  byHand("m", "members", {
+    description: "add or remove a member; choose the sides of a partition",
+    disabledReason: (controller) => {
+      const { name, manual } = partOf(controller).system
+      return manual?.membership || sizeParameters(controller).length > 0
+        ? undefined
+        : `${name} has a fixed set of nodes.`
+    },
+    act: (controller) => controller.overlays.open(memberMenu(controller)),
+  }),
+  byHand("|", "split", { act: (controller) => controller.overlays.open(partitionMenu(controller)) }),
+  faultBinding("crash", "crash", "crash, cut off or freeze the node; again: end that fault"),
+  faultBinding("isolate", "cut off"),
+  faultBinding("pause", "freeze"),
   {
     group: "faults",
     keys: ["h"],
     shown: "h",
     hint: "heal",
-    description: "heal all faults",
+    description: "heal all faults; choose another fault, or intercept a link",
     disabledReason: (controller) =>
       afterFaultsStop(controller) ??
       (controller.session.view.activeFaults.length === 0 ? "No fault is active." : undefined),
@@ -109,7 +163,6 @@ export const bindings: readonly Binding[] = [
     keys: ["f"],
     shown: "f",
     hint: "faults",
-    description: "choose another fault, or intercept a link",
     disabledReason: afterFaultsStop,
     act: (controller) => controller.overlays.open(faultMenu(controller)),
   },
@@ -118,7 +171,7 @@ export const bindings: readonly Binding[] = [
     keys: ["d"],
     shown: "d",
     hint: "designs",
-    description: "run the same faults with another design",
+    description: "replay your actions with another design or other parameters",
     keepsCard: true,
     act: (controller) => controller.overlays.open(designMenu(controller)),
   },
@@ -187,4 +240,9 @@ export const bindingOf = (key: string): Binding | undefined => byKey.get(key)
 
 /** Returns the lines of the help page, which fits the smallest terminal without the key that has opened it. */
 export const helpLines = (): readonly string[] =>
-  bindings.filter(({ shown }) => shown !== "?").map(({ shown, description }) => `${shown.padEnd(8)}${description}`)
+  bindings.flatMap(({ shown, description }, nth) => {
+    if (description === undefined || shown === "?") return []
+    const next = bindings.findIndex((each, index) => index > nth && each.description !== undefined)
+    const keys = bindings.slice(nth, next < 0 ? undefined : next).map((each) => each.shown)
+    return `${keys.join(" ").padEnd(8)}${description}`
+  })

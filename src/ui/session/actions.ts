@@ -1,5 +1,5 @@
-/** The user's changes to a run: injecting, healing and stopping faults, and intercepting a link. All of them become part of the input. */
-import type { Input, Run } from "#run"
+/** The user's changes to a run: faults, calls, background traffic and intercepted links. All of them become part of the input. */
+import { type Input, mergeWorkload, type Operation, type Run, type Traffic } from "#run"
 import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape } from "#world"
 import type { ClusterView } from "./view.ts"
@@ -8,27 +8,46 @@ import type { ClusterView } from "./view.ts"
 const defaultDuration = 5_000_000
 
 /** A user action and the time at which it takes effect. */
-export type FaultAction =
+export type Action =
   | { readonly _tag: "injected"; readonly at: number; readonly fault: Fault }
   | { readonly _tag: "healed"; readonly at: number; readonly id: string }
+  | { readonly _tag: "called"; readonly at: number; readonly operation: Operation }
+  | { readonly _tag: "switched traffic"; readonly at: number }
   | { readonly _tag: "calmed"; readonly at: number }
 
 /** A fault as the user requests it, without an id or a start time. */
 export type FaultRequest = Pick<Fault, "kind" | "target"> & Partial<Pick<Fault, "value" | "mode">>
 
+export const trafficAfter = (initial: Traffic, actions: readonly Action[]): Traffic => ({
+  ...initial,
+  switches: [...initial.switches, ...actions.flatMap(({ _tag, at }) => (_tag === "switched traffic" ? at : []))],
+})
+
+/** Applies the user's calls and switches of the traffic to the operations of a script. */
+export const operationsOf = (
+  { operations, calmAt }: Input,
+  actions: readonly Action[],
+  initial: Traffic,
+): readonly Operation[] => {
+  const traffic = trafficAfter(initial, actions)
+  const manual = actions.flatMap((action) => (action._tag === "called" ? action.operation : []))
+  return manual.length + traffic.switches.length === 0 ? operations : mergeWorkload(operations, traffic, manual, calmAt)
+}
+
 /** Applies the user's actions to an input. */
-export const inputOf = (origin: Input, actions: readonly FaultAction[]): Input => {
+export const inputOf = (origin: Input, actions: readonly Action[], traffic: Traffic): Input => {
   let { faults, calmAt } = origin
   for (const action of actions) {
     if (action._tag === "injected") faults = [...faults, action.fault]
     else if (action._tag === "healed")
       faults = faults.map((fault) => (fault.id === action.id ? { ...fault, for: action.at - fault.at } : fault))
-    else {
+    else if (action._tag === "calmed") {
       calmAt = action.at
       faults = faults.filter(({ at }) => at < calmAt)
     }
   }
-  return { ...origin, faults, calmAt, until: calmAt + origin.until - origin.calmAt }
+  const operations = operationsOf(origin, actions, traffic)
+  return { ...origin, operations, faults, calmAt, until: calmAt + origin.until - origin.calmAt }
 }
 
 /** Gives an explicit duration to a fault that moves from node to node. It needs one, because a session's end is not known in advance. */

@@ -3,12 +3,16 @@ import type { Design } from "#kit"
 import { type Input, type InvariantResult, inPart, resolveParts, type Scenario } from "#run"
 import { memoized } from "../deep-equal.ts"
 
-/** Returns the values of all parameters and choices of an input, by `part.name`. */
+/** Returns the values of all parameters and choices of an input, by `part.name`. A parameter with the name of a choice gets a suffix. */
 export const settingsOf = (scenario: Scenario, input: Input): Design =>
   Object.fromEntries(
-    resolveParts(scenario, input).flatMap(({ as, parameters, design }) =>
-      Object.entries({ ...parameters, ...design }).map(([name, value]) => [inPart(as, name), String(value)]),
-    ),
+    resolveParts(scenario, input).flatMap(({ as, parameters, design }) => [
+      ...Object.entries(parameters).map(([name, value]) => [
+        inPart(as, name in design ? `${name} (parameter)` : name),
+        String(value),
+      ]),
+      ...Object.entries(design).map(([name, value]) => [inPart(as, name), value]),
+    ]),
   )
 
 /** The result of running the session's input with one design. */

@@ -2,7 +2,7 @@
  * The time at which a session first pauses, the question that it shows there, and whether its violation appears only
  * after the script ends.
  */
-import { inPart, type Scenario, type ScenarioOpening } from "#run"
+import { inPart, type Scenario, type ScenarioOpening, type Traffic } from "#run"
 import type { Fault } from "#world"
 
 /** By default, a scenario opens this many microseconds before its first fault. */
@@ -25,3 +25,22 @@ export const isViolatedOnlyAtEnd = ({ parts, expects, about }: Scenario): boolea
       (each) => about.includes(inPart(as, each.name)) && (each.kind === "eventually" || "atEnd" in each),
     ),
   )
+
+/** By this time in microseconds, the nodes of a quiet system have started and have elected their leaders. */
+const quietOpening = 500_000
+
+/** A scenario without the question and the card of its script. */
+export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => ({
+  ...scenario,
+  opening: {
+    at: quietOpening,
+    question:
+      "Send a request with w, g or e, or start background traffic with t. Change the members with m, or split the network with |.",
+  },
+})
+
+/** The traffic of a quiet session is off at first. It has only writes and reads, so that it leaves the members to the user. */
+export const quietTraffic = ({ parts }: Scenario): Traffic => {
+  const { write, read } = Object.values(parts)[0]?.system.manual ?? {}
+  return { switches: [0], tags: write && read && [write._tag, read._tag] }
+}

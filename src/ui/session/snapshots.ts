@@ -264,7 +264,9 @@ export class Snapshots {
     if (kind === Kind.fault || kind === Kind.heal)
       this.#marks.push({ what: kind === Kind.fault ? "fault" : "heal", at })
     if (faultEntryKinds.has(kind)) this.#faultEntries.push(index)
-    const isNews = this.#head.boards.parts.some(({ cluster }) => cluster.state.captions.at(-1)?.at === at)
+    const isNews =
+      this.#head.requests.step?.index === index ||
+      this.#head.boards.parts.some(({ cluster }) => cluster.state.captions.at(-1)?.at === at)
     if (isNews && this.captionTimes.at(-1) !== at) this.captionTimes.push(at)
   }
 }

@@ -2,10 +2,12 @@
  * The `ClusterView`: the cluster's visible state, computed as a fold over the trace. It does not read the live state of nodes, so any past
  * time can be rebuilt. Copies of it serve as snapshots.
  */
+
 import type { Boards } from "#board"
 import type { NodeInfo } from "#run"
 import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape, parseMessageTarget, type Transport, targetsOneMessage } from "#world"
+import { noRequests, requestsAfter } from "./requests.ts"
 
 export type Health = "up" | "paused" | "stopping" | "down"
 
@@ -35,8 +37,8 @@ interface ActiveFault {
   readonly entry: number
 }
 
-/** The lookup from a message's number to its key. */
-type Messages = Pick<Transport, "keyOf">
+/** The lookup from a message's number to its key and its operation. */
+type Messages = Pick<Transport, "keyOf" | "operationOf">
 
 export class ClusterView {
   /** The number of entries applied, and the current time in microseconds. */
@@ -48,6 +50,7 @@ export class ClusterView {
   /** The active faults, oldest first. */
   activeFaults: readonly ActiveFault[] = []
   faultsStopped = false
+  requests = noRequests
   readonly #messages: Messages
   #health: Health[] = []
   #flights = new Map<number, Flight>()
@@ -60,12 +63,12 @@ export class ClusterView {
   }
 
   copy(size?: { values: number }): ClusterView {
-    const { index, at, activeFaults, faultsStopped } = this
+    const { index, at, activeFaults, faultsStopped, requests } = this
     const copy = new ClusterView(this.cast, this.boards.copy(size), this.#messages)
     copy.#health = this.#health.slice()
     copy.#flights = new Map(this.#flights)
     copy.#lastMessage = this.#lastMessage
-    return Object.assign(copy, { index, at, activeFaults, faultsStopped })
+    return Object.assign(copy, { index, at, activeFaults, faultsStopped, requests })
   }
 
   healthOf(node: number): Health {
@@ -105,6 +108,7 @@ export class ClusterView {
     this.at = at
     this.index = index + 1
     this.boards.see(entry)
+    this.requests = requestsAfter(this.requests, entry, this.#messages)
     const health = healthAfter[kind]
     if (health !== undefined) this.#health[node] = health
     else if (kind === Kind.send) {

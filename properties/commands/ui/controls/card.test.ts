@@ -32,7 +32,12 @@ describe("the card of a crash that the user injects", { shuffle: false }, () => 
     const { overlay } = press(controller, "d").scene()
     const items = overlay?._tag === "menu" ? overlay.items : []
     expect(items[1]?.label).toBe("ack=quorum promote=fenced")
-    expect(items.flatMap(({ isHeading, label }) => (isHeading ? label : []))).toEqual(["fix", "ack", "promote"])
+    expect(items.flatMap(({ isHeading, label }) => (isHeading ? label : []))).toEqual([
+      "fix",
+      "ack",
+      "promote",
+      "parameters",
+    ])
     expect(textOf(press(controller, "/", ..."read=any"))).toContain("▸ read=any")
     expect(press(controller, "escape", "escape").scene().card).toBeDefined()
   })

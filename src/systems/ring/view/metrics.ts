@@ -1,7 +1,8 @@
 /** The metrics of a run: the load on each shard, and the cost of each resharding. */
+
 import { type ComputedMetrics, deliveries, facts, hundredths, isFailed, type Metric } from "#kit"
 import { placementOf } from "../cluster.ts"
-import { everyKey, shardOf } from "../config.ts"
+import { everyKey, hasSameShards, shardOf } from "../config.ts"
 import { Moved, Published, Shed, Stored } from "../facts.ts"
 import { keyOf } from "../messages.ts"
 import { skew } from "../placement/index.ts"
@@ -59,15 +60,15 @@ export const metrics: ComputedMetrics = (on) => {
   on(facts(Published), ({ map, step, placement }, { time }) => {
     const current = reshards.at(-1)
     if (current !== undefined && step === "settled" && map.epoch >= epoch) current.duration ??= time - current.since
-    if (map.epoch <= epoch || map.now.shards === map.other.shards) return
+    if (map.epoch <= epoch || hasSameShards(map.now, map.other)) return
+    const [before, after] = map.phase === "announced" ? [map.now, map.other] : [map.other, map.now]
     // With `reshard=flip-first`, a resharding has no announcement.
     if (map.phase === "announced" || current === undefined || current.duration !== undefined) {
-      const [before, after] = map.phase === "announced" ? [map.now, map.other] : [map.other, map.now]
       const more = { since: time, keys: keysStored.size, moved: new Set<string>(), donors: new Set<string>() }
       reshards.push({ from: before.shards, to: after.shards, ...more, duration: undefined })
     }
     epoch = map.epoch
-    ratio = skew(placementOf(placement, reshards.at(-1)?.to ?? map.now.shards), everyKey).ratio
+    ratio = skew(placementOf(placement, after.shards, after.without), everyKey).ratio
   })
   on(facts(Moved), ({ by, keys }, { node }) => {
     const current = reshards.at(-1)

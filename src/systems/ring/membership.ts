@@ -1,0 +1,39 @@
+/** How a user and a search choose the shards that join or leave. */
+import { facts, type Membership } from "#kit"
+import { sequentialPlacements } from "./cluster.ts"
+import { namesIn, shardNames, shardSetOf } from "./config.ts"
+import { Published } from "./facts.ts"
+import type { ShardSet } from "./messages.ts"
+
+type Resize = { readonly _tag: "resize" } & ShardSet
+
+export const membership: Membership<Resize, "shards" | "spare"> = {
+  candidates: ({ shards, spare }) => shardNames(shards + spare),
+  changes: facts(Published).map(({ map }) => ({ version: map.epoch, members: namesIn(map.now) })),
+  changeTo: (members, _, { placement = "ring" }) => {
+    if (members.length === 0) return "The last shard cannot leave, because its keys would have no owner."
+    const target = shardSetOf(members)
+    return target.without !== undefined && sequentialPlacements.includes(placement)
+      ? `With placement=${placement}, shards join and leave only at the end of the list.`
+      : { _tag: "resize", ...target }
+  },
+}
+
+/** In a quarter of a storm's inputs, each resize leaves out one of its shards. Shards then also join and leave in one change. */
+export const withAnyShardLeaving = <
+  Input extends {
+    readonly seed: number
+    readonly operations: readonly { readonly at: number; readonly call: unknown }[]
+  },
+>(
+  input: Input,
+): Input => {
+  if (input.seed % 4 !== 1) return input
+  const operations = input.operations.map((operation) => {
+    const { _tag, shards } = operation.call as Resize
+    if (_tag !== "resize" || shards < 2) return operation
+    const leaving = (operation.at + (input.seed >>> 2)) % (shards - 1)
+    return { ...operation, call: { _tag, ...shardSetOf(shardNames(shards).toSpliced(leaving, 1)) } }
+  })
+  return { ...input, operations }
+}
