@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { Run, run, runInSteps } from "#run"
 import { scenarios } from "#scenarios"
 import { sample } from "../../support/thorough/scale.ts"
+import { faults, playing } from "../../systems/play.ts"
 
 const steps: Readonly<Record<string, (paused: Run) => void>> = {
   "after every event": (paused) => paused.advance(paused.input.until, 1),
@@ -40,4 +41,13 @@ it.each([7, 250])("a run that leaves the sandbox every %i events has the digest 
   let next = running.next()
   while (next.done !== true) next = running.next()
   expect(next.value.digest).toBe(run(coinciding, coinciding.script(1)).digest)
+})
+
+it("a run in steps continues when its horizon moves", () => {
+  const scenario = playing("ring").named("join-under-load")
+  const input = { ...scenario.script(1), faults: faults("wipe:s5@1872+1496,partition:s4|m1+m2+m3+s1+s2+s3+s5@11+1496") }
+  const late: number[] = []
+  for (const { now } of runInSteps(scenario, input, { digest: false }, 250))
+    if (now > input.until && late.push(now) === 2) break
+  expect(new Set(late).size).toBe(2)
 })
