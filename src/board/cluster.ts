@@ -13,6 +13,7 @@ import { describeFault, type NodeInfo, nameOfFault } from "#run"
 import { dropReasons, type Entry, Kind } from "#sim"
 import { listed } from "#text"
 import { type Fault, type FaultKind, faultShape, groupsOf, linkEnds } from "#world"
+import { RequestHistory } from "./requests.ts"
 
 /** A sentence about a notable event, at a time in microseconds. */
 export interface Caption {
@@ -26,7 +27,10 @@ export interface SentMessage extends MessageStyle {
   readonly from: string
   readonly to: string
   readonly at: number
+  /** The latency of the previous message on its link, which sets its speed. */
+  latency?: number | undefined
   fate?: "delivered" | "dropped"
+  arrivedAt?: number
 }
 
 /** A node of a part. `name` is its id without the part. */
@@ -35,12 +39,13 @@ export interface Member extends NodeInfo {
   readonly index: number
 }
 
+/** A wire stays drawn for this many crossings after its last message. */
+export const crossingsRemembered = 4
+
 const maxCaptions = 8
 /** A caption names at most this many nodes. */
 const maxNamed = 3
 const maxMessages = 300
-/** A call that has taken longer than this many microseconds is shown as waiting. */
-const slowCall = 150_000
 
 /** The faults that the entries of their nodes describe better. */
 const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
@@ -56,6 +61,9 @@ export const initialState = () => ({
   /** By client: the start of the pending call, and whether the last call succeeded. */
   clients: new Map<string, { succeeded: number; since?: number | undefined; isOk?: boolean }>(),
   calls: { started: 0, succeeded: 0, failed: 0, areRequests: false },
+  requests: new RequestHistory(),
+  /** By link: the latency of its latest drawn message. */
+  latencies: new Map<string, number>(),
   /** By message number, oldest first. */
   sent: new Map<number, SentMessage>(),
   captions: [] as Caption[],
@@ -104,7 +112,8 @@ export class Cluster implements ClusterState {
   readonly client = (id: string): { readonly succeeded: number; readonly status: TextSpan } => {
     const { succeeded = 0, since = this.state.micros, isOk } = this.state.clients.get(id) ?? {}
     const waited = this.state.micros - since
-    if (waited > slowCall) return { succeeded, status: [[`waits ${(waited / 1e6).toFixed(1)} s`, "waits"], "warn"] }
+    if (waited > this.state.requests.timing.overdue)
+      return { succeeded, status: [[`waits ${(waited / 1e6).toFixed(1)} s`, "waits"], "warn"] }
     if (isOk === undefined) return { succeeded, status: ["idle", "dim"] }
     return { succeeded, status: isOk ? ["✔ ok", "ok"] : [["✗ failed", "✗"], "bad"] }
   }
@@ -178,8 +187,8 @@ export class Cluster implements ClusterState {
 
   /** Remembers a message until it is older than `memory` microseconds. */
   send(number: number, message: SentMessage, memory: number): void {
-    const { sent } = this.state
-    sent.set(number, message)
+    const { sent, latencies } = this.state
+    sent.set(number, { ...message, latency: latencies.get(`${message.from} ${message.to}`) })
     for (const [old, { at }] of sent) {
       if (at >= message.at - memory && sent.size <= maxMessages) break
       sent.delete(old)
@@ -194,6 +203,10 @@ export class Cluster implements ClusterState {
       const message = sent.get(n)
       if (message)
         message.fate = kind === Kind.drop && dropReasons[detail] !== "answer too late" ? "dropped" : "delivered"
+      if (message?.fate === "delivered") {
+        message.arrivedAt ??= entry.at
+        this.state.latencies.set(`${message.from} ${message.to}`, Math.max(1, message.arrivedAt - message.at))
+      }
     } else if (kind === Kind.fault) {
       const fault = value as Fault
       if (!faultShape(fault.kind).instant) faults.set(index, fault)
@@ -249,18 +262,21 @@ export class Cluster implements ClusterState {
     }
   }
 
-  #seeCall({ kind, at, value }: Entry, name: string): void {
-    const { calls, clients } = this.state
+  #seeCall({ kind, at, n, value }: Entry, name: string): void {
+    const { calls, clients, requests } = this.state
     if (kind === Kind.call) {
       calls.started++
+      requests.pending.set(n, at)
       clients.set(name, { succeeded: 0, ...clients.get(name), since: at })
     } else if (kind === Kind.return) {
       const isOk = (value as Completion).outcome._tag === "ok"
       calls[isOk ? "succeeded" : "failed"]++
+      requests.end(at, Number(isOk), Number(!isOk), n)
       clients.set(name, { succeeded: (clients.get(name)?.succeeded ?? 0) + Number(isOk), isOk })
     } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {
       // A group of simulated users records its results as facts.
       calls.areRequests = true
+      requests.end(at, value.inTime, value.first + value.again - value.inTime)
       calls.started += value.first + value.again
       calls.succeeded += value.inTime
       calls.failed += value.first + value.again - value.inTime

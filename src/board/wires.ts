@@ -1,7 +1,7 @@
 /** The layout of wires and messages. They use only the gutters between the columns, so they cannot touch a box or its text. */
 import type { Colour } from "#kit"
-import type { SentMessage } from "./cluster.ts"
-import { crossingsRemembered, type PartBoard } from "./fold.ts"
+import { crossingsRemembered, type SentMessage } from "./cluster.ts"
+import type { PartBoard } from "./fold.ts"
 import type { Point, Rect, Sheet } from "./marks.ts"
 
 /** The rectangle of a box, and the index of its column. */
@@ -30,6 +30,7 @@ interface Wire {
 }
 
 const maxMessagesOnWire = 3
+const lastShareInFlight = 0.8
 
 /** The wires of the board's links and of its recent messages, from top to bottom. */
 const wiresOf = ({ board, cluster, crossing }: PartBoard, places: ReadonlyMap<string, Place>, gutters: Gutters) => {
@@ -46,15 +47,17 @@ const wiresOf = ({ board, cluster, crossing }: PartBoard, places: ReadonlyMap<st
   for (const [from, to] of board.links ?? [])
     Object.assign(wireOf(from, to) ?? {}, { isBroken: cluster.isCut(from, to) })
   for (const [id, message] of cluster.state.sent) {
-    const { from, to, at, fate, colour = "dim" } = message
-    const progress = (cluster.state.micros - at) / crossing
-    const wire = progress > crossingsRemembered ? undefined : wireOf(from, to)
+    const { from, to, at, arrivedAt, latency, fate, colour = "dim" } = message
+    const { micros } = cluster.state
+    const wire = micros - at > crossingsRemembered * crossing ? undefined : wireOf(from, to)
     if (wire === undefined) continue
     if (!message.isQuiet) wire.colour = colour
     if (fate !== undefined) wire.isBroken = fate === "dropped"
     if (fate === "dropped") wire.drops++
-    // A message that is slower than the crossing waits before its receiver.
-    else if (progress < 1 || fate === undefined) wire.moving.push([id, message, Math.min(progress, 1)])
+    // A box changes when a message arrives, so a message is at the end of its wire exactly from then on.
+    else if (arrivedAt === undefined)
+      wire.moving.push([id, message, lastShareInFlight * Math.min(1, (micros - at) / (latency ?? crossing))])
+    else if (micros - arrivedAt < crossing) wire.moving.push([id, message, 1])
   }
   return [...wires.values()].sort((a, b) => a.to.rect.y - b.to.rect.y || a.from.rect.y - b.from.rect.y)
 }
@@ -89,7 +92,7 @@ const cornersOf = ({ from, to }: Wire, { width, channel = 0 }: Gutters): readonl
   return through(x1, exit, Math.max(x1, x2) - (width > 7 ? 3 : 1), y2, x2)
 }
 
-const cellsAlong = ([first = [0, 0], ...corners]: readonly Point[]): readonly Point[] => {
+export const cellsAlong = ([first = [0, 0], ...corners]: readonly Point[]): readonly Point[] => {
   const path = [first]
   let [x, y] = first
   for (const [toX, toY] of corners)
@@ -130,7 +133,7 @@ export const drawWires = (
     if (claim(left, y, text.length)) sheet.write(left, y, [[text, isBroken ? "bad" : colour, "bold"]])
   }
   for (const { path, moving, from, to } of wires)
-    for (const [id, { label = "", colour = "strong" }, progress] of moving.slice(-maxMessagesOnWire)) {
+    for (const [id, { label = "", colour = "strong" }, progress] of moving.slice(-maxMessagesOnWire).reverse()) {
       const along = progress * (path.length - 2)
       const [[x, y], [nextX, nextY]] = [path[Math.floor(along)], path[Math.floor(along) + 1]] as [Point, Point]
       const gutter = rightOf((from.column < to.column ? from : to).rect)

@@ -5,6 +5,7 @@ import { layOut, layOutPage, layOutRing, nodeAt } from "#board"
 import { clone } from "#kit"
 import { scriptCardInSteps } from "#report"
 import { type Input, Run, scenarioOf } from "#run"
+import { Kind } from "#sim"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, playing, withoutStacks } from "../../systems/play.ts"
@@ -26,11 +27,22 @@ const at = (name: string, seconds: number, more: Partial<Input> = {}) => {
 describe("the board of replication", () => {
   const before = at("replication/lost-write", 1.9)
 
-  it("counts the writes that only the primary has, and labels those that move", () => {
+  it("counts and labels the writes that only the primary has", () => {
     expect(textOf(before, 80, 21)).toContain("15 acknowledged = 12 safe + 3 only on n1 + 0 lost")
-    expect(textOf(before, 80, 21)).toContain("○w13 ○w14 ○w15")
-    const labels = layOut(before, 80, 21).marks.flatMap((mark) => (mark.kind === "message" ? mark.text : []))
-    expect(labels).toEqual(expect.arrayContaining(["w12", "w15"]))
+    expect(textOf(before, 80, 21)).toMatch(/w13 w14 w15┃\n.* at risk ───\n/)
+  })
+
+  it("aligns logs that are far apart, draws a partition as a line, and marks only a broken link", () => {
+    const given = { size: { nodes: 5 }, faults: faults("partition:n1+n3|n2+n4+n5@800+3s,cut:n4->n5@1s+2s") }
+    const text = textOf(at("replication/failover", 2.9, given), 80, 21)
+    const rows = text
+      .split("\n")
+      .filter((line) => /┃|╌/.test(line))
+      .slice(1)
+    expect(rows.map((line) => /n\d|partition/.exec(line)?.[0])).toEqual(["n1", "n3", "partition", "n2", "n4", "n5"])
+    expect(new Set(rows.toSpliced(2, 1).map((line) => line.search(/w18/) + 1 || line)).size).toBe(1)
+    expect(rows[0]).toMatch(/pre-vote +1 +●●○○○/)
+    expect(text.match(/✗[←→]+n\d/g)).toEqual(["✗→n5", "✗←n4"])
   })
 
   it("names the writes that a failover loses, and the state of each node in words", () => {
@@ -42,7 +54,7 @@ describe("the board of replication", () => {
     expect(text).toMatch(/\+ 3 lost/)
     expect(text).toMatch(/without w13, w14, w15/)
     expect(text).toMatch(/n1 .* DOWN/)
-    expect(text).toMatch(/n3 .* CUT OFF/)
+    expect(text).toMatch(/partition.*\n.*n3 .*\n.* CUT OFF/)
   })
 
   it("says when there is no majority, and what is still down after a recovery", () => {
@@ -51,7 +63,7 @@ describe("the board of replication", () => {
     const [without, healed, whole] = [upTo(1.6), upTo(1.71), upTo(2.11)]
     expect(textOf(without, 120, 37)).toContain("no majority: writes cannot be acknowledged")
     expect(textOf(without, 80, 21)).toContain("no majority")
-    expect(textOf(without, 120, 37)).toMatch(/n1 ━+ DOWN/)
+    expect(textOf(without, 120, 37)).toMatch(/n1 +DOWN/)
     expect(textOf(healed, 120, 37)).not.toContain("no majority")
     expect(healed.captions).toContainEqual(
       expect.objectContaining({ text: "The partition heals. n1 is still down.", colour: "warn" }),
@@ -69,10 +81,38 @@ describe("the board of replication", () => {
 
   it("finds each node under its name", () => {
     const layout = layOut(before, 80, 21)
-    const titles = layout.marks.filter((mark) => mark.kind === "text").filter(({ text }) => /^ [nc]\d $/.test(text))
-    expect(titles.map(({ x, y }) => nodeAt(layout, x, y + 1))).toEqual(before.order)
+    const titles = layout.marks.filter((mark) => mark.kind === "text").filter(({ text }) => /^ [nc]\d$/.test(text))
+    expect(titles.map(({ x, y }) => nodeAt(layout, x + 10, y))).toEqual(before.order)
     expect(nodeAt(layout, 0, 0)).toBeUndefined()
   })
+})
+
+describe("the strip of requests", () => {
+  const stripOf = (boards: ReturnType<typeof at>) => /requests served (.*)/.exec(textOf(boards, 80, 21))?.[1]
+
+  it("has a dip during a failover, and none without a fault", () => {
+    expect(stripOf(at("replication/failover", 2.9, { faults: faults("crash:n1@900+1s") }))).toMatch(/▆[▁-▅✗]+▆/)
+    expect(stripOf(at("replication/failover", 2.9, { faults: [] }))).toMatch(/^[▆·]+ +0 overdue, 0 failed/)
+  })
+
+  it("shows calls that hang, and so does the time line", () => {
+    const boards = at("queue/broker-crash", 0.7, { faults: faults("isolate:c1@300+2s") })
+    expect([stripOf(boards), boards.health]).toEqual([expect.stringContaining("1 overdue"), "warn"])
+  })
+})
+
+it("a message that has arrived is never drawn on its way", () => {
+  const scenario = playing("cluster").named("region-lost")
+  const run = runUpTo(scenario, scenario.script(1), 2500)
+  const arrivals = new Map(Array.from(run.trace, ({ kind, n, at }) => [kind === Kind.deliver ? n : -1, at]))
+  const resting = new Map<number, string>()
+  for (let now = 500_000; now < 700_000; now += 20_000)
+    for (const mark of layOut(boardsAt(run, now), 120, 37).marks) {
+      if (mark.kind !== "message" || (arrivals.get(mark.id) ?? Infinity) > now) continue
+      expect(String(mark.exact)).toBe(resting.get(mark.id) ?? String(mark.exact))
+      resting.set(mark.id, String(mark.exact))
+    }
+  expect(resting.size).toBeGreaterThan(2)
 })
 
 describe("the board of the projections", () => {
