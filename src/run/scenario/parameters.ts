@@ -43,20 +43,22 @@ export const changedParametersOf = (scenario: Scenario, size: ParameterValues = 
   parametersOf(scenario).flatMap(({ name, value }) => ((size[name] ?? value) === value ? [] : `${name}=${size[name]}`))
 
 /**
- * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones, or with a
- * backlog of calls that outlasts it, the recovery phase lasts at least the default time plus the `recoveryMillis` of its systems.
+ * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones, the recovery
+ * phase lasts at least the default time plus the `recoveryMillis` of its systems. After a long run, a backlog gets that time too, but
+ * no longer than it took to build up.
  */
 export const horizonOf = (scenario: Scenario, { size, operations, calmAt, until }: Input): number => {
   const calls = operations.map(({ call }) => call as { readonly _tag: string })
-  const millisWith = (size: ParameterValues, given = calls) =>
+  const millisWith = (size: ParameterValues) =>
     resolveParts(scenario, { design: {}, size }).reduce(
-      (sum, { system, parameters }) => sum + (system.recoveryMillis?.(parameters, given) ?? 0),
+      (sum, { system, parameters }) => sum + (system.recoveryMillis?.(parameters, calls) ?? 0),
       0,
     )
   const millis = millisWith(size)
   const needed = calmAt + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
-  const hasBacklog = millis - millisWith(size, []) > Math.max(defaultStormOptions.settleMillis, (until - calmAt) / 1000)
-  return millis > millisWith({}) || hasBacklog ? Math.max(until, Math.min(needed, maxRunMicros)) : until
+  const isLong = calmAt > 1000 * defaultStormOptions.settleMillis
+  const forBacklog = isLong ? calmAt + Math.min(calmAt, 1000 * Math.ceil(millis)) : 0
+  return Math.max(until, Math.min(millis > millisWith({}) ? needed : forBacklog, maxRunMicros))
 }
 
 /** Describes anything that the script refers to but that does not exist with these parameter values. */
