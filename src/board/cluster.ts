@@ -55,7 +55,7 @@ const cutsOff = ["partition", "isolate", "sever"]
 export const regionalFaults: Readonly<Record<string, FaultKind>> = { crash: "power", isolate: "sever" }
 
 export const initialState = () => ({
-  health: new Map<string, "up" | "down" | "frozen">(),
+  health: new Map<string, "up" | "down" | "paused">(),
   /** The active faults, by the index of their entry. */
   faults: new Map<number, Fault>(),
   /** By client: the start of the pending call, and whether the last call succeeded. */
@@ -125,13 +125,13 @@ export class Cluster implements ClusterState {
     return kind === "isolate" ? [target] : []
   }
 
-  /** What is wrong with a node, in capitals: DOWN, FROZEN, CUT OFF or the name of another fault. */
+  /** What is wrong with a node, in capitals: DOWN, PAUSED, ISOLATED or the name of another fault. */
   troubleOf(node: string): string | undefined {
     const health = this.state.health.get(node)
-    if (health === "down" || health === "frozen") return health.toUpperCase()
+    if (health === "down" || health === "paused") return health.toUpperCase()
     const { id = "", region } = this.members.get(node) ?? {}
     const faults = [...this.state.faults.values()]
-    if (faults.some((fault) => this.#cutOffBy(fault).includes(id))) return "CUT OFF"
+    if (faults.some((fault) => this.#cutOffBy(fault).includes(id))) return "ISOLATED"
     const other = faults.find(({ kind, target }) =>
       kind === "degrade" ? target === region : (linkEnds(target)?.find((end) => end !== "*") ?? target) === id,
     )
@@ -177,7 +177,7 @@ export class Cluster implements ClusterState {
 
   /** Reports a recovery, and names the nodes that are still unavailable. It is green only if there are none. */
   #sayRecovery(text: string): void {
-    const remaining = ["DOWN", "FROZEN", "CUT OFF"].flatMap((trouble) => {
+    const remaining = ["DOWN", "PAUSED", "ISOLATED"].flatMap((trouble) => {
       const ids = [...this.members.values()].flatMap(({ id, name }) => (this.troubleOf(name) === trouble ? id : []))
       const subject = ids.length > maxNamed ? `${ids.length} nodes` : listed(ids)
       return ids.length === 0 ? [] : `${subject} ${ids.length === 1 ? "is" : "are"} still ${trouble.toLowerCase()}.`
@@ -257,8 +257,8 @@ export class Cluster implements ClusterState {
       if (isNews) this.say(`${id} ${what}.`, "bad")
       health.set(name, "down")
     } else if (kind === Kind.pause) {
-      this.say(`${id} freezes.`, "warn")
-      health.set(name, "frozen")
+      this.say(`${id} pauses.`, "warn")
+      health.set(name, "paused")
     }
   }
 

@@ -80,7 +80,7 @@ const drawFields = (scene: BoxContext, row: LogRow, side: readonly LogRow[], { x
   )
   const remarks: readonly TextSpan[] = [
     ...(links === "" ? [] : [[links, "bad", "bold"] as const]),
-    ...(trouble === undefined || trouble === "DOWN" || (links !== "" && trouble !== "FROZEN")
+    ...(trouble === undefined || trouble === "DOWN" || (links !== "" && trouble !== "PAUSED")
       ? []
       : [badgeOf(trouble)]),
     ...(remark === undefined ? [] : [remark]),

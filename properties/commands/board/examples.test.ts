@@ -54,7 +54,7 @@ describe("the board of replication", () => {
     expect(text).toMatch(/\+ 3 lost/)
     expect(text).toMatch(/without w13, w14, w15/)
     expect(text).toMatch(/n1 .* DOWN/)
-    expect(text).toMatch(/partition.*\n.*n3 .*\n.* CUT OFF/)
+    expect(text).toMatch(/partition.*\n.*n3 .*\n.* ISOLATED/)
   })
 
   it("says when there is no majority, and what is still down after a recovery", () => {
@@ -136,7 +136,7 @@ describe("the board of the projections", () => {
   it("keeps the title of a group while a member is selected, and reports its fault once", () => {
     const text = textOf(boards, 120, 37, { selected: "c1" })
     expect(text).toContain("▸ clients")
-    expect(text.match(/CUT OFF/g)).toHaveLength(1)
+    expect(text.match(/ISOLATED/g)).toHaveLength(1)
   })
 })
 

@@ -8,7 +8,7 @@ import { scenarioNamed } from "#scenarios"
 /** For the verb that starts a fault: its kind, the verb that ends it, and the keys that do either in the terminal UI. */
 const verbs = {
   Crash: { kind: "crash", undo: "restart", keys: ["x"] },
-  Freeze: { kind: "pause", undo: "resume", keys: ["z"] },
+  Pause: { kind: "pause", undo: "resume", keys: ["z"] },
   Isolate: { kind: "isolate", undo: "reconnect", keys: ["c"] },
   Partition: { kind: "partition", undo: "reconnect", keys: ["f", "p"] },
 }

@@ -36,7 +36,7 @@ describe("a frame", () => {
 
   it.each([
     ["just broken", "✗ acknowledged-writes-survive is violated", "DOWN", "3 lost", "‖ 2.87 s"],
-    ["five nodes in a storm", "FROZEN", "CUT OFF", "▸ 2.90 s"],
+    ["five nodes in a storm", "PAUSED", "ISOLATED", "▸ 2.90 s"],
     ["a run that is over", "■ "],
   ] as const)("of %s shows its state in glyphs and text, not only in colours", { tags: "slow" }, (name, ...texts) => {
     const frame = frameOf(sceneOf(name), 120, 40)

@@ -130,7 +130,7 @@ describe.for([
 
   it("crash, isolate and heal whole regions, and single nodes in a zoom", () => {
     const { press, active } = open()
-    expect(press("down", "x", "down", "c", "right")).toMatch(/us-west[ ─]+is DOWN.*eu-west[ ─]+is CUT OFF/s)
+    expect(press("down", "x", "down", "c", "right")).toMatch(/us-west[ ─]+is DOWN.*eu-west[ ─]+is ISOLATED/s)
     expect(active()).toEqual(["power:us-west", "sever:eu-west"])
     press("h", "right", "4", "x", "right")
     expect(active()).toEqual(["crash:b3"])

@@ -135,7 +135,7 @@ export class LessonPanel {
 /** The instructions for injecting a fault of this family with the page's controls. */
 const faultInstructions = (family: FaultFamily | undefined): string => {
   if (family === "network") return "Click a node to isolate it, and again to reconnect it."
-  return "Click a node to crash it, and again to restart it. To isolate or freeze it instead, use the menu below the cluster."
+  return "Click a node to crash it, and again to restart it. To isolate or pause it instead, use the menu below the cluster."
 }
 
 /** Adapts the viewer to the display interface that the tutor drives. */

@@ -15,7 +15,7 @@ interface Tool {
 export const tools: readonly [Tool, ...Tool[]] = [
   { kind: "crash", label: "crash or restart it" },
   { kind: "isolate", label: "isolate or reconnect it" },
-  { kind: "pause", label: "freeze or resume it" },
+  { kind: "pause", label: "pause or resume it" },
   { kind: "partition", label: "partition it from the servers" },
   { kind: "slow-cpu", label: "slow it down 10×", value: "=10x" },
   { kind: "skew", label: "set its clock 500 ms ahead", value: "=+500ms" },

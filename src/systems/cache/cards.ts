@@ -220,7 +220,7 @@ export const missedInvalidation: CardSpec = {
           title: "the score in local caches, and on one user's screen",
           from: 1,
           to: 6,
-          bands: run.bands("web3 and web7 are cut off"),
+          bands: run.bands("web3 and web7 are isolated"),
         },
         {
           database: databaseLane(run, key, 1),

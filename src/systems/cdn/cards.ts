@@ -138,7 +138,7 @@ export const outage: CardSpec = {
   headings: ["The origin renders every page", "The origin caches and sheds"],
   views: (run, { problem }) => {
     const { node: origin, at: peak } = busiestOrigin(problem)
-    const frame = { from: 3, to: 18, bands: run.bands("edge is cut off").slice(0, 1) }
+    const frame = { from: 3, to: 18, bands: run.bands("edge is isolated").slice(0, 1) }
     // Each report covers the second before it.
     const load = (source: "edges" | "users") =>
       run

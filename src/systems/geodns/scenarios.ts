@@ -224,7 +224,7 @@ const splitBrain = defineScenario({
   about: ["one-active-region-per-epoch"],
   opening: {
     at: 3_900_000,
-    question: "us-west and ap-southeast are cut off. How many regions take orders?",
+    question: "us-west and ap-southeast are partitioned. How many regions take orders?",
     selects: "us-west",
   },
   card: cards.splitBrain,

@@ -12,7 +12,7 @@ import { Cell, Row, Span } from "./text.tsx"
 
 const states = {
   up: [glyphs.alive, "", "ok"],
-  paused: [glyphs.paused, " frozen", "warn"],
+  paused: [glyphs.paused, " paused", "warn"],
   stopping: [glyphs.paused, " stopping", "warn"],
   down: [glyphs.down, " down", "bad"],
 } as const

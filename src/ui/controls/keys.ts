@@ -144,9 +144,9 @@ export const bindings: readonly Binding[] = [
     act: (controller) => controller.overlays.open(memberMenu(controller)),
   }),
   byHand("|", "split", { act: (controller) => controller.overlays.open(partitionMenu(controller)) }),
-  faultBinding("crash", "crash", "crash, cut off or freeze the node; again: end that fault"),
-  faultBinding("isolate", "cut off"),
-  faultBinding("pause", "freeze"),
+  faultBinding("crash", "crash", "crash, isolate or pause the node; again: end that fault"),
+  faultBinding("isolate", "isolate"),
+  faultBinding("pause", "pause node"),
   {
     group: "faults",
     keys: ["h"],

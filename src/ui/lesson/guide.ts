@@ -147,9 +147,9 @@ const faultKeysOf = (
   { node: { id, client }, focus: { region } }: Controller,
 ): string => {
   if (region !== undefined) return `x crashes all of ${region}, c isolates it`
-  if (client && family === "node") return `${id} is a client, so select a server. x crashes it, z freezes it`
+  if (client && family === "node") return `${id} is a client, so select a server. x crashes it, z pauses it`
   if (client || family === "network") return `c isolates ${id}`
-  return `x crashes ${id}, z freezes it${family === "node" ? "" : ", c isolates it"}`
+  return `x crashes ${id}, z pauses it${family === "node" ? "" : ", c isolates it"}`
 }
 
 /** The tutor's `RunDisplay`, implemented by a controller. */

@@ -28,7 +28,7 @@ it("the view stays after a fault, with the same axes and the data of the new run
   const server = controller.node.id
   wait(press(controller, "z"), 200)
   const [after] = controller.scene().views
-  expect(textOf(controller, 80, 24)).toContain(`${server} frozen`)
+  expect(textOf(controller, 80, 24)).toContain(`${server} paused`)
   expect(after).toMatchObject({ kind: "chart", title: before?.kind === "chart" && before.title })
   expect(after?.kind === "chart" && after.layers).not.toEqual(before?.kind === "chart" && before.layers)
 })
