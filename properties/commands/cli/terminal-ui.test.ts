@@ -59,9 +59,7 @@ describe("the terminal UI", () => {
     expect(screen.text().replaceAll("\n", "")).toContain(token)
   })
 
-  it("runs programs that await promises: up to --at, after a manual fault, and to the end", {
-    tags: "thorough",
-  }, async () => {
+  it("runs programs that await promises: up to --at, after a manual fault, and to the end", async () => {
     const entering = scenarioOf(turnstile)
     const encoded = encodeToken(entering.script(1), "", entering) ?? ""
     using screen = open([
@@ -81,7 +79,16 @@ describe("the terminal UI", () => {
     expect(screen.text()).toContain("turnstile/storm, seed 1, 2.000 s: holds")
   })
 
-  it("falls back to text in a dumb terminal, in CI and with a screen reader", { tags: "thorough" }, async () => {
+  it("runs a service whose first promise comes after the screen has opened", async () => {
+    using screen = open(["run", "bank/storm", "--load", "demos/services/bank/simulation.ts", "--tui"])
+    await screen.until("space play", 120_000)
+    screen.press(" ")
+    await screen.until("✔ holds so far")
+    screen.press("q")
+    expect(await screen.ended).toMatchObject({ code: 0 })
+  })
+
+  it("falls back to text in a dumb terminal, in CI and with a screen reader", async () => {
     for (const env of [{ TERM: "dumb" }, { CI: "1" }, { INK_SCREEN_READER: "1" }]) {
       using screen = open([], { env })
       const { code, mainScreen } = await screen.ended

@@ -15,7 +15,7 @@ import {
   type Scenario,
   type ScriptCall,
   sequence,
-  withinTime,
+  withinEvents,
 } from "#run"
 import { Kind } from "#sim"
 
@@ -293,7 +293,9 @@ describe("the computation", () => {
     expect([...cardInSteps(result)].length).toBeGreaterThan(5)
   })
 
-  it("stops when the time is up", () => {
-    expect(withinTime(-1, () => cardOf(result))).toBeUndefined()
+  it("stops when its budget of events is used up, however fast the machine is", () => {
+    expect(withinEvents(-1, () => cardOf(result))).toBeUndefined()
+    expect(withinEvents(result.events, () => cardOf(result))?.fix).toBeUndefined()
+    expect(withinEvents(100 * result.events, () => cardOf(result))).toEqual(cardOf(result))
   })
 })

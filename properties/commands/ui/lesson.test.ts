@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import { Guide } from "../../../src/ui/lesson/guide.ts"
-import { isThorough, sample } from "../../support/thorough/scale.ts"
+import { sample } from "../../support/thorough/scale.ts"
 import { lessonFrameOf } from "../../tools/headless.ts"
 import { hinted, isExpensive } from "../lessons/hints.ts"
 
@@ -80,7 +80,7 @@ describe("a challenge", () => {
     hinted.filter((each) => !isExpensive(each)),
     4,
   )
-  for (const { lesson, pauses, nodes, keys, starts, ends } of isThorough ? hinted : cheap)
+  for (const { lesson, pauses, nodes, keys, starts, ends } of cheap)
     it(`of ${lesson.name} is won by keys alone, at its pauses, on nodes that are drawn`, { tags: "slow" }, () => {
       const { guide, press, screen, until, notes } = open(lesson)
       const actsAt = [starts, ends].map(([from, to]) => pauses.find((at) => from <= at && at <= to))

@@ -1,7 +1,6 @@
 /** Checks how a scenario opens in the terminal UI. */
 import { expect } from "vitest"
 import type { Scenario } from "#run"
-import { isThorough } from "../../support/thorough/scale.ts"
 import { openScenario, press, settle, textOf } from "./scenes.ts"
 
 const sizes = [
@@ -18,7 +17,7 @@ const wordsOf = (text: string): string => text.replace(/\s+/g, " ")
 export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => {
   const { name, opening, expects, about, needsFault } = scenario
   // A session generates all its calls when it opens, so a short one opens faster. Without a clock, the card is not awaited.
-  const lasts = isThorough ? undefined : Math.max(180_000_000, 2 * scenario.script(1).calmAt)
+  const lasts = Math.max(180_000_000, 2 * scenario.script(1).calmAt)
   const controller = openScenario(name, { lasts }, isRunToEnd ? {} : { now: undefined })
   const { mode, board, violations } = controller.scene()
   const question = board.caption?.text ?? ""

@@ -1,5 +1,5 @@
 /** Finds out whether a violation depends on the model of the disk, by repeating the run with the other model. */
-import { ifTimeAllows, inPart, type RunResult, run } from "#run"
+import { ifBudgetAllows, inPart, type RunResult, run } from "#run"
 import { Kind } from "#sim"
 import type { DiskModel } from "#world"
 import type { Finding } from "../finding.ts"
@@ -36,7 +36,7 @@ export const diskDependenceOf = (
   const model = part.system.disk ?? "posix"
   const system = { ...part.system, disk: model === "posix" ? "ext4" : "posix" } as const
   const other = { ...scenario, parts: { ...scenario.parts, [as]: { ...part, system } } }
-  const rerun = mayRerun ? ifTimeAllows(() => run(other, input, { keep: "nothing", only: invariant })) : undefined
+  const rerun = mayRerun ? ifBudgetAllows(() => run(other, input, { keep: "nothing", only: invariant })) : undefined
   const passes = rerun?.invariants.every((each) => inPart(each.part, each.name) !== invariant || !each.violation)
   if (part.system.disk === undefined && !passes) return undefined
   const paths = [...new Set(losses.flatMap((loss) => loss.paths))]

@@ -3,7 +3,7 @@
  */
 
 import { formatLikelyCause } from "#explore"
-import { formatInstant, ifTimeAllows, inPart, type RunResult, run } from "#run"
+import { formatInstant, ifBudgetAllows, inPart, type RunResult, run } from "#run"
 import { diff } from "../diff/diff.ts"
 import { formatSharedEntry } from "../diff/format.ts"
 import { diffRowsOf, firstSignificantRow } from "../diff/rows.ts"
@@ -32,7 +32,7 @@ export const livenessCutoffOf = (
   if (alone) return { ended: "time" }
   const until = input.calmAt + extensionFactor * (input.until - input.calmAt)
   const options = { keep: "nothing", digest: false, only: inPart(part, name), budget: events + maxExtraEvents } as const
-  const longerRun = ifTimeAllows(() => run(scenario, { ...input, until }, options))
+  const longerRun = ifBudgetAllows(() => run(scenario, { ...input, until }, options))
   if (longerRun === undefined) return { ended: "time" }
   const { invariants, virtualMicros: at } = longerRun
   return { ended: "time", later: { at, isTrue: invariants.some(({ verdict }) => verdict === "holds") } }

@@ -35,7 +35,7 @@ export const invariantToExplain = (result: RunResult): string | undefined => {
   return violations.find((name) => result.scenario.about.includes(name)) ?? violations[0]
 }
 
-/** Finds the cause and the fix. It returns undefined if the input does not violate the invariant, or if the time is up. */
+/** Finds the cause and the fix. It returns undefined if the input does not violate the invariant, or if the event budget is used up. */
 export function* analyse(
   rerunner: Rerunner,
   input: Input,

@@ -3,7 +3,7 @@ import {
   builtInInvariants,
   type Input,
   inPart,
-  isTimeUp,
+  isOverBudget,
   type Recording,
   type RunOptions,
   type RunResult,
@@ -41,7 +41,7 @@ export const violationsOf = ({ invariants }: RunResult): readonly string[] =>
     .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))
     .map(({ part, name }) => inPart(part, name))
 
-/** Each method returns undefined if the time limit (`withinTime`) ends its run. */
+/** Each method returns undefined if the event budget (`withinEvents`) ends its run. */
 export class Rerunner {
   readonly scenario: Scenario
   /** The number of runs so far, and of their events. */
@@ -96,7 +96,7 @@ export class Rerunner {
 
   *#run(input: Input, options: RunOptions, within = inBatch): Steps<RunResult | undefined> {
     const steps = runInSteps(this.scenario, input, options, eventsPerStep)
-    while (!isTimeUp()) {
+    while (!isOverBudget()) {
       const { done, value } = within(() => steps.next())
       yield
       if (done !== true) continue

@@ -155,6 +155,6 @@ export interface Card {
   /** The time of the violation, or else the end of the script. */
   readonly decidedAt: number
   readonly problem: CardSide
-  /** It is missing if no correct design passes the same input, or if the time limit ended the search. */
+  /** It is missing if no correct design passes the same input, or if the event budget ended the search. */
   readonly fix?: CardSide | undefined
 }

@@ -33,6 +33,11 @@ const emptyQueue = (): boolean => {
   return isEmpty
 }
 
+/** Lets all later runs await promises from their start. It is for a caller that cannot retry a run, because it is already showing it. */
+export const expectPromises = (): void => {
+  areNeeded = true
+}
+
 /** Whether a run that starts here can await promises. */
 export const mayWait = (): boolean => areNeeded && watched === undefined && emptyQueue()
 

@@ -1,7 +1,7 @@
 /** A long computation that runs in slices between frames, so that the UI stays responsive. */
 
-/** The time that one frame may spend on it, in milliseconds. The rest of the frame is for painting and for keys. */
-const sliceMillis = 30
+/** The length of a slice in milliseconds, which is how long a key may have to wait. */
+const sliceMillis = 8
 
 /** The number of steps in one frame if there is no clock. */
 const sliceSteps = 10
@@ -27,8 +27,8 @@ export class SlicedComputation<A> {
   }
 
   /** Computes one slice. `now` is the wall clock in milliseconds. */
-  work(now: (() => number) | undefined, millis = sliceMillis): void {
-    const deadline = (now?.() ?? 0) + millis
+  work(now: (() => number) | undefined): void {
+    const deadline = (now?.() ?? 0) + sliceMillis
     const hasTime = (steps: number) => (now === undefined ? steps < sliceSteps : now() < deadline)
     for (let steps = 0; this.isWorking && hasTime(steps); steps++) this.step()
   }

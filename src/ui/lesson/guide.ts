@@ -95,9 +95,11 @@ export class Guide {
     this.#stage.resize({ width, height })
   }
 
-  /** Precomputes a slice of the runs that later steps need. Returns whether work remains. */
+  /** Computes a slice of what the screen waits for, or else of the runs that later steps need. Returns whether work remains. */
   work(): boolean {
-    return this.#tutor.work()
+    const isSummaryAwaited = this.#tutor.step === "summary" && this.#summary.isWorking
+    if (isSummaryAwaited) this.#summary.work(this.#now)
+    return isSummaryAwaited || this.#stage.controller.work() || this.#tutor.work()
   }
 
   press(key: string): void {

@@ -132,7 +132,7 @@ export class Presenter {
 
   /** Precomputes a slice of the runs that later steps need. Returns whether work remains. */
   work(): boolean {
-    return this.#shown instanceof Guide && this.#shown.work()
+    return this.#shown?.work() ?? false
   }
 
   resize(width: number, height: number): void {

@@ -10,9 +10,9 @@ const stepOf = (controller: Controller) => controller.scene().board.caption?.lab
 describe("the card of a crash that the user injects", { shuffle: false }, () => {
   let controller: Controller
   beforeAll(() => {
-    // This clock advances by 10 ms whenever it is read, so a frame has time for a few steps only.
+    // This clock advances by 1 ms whenever it is read, so a frame has time for a few steps only.
     let clock = 0
-    controller = wait(press(openScenario("replication/lost-write", {}, { now: () => 10 * clock++ }), "x"), 10_000)
+    controller = wait(press(openScenario("replication/lost-write", {}, { now: () => clock++ }), "x"), 10_000)
   })
 
   it("is computed over several frames while the board shows the loss, and then stops the animation", () => {

@@ -324,6 +324,51 @@ describe("navigation", () => {
   })
 })
 
+it("the scenario menu starts with the cluster and the main systems, and has only their storms", () => {
+  const { items } = menu(press(openScenario(first), "p"))
+  const main = ["cluster", "replication", "ring", "dynamo", "queue", "projection", "geodns"]
+  expect(items.flatMap(({ label, isHeading }) => (isHeading ? label : [])).slice(0, 7)).toEqual(main)
+  expect(items.flatMap(({ label }) => /^(.*)\/storm$/.exec(label)?.[1] ?? [])).toEqual(main)
+})
+
+it("a fault has the same name on its key as in the menu", () => {
+  const { items } = menu(press(openScenario(first), "f"))
+  for (const key of "xcz") {
+    const { hint } = bindings.find(({ keys }) => keys.includes(key)) ?? expect.fail()
+    for (const text of [hint, helpLines().join()]) expect(text).toContain(items.find((item) => item.key === key)?.label)
+  }
+})
+
+describe("a card that takes long", () => {
+  /** While `isSlow`, each reading of the clock uses up a slice, so the card makes no progress. */
+  const openSlowly = (key: string) => {
+    const clock = { isSlow: true, millis: 0 }
+    const now = () => (clock.millis += clock.isSlow ? 100 : 0)
+    const controller = press(openScenario("row-locks/deadlock", {}, { now }), key)
+    const { at } = controller.session
+    for (let frames = 0; frames < 5; frames++) controller.frame(100)
+    return { controller, clock, played: controller.session.at - at }
+  }
+
+  it.each(["space", "x"])("does not delay the run after %s", (key) => {
+    const { controller, played } = openSlowly(key)
+    expect([played > 0, controller.work(), controller.scene().page]).toEqual([true, true, "board"])
+  })
+
+  it("still has all its steps shown, even if the run has passed them", { tags: "slow" }, () => {
+    const { controller, clock } = openSlowly("space")
+    const prompt = settle(startScenario("row-locks/deadlock"))
+    wait(controller, 10_000)
+    expect(controller.session.at).toBeGreaterThan(prompt.session.at)
+    clock.isSlow = false
+    const shownBy = (each: Controller) => [settle(each).session.at, each.scene().board.caption, each.scene().card]
+    for (let steps = 0; steps < 4; steps++) {
+      expect(shownBy(controller)).toEqual(shownBy(prompt))
+      for (const each of [controller, prompt]) press(each, "space")
+    }
+  })
+})
+
 describe("random keys", () => {
   const key = fc.oneof(
     { weight: 8, arbitrary: fc.constantFrom(...bindings.flatMap(({ keys }) => keys)) },

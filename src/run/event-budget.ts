@@ -1,0 +1,41 @@
+/**
+ * A budget for the extra runs of a report, which omits what exceeds it. It counts simulated events, so a report is the same on every
+ * machine.
+ */
+class OverBudget extends Error {}
+
+let remaining = Number.POSITIVE_INFINITY
+
+export const hasBudget = (): boolean => remaining !== Number.POSITIVE_INFINITY
+
+export const isOverBudget = (): boolean => remaining < 0
+
+export const spendEvents = (events: number): void => {
+  if (hasBudget()) remaining -= events
+}
+
+/** Throws if the budget is used up. `ifBudgetAllows` catches that error. */
+export const checkBudget = (): void => {
+  if (isOverBudget()) throw new OverBudget()
+}
+
+/** Calls a function, and limits the runs inside it to about this many events in all. */
+export const withinEvents = <A>(events: number, work: () => A): A => {
+  const before = remaining
+  remaining = events
+  try {
+    return work()
+  } finally {
+    remaining = before
+  }
+}
+
+/** Calls a function that executes runs. Returns undefined if they exceed the budget. */
+export const ifBudgetAllows = <A>(work: () => A): A | undefined => {
+  try {
+    return work()
+  } catch (error) {
+    if (error instanceof OverBudget) return undefined
+    throw error
+  }
+}
