@@ -19,8 +19,8 @@ export interface Model<Scene> {
   readonly hasQuit: boolean
 }
 
-/** Ink lays out and encodes the whole screen for each frame. At this rate, that takes about a quarter of a core. */
-const fps = 15
+/** Ink lays out and encodes the whole screen for each frame. At this rate, the largest board takes about a third of a core. */
+const fps = 12
 /** A longer gap between frames, such as after Ctrl+Z, does not skip what was about to be shown. */
 const maxFrameMillis = 250
 

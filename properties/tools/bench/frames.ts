@@ -6,7 +6,7 @@ import { Session } from "../../../src/ui/session/session.ts"
 import { assertCount, type Effort, median, medianRatio, sideBySide, type Workload } from "./measure.ts"
 import type { Table } from "./table.ts"
 
-const [width, height, frameMillis] = [120, 40, 67]
+const [width, height, frameMillis] = [120, 40, 83]
 
 /** A frame of the cluster may cost this many frames of the replicated log. It is a requirement, and not a measured ratio. */
 const limit = 2
