@@ -2,13 +2,12 @@
 import { existsSync, readFileSync } from "node:fs"
 import { setTimeout } from "node:timers/promises"
 import * as fc from "fast-check"
-import { afterAll, beforeEach, expect } from "vitest"
-import { isSpecification, runs, seed } from "./thorough/scale.ts"
+import { afterAll, beforeEach } from "vitest"
+import { seed } from "./thorough/scale.ts"
 
-// A specification imports no test helpers, so it gets its number of runs here. Other files start from fast-check's default.
+// Each file starts from fast-check's default number of runs, also after a specification has changed it.
 const { numRuns: _, ...parameters } = fc.readConfigureGlobal()
-const isScaled = isSpecification(expect.getState().testPath ?? "")
-fc.configureGlobal({ ...parameters, seed, ...(isScaled && { numRuns: runs(10) }) })
+fc.configureGlobal({ ...parameters, seed })
 
 const stat = "/proc/self/stat"
 const hasStat = existsSync(stat)

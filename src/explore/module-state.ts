@@ -5,7 +5,20 @@
  */
 import { readFileSync } from "node:fs"
 import { basename, relative } from "node:path"
-import { type Input, realServersOf, run, type Scenario } from "#run"
+import * as Result from "effect/Result"
+import {
+  type Input,
+  isKnownByName,
+  type RunResult,
+  realServersOf,
+  replayCommand,
+  run,
+  type Scenario,
+  scenarioOfSetup,
+  userFileOf,
+  withLoadFlags,
+  withSetup,
+} from "#run"
 
 export interface ModuleState {
   readonly name: string
@@ -134,6 +147,22 @@ const testFile = /\.(?:test|spec)\.\w+$/
 /** The `--load` arguments for a user's scenario, relative to the working directory. */
 export const filesToLoad = ({ file }: Scenario): readonly string[] =>
   file === undefined || testFile.test(file) ? [] : [relative("", file)]
+
+/** The `--load` arguments with which another process replays a run. Undefined if it cannot, because a test file defines a system. */
+export const filesToReplay = (scenario: Scenario): readonly string[] | undefined => {
+  const sources = isKnownByName(scenario) ? [scenario] : Object.values(scenario.parts).map(({ system }) => system)
+  const files = [...new Set(sources.flatMap((each) => userFileOf(each) ?? []))]
+  return files.some((file) => testFile.test(file)) ? undefined : files.map((file) => relative("", file))
+}
+
+/** The command, with its `--load` flags, that replays a run in another process. Undefined if there is none. */
+export const portableCommand = (result: RunResult, invariant?: string): string | undefined => {
+  const { scenario } = result
+  const input = withSetup(scenario, result.input)
+  if (input.setup && Result.isFailure(scenarioOfSetup(input, [{ ...scenario, name: "" }]))) return undefined
+  const [command, load] = [replayCommand(result, invariant), filesToReplay(scenario)]
+  return command && load && withLoadFlags(command, load)
+}
 
 /** Runs an input, and returns a function that runs it again and reports whether the result is unchanged. */
 export const determinismCheck = (scenario: Scenario, input: Input): (() => boolean) => {

@@ -1,5 +1,6 @@
 /** Formats a run as text: a timeline of its key events, the verdicts of its invariants, and its metrics. */
 
+import { filesToReplay } from "#explore"
 import {
   asciiOnly,
   changedParametersOf,
@@ -219,7 +220,10 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
       ? ["This scenario needs a fault: inject one with --faults or in --tui, or let shake find one."]
       : []),
     `${signs[result.verdict]} ${result.verdict} after ${formatInstant(result.virtualMicros)} ms, digest ${result.digest}`,
-    ...(options.reported === undefined ? [replayLine(result, options.load ?? [])] : []),
+    ...(options.reported === undefined ? replayLines(result, options.load) : []),
   ].map(printable)
   return options.ascii === true ? asciiOnly(lines) : lines
 }
+
+const replayLines = (result: RunResult, load = filesToReplay(result.scenario)): readonly string[] =>
+  load === undefined ? [] : [replayLine(result, load)]

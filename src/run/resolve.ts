@@ -91,7 +91,7 @@ export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, 
 
 /** Applies design overrides to an input. An unknown choice or value yields a one-line error. */
 export const applyDesign = (
-  scenario: Scenario,
+  scenario: Pick<Scenario, "parts">,
   input: Input,
   design: Design,
 ): { readonly _tag: "ok"; readonly input: Input } | { readonly _tag: "bad"; readonly line: string } => {
@@ -110,7 +110,7 @@ export const applyDesign = (
 }
 
 /** Checks an input's design and parameters against a scenario. Returns a one-line error, or undefined. */
-export const validateDesignAndSize = (scenario: Scenario, input: Input): string | undefined => {
+export const validateDesignAndSize = (scenario: Pick<Scenario, "parts">, input: Input): string | undefined => {
   const design = applyDesign(scenario, input, input.design)
   if (design._tag === "bad") return design.line
   const parameters = new Map(

@@ -98,9 +98,9 @@ export const packageHere = (): string | undefined => {
   return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/s.exec(sites.at(user < 0 ? -1 : Math.max(0, user - 1)) ?? "")?.[1]
 }
 
-/** The file of the nearest caller in user code, or undefined if only libraries are on the stack. */
+/** The file of the nearest caller in user code, or undefined if only libraries are on the stack. The importer of a module is not its caller. */
 export const callingFile = (): string | undefined =>
-  fileOf(callSiteIn(withStackTraces(() => new Error().stack ?? ""))) || undefined
+  fileOf(callSiteIn(withStackTraces(() => new Error().stack ?? "").replace(/\n\s+at ModuleJob.*/s, ""))) || undefined
 
 /** The file that has called `called`, even in a package. It is undefined if that code has no file, as in a REPL. */
 export const callerOf = (called: (...args: never[]) => unknown): string | undefined =>

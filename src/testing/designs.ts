@@ -1,27 +1,24 @@
 /** Assertions about designs: `breaks` for one flawed design, and `matrix` for all designs of a system. */
 
-import { checkMatrixRow, defaultMatrixRuns, emptyTally, filesToLoad, inputOfBatch, matrixRowsOf, sweep } from "#explore"
-import { type Design, type FaultOptions, Is, spellDesign } from "#kit"
 import {
-  type AnySystem,
-  type DesignOf,
-  type Input,
-  isInJest,
-  replayCommand,
-  run,
-  type Scenario,
-  scenarioOf,
-  setUpServers,
-  withLoadFlags,
-} from "#run"
+  checkMatrixRow,
+  defaultMatrixRuns,
+  emptyTally,
+  inputOfBatch,
+  matrixRowsOf,
+  portableCommand,
+  sweep,
+} from "#explore"
+import { type Design, type FaultOptions, Is, spellDesign } from "#kit"
+import { type AnySystem, type DesignOf, type Input, isInJest, run, type Scenario, scenarioOf, setUpServers } from "#run"
 import { assertedBy, expectDesign, searchedScenario, simulate } from "./holds.ts"
 import { assertInChild } from "./jest.ts"
 import { optionShapesOf } from "./options.ts"
 
 /** The replay command for an input, as an extra line of an error message. */
 const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
-  const command = input && replayCommand(run(scenario, input, { keep: "nothing" }))
-  return command === undefined ? "" : `\n  replay  ${withLoadFlags(command, filesToLoad(scenario))}`
+  const command = input && portableCommand(run(scenario, input, { keep: "nothing" }))
+  return command === undefined ? "" : `\n  replay  ${command}`
 }
 
 /** Like `simulate`, once the real servers of a subject are set up. */

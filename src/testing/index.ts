@@ -2,4 +2,5 @@
 export { type BreaksOptions, breaks, type MatrixOptions, matrix } from "./designs.ts"
 export { type HoldsOptions, holds } from "./holds.ts"
 export type { AssertionRequest } from "./jest.ts"
-export { type RunOptions, run, shake } from "./run.ts"
+export { defineScenario, type RunOptions, run, shake } from "./run.ts"
+export { watchFailures } from "./watch.ts"

@@ -1,9 +1,49 @@
-/** The library's `run` and `shake`. They validate what a user has written, and then call the functions of the lower layers. */
+/** The library's `defineScenario`, `run` and `shake`. They validate what a user has written, and then call the functions of the lower layers. */
 
 import { exhaustiveKinds, type ShakeOptions, type ShakeResult, shake as shakeValid } from "#explore"
 import { DefinitionError, Is } from "#kit"
-import { Input, type RunResult, run as runValid, type Scenario, validateInput } from "#run"
+import {
+  type AnySystem,
+  type CallOf,
+  defineScenario as defineUntyped,
+  Input,
+  type RunResult,
+  run as runValid,
+  type Scenario,
+  type ScenarioSpec,
+  type Script,
+  validateInput,
+} from "#run"
 import { optionShapesOf } from "./options.ts"
+import { noteRun } from "./watch.ts"
+
+/**
+ * Defines a scenario for one `system` or for several `parts`: a script for the first run, and random inputs for `shake`
+ * and `holds`.
+ *
+ * A scenario with a script has latencies of up to 2 ms, syncs of 1 to 6 ms, and the default `StormOptions`. A scenario without one exists
+ * for its random runs, so it gets slow disks (1 to 20 ms per sync) and up to 200 operations, which make a fault likely
+ * to interrupt work in progress. In both cases, the default recovery phase outlasts the longest `within` of an
+ * invariant, and all retries of the final checks.
+ *
+ * @example
+ * const crashAfterWrite = defineScenario({
+ *   system,
+ *   name: "register/crash-after-write",
+ *   script: {
+ *     calls: [
+ *       { at: 100, client: 1, call: { _tag: "write", value: 7 } },
+ *       { at: 900, client: 2, call: { _tag: "read" } },
+ *     ],
+ *     faults: "crash:server@300+200",
+ *     calmAt: 1000,
+ *     until: 5000,
+ *   },
+ * })
+ */
+export const defineScenario = <S extends AnySystem>(
+  spec: ScenarioSpec<S, NoInfer<Script<CallOf<S>>>>,
+): Scenario & Pick<S, Extract<keyof S, "~of">> => defineUntyped<S>(spec)
 
 /** The options of `run`. */
 export interface RunOptions {
@@ -24,6 +64,7 @@ export interface RunOptions {
  * result. `run` throws if an invariant throws, or if the input names an unknown design, parameter, node or client.
  * A system of plain Node programs can run only in a callback of the event loop, such as that of `setImmediate`. At the top level of a
  * module or after an `await`, `run` throws an error that says so.
+ * If a fast-check property calls `run` and fails, its error ends with a command that opens its last run in the terminal UI.
  *
  * @example
  * const scenario = scenarioOf(system)
@@ -41,7 +82,7 @@ export const run = (scenario: Scenario, input: Input, options: RunOptions = {}):
   Is.argument("run", Is.keyedBy(Object.keys(Input.fields), Is.any), input, "the input")
   const wrong = validateInput(scenario, input)
   if (wrong !== undefined) throw new DefinitionError(`${scenario.name}: ${wrong}`)
-  return runValid(scenario, input, { ...others, ...(only !== undefined && { only }) })
+  return noteRun(runValid(scenario, input, { ...others, ...(only !== undefined && { only }) }))
 }
 
 /**

@@ -9,7 +9,7 @@ import * as Result from "effect/Result"
 import { type ExhaustiveKind, filesToLoad, saveToCorpus } from "#explore"
 import type { Design } from "#kit"
 import type { Finding } from "#report"
-import { allKinds, type Scenario } from "#run"
+import { allKinds, type Scenario, withSetup } from "#run"
 
 const source = import.meta.url.endsWith(".ts")
 const command = fileURLToPath(new URL(source ? "../cli/bin.ts" : "../cli/bin.js", import.meta.url))
@@ -67,7 +67,7 @@ export const assertRemote = (scenario: Scenario, queue: string, options: Options
  * the error. A child process builds the page, because bundling is asynchronous.
  */
 export const writePage = (folder: string, { result, invariant }: Finding, load: readonly string[]): string => {
-  const kept = saveToCorpus(folder, result.input, invariant, result.digest)
+  const kept = saveToCorpus(folder, withSetup(result.scenario, result.input), invariant, result.digest)
   if (Result.isFailure(kept)) return `no page: ${kept.failure}`
   const input = kept.success
   const page = input.replace(/json$/, "html")

@@ -181,7 +181,7 @@ export const check = (startProjection: StartProjection) => {
       calls: Array.from({ length: 20 }, (_, index) => ({
         at: 30 * index,
         client: 1,
-        call: { _tag: "sell", product: "tea", quantity: 1 },
+        call: { _tag: "sell", product: "tea", quantity: 1 } as const,
       })),
       faults: "crash:projector@500+100",
       calmAt: 1000,

@@ -17,7 +17,7 @@ const scenario = defineScenario({
     invariants: {},
   }),
   script: {
-    calls: [3, 1, 2].map((n) => ({ at: 100 * n, client: 1, call: { _tag: "double", n } })),
+    calls: [3, 1, 2].map((n) => ({ at: 100 * n, client: 1, call: { _tag: "double" as const, n } })),
     faults: "", // A generated list of faults may be empty.
     calmAt: 500,
     until: 1000,

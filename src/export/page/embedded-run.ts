@@ -42,7 +42,7 @@ export interface EmbeddedLesson {
 export const compactInput = (scenario: Scenario, input: Input): EmbeddedRun["input"] => {
   const { operations, ...rest } = input
   const generated = scenario.script(input.seed).operations
-  return JSON.stringify(generated) === JSON.stringify(operations) ? rest : input
+  return input.setup === undefined && JSON.stringify(generated) === JSON.stringify(operations) ? rest : input
 }
 
 export const expandInput = (scenario: Scenario, { input }: EmbeddedRun): Input => ({

@@ -1,6 +1,8 @@
 /** The browser entry point of an exported page. The page's script calls it with the bundled scenarios and lessons. */
+
+import * as Result from "effect/Result"
 import { type Lesson, LessonRunner } from "#lessons"
-import type { Scenario } from "#run"
+import { markKnownByName, type Scenario, scenarioOfSetup } from "#run"
 import { element } from "./dom.ts"
 import { type EmbeddedRun, expandInput } from "./embedded-run.ts"
 import { LessonPanel } from "./lesson.ts"
@@ -8,7 +10,10 @@ import { Viewer } from "./viewer.ts"
 
 const opened = (scenarios: readonly Scenario[]) => {
   const sent: EmbeddedRun = JSON.parse(element("embedded-run").textContent ?? "")
-  const scenario = scenarios.find(({ name }) => name === sent.input.scenario)
+  for (const each of scenarios) markKnownByName(each)
+  const scenario = sent.input.setup
+    ? Result.getOrUndefined(scenarioOfSetup({ operations: [], ...sent.input }, scenarios))
+    : scenarios.find(({ name }) => name === sent.input.scenario)
   if (scenario === undefined) throw new Error(`the page does not include the scenario ${sent.input.scenario}`)
   const line = element("replay").textContent ?? undefined
   const viewer = new Viewer({ ...sent, scenario, input: expandInput(scenario, sent), line }, sent)

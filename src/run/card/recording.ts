@@ -86,20 +86,6 @@ export function* recordingInSteps<Result extends RecordedRun>(
   return new Recording(result, parts, { entries, operations, lost })
 }
 
-/**
- * The values of an event stream in a finished run, in the order of the trace. To get the time or the node of each
- * value, `map` the stream. It throws if the run did not keep its whole trace, which `run` does by default.
- *
- * @example
- * const reads = Events.collect(Events.successes(Register, "read"), run(scenario, input))
- */
-export const collect = <A>(stream: Events<A>, result: RecordedRun): A[] => {
-  if (!result.trace.keepsValues) throw new Error('Events.collect needs the whole trace; run with keep: "everything"')
-  const steps = recordingInSteps(result, [])
-  for (let step = steps.next(); ; step = steps.next())
-    if (step.done) return step.value.events(stream).map(({ value }) => value)
-}
-
 /** The typed reader of a finished run. Views and sentences take all their data from it. */
 export class Recording<Result extends RecordedRun = RecordedRun> {
   readonly result: Result

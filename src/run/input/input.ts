@@ -27,6 +27,28 @@ export const Operation = Schema.Struct({
 })
 export type Operation = typeof Operation.Type
 
+const Range = Schema.Tuple([Micros, Micros])
+const Place = Schema.Struct({ latitude: Schema.Finite, longitude: Schema.Finite })
+
+/** A `ScenarioPart` as plain data. */
+const PartSetup = Schema.Struct({
+  system: Schema.String,
+  design: Schema.Record(Schema.String, Schema.String),
+  parameters: Schema.Record(Schema.String, Schema.Int),
+  topology: Schema.Struct({
+    local: Range,
+    remote: Range,
+    sync: Range,
+    clients: Schema.NonEmptyArray(Schema.String),
+    earth: Schema.optionalKey(
+      Schema.Struct({
+        places: Schema.Record(Schema.String, Place),
+        microsPerKilometre: Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0)),
+      }),
+    ),
+  }),
+})
+
 /**
  * Everything that determines a run, as plain data: the `scenario`, `seed`, `design`, parameters (`size`), `operations`
  * and `faults`. All faults stop at `calmAt`, even those with a longer duration, and the run ends by `until`. All times are in microseconds. The value `Input`
@@ -57,6 +79,8 @@ export const Input = Schema.Struct({
    * affect the run.
    */
   node: Schema.optionalKey(Schema.Int),
+  /** The parts of the scenario. A saved input has them if another process cannot look up the scenario by its name. */
+  setup: Schema.optionalKey(Schema.Record(Schema.String, PartSetup)),
 })
 export type Input = typeof Input.Type
 

@@ -20,6 +20,7 @@ import type { Fault } from "#world"
 import { inPart } from "../resolve.ts"
 import { firstViolated, type RunResult } from "../result.ts"
 import { findByName, type Scenario } from "../scenario/scenario.ts"
+import { isKnownByName, withSetup } from "../scenario/setup.ts"
 import { formatFault, formatFaults, formatTime, parseFaults, parseTime, quote } from "./fault-syntax.ts"
 import { formatFileError, writeOutput } from "./files.ts"
 import { Input, inputFormat, type Versions, versions } from "./input.ts"
@@ -186,7 +187,7 @@ const scriptOperations = (scenario: Scenario | undefined, { seed, calmAt }: Inpu
 }
 
 const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: string): readonly unknown[] => {
-  const script = scriptOperations(scenario, input)
+  const script = input.setup === undefined ? scriptOperations(scenario, input) : undefined
   const isScript = isDeepStrictEqual(script, input.operations)
   const isLong = !isScript && input.operations.length > maxListedOperations
   const split = script && isLong ? splitWorkload(script, input.operations, input.calmAt) : undefined
@@ -208,6 +209,7 @@ const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: 
     faultIds,
     input.node ?? 0,
     input.minEnd ?? 0,
+    input.setup ?? 0,
   ]
   while (row.at(-1) === 0 || row.at(-1) === "") row.pop()
   return row
@@ -229,6 +231,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     ids,
     node,
     minEnd,
+    setup,
   ] = row
   const [until, calmAt, ...times] = typeof formatted === "string" ? formatted.split(" ").map(fromShortTime) : []
   const [seedAndDigest = "", snowglobe, effect, ...words] = typeof stamped === "string" ? stamped.split(" ") : []
@@ -261,6 +264,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     until,
     ...(minEnd ? { minEnd } : {}),
     ...(node ? { node } : {}),
+    ...(setup ? { setup } : {}),
   })
   return Result.flatMap(input, (whole) => {
     const known = findByName(scenarios, whole.scenario)
@@ -292,7 +296,7 @@ export const encodeToken = (
   scenario?: Scenario,
   invariant?: string,
 ): string | undefined => {
-  const json = canonicalJson(columns(input, digest, scenario, invariant))
+  const json = canonicalJson(columns(scenario ? withSetup(scenario, input) : input, digest, scenario, invariant))
   if (Buffer.byteLength(json) > maxInflatedBytes) return undefined
   const body = `${prefix}${deflateRawSync(json, { level: 9, dictionary }).toString("base64url")}`
   return body.length + 4 > maxTokenLength ? undefined : `${body}${checksum(body)}`
@@ -418,7 +422,7 @@ export const replayCommand = (result: RunResult, invariant?: string): string | u
   const spelled = added.length > 0 || input.faults.length < script.faults.length ? formatFaults(added) : undefined
   // Random draws depend on fault ids, and a long fault postpones the recovery phase, so the flags must give the very same input.
   const again = spelled === undefined ? script : Result.getOrUndefined(withFaults(scenario, script, spelled))
-  if (isDeepStrictEqual({ ...again, design: input.design }, given)) {
+  if (isKnownByName(scenario) && isDeepStrictEqual({ ...again, design: input.design }, given)) {
     const design = Object.entries(input.design).map(([choice, value]) => ` --design ${choice}=${value}`)
     const faults = spelled === undefined ? "" : ` --faults ${shellQuote(spelled)}`
     return `npx snowglobe run ${scenario.name} --seed ${input.seed}${design.join("")}${parameterFlags(scenario)}${faults}`

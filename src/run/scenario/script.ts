@@ -1,15 +1,15 @@
 /** Scripts: a compact notation for a workload and its faults, and its conversion to the input of a run. */
 import * as Result from "effect/Result"
 import { DefinitionError, Is } from "#kit"
-import { isCutShort, toId } from "#world"
-import { checkFault, formatFault, parseFaults } from "../input/fault-syntax.ts"
+import { type Fault, type FaultKind, faultShape, isCutShort, toId } from "#world"
+import { allKinds, checkFault, formatFault, formatFaults, parseFaults } from "../input/fault-syntax.ts"
 import { type Input, inputFormat, type Operation } from "../input/input.ts"
 import { inPart, resolveParts, targetsOf } from "../resolve.ts"
 import type { Scenario } from "./scenario.ts"
 
 const microsPerMilli = 1000
 
-type AnyCall = { readonly _tag: string; readonly [field: string]: unknown }
+export type AnyCall = { readonly _tag: string; readonly [field: string]: unknown }
 
 /** One call of a script. `at` is in milliseconds, and clients are numbered from 1. */
 export interface ScriptCall<Call = AnyCall> {
@@ -33,6 +33,48 @@ export const every = <Call>(
   from = 0,
 ): PeriodicCall<Call> => ({ from, millis, times, call })
 
+/** One fault of a script, such as `{ kind: "crash", target: "n1", at: 300, for: 200 }`. Times are in milliseconds. */
+export interface ScriptFault {
+  /** A kind of `--faults`, such as `crash`, `partition` or `latency`. */
+  readonly kind: FaultKind
+  /** A node `n1`, a link `n1->n2`, two groups `n1|n2+n3` or a region, depending on the kind. */
+  readonly target: string
+  readonly at: number
+  /** The duration. By default, the fault lasts until `calmAt`. */
+  readonly for?: number
+  /** The magnitude, if the kind has one: milliseconds, thousandths of the messages, a factor, or a drift in parts per million. */
+  readonly value?: number
+  /** One of the kind's modes, such as `torn` for a crash. */
+  readonly mode?: string
+}
+
+const faultsShape = Is.list(
+  Is.struct<ScriptFault>(
+    {
+      kind: Is.oneOf(...allKinds),
+      target: Is.string,
+      at: Is.atLeast(0),
+      for: Is.atLeast(0),
+      value: Is.number,
+      mode: Is.string,
+    },
+    "kind",
+    "target",
+    "at",
+  ),
+)
+
+/** The factor from the `value` of a `ScriptFault` to that of a `Fault`. */
+export const valueScaleOf = (kind: FaultKind): number => (faultShape(kind).unit.endsWith("micros") ? microsPerMilli : 1)
+
+export const faultOf = ({ at, for: length, value, ...rest }: ScriptFault, nth: number): Fault => ({
+  ...rest,
+  id: `f${nth + 1}`,
+  at: Math.round(at * microsPerMilli),
+  ...(length !== undefined && { for: Math.round(length * microsPerMilli) }),
+  ...(value !== undefined && { value: Math.round(value * valueScaleOf(rest.kind)) }),
+})
+
 /** The calls and faults of a scripted run. All times are in milliseconds. */
 export interface Script<Call = AnyCall> {
   /**
@@ -40,8 +82,8 @@ export interface Script<Call = AnyCall> {
    * call }`.
    */
   readonly calls: readonly (ScriptCall<Call> | PeriodicCall<Call>)[]
-  /** The faults, in the syntax of `--faults`. They must end by `calmAt`. An empty string means no faults. */
-  readonly faults?: string
+  /** The faults, as a list or in the syntax of `--faults`. They must end by `calmAt`. An empty string means no faults. */
+  readonly faults?: string | readonly ScriptFault[]
   /** When the faults stop and the recovery phase begins. Clients start no call after that. */
   readonly calmAt: number
   /** The latest end of the run. */
@@ -116,8 +158,13 @@ const checkedFaults = <Call>(scenario: Pick<Scenario, "name" | "parts">, script:
   const late = expand(script).find(({ at }) => at > calmAt)
   if (late !== undefined)
     throw invalid(`the call at ${late.at} ms comes after calmAt at ${calmAt} ms, when clients stop; raise calmAt`)
-  if (script.faults === undefined || script.faults === "") return []
-  const faults = Result.getOrThrowWith(parseFaults(script.faults), invalid)
+  if (script.faults === undefined || script.faults.length === 0) return []
+  // A list goes through the parser too, which knows the values and modes of each kind.
+  const text =
+    typeof script.faults === "string"
+      ? script.faults
+      : formatFaults(Is.argument(scenario.name, faultsShape, script.faults, "script.faults").map(faultOf))
+  const faults = Result.getOrThrowWith(parseFaults(text), invalid)
   const targets = targetsOf(scenario, { design: {}, size: {} })
   for (const fault of faults) {
     const error = checkFault(fault, targets)

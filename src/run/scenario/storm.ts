@@ -77,7 +77,7 @@ const targetNode = (nodes: readonly string[], a: number, victim: number): string
   pick(nodes, (a & 1) === 0 ? victim : a >> 1)
 
 /** A target for a kind of fault, selected by the random numbers `a` and `b`. */
-const target = (kind: FaultKind, targets: FaultTargets, a: number, b: number, victim: number): string => {
+export const target = (kind: FaultKind, targets: FaultTargets, a: number, b: number, victim: number): string => {
   const { nodes, clients, regions } = targets
   switch (faultShape(kind).targetKind) {
     case "node":
@@ -108,7 +108,7 @@ const target = (kind: FaultKind, targets: FaultTargets, a: number, b: number, vi
 }
 
 /** A value in the kind's unit, from a draw in [0, 1000). */
-const amountOf = (kind: FaultKind, draw: number): number | undefined => {
+export const amountOf = (kind: FaultKind, draw: number): number | undefined => {
   const { unit, optional } = faultShape(kind)
   if (optional) return undefined
   switch (unit) {
@@ -140,7 +140,7 @@ const kindWeights: Partial<Record<FaultKind, number>> = {
   evict: 6,
   promote: 2,
 }
-const weightedKinds = (targets: FaultTargets): readonly FaultKind[] =>
+export const weightedKinds = (targets: FaultTargets): readonly FaultKind[] =>
   stormKinds
     .filter((kind) => (kind !== "slow-cpu" || targets.workers.length > 0) && (kind !== "reset" || targets.usesTcp))
     .filter((kind) => nodesAllowing(kind, targets)?.length !== 0)
