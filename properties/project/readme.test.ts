@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The documentation is accurate: generated parts are up to date, links work, and the names and commands in it exist. */
 import { execFileSync } from "node:child_process"
 import { existsSync } from "node:fs"

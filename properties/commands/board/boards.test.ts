@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The boards of every scenario, under generated faults and designs. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"

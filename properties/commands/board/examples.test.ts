@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What boards show in particular runs, and how a selection, a violation and a small or colourless screen change them. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The words and numbers of the boards are true, under generated faults and designs. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"

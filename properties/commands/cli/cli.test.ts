@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The output and the exit codes of the command line. Most commands run in this process. Tests of pipes, signals and process exit start the built binary. */
 import { spawn } from "node:child_process"
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"

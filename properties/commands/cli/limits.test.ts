@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Resource limits and signals stop a run, and a stopped run has the verdict unknown. */
 import { spawn } from "node:child_process"
 import { setTimeout } from "node:timers/promises"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** If a run ends in an error, no output may report that an invariant holds. */
 
 import { fileURLToPath } from "node:url"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** `snowglobe explain`: what is extracted from the sources, and how it is printed. */
 import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"

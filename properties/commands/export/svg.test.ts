@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Tests of the screenshots: text sits on its cells, font-dependent glyphs become shapes, and an animation shows the right frame at
  * every time.

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of the SVG painters of views and cards, and of Mermaid diagrams. `formats.test.ts` checks real fonts in a browser. */
 
 import * as fc from "fast-check"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests `snowglobe lesson` and `present`: listing, grading, usage errors, custom lessons, and resuming a lesson. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests the text of the built-in course, without running it. proofs.test.ts runs every lesson. */
 import { existsSync } from "node:fs"
 import { describe, expect, it } from "vitest"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A student who obeys the last hint of a challenge wins, at any time that the hint allows. After a miss, one sentence gives the reason. */
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"

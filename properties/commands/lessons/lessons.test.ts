@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Checks of lessons that their proofs do not cover, and tests of the prover itself. proofs.test.ts proves every lesson. */
 
 import { describe, expect, it } from "vitest"

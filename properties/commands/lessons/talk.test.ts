@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests the slides of a talk, and the contents of the built-in talk. */
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"

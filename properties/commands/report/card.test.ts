@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests how a card is computed, on a small store: its cause, its fix, and when the written card applies. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"

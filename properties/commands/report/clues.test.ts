@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests that a report shows the cause in systems that give it no help: each test has one kind of cause, with generated details. */
 import { createServer as createHttpServer } from "node:http"
 import { connect, createServer } from "node:net"

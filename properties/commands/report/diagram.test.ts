@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests details of a report's diagram and workload, of the matrix's errors, and of long text in a diff. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"

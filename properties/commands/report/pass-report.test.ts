@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests that the report of a pass shows its evidence, and claims no more than that. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"

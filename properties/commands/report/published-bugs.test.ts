@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Replays the stored counterexample of each published bug, and tests that its report shows the decisive steps. */
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests the text of a run: its timeline, verdicts and metrics, and the command that replays it. */
 import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"

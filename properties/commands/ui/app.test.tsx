@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of the UI's lifecycle with a fake terminal and process: keys, resizing, suspension, exits and the frame clock. */
 import * as fc from "fast-check"
 import { Box } from "ink"

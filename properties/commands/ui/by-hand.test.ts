@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Using a system by hand: the tasks of a speaker, and random keys. Every session must replay from its token. */
 import * as Result from "effect/Result"
 import * as fc from "fast-check"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of lessons in the terminal UI: their views and cards, scoring the learner's faults, saving progress, and resuming. */
 import { describe, expect, it } from "vitest"
 import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"

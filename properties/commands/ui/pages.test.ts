@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of the detail pages of events and invariants. */
 import { describe, expect, it } from "vitest"
 import type { Controller } from "../../../src/ui/controls/controller.ts"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Snapshot tests of whole frames, and tests that no page reaches into the rows around it. The boards have their own tests. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The playback of a search: the order of its runs, its captions, its keys, and its frames for generated inputs. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"

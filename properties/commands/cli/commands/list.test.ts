@@ -1,3 +1,4 @@
+// @module-tag slow
 /** `list`: the overview, the page of a system, and whether the verdict shown for each scenario is correct. */
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"

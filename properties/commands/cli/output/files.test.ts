@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests that no output option destroys a file: it replaces only what Snowglobe wrote, and never an input of the same command. */
 import { linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * How commands print text from a user's system: no control character reaches the terminal, and wide characters keep columns
  * aligned.

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of the invariants panel: order, counts and descriptions. */
 import { describe, expect, it } from "vitest"
 import { Invariants } from "../../../../src/ui/components/invariants.tsx"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of menus and pages. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"

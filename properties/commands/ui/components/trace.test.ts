@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of the trace panel: row order, the causal chain and the filter badge. */
 import { describe, expect, it } from "vitest"
 import { Trace } from "../../../../src/ui/components/trace.tsx"

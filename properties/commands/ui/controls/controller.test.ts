@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of the controller: what each key does, and that no sequence of keys can crash a session or a frame. */
 
 import * as Result from "effect/Result"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Tests that a session is reproducible: after any sequence of user actions, its input produces the same trace headless. Replay tokens
  * depend on this.

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests of the views and the card: their frames, their contrast, and that they report whatever they cannot show. */
 
 import * as fc from "fast-check"
