@@ -314,7 +314,7 @@ describe("the built binary", () => {
     const { code, out, errText } = await start([]).ended
     expect({ code, errText }).toEqual({ code: 0, errText: "" })
     expect(stripVTControlCharacters(out)).toBe(out)
-    expect(out).not.toBe("")
+    expect(out).toMatch(/GeoDNS.*projection.*loses \d+ confirmed order.*quorum/s)
   })
 
   it("exits with the command's code", async () => {

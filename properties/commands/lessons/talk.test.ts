@@ -65,11 +65,27 @@ describe.each([
   })
 })
 
-it("the built-in talk has a section on each of 5 systems", () => {
+it("the built-in talk starts on the cluster, has a section on each of 5 systems, and ends with a search", () => {
   const outline = parse(tenMinutes).map((beat) => (beat._tag === "step" ? folderOf(beat.lesson.scenario) : beat._tag))
   expect(outline.filter((each, nth) => each !== outline[nth - 1])).toEqual([
     "title",
-    ...["replication", "ring", "queue", "projection", "geodns"].flatMap((system) => ["section", system]),
+    ...["run", "replication", "ring", "queue", "projection", "geodns", "search"].flatMap((system) => [
+      "section",
+      system,
+    ]),
     "title",
   ])
+})
+
+it("space alone plays the cluster to its card, and the search to a shrunk counterexample", { tags: "slow" }, () => {
+  const presenter = present(
+    ...parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : [])),
+  )
+  const screens = Array.from({ length: 5 }, () => {
+    for (let frames = 0; frames < 2000 && presenter.frame(100); ) frames++
+    const screen = screenOf(presenter)
+    presenter.press("space")
+    return screen
+  })
+  expect(screens.join()).toMatch(/1 GeoDNS.*is DOWN.*Why .*Shrinking reduced the input/s)
 })

@@ -12,7 +12,7 @@ export const recordSearch = (): readonly Frame[] => {
   const storm = findByName(scenarios, "replication/storm")
   if (storm === undefined) throw new Error("The catalogue has lost replication/storm.")
   const playback = playbackOf(storm, { seed: 1, design: { ack: "two" } }, 1000)
-  if (!playback.isComplete) throw new Error("The search of ack=two has found no violation.")
+  if (!playback.marks.includes("violated")) throw new Error("The search of ack=two has found no violation.")
   const film: Frame[] = []
   for (; !playback.isAtEnd; playback.frame(frameMillis)) {
     const canvas = searchFrameOf(playback, 100, 30)

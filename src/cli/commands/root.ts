@@ -1,6 +1,6 @@
 /**
- * `snowglobe` without a command opens the terminal UI. Without a terminal it prints an introduction: a crash loses an acknowledged write, and
- * another design survives the same crash. The introduction exits with 0 despite the violation.
+ * `snowglobe` without a command opens the terminal UI. Without a terminal it prints an introduction: an outage loses a confirmed order, and
+ * another design survives the same outage. The introduction exits with 0 despite the violation.
  */
 
 import * as Console from "effect/Console"
@@ -8,9 +8,8 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { spellDesign } from "#kit"
-import { formatTimeline } from "#report"
-import { asciiOnly, type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
+import { cardOf, formatCard } from "#report"
+import { asciiOnly, parseFaults, type RunResult, run } from "#run"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
@@ -18,54 +17,33 @@ import { openTui, supportsTui } from "../terminal-ui.ts"
 import { accept, find, refuse } from "../usage.ts"
 
 const seed = 1
-const crash = "crash:n1@3s"
-const correctDesign = { ack: "quorum", promote: "fenced" }
 
-const formatMetric = (result: RunResult, name: string): string => {
-  const found = result.metrics.find((each) => each.name === name)
-  return found === undefined ? "none" : `${found.value} ${found.unit}`
-}
-
-/** Formats the verdict of the named invariant, with the design's data loss and write latency. */
-const formatVerdict = (result: RunResult, name: string | undefined): readonly string[] => {
-  const invariant = result.invariants.find((each) => each.name === name)
-  const sign = invariant?.verdict === "violated" ? "✗" : "✔"
+/** The first minute as text: the cluster, the card of a lost region, and what to run next. */
+const formatIntroduction = (result: RunResult): readonly string[] => {
+  const { name, card: spec } = result.scenario
+  const card = cardOf(result)
   return [
-    `  ${sign} ${invariant?.description}`,
-    `    acknowledged writes lost: ${formatMetric(result, "RPO").split(" ")[0]} · median write latency: ${formatMetric(result, "write p50")}`,
+    "SNOWGLOBE  a distributed system you can hold in your hand, and shake.",
+    "",
+    "Customers place orders in a cluster of 3 regions. An order passes 5 systems:",
+    "",
+    "  1 GeoDNS sends the customer to the nearest region.",
+    "  2 A hash ring picks the shard of the order.",
+    "  3 That shard commits the order in its replicated WAL, and confirms it.",
+    "  4 A queue delivers the order to every region.",
+    '  5 A projection adds it to the page "my orders".',
+    "",
+    "Now the region us-east goes down. Can a confirmed order be lost?",
+    "",
+    ...(card === undefined ? [] : formatCard(card, { width: 80 })),
+    "",
+    "Try it yourself:",
+    `  npx snowglobe run ${name} --faults ${spec?.faults}`,
+    `  npx snowglobe run ${name} --faults ${spec?.faults} --design ${spec?.prefer}`,
+    "  npx snowglobe shake replication --design ack=local",
+    "  npx snowglobe list",
   ]
 }
-
-const formatIntroduction = (
-  scenario: Scenario,
-  before: RunResult,
-  violated: RunResult,
-  survived: RunResult,
-): readonly string[] => [
-  "SNOWGLOBE  a distributed system you can hold in your hand, and shake.",
-  "",
-  "The primary n1 replicates a log to n2 and n3. Client c1 writes, and c2 reads.",
-  `n1 acknowledges a write as soon as it is on its own disk (${spellDesign(scenario.parts[""]?.design ?? {})}).`,
-  "",
-  ...formatTimeline(before, 3_000_000),
-  "",
-  "Now n1 crashes. Does every acknowledged write survive?",
-  "",
-  ...formatTimeline(violated).slice(formatTimeline(before, 3_000_000).length),
-  "",
-  ...formatVerdict(violated, scenario.about[0]),
-  "",
-  `The same crash, but n1 now waits for a quorum (${spellDesign(correctDesign)}):`,
-  "",
-  ...formatTimeline(survived),
-  "",
-  ...formatVerdict(survived, scenario.about[0]),
-  "",
-  "Try it yourself:",
-  `  npx snowglobe run ${scenario.name} --faults ${crash}`,
-  `  npx snowglobe shake replication/storm --design ack=local`,
-  "  npx snowglobe list",
-]
 
 export const root = Command.make("snowglobe", { save: flags.save }).pipe(
   Command.withSharedFlags({
@@ -80,19 +58,12 @@ export const root = Command.make("snowglobe", { save: flags.save }).pipe(
     Effect.gen(function* () {
       const scenarios = yield* knownScenarios(load)
       yield* checkOutputFlag(file)
-      const scenario = yield* accept(find("scenario", "replication/lost-write", scenarios))
+      const scenario = yield* accept(find("scenario", "cluster/first-minute", scenarios))
       if (supportsTui()) return yield* openTui(scenario, { scenarios, session: { seed }, ascii, save: file, load })
       if (Option.isSome(file))
         return yield* refuse("--save without a command needs an interactive terminal; use run SCENARIO --save FILE")
-      const script = scenario.script(seed)
-      const faults = yield* accept(parseFaults(crash))
-      const crashed: Input = { ...script, faults: [...script.faults, ...faults] }
-      const lines = formatIntroduction(
-        scenario,
-        run(scenario, script),
-        run(scenario, crashed),
-        run(scenario, { ...crashed, design: correctDesign }),
-      )
+      const faults = yield* accept(parseFaults(scenario.card?.faults ?? "none"))
+      const lines = formatIntroduction(run(scenario, { ...scenario.script(seed), faults }))
       yield* Console.log((ascii ? asciiOnly(lines) : lines).join("\n"))
     }),
   ),

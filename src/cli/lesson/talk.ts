@@ -1,17 +1,21 @@
 /**
- * The parser of talk files. Each line is one slide, called a beat: a title, a section, a lesson step or a run. The text
+ * The parser of talk files. Each line is one slide, called a beat: a title, a section, a lesson step, a run or a search. The text
  * after a space and `#` is a speaker note.
  */
 import * as Result from "effect/Result"
+import { shrinkFound, sweep, toShrink } from "#explore"
 import { type Lesson, type LessonStep, lessonSteps } from "#lessons"
 import { applyDesign, quote, type Scenario, withFaults } from "#run"
-import type { TalkStep } from "#ui"
+import type { Playback, TalkStep } from "#ui"
 import { find, parseDesign } from "../usage.ts"
 import { findLesson } from "./answers.ts"
 
-/** The built-in 10-minute talk. It shows one failure and its fix in each of 5 systems, in about 2 minutes each. */
+/** The built-in 10-minute talk. It shows the cluster, one failure and its fix in each of its 5 systems, and a search. */
 export const tenMinutes = `
 title Snowglobe | How 5 distributed systems fail, and what fixes them # Every slide is a live, deterministic simulation.
+
+section Cluster | What happens when a region fails?      # An order passes through 5 systems, in 3 regions.
+run cluster/region-lost      # Each row is a region, and each column is one of the next 5 sections.
 
 section Replication | Is an acknowledged write safe?     # A primary copies its log to 2 replicas.
 async-replication predict    # Let the audience vote, and press the most popular answer.
@@ -39,6 +43,9 @@ dns-failover predict         # DNS failover is often described as instant.
 dns-failover watch           # First the probes must fail, and then the caches must expire.
 dns-failover summary         # The outage is the detection time plus the rest of the TTL.
 
+section Testing | Can a test find such a failure by itself? # So far, a person has chosen every fault.
+shake replication/storm --design ack=local # Random runs find a lost write, and shrinking keeps only its cause.
+
 title Your turn | Break these systems yourself: npx snowglobe lesson # Each failure in this talk is also a lesson.
 `
 
@@ -62,6 +69,25 @@ const parseRun = (scenarios: readonly Scenario[], [name = "", ...words]: readonl
     return { _tag: "run", scenario, input } as const
   })
 
+const maxRuns = 1000
+
+/** Feeds a playback from a search in this process. It yields after each run, so that a slide stays responsive. */
+export function* searchInSteps(playback: Playback, runs = maxRuns): Generator<void, void> {
+  const { scenario, seed, design } = playback.search
+  for (let nth = 0; nth < runs; nth++) {
+    const [found] = toShrink(
+      sweep(scenario, { seed, design, onChecked: (run) => playback.addRun(run) }, nth, nth + 1).findings,
+    )
+    yield
+    if (playback.marks.at(-1) === "error") return playback.end("error", `Run ${nth + 1} has ended in an error.`)
+    if (found === undefined) continue
+    shrinkFound(scenario, { seed, design }, found, { onStep: (step) => playback.addStep(step) })
+    return playback.end("violated")
+  }
+  const isComplete = Object.values(playback.exercised).every((count) => count > 0)
+  playback.end(isComplete ? "holds" : "unknown", `None of ${runs} runs has violated an invariant.`)
+}
+
 /** Parses `TEXT` or `TEXT | SUBTITLE`. */
 const parseHeading = (_tag: "title" | "section", text: string) => {
   const [title = "", ...rest] = text.split("|")
@@ -78,6 +104,16 @@ const parseBeat = (lessons: readonly Lesson[], scenarios: readonly Scenario[], w
     const [line = "", ...notes] = written.split(noteMark).map((part) => part.trim())
     const [first = "", ...words] = line.split(/\s+/)
     if (first === "run") return { line, note: notes.join(" #"), ...(yield* parseRun(scenarios, words)) }
+    if (first === "shake") {
+      if (words.includes("--faults")) return yield* Result.fail("shake chooses its own faults; remove --faults")
+      return {
+        line,
+        note: notes.join(" #"),
+        ...(yield* parseRun(scenarios, words)),
+        _tag: "search",
+        search: searchInSteps,
+      } as const
+    }
     if (first === "title" || first === "section")
       return { line, note: notes.join(" #"), ...(yield* parseHeading(first, words.join(" "))) }
     const lesson = yield* findLesson(lessons, first)

@@ -116,7 +116,12 @@ export const lostOrder: CardSpec = {
     return [
       sequence(
         run,
-        { actors, from: faultOf(run).from - 1, to: faultOf(run).from + 3, bands: run.bands("us-east is down") },
+        {
+          actors,
+          from: faultOf(run).from - 1,
+          to: faultOf(run).from + 3,
+          bands: run.bands(({ target }) => `${target} is down`),
+        },
         facts(Ring.Stored).map(({ key, version }) => (key === id && version.lsn === 1 ? `commits ${id}` : undefined)),
         confirmations.map((each) => (each === id ? mark(`${id} confirmed`, "ok", 1) : undefined)),
         facts(Elected).map(() => (isFix ? "is elected" : mark(`elected, no ${id}`, "bad", 2))),

@@ -1,11 +1,12 @@
 /**
- * The controller of a talk, which is a list of beats (slides). Each beat is a heading, a lesson step or a run. Space and page down
+ * The controller of a talk, which is a list of beats (slides). Each beat is a heading, a lesson step, a run or a search. Space and page down
  * advance to the next step or slide, as presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
  */
 import { type Lesson, type LessonRunner, type LessonStep, noProgress, type RunnableInput } from "#lessons"
 import type { Scenario } from "#run"
 import { Controller } from "../controls/controller.ts"
 import type { Scene } from "../scene.ts"
+import { Playback } from "../search/playback.ts"
 import { Session } from "../session/session.ts"
 import type { Size } from "../terminal/canvas.ts"
 import { Guide, type LessonScene } from "./guide.ts"
@@ -23,6 +24,7 @@ export type Slide =
   | { readonly _tag: "heading"; readonly heading: Heading; readonly sections: readonly Heading[] }
   | { readonly _tag: "step"; readonly scene: LessonScene }
   | { readonly _tag: "run"; readonly scene: Scene }
+  | { readonly _tag: "search"; readonly scene: Playback }
 
 export type TalkStep = {
   /** The slide's line in the talk file. */
@@ -33,6 +35,7 @@ export type TalkStep = {
   | Heading
   | { readonly _tag: "step"; readonly lesson: Lesson; readonly number: number; readonly step: LessonStep }
   | ({ readonly _tag: "run" } & RunnableInput)
+  | ({ readonly _tag: "search"; readonly search: (playback: Playback) => Iterator<void> } & RunnableInput)
 )
 
 export interface PresenterOptions {
@@ -51,7 +54,9 @@ export class Presenter {
   readonly #options: PresenterOptions
   #nth = 0
   /** The controller of the current slide. A heading has none. */
-  #shown: Guide | Controller | undefined
+  #shown: Guide | Controller | Playback | undefined
+  /** The remaining runs of a search slide. */
+  #search: Iterator<void> | undefined
   #size: Size = { width: 80, height: 24 }
   #isBlack = false
   hasQuit = false
@@ -61,7 +66,7 @@ export class Presenter {
     this.#shown = this.#begin(0)
   }
 
-  #begin(nth: number): Guide | Controller | undefined {
+  #begin(nth: number): Guide | Controller | Playback | undefined {
     const { beats, runner, scenarios, begins, live } = this.#options
     const beat = beats[nth]
     if (beat === undefined) throw new Error("A talk has a beat.")
@@ -79,6 +84,12 @@ export class Presenter {
         ...live,
         size: this.#size,
       })
+    }
+    if (beat._tag === "search") {
+      const { seed, design } = beat.input
+      const playback = new Playback({ scenario: beat.scenario, seed, design, first: 0 })
+      this.#search = beat.search(playback)
+      return playback
     }
     if (beat._tag !== "run") return undefined
     const { scenario, input } = beat
@@ -127,6 +138,7 @@ export class Presenter {
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */
   frame(millis: number): boolean {
+    if (this.#shown instanceof Playback) this.#search?.next()
     return this.#shown?.frame(millis) ?? false
   }
 
@@ -137,7 +149,7 @@ export class Presenter {
 
   resize(width: number, height: number): void {
     this.#size = { width, height }
-    this.#shown?.resize(width, height)
+    if (!(this.#shown instanceof Playback)) this.#shown?.resize(width, height)
   }
 
   scene(): Slide {
@@ -150,12 +162,14 @@ export class Presenter {
         sections: beats.flatMap((each) => (each._tag === "section" ? each : [])),
       }
     if (this.#isBlack || shown === undefined) return { _tag: "black" }
+    if (shown instanceof Playback) return { _tag: "search", scene: shown }
     return shown instanceof Guide ? { _tag: "step", scene: shown.scene() } : { _tag: "run", scene: shown.scene() }
   }
 
   /** The names of the invariants violated so far on this slide. */
   get broken(): readonly string[] {
     if (this.#shown === undefined) return []
+    if (this.#shown instanceof Playback) return [this.#shown.moment?.found?.invariant ?? []].flat()
     const { violations } = this.#shown instanceof Guide ? this.#shown.scene().scene : this.#shown.session
     return violations.map(({ name }) => name)
   }
