@@ -2,8 +2,7 @@
 import type { LogRow, LogTable, TextSpan } from "#kit"
 import { type BoxContext, badgeOf, target } from "./boxes.ts"
 import type { Cluster } from "./cluster.ts"
-import { formFor, type Rect } from "./marks.ts"
-import { cellsAlong } from "./wires.ts"
+import { cellsAlong, formFor, type Rect } from "./marks.ts"
 
 /** The offsets of a row's fields from its left edge, and their total width. */
 const fields = { role: 5, epoch: 15, timer: 21, width: 28 } as const

@@ -32,6 +32,19 @@ type Shape =
 /** Something to draw. A wire passes through the middle of each cell of its path. Later marks go on top of earlier ones. */
 export type Mark = (Shape & Rect) | { readonly kind: "wire"; readonly path: readonly Point[]; readonly colour: Colour }
 
+/** The cells of a path through corners. */
+export const cellsAlong = ([first = [0, 0], ...corners]: readonly Point[]): readonly Point[] => {
+  const path = [first]
+  let [x, y] = first
+  for (const [toX, toY] of corners)
+    while (x !== toX || y !== toY) {
+      x += Math.sign(toX - x)
+      y += Math.sign(toY - y)
+      path.push([x, y])
+    }
+  return path
+}
+
 const maxForms = 3
 
 /** The alternative of a text with this index, or its shortest. */

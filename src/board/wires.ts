@@ -2,7 +2,7 @@
 import type { Colour } from "#kit"
 import { crossingsRemembered, type SentMessage } from "./cluster.ts"
 import type { PartBoard } from "./fold.ts"
-import type { Point, Rect, Sheet } from "./marks.ts"
+import { cellsAlong, type Point, type Rect, type Sheet } from "./marks.ts"
 
 /** The rectangle of a box, and the index of its column. */
 export interface Place {
@@ -90,18 +90,6 @@ const cornersOf = ({ from, to }: Wire, { width, channel = 0 }: Gutters): readonl
   // A wire that bends leaves a tall box on a row of its own, so that it is not mistaken for a straight one.
   const exit = isLevel ? y2 : a.height > 4 || (a.height > 3 && y2 > y1) ? y1 + Math.sign(y2 - y1) : y1
   return through(x1, exit, Math.max(x1, x2) - (width > 7 ? 3 : 1), y2, x2)
-}
-
-export const cellsAlong = ([first = [0, 0], ...corners]: readonly Point[]): readonly Point[] => {
-  const path = [first]
-  let [x, y] = first
-  for (const [toX, toY] of corners)
-    while (x !== toX || y !== toY) {
-      x += Math.sign(toX - x)
-      y += Math.sign(toY - y)
-      path.push([x, y])
-    }
-  return path
 }
 
 export const drawWires = (

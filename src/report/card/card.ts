@@ -159,7 +159,7 @@ function* writtenCard(
     concept: spec.concept,
     hook: spec.hook,
     // The opening may prompt for a key, which the user has pressed by now.
-    question: scenario.opening?.question.replace(/^Press .\. /, "") ?? "",
+    question: scenario.opening?.question.replace(/^Press .+?\. /, "") ?? "",
     answer,
     decidedAt,
     problem: {
