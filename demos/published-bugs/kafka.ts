@@ -219,13 +219,9 @@ export const start = Effect.fnUntraced(function* (broker: Broker) {
 
   /** Runs a step if this broker is the leader of `epoch`, and otherwise fails. */
   const asLeader = <A>(epoch: number, change: () => A) =>
-    Effect.flatten(
-      steps.run(
-        (): Effect.Effect<A, NotLeader> =>
-          broker.isLeader && broker.partition.epoch === epoch
-            ? Effect.succeed(change())
-            : Effect.fail(new NotLeader({ leader: null })),
-      ),
+    Effect.flatMap(
+      steps.run(() => broker.isLeader && broker.partition.epoch === epoch && { result: change() }),
+      (step) => (step ? Effect.succeed(step.result) : Effect.fail(new NotLeader({ leader: null }))),
     )
   const handlers: Handlers<RpcGroup.Rpcs<typeof BrokerRpcs>> = {
     produce: Effect.fnUntraced(function* (_, { id }) {

@@ -262,7 +262,10 @@ export class Raft {
       }
       return steps.until(() => this.applied.has(id))
     }
-    return Effect.flatten(steps.run(start))
+    return Effect.flatMap(
+      steps.run(() => ({ response: start() })),
+      ({ response }) => response,
+    )
   }
 
   redirect(): Effect.Effect<never, NotLeader> {

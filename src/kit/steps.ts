@@ -41,7 +41,7 @@ export interface Steps {
   /**
    * Runs `change` as one step, and returns its result once the step has ended. The step writes its changes to disk, file by file in
    * the order of their first change, and then sends its messages. No other step runs in between. `change` is synchronous:
-   * it is a defect if it returns an Effect or a promise.
+   * it is a defect if it returns an Effect or a promise. To pass an Effect to the caller, return it in a field of an object.
    */
   readonly run: <A>(change: () => A) => Effect.Effect<A, never, NodeServices>
   /** Opens a `Storage.durable` value for use in steps. */
