@@ -3,11 +3,11 @@ import { Box, type BoxProps } from "ink"
 import type { PropsWithChildren } from "react"
 import { useBorder } from "../hooks/use-theme.ts"
 import type { ColourRole } from "../terminal/theme.ts"
-import { Span } from "./text.tsx"
+import { Row, Span } from "./text.tsx"
 
 interface PanelProps extends PropsWithChildren<BoxProps> {
   readonly title?: string
-  /** A label at the right end of the top border. */
+  /** A label at the right end of the top border. It is cut before the title, and from its start, so typed text stays visible. */
   readonly badge?: string | undefined
   readonly tone?: ColourRole
   readonly titleTone?: ColourRole
@@ -20,8 +20,8 @@ export const Panel = (props: PanelProps) => {
   return (
     <Box flexDirection="column" flexShrink={0} borderStyle="round" {...useBorder(tone)} paddingX={1} {...box}>
       <Box position="absolute" top={-1} left={0} right={0} justifyContent="space-between">
-        {title ? <Span tone={titleTone} bold>{` ${title} `}</Span> : null}
-        {badge ? <Span tone={badgeTone}>{` ${badge} `}</Span> : null}
+        <Row maxWidth="100%">{title ? <Span tone={titleTone} bold>{` ${title} `}</Span> : null}</Row>
+        {badge ? <Span tone={badgeTone} wrap="truncate-start">{` ${badge} `}</Span> : null}
       </Box>
       {children}
     </Box>
