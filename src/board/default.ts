@@ -4,16 +4,11 @@ import {
   type BoardCell,
   type BoardColumn,
   type BoardRow,
-  type BoardWatch,
   type Box,
   clientsBox,
-  entryOf,
-  isTcpUpkeep,
   type LiveBoard,
   type ShownItem,
   type ShownState,
-  type System,
-  traceEntries,
 } from "#kit"
 import { type Input, inPart, isManual, Run, type Scenario } from "#run"
 import { Kind } from "#sim"
@@ -26,6 +21,8 @@ export interface BaselineSurvey {
   readonly depths: ReadonlyMap<string, number>
   /** The roles whose nodes have reported any state. */
   readonly stateful: ReadonlySet<string>
+  /** The clients that have calls in the workload. */
+  readonly callers: ReadonlySet<string>
   /** The length of the workload, in milliseconds. */
   readonly duration: number
 }
@@ -71,7 +68,8 @@ export const surveyOf = (scenario: Scenario, input: Input): BaselineSurvey => {
   for (const [role, depth] of depths)
     for (const callee of callees.get(role) ?? []) if (!depths.has(callee)) depths.set(callee, depth + 1)
   const stateful = new Set(roles.filter((_, node) => pictureOf(node)?.node(node)?.holds?.length))
-  const survey = { depths, stateful, duration: scenario.script(input.seed).calmAt / 1000 }
+  const callers = new Set(input.operations.map(({ client }) => client))
+  const survey = { depths, stateful, callers, duration: scenario.script(input.seed).calmAt / 1000 }
   surveys.set(scenario, { key, survey })
   return survey
 }
@@ -125,29 +123,11 @@ const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => b
   })
 }
 
-export const defaultBoard = (
-  { on, keep, parameters }: BoardWatch,
-  cluster: Cluster,
-  system: Pick<System, "format">,
-  { depths, stateful, duration }: BaselineSurvey,
-): LiveBoard => {
-  /** For each node: how many messages it has received and sent, and the latest requests that it has received. */
-  const traffic = keep(new Map<string, { received: number; sent: number; latest: readonly unknown[] }>())
-  on(traceEntries(Kind.deliver, Kind.send), ({ kind, detail, value }, { node }) => {
-    if (isTcpUpkeep(value)) return
-    const own = entryOf(traffic, node, { received: 0, sent: 0, latest: [] })
-    own[kind === Kind.send ? "sent" : "received"]++
-    if (kind === Kind.deliver && detail !== MessageKind.answer)
-      own.latest = Object.freeze([value, ...own.latest.slice(0, 7)])
-  })
-  const trafficRows = (id: string): readonly BoardRow[] => {
-    const { received = 0, sent = 0, latest = [] } = traffic.get(id) ?? {}
-    const requests = new Set(latest.map((message) => system.format(message, undefined, parameters)))
-    const counts = [`${received} received, ${sent} sent`, `${received} in, ${sent} out`, `${sent} out`]
-    return [{ left: [[counts, "dim"]] }, ...[...requests].map((text): BoardRow => ({ left: [[text]], drop: 1 }))]
-  }
+export const defaultBoard = (cluster: Cluster, { depths, stateful, callers, duration }: BaselineSurvey): LiveBoard => {
   const servers = [...cluster.members.values()].filter(({ client }) => !client)
   const hasClients = cluster.nodes("client").length > 0
+  const isActive = (name: string) =>
+    callers.has(cluster.members.get(name)?.id ?? name) || cluster.state.clients.has(name)
   const deepest = Math.max(1, ...servers.map((each) => depths.get(roleOf(each)) ?? 0))
   const byDepth = Map.groupBy(servers, (each) => Math.min(maxColumns - 1, depths.get(roleOf(each)) ?? deepest))
   const stages = [...new Set([...(hasClients ? [0] : []), ...byDepth.keys()])].sort((a, b) => a - b)
@@ -176,8 +156,7 @@ export const defaultBoard = (
       }
       const state = holds.flatMap((each) => (each.items.length === 0 ? [] : rowsOf(each, isStale)))
       const lines = stateful.has(roleOf(member)) || depths.get(roleOf(member)) !== 0 ? 7 : 2
-      // A node that reports no state shows its traffic instead.
-      return { id, note: role, rows: [{ list: state.length > 0 ? state : trafficRows(id), lines }] }
+      return { id, note: role, rows: [{ list: state, lines }] }
     }
     const groupOf = (role: string, members: readonly Member[]): Box => {
       const nodes = members.map(({ name }) => name)
@@ -186,7 +165,7 @@ export const defaultBoard = (
     }
     const columns = stages.flatMap((depth): BoardColumn[] => {
       const own = byDepth.get(depth) ?? []
-      const clients = depth === 0 && hasClients ? [clientsBox(cluster)] : []
+      const clients = depth === 0 && hasClients ? [clientsBox(cluster, isActive)] : []
       const byRole = [...Map.groupBy(own, ({ role }) => role)]
       const isCrowded = own.length + clients.length > maxBoxes && byRole.length + clients.length > 1
       const isMinor = ([, members]: (typeof byRole)[number]) =>

@@ -73,10 +73,11 @@ describe("the board of replication", () => {
   })
 
   it("does not look healthy during a violation that no term counts", () => {
-    const text = textOf(before, 80, 21, {
-      violation: { name: "linearizable", because: "c2 reads an old value", at: 0 },
+    const options = { violation: { name: "linearizable", because: "c2 reads an old value", at: 0 } }
+    const text = textOf(before, 80, 21, options)
+    expect(layOut(before, 80, 21, options).marks.find(({ kind }) => kind === "tally")).toMatchObject({
+      shares: [[1, "bad"]],
     })
-    expect(text).toMatch(/0 lost +✗ .*violated/)
     expect(text).toContain("c2 reads an old value.")
   })
 

@@ -130,6 +130,14 @@ describe("the picture of a lesson", () => {
     expect(last.screen()).toMatch(/In practice.*Read.*Code.*To share/s)
   })
 
+  it("stays on its board at a violation that has only a computed card", { tags: "slow" }, () => {
+    const { guide, press, screen } = learnerOf(named("health-checks"), [80, 24])
+    press("space", "c")
+    for (let tenths = 0; tenths < 300; tenths++) guide.frame(100)
+    expect(guide.scene().scene).toMatchObject({ mode: "broken", card: undefined })
+    expect(screen()).toMatch(/2 servers = 0 healthy .* 2 booting.*machine1 +booting/s)
+  })
+
   it.each([
     ["virtual-nodes", /92 keys = [^✗]*s1 .* 50 keys/s],
     ["retry-storm", /requests per second, including retries.*normal capacity/s],

@@ -6,6 +6,7 @@ import { cardInSteps, pinsOf } from "../../../src/report/card/card.ts"
 import { neededFaults } from "../../../src/report/card/cause.ts"
 import { choicesOf, withChange } from "../../../src/report/card/fix.ts"
 import { finish, type Rerunner } from "../../../src/report/card/rerunner.ts"
+import { isTaught, stepDefectsOf } from "../../commands/board/step-checks.ts"
 import { expectTallyAgrees } from "../../commands/board/tally-checks.ts"
 import { cardFrameOf } from "../../commands/ui/views/card-frame.ts"
 
@@ -109,6 +110,7 @@ export const expectTrueCard = (rerunner: Rerunner): void => {
   expectNothingCut(card)
   expectTallyAgrees(result, card)
   expectStepsInOrder(scenario, card)
+  if (isTaught(scenario)) expect(stepDefectsOf(result, card)).toEqual([])
   if (scenario.expects === "holds") return
   const violated = result.invariants
     .filter(({ part, name, verdict }) => verdict === "violated" && scenario.about.includes(inPart(part, name)))

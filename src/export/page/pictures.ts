@@ -1,8 +1,9 @@
 /// <reference lib="dom" />
 /** The middle of a page: the board, the scenario's views as they grow, and the card. Each is laid out for the room it has. */
 import { type Boards, type LayoutOptions, layOutPage } from "#board"
-import { type CardView, toSeconds } from "#run"
-import { clamp, isTimed, lastChange, viewAt } from "#ui/views"
+import { pinsOf } from "#report"
+import type { CardView } from "#run"
+import { clamp, isTimed, lastChange, secondsOf, viewAt } from "#ui/views"
 import { renderBoard, renderTargets, viewBoxOf } from "../svg/board.ts"
 import { drawColumns, renderColumn } from "../views/view.ts"
 import { element, render } from "./dom.ts"
@@ -33,7 +34,7 @@ export class Pictures {
   }
 
   /** Draws the board of the part that has the node `part`. Each layer is replaced only if it has changed, so a click finds its node. */
-  drawBoard(boards: Boards, part: string | undefined, violation: LayoutOptions["violation"]): void {
+  drawBoard(boards: Boards, part: string | undefined, shown: Pick<LayoutOptions, "violation" | "caption">): void {
     const cluster = element("cluster")
     if (cluster.clientWidth === 0) return
     // The board gets what the window leaves. The page scrolls if that is too little.
@@ -52,7 +53,7 @@ export class Pictures {
     )
     const width = Math.min(maxColumns, Math.floor(room.width / cell))
     const rows = clamp(Math.floor((room.height * width) / room.width / 2 - 0.5), minRows, maxRows)
-    const layout = layOutPage(boards, width, rows, { part, violation })
+    const layout = layOutPage(boards, width, rows, { part, ...shown })
     const { still = [], moving = [] } = Object.groupBy(layout.marks, ({ kind }) =>
       kind === "message" ? "moving" : "still",
     )
@@ -67,22 +68,23 @@ export class Pictures {
         ?.focus({ preventScroll: true })
   }
 
-  /** Draws views as they are at a time in microseconds. */
-  drawViews(views: readonly CardView[], at: number): void {
+  /** Draws views as they are at a time in microseconds. If only one fits, it is the one that pins the caption's `step`. */
+  drawViews(views: readonly CardView[], at: number, step = 0): void {
     const container = element("views")
     if (views.length === 0) render("views", "")
     // A wide screen shows this pane as soon as it is not empty, and only then does it have a size.
     else if (container.childElementCount === 0) render("views", "<svg></svg>")
     const room = { width: container.clientWidth, height: container.clientHeight }
-    const now = toSeconds(at)
-    const key = [room.width, room.height, ...views.filter(isTimed).map((view) => lastChange(view, now))].join()
+    const now = secondsOf(at)
+    const key = [room.width, room.height, step, ...views.filter(isTimed).map((view) => lastChange(view, now))].join()
     const isDrawn = this.#drawnViews?.views === views && this.#drawnViews.key === key
     this.#drawnViews = { views, key }
     if (isDrawn || views.length === 0 || room.width === 0) return
     const soFar = (view: CardView): CardView => (isTimed(view) ? viewAt(view, now) : view)
     // Scaling would make the text too small, so a second view that does not fit is left out.
     const fitting = drawColumns([views], room, soFar).every(({ height }) => height <= 1.1 * room.height)
-    const shown = fitting ? views : views.slice(0, 1)
+    const pinned = views.filter((view) => pinsOf(view).includes(step))
+    const shown = fitting ? views : [...pinned, ...views].slice(0, 1)
     const [column] = drawColumns([shown], room, soFar)
     if (column !== undefined) render("views", renderColumn(shown.map(soFar), column, room.width))
   }

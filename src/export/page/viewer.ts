@@ -176,8 +176,11 @@ export class Viewer {
     const current: Current = { input, scene, views: { all: [], timed: [] }, explanation }
     this.#current = current
     this.#play(at, plays)
+    const story = explanation?.story
+    if (story?.stops === how.stops && story.written !== undefined)
+      current.views = { all: story.written, timed: story.written.filter(isTimed) }
     // A challenge and a demonstration show only the board.
-    if (this.#shown.pauses === undefined && this.#sent.demo === undefined)
+    else if (this.#shown.pauses === undefined && this.#sent.demo === undefined)
       inBackground(
         viewsInSteps(scenario, input),
         () => this.#current === current,
@@ -270,7 +273,9 @@ export class Viewer {
     const { isOver } = this.displayed
     const { card = "", outcome } = (!this.#isSecret && current.explanation) || {}
     // A view without a time axis shows the end of the run, so it would give the outcome away.
-    const views = isOver && !this.#isSecret ? current.views.all : current.views.timed
+    const steps = current.scene.stops.filter(({ step }) => step !== undefined)
+    const isDecided = isOver || at >= (steps.at(-1)?.at ?? Infinity)
+    const views = isDecided && !this.#isSecret ? current.views.all : current.views.timed
     const showsOutcome =
       lesson === undefined && demo === undefined && (isOver || this.#isFix || this.#pictures.pane === "card")
     render("card", card)
@@ -279,9 +284,15 @@ export class Viewer {
     const { boards } = this.#view
     render("caption", this.#caption(boards))
     this.#drawControls()
-    this.#pictures.drawViews(views, isOver && !this.#isSecret ? current.input.until : at)
-    this.#pictures.drawBoard(boards, this.#clicked ?? this.#shown.scenario.opening?.selects, this.#violation)
-    const opensCard = this.allows.opensCard && demo === undefined && !this.#isFix
+    const step = steps.find((each) => each.at === at)
+    this.#pictures.drawViews(views, isOver && !this.#isSecret ? current.input.until : at, step?.step)
+    this.#pictures.drawBoard(boards, this.#clicked ?? this.#shown.scenario.opening?.selects, {
+      violation: this.#violation,
+      caption: step,
+    })
+    // A computed card is made for debugging, so a lesson leaves it closed.
+    const isSuitable = lesson === undefined || current.explanation?.story?.written !== undefined
+    const opensCard = this.allows.opensCard && isSuitable && demo === undefined && !this.#isFix
     if (this.#awaitsCard && isOver && card !== "" && opensCard) this.#openCardSoon()
   }
 

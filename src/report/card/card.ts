@@ -16,6 +16,7 @@ import {
   type RunResult,
   resolveParts,
   type Scenario,
+  statesDuration,
   toSeconds,
 } from "#run"
 import type { ViolatedInvariant } from "../analysis/happened-before.ts"
@@ -98,19 +99,22 @@ export const pinsOf = (view: CardView): readonly (number | undefined)[] => {
 const spanLead = 1 / 25
 
 /** The time of the run at which a view shows a step, in seconds. It is undefined unless the step is pinned on a time axis. */
-const timeOfPin = (view: CardView, step: number): number | undefined => {
+const timeOfPin = (view: CardView, step: number, isLast: boolean): number | undefined => {
   if (view.kind === "sequence") {
-    // A board shows the effect of a message only once it has arrived. One that is delayed past the next step pauses at its send.
+    // A board shows the effect of a message only once it has arrived. One that is delayed until the next step pauses at its send.
     const [row, next] = [step, step + 1].map((nth) => view.rows.find((each) => each.step === nth))
-    return row?.arrivesAt !== undefined && row.arrivesAt <= (next?.at ?? Infinity) ? row.arrivesAt : row?.at
+    return row?.arrivesAt !== undefined && row.arrivesAt < (next?.at ?? Infinity) ? row.arrivesAt : row?.at
   }
   if (view.kind !== "chart" && view.kind !== "lanes") return undefined
   const spans = view.kind === "lanes" ? view.lanes.flatMap((lane) => lane.spans) : []
   const span = spans.find((each) => each.step === step)
+  // A measured span is complete at its end, unless the next step happens during it.
+  const next = spans.find((each) => each.step === step + 1)
+  const waits = span !== undefined && statesDuration(span) && span.to <= (next?.from ?? (isLast ? view.to : span.from))
   const at =
     view.kind === "chart"
       ? view.pins.find((pin) => pin.step === step)?.at
-      : span && Math.min(span.to, span.from + spanLead * (view.to - view.from))
+      : span && Math.min(span.to, waits ? Infinity : span.from + spanLead * (view.to - view.from))
   return at === undefined ? undefined : (view.origin ?? 0) + at / (view.scale ?? 1)
 }
 
@@ -152,7 +156,8 @@ function* writtenCard(
   const unpinned = steps.findIndex((_, nth) => !pins.includes(nth + 1))
   if (unpinned >= 0) throw new Error(`No view of ${scenario.name} pins step ${unpinned + 1}.`)
   const decidedAt = toSeconds(analysis?.violated.violation.at ?? problem.result.input.calmAt)
-  const timeOf = (step: number) => times[step] ?? left.flatMap((view) => timeOfPin(view, step) ?? [])[0] ?? decidedAt
+  const timeOf = (step: number) =>
+    times[step] ?? left.flatMap((view) => timeOfPin(view, step, step === steps.length) ?? [])[0] ?? decidedAt
   const isWorse = fixed.result.verdict === "violated"
   return {
     scenario: scenario.name,

@@ -150,6 +150,9 @@ export interface SpanSpec {
   readonly label: Label
 }
 
+/** Whether the label of a span states a duration, which is true only once the span is complete. */
+export const statesDuration = ({ label }: TimeBand): boolean => /\d (ms|s|min|h)\b/.test(label)
+
 /** Turns changes of a state into spans. Each lasts until the label changes, and null ends one without starting another. */
 export const spansOf = (changes: readonly Sample<Label | null>[]): readonly SpanSpec[] => {
   const textOf = (change?: Sample<Label | null>) => change?.value && expand(change.value).label

@@ -79,7 +79,7 @@ export const regionLost: CardSpec = {
       answer: prose`No. All ${run.events(confirmations).length} confirmed orders reach all 3 views.`,
       steps: [
         prose`DNS marks us-east as down after ${run.first(markedDown).at - faultOf(run).from} s.`,
-        prose`New leaders confirm the retries, within ${latenciesOf(run).slowest / 1000} s.`,
+        prose`Without us-east, retries succeed within ${latenciesOf(run).slowest / 1000} s.`,
         "us-east is back, and p1 reads its backlog.",
       ],
       why: "Every log has a replica in each region, so any 2 regions are a quorum with all confirmed orders.",
@@ -304,7 +304,7 @@ export const deadLetter: CardSpec = {
     return {
       answer: `No. ${group} lacks ${counted(new Set(run.events(deadLetters).map(({ value }) => value.id)).size, "order")} forever.`,
       steps: [
-        `After ${maxDeliveries} lost deliveries, ${id} is a dead letter.`,
+        `After ${maxDeliveries} tries for ${group}, ${id} is a dead letter.`,
         `The link works again, but ${group} never gets ${id}.`,
       ],
       why: "The broker cannot distinguish a poison message from a lost delivery, and a view needs every order.",

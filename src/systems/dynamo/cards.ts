@@ -252,7 +252,7 @@ export const resurrection: CardSpec = {
       answer: `No. A later read returns ${zombie} again.`,
       steps: [
         `${a} and ${b} replace x by a tombstone.`,
-        prose`They forget it after a grace period of ${timing.grace} ms.`,
+        prose`They forget x after a grace period of ${timing.grace} ms.`,
         `Anti-entropy copies ${zombie} back from ${c}.`,
       ],
       why: `Without the tombstone, ${a} cannot distinguish a value that was deleted from one that it has never received.`,

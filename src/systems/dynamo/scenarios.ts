@@ -133,6 +133,7 @@ const merkleRepair = defineScenario({
   opening: {
     at: 850_000,
     question: `The replica ${third} misses 1 write. How does it find that key among 1,000?`,
+    showsView: true,
     selects: third,
   },
   card: cards.merkleRepair,

@@ -1,6 +1,7 @@
 /** The definition of the `fleet` system: its parameters, designs, nodes, labels and metrics. */
 import * as Schema from "effect/Schema"
 import { client, defineSystem, facts, gauge, keyValueList, labelFor, labels, sends, sliceResults, stored } from "#kit"
+import { board } from "./board.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { assignmentChanges, invariants } from "./invariants.ts"
 import { machine } from "./machine.ts"
@@ -187,6 +188,7 @@ export const fleet = defineSystem({
       facts(Stopped).map(() => ({ version: null })),
     ),
   },
+  board,
   hasWork: true,
   tolerates: { drift: 100_000, jump: 10_000 },
 })

@@ -28,6 +28,7 @@ const restart = defineScenario({
   opening: {
     at: 9_900_000,
     question: "The only server restarts for a release. What happens to requests?",
+    showsView: true,
   },
   script: { calls: [release(0)], calmAt: 2 * minute, until: 5 * minute },
   card: cards.restart,
@@ -48,6 +49,7 @@ const noHeadroom = defineScenario({
   opening: {
     at: 9_900_000,
     question: "One of 2 servers restarts for a release. Can machine2 handle the load?",
+    showsView: true,
     selects: "machine2",
   },
   script: { calls: [release(0)], calmAt: 4 * minute, until: 8 * minute },
@@ -69,6 +71,7 @@ const badRelease = defineScenario({
   opening: {
     at: 50_000_000,
     question: "machine7 is the first to run a bad release. How far does it spread?",
+    showsView: true,
     selects: "machine7",
   },
   script: { calls: [release(50)], calmAt: 310 * second, until: 6 * minute },

@@ -68,7 +68,8 @@ export const regionLost: CardSpec = {
   views: (run) => {
     const outage = run.first(faults).at
     const after = (metric: string) => outage + run.metric(metric)
-    const pins = { 1: outage + 6, 2: after("us-east marked as down after"), 3: after("outage, longest") }
+    // A metric is rounded, and describes the first name server. Its event is complete on all of them a moment later.
+    const pins = { 1: outage + 6, 2: after("us-east marked as down after") + 0.3, 3: after("outage, longest") + 0.3 }
     const visitsAt = latestVisits(run)
     const level = (at: number) => visitsAt(at).filter(({ outcome }) => outcome === "failed").length
     const frame = { from: 108, to: 228, every: 2, bands: run.bands("us-east is down"), pins }
@@ -82,9 +83,9 @@ export const regionLost: CardSpec = {
     return {
       answer: prose`Up to ${longest} s.`,
       steps: [
-        prose`The region of ${problem.metric("users who lost their region")} users goes down.`,
-        prose`Health checks mark it as down after ${detection} s.`,
-        prose`The last cached record expires ${longest - detection} s later.`,
+        prose`us-east, the region of ${problem.metric("users who lost their region")} users, goes down.`,
+        prose`Health checks mark us-east as down after ${detection} s.`,
+        prose`The last record of us-east expires ${longest - detection} s later.`,
       ],
       why: "DNS cannot revoke a cached record. Each user waits for the detection, and then for the rest of the record's TTL (time to live).",
       fix: prose`With a TTL of ${ttlOf(fix)} s, the last user moves after ${fix.metric("outage, longest")} s instead of ${longest} s. In both runs, the moved users overload us-west (not drawn).`,
@@ -433,9 +434,11 @@ export const lastWriteWins: CardSpec = {
         facts(Updated).map(({ value }, { time }) => {
           const label = `value = ${nameOf(value.ops[""]?.[0])}`
           if (time / 1000 < b.at) return label
-          return isFix ? mark(label, "ok") : mark(`${label}: B is lost`, "bad", 3)
+          return isFix ? mark(label, "ok") : mark(`${label}: B is lost`, "bad")
         }),
-        responses(DocumentRpcs, "edit").map(() => "saved"),
+        responses(DocumentRpcs, "edit").map((_, { node }) =>
+          mark("saved", "plain", node === "us-west" ? 3 : undefined),
+        ),
       ),
     ]
   },

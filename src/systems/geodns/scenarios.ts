@@ -113,6 +113,7 @@ const ignoredTtl = defineScenario({
   opening: {
     at: 5_000_000,
     question: "us-east loses power, and DNS fails over. Do all of its users move?",
+    showsView: true,
     selects: "us-east",
   },
   card: cards.ignoredTtl,
@@ -140,6 +141,7 @@ const anycastBlackHole = defineScenario({
   opening: {
     at: 9_500_000,
     question: "All regions share one address. us-east crashes. Where does its traffic go?",
+    showsView: true,
     selects: "us-east",
   },
   card: cards.anycastBlackHole,
@@ -197,6 +199,7 @@ const cascadingFailure = defineScenario({
   opening: {
     at: 29_500_000,
     question: "us-west gets the users of a lost region. Can it serve them all?",
+    showsView: true,
     selects: "us-west",
   },
   card: cards.cascadingFailure,

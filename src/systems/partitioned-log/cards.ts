@@ -181,7 +181,7 @@ export const isrOfOne: CardSpec = {
     return {
       answer: `No, ${count} are lost.`,
       steps: [
-        "Both followers crash, and leave the ISR.",
+        "broker2 and broker3 crash, and leave the ISR.",
         "broker1 commits alone, and loses its disk.",
         `${leader} leads again, with an empty log.`,
       ],

@@ -35,7 +35,11 @@ const isrOfOne = defineScenario({
   summary: "In-sync replicas: with both followers down, acks=all waits for 1 disk, and that disk is lost.",
   design: { "min-insync": "one" },
   about: ["acknowledged-writes-survive"],
-  opening: { at: 500_000, question: "With acks=all and 3 replicas, does an entry survive the loss of 1 disk?" },
+  opening: {
+    at: 500_000,
+    question: "With acks=all and 3 replicas, does an entry survive the loss of 1 disk?",
+    showsView: false,
+  },
   card: cards.isrOfOne,
 })
 

@@ -73,10 +73,11 @@ export const countsTwice: CardSpec = {
     return {
       answer: prose`Yes. It counts ${problem.events(appliedToFirstView).length} items instead of ${logOf(problem).length}.`,
       steps: [
-        prose`A payment gets item ${itemsOf(repeated) - 1}. That is event ${repeated.position}.`,
-        "The network delivers the event twice.",
-        prose`The view adds 1 each time, and shows ${itemsOf(repeated)} items.`,
+        prose`The store logs a new item as event ${repeated.position}.`,
+        "p1 receives it twice, and applies one copy.",
+        "p1 applies the other, and its total is wrong.",
       ],
+      times: { 2: problem.first(repeats).at - 0.0001 },
       why: "Delivery is at least once, and adding 1 is not idempotent.",
       fix: prose`Save the position of the last event with the view, and apply only the event after it. The view counts ${fix.events(appliedToFirstView).length} items.`,
       price: "Events need consecutive positions, and the view must apply them one at a time.",
@@ -134,9 +135,9 @@ export const rebuildLive: CardSpec = {
     return {
       answer: prose`No. The slowest read takes ${slowest} ms.`,
       steps: [
-        prose`A new view replays the log for ${1000 * (to - from)} ms.`,
-        "The live view keeps serving reads meanwhile.",
-        "The new view catches up, and replaces it.",
+        prose`p1 builds a second view, for ${1000 * (to - from)} ms.`,
+        "p1's live view keeps serving reads meanwhile.",
+        "p1's new view catches up, and replaces it.",
       ],
       times: { 2: (from + to) / 2 },
       why: "A view is derived from the log, so a second copy can be built at any time.",
@@ -193,9 +194,9 @@ export const skippedGap: CardSpec = {
     return {
       answer: prose`No. Event ${position} commits behind its checkpoint.`,
       steps: [
-        prose`Event ${position + 1} commits before ${position}, which leaves a gap.`,
-        prose`After ${waited} ms, the view skips the gap.`,
-        prose`Event ${position} commits, and the view never reads it.`,
+        prose`The store commits event ${position + 1} before ${position}: a gap.`,
+        prose`After ${waited} ms, p1 skips the gap.`,
+        prose`Event ${position} commits, and p1 never reads it.`,
       ],
       times: { 3: problem.operations(Calls, "add").find(({ call }) => call.hold !== undefined)?.to ?? problem.end },
       why: "A position is assigned before the commit. A timeout cannot distinguish a slow transaction from an aborted one.",

@@ -6,6 +6,8 @@ import { extentOf, isTimed } from "../views/growing.ts"
 /** A caption at which playback pauses. `at` is in microseconds. */
 export interface CaptionStop {
   readonly label?: string
+  /** The number of the card's step, if it is one. */
+  readonly step?: number
   readonly text: string
   readonly colour?: Colour
   readonly at: number
@@ -30,6 +32,8 @@ export const lastStepOf = ({ problem }: Card): number => toMicros(Math.max(0, ..
 export interface CardPlayback {
   /** A stop for each step, and a last one with the answer. */
   readonly stops: readonly CaptionStop[]
+  /** The views that pin the steps, if the scenario has written the card. */
+  readonly written?: readonly CardView[]
   /** The change, and the only stop of the changed run. */
   readonly fix?: { readonly change: Design; readonly stop: CaptionStop }
 }
@@ -41,14 +45,15 @@ export const storyOf = (card: Card, from: number, scriptEnd: number): CardPlayba
   const steps = card.problem.lines.flatMap(({ step, text, at: seconds = card.decidedAt }): readonly CaptionStop[] => {
     if (step === undefined) return []
     at = Math.max(at + 1, toMicros(seconds))
-    return [{ at, label: String(step), text, seconds: stepSeconds }]
+    return [{ at, step, label: String(step), text, seconds: stepSeconds }]
   })
   const answer = card.answer || "The script has ended."
   const stops: readonly CaptionStop[] = [
     ...steps,
     { at: Math.max(at + 1, last), text: answer, seconds: endingSeconds, opensCard: true },
   ]
-  if (!card.fix?.setting) return { stops }
+  const own = card.question !== "" && { written: card.problem.views }
+  if (!card.fix?.setting) return { stops, ...own }
   const { views, lines, tone, setting } = card.fix
   const [fix, price] = lines
   const stop: CaptionStop = {
@@ -58,5 +63,5 @@ export const storyOf = (card: Card, from: number, scriptEnd: number): CardPlayba
     colour: tone === "plain" ? "strong" : tone,
     seconds: fixSeconds,
   }
-  return { stops, fix: { change: parseDesign(setting), stop } }
+  return { stops, ...own, fix: { change: parseDesign(setting), stop } }
 }

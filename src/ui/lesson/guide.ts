@@ -78,7 +78,13 @@ export class Guide {
     this.#isInTalk = options.share === undefined
     this.#now = now
     this.#summary = new SlicedComputation(options.runner.summaryInSteps(options.lesson))
-    this.#stage = new LessonStage({ scenarios, isLesson: true, ...(now && { now }), ...(size && { size }) })
+    this.#stage = new LessonStage({
+      scenarios,
+      isLesson: true,
+      hasAudience: true,
+      ...(now && { now }),
+      ...(size && { size }),
+    })
     this.#tutor = new Tutor({ ...options, display: this.#stage })
   }
 

@@ -94,6 +94,7 @@ export class Presenter {
     if (beat._tag !== "run") return undefined
     const { scenario, input } = beat
     const controller = new Controller({
+      hasAudience: true,
       session: new Session(scenario, { input }),
       scenarios,
       size: this.#size,

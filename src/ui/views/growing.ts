@@ -1,5 +1,5 @@
 /** Views that grow while a run plays: a view of the whole run, without what has not happened yet. */
-import type { CardView, ChartView, LanesView, SequenceView, TimeBand } from "#run"
+import { type CardView, type ChartView, type LanesView, type SequenceView, statesDuration, type TimeBand } from "#run"
 import { clamp } from "./sheet.ts"
 
 /** The views that have a time axis. The others show a single point in time. */
@@ -14,6 +14,13 @@ export const extentOf = (view: TimedView): Pick<TimeBand, "from" | "to"> => {
   const { from, to, origin = 0, scale = 1 } = view
   return { from: origin + from / scale, to: origin + to / scale }
 }
+
+/** Converts the displayed time from microseconds. The times of views may be rounded up by less than one. */
+export const secondsOf = (micros: number): number => (micros + 0.5) / 1_000_000
+
+/** The time from which a view shows the effect of an event. A chart needs the whole interval that follows the event. */
+export const afterEffect = (view: TimedView, time: number): number =>
+  view.kind === "chart" ? time + (2 * view.every) / (view.scale ?? 1) : time
 
 /** A chart or lanes grow in at most this many steps, which limits how often they are painted. */
 const maxSteps = 120
@@ -36,13 +43,22 @@ export const viewAt = (view: TimedView, time: number): TimedView => {
   const bands = until(view.bands, now)
   if (view.kind === "sequence") return { ...view, bands, rows: view.rows.filter(({ at }) => at <= now) }
   if (view.kind === "lanes") {
-    return { ...view, bands, lanes: view.lanes.map((lane) => ({ ...lane, spans: until(lane.spans, now) })) }
+    const lanes = view.lanes.map((lane) => {
+      const spans = lane.spans.map((span) =>
+        span.to > now + 1e-6 && statesDuration(span) ? { ...span, label: "" } : span,
+      )
+      return { ...lane, spans: until(spans, now) }
+    })
+    return { ...view, bands, lanes }
   }
-  const intervals = Math.max(0, Math.floor((now - view.from) / view.every + 1e-9))
+  const pins = view.pins.filter(({ at }) => at <= now + 1e-6)
+  // A pin needs the interval that it points at.
+  const end = Math.max(now, ...pins.map(({ at }) => at + view.every))
+  const intervals = Math.max(0, Math.floor((end - view.from) / view.every + 1e-9))
   return {
     ...view,
     bands,
-    pins: view.pins.filter(({ at }) => at <= now + 1e-6),
+    pins,
     layers: view.layers.map((layer) => ({ ...layer, values: layer.values.slice(0, intervals) })),
   }
 }

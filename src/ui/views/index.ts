@@ -1,6 +1,6 @@
 /** What the SVG painters share with those of the terminal: everything about a view that does not depend on cells or pixels. */
 export { maxOf } from "./chart.ts"
-export { isTimed, lastChange, viewAt } from "./growing.ts"
+export { isTimed, lastChange, secondsOf, viewAt } from "./growing.ts"
 export { isPoint, type LaneSpan, tracksOf } from "./lanes.ts"
 export { legendOf } from "./logs.ts"
 export { clockOf, isMessage, rowsOf } from "./sequence.ts"

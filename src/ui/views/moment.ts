@@ -3,7 +3,7 @@ import { pinsOf } from "#report"
 import type { CardView } from "#run"
 import type { Scene } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
-import { isTimed, lastChange, viewAt } from "./growing.ts"
+import { afterEffect, isTimed, lastChange, secondsOf, viewAt } from "./growing.ts"
 import { paintSequence } from "./sequence.ts"
 import { Sheet, sum } from "./sheet.ts"
 import { paintView, shareRows, viewHeight } from "./view.ts"
@@ -40,11 +40,16 @@ export const paintViews = (canvas: Canvas, { views, times, step }: Moment): void
 
 export const momentOf = (scene: Scene): Moment => {
   const { views, mode, board } = scene
-  // Views have times in seconds, which may be rounded up by less than a microsecond.
-  const now = (scene.view.at + 0.5) / 1_000_000
+  const now = secondsOf(scene.view.at)
   // While time runs, it is rounded, so that most frames can reuse the painted cells.
   const times = views.map((each) =>
-    !isTimed(each) ? 0 : mode === "live" || mode === "replay" ? lastChange(each, now) : now,
+    !isTimed(each)
+      ? 0
+      : mode === "live" || mode === "replay"
+        ? lastChange(each, now)
+        : mode === "broken"
+          ? afterEffect(each, now)
+          : now,
   )
-  return { views, times, step: Number(board.caption?.label ?? 0) }
+  return { views, times, step: board.caption?.step ?? 0 }
 }

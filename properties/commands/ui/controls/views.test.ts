@@ -34,7 +34,7 @@ it("the view stays after a fault, with the same axes and the data of the new run
 })
 
 it("a fault of the user does not get the label of a scripted one", () => {
-  const controller = wait(press(select(openScenario("geodns/anycast-black-hole"), "eu-west"), "tab", "z"), 20)
+  const controller = wait(press(select(openScenario("geodns/anycast-black-hole"), "eu-west"), "z"), 20)
   const bands = controller
     .scene()
     .views.flatMap((view) => ("bands" in view ? view.bands.map(({ label }) => label) : []))

@@ -103,6 +103,13 @@ describe("a card", () => {
 })
 
 describe("a growing view", () => {
+  it("states the duration of a span only when the span is complete", () => {
+    const spans = [{ from: 0, to: 1, label: "takes 1 s", tone: "bad" }] as const
+    const textAt = (at: number) => JSON.stringify(viewAt({ ...views.lanes, lanes: [{ name: "page", spans }] }, at))
+    expect(textAt(0.4)).not.toContain("takes 1 s")
+    expect(textAt(1)).toContain("takes 1 s")
+  })
+
   it.each([
     ["chart", 2, "succeed", /time out|db is slow/],
     ["lanes", 1.2, "partition", /expired|election|stale read/],

@@ -532,8 +532,8 @@ export const tornTail: CardSpec = {
       answer: "An entry that no client wrote.",
       steps: [
         prose`${node} is writing record ${synced + 1} to its disk.`,
-        "The power fails. Only a part reaches the disk.",
-        "Its length is valid, so recovery accepts it.",
+        `${node} loses power. Only a part reaches the disk.`,
+        `Its length is valid, so ${node} recovers it.`,
       ],
       times: { 1: crash.at - 0.0001, 2: crash.at, 3: recovery.at },
       why: "A disk write is not atomic. After a power loss, the last record can have the right length and the wrong contents.",

@@ -1,0 +1,28 @@
+/** Highlights the items that a sentence names. It reads only the text of marks, so it works on every board. */
+import type { PartBoard } from "./fold.ts"
+import type { Mark } from "./marks.ts"
+
+/** A word. Hyphens are part of it, as in `us-east`. */
+const word = /[a-z][a-z\d]*(?:-[a-z\d]+)*/gi
+
+/** The form of an item's name: a key such as `x`, or a numbered item such as `w15` or `s1a`. */
+const itemName = /^([x-z]|[a-z]+\d+[a-z]?)$/
+
+/** Returns the marks with a chip for each node, region, key or numbered item of `sentence`. An item keeps its colour, unless it is grey. */
+export const withNamedMarked = (marks: readonly Mark[], sentence: string, part: PartBoard): readonly Mark[] => {
+  const places = new Set([...part.cluster.members.values()].flatMap(({ name, region }) => [name, region]))
+  // In a table of logs, an entry with a chip would look committed.
+  const marksItems = part.board.columns.every(({ logs }) => logs === undefined)
+  const names = new Set(sentence.match(word)?.filter((each) => places.has(each) || (marksItems && itemName.test(each))))
+  return marks.flatMap((mark): readonly Mark[] => {
+    if (mark.kind !== "text" || mark.look === "chip") return [mark]
+    const found = [...mark.text.matchAll(word)].filter(([name]) => names.has(name))
+    const cuts = [0, ...found.flatMap(({ index, 0: name }) => [index, index + name.length])]
+    const colour = mark.colour === "dim" || mark.colour === "faint" ? "strong" : mark.colour
+    return cuts.flatMap((from, nth): readonly Mark[] => {
+      const text = mark.text.slice(from, cuts[nth + 1])
+      const piece = { ...mark, x: mark.x + from, width: text.length, text }
+      return text === "" ? [] : [nth % 2 === 0 ? piece : { ...piece, colour, look: "chip" }]
+    })
+  })
+}
