@@ -10,7 +10,17 @@ import {
   sweep,
 } from "#explore"
 import { type Design, type FaultOptions, Is, spellDesign } from "#kit"
-import { type AnySystem, type DesignOf, type Input, isInJest, run, type Scenario, scenarioOf, setUpServers } from "#run"
+import {
+  type AnySystem,
+  type DesignOf,
+  type Input,
+  type InvariantOf,
+  isInJest,
+  run,
+  type Scenario,
+  scenarioOf,
+  setUpServers,
+} from "#run"
 import { assertedBy, expectDesign, searchedScenario, simulate } from "./holds.ts"
 import { assertInChild } from "./jest.ts"
 import { optionShapesOf } from "./options.ts"
@@ -31,11 +41,11 @@ const defaultSeed = 1
 const defaultRuns = 1000
 
 /** The options of `breaks`. */
-export interface BreaksOptions<Chosen = Design> {
+export interface BreaksOptions<Chosen = Design, Name = string> {
   /** The flawed design, such as `{ write: "in-memory" }`. */
   readonly design: Chosen
   /** The invariant, as `part.name` if there are several parts. */
-  readonly invariant: string
+  readonly invariant: Name
   /** Narrows the system's `faults`, as in `holds`. */
   readonly faults?: FaultOptions
   /** The seed of the search, 1 by default. */
@@ -53,7 +63,7 @@ export interface BreaksOptions<Chosen = Design> {
  */
 export const breaks = <Subject extends Scenario | AnySystem>(
   subject: Subject,
-  options: BreaksOptions<DesignOf<Subject>>,
+  options: BreaksOptions<DesignOf<Subject>, InvariantOf<Subject>>,
 ): Promise<void> =>
   assertedBy(breaks, () => {
     const shape = Is.struct<BreaksOptions>(optionShapesOf("breaks", subject), "invariant")

@@ -86,6 +86,8 @@ it.each<[string, (more: object) => unknown]>([
 
 it.each<[string, (name: never) => unknown]>([
   ["an invariant", (invariant) => holds(system, { invariant, unknown: "allow" })],
+  // @ts-expect-error: the compiler knows the names too.
+  ["a broken invariant", () => breaks(system, { design: {}, invariant: "other" })],
   ["a role", (quorum) => define({ quorum })],
   ["a parameter", (clients) => define({ clients })],
   ["a request", (tag) => Events.successes(Calls, "read", tag)],
