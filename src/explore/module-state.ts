@@ -15,7 +15,6 @@ import {
   run,
   type Scenario,
   scenarioOfSetup,
-  userFileOf,
   withLoadFlags,
   withSetup,
 } from "#run"
@@ -151,7 +150,7 @@ export const filesToLoad = ({ file }: Scenario): readonly string[] =>
 /** The `--load` arguments with which another process replays a run. Undefined if it cannot, because a test file defines a system. */
 export const filesToReplay = (scenario: Scenario): readonly string[] | undefined => {
   const sources = isKnownByName(scenario) ? [scenario] : Object.values(scenario.parts).map(({ system }) => system)
-  const files = [...new Set(sources.flatMap((each) => userFileOf(each) ?? []))]
+  const files = [...new Set(sources.flatMap(({ file }) => file ?? []))]
   return files.some((file) => testFile.test(file)) ? undefined : files.map((file) => relative("", file))
 }
 

@@ -51,10 +51,3 @@ export const scenarioOfSetup = (input: Input, known: readonly Scenario[]): Resul
     inputs: storm({ name, parts }),
   })
 }
-
-/** The file of a user's system. A built-in system has none, even if a test imports its source beside the build. */
-export const userFileOf = ({ file }: { readonly file?: string | undefined }): string | undefined => {
-  const root = /^(.*)[\\/](?:src|dist)[\\/]/.exec(import.meta.dirname ?? "")?.[1]
-  const portable = (path: string) => path.replaceAll("\\", "/")
-  return portable(file ?? "").startsWith(portable(`${root}/src/systems/`)) ? undefined : file
-}
