@@ -95,7 +95,7 @@ class Tally {
 /**
  * The timeline of a run up to `at` (microseconds): one line per key event, with a summary of the calls between them.
  */
-export const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY): readonly string[] => {
+const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY): readonly string[] => {
   const format = entryFormatter(result)
   const notable = isNotable(result)
   const violations = Map.groupBy(

@@ -67,6 +67,6 @@ export const stored = <Key, Value>({
 export const appended = <A>(journal: Storage<unknown, number, A>): Events<A> =>
   stored(journal).mapAccum(
     () => new Map<string, number>(),
-    (lengths, { key, value }, { node }) =>
-      key > (lengths.get(node) ?? 0) ? [lengths.set(node, key), [value]] : [lengths, []],
+    (lengths, { key, value, restored }, { node }) =>
+      !restored || key > (lengths.get(node) ?? 0) ? [lengths.set(node, key), [value]] : [lengths, []],
   )

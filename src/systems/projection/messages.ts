@@ -143,11 +143,14 @@ export class Behind extends Schema.TaggedError<Behind>()("Behind", { position })
 /** Another rebuild is running. */
 export class Busy extends Schema.TaggedError<Busy>()("Busy", {}) {}
 
+/** A row of a view, and the position that the view has reached. */
+export const RowAt = Schema.Struct({ position, row: Schema.NullOr(Row) })
+
 export const Views = RpcGroup.make(
   /** Reads a row from a view that has reached the position `after`. */
   Rpc.make("row", {
     payload: { view: Schema.String, key: Schema.String, after: position },
-    success: Schema.Struct({ position, row: Schema.NullOr(Row) }),
+    success: RowAt,
     error: Behind,
   }),
   /** Rebuilds a view from the log. */

@@ -145,7 +145,7 @@ export class Presenter {
 
   /** Precomputes a slice of the runs that later steps need. Returns whether work remains. */
   work(): boolean {
-    return this.#shown?.work() ?? false
+    return !(this.#shown instanceof Playback) && this.#shown?.work() === true
   }
 
   resize(width: number, height: number): void {

@@ -66,7 +66,7 @@ const keeper = (sync: boolean) => {
 
 const put = (key: string, value: number) => ({ _tag: "put", key, value }) as const
 
-it("appended emits the entries of every node's journal once, also after a restart", () => {
+it("appended emits the entries of every node's journal once, also after a restart or the loss of a disk", () => {
   const program = Effect.flatMap(Log, (log) => log.append(log.restored.length + 1))
   const system = defineSystem({
     name: "journals",
@@ -79,11 +79,9 @@ it("appended emits the entries of every node's journal once, also after a restar
     },
   })
   const entries = appended(Log).map((value, { node }) => `${node}${value}`)
-  expect(collect(entries, runScript(system, { calls: [], faults: "crash:a@500+50" })).toSorted()).toEqual([
-    "a1",
-    "a2",
-    "b1",
-  ])
+  expect(collect(entries, runScript(system, { calls: [], faults: "crash:a@500+50,wipe:b@500+50" })).toSorted()).toEqual(
+    ["a1", "a2", "b1", "b1"],
+  )
 })
 
 describe("stored state", () => {
