@@ -8,7 +8,7 @@ import type { Table } from "./table.ts"
 
 const [width, height, frameMillis] = [120, 40, 83]
 
-/** A frame of the cluster may cost this many frames of the replicated log. It is a requirement, and not a measured ratio. */
+/** A frame of another board may cost this many frames of the replicated log. It is a requirement, and not a measured ratio. */
 const limit = 2
 
 const playing = async (name: string): Promise<Workload & { readonly close: () => void }> => {
@@ -37,16 +37,16 @@ const playing = async (name: string): Promise<Workload & { readonly close: () =>
 }
 
 export const frames = async (effort: Effort): Promise<Table> => {
-  const log = await playing("replication/storm")
-  const cluster = await playing("cluster/storm")
-  const [base = [], own = []] = await sideBySide([log, cluster], effort)
-  for (const each of [log, cluster]) each.close()
+  const all = []
+  for (const system of ["replication", "ring", "queue", "cluster"]) all.push(await playing(`${system}/storm`))
+  const rounds = await sideBySide(all, effort)
+  for (const each of all) each.close()
   return {
     title: `CPU time of a frame at ${width}×${height}. The ratio compares it with the first row.`,
     unit: "ms",
-    rows: [
-      { name: log.name, value: median(base) / 1e6 },
-      { name: cluster.name, value: median(own) / 1e6, ratio: { value: medianRatio(own, base), limit } },
-    ],
+    rows: all.map(({ name }, nth) => {
+      const [base = [], own = []] = [rounds[0], rounds[nth]]
+      return { name, value: median(own) / 1e6, ...(nth > 0 && { ratio: { value: medianRatio(own, base), limit } }) }
+    }),
   }
 }
