@@ -14,9 +14,14 @@ export const recordSearch = (): readonly Frame[] => {
   const playback = playbackOf(storm, { seed: 1, design: { ack: "two" } }, 1000)
   if (!playback.marks.includes("violated")) throw new Error("The search of ack=two has found no violation.")
   const film: Frame[] = []
+  let shown: readonly unknown[] = []
   for (; !playback.isAtEnd; playback.frame(frameMillis)) {
-    const canvas = searchFrameOf(playback, 100, 30)
+    // A frame depends only on these, and rendering it is far slower than comparing them.
+    const state = [playback.moment, playback.fading]
+    const isNew = state.some((each, nth) => each !== shown[nth])
     const last = film.at(-1)
+    shown = state
+    const canvas = isNew || last === undefined ? searchFrameOf(playback, 100, 30) : last.canvas
     if (last?.canvas.toString() !== canvas.toString()) film.push({ canvas, millis: frameMillis })
     else film[film.length - 1] = { ...last, millis: last.millis + frameMillis }
   }

@@ -19,9 +19,11 @@ export const Panel = (props: PanelProps) => {
   const { title, badge, tone = "focus", titleTone = "strong", badgeTone = "dim", children, ...box } = props
   return (
     <Box flexDirection="column" flexShrink={0} borderStyle="round" {...useBorder(tone)} paddingX={1} {...box}>
-      <Box position="absolute" top={-1} left={0} right={0} justifyContent="space-between">
-        <Row maxWidth="100%">{title ? <Span tone={titleTone} bold>{` ${title} `}</Span> : null}</Row>
-        {badge ? <Span tone={badgeTone} wrap="truncate-start">{` ${badge} `}</Span> : null}
+      <Box position="absolute" top={-1} left={0} right={0}>
+        {title ? <Span tone={titleTone} bold>{` ${title} `}</Span> : null}
+        <Row flexBasis={0} flexGrow={1} justifyContent="flex-end" overflowX="hidden">
+          {badge ? <Span tone={badgeTone} wrap="truncate-start">{` ${badge} `}</Span> : null}
+        </Row>
       </Box>
       {children}
     </Box>
