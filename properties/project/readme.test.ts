@@ -146,7 +146,7 @@ describe.each(chapters)("%s", (page) => {
 })
 
 describe("the package", () => {
-  it("contains the guide, and every file that its pages link to", { tags: ["slow", "thorough"] }, () => {
+  it("contains the guide, and every file that its pages link to", { tags: "slow" }, () => {
     const args = ["pack", "--dry-run", "--ignore-scripts", "--json"]
     const output = execFileSync("npm", args, { cwd: root, encoding: "utf8", maxBuffer: 2 ** 26 })
     const tarballs = Object.values<{ files: { path: string }[] }>(JSON.parse(output))
@@ -214,7 +214,7 @@ describe("the page on faults", () => {
     for (const { fault, input } of examples) expect(input, fault).toMatchObject({ _tag: "Success" })
   })
 
-  it("has examples that take effect", { tags: ["slow", "thorough"] }, async () => {
+  it("has examples that take effect", { tags: "slow" }, async () => {
     for (const { kind, fault, scenario, input } of examples) {
       const { faultsFired } = await outsidePromises(() => run(scenario, Result.getOrThrow(input)))
       expect(faultsFired, fault).toEqual({ [kind]: 1 })

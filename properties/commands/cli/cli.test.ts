@@ -152,7 +152,7 @@ describe("run", () => {
     expect(json.virtualMillis).toBeGreaterThan(30_000)
   })
 
-  it("applies every --design flag", { tags: "thorough" }, async () => {
+  it("applies every --design flag", { tags: "slow" }, async () => {
     const { json } = await runCliJson("run", storm, "--design", "ack=local", "--design", "read=any")
     expect(json.design).toMatchObject({ ack: "local", read: "any" })
   })
@@ -324,7 +324,7 @@ describe("the built binary", () => {
   })
 
   // These 2 tests spin until the loop detector has checked 3 times, so they wait together.
-  it.concurrent("prints the source line of an infinite loop, and exits", { tags: ["slow", "thorough"] }, async () => {
+  it.concurrent("prints the source line of an infinite loop, and exits", { tags: "slow" }, async () => {
     const file = fileURLToPath(new URL("../../support/fixtures/stuck.ts", import.meta.url))
     const lines = readFileSync(file, "utf8").split("\n")
     const line = lines.findIndex((each) => each.includes("for (; forEver")) + 1
@@ -335,7 +335,7 @@ describe("the built binary", () => {
   })
 
   it.concurrent("prints the user's line even if the loop spends half its time in libraries", {
-    tags: ["slow", "thorough"],
+    tags: "slow",
   }, async () => {
     const file = fileURLToPath(new URL("../../support/fixtures/stuck.ts", import.meta.url))
     const { code, errText } = await start(["run", "restless/storm", "--load", file]).ended

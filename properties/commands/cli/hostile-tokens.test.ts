@@ -6,7 +6,7 @@ import { scenarios } from "#scenarios"
 import { hostileTokens } from "./hostile-tokens.ts"
 import { runCli } from "./run-cli.ts"
 
-it("a hostile token ends in a verdict or a one-line error", { tags: "thorough" }, async () => {
+it("a hostile token ends in a verdict or a one-line error", async () => {
   const codes = new Set<number>()
   await fc.assert(
     fc.asyncProperty(hostileTokens(scenarios), async (token) => {

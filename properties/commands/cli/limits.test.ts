@@ -68,7 +68,7 @@ describe("a run with limits", () => {
     expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${flag} '${value}' ${right}`] })
   })
 
-  it("stops with a partial result after SIGINT", { tags: ["slow", "thorough"] }, async () => {
+  it("stops with a partial result after SIGINT", { tags: "slow" }, async () => {
     const { child, ended } = start("--max-events", "100000000", "--max-memory", "100GB", "--max-time", "600s")
     // The command handles signals only after about 1 s. An earlier signal would kill it.
     await setTimeout(3000)

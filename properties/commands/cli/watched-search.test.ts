@@ -41,9 +41,7 @@ const [enter, end] = ["\r", "\u001b[F"]
 const register = ["register/storm", "--load", "demos/register.ts", "--jobs", "1"]
 
 describe("shake --tui", () => {
-  it("shows a violation after more than 20 runs, and ends with the counterexample of the plain command", {
-    tags: "thorough",
-  }, async () => {
+  it("shows a violation after more than 20 runs, and ends with the counterexample of the plain command", async () => {
     const args = ["shake", "replication/storm", "--design", "ack=two", "--jobs", "1"]
     using screen = start(...args, "--tui")
     const { at, ended } = screen
@@ -59,7 +57,7 @@ describe("shake --tui", () => {
     expect(last).toMatch(new RegExp(`to ${calls} calls?, ${faults} faults?`))
   })
 
-  it("shows a search that holds, with the evidence of the plain command", { tags: "thorough" }, async () => {
+  it("shows a search that holds, with the evidence of the plain command", async () => {
     const args = ["shake", ...register, "--runs", "30"]
     using screen = start(...args, "--tui")
     const { at, ended } = screen
@@ -82,7 +80,7 @@ describe("shake --tui", () => {
     expect([watched.code, watched]).toEqual([1, await plainly(...args)])
   })
 
-  it("shows an unknown verdict as unknown", { tags: "thorough" }, async () => {
+  it("shows an unknown verdict as unknown", async () => {
     using screen = start("shake", ...register, "--runs", "2", "--tui")
     const { at, ended } = screen
     await at("SEARCHING", end)
@@ -90,16 +88,12 @@ describe("shake --tui", () => {
     expect((await ended).code).toBe(2)
   })
 
-  it.each(["q", "\u0003"])(
-    "stops an unfinished search on %j, and does not report a pass",
-    { tags: "thorough" },
-    async (key) => {
-      using screen = start("shake", ...register, "--time", "1000s", "--tui")
-      const { at, ended } = screen
-      await at("Run 2", key)
-      expect(await ended).toMatchObject({ code: 2, out: expect.stringContaining("interrupted") })
-    },
-  )
+  it.each(["q", "\u0003"])("stops an unfinished search on %j, and does not report a pass", async (key) => {
+    using screen = start("shake", ...register, "--time", "1000s", "--tui")
+    const { at, ended } = screen
+    await at("Run 2", key)
+    expect(await ended).toMatchObject({ code: 2, out: expect.stringContaining("interrupted") })
+  })
 
   it.each([
     [[], "--tui needs an interactive terminal"],

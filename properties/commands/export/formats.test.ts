@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#scenarios"
 import { isPassed } from "../../../src/lessons/runner.ts"
-import { isThorough } from "../../support/thorough/scale.ts"
+import { isThorough, sample } from "../../support/thorough/scale.ts"
 import { runCli, runCliJson } from "../cli/run-cli.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
 import {
@@ -165,9 +165,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
-  it("crashes and restarts a node that is clicked, and ends the new run with its card and its fix", {
-    tags: "thorough",
-  }, async () => {
+  it("crashes and restarts a node that is clicked, and ends the new run with its card and its fix", async () => {
     const page = await open("replication/lost-write")
     const first = await finishedRun(page)
     await page.resize(390, 844)
@@ -218,9 +216,8 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
-  it.each(scenarios.map(({ name }) => name))(
+  it.each(sample(scenarios, 40).map(({ name }) => name))(
     "of %s has the command line's digest, also after a crash",
-    { tags: "thorough" },
     async (name) => {
       const page = await open(name)
       const first = await finishedRun(page)
@@ -234,7 +231,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
   )
 
   const classroom = new LessonRunner(scenarios)
-  it.each(windows)("plays a lesson from start to end by clicks, at %i×%i", { tags: "thorough" }, async (...size) => {
+  it.each(windows)("plays a lesson from start to end by clicks, at %i×%i", async (...size) => {
     const file = join(folder, "clicked.html")
     await runCli("lesson", "async-replication", "--save", file)
     const page = await browser.open(file, true)
@@ -272,50 +269,45 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
 
   const taught = isThorough ? lessons : lessons.filter(({ name }) => name === "read-your-writes")
 
-  it.each(taught)(
-    "runs the lesson $title by keyboard, with reduced motion",
-    { tags: "thorough" },
-    async (lesson: Lesson) => {
-      const { questions, challenge, repairs } = lesson
-      const file = join(folder, "lesson.html")
-      expect(runBuilt("lesson", lesson.name, "--save", file)).toBe(0)
-      expect(readFileSync(file, "utf8").length).toBeLessThan(maxPageSize)
-      const page = await browser.open(file, true)
-      await untilLessonShows(page, "1 PREDICT")
-      await page.until(`document.body.classList.contains("alive")`)
-      await finishedRun(page)
-      await untilLessonShows(page, Object.values(lesson.concepts)[0] ?? "")
-      await expectFit(page, ["#keys"], [":is(#views svg, #cluster svg)"])
-      await press(page, " ")
-      await untilLessonShows(page, questions[0]?.prompt ?? "")
-      await expectFit(page, ["#options"], [":is(#views svg, #cluster svg)"])
-      expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
-      await press(page, `${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
-      await untilLessonShows(page, "Not in this run. The answer is: ")
-      if (classroom.run(lesson, {}).verdict === "violated") {
-        await page.until(showsCard)
-        await expectFit(page, ["#text"], ["#card .view"])
-        // The fix is the subject of a later step.
-        expect(await page.evaluate(`document.querySelectorAll(".side").length`)).toBe(1)
-      }
-      expect(await accessibilityViolations(page)).toEqual([])
-      await press(page, "y")
-      await untilLessonShows(page, "This is that run.")
-      expect(page.problems()).toEqual([])
-      if (!isThorough) return
-      await press(page, " ")
-      await press(page, isPuzzle(challenge) ? challenge.par : "???")
-      await untilLessonShows(page, "✔ reached")
-      await press(page, " ")
-      await untilLessonShows(page, "4 REPAIR IT")
-      const passes = (repair: (typeof repairs)[number]) =>
-        classroom.trials(lesson, repair).every((trial) => isPassed(lesson, classroom.runTrial(lesson, trial)))
-      const correct = letterOf(repairs.findIndex((repair) => classroom.isCorrect(lesson, repair) && passes(repair)))
-      await press(page, correct)
-      await untilLessonShows(page, `✔ ${correct} `)
-      await press(page, " ")
-      await untilLessonShows(page, `--repair ${correct}`)
-      expect(page.problems()).toEqual([])
-    },
-  )
+  it.each(taught)("runs the lesson $title by keyboard, with reduced motion", async (lesson: Lesson) => {
+    const { questions, challenge, repairs } = lesson
+    const file = join(folder, "lesson.html")
+    expect(runBuilt("lesson", lesson.name, "--save", file)).toBe(0)
+    expect(readFileSync(file, "utf8").length).toBeLessThan(maxPageSize)
+    const page = await browser.open(file, true)
+    await untilLessonShows(page, "1 PREDICT")
+    await page.until(`document.body.classList.contains("alive")`)
+    await finishedRun(page)
+    await untilLessonShows(page, Object.values(lesson.concepts)[0] ?? "")
+    await expectFit(page, ["#keys"], [":is(#views svg, #cluster svg)"])
+    await press(page, " ")
+    await untilLessonShows(page, questions[0]?.prompt ?? "")
+    await expectFit(page, ["#options"], [":is(#views svg, #cluster svg)"])
+    expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
+    await press(page, `${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
+    await untilLessonShows(page, "Not in this run. The answer is: ")
+    if (classroom.run(lesson, {}).verdict === "violated") {
+      await page.until(showsCard)
+      await expectFit(page, ["#text"], ["#card .view"])
+      // The fix is the subject of a later step.
+      expect(await page.evaluate(`document.querySelectorAll(".side").length`)).toBe(1)
+    }
+    expect(await accessibilityViolations(page)).toEqual([])
+    await press(page, "y")
+    await untilLessonShows(page, "This is that run.")
+    expect(page.problems()).toEqual([])
+    await press(page, " ")
+    await press(page, isPuzzle(challenge) ? challenge.par : "???")
+    await untilLessonShows(page, "✔ reached")
+    await press(page, " ")
+    await untilLessonShows(page, "4 REPAIR IT")
+    const passes = (repair: (typeof repairs)[number]) =>
+      classroom.trials(lesson, repair).every((trial) => isPassed(lesson, classroom.runTrial(lesson, trial)))
+    const correct = letterOf(repairs.findIndex((repair) => classroom.isCorrect(lesson, repair) && passes(repair)))
+    await press(page, correct)
+    await untilLessonShows(page, `✔ ${correct} `)
+    await press(page, " ")
+    await untilLessonShows(page, `--repair ${correct}`)
+    expect(page.problems()).toEqual([])
+  })
 })

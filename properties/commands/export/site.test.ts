@@ -92,17 +92,11 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     expect(page.problems()).toEqual([])
   }
 
-  it.each(["index.html", "demos/guide/faults.html"])(
-    "shows %s on a laptop and a phone",
-    { tags: "thorough" },
-    async (path) => {
-      await expectUsable(await open(path))
-    },
-  )
+  it.each(["index.html", "demos/guide/faults.html"])("shows %s on a laptop and a phone", async (path) => {
+    await expectUsable(await open(path))
+  })
 
-  it("moves at once on the home page, loses writes in a crash, and keeps them with the fix", {
-    tags: "thorough",
-  }, async () => {
+  it("moves at once on the home page, loses writes in a crash, and keeps them with the fix", async () => {
     const page = await browser.open(join(folder, "index.html"))
     await page.until(`${byId("moving")}?.childElementCount > 0`)
     await untilShows(page, "time", /^2\./)
@@ -114,9 +108,7 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
-  it("shows the navigation, the question, the picture and the controls of a lesson together", {
-    tags: "thorough",
-  }, async () => {
+  it("shows the navigation, the question, the picture and the controls of a lesson together", async () => {
     const page = await open(lessonPage)
     await untilLessonShows(page, "idempotent consumer:")
     await press(page, " ")

@@ -166,7 +166,7 @@ describe("with a screen reader", () => {
       },
     )
 
-  it("rejects invalid input, saves the progress, and resumes from it", { tags: ["slow", "thorough"] }, async () => {
+  it("rejects invalid input, saves the progress, and resumes from it", { tags: "slow" }, async () => {
     {
       using terminal = open()
       await terminal.until("Which lesson? (Enter starts 1)")

@@ -90,7 +90,7 @@ describe("the diagram of a report", () => {
   })
 })
 
-it("a design that contradicts its declaration is reported with a replay command", { tags: "thorough" }, async () => {
+it("a design that contradicts its declaration is reported with a replay command", { tags: "slow" }, async () => {
   const replay =
     /one-leader is declared as holds, but the result is violated.*\n {2}replay {2}npx snowglobe (run|replay) /
   await expect(matrix(election, { numRuns: 5 })).rejects.toThrow(replay)

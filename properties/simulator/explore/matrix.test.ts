@@ -51,7 +51,7 @@ describe("the matrix", () => {
   })
 
   it("disagrees on an undeclared violation, and on a declared violation that is not found", {
-    tags: ["slow", "thorough"],
+    tags: "slow",
   }, () => {
     const boast: MatrixRow = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
     expect(cellsOf(boast)).toMatchObject([{ observed: "violated", agrees: false }])
@@ -148,7 +148,7 @@ describe("the matrix", () => {
     expect(cellsOf(correct, 2, withoutCalls)).toMatchObject([{ observed: "unknown", runs: 30, agrees: false }])
   })
 
-  it("gives the same result with any number of processes", { tags: ["slow", "thorough"] }, async () => {
+  it("gives the same result with any number of processes", { tags: "slow" }, async () => {
     const load = fileURLToPath(new URL("../../../demos/register.ts", import.meta.url))
     const args = ["matrix", "register", "--load", load, "--runs", "40"]
     const outputs = [await runCliInlineJson(...args, "--jobs", "1"), await runCliJson(...args, "--jobs", "2")]

@@ -59,7 +59,7 @@ describe("module-level state", () => {
     expect(scenarioOf(badge).file).toMatch(/badge\.ts$/)
   })
 
-  it("prevents a pass if the script gives a different result after other runs", { tags: "thorough" }, async () => {
+  it("prevents a pass if the script gives a different result after other runs", async () => {
     const load = ["--load", fileURLToPath(new URL("../../support/fixtures/badge.ts", import.meta.url))]
     const { code, json, err } = await runCliJson("shake", "visits/storm", "--runs", "20", "--jobs", "2", ...load)
     expect({ code, verdict: json.verdict }).toEqual({ code: 4, verdict: "unknown" })

@@ -324,7 +324,7 @@ describe("shake on a log with asynchronous replication", () => {
     expect(input.design).toEqual({ ack: "local" })
   })
 
-  it("finds the same counterexample with the same seed", { tags: ["slow", "thorough"] }, () => {
+  it("finds the same counterexample with the same seed", { tags: "slow" }, () => {
     expect(comparable(shake(scenario, options))).toEqual(comparable(found))
   })
 

@@ -64,7 +64,7 @@ describe("two bugs that violate one invariant", () => {
     expect(found).toEqual(new Set([counterexamples.many.reason, counterexamples.nought.reason]))
   })
 
-  it("are separate findings with keepGoing", { tags: "thorough" }, () => {
+  it("are separate findings with keepGoing", { tags: "slow" }, () => {
     const { violations, untold, verdicts } = shake(storm, { seed: 1, numRuns: 40, keepGoing: true })
     const found = violations.map(({ reason, input }) => ({ reason, calls: input.operations.length }))
     expect(new Set(found)).toEqual(new Set([counterexamples.many, counterexamples.nought]))
@@ -72,7 +72,7 @@ describe("two bugs that violate one invariant", () => {
     expect(untold).toBe(0)
   })
 
-  it("are both in the report of a test", { tags: "thorough" }, async () => {
+  it("are both in the report of a test", { tags: "slow" }, async () => {
     await expect(holds(desk, { seed: 2 })).rejects.toThrow(
       /was sent "too many since \d".* ALSO {5}Another run violates it differently: \w+ was sent "nought"\n +npx snowglobe replay sg1\./s,
     )

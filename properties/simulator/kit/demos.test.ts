@@ -29,7 +29,7 @@ describe("a user-defined system", () => {
     },
   )
 
-  it("shares no objects between nodes: copying messages does not change the digest", { tags: "thorough" }, () => {
+  it("shares no objects between nodes: copying messages does not change the digest", () => {
     for (const scenario of systems.map((system) => scenarioOf(system))) {
       for (const input of drawValues(scenario.inputs, { seed: 3, numRuns: 4 })) {
         expect(run(scenario, input, { check: true }).digest, scenario.name).toBe(run(scenario, input).digest)

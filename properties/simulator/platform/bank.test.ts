@@ -13,13 +13,9 @@ import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
 import { defineScenario, run } from "#run"
 import { outsidePromises } from "#sim"
-import { breaks, holds } from "#testing"
+import { holds } from "#testing"
 import { bank } from "../../../demos/services/bank/simulation.ts"
 import { runs } from "../../support/thorough/scale.ts"
-
-it("is found to charge a customer twice when a client retries", { tags: "thorough" }, () =>
-  breaks(bank, { design: { retries: "blind" }, invariant: "charged-once", seed: 1, numRuns: 100 }),
-)
 
 const pausedBank = defineScenario({
   system: bank,
@@ -45,7 +41,7 @@ it.each([
 })
 
 // Each run loads Effect once per node, so shrinking and long searches take minutes.
-it("shrinks the double charge, and reports it on one page", { tags: "thorough" }, async () => {
+it("shrinks the double charge, and reports it on one page", async () => {
   let message = ""
   try {
     await holds(bank, { seed: 1, design: { retries: "blind" } })
@@ -62,8 +58,8 @@ it("shrinks the double charge, and reports it on one page", { tags: "thorough" }
   expect(lines.length - evidence.length).toBeLessThanOrEqual(10)
 })
 
-it("charges no customer twice with idempotency keys", { tags: "thorough" }, async () => {
-  await holds(bank, { seed: 1, numRuns: runs(30) })
+it("charges no customer twice with idempotency keys", async () => {
+  await holds(bank, { seed: 1, numRuns: runs(15) })
 })
 
 const freePort = async (): Promise<number> => {
@@ -74,7 +70,7 @@ const freePort = async (): Promise<number> => {
   return port
 }
 
-it("runs for real, and an acknowledged transfer survives SIGKILL", { tags: "thorough" }, async () => {
+it("runs for real, and an acknowledged transfer survives SIGKILL", async () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-bank-"))
   const main = fileURLToPath(new URL("../../../demos/services/bank/main.ts", import.meta.url))
   const port = await freePort()

@@ -128,7 +128,7 @@ describe("a node is ready", () => {
     expect(await readyMillis(scenarioWith({ app: { program, restart: true } }))).toBe(1100)
   })
 
-  it("after 5 s if it polls without a pause", { tags: ["slow", "thorough"] }, async () => {
+  it("after 5 s if it polls without a pause", { tags: "slow" }, async () => {
     expect(await readyMillis(scenarioWith({ db, worker: polling(0) }))).toBeLessThan(5600)
   })
 

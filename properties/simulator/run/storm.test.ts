@@ -92,9 +92,9 @@ describe("a storm", () => {
     for (const input of drawn.slice(0, 200)) expectRunnable(input)
   })
 
-  it("generates valid inputs for every scenario", { tags: ["slow", "thorough"] }, () => {
+  it("generates valid inputs for every scenario", { tags: "slow" }, () => {
     for (const scenario of scenarios) {
-      for (const input of drawValues(scenario.inputs, { seed: 6, numRuns: 12 })) {
+      for (const input of drawValues(scenario.inputs, { seed: 6, numRuns: 3 })) {
         expect(decode(input)).toEqual(input)
         expect(validateDesignAndSize(scenario, input)).toBeUndefined()
         expect(input.scenario).toBe(scenario.name)

@@ -71,7 +71,7 @@ describe("holds", () => {
     await expect(holds(register, { design: { write: "nowhere" } })).rejects.toThrow(/nowhere/)
   })
 
-  it("waits for asynchronous plugins, and rejects with their errors", { tags: ["slow", "thorough"] }, async () => {
+  it("waits for asynchronous plugins, and rejects with their errors", { tags: "slow" }, async () => {
     const beforeAll = () => new Promise<void>((resolve) => setTimeout(resolve))
     const { message } = await rejection({
       seed: 1,
@@ -96,7 +96,7 @@ describe("holds", () => {
   })
 
   it("finds the same counterexample with the same seed, and with the printed path", {
-    tags: ["slow", "thorough"],
+    tags: "slow",
   }, async () => {
     const first = await reportOfSeed5()
     expect(untimed((await rejection({ seed: 5, design: written })).message)).toBe(untimed(first))

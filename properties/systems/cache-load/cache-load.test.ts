@@ -10,7 +10,7 @@ describe("a cache that restarts empty", () => {
   const recoverySeconds = (design: Readonly<Record<string, string>>) =>
     figure(play("cold-restart", { design }), "late until") - 10
 
-  it("takes the site down permanently if late results are discarded", { tags: "thorough" }, () => {
+  it("takes the site down permanently if late results are discarded", { tags: "slow" }, () => {
     const down = play("cold-restart")
     expect(violated(down)).toContain("recovers-after-faults")
     expect(figure(down, "hits before 10 s")).toBe(87)
@@ -33,7 +33,7 @@ describe("a cache that restarts empty", () => {
 })
 
 describe("the loss of 1 of 10 caches", () => {
-  it("loses 10 % of the entries, or most of them with modulo hashing", { tags: ["slow", "thorough"] }, () => {
+  it("loses 10 % of the entries, or most of them with modulo hashing", { tags: "slow" }, () => {
     const [modulo, rendezvous] = [play("lost-node"), play("lost-node", { design: { placement: "rendezvous" } })]
     expect(violated(modulo)).toEqual(["other-caches-keep-their-keys"])
     expect(figure(modulo, "hits until 12 s")).toBeLessThan(45)

@@ -25,7 +25,7 @@ describe("a fill and a write", () => {
     }
   })
 
-  it("is found by random runs, and shrinks to 2 operations and no fault", { tags: ["slow", "thorough"] }, () => {
+  it("is found by random runs, and shrinks to 2 operations and no fault", { tags: "slow" }, () => {
     const { violation } = shake(named("stale-fill"), { seed: 1, numRuns: 10 })
     const { operations, faults } = violation?.result.input ?? { operations: [], faults: [] }
     expect([operations.map(({ call }) => (call as { readonly _tag: string })._tag).sort(), faults]).toEqual([

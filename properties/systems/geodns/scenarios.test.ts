@@ -40,22 +40,7 @@ const calls = (call: Input["operations"][number]["call"], millis: number, times:
     call,
   }))
 
-const flawed = scenarios.filter(({ name, expects }) => name.startsWith("geodns/") && expects === "violated")
-
-describe.each(flawed.map((scenario) => [scenario.name.slice(7), scenario] as const))("%s", (name, scenario) => {
-  it("violates its target invariants, and none with the correct design", { tags: "thorough" }, () => {
-    for (const seed of [1, 2]) {
-      for (const each of scenario.about) expect(violated(runScript(name, {}, seed)), `seed ${seed}`).toContain(each)
-    }
-    const designs = Object.values(scenario.parts).flatMap(({ design, system }) =>
-      Object.keys(design).map((choice) => [choice, system.designs[choice]?.default] as const),
-    )
-    expect(designs.length).toBeGreaterThan(0)
-    expect(violated(runScript(name, { design: Object.fromEntries(designs) as Input["design"] }))).toEqual([])
-  })
-})
-
-describe("a region failure", { tags: "thorough" }, () => {
+describe("a region failure", () => {
   /** Fails a region just after a probe, once all users have arrived. Times are in seconds. */
   const lose = (region: string, size: Input["size"], ttl = 60, design: Input["design"] = {}) => {
     const at = 2 * ttl

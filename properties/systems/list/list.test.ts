@@ -33,14 +33,14 @@ describe("a flush with LRANGE and LTRIM", () => {
   }
   const usual = flushed({ insert: 50 })
 
-  it("violates its target invariants, and none with the correct design", { tags: "thorough" }, () => {
+  it("violates its target invariants, and none with the correct design", { tags: "slow" }, () => {
     // `the-list-drains` is violated too, because the flawed flush stores events more slowly than clients push them.
     expect(violated(play("trim-race"))).toEqual([...scenario("trim-race").about, "the-list-drains"])
     expect(violated(play("trim-race", { design: { flush: "processing-list" } }))).toEqual([])
   })
 
   it("loses the events pushed during a flush: 50 ms worth each time, and more if the insert is slower", {
-    tags: ["slow", "thorough"],
+    tags: "slow",
   }, () => {
     const slow = flushed({ insert: 80 })
     const lost = figure(usual, "lost") / flushes
@@ -50,13 +50,13 @@ describe("a flush with LRANGE and LTRIM", () => {
     expect(figure(flushed({ insert: 200 }), "lost")).toBe(flushes * 100)
   })
 
-  it("stores 101 events per flush while 5,000 arrive", { tags: ["slow", "thorough"] }, () => {
+  it("stores 101 events per flush while 5,000 arrive", { tags: "slow" }, () => {
     expect(figure(usual, "pushed")).toBeGreaterThan(0.97 * times * 20)
     expect(figure(usual, "stored")).toBe(flushes * 101)
     expect(figure(flushed({ insert: 50, flush: 2500 }), "stored")).toBe(2 * flushes * 101)
   })
 
-  it("stores retained events twice once the list drains", { tags: "thorough" }, () => {
+  it("stores retained events twice once the list drains", { tags: "slow" }, () => {
     const operations = [...pushes(150, 1, 1, 100), ...pushes(1, 10, 1000, 500)]
     const burst = play("trim-race", { operations, size: { batch: 100 }, calmAt: 40_000_000, until: 40_000_000 })
     expect(figure(burst, "stored again")).toBeGreaterThan(0)

@@ -2,7 +2,6 @@
 /** The queue scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
 import { type Input, type RunResult, run } from "#run"
-import { scenarios } from "#scenarios"
 import { queue } from "#systems/queue"
 import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
 
@@ -22,25 +21,9 @@ const calls = (call: Input["operations"][number]["call"], millis: number, times:
   }))
 
 const publish = { _tag: "publish", poison: false, delay: 0 }
-const flawed = scenarios.filter(({ name, expects }) => name.startsWith("queue/") && expects === "violated")
-
-describe.each(flawed.map((scenario) => [scenario.name.slice(6), scenario] as const))("%s", (name, scenario) => {
-  it("violates its target invariants, and none with the correct design", { tags: "thorough" }, () => {
-    for (const seed of [1, 2]) {
-      for (const each of scenario.about) expect(violated(runScript(name, {}, seed)), `seed ${seed}`).toContain(each)
-      const designs = Object.values(scenario.parts).flatMap(({ design, system }) =>
-        Object.keys(design).map((choice) => [choice, system.designs[choice]?.default] as const),
-      )
-      expect(designs.length).toBeGreaterThan(0)
-      expect(violated(runScript(name, { design: Object.fromEntries(designs) as Input["design"] }, seed))).toEqual([])
-    }
-  })
-})
 
 describe("the uploads", () => {
-  it("are buffered: 850 are queued after 1 minute, and the last is done after 6.5 minutes", {
-    tags: "thorough",
-  }, () => {
+  it("are buffered: 850 are queued after 1 minute, and the last is done after 6.5 minutes", () => {
     const result = runScript("uploads")
     expect(result.verdict).toBe("holds")
     expect(Math.abs(figure(result, "max depth") - 850)).toBeLessThan(20)

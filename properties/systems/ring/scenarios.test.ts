@@ -9,7 +9,7 @@ import { everyKey } from "../../../src/systems/ring/config.ts"
 import { fourTo } from "../../../src/systems/ring/scenarios.ts"
 import { faults, figure, named, play, violated } from "./play.ts"
 
-describe("resharding from 4 shards", { tags: "thorough" }, () => {
+describe("resharding from 4 shards", () => {
   const moved = (shards: number, part: string) =>
     figure(play("four-to-eight", {}, fourTo(shards)), `${part}: 4 to ${shards}: keys moved`)
 
@@ -123,9 +123,7 @@ describe("a hot key", () => {
     expect(share({ operations: withPopularity(0), size: { keys: 4 } })).toBeGreaterThan(none + 5)
   })
 
-  it("overloads its shard with any number of shards or a dedicated one, but not with request coalescing", {
-    tags: "thorough",
-  }, () => {
+  it("overloads its shard with any number of shards or a dedicated one, but not with request coalescing", () => {
     const overloads = (more: Partial<Input>) => violated(play("hot-key", more)).includes("load-is-within-capacity")
     // On a dedicated shard, the overload is at most 20 %, which takes longer to show.
     const longer = { _tag: "crowd", people: 4800, hot: 15, millis: 1200 }

@@ -162,7 +162,7 @@ describe("staleness", () => {
 
 describe("backlog", () => {
   it("grows by the difference between the write rate and the apply rate, if that is positive", {
-    tags: "thorough",
+    tags: "slow",
   }, () => {
     const [millisPerWrite, writes] = [20, 200]
     for (const apply of [5, 10, 30, 40, 80]) {

@@ -139,7 +139,7 @@ describe("the command", () => {
     })
   })
 
-  it("prints the selected group as JSON", { tags: "thorough" }, () => {
+  it("prints the selected group as JSON", () => {
     const { groups } = JSON.parse(bench("--json", "--only", "timers").stdout)
     expect(groups).toEqual({ timers: expect.objectContaining({ unit: "ns" }) })
   })

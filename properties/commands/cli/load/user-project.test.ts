@@ -50,7 +50,7 @@ describe("Bun", () => {
 })
 
 describe("a user's project", () => {
-  it("needs only the setup in the README", { tags: "thorough" }, async () => {
+  it("needs only the setup in the README", async () => {
     const found = await snowglobe(
       "shake",
       "register/storm",
@@ -107,9 +107,7 @@ describe("a user's project", () => {
     })
   })
 
-  it("gets the source line of a call that the sandbox refuses, also from a worker process", {
-    tags: "thorough",
-  }, async () => {
+  it("gets the source line of a call that the sandbox refuses, also from a worker process", async () => {
     const lines = ["enum Mode {", "  Real,", "}", ...readFileSync(join(folder, "register.ts"), "utf8").split("\n")]
     const read = lines.findIndex((line) => line.includes("read: () =>"))
     lines[read] = 'read: () => Effect.sync(() => fetch("http://localhost/") && Mode.Real),'

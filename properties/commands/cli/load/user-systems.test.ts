@@ -40,7 +40,7 @@ describe("a loaded system", () => {
     expect({ code, err }).toEqual({ code: 0, err: [expect.stringContaining("this was recorded on Node 22, and")] })
   })
 
-  it("is replayed by the command that a failed test prints", { tags: "thorough" }, async () => {
+  it("is replayed by the command that a failed test prints", async () => {
     const message = await holds(oneNode, { design: { write: "in-memory" }, seed: 1 }).catch(String)
     const [, line = ""] = /^replay +npx snowglobe (.*)$/m.exec(message ?? "") ?? []
     expect(line).toMatch(/--load \S*register\.ts$/)

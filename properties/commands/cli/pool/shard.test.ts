@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { shake } from "#explore"
+import { shake, sweep } from "#explore"
 import type { Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { shakeJson } from "../../../../src/cli/output/json.ts"
@@ -59,18 +59,21 @@ describe("shards", () => {
     }
   })
 
-  it("merge to the same counterexample without the shards after it", { tags: "thorough" }, async () => {
-    // The first violation is in run 53, which belongs to the second shard.
-    const flawed = ["shake", storm.name, "--runs", "120", "--design", "recover=trust-length", "--jobs", "1"]
+  it("merge to the same counterexample without the shards after it", async () => {
+    const search = ["shake", storm.name, "--design", "ack=local", "--jobs", "1"]
+    const [first] = sweep(storm, { seed: 1, design: { ack: "local" } }, 0, 500).findings
+    const nth = (first ?? expect.fail("It found nothing.")).run + 1
+    // The first violation is in the middle of the batch, which belongs to the second shard.
+    const flawed = [...search, "--runs", String(2 * nth - 1)]
     const merged = await runCliInlineJson("merge", await runShard(1, 3, flawed, "a"), await runShard(2, 3, flawed, "b"))
     const whole = await runCliInlineJson(...flawed)
     // Only the search itself announces the violation on standard error.
-    expect(whole.err[0]).toContain("run 53 violates")
+    expect(whole.err[0]).toContain(`run ${nth} violates`)
     expect(merged).toMatchObject({ code: 1, err: [] })
     expect(withoutTimings(merged.out)).toBe(withoutTimings(whole.out))
   })
 
-  it("merge to the same result with --every", { tags: "thorough" }, async () => {
+  it("merge to the same result with --every", async () => {
     const every = ["shake", "replication/lost-write", "--every", "crash", "--keep-going", "--jobs", "2"]
     const files = [await runShard(1, 2, every, "a"), await runShard(2, 2, every, "b")]
     expect(withoutTimings((await runCliInlineJson("merge", ...files)).out)).toBe(

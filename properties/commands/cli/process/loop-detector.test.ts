@@ -5,9 +5,7 @@ import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { expect, it } from "vitest"
 
-it("does not mistake many runs that are slow in the same event for an infinite loop", {
-  tags: "thorough",
-}, async () => {
+it("does not mistake many runs that are slow in the same event for an infinite loop", async () => {
   const program = fileURLToPath(new URL("../../../support/fixtures/slow-runs.ts", import.meta.url))
   const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=snowglobe-source", program])
   expect(stdout).toBe("holds\n")

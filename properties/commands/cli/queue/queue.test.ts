@@ -85,7 +85,7 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
     },
   )
 
-  it("runs a matrix and a test's `holds` with the same results as a single process", { tags: "thorough" }, async () => {
+  it("runs a matrix and a test's `holds` with the same results as a single process", async () => {
     const load = ["--load", fileURLToPath(new URL("../../../../demos/register.ts", import.meta.url))]
     const worker = start("work", "--jobs", "2", ...load)
     const matrix = ["matrix", "register", "--json", ...load]

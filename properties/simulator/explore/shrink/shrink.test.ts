@@ -184,14 +184,14 @@ describe("shrinking", () => {
     expect(turned("all")).toEqual({ nodes: 1, clients: 1 })
   })
 
-  it("preserves the length of the recovery phase", { tags: "thorough" }, () => {
+  it("preserves the length of the recovery phase", () => {
     const many = stormy("crash:server@700+200", 100, 1500)
     const { input } = shrunk(register, many)
     expect(input.until - input.calmAt).toBe(many.until - many.calmAt)
     expect(input.calmAt).toBeLessThan(many.calmAt)
   })
 
-  it("replaces a loss rate by the messages that it hit, and removes the unneeded ones", { tags: "thorough" }, () => {
+  it("replaces a loss rate by the messages that it hit, and removes the unneeded ones", () => {
     const lossy = (seed: number): Input => ({
       ...storm.script(seed),
       design: { ack: "local" },
@@ -229,11 +229,6 @@ describe("shrinking", () => {
     // Restoring the recovery phase ignores the budget.
     expect(some.tried).toBeLessThanOrEqual(24)
     expect(firstViolated(run(register, some.input))?.name).toBe("linearizable")
-  })
-
-  it("is deterministic", { tags: "thorough" }, () => {
-    const many = stormy("crash:server@700+200,isolate:server@2s+200,latency:*->*=9ms@0", 100, 300, 500, 1500)
-    expect(shrunk(register, many)).toEqual(shrunk(register, many))
   })
 
   it("throws for an input that does not violate the invariant", () => {

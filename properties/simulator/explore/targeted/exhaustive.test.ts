@@ -59,7 +59,7 @@ describe("crashes with no step between them", () => {
     return { name, input, gaps: gapsOf(stepsOf(run(scenario(name), input)), input.calmAt) }
   })
 
-  it("give the same run if they end together", { tags: ["slow", "thorough"] }, async () => {
+  it("give the same run if they end together", { tags: "slow" }, async () => {
     await fc.assert(
       fc.property(fc.constantFrom(...recorded), fc.nat(), fc.nat(), fc.nat(), ({ name, input, gaps }, nth, a, b) => {
         const { node, after, until } = gaps[nth % gaps.length] as Gap
@@ -127,7 +127,7 @@ describe("an exhaustive search", () => {
   }
   const flawed = { promote: "latest" }
 
-  it("is a batch whose runs can execute in any order and in chunks", { tags: "thorough" }, () => {
+  it("is a batch whose runs can execute in any order and in chunks", { tags: "slow" }, () => {
     const options = { seed: 1, every: "crash", design: flawed, keepGoing: true } as const
     const whole = sweep(short, options, 0, 60)
     const pieces = [sweep(short, options, 20, 60), sweep(short, options, 0, 20)]

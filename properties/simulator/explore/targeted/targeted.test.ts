@@ -206,7 +206,7 @@ describe("targeted runs", () => {
     [{ vote: "in-memory" }, "one-primary-per-epoch"],
     [{ ack: "unsynced-primary" }, "acknowledged-writes-survive"],
   ] as const
-  it.each(hard)("find a subtle protocol bug within 500 runs: %o", { tags: "thorough" }, (design, invariant) => {
+  it.each(hard)("find a subtle protocol bug within 500 runs: %o", (design, invariant) => {
     const { violation } = shake(baseline, { seed: 1, numRuns: 500, design, invariant })
     expect(violation).toMatchObject({ invariant, how: expect.not.stringMatching(/^random faults/) })
   })
@@ -258,9 +258,7 @@ describe("a dense workload", () => {
   })
 })
 
-it("a targeted run of a plain Node program has the same faults if it is the first run of its process", {
-  tags: "thorough",
-}, () => {
+it("a targeted run of a plain Node program has the same faults if it is the first run of its process", () => {
   const script = fileURLToPath(new URL("../../../support/fixtures/first-run.ts", import.meta.url))
   const output = execFileSync(process.execPath, ["--conditions=snowglobe-source", script], { encoding: "utf8" })
   const [first, second] = JSON.parse(output)

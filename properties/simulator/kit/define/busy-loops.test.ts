@@ -68,13 +68,13 @@ describe("a node in a busy loop", () => {
     expect(why(result)).toBeUndefined()
   })
 
-  it("shrinks to the one call that triggers it", { tags: ["slow", "thorough"] }, () => {
+  it("shrinks to the one call that triggers it", { tags: "slow" }, () => {
     const { violation } = shake(scenarioOf(waits(waiting["by yielding"])), { seed: 1, numRuns: 30 })
     expect(violation).toMatchObject({ invariant: "no-busy-loops", input: { faults: [] } })
     expect(violation?.input.operations.map(({ call }) => call)).toEqual([{ _tag: "ask", n: 42 }])
   })
 
-  it("is reported with the other node in the loop", { tags: ["slow", "thorough"] }, () => {
+  it("is reported with the other node in the loop", { tags: "slow" }, () => {
     const passOn = (other: string) => serve(Desk, { ask: (payload) => Effect.orDie(client(Desk, other).ask(payload)) })
     const scenario = defineScenario({
       system: defineSystem({

@@ -27,7 +27,7 @@ const measure = ({ retry, sheds, percent, factor }: Site, slice: number, seed = 
   return { violated: violated(result), inTime: figure(result, "answered in time") }
 }
 
-it("cohorts give about the same results as single requests", { tags: ["slow", "thorough"] }, async () => {
+it("cohorts give about the same results as single requests", { tags: "slow" }, async () => {
   const site = fc.record({
     // The circuit breaker is excluded: it counts consecutive failures, and a cohort has no order.
     retry: fc.constantFrom<RetryPolicy>("never", "immediate", "backoff", "budget"),

@@ -32,7 +32,7 @@ const station = (options: Parameters<typeof grouped>[1][number]) => {
 }
 
 describe("a station", () => {
-  it("has the mean response time of the Erlang C formula", { tags: "thorough" }, async () => {
+  it("has the mean response time of the Erlang C formula", { tags: "slow" }, async () => {
     const shapes = fc.record({
       workers: fc.integer({ min: 1, max: 40 }),
       work: fc.integer({ min: 5, max: 50 }),

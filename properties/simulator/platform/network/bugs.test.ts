@@ -42,7 +42,7 @@ describe("a request that arrives after its client has timed out", () => {
     expect(report).not.toContain("opens the connection")
   })
 
-  it("is not blamed if it is a heartbeat", { tags: ["slow", "thorough"] }, async () => {
+  it("is not blamed if it is a heartbeat", { tags: "slow" }, async () => {
     const system = defineNodeSystem({
       name: "beating",
       description: "A monitor counts heartbeats.",
@@ -118,7 +118,7 @@ describe.each<[string, System, Design, string]>([
 ])("a search of %s", (_, system, design, invariant) => {
   it("finds the bug", { tags: "slow", timeout: 300_000 }, () => breaks(system, { design, invariant, numRuns: 200 }))
 
-  it("finds none in the correct design", { tags: ["slow", "thorough"], timeout: 600_000 }, () =>
+  it("finds none in the correct design", { tags: "slow", timeout: 600_000 }, () =>
     holds(system, { seed: 1, numRuns: isThorough ? 200 : 5 }),
   )
 })

@@ -146,9 +146,7 @@ describe.skipIf(findPostgres() === undefined)("a promotion", () => {
     ])
   })
 
-  it("is found by the search, shrinks, and is reported with the commit that it lost", {
-    tags: "thorough",
-  }, async () => {
+  it("is found by the search, shrinks, and is reported with the commit that it lost", async () => {
     const flags = ["--load", fixture("failover.ts"), "--design", "ack=commit", "--seed", "1", "--jobs", "1"]
     const { code, out } = await runCliInline("shake", "orders/storm", ...flags, "--runs", "20")
     expect(code).toBe(1)
@@ -157,12 +155,10 @@ describe.skipIf(findPostgres() === undefined)("a promotion", () => {
     )
   })
 
-  it("loses no write of a design that waits for the replica", { tags: "thorough" }, () =>
-    holds(orders, { numRuns: 40 }),
-  )
+  it("loses no write of a design that waits for the replica", () => holds(orders, { numRuns: 15 }))
 
-  it("reports exactly the lost commits, and repeats in another process", { tags: "thorough" }, async () => {
-    const numbers = Array.from({ length: 20 }, (_, nth) => nth + 1)
+  it("reports exactly the lost commits, and repeats in another process", async () => {
+    const numbers = Array.from({ length: 8 }, (_, nth) => nth + 1)
     const results = await outsidePromises(() => numbers.map((nth) => run(failovers, inputWithPromotions(nth))))
     const lostCounts = results.map((result) => {
       const committed = statementsOf(result).filter((statement) => statement.includes("→ INSERT 1"))

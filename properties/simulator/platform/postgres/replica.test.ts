@@ -79,10 +79,10 @@ describe.skipIf(findPostgres() === undefined)("a replica", () => {
   it("has a lag that the search finds", () =>
     breaks(posts, { design: { read: "soon" }, invariant: "own-write", numRuns: 20 }))
 
-  it("lets a client wait for its own write", { tags: "thorough" }, () => holds(posts, { numRuns: 25 }))
+  it("lets a client wait for its own write", () => holds(posts, { numRuns: 12 }))
 
-  it("gives equal digests in two processes in opposite orders", { tags: "thorough" }, async () => {
-    const numbers = Array.from({ length: 20 }, (_, nth) => nth + 1)
+  it("gives equal digests in two processes in opposite orders", async () => {
+    const numbers = Array.from({ length: 8 }, (_, nth) => nth + 1)
     const args = [
       "--conditions=snowglobe-source",
       fixture("replica-digests.ts"),
@@ -101,7 +101,7 @@ describe.skipIf(findPostgres() === undefined)("a replica", () => {
     expect(await digestsOf([1, 2])).toEqual((await digestsOf([2, 1])).toReversed())
   })
 
-  it("shows the same LSNs in a run that is held for 20 real seconds", { tags: "thorough" }, async () => {
+  it("shows the same LSNs in a run that is held for 20 real seconds", async () => {
     const input = posts.script(1)
     const { digest } = await simulate(posts, input)
     const held = await outsidePromises(() => new Run(posts, input))

@@ -32,7 +32,7 @@ describe.skipIf(findPostgres() === undefined)("a setup function", () => {
     expect(replayed.digest).toBe(result.digest)
   })
 
-  it("runs once for all jobs of a command", { tags: "thorough" }, async () => {
+  it("runs once for all jobs of a command", async () => {
     const folder = mkdtempSync(join(tmpdir(), "setup-"))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const log = join(folder, "log")

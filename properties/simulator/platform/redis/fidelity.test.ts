@@ -14,7 +14,7 @@ import {
   sleep,
   type Words,
 } from "../../../support/fixtures/redis/conversation.ts"
-import { isThorough, seed } from "../../../support/thorough/scale.ts"
+import { seed } from "../../../support/thorough/scale.ts"
 
 const pick = <A>(...values: readonly A[]): A => values[Math.floor(Math.random() * values.length)] as A
 
@@ -64,9 +64,9 @@ const timed = async (send: Send, words: Words) => {
 
 const canPreload = process.platform === "linux" && spawnSync("cc", ["--version"]).status === 0
 
-it.runIf(isThorough && hasRedis && canPreload).each([2, 3])(
+it.runIf(hasRedis && canPreload).each([2, 3])(
   "replies like a plain server, in RESP %i",
-  { tags: "thorough" },
+  { tags: "slow" },
   async (protocol) => {
     const { returned: steps } = await converse(
       async (send) => {
