@@ -34,8 +34,8 @@ export const minLines: Readonly<Record<string, number>> = {
   "apply=on-arrival": 1,
   // A torn write or corrupted bytes, and a crash. With some seeds, tearing the very first record is enough.
   "recover=trust-length": 2,
-  // Enough writes that applying them takes longer than the deadline.
-  "backlog=unbounded": 3,
+  // Enough writes that applying them takes longer than the deadline. At 2 s each, `horizonOf` allows 26 s + 4 s.
+  "backlog=unbounded": 15,
 }
 
 /** How many seeds the tests shrink for each design. Designs that take seconds get fewer. */
@@ -88,4 +88,4 @@ export const shrinkSeed = (value: FlawedDesign, seed: number): ViolationFound =>
   return shrinkFound(smallStorm, { seed, design, invariant }, { _tag: "violation", run, invariant, reason: "" })
 }
 
-export const linesOf = ({ input }: ViolationFound): number => input.operations.length + input.faults.length
+export const linesOf = ({ input }: Pick<ViolationFound, "input">): number => input.operations.length + input.faults.length

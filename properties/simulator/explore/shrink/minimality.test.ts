@@ -4,27 +4,30 @@ import { expect, it } from "vitest"
 import { shake, type ViolationFound } from "#explore"
 import { encodeToken, type Input, inPart, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { isThorough, rotating, sample } from "../../../support/thorough/scale.ts"
+import { reasonOf } from "../../../../src/explore/sweep.ts"
+import { isThorough, rotating } from "../../../support/thorough/scale.ts"
 import { withoutStacks } from "../../../systems/play.ts"
 import { linesOf, minLines, seedsInTests, shrinkCases, shrinkSeed, smallStorm } from "./cases.ts"
 
 withoutStacks()
 
 /**
- * Asserts that an input violates the invariant with its original seed, and no longer does if any operation or fault is
- * removed.
+ * Asserts that an input violates the invariant with its original seed, and no longer does for the same reason if any
+ * operation or fault is removed.
  */
 const expectMinimal = (scenario: Scenario, { input, drawnFrom, invariant }: ViolationFound): void => {
-  const isBroken = (input: Input): boolean =>
-    run(scenario, input, { keep: "nothing", digest: false, only: invariant }).invariants.some(
-      ({ part, name, verdict }) => inPart(part, name) === invariant && verdict === "violated",
-    )
-  expect(isBroken(input)).toBe(true)
+  const reasonIn = (input: Input): string | undefined => {
+    const result = run(scenario, input, { keep: "nothing", digest: false, only: invariant })
+    const found = result.invariants.find(({ part, name }) => inPart(part, name) === invariant)
+    return found?.verdict === "violated" ? reasonOf(result, found) : undefined
+  }
+  const reason = reasonIn(drawnFrom) ?? expect.fail("The original input passes.")
+  expect(reasonIn(input)).toBe(reason)
   expect(input.seed).toBe(drawnFrom.seed)
   for (const list of ["faults", "operations"] as const) {
     for (const gone of input[list]) {
       const rest = (input[list] as readonly { readonly id: string }[]).filter((each) => each !== gone)
-      expect(isBroken({ ...input, [list]: rest }), `without ${gone.id}`).toBe(false)
+      expect(reasonIn({ ...input, [list]: rest }), `without ${gone.id}`).not.toBe(reason)
     }
   }
 }
@@ -57,8 +60,8 @@ it.each(rotating(designs, isThorough ? 40 : 160))(
 )
 
 /** The seeds to test for each flawed design of the replicated log. */
-const seeds = sample(Object.entries(seedsInTests), 2).flatMap(([name, many]) =>
-  Array.from({ length: Math.ceil(many / (isThorough ? 8 : 48)) }, (_, nth) => [name, nth + 1] as const),
+const seeds = Object.entries(seedsInTests).flatMap(([name, many]) =>
+  Array.from({ length: Math.ceil(many / 8) }, (_, nth) => [name, nth + 1] as const),
 )
 
 it("almost every counterexample of the replicated log is as small as the smallest known", { tags: "thorough" }, () => {
@@ -67,7 +70,8 @@ it("almost every counterexample of the replicated log is as small as the smalles
     expectMinimal(smallStorm, violation)
     const lines = linesOf(violation)
     if (lines <= 3) expect(encodeToken(violation.input, "0".repeat(8), smallStorm)?.length).toBeLessThan(200)
-    return lines > (minLines[name] ?? 0)
+    // The smallest known input may violate the invariant for another reason, and is then reported beside the result.
+    return Math.min(lines, linesOf(violation.otherwise ?? violation)) > (minLines[name] ?? 0)
   })
-  expect(larger.length / seeds.length, larger.join(" ")).toBeLessThanOrEqual(isThorough ? 0.05 : 0.1)
+  expect(larger.length / seeds.length, larger.join(" ")).toBeLessThanOrEqual(0.05)
 })
