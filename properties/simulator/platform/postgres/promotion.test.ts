@@ -158,7 +158,7 @@ describe.skipIf(findPostgres() === undefined)("a promotion", () => {
   it("loses no write of a design that waits for the replica", () => holds(orders, { numRuns: 15 }))
 
   it("reports exactly the lost commits, and repeats in another process", async () => {
-    const numbers = Array.from({ length: 8 }, (_, nth) => nth + 1)
+    const numbers = Array.from({ length: 20 }, (_, nth) => nth + 1)
     const results = await outsidePromises(() => numbers.map((nth) => run(failovers, inputWithPromotions(nth))))
     const lostCounts = results.map((result) => {
       const committed = statementsOf(result).filter((statement) => statement.includes("→ INSERT 1"))
