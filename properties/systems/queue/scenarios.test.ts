@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { type Input, type RunResult, run } from "#run"
 import { queue } from "#systems/queue"
-import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
+import { faults, figure, playing, withoutStacks } from "../play.ts"
 
 const { named } = playing("queue")
 withoutStacks()

@@ -60,8 +60,8 @@ describe("shards", () => {
   })
 
   it("merge to the same counterexample without the shards after it", async () => {
-    const search = ["shake", storm.name, "--design", "ack=local", "--jobs", "1"]
-    const [first] = sweep(storm, { seed: 1, design: { ack: "local" } }, 0, 500).findings
+    const search = ["shake", storm.name, "--design", "recover=trust-length", "--jobs", "1"]
+    const [first] = sweep(storm, { seed: 1, design: { recover: "trust-length" } }, 0, 500).findings
     const nth = (first ?? expect.fail("It found nothing.")).run + 1
     // The first violation is in the middle of the batch, which belongs to the second shard.
     const flawed = [...search, "--runs", String(2 * nth - 1)]

@@ -88,4 +88,5 @@ export const shrinkSeed = (value: FlawedDesign, seed: number): ViolationFound =>
   return shrinkFound(smallStorm, { seed, design, invariant }, { _tag: "violation", run, invariant, reason: "" })
 }
 
-export const linesOf = ({ input }: Pick<ViolationFound, "input">): number => input.operations.length + input.faults.length
+export const linesOf = ({ input }: Pick<ViolationFound, "input">): number =>
+  input.operations.length + input.faults.length
