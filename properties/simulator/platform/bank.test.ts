@@ -41,7 +41,7 @@ it.each([
 })
 
 // Each run loads Effect once per node, so shrinking and long searches take minutes.
-it("shrinks the double charge, and reports it on one page", async () => {
+it("shrinks the double charge, and reports it on one page", { tags: "thorough" }, async () => {
   let message = ""
   try {
     await holds(bank, { seed: 1, design: { retries: "blind" } })
