@@ -1,5 +1,4 @@
 /** Scales the tests. `SNOWGLOBE_THOROUGH=SEED` gives them that seed and 10 times as many runs. `npm run thorough` sets it. */
-import { resolve } from "node:path"
 import * as fc from "fast-check"
 import { drawValues } from "../../../src/run/draw.ts"
 
@@ -8,9 +7,6 @@ const givenSeed = process.env.SNOWGLOBE_THOROUGH
 export const isThorough = givenSeed !== undefined
 /** The fast and the slow tests always use seed 1, so a new failure in them comes from a change to the code. */
 export const seed = Number(givenSeed ?? 1)
-
-/** Whether a test file is one of the specifications at the top of `properties`. */
-export const isSpecification = (file: string): boolean => resolve(file, "..") === resolve(import.meta.dirname, "../..")
 
 /** The number of runs of a property: 10 times as many in a thorough test. */
 export const runs = (baseline: number): number => (isThorough ? 10 * baseline : baseline)
