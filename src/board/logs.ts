@@ -143,7 +143,7 @@ const drawArrows = (
       ]),
     })
   }
-  for (const { y, colour = "dim" } of arrows) sheet.write(x - 1, y, [["▸", colour, "bold"]])
+  for (const { y, colour = "dim" } of arrows) sheet.write(x - 1, y, [["→", colour, "bold"]])
 }
 
 /** Draws the clients side by side. Each has its status, or the nodes that it cannot reach. */

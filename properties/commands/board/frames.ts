@@ -96,7 +96,7 @@ export const defectsOf = ({ marks }: Layout, width: number, height: number): rea
   const defects = new Set<string>()
   const nameOf = (mark: Mark) => ("text" in mark ? `"${mark.text}"` : `a ${mark.kind}`)
   const belongsOnWire = (mark: Mark) =>
-    mark.kind === "wire" || mark.kind === "message" || (mark.kind === "text" && /^(▸|◂|\d*✗\d*)$/.test(mark.text))
+    mark.kind === "wire" || mark.kind === "message" || (mark.kind === "text" && /^(▸|◂|→|\d*✗\d*)$/.test(mark.text))
   const covered = new Map<number, Mark>()
   const frames = marks.filter((mark) => mark.kind === "frame")
   for (const mark of marks) {

@@ -3,7 +3,6 @@ import { stripVTControlCharacters } from "node:util"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
-import { findByName } from "#run"
 import { scenarios } from "#scenarios"
 import { root } from "../../../src/cli/commands/root.ts"
 import { commands } from "../../../src/cli/main.ts"
@@ -23,7 +22,8 @@ it.each([[[]], ...commands.map(({ name }) => [[name]])])("the examples in %j --h
   for (const args of examples) {
     expect(args.slice(0, command.length)).toEqual(command)
     expect(await parse(args), args.join(" ")).toBe(0)
-    if (args[0] === "run" || args[0] === "shake") expect(findByName(scenarios, args[1] ?? "")?.name).toBe(args[1])
+    if (args[0] === "run" || args[0] === "shake")
+      expect(scenarios.map(({ name }) => name)).toContain(args[1]?.includes("/") ? args[1] : `${args[1]}/storm`)
   }
 })
 

@@ -65,7 +65,7 @@ describe("the first minute", () => {
     screen.press("d")
     await screen.until("The same input passes with it.")
     screen.press(keys.enter)
-    await screen.until("to place an order.", 60_000)
+    await screen.until("Press 1 to 5", 60_000)
     expect(screen.text()).toMatch(/ack=quorum .*ack=local ✗.* 0 lost/s)
     screen.press("q")
     const left = await screen.ended

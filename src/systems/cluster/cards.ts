@@ -136,6 +136,7 @@ export const lostOrder: CardSpec = {
         `${id} is confirmed, but only ${primary} has logged it.`,
         `${election.node} is elected as primary without ${id}.`,
       ],
+      times: { 1: faultOf(run).from },
       why: "The log entry was only in the lost region. The customer has a confirmation, and does not retry.",
       fix: "Confirm an order only when a quorum (2 of 3 regions) has it. Until then, the customer retries.",
       price: prose`The median order takes ${latenciesOf(fix).median} ms instead of ${latenciesOf(run).median} ms.`,
