@@ -53,7 +53,7 @@ const table: readonly Row[] = [
   ["connections",    8, "tcp",           ["reset", "late"]],
   ["writes",        12, "sharedServer",  ["late"]],
   ["leader",         5, "any",           ["crash", "partition", "isolate", "pause"]],
-  ["region",         6, "regions",       ["power", "sever"]],
+  ["region",         7, "regions",       ["power", "sever"]],
   ["quorums",        5, "replicas",      ["bounce", "partition"]],
   ["timeouts",       7, "tcp",           ["clog"]],
   ["interruptions",  6, "serverStorage", ["late", "reset", "bounce"]],

@@ -82,7 +82,7 @@ it("space alone plays the cluster to its card, and the search to a shrunk counte
     ...parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : [])),
   )
   const screens = Array.from({ length: 5 }, () => {
-    for (let frames = 0; frames < 2000 && presenter.frame(100); ) frames++
+    for (let frames = 0; frames < 2000 && (presenter.work() || presenter.frame(100)); ) frames++
     const screen = screenOf(presenter)
     presenter.press("space")
     return screen

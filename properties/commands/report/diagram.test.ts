@@ -93,7 +93,8 @@ describe("the diagram of a report", () => {
 it("a design that contradicts its declaration is reported with a replay command", { tags: "slow" }, async () => {
   const replay =
     /one-leader is declared as holds, but the result is violated.*\n {2}replay {2}npx snowglobe (run|replay) /
-  await expect(matrix(election, { numRuns: 5 })).rejects.toThrow(replay)
+  // A system from a test file gets no commands.
+  await expect(matrix({ ...election, file: "election.ts" }, { numRuns: 5 })).rejects.toThrow(replay)
   await expect(breaks(election, { design: { hope: "vain" }, invariant: "asked", numRuns: 5 })).rejects.toThrow(
     /asked holds in/,
   )

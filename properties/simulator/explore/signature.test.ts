@@ -73,7 +73,8 @@ describe("two bugs that violate one invariant", () => {
   })
 
   it("are both in the report of a test", { tags: "slow" }, async () => {
-    await expect(holds(desk, { seed: 2 })).rejects.toThrow(
+    // A system from a test file gets no commands.
+    await expect(holds({ ...desk, file: "desk.ts" }, { seed: 2 })).rejects.toThrow(
       /was sent "too many since \d".* ALSO {5}Another run violates it differently: \w+ was sent "nought"\n +npx snowglobe replay sg1\./s,
     )
   })

@@ -11,6 +11,7 @@ import { Cqrs } from "#systems/projection"
 import { BrokerApi, Queue } from "#systems/queue"
 import { Ring } from "#systems/ring"
 import { sourceOf } from "../../../src/explain/sources.ts"
+import { scheduleOf } from "../../../src/explore/schedule.ts"
 import { GatewayRpcs } from "../../../src/systems/cluster/messages.ts"
 import * as projection from "../../../src/systems/projection/messages.ts"
 import { CoordinatorRpcs } from "../../../src/systems/ring/messages.ts"
@@ -110,8 +111,8 @@ it("rows, requests and responses do not grow during a long run", { tags: "slow" 
 })
 
 it("the search checks the failover bound in at least 1 of 10 runs", { tags: "slow" }, () => {
-  // The strategies repeat after 35 runs. Run 0, the script, is left out.
-  const { tally, findings } = sweep(named("storm"), { seed: 2 }, 1, 36)
+  // These runs are one cycle of the strategies. Run 0, the script, is left out.
+  const { tally, findings } = sweep(named("storm"), { seed: 2 }, 1, 1 + scheduleOf(named("storm")).length)
   expect(findings).toEqual([])
   expect(tally.exercised["service-survives-a-region"]).toBeGreaterThanOrEqual(tally.runs / 10)
 })

@@ -55,7 +55,8 @@ it("a row has the role, epoch, commit index and entries that its node has in mem
     const [part = expect.unreachable()] = Boards.of(run).parts
     /** A node enters an epoch after a disk write, so a row may differ for a moment, but not in 2 samples in a row. */
     const differing = new Set<string>()
-    for (let [at, index] = [50_000, 0]; at < input.calmAt; at += 50_000) {
+    // No sample falls on the start or end of a fault.
+    for (let [at, index] = [75_000, 0]; at < input.calmAt; at += 50_000) {
       run.advance(at)
       while (index < run.trace.length) part.see(run.trace.entry(index++))
       const { rows = [], indexes = [] } = part.board.columns[0]?.logs ?? {}

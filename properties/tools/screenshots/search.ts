@@ -1,4 +1,4 @@
-/** The recording of `shake --tui` in the guide: a search that fails after a few dozen runs, and the shrinking of that run. */
+/** The recording of `shake --tui` in the guide: a search that fails after a few runs, and the shrinking of that run. */
 
 import { findByName } from "#run"
 import { scenarios } from "#scenarios"
@@ -9,10 +9,10 @@ const frameMillis = 40
 const readingMillis = 6000
 
 export const recordSearch = (): readonly Frame[] => {
-  const storm = findByName(scenarios, "replication/storm")
-  if (storm === undefined) throw new Error("The catalogue has lost replication/storm.")
-  const playback = playbackOf(storm, { seed: 1, design: { ack: "two" } }, 1000)
-  if (!playback.marks.includes("violated")) throw new Error("The search of ack=two has found no violation.")
+  const scenario = findByName(scenarios, "replication/lost-write")
+  if (scenario === undefined) throw new Error("The catalogue has lost replication/lost-write.")
+  const playback = playbackOf(scenario, { seed: 1 }, 1000)
+  if (!playback.marks.includes("violated")) throw new Error("The search has found no violation.")
   const film: Frame[] = []
   let shown: readonly unknown[] = []
   for (; !playback.isAtEnd; playback.frame(frameMillis)) {

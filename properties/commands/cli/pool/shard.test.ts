@@ -74,7 +74,7 @@ describe("shards", () => {
   })
 
   it("merge to the same result with --every", async () => {
-    const every = ["shake", "replication/lost-write", "--every", "crash", "--keep-going", "--jobs", "2"]
+    const every = ["shake", "replication/compare-and-set", "--every", "crash", "--keep-going", "--jobs", "2"]
     const files = [await runShard(1, 2, every, "a"), await runShard(2, 2, every, "b")]
     expect(withoutTimings((await runCliInlineJson("merge", ...files)).out)).toBe(
       withoutTimings((await runCliInlineJson(...every)).out),

@@ -9,6 +9,7 @@ import { defineNodeSystem } from "#platform/node"
 import { entryFormatter, formatFaults, type Input, run, scenarioOf, withFaults } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { oneNode } from "../../../../demos/register.ts"
+import { scheduleOf } from "../../../../src/explore/schedule.ts"
 import { connectionsAt } from "../../../../src/report/analysis/connections.ts"
 import { simulate, sleep } from "./simulate.ts"
 
@@ -140,15 +141,16 @@ describe("a search", () => {
 
   it("generates resets in both modes, and ends only the nodes that may crash", { tags: "slow" }, async () => {
     const random = Array.from({ length: 60 }, (_, nth) => inputOfRun(scenario, 1, nth + 1))
+    const cycle = scheduleOf(scenario)
     const [batch = [], ...exhaustive] = await outsidePromises(() =>
       [{}, ...(["crash", "blackout", "burst"] as const).map((every) => ({ every }))].map((more) => {
         const options = { seed: 1, ...more }
-        const length = Math.min(24, sizeOfBatch(scenario, options) ?? 24)
+        const length = "every" in more ? Math.min(24, sizeOfBatch(scenario, options) ?? 24) : cycle.length
         return Array.from({ length }, (_, nth) => inputOfBatch(scenario, options, nth))
       }),
     )
     const faultsOf = (inputs: readonly Input[]) => formatFaults(inputs.flatMap(({ faults }) => faults))
-    const targeted = batch.filter((_, nth) => nth % 5 !== 1)
+    const targeted = batch.filter((_, nth) => nth > 0 && cycle[nth - 1] !== "random")
     for (const inputs of [random, targeted]) expect(faultsOf(inputs)).toMatch(/reset:[^=,]*@.*one-sided@/)
     for (const inputs of [random, targeted, ...exhaustive]) {
       expect(faultsOf(inputs)).toMatch(/(crash|bounce):other/)
