@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { Run, run, runInSteps } from "#run"
 import { scenarios } from "#scenarios"
 import { sample } from "../../support/thorough/scale.ts"
-import { faults, playing } from "../../systems/play.ts"
+import { playing } from "../../systems/play.ts"
 
 const steps: Readonly<Record<string, (paused: Run) => void>> = {
   "after every event": (paused) => paused.advance(paused.input.until, 1),
@@ -44,8 +44,8 @@ it.each([7, 250])("a run that leaves the sandbox every %i events has the digest 
 })
 
 it("a run in steps continues when its horizon moves", () => {
-  const scenario = playing("ring").named("join-under-load")
-  const input = { ...scenario.script(1), faults: faults("wipe:s5@1872+1496,partition:s4|m1+m2+m3+s1+s2+s3+s5@11+1496") }
+  const scenario = playing("replication").named("backlog")
+  const input = { ...scenario.script(1), size: { apply: 2000 } }
   const late: number[] = []
   for (const { now } of runInSteps(scenario, input, { digest: false }, 250))
     if (now > input.until && late.push(now) === 2) break

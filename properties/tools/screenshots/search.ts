@@ -11,7 +11,7 @@ const readingMillis = 6000
 export const recordSearch = (): readonly Frame[] => {
   const scenario = findByName(scenarios, "replication/lost-write")
   if (scenario === undefined) throw new Error("The catalogue has lost replication/lost-write.")
-  const playback = playbackOf(scenario, { seed: 1 }, 1000)
+  const playback = playbackOf(scenario, { seed: 1, design: { promote: "fenced" } }, 1000)
   if (!playback.marks.includes("violated")) throw new Error("The search has found no violation.")
   const film: Frame[] = []
   let shown: readonly unknown[] = []

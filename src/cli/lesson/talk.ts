@@ -44,7 +44,7 @@ dns-failover watch           # First the probes must fail, and then the caches m
 dns-failover summary         # The outage is the detection time plus the rest of the TTL.
 
 section Testing | Can a test find such a failure by itself? # So far, a person has chosen every fault.
-shake replication/lost-write # Random runs find a lost write, and shrinking keeps only its cause.
+shake replication/lost-write --design promote=fenced # Random runs find a lost write, and shrinking keeps only its cause.
 
 title Your turn | Break these systems yourself: npx snowglobe lesson # Each failure in this talk is also a lesson.
 `

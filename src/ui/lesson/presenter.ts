@@ -5,6 +5,7 @@
 import { type Lesson, type LessonRunner, type LessonStep, noProgress, type RunnableInput } from "#lessons"
 import type { Scenario } from "#run"
 import { Controller } from "../controls/controller.ts"
+import { deepEqual } from "../deep-equal.ts"
 import type { Scene } from "../scene.ts"
 import { Playback } from "../search/playback.ts"
 import { Session } from "../session/session.ts"
@@ -95,7 +96,8 @@ export class Presenter {
     const { scenario, input } = beat
     const controller = new Controller({
       hasAudience: true,
-      session: new Session(scenario, { input }),
+      // Only a session of the script pauses at the steps of its card.
+      session: new Session(scenario, deepEqual(input, scenario.script(input.seed)) ? {} : { input }),
       scenarios,
       size: this.#size,
       ...live,
