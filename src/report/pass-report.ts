@@ -19,6 +19,7 @@ import {
 } from "#run"
 import { beside, listed, plural, printable } from "#text"
 import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
+import { designChangesOf } from "./timeline.ts"
 
 /** A batch without violations. */
 export interface PassedBatch {
@@ -45,7 +46,7 @@ export interface PassedBatch {
   readonly exercised: Readonly<Record<string, number>>
   /** How many faults of each kind took effect. */
   readonly faultsFired: Readonly<Record<string, number>>
-  /** The design overrides, as for `--design`. */
+  /** The value of each design choice. */
   readonly design: Readonly<Record<string, string>>
   /** How close each invariant came to a violation, if its checker measures that. */
   readonly closest?: Readonly<Record<string, SafetyMargin>>
@@ -70,15 +71,15 @@ const formatMargin = (name: string, { what, at }: SafetyMargin): string => `${na
 
 interface PassOptions {
   readonly ascii?: boolean
-  /** Reports only this invariant, briefly enough for a slide. */
-  readonly invariant?: string
+  /** Leaves out the evidence, except for what limits the verdict. */
+  readonly brief?: boolean
 }
 
 /** An invariant that was checked in less than this share of the runs gets a warning, even if that is enough for a pass. */
 const fewRuns = 0.1
 
 /** The text of the VERDICT section. */
-const verdictOf = (batch: PassedBatch, invariant?: string): string => {
+const verdictOf = (batch: PassedBatch): string => {
   const { verdict, inconclusive, runs, exercised, every, after, planned = runs } = batch
   if (runs < planned) return `no violation in ${runs} of ${planned} runs; the search stopped before the rest`
   if (verdict === "unknown") {
@@ -90,19 +91,21 @@ const verdictOf = (batch: PassedBatch, invariant?: string): string => {
     return `${claimOf(every, after)} ${all.length === 1 ? all[0] : checked.length < all.length ? "an invariant that was checked" : "an invariant"}`
   }
   const which =
-    invariant ??
-    (checked.length === Object.keys(exercised).length
-      ? "every invariant"
-      : "every invariant that the scenario is about")
+    checked.length === Object.keys(exercised).length ? "every invariant" : "every invariant that the scenario is about"
   return `no violation, and ${which} was checked`
 }
 
 /** Names the invariants for which the pass is weak evidence. */
-const cautionOf = ({ runs, exercised }: PassedBatch, names: readonly string[]): string | undefined => {
+const cautionOf = (
+  { runs, exercised }: PassedBatch,
+  names: readonly string[],
+  goals: readonly string[],
+): string | undefined => {
   const never = names.filter((name) => (exercised[name] ?? 0) === 0)
-  const rare = names.filter((name) => !never.includes(name) && (exercised[name] ?? 0) < runs * fewRuns)
+  // A coverage goal (`sometimes`) is met by a single run.
+  const rare = names.filter((name) => ![...never, ...goals].includes(name) && (exercised[name] ?? 0) < runs * fewRuns)
   const sentences = [
-    ...rare.map((name) => `${name} was checked in only ${exercised[name]} of ${runs} runs.`),
+    ...(rare.length === 0 ? [] : [`Few runs checked ${listed(rare.map((name) => `${name} (${exercised[name]})`))}.`]),
     ...(never.length === 0 ? [] : [`No run checked ${listed(never)}.`]),
   ]
   return sentences.length === 0 ? undefined : sentences.join(" ")
@@ -126,7 +129,9 @@ const formatAtomicFunctions = (names: readonly string[]): string =>
 const targetedLines = ({ scenario, steps = {} }: PassedBatch): readonly string[] => {
   // Over TCP, the types of events are those of segments, which say nothing about the program.
   if (usesTcp(scenario)) return []
-  const all = Object.entries(steps).sort(([, a], [, b]) => b - a)
+  const all = Object.entries(steps)
+    .map(([step, times]) => [step.replace(/^records ~.*/, "changes its state"), times] as const)
+    .sort(([, a], [, b]) => b - a)
   const never = all.filter(([, times]) => times === 0).map(([step]) => step)
   if (never.length === all.length) return []
   const max = all.slice(0, Math.min(3, all.length - never.length)).map(([step, times]) => `${step} ${times}`)
@@ -174,41 +179,43 @@ const limitLines = ({ scenario, faultsFired, every }: PassedBatch): readonly str
 }
 
 /** Formats the report of a batch without violations, in lines of at most 80 columns. */
-export const formatPass = (batch: PassedBatch, options: PassOptions = {}): readonly string[] => {
+export const formatPass = (batch: PassedBatch, { ascii, brief }: PassOptions = {}): readonly string[] => {
   const { scenario, seed, verdict, runs, exercised, faultsFired, design, closest = {} } = batch
   const { every, planned = runs } = batch
-  const { ascii, invariant } = options
   const section = (heading: string, text: string, max?: number) => beside(` ${heading}`, text, width, left, max)
+  const list = (heading: string, texts: readonly string[], max?: number) =>
+    texts.flatMap((text, nth) => section(nth === 0 ? heading : "", text, max))
   const all = Object.entries(scenario.parts).flatMap(([as, { system }]) =>
     system.invariants.map(({ name, kind }) => ({ name: inPart(as, name), kind })),
   )
   // A run does not list the invariants that do not apply to its design, nor those that `--invariant` leaves out.
   const names = all.map(({ name }) => name).filter((name) => runs === 0 || Object.hasOwn(exercised, name))
-  const shown = invariant === undefined ? names : [invariant]
-  const others = names.filter((name) => !shown.includes(name))
-  const fewest = Math.min(...others.map((name) => exercised[name] ?? 0))
   const rare = every === undefined ? rarelyChecked(scenario, batch, requiredIn(scenario, batch)) : []
-  const evidence = shown.flatMap((name) => {
+  const evidence = names.flatMap((name) => {
     const needs = rare.find((each) => each.name === name)?.needs
     const checked = `${plural(exercised[name] ?? 0, "run").padStart(12)}  ${name}${needs === undefined ? "" : `   unknown: needs ${needs}`}`
-    return [checked, ...uncheckedLines(batch, name)]
+    return brief && needs === undefined ? [] : [checked, ...uncheckedLines(batch, name)]
   })
-  // A coverage goal (`sometimes`) is met by a single run.
-  const invariants = shown.filter((name) => all.find((each) => each.name === name)?.kind !== "sometimes")
-  const caution = verdict === "holds" ? cautionOf(batch, invariants) : undefined
+  const goals = all.flatMap(({ name, kind }) => (kind === "sometimes" ? name : []))
+  const caution = verdict === "holds" ? cautionOf(batch, names, goals) : undefined
   const hint = hintOf(batch)
   const fired = Object.entries(faultsFired)
     .filter(([, times]) => times > 0)
     .sort(([, a], [, b]) => b - a)
-  const never = kindsNeverFired(scenario, faultsFired)
-  const chosen = Object.entries(design).map(([choice, value]) => `${choice}=${value}`)
+  const faults = brief
+    ? `${fired.reduce((sum, [, times]) => sum + times, 0)} of ${plural(fired.length, "kind")}`
+    : fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")
+  const never = fired.length > 0 || scenario.faultLimits?.isExplicit ? kindsNeverFired(scenario, faultsFired) : []
+  const choices = Object.entries(design).map(([choice, value]) => `${choice}=${value}`)
+  const chosen = brief ? designChangesOf(scenario, { design, size: {} }) : choices
   const parameters = changedParametersOf(scenario, scenario.fixed)
+  const gap = brief ? [] : [""]
   const lines = [
     `${signs[verdict]} ${scenario.name} ${verdict === "holds" ? "holds" : "is unknown"} in ${plural(runs, "run")}, seed ${seed}`,
-    ...beside("", scenario.summary, width, 2),
+    ...(brief ? [] : beside("", scenario.summary, width, 2)),
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...(parameters.length === 0 ? [] : section("PARAMS", parameters.join(" "))),
-    ...section("VERDICT", verdictOf(batch, invariant)),
+    ...section("VERDICT", verdictOf(batch)),
     ...(batch.atomicFunctions ? section("", formatAtomicFunctions(Object.keys(batch.atomicFunctions))) : []),
     ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, ...batch }).flatMap((each) =>
       section("WARNING", each),
@@ -216,34 +223,24 @@ export const formatPass = (batch: PassedBatch, options: PassOptions = {}): reado
     ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(hint === undefined ? [] : section("HINT", hint)),
     ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),
-    "",
-    " EVIDENCE checked in",
-    ...evidence,
-    ...(others.length === 0
-      ? []
-      : [`${plural(fewest, "run").padStart(12)}  or more: ${plural(others.length, "other invariant")}`]),
-    "",
+    ...(evidence.length === 0 ? [] : [...gap, " EVIDENCE checked in", ...evidence, ...gap]),
     ...(batch.calls.started === 0 ? [] : section("CALLS", formatCalls(batch))),
     ...(every === undefined
-      ? section(
-          "FAULTS",
-          fired.length === 0 ? "none" : fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", "),
-          invariant === undefined ? undefined : 2,
-        )
+      ? list("FAULTS", [
+          fired.length === 0 ? "none" : faults,
+          ...(never.length === 0 ? [] : [`never injected: ${never.map(nameOfFault).join(", ")}`]),
+        ])
       : []),
-    ...(every !== undefined ||
-    (fired.length === 0 && !scenario.faultLimits?.isExplicit) ||
-    never.length === 0 ||
-    invariant !== undefined
-      ? []
-      : section("", `never injected: ${never.map(nameOfFault).join(", ")}`)),
-    ...limitLines(batch).flatMap((text, nth) => section(nth === 0 ? "LIMITS" : "", text)),
-    ...(invariant === undefined ? targetedLines(batch) : []).flatMap((text, nth) =>
-      section(nth === 0 ? "AIMED" : "", text, 4),
-    ),
-    ...Object.entries(closest)
-      .filter(([name]) => shown.includes(name))
-      .flatMap(([name, margin], nth) => section(nth === 0 ? "CLOSEST" : "", formatMargin(name, margin))),
+    ...list("LIMITS", limitLines(batch)),
+    ...(brief
+      ? ["Add --verbose to see how often each invariant was checked."]
+      : [
+          ...list("AIMED", targetedLines(batch), 4),
+          ...list(
+            "CLOSEST",
+            names.flatMap((name) => (closest[name] === undefined ? [] : formatMargin(name, closest[name]))),
+          ),
+        ]),
   ].map(printable)
   return ascii === true ? asciiOnly(lines) : lines
 }

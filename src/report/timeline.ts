@@ -7,6 +7,7 @@ import {
   entryFormatter,
   formatInstant,
   formatUntolerated,
+  type Input,
   type InvariantResult,
   inPart,
   isNotable,
@@ -14,9 +15,9 @@ import {
   type RunResult,
   replayLine,
   resolveParts,
+  type Scenario,
   textSanitizer,
   unknownHostsAdvice,
-  usesTcp,
   withNamesOf,
 } from "#run"
 import { dropReasons, type Entry, Kind } from "#sim"
@@ -28,6 +29,8 @@ export interface FormatOptions {
   readonly at?: number
   /** Shows every trace entry instead of the key events. */
   readonly trace?: boolean
+  /** Leaves out the timeline, the invariants that hold and the metrics. With `at` or `trace`, the events remain. */
+  readonly brief?: boolean
   /** The user's files, for the `--load` flags of the replay command. */
   readonly load?: readonly string[]
   /** The invariant whose report follows. Its details and the replay command are omitted here. */
@@ -45,7 +48,7 @@ const timeWidthOf = ({ virtualMicros }: RunResult): number =>
   Math.max(10, `${Math.floor(virtualMicros / 1000)}.00 ms`.length)
 
 /** The choices of a design that differ from the system's defaults. */
-const designOf = ({ scenario, input }: RunResult): readonly string[] =>
+export const designChangesOf = (scenario: Scenario, input: Pick<Input, "design" | "size">): readonly string[] =>
   resolveParts(scenario, input).flatMap(({ as, system, design }) =>
     Object.entries(design)
       .filter(([choice, value]) => system.designs[choice]?.default !== value)
@@ -127,16 +130,6 @@ const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY): reado
   return lines.map(textSanitizer(result.input))
 }
 
-/** How many lines of a timeline come before the report of a plain Node system. A crash loop or a polling worker has hundreds. */
-const maxLinesBeforeReport = 12
-
-const shortened = (timeline: readonly string[]): readonly string[] => {
-  const omitted = timeline.length - maxLinesBeforeReport
-  if (omitted <= 1) return timeline
-  const note = `${" ".repeat(12)}· ${omitted} lines omitted; --trace shows every event`
-  return timeline.toSpliced(maxLinesBeforeReport / 2, omitted, note)
-}
-
 /** One line per trace entry, with its time, node and label, and the peer of a message. */
 const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): readonly string[] => {
   const format = entryFormatter(result)
@@ -155,7 +148,7 @@ const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): reado
 }
 
 /** The lines for each invariant: its verdict, how often it was checked, and any details. Those that were never checked are only named. */
-const invariantLines = ({ invariants, trace }: RunResult, reported: string | undefined): readonly string[] => {
+const invariantLines = ({ invariants, trace }: RunResult, { reported, brief }: FormatOptions): readonly string[] => {
   let late = 0
   for (const entry of trace) if (isLateResponse(entry)) late++
   let calls = 0
@@ -166,7 +159,8 @@ const invariantLines = ({ invariants, trace }: RunResult, reported: string | und
   const isUnchecked = ({ verdict, waits, exercised }: InvariantResult) =>
     verdict === "unknown" && waits === undefined && exercised === 0
   const unchecked = invariants.filter(isUnchecked).map(({ part, name }) => inPart(part, name))
-  const others = invariants.filter((each) => !isUnchecked(each))
+  const held = brief ? invariants.filter(({ verdict }) => verdict === "holds") : []
+  const others = invariants.filter((each) => !isUnchecked(each) && !held.includes(each))
   const width = Math.max(28, ...others.map(({ part, name }) => widthOf(inPart(part, name))))
   const lines = others.flatMap(
     ({ verdict, name, part, description, violation, exercised, waits, closest, untolerated }) => {
@@ -182,38 +176,49 @@ const invariantLines = ({ invariants, trace }: RunResult, reported: string | und
         : [head, `      closest to a violation at ${formatInstant(closest.at)} ms: ${closest.what}`]
     },
   )
-  if (unchecked.length === 0) return lines
-  return [...lines, ...beside(`  ${signs.unknown}`, `never checked: ${unchecked.join(", ")}${untested}`, 120, 4)]
+  return [
+    ...(held.length === 0
+      ? []
+      : [`  ${signs.holds} ${plural(held.length, "invariant")} ${held.length === 1 ? "holds" : "hold"}`]),
+    ...lines,
+    ...(unchecked.length === 0
+      ? []
+      : beside(`  ${signs.unknown}`, `never checked: ${unchecked.join(", ")}${untested}`, 120, 4)),
+  ]
 }
 
 /** Formats a run: its timeline, invariants and metrics, and the command that replays it. */
 export const formatRun = (result: RunResult, options: FormatOptions = {}): readonly string[] => {
   const { scenario, input, world } = result
-  const design = designOf(result)
+  const design = designChangesOf(scenario, input)
   const parameters = changedParametersOf(scenario, input.size)
   const fired = Object.entries(result.faultsFired)
   const servers = world.nodes.filter(({ client }) => !client).map(({ id }) => id)
   const clients = world.nodes.filter(({ client }) => client).length
-  const events = (options.trace === true ? formatTrace : formatTimeline)(result, options.at)
-  const isShort = options.reported !== undefined && options.trace !== true && usesTcp(scenario)
+  const { brief, trace, at } = options
+  const events = trace ? formatTrace(result, at) : brief && at === undefined ? [] : formatTimeline(result, at)
+  const { started, succeeded } = result.calls
+  const faults = fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")
   const metricWidth = Math.max(32, ...result.metrics.map(({ name }) => widthOf(name)))
   const lines = [
     `${scenario.name} · seed ${input.seed} · ${firstFew(servers)}${clients === 0 ? "" : ` and ${plural(clients, "client")}`}`,
     `${scenario.summary}`,
     ...(design.length > 0 ? [`design: ${design.join(" ")}`] : []),
     ...(parameters.length > 0 ? [`parameters: ${parameters.join(" ")}`] : []),
-    "",
-    ...withNamesOf(input, isShort ? shortened(events) : events),
-    "",
-    ...withNamesOf(input, invariantLines(result, options.reported).map(textSanitizer(input))),
-    "",
-    ...result.metrics.map(({ name, value, unit }) =>
-      `  ${padEnd(name, metricWidth)} ${value} ${value === 1 ? singular(unit) : unit}`.trimEnd(),
-    ),
-    "",
-    ...(fired.length === 0
+    ...(events.length === 0 ? [] : ["", ...withNamesOf(input, events), ""]),
+    ...withNamesOf(input, invariantLines(result, options).map(textSanitizer(input))),
+    ...(brief
       ? []
-      : [`  faults: ${fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")}`, ""]),
+      : [
+          "",
+          ...result.metrics.map(({ name, value, unit }) =>
+            `  ${padEnd(name, metricWidth)} ${value} ${value === 1 ? singular(unit) : unit}`.trimEnd(),
+          ),
+          "",
+        ]),
+    ...(brief && started > 0 ? [`  calls: ${succeeded} of ${started} succeeded`] : []),
+    ...(faults === "" ? [] : [`  faults: ${faults}`]),
+    ...(brief ? ["  Add --verbose to see the timeline, each invariant and the metrics."] : faults === "" ? [] : [""]),
     ...unknownHostsAdvice(result.unknownHosts),
     ...(result.defect === undefined ? [] : [`no verdict because of an error: ${result.defect}`]),
     ...(scenario.needsFault && input.faults.length === 0

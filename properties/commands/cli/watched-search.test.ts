@@ -58,7 +58,7 @@ describe("shake --tui", () => {
   })
 
   it("shows a search that holds, with the evidence of the plain command", async () => {
-    const args = ["shake", ...register, "--runs", "30"]
+    const args = ["shake", ...register, "--runs", "30", "--verbose"]
     using screen = start(...args, "--tui")
     const { at, ended } = screen
     await at("SEARCHING", end)

@@ -460,7 +460,7 @@ describe("a liveness violation", () => {
     expect(diagramOf(report)).toMatch(/create \/tmp\/pid.*stops with an error/s)
     const scenario = scenarioOf(system)
     const result = await outsidePromises(() => run(scenario, scenario.script(1)))
-    expect(formatRun(result, { reported: "done" }).length).toBeLessThan(30)
+    expect(formatRun(result, { reported: "done", brief: true }).length).toBeLessThan(30)
   })
 })
 

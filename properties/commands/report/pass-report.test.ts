@@ -99,18 +99,29 @@ describe("the report of a pass", () => {
         formatPass({ ...held, ...more, exercised })
           .join(" ")
           .replace(/\s+/g, " "),
-      ).toContain("CAUTION converges was checked in only 39 of 400 runs. No run checked logs-agree.")
+      ).toContain("CAUTION Few runs checked converges (39). No run checked logs-agree.")
       expect(formatPass({ ...held, ...more }).join(" ")).not.toContain("CAUTION")
     },
   )
 
-  it("shows one invariant for a slide, and counts the others", () => {
-    const [invariant = "", ...others] = scenario.about
-    const lines = formatPass(held, { invariant })
-    expect(lines.length).toBeLessThanOrEqual(22)
-    expect(lines).toContain(`    200 runs  ${invariant}`)
-    expect(lines).toContain(`    200 runs  or more: ${others.length} other invariants`)
-    for (const name of others) expect(lines.join("\n")).not.toContain(name)
+  it("in brief has the totals, the choices that differ from the defaults, and what limits the verdict", () => {
+    const exercised = { ...held.exercised, converges: 39 }
+    const lines = formatPass({ ...held, exercised, design: { ack: "all", promote: "fenced" } }, { brief: true })
+    const text = lines.join(" ").replace(/\s+/g, " ")
+    expect(text).toMatch(/DESIGN ack=all VERDICT .* CAUTION Few runs checked converges \(39\)\./)
+    expect(text).toMatch(/CALLS 999 of 1000 .* FAULTS 35 of 2 kinds never injected: latency/)
+    expect(text).not.toMatch(/EVIDENCE|CLOSEST/)
+    expect(lines.length).toBeLessThanOrEqual(15)
+  })
+
+  it("in brief has the evidence of only those invariants that make it unknown", () => {
+    const exercised = { ...held.exercised, converges: 3 }
+    const lines = formatPass({ ...held, verdict: "unknown", inconclusive: "too few runs", exercised }, { brief: true })
+    expect(lines.filter((line) => / runs {2}/.test(line))).toEqual(["      3 runs  converges   unknown: needs 4"])
+  })
+
+  it("names no internal tag among the events at which faults were aimed", () => {
+    expect(formatPass({ ...held, steps: { "records ~holds": 3 } }).join()).toContain("most often: changes its state 3")
   })
 
   it("omits sections without data", () => {

@@ -26,6 +26,7 @@ export const merge = Command.make(
     ),
     save: flags.save,
     corpus: flags.text("corpus", "DIR", "Save counterexamples in this directory"),
+    verbose: flags.verbose,
     json: flags.json,
   },
   Effect.fnUntraced(function* (typed) {

@@ -14,7 +14,7 @@ const squeezed = (text: string): string => text.replace(/\s+/g, " ")
 
 describe("a loaded system", () => {
   it("may log: each line shows its node and time, and --json stays valid", async () => {
-    const { code, out } = await runCli("run", "log/storm", ...load)
+    const { code, out } = await runCli("run", "log/storm", "--verbose", ...load)
     expect(code).toBe(0)
     expect(out).toMatch(/^ +0\.\d+ ms {2}server asked for \d+$/m)
     expect(await runCliJson("run", "log/storm", ...load)).toMatchObject({ code: 0, json: { verdict: "holds" } })
