@@ -3,12 +3,11 @@
  * Comparing runs misses it if each run uses new keys, so this file scans the source for variables that the system's
  * definition reaches, changes and reads.
  */
-import { readFileSync } from "node:fs"
+import { existsSync, readFileSync, realpathSync } from "node:fs"
 import { basename, relative } from "node:path"
 import * as Result from "effect/Result"
 import {
   type Input,
-  isKnownByName,
   type RunResult,
   realServersOf,
   replayCommand,
@@ -147,11 +146,41 @@ const testFile = /\.(?:test|spec)\.\w+$/
 export const filesToLoad = ({ file }: Scenario): readonly string[] =>
   file === undefined || testFile.test(file) ? [] : [relative("", file)]
 
-/** The `--load` arguments with which another process replays a run. Undefined if it cannot, because a test file defines a system. */
-export const filesToReplay = (scenario: Scenario): readonly string[] | undefined => {
-  const sources = isKnownByName(scenario) ? [scenario] : Object.values(scenario.parts).map(({ system }) => system)
-  const files = [...new Set(sources.flatMap(({ file }) => file ?? []))]
-  return files.some((file) => testFile.test(file)) ? undefined : files.map((file) => relative("", file))
+/** Matches a top-level statement whose value is a system or a scenario, and captures which. */
+const definition = /^(?:export\s+default|[^=(]*=)\s*(?:\w+\.)?define(?:Node)?(System|Scenario)\b/
+/** Matches a statement that exports earlier declarations by their names, singly or in an array. */
+const exportList = /^(?:export\s*\{|export\s+default\s+[\w$[]|export\s+const\s[^=]+=\s*\[|module\.exports\s*=)[^(.]*$/
+
+/**
+ * Whether a source file certainly exports the system with this name, by itself or in a scenario. A system that a function creates does not
+ * count, because it may depend on the function's arguments.
+ */
+const exportsSystem = (source: string, name: string): boolean => {
+  const pieces = statementsOf(source)
+  const creators = pieces.filter(({ text }) => /\bdefine(?:Node)?System\s*[(<]/.test(text))
+  const [own, ...others] = creators.length === 1 ? creators : creators.filter(({ quoted }) => quoted.has(name))
+  const kindOf = ({ text }: Statement) => definition.exec(text)?.[1]
+  if (own === undefined || others.length > 0 || kindOf(own) !== "System") return false
+  const isIn = ({ declares }: Statement, { text }: Statement) => declares !== undefined && mentions(text, declares)
+  const lists = pieces.filter(({ text }) => exportList.test(text))
+  return [own, ...pieces.filter((each) => kindOf(each) === "Scenario" && isIn(own, each))].some(
+    (each) => /^(?:module\.)?exports?\b/.test(each.text) || lists.some((list) => isIn(each, list)),
+  )
+}
+
+/** Whether `--load` gets a system from its file. It would also run the tests of a test file, and of this process's main script. */
+const isLoadable = ({ name, file }: Pick<Scenario, "name" | "file">): boolean => {
+  if (file === undefined) return true
+  const [, main = ""] = process.argv
+  if (testFile.test(file) || !existsSync(file) || (existsSync(main) && realpathSync(main) === file)) return false
+  return exportsSystem(readFileSync(file, "utf8"), name)
+}
+
+/** The `--load` arguments with which another process replays a run. Undefined if no file provides one of the systems. */
+export const filesToReplay = ({ parts }: Scenario): readonly string[] | undefined => {
+  const systems = Object.values(parts).map(({ system }) => system)
+  const files = new Set(systems.flatMap(({ file }) => (file === undefined ? [] : relative("", file))))
+  return systems.every(isLoadable) ? [...files] : undefined
 }
 
 /** The command, with its `--load` flags, that replays a run in another process. Undefined if there is none. */

@@ -15,6 +15,7 @@ import {
   type ScriptFault,
   scenarioOf,
 } from "snowglobe"
+import { formatRun } from "snowglobe/report"
 import { systems } from "snowglobe/systems"
 import { expect, it, onTestFinished } from "vitest"
 import { portableCommand } from "#explore"
@@ -105,6 +106,35 @@ it("the events of a run that died throw its error, and a system in a test file g
   const result = run(scenario, scenario.script(1))
   expect(() => Events.collect(Events.starts, result)).toThrow(/ended in an error.*oops/)
   expect(portableCommand(result)).toBeUndefined()
+})
+
+const created = 'defineSystem({ name: "mine" })'
+
+it.for<[boolean, string]>([
+  [true, `export const mine = ${created}`],
+  [true, `export default ${created}`],
+  [true, `exports.mine = ${created}`],
+  [true, `const mine = ${created}\nexport { mine }`],
+  [true, `const mine = ${created}\nexport const all = [mine]`],
+  [true, `const mine = ${created}\nexport const crash = defineScenario({ system: mine })`],
+  [true, `export const mine = ${created}\nconst other = defineSystem({ name: "other" })`],
+  [false, `const mine = ${created}\nexport const other = defineSystem({ name: "other" })`],
+  [false, `const mine = ${created}\nconst crash = defineScenario({ system: mine })`],
+  [false, `const mine = ${created}\nexport const check = () => holds(mine)`],
+  [false, `const mine = ${created}\nexport const fixtures = { mine }`],
+  [false, `const mine = ${created}\nexport type Mine = typeof mine`],
+  [false, `export const create = (bug) => ${created}\nexport const mine = create(false)`],
+  [false, `export const mine = ${created}\nexport function create() {\n  return ${created}\n}`],
+])("there is a command only if `--load` gets the very same system: %s for %j", ([isPrinted, source]) => {
+  const folder = mkdtempSync(join(tmpdir(), "snowglobe-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, "mine.ts")
+  writeFileSync(file, source)
+  const system = defineSystem({ name: "mine", description: "It is idle.", nodes: { n: Effect.void }, invariants: {} })
+  const scenario = scenarioOf({ ...system, file })
+  const result = run(scenario, scenario.script(1))
+  expect(portableCommand(result) !== undefined).toBe(isPrinted)
+  expect(formatRun(result).join().includes("--load")).toBe(isPrinted)
 })
 
 it("the demo runs under tsx, and is refused in a clone whose sources are newer than its build", {
