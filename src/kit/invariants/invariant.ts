@@ -61,11 +61,11 @@ export interface Explanation {
 
 /** The API with which an invariant observes and checks a run. */
 export interface Watch {
-  /** Calls `handle` for each event, in trace order. */
+  /** Calls `handle` for each event, in trace order. Call it in the invariant's function, and not in a handler. */
   readonly on: <A>(events: Events<A>, handle: (value: A, at: EventOrigin) => void) => void
   /**
-   * Exercises the invariant. An `always` invariant is violated if `holds` is false, and a `sometimes` invariant is met
-   * if it is true. `explain` is a sentence, or a function that is called only for a violation.
+   * Exercises the invariant, in a handler of `on`. An `always` invariant is violated if `holds` is false, and a `sometimes`
+   * invariant is met if it is true. `explain` is a sentence, or a function that is called only for a violation.
    */
   readonly check: (
     holds: boolean,
@@ -157,6 +157,8 @@ class Watcher {
   readonly #handlers: Handler[][] = []
   readonly #factHandlers = new Map<string, Handler[]>()
   #violation: Violation | undefined = undefined
+  /** Which code of the invariant may be running: its function, a handler of `on`, or neither. */
+  phase: "setup" | "handler" | "idle" = "setup"
   tests = 0
   nearest: SafetyMargin | undefined = undefined
   undecided: string | undefined = undefined
@@ -191,10 +193,14 @@ class Watcher {
   }
 
   #on<A>({ facts, kinds, to }: Events<A>, handle: (value: A, at: EventOrigin) => void): void {
+    if (this.phase !== "setup")
+      throw new DefinitionError("`on` was called during the run, and would miss events; call it at the start")
     if (kinds.includes(Kind.fact)) this.facts = facts && this.facts?.concat(facts)
-    const see = to((value, cursor) =>
-      Is.checked(Is.finished, handle(value, cursor.at), "the result of a handler of `on`"),
-    )
+    const see = to((value, cursor) => {
+      // Every field of a promise is undefined, which many conditions accept.
+      if (value instanceof Promise) throw new DefinitionError("an event is a promise; remove async from its stream")
+      Is.checked(Is.finished, handle(value, cursor.at), "the result of a handler of `on`")
+    })
     for (const tag of facts ?? []) {
       const handlers = this.#factHandlers.get(tag) ?? []
       if (!handlers.includes(see)) this.#factHandlers.set(tag, [...handlers, see])
@@ -211,6 +217,8 @@ class Watcher {
     explain: Parameters<Watch["check"]>[1] = "it does not hold",
     evidence: readonly EventOrigin[],
   ): void {
+    if (this.phase !== "handler")
+      throw new DefinitionError("`check` was called outside a handler, where it sees no event; call it inside `on`")
     Is.checked(Is.boolean, holds, "the condition of `check`")
     if (this.#kind === "sometimes" && !holds) return
     this.tests++
@@ -225,6 +233,7 @@ class Watcher {
       entry.kind === Kind.fact && this.facts !== undefined
         ? this.#factHandlers.get((entry.value as { readonly _tag: string })._tag)
         : this.#handlers[entry.kind]
+    this.phase = "handler"
     for (const see of handlers ?? []) {
       try {
         see(entry, this.#cursor)
@@ -233,6 +242,7 @@ class Watcher {
         this.#check(false, () => explained, [])
       }
     }
+    this.phase = "idle"
     const found = this.#violation
     this.#violation = undefined
     return found
@@ -248,6 +258,7 @@ const makeChecker =
     // `eventually` has no `check`, so each event in `about` counts as exercising it.
     if (about !== undefined) given.on(about, () => void watcher.tests++)
     const watching = watch(given)
+    watcher.phase = "idle"
     if (kind !== "eventually") Is.checked(Is.finished, watching, "the result of its function")
     else if (typeof watching !== "function")
       throw new TypeError("`eventually` must return a function that describes what is still missing")

@@ -16,11 +16,15 @@ import {
   type Watch,
 } from "./invariant.ts"
 
-const conflictResult = Is.either(Is.string, Is.oneOf(false, undefined))
+/** A callback that lacks its `return` must not mean that nothing is wrong. */
+const problem = Is.shape(
+  "a sentence or false",
+  (value) => value === false || (typeof value === "string" && value !== ""),
+)
 
 /**
  * A safety invariant over all pairs of events. `conflict` returns an explanation if the later event contradicts the
- * earlier one.
+ * earlier one, and otherwise false.
  *
  * @example
  * const fenced = Invariant.never("Tokens never decrease.", facts(Written), (earlier, later) =>
@@ -30,13 +34,13 @@ const conflictResult = Is.either(Is.string, Is.oneOf(false, undefined))
 export const never = <A>(
   description: string,
   events: Events<A>,
-  conflict: (earlier: A, later: A) => string | false | undefined,
+  conflict: (earlier: A, later: A) => string | false,
 ): InvariantSpec =>
   always(description, ({ on, check }) => {
     const seen: SeenEvent<A>[] = []
     on(events, (value, at) => {
       for (const before of seen) {
-        const because = Is.checked(conflictResult, conflict(before.value, value), "the result of `conflict`")
+        const because = Is.checked(problem, conflict(before.value, value), "the result of `conflict`")
         check(!because, () => because || "", before.at)
       }
       seen.push({ value, at })
@@ -225,7 +229,7 @@ export const recovers = (
   const calm = traceEntries(Kind.calm).map(() => "calm" as const)
   const afterwards = merge(
     calm,
-    events.map((wrong) => ({ wrong: wrong === false ? wrong : Is.checked(Is.string, wrong, "a problem") })),
+    events.map((wrong) => ({ wrong: Is.checked(problem, wrong, "a problem") })),
   ).mapAccum(
     () => false,
     (isRecovering, event) => (event === "calm" ? [true, []] : [isRecovering, isRecovering ? [event.wrong] : []]),

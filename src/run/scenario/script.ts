@@ -97,10 +97,23 @@ export interface Script<Call = AnyCall> {
   readonly extend?: (script: Script<Call>, until: number) => readonly ScriptCall<Call>[]
 }
 
+const periodicShape = Is.struct<PeriodicCall<unknown>>(
+  { from: Is.atLeast(0), millis: Is.atLeast(0), times: Is.atLeast(0), call: Is.callback },
+  "from",
+  "millis",
+  "times",
+  "call",
+)
+const singleShape = Is.struct<ScriptCall>({ at: Is.any, client: Is.any, call: Is.any }, "at", "client", "call")
+const callShape: Is.Shape = {
+  ...singleShape,
+  copy: (call: object, path) => Is.checked("times" in call ? periodicShape : singleShape, call, path),
+}
+
 /** `checkedFaults` checks the times and the faults. */
 export const scriptShape = Is.struct<Script>(
   {
-    calls: Is.list(Is.record(Is.any)),
+    calls: Is.list(callShape),
     faults: Is.any,
     calmAt: Is.any,
     until: Is.any,
@@ -155,9 +168,15 @@ const checkedFaults = <Call>(scenario: Pick<Scenario, "name" | "parts">, script:
     if (typeof millis !== "number" || Number.isNaN(millis))
       throw invalid(`${field} is ${millis}; give a time in milliseconds`)
   if (until < calmAt) throw invalid(`until is ${until} ms, which is before calmAt at ${calmAt} ms; raise until`)
-  const late = expand(script).find(({ at }) => at > calmAt)
-  if (late !== undefined)
-    throw invalid(`the call at ${late.at} ms comes after calmAt at ${calmAt} ms, when clients stop; raise calmAt`)
+  const targets = targetsOf(scenario, { design: {}, size: {} })
+  const [first = ""] = Object.keys(scenario.parts)
+  for (const { at, client } of expand(script)) {
+    if (!(at >= 0)) throw invalid(`a call is at ${at}; give \`at\` a time in milliseconds`)
+    if (at > calmAt)
+      throw invalid(`the call at ${at} ms comes after calmAt at ${calmAt} ms, when clients stop; raise calmAt`)
+    if (!targets.clients.includes(inPart(first, `c${client}`)))
+      throw invalid(`the call at ${at} ms has the unknown client ${client}; clients are numbered from 1`)
+  }
   if (script.faults === undefined || script.faults.length === 0) return []
   // A list goes through the parser too, which knows the values and modes of each kind.
   const text =
@@ -165,7 +184,6 @@ const checkedFaults = <Call>(scenario: Pick<Scenario, "name" | "parts">, script:
       ? script.faults
       : formatFaults(Is.argument(scenario.name, faultsShape, script.faults, "script.faults").map(faultOf))
   const faults = Result.getOrThrowWith(parseFaults(text), invalid)
-  const targets = targetsOf(scenario, { design: {}, size: {} })
   for (const fault of faults) {
     const error = checkFault(fault, targets)
     if (error !== undefined) throw invalid(error)

@@ -45,6 +45,9 @@ const resultOf = (more: object) => {
   const own = scenarioOf(define(more))
   return run(own, own.script(1))
 }
+const read = { _tag: "read" } as const
+const scriptOf = (call: object) =>
+  defineScenario({ system, script: { calls: [call as never], calmAt: 1, until: 1 } }).script(1)
 const inOneLine = /^.*shapes\.test\.ts.*$/
 
 it.each<[string, (more: object) => unknown]>([
@@ -66,6 +69,8 @@ it.each<[string, (more: object) => unknown]>([
   ["storm", (storm) => defineScenario({ system, storm })],
   ["topology", (topology) => defineScenario({ system, topology })],
   ["a script", (more) => defineScenario({ system, script: { calls: [], calmAt: 1, until: 1, ...more } })],
+  ["a call", (more) => scriptOf({ at: 0, client: 1, call: read, ...more })],
+  ["a periodic call", (more) => scriptOf({ from: 0, millis: 1, times: 0, call: () => read, ...more })],
   ["client", (more) => client(Calls, "server", more)],
   ["serve", (more) => serve(Calls, handlers, more)],
   ["always", (more) => always("", () => {}, more)],
@@ -88,11 +93,13 @@ it.each<[string, (name: never) => unknown]>([
   ["an invariant", (invariant) => holds(system, { invariant, unknown: "allow" })],
   // @ts-expect-error: the compiler knows the names too.
   ["a broken invariant", () => breaks(system, { design: {}, invariant: "other" })],
+  ["an invariant in `about`", (name) => defineScenario({ system, about: [name] })],
   ["a role", (quorum) => define({ quorum })],
   ["a parameter", (clients) => define({ clients })],
   ["a request", (tag) => Events.successes(Calls, "read", tag)],
 ])("refuses the unknown name of %s", (_, use) => expect(async () => use("other" as never)).rejects.toThrow(inOneLine))
 
+const watching = (events: Events.Events<unknown>) => always("", ({ on, check }) => on(events, () => check(true)))
 const work = [Effect.void, [Effect.void], Promise.resolve(), () => false, [1].values()]
 const objects = [...work, {}, [{}], new Map(), Number.NaN]
 
@@ -147,6 +154,8 @@ it.each<[string, readonly unknown[], (value: never) => Invariant.InvariantSpec]>
         reads.map(() => value),
       ),
   ],
+  ["never", [...objects, undefined, true, ""], (value) => Invariant.never("", reads, () => value)],
+  ["map", [Promise.resolve()], (value) => watching(reads.map(() => value))],
   ["monotonicReads", [...objects, "9"], (read) => Invariant.monotonicReads(reads.map(() => ({ key: 1, read })))],
   [
     "a model",
@@ -176,6 +185,23 @@ it.each<[string, (steps: Steps, callback: () => never) => ReturnType<Steps["ever
     expect(JSON.stringify(resultOf({ nodes: { server } }).invariants)).toMatch(/; expected .*shapes\.test\.ts/)
   }
 })
+
+it.each<[string, Invariant.InvariantSpec]>([
+  ["`check` before the first event", always("", ({ check }) => check(true))],
+  ["`check` after the last", eventually("", reads, (watch) => () => void (watch as Invariant.Watch).check(false))],
+  ["`on` in a handler", always("", ({ on }) => on(reads, () => on(Events.exits, () => {})))],
+])("refuses %s", (_, rule) => expect(() => resultOf({ invariants: { rule } })).toThrow(inOneLine))
+
+it("refuses a program that returns its work, and weights of calls that do not exist", () => {
+  const nodes = { server: program, janitor: Effect.succeed(Effect.sleep(1)) }
+  expect(JSON.stringify(resultOf({ nodes }).invariants)).toContain("add yield*")
+  expect(() => resultOf({ weights: () => ({ raed: 5 }) })).toThrow('unknown field "raed"')
+})
+
+it.each([{ client: 0 }, { client: 3 }, { client: "c1" }, { at: -1 }, { at: Number.NaN }, { at: "1 second" }])(
+  "refuses a scripted call with %o, which no client would make",
+  (wrong) => expect(() => scriptOf({ at: 0, client: 1, call: read, ...wrong })).toThrow("the script is invalid"),
+)
 
 it.each([
   ["assert", () => assert(Number.isNaN(1))],
