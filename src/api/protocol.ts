@@ -15,4 +15,4 @@ export {
   variant,
   withVariants,
 } from "#kit"
-export { Facts, Network, Processor, type Topology } from "#world"
+export { Network, type Topology } from "#world"

@@ -53,7 +53,7 @@ export interface GaugeMetric {
  * A metric whose value is `read` of the last event, in `unit`. It is omitted if there was no event.
  *
  * @example
- * const metrics = { balance: View.gauge(facts(Balance), ({ cents }) => cents, "cents") }
+ * const metrics = { balance: gauge(facts(Balance), ({ cents }) => cents, "cents") }
  */
 export const gauge = <A>(events: Events<A>, read: (value: A) => number, unit: string): GaugeMetric => ({
   latest: events,

@@ -63,7 +63,7 @@ export const itemSet = viewAs("pile")
  * or null to delete it.
  *
  * @example
- * const state = { account: View.keyValueList(facts(Balance).map(({ cents }) => ({ cents }))) }
+ * const state = { account: keyValueList(facts(Balance).map(({ cents }) => ({ cents }))) }
  */
 export const keyValueList = viewAs("list")
 /** A state view of fill levels. It takes streams of records that map a key to a number, where 1 is full. */

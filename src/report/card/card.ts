@@ -27,7 +27,7 @@ import { choicesOf, triedLines, withChange } from "./fix.ts"
 import { finish, Rerunner, read, type Steps, type Traced } from "./rerunner.ts"
 
 /** The options of `cardOf`. */
-export interface CardOptions {
+interface CardOptions {
   /** The invariant to explain, as `part.name`. The default is the first violated one that the scenario is `about`, or else the first. */
   readonly invariant?: string
   /** Throws if the scenario's written card does not fit the run, instead of returning the default card. */

@@ -73,7 +73,7 @@ export const formatNumber = (value: number): string => {
  * A template tag for the sentences of a card. It formats numbers with `formatNumber`.
  *
  * @example
- * const answer = View.prose`The load peaks at ${4480.4}/s.`
+ * const answer = prose`The load peaks at ${4480.4}/s.`
  */
 export const prose = (texts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
   String.raw({ raw: texts }, ...values.map((value) => (typeof value === "number" ? formatNumber(value) : value)))

@@ -86,7 +86,7 @@ const valuesOf = (layer: LayerSpec, from: number, every: number, length: number)
  * Stacked areas over time, with the lowest layer first.
  *
  * @example
- * const view = View.chart({ title: "writes per second", to: 10 }, { label: "writes", tone: "ok", rate: [{ at: 1, value: 5 }] })
+ * const view = chart({ title: "writes per second", to: 10 }, { label: "writes", tone: "ok", rate: [{ at: 1, value: 5 }] })
  */
 export const chart = (options: ChartOptions, ...specs: readonly LayerSpec[]): ChartView => {
   const {
@@ -167,7 +167,7 @@ export const spansOf = (changes: readonly Sample<Label | null>[]): readonly Span
  * States over time, with one lane for each name.
  *
  * @example
- * const view = View.lanes({ title: "who holds the lock", to: 5 }, { n1: [{ from: 1, to: 3, label: "holds it" }] })
+ * const view = lanes({ title: "who holds the lock", to: 5 }, { n1: [{ from: 1, to: 3, label: "holds it" }] })
  */
 export const lanes = (
   { title, from = 0, to, bands = [], origin, scale }: Frame,
@@ -203,7 +203,7 @@ export interface LogSpec extends Pick<LogRow, "name" | "isCutBelow"> {
  * Logs, offsets or inboxes at one point in time. It shows `columns` entries (default: 5) from the index `first` (default: 1).
  *
  * @example
- * const view = View.logs({ title: "logs at 2 s" }, [{ name: "n1", role: "primary", entries: ["x = 1", "x = 2"] }])
+ * const view = logs({ title: "logs at 2 s" }, [{ name: "n1", role: "primary", entries: ["x = 1", "x = 2"] }])
  */
 export const logs = (
   { title, first = 1, columns = 5, legend }: Pick<LogsView, "title" | "legend"> & { first?: number; columns?: number },
