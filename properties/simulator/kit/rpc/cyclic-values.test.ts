@@ -2,9 +2,8 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { always, client, defineSystem, Events, holds, record, Storage, serve } from "snowglobe"
-import { Facts, Network } from "#world"
 import { describe, expect, it } from "vitest"
-import { cycleIn } from "#world"
+import { cycleIn, Facts, Network } from "#world"
 import { defectOf, runScript } from "../helpers.ts"
 
 interface Tree {
