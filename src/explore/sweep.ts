@@ -65,8 +65,6 @@ export const SweepTally = Schema.Struct({
   ),
   /** How many faults each type of event triggered, such as `sends Vote granted=true`. */
   steps: Counts,
-  /** For each stored function of a real server, the number of runs in which it wrote. It ran as one step. */
-  atomicFunctions: Schema.optionalKey(Counts),
   /** The total number of runs of an exhaustive batch. */
   planned: Schema.optionalKey(Schema.Int),
 })
@@ -174,9 +172,6 @@ export const addTallies = (left: SweepTally, right: SweepTally): SweepTally => {
     ...((left.undecided ?? right.undecided) && { undecided: sumCounts(left.undecided ?? {}, right.undecided ?? {}) }),
     closest: nearestOf(left.closest, right.closest),
     steps: sumCounts(left.steps, right.steps),
-    ...((left.atomicFunctions ?? right.atomicFunctions) && {
-      atomicFunctions: sumCounts(left.atomicFunctions ?? {}, right.atomicFunctions ?? {}),
-    }),
     ...(planned !== undefined && { planned }),
   }
 }
@@ -323,9 +318,6 @@ const tallyOf = (result: RunResult): SweepTally => {
     ...(Object.keys(undecided).length > 0 && { undecided }),
     closest,
     steps: {},
-    ...(result.atomicFunctions && {
-      atomicFunctions: Object.fromEntries(result.atomicFunctions.map((name) => [name, 1])),
-    }),
   }
 }
 

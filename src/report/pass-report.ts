@@ -52,8 +52,6 @@ export interface PassedBatch {
   readonly closest?: Readonly<Record<string, SafetyMargin>>
   /** How many faults each type of event triggered, such as `sends Vote granted=true`. */
   readonly steps?: Readonly<Record<string, number>>
-  /** The stored functions that wrote, each with its number of runs. */
-  readonly atomicFunctions?: Readonly<Record<string, number>>
   /** The kind of fault, if the search was exhaustive. */
   readonly every?: ExhaustiveKind
   /** If set, the exhaustive search injected faults only after steps whose description contains this text. */
@@ -120,10 +118,6 @@ const uncheckedLines = ({ unchecked }: PassedBatch, name: string): readonly stri
   Object.entries(unchecked[name] ?? {})
     .sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
     .flatMap(([why, runs]) => beside("", `not in ${runs}: ${why}`, width, uncheckedIndent))
-
-/** Says which stored functions the search could not interleave. */
-const formatAtomicFunctions = (names: readonly string[]): string =>
-  `Races inside PL/pgSQL were not tested: each call of ${listed(names.toSorted())} ran as one step.`
 
 /** The text of the AIMED section: which types of events triggered faults, and which never did. */
 const targetedLines = ({ scenario, steps = {} }: PassedBatch): readonly string[] => {
@@ -216,7 +210,6 @@ export const formatPass = (batch: PassedBatch, { ascii, brief }: PassOptions = {
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...(parameters.length === 0 ? [] : section("PARAMS", parameters.join(" "))),
     ...section("VERDICT", verdictOf(batch)),
-    ...(batch.atomicFunctions ? section("", formatAtomicFunctions(Object.keys(batch.atomicFunctions))) : []),
     ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, ...batch }).flatMap((each) =>
       section("WARNING", each),
     ),

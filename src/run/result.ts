@@ -110,8 +110,6 @@ export interface RunResult {
   readonly hasStalled: boolean
   /** The reason of the last operation that failed. */
   readonly lastFailure: string | undefined
-  /** The stored functions of a real server that wrote, if any. Each call ran as one step, so races inside them were not tested. */
-  readonly atomicFunctions?: readonly string[]
   /** Each final check that passed only when it was retried, as `invariant: error`. */
   readonly retriedChecks: readonly string[]
   /** The names of the facts that the invariants of plain Node programs read, and that no program recorded. */

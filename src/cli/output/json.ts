@@ -160,7 +160,6 @@ export const shakeJson = (
     faultsFired: result.faultsFired,
     ...(scenario.faultLimits && { faultLimits: scenario.faultLimits }),
     steps: result.steps,
-    ...(result.atomicFunctions && { atomicFunctions: result.atomicFunctions }),
     ...(result.every && { every: result.every, after: result.after, planned: result.planned }),
     ...(result.defect === undefined ? {} : { defect: result.defect.line }),
     ...(violations[0] === undefined ? {} : { violation: violations[0], violations }),

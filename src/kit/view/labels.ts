@@ -48,7 +48,7 @@ const formatWith = (value: unknown, formatPart: (part: unknown) => string): stri
   if (isDataLoss(value)) return value.text
   if (isRedisCommand(value)) return `${value.connection}: ${value.command} → ${value.result}`
   if (isSqlStatement(value))
-    return `${value.connection}${value.lag ? ` (${value.lag})` : ""}: ${formatStatement(value.sql, value.result)}`
+    return `${value.connection}${value.lag ? ` (${value.lag})` : ""}: ${formatStatement(value.sql, value.result)}${value.isUncommitted ? " (not yet committed)" : ""}`
   const known = formatLoadFact(value) ?? formatHttpOrTcp(value, formatPlainData)
   if (known !== undefined) return known
   const { _tag: tag = "", ...rest } = value as Readonly<Record<string, unknown>> & { readonly _tag?: string }

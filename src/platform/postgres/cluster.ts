@@ -6,7 +6,7 @@ import { formatStatement, SqlLoss } from "#kit"
 import { type Cause, outsideSandbox } from "#world"
 import { listWrites } from "../server/stepper.ts"
 import type { Connections } from "../tcp.ts"
-import { isWriting } from "./function-log.ts"
+import { withoutLiterals } from "./commit.ts"
 import type { Lockstep } from "./lockstep.ts"
 import { Receiver, Sender, shipmentsOf, standbyOf } from "./replication.ts"
 import type { Shipment } from "./wal.ts"
@@ -30,6 +30,10 @@ interface Cluster {
 
 /** The clusters of each unfinished simulation, by the id of their first primary. */
 const clusters = new WeakMap<object, Map<string, Cluster>>()
+
+/** Whether a statement writes. `FOR UPDATE` does not. */
+const isWriting = (sql: string): boolean =>
+  /\b(?:insert\s+into|delete\s+from|merge\s+into|update\s+(?:\S+\s+){0,4}set)\b/i.test(withoutLiterals(sql))
 
 /** The writing statements of a transaction. If it has none, as with DDL or a function, any statement may have written. */
 const formatCommit = ({ statements }: Shipment): string => {

@@ -7,7 +7,7 @@ import { ServerNode } from "../node/server-node.ts"
 import { projectRoot } from "../node/source-files.ts"
 import { Connections } from "../tcp.ts"
 import { joinCluster } from "./cluster.ts"
-import { Lockstep, writingFunctionsOf } from "./lockstep.ts"
+import { Lockstep } from "./lockstep.ts"
 import { Template } from "./server.ts"
 import { accept } from "./session.ts"
 import { resultOf } from "./setup.ts"
@@ -97,7 +97,6 @@ const definitionOf = (own: Settings, primary: Settings, replicas: readonly Setti
       const suspect = known?.suspect
       return suspect && `\`${suspect}\` in SQL is the likely cause, because its result depends on the real machine`
     },
-    atomicFunctions: writingFunctionsOf,
     role: {
       crashes,
       program: Effect.fnUntraced(function* ({ id, nodes }) {

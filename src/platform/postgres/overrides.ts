@@ -203,9 +203,6 @@ export const overrides = `
     end loop;
   end $do$ set search_path = pg_catalog;
   create event trigger snowglobe on ddl_command_end when tag in ('CREATE EXTENSION') execute function snowglobe_extension();
-  -- The log then has the call stack of each statement that is planned. See function-log.ts.
-  alter database postgres set log_min_messages = log;
-  alter database postgres set log_planner_stats = on;
   reset all`
 
 const dayOffsets: Readonly<Record<string, number>> = { yesterday: -1, today: 0, tomorrow: 1 }

@@ -14,7 +14,7 @@ export class Requests<Item extends { readonly message: Buffer }> {
   #missing = 0
   /** Whether the server ignores all messages up to the next Sync, because of an error. */
   #isSkipping = false
-  /** Whether the server waits for a new request, and is not in the middle of a pipeline or a COPY. Clear it when a request is sent. */
+  /** Whether the server waits for a new request, and is not in the middle of a pipeline or a COPY. */
   isReady = true
 
   add(item: Item): void {
@@ -27,12 +27,17 @@ export class Requests<Item extends { readonly message: Buffer }> {
     const end = this.#copy === undefined ? /[QSHFX]/ : this.#copy === "Q" ? /[cfX]/ : /[cf][^S]*S|X/
     const found = end.exec(types)
     if (found === null) return undefined
-    const request = types.slice(0, found.index + found[0].length)
-    this.#last = this.#copy === "Q" ? "Q" : request.slice(-1)
+    return this.#queue.splice(0, found.index + found[0].length)
+  }
+
+  /** Sees the messages that the server receives next: a request, or one part of it. */
+  onSend(messages: readonly Buffer[]): void {
+    const types = messages.map(typeOf).join("")
+    this.isReady = false
+    this.#last = this.#copy === "Q" ? "Q" : types.slice(-1)
     this.#copy = undefined
     if (this.#isSkipping && this.#last !== "S") this.#missing = 0
-    else this.#missing = this.#last === "H" ? request.replace(/[^PBDEC]/g, "").length : Number.POSITIVE_INFINITY
-    return this.#queue.splice(0, request.length)
+    else this.#missing = this.#last === "H" ? types.replace(/[^PBDEC]/g, "").length : Number.POSITIVE_INFINITY
   }
 
   /** Whether the server has sent all its responses to the latest request. */

@@ -8,7 +8,6 @@ import { epochMillis } from "#world"
 import { signal } from "../server/supervisor.ts"
 import { Backend, SqlError } from "./backend.ts"
 import { scriptOf } from "./dump.ts"
-import { writingFunctionsIn } from "./function-log.ts"
 import type { StartupParameters } from "./messages.ts"
 import { encodeStep, gateClass, nondeterminismIn, overrides, rewrite, type Step } from "./overrides.ts"
 import {
@@ -37,7 +36,6 @@ export class Server {
   readonly #databases = new Set<string>()
   /** The gate at which the next `pg_sleep` waits. */
   #gate = 0
-  #writingFunctions: readonly string[] = []
 
   /** Waits until the server that the supervisor has started under this name accepts connections. */
   constructor(name: string) {
@@ -53,8 +51,7 @@ export class Server {
     fs.fchmodSync(this.#stepFile, 0o644)
     open.add(this)
     this.setTime({ transactionStart: epochMillis * 1000, statementStart: epochMillis * 1000, now: epochMillis * 1000 })
-    const options =
-      "-c default_transaction_isolation=read\\ committed -c log_planner_stats=off -c synchronous_commit=on"
+    const options = "-c default_transaction_isolation=read\\ committed -c synchronous_commit=on"
     this.#control = this.#open({ user: superuser, options })
   }
 
@@ -126,6 +123,11 @@ export class Server {
     return this.#blockingPids(backend).includes(this.#control.pid)
   }
 
+  /** Whether the transaction of a backend has written or locked a row, and so has an id. */
+  hasWritten({ pid }: Backend): boolean {
+    return this.query(`select pid from pg_lock_status() where pid = ${pid} and locktype = 'transactionid'`).length > 0
+  }
+
   #blockingPids({ pid }: Backend): readonly number[] {
     const sql = `select unnest(real_pg_blocking_pids(${pid}) || pg_safe_snapshot_blocking_pids(${pid}))`
     return this.query(sql).map(Number)
@@ -153,17 +155,6 @@ export class Server {
       if (error instanceof SqlError && error.fields.C === lockNotAvailable) return undefined
       throw error
     }
-  }
-
-  /** The PL/pgSQL functions that have executed a writing statement. They remain known after the server has stopped. */
-  writingFunctions(): readonly string[] {
-    if (!open.has(this)) return this.#writingFunctions
-    const log = fs.readFileSync(this.#supervisor.path(`${this.#name}.log`), "utf8")
-    this.#writingFunctions = writingFunctionsIn(log, (name) => {
-      const definitions = `select coalesce(prosqlbody::text, prosrc) from pg_proc where proname = $name$${name}$name$`
-      return this.query(definitions)
-    })
-    return this.#writingFunctions
   }
 
   /** Has the effects of crash recovery: sequences skip the values that were logged in advance, and unlogged tables become empty. */

@@ -1,13 +1,14 @@
 /**
  * A simulated connection to a Postgres node, and its real backend. Each request runs as a step after a random delay, and its response
- * leaves after another, so a crash can come between a commit and its acknowledgement. Timeouts, `pg_sleep` and the detection of
- * deadlocks use simulated time.
+ * leaves after another. If it writes and commits, the commit is a step of its own within that second delay. So other sessions can run
+ * before a commit, and a crash can come on either side of it. Timeouts, `pg_sleep` and the detection of deadlocks use simulated time.
  */
 import * as Effect from "effect/Effect"
 import { connectionEnded, PostgresWire, SqlConversation, SqlStatement } from "#kit"
 import { type Cause, outsideSandbox } from "#world"
 import type { Connection } from "../tcp.ts"
 import type { Backend } from "./backend.ts"
+import { SplitRequest } from "./commit.ts"
 import type { Lockstep, Participant } from "./lockstep.ts"
 import { parametersOf, rewriteMessage } from "./messages.ts"
 import { databasesIn, millisOf, requestCode, rewrite, type Timeout, timeouts } from "./overrides.ts"
@@ -51,6 +52,9 @@ const timeoutNames = Object.keys(timeouts) as Timeout[]
 /** A cancelled backend that still waits after this many real milliseconds has caught the error, and waits for another lock. */
 const cancelMillis = 5000
 
+/** The share of a response's delay that passes before the commit. */
+const commitShare = 0.75
+
 /** Accepts a connection. It accepts TLS, which the simulation treats as plain TCP, and requests no password. */
 export const accept = (node: Lockstep, connection: Connection): void => {
   const frames = new Frames()
@@ -87,7 +91,7 @@ export const accept = (node: Lockstep, connection: Connection): void => {
 }
 
 /** The backend is stopped in the states `blocked` and `sleeping`, and in `granted`, in which it has received its lock. */
-type State = "idle" | "queued" | "blocked" | "sleeping" | "granted" | "responding" | "ended"
+type State = "idle" | "queued" | "blocked" | "sleeping" | "granted" | "uncommitted" | "responding" | "ended"
 
 class Session implements Participant {
   readonly name: string
@@ -102,6 +106,11 @@ class Session implements Participant {
   #changes = 0
   #cause: Cause
   #responses: Buffer[] = []
+  #split: SplitRequest | undefined
+  /** The responses to uncommitted statements. They are recorded with their commit, unless something happens in between. */
+  #held: Buffer[] = []
+  /** Whether they were recorded earlier, so that the commit still needs a fact. */
+  #owesCommit = false
   /** The statements of the current transaction. */
   #transaction: string[] = []
   #transactionStart = 0
@@ -140,10 +149,10 @@ class Session implements Participant {
   }
 
   /** Makes a task void if the state changes before it runs. */
-  #unlessChanged(task: () => void): () => void {
+  #unlessChanged<Args extends readonly unknown[]>(task: (...args: Args) => void): (...args: Args) => void {
     const changes = this.#changes
-    return () => {
-      if (this.#changes === changes) task()
+    return (...args) => {
+      if (this.#changes === changes) task(...args)
     }
   }
 
@@ -162,22 +171,32 @@ class Session implements Participant {
       if (typeOf(last.message) === "X") return this.#end()
       this.#statementStart = this.#node.now
       if (this.#isBetweenTransactions) [this.#transactionStart, this.#transaction] = [this.#statementStart, []]
-      this.#requests.isReady = false
-      this.backend.write(...request.map(({ message }) => this.#incoming(message)))
+      const executed = request.flatMap(({ message }) => this.#conversation.onRequest(message) ?? [])
+      for (const sql of executed) this.#onStatement(sql)
+      const messages = request.map(({ message }) => this.#incoming(message))
+      this.#split = SplitRequest.of(messages, executed, this.#conversation.status === "I")
+      this.#send(this.#split?.statements ?? messages)
       this.#step()
     }
     this.#node.soon(last.cause, this.#unlessChanged(execute))
   }
 
-  /** Rewrites the SQL in a Query or Parse message. */
-  #incoming(message: Buffer): Buffer {
-    const sql = this.#conversation.onRequest(message) ?? ""
+  #send(messages: readonly Buffer[]): void {
+    this.#requests.onSend(messages)
+    this.backend.write(...messages)
+  }
+
+  #onStatement(sql: string): void {
     if (sql !== "") this.#transaction.push(sql)
     if (this.#node.database.role === "standby" && /^select [^']*\bpg_promote\s*\(/i.test(sql))
       throw postgresError("pg_promote() is not simulated; set promotable on the replica, and use the fault promote")
     this.#setsTimeouts ||= /_timeout/i.test(sql)
     this.#listens ||= /listen/i.test(sql)
     for (const name of databasesIn(sql)) outsideSandbox(() => this.#node.server.addDatabase(name))
+  }
+
+  /** Rewrites the SQL in a Query or Parse message. */
+  #incoming(message: Buffer): Buffer {
     if (typeOf(message) === "B") this.#node.template.inspect(timeParameterIn(message))
     return rewriteMessage(message, (text) => {
       // A later statement of the same request may wait, before the settings can be read.
@@ -194,9 +213,13 @@ class Session implements Participant {
     return encode("A", this.#node.server.sessionOf(message.readInt32BE(5)), message.subarray(9))
   }
 
-  /** Lets the backend run until it has completed the request, or waits. `cancelled` is the reason to interrupt it first. */
-  #step(cancelled?: Reason): void {
-    const { server } = this.#node
+  /**
+   * Lets the backend run until it has completed the request, is about to commit writes, or waits. `cancelled` is the reason to interrupt
+   * it first. `delay` is that of the response in milliseconds, if it has been drawn.
+   */
+  #step(cancelled?: Reason, delay?: number): void {
+    const [{ server, sessions }, split] = [this.#node, this.#split]
+    for (const other of sessions.values()) if (other !== this) other.recordUncommitted()
     this.#node.transaction = this.#transaction
     const messages: Buffer[] = []
     let sleepSeconds: number | undefined
@@ -212,7 +235,11 @@ class Session implements Participant {
         if (sleepSeconds !== undefined) return server.isAtGate(this.backend)
         return (cancelled === undefined || silence > cancelMillis) && server.blockersOf(this.backend).length > 0
       }
-      while (!this.#requests.isComplete) {
+      while (!this.#requests.isComplete || split?.isCommitting === false) {
+        if (split !== undefined && this.#requests.isComplete) {
+          if (!split.hasFailed && server.hasWritten(this.backend)) return "uncommitted"
+          this.#send(split.commit())
+        }
         const message = this.backend.read(isWaiting)
         if (message === "waiting") this.backend.signal("SIGSTOP")
         if (typeof message === "string") return message
@@ -220,21 +247,52 @@ class Session implements Participant {
         if (action === "sleep") sleepSeconds = argument
         const reason = typeOf(message) === "E" ? cancelled : undefined
         if (reason !== undefined) cancelled = undefined
-        messages.push(reason === undefined ? message : errorMessage("ERROR", reason))
+        if (split?.isForClient(typeOf(message)) !== false)
+          messages.push(reason === undefined ? message : errorMessage("ERROR", reason))
         this.#requests.onResponse(typeOf(message))
       }
       return "complete"
     })
-    for (const message of messages) this.#onResponse(message)
+    if (ending === "uncommitted") {
+      this.#hold(messages)
+      return
+    }
+    if (ending !== "complete" || messages.some((message) => typeOf(message) === "E")) this.recordUncommitted()
+    for (const message of [...this.#held.splice(0), ...messages]) this.#onResponse(message)
     if (ending === "closed") this.#end()
     else if (ending === "waiting") this.#wait(sleepSeconds)
     else {
+      if (this.#owesCommit && this.#conversation.status === "I") this.#record("COMMIT", "COMMIT")
+      this.#responses = split?.inOrder(this.#responses) ?? this.#responses
+      ;[this.#split, this.#owesCommit] = [undefined, false]
       const canQuery = this.#requests.isReady && this.#conversation.status !== "E"
       if (this.#setsTimeouts && canQuery) this.#readTimeouts()
-      this.#respond()
+      this.#respond(delay)
     }
     if (messages.some((message) => typeOf(message) === "C" || typeOf(message) === "Z")) this.#afterStatement()
     this.#node.afterStep()
+  }
+
+  /** Lets other sessions run before the commit. */
+  #hold(responses: Buffer[]): void {
+    this.#enter("uncommitted")
+    this.#held = responses
+    const commit = (delay: number) => {
+      this.#send(this.#split?.commit() ?? [])
+      this.#step(undefined, delay)
+    }
+    this.#node.soon(this.#cause, this.#unlessChanged(commit), commitShare)
+    this.#node.afterStep()
+  }
+
+  recordUncommitted(): void {
+    if (this.#held.length === 0) return
+    this.#node.under(this.#cause, () => {
+      for (const message of this.#held.splice(0)) this.#onResponse(message, true)
+      const query = this.#conversation.takeBeforeCommit()
+      if (query !== undefined) this.#record(query.result, query.sql, true)
+    })
+    this.#owesCommit = true
   }
 
   /** Records the committed state if a transaction may have ended. A request can end one and begin the next. */
@@ -243,7 +301,7 @@ class Session implements Participant {
     if (hasCommitted || this.#conversation.status === "I") this.#node.recordWatched()
   }
 
-  #onResponse(message: Buffer): void {
+  #onResponse(message: Buffer, isUncommitted = false): void {
     const { action, argument = 0 } = functionRequestIn(message)
     if (action === "cancel" || action === "terminate")
       this.#node.after(0, this.#cause, () => this.#node.sessions.get(argument)?.[action]())
@@ -251,12 +309,20 @@ class Session implements Participant {
     if (typeOf(message) === "E" && needsLogicalReplication(fieldsOf(message).M)) throw postgresError(logicalReplication)
     this.#responses.push(this.#outgoing(message))
     const completed = this.#conversation.onResponse(message)
-    if (completed !== undefined) this.#record(completed.result, completed.sql)
+    if (completed === undefined) return
+    this.#record(completed.result, completed.sql, isUncommitted)
+    this.#owesCommit = false
   }
 
-  #record(result: string, sql = this.#conversation.current): void {
+  #record(result: string, sql = this.#conversation.current, isUncommitted = false): void {
     const lag = this.#node.replication?.lag
-    this.#node.record(SqlStatement, { connection: this.name, sql, result, ...(lag && { lag }) })
+    this.#node.record(SqlStatement, {
+      connection: this.name,
+      sql,
+      result,
+      ...(lag && { lag }),
+      ...(isUncommitted && { isUncommitted }),
+    })
   }
 
   /** Reads the timeout settings, after executing `first`. SHOW takes no snapshot, so it does not affect an open transaction. */
@@ -315,7 +381,7 @@ class Session implements Participant {
   }
 
   get #isBetweenTransactions(): boolean {
-    return this.#conversation.status === "I" && this.#requests.isReady
+    return this.#conversation.status === "I" && this.#requests.isReady && this.#split === undefined
   }
 
   /** A backend sends notifications on its own, at some real time. Its response to a Sync follows all that are due. */
@@ -331,7 +397,7 @@ class Session implements Participant {
     if (bytes.length > 0) this.#node.fork(this.#connection.write(bytes), this.#node.cause)
   }
 
-  #respond(): void {
+  #respond(delay?: number): void {
     this.#enter("responding")
     const send = () => {
       this.#flush()
@@ -342,7 +408,8 @@ class Session implements Participant {
       if (isInTransaction) this.#onTimeout("transaction_timeout", end, this.#transactionStart)
       this.#startNext()
     }
-    this.#node.soon(this.#cause, this.#unlessChanged(send))
+    if (delay === undefined) this.#node.soon(this.#cause, this.#unlessChanged(send))
+    else this.#node.after(delay, this.#cause, this.#unlessChanged(send))
   }
 
   /** Cancels the current statement if it waits. Any other statement is a single step, which cannot be interrupted. */
@@ -358,7 +425,10 @@ class Session implements Participant {
   #end(reason?: Reason): void {
     if (this.#state === "ended") return
     const why = reason === undefined ? connectionEnded : errors[reason][1]
-    if (this.#conversation.status !== "I" || this.isStopped) this.#record(why, "ROLLBACK")
+    this.recordUncommitted()
+    if (this.#conversation.status !== "I" || this.isStopped || this.#owesCommit) this.#record(why, "ROLLBACK")
+    // A command tag would tell the client that its statement has committed.
+    if (this.#owesCommit) this.#responses = []
     this.#enter("ended")
     outsideSandbox(() => {
       this.backend.terminate()

@@ -44,21 +44,31 @@ export class Stepper {
 
   /** Runs a task under `cause` after some milliseconds on the node's clock. */
   after(millis: number, cause: Cause, task: () => void): void {
-    const { clock, simulation } = this.#process
-    this.#process.after(clock?.toSimulatedMicros(millis * 1000) ?? 0, runTask, () => {
-      const before = simulation.ambientCause
-      simulation.ambientCause = cause
-      try {
-        task()
-      } finally {
-        simulation.ambientCause = before
-      }
-    })
+    const micros = this.#process.clock?.toSimulatedMicros(millis * 1000) ?? 0
+    this.#process.after(micros, runTask, () => this.under(cause, task))
   }
 
-  /** Runs a task after the time that a step of the server takes: up to 1 ms, and up to 20 ms for 1 step in 8. */
-  soon(cause: Cause, task: () => void): void {
-    this.after(0, cause, () => this.after(Math.random() * (Math.random() < 1 / 8 ? 20 : 1), cause, task))
+  /** Runs a task under `cause` now. */
+  under(cause: Cause, task: () => void): void {
+    const { simulation } = this.#process
+    const before = simulation.ambientCause
+    simulation.ambientCause = cause
+    try {
+      task()
+    } finally {
+      simulation.ambientCause = before
+    }
+  }
+
+  /**
+   * Runs a task after the time that a step of the server takes: up to 1 ms, and up to 20 ms for 1 step in 8. If it runs after only a
+   * `share` of that time, it receives the milliseconds that are left.
+   */
+  soon(cause: Cause, task: (left: number) => void, share = 1): void {
+    this.after(0, cause, () => {
+      const millis = Math.random() * (Math.random() < 1 / 8 ? 20 : 1)
+      this.after(millis * share, cause, () => task(millis * (1 - share)))
+    })
   }
 
   fork(effect: Effect.Effect<unknown, unknown>, cause: Cause): Fiber.Fiber<void> {

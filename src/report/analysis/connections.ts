@@ -94,7 +94,8 @@ const onStatement = (connection: Connection, entry: Entry): void => {
   if (sql === "ROLLBACK" && result === connectionEnded && connection.transaction !== undefined)
     connection.rolledBack = { ...connection.transaction, end: entry }
   if (/^(commit|rollback)\b(?!.*\bto\b)/i.test(sql) || tags.includes("COMMIT")) connection.transaction = undefined
-  if (/^(BEGIN|START)/.test(tags.at(-1) ?? "")) connection.transaction ??= { begin: entry, writes: 0 }
+  if (/^(BEGIN|START)/.test(tags.at(-1) ?? "") || entry.value.isUncommitted)
+    connection.transaction ??= { begin: entry, writes: 0 }
   if (connection.transaction !== undefined && changesData(entry.value)) connection.transaction.writes++
   if (/pg_advisory_unlock/i.test(sql)) connection.advisoryLock = undefined
   else if (/pg_(try_)?advisory_lock/i.test(sql) && !/^ERROR|=('f'|false)/.test(result)) connection.advisoryLock = entry

@@ -124,7 +124,6 @@ describe("a host name", () => {
       role: { crashes: true, program: () => Effect.delay(claim, 500) },
       prepare: () => {},
       nondeterminism: () => undefined,
-      atomicFunctions: () => [],
     })
     const both = () =>
       Promise.all(["api", "standby"].map(async (name) => (await lookup(`${name}.example.com`)).address))

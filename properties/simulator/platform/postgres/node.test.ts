@@ -6,9 +6,9 @@ import { chmodSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } f
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, vi } from "vitest"
-import { determinismCheck, formatNondeterminism, inputOfRun, sweep, targetedRun } from "#explore"
+import { determinismCheck, formatNondeterminism, inputOfRun, targetedRun } from "#explore"
 import { DefinitionError } from "#kit"
-import { formatPass, formatReport, reportOf } from "#report"
+import { formatReport, reportOf } from "#report"
 import { entryFormatter, type InvariantResult, Run, run } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { faultShape } from "#world"
@@ -218,56 +218,5 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
       child.kill("SIGKILL")
       rmSync(folder, { recursive: true })
     }
-  })
-})
-
-describe.skipIf(findPostgres() === undefined)("a pass with stored functions", () => {
-  const plpgsql = (name: string, body: string, type = "void") =>
-    `CREATE FUNCTION ${name} RETURNS ${type} LANGUAGE plpgsql AS $$ DECLARE r record; BEGIN ${body}; END $$`
-  const setup = [
-    "CREATE SCHEMA app; CREATE TABLE t (n int); CREATE TABLE audit (n int); INSERT INTO t VALUES (0)",
-    "CREATE FUNCTION in_sql() RETURNS void LANGUAGE sql AS 'DELETE FROM audit'",
-    "CREATE PROCEDURE proc() LANGUAGE plpgsql AS $$ BEGIN DELETE FROM audit; COMMIT; END $$",
-    plpgsql("app.append(n int)", "INSERT INTO t\nVALUES (reads(n))"),
-    plpgsql("outermost()", "PERFORM app.append(1)"),
-    plpgsql("dynamic()", "EXECUTE 'UPD' || 'ATE t AS x SET n = 1'"),
-    plpgsql(
-      '"in a (loop)"()',
-      "FOR r IN WITH gone AS (DELETE FROM audit RETURNING n) SELECT n FROM gone LOOP END LOOP",
-    ),
-    plpgsql("through_sql()", "PERFORM in_sql()"),
-    plpgsql("on_update()", "INSERT INTO audit VALUES (1); RETURN NULL", "trigger"),
-    "CREATE TRIGGER audits AFTER UPDATE ON t EXECUTE FUNCTION on_update()",
-    plpgsql("reads(x int)", "PERFORM 'insert into t', now(), clock_timestamp() FROM t FOR UPDATE; RETURN x", "int"),
-    plpgsql("other_branch()", "IF reads(1) = 2 THEN DELETE FROM t; END IF"),
-    plpgsql("only_in_setup()", "DELETE FROM audit"),
-    "SELECT only_in_setup()",
-  ]
-  const calls = `outermost(), dynamic(), "in a (loop)"(), through_sql(), other_branch()`
-
-  it("names those that wrote, and no others", async () => {
-    const scenario = probing(
-      [
-        `sql: SET client_min_messages = error; SELECT ${calls}`,
-        "sql: CALL proc()",
-        "sql: DO $$ BEGIN DELETE FROM t; END $$",
-      ],
-      "",
-      { setup },
-    )
-    const { tally } = await outsidePromises(() => sweep(scenario, { seed: 1 }, 0, 1))
-    expect(tally.calls).toEqual({ started: 3, succeeded: 3 })
-    expect(
-      formatPass({ ...tally, scenario, seed: 1, verdict: "holds", design: {} })
-        .join(" ")
-        .replace(/ +/g, " "),
-    ).toContain(
-      'each call of "in a (loop)", a DO block, app.append, dynamic, on_update, outermost, proc and through_sql ran as one step',
-    )
-  })
-
-  it("says nothing if they only read", async () => {
-    const result = await simulate(probing(["sql: INSERT INTO t VALUES (reads(1))"], "", { setup }))
-    expect([result.calls.succeeded, result.atomicFunctions]).toEqual([1, undefined])
   })
 })

@@ -67,12 +67,9 @@ describe("the requests of a client", () => {
     const requests = new Requests()
     for (const type of sent) requests.add({ message: PostgresWire.encode(type) })
     for (const [request, responses = ""] of exchanges.map((each) => each.split(":"))) {
-      expect(
-        requests
-          .take()
-          ?.map(({ message }) => PostgresWire.typeOf(message))
-          .join(""),
-      ).toBe(request)
+      const messages = requests.take()?.map(({ message }) => message) ?? []
+      expect(messages.map(PostgresWire.typeOf).join("")).toBe(request)
+      requests.onSend(messages)
       for (const type of responses) {
         expect(requests.isComplete).toBe(false)
         requests.onResponse(type)

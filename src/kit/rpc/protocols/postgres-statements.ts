@@ -15,6 +15,8 @@ export const SqlStatement = Schema.TaggedStruct("SqlStatement", {
   result: Schema.String,
   /** How far a replica was behind its primary, as in `12 ms behind db`. */
   lag: Schema.optionalKey(Schema.String),
+  /** It is set if something happened before the commit that ends the statement's request. That commit has a later fact. */
+  isUncommitted: Schema.optionalKey(Schema.Boolean),
 })
 
 /** The fact that a Postgres node records when it is promoted, or rewound to follow a new primary. `text` says which commits are lost. */
@@ -129,6 +131,14 @@ export class SqlConversation {
   /** Sees a message of the server. Returns the statement that it completes, if any. */
   onResponse(message: Buffer): { readonly sql: string; readonly result: string } | undefined {
     return ignoringMalformed(() => this.#onResponse(message))
+  }
+
+  /** Returns a simple query whose statements have their results, if there is one. Only its commit remains pending. */
+  takeBeforeCommit(): { readonly sql: string; readonly result: string } | undefined {
+    const [head] = this.#pending
+    if (head?.type !== "Q" || this.#results.length === 0) return undefined
+    this.#pending[0] = { ...head, sql: "COMMIT" }
+    return { sql: head.sql, result: this.#results.splice(0).join("; ") }
   }
 
   #onRequest(type: string, reader: Reader): string | undefined {
