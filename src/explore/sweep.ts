@@ -4,7 +4,7 @@
  */
 import * as Schema from "effect/Schema"
 import type { SafetyMargin, Verdict } from "#consistency"
-import { DefinitionError } from "#kit"
+import { DefinitionError, type Design, declarationOf } from "#kit"
 import {
   builtInInvariants,
   endedWithoutVerdict,
@@ -14,6 +14,7 @@ import {
   inPart,
   type RunOptions,
   type RunResult,
+  resolveParts,
   run,
   type Scenario,
   unknownHostsAdvice,
@@ -235,15 +236,24 @@ const stallWarning = (
   return `In ${stalled} of ${runs} runs, calls stopped succeeding after a fault, and never succeeded again. To check that ${system.name} recovers, add the invariant ${invariant}.`
 }
 
-/** The signs that a pass may be wrong, each as a paragraph. */
+/** The invariants that a batch has checked, and that its design is declared to violate. */
+const missedFlaws = (scenario: Scenario, { exercised }: Pick<SweepTally, "exercised">, design: Design) =>
+  resolveParts(scenario, { design, size: {} })
+    .flatMap((part) => declarationOf(part.system, part.design).breaks.map((name) => inPart(part.as, name)))
+    .filter((name) => Object.hasOwn(exercised, name))
+
+/** The signs that a pass under `design` may be wrong, each as a paragraph. */
 export const warningsOf = (
   scenario: Scenario,
-  tally: Pick<SweepTally, "runs" | "stalled" | "retriedChecks" | "unrecordedFacts" | "unknownHosts">,
+  tally: Pick<SweepTally, "runs" | "exercised" | "stalled" | "retriedChecks" | "unrecordedFacts" | "unknownHosts">,
+  design: Design,
 ): readonly string[] => {
   const { runs, retriedChecks, unrecordedFacts } = tally
   const [retried] = Object.entries(retriedChecks).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
   const unrecorded = Object.keys(unrecordedFacts).filter((name) => unrecordedFacts[name] === runs)
+  const missed = missedFlaws(scenario, tally, design).join(", ")
   return [
+    missed === "" ? undefined : `The design is declared to violate ${missed}, but these runs did not show that.`,
     ...unknownHostsAdvice(Object.keys(tally.unknownHosts)),
     stallWarning(scenario, tally),
     retried &&

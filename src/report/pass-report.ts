@@ -210,8 +210,8 @@ export const formatPass = (batch: PassedBatch, { ascii, brief }: PassOptions = {
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...(parameters.length === 0 ? [] : section("PARAMS", parameters.join(" "))),
     ...section("VERDICT", verdictOf(batch)),
-    ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, ...batch }).flatMap((each) =>
-      section("WARNING", each),
+    ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, ...batch }, design).flatMap(
+      (each) => section("WARNING", each),
     ),
     ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(hint === undefined ? [] : section("HINT", hint)),

@@ -1,7 +1,7 @@
 /** A fast-check plugin. If a property that calls `run` fails, its error gets the command that shows the shrunk run in the terminal UI. */
 import * as fc from "fast-check"
 import { portableCommand } from "#explore"
-import type { RunResult } from "#run"
+import { type RunResult, violatedIn } from "#run"
 
 /** The execution of a predicate that is in progress. */
 let current: { last?: RunResult } | undefined
@@ -32,7 +32,11 @@ const plugin: fc.Plugin<unknown> = () => {
       const command = failed && portableCommand(failed)
       if (failed === undefined || command === undefined || !(error instanceof Error)) return
       const { message, stack = "" } = error
-      error.message = `${message}\n\nWatch the counterexample's last run (digest ${failed.digest.slice(0, 8)}):\n${command} --tui\n`
+      // The terminal UI stops at the system's own invariant, which the test does not name.
+      const invariant = violatedIn(failed)
+      const stop = invariant === undefined ? "" : ` It stops where the run violates the invariant ${invariant}.`
+      const heading = `Watch the counterexample's last run (digest ${failed.digest.slice(0, 8)}), and press space to play it.${stop}`
+      error.message = `${message}\n\n${heading}\n${command} --tui\n`
       error.stack = stack.replace(message, () => error.message)
     },
   }

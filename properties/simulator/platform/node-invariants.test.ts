@@ -100,7 +100,7 @@ describe("atEnd", () => {
 describe("a pass warns", () => {
   const warningsFor = async (invariants: Invariants) => {
     const scenario = scenarioOf(systemOf("none", invariants))
-    return warningsOf(scenario, await outsidePromises(() => shake(scenario, { seed: 1, numRuns: 1 })))
+    return warningsOf(scenario, await outsidePromises(() => shake(scenario, { seed: 1, numRuns: 1 })), {})
   }
 
   it("if a final check passes only because its first attempt has removed the evidence", async () => {

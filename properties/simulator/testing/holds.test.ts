@@ -120,6 +120,15 @@ describe("holds", () => {
     expect(seen[1]).toEqual(mine)
   })
 
+  it("warns if a design passes that is declared to violate an invariant", async () => {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
+    onTestFinished(() => warn.mockRestore())
+    await holds(oneNode, { numRuns: 1, unknown: "allow" })
+    expect(warn).not.toHaveBeenCalled()
+    await holds(oneNode, { design: { write: "in-memory" }, numRuns: 1, unknown: "allow" })
+    expect(warn.mock.calls).toEqual([[expect.stringContaining("is declared to violate linearizable")]])
+  })
+
   it("warns in one line when other versions recorded the token", async () => {
     const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
     onTestFinished(() => warn.mockRestore())
