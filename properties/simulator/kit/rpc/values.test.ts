@@ -49,8 +49,10 @@ const echo = (schema: Schema.Codec<unknown, unknown>, value: unknown) => {
           see(answer)
         })
         on(facts(Received), ({ value }) => see(value))
-        on(stored(Kept), ({ value }) => see(value))
-        check(true)
+        on(stored(Kept), ({ value }) => {
+          see(value)
+          check(true)
+        })
       }),
     },
   })
