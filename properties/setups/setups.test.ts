@@ -1,4 +1,4 @@
-/** Runs each setup of table.ts with its real packages. It must either work or be refused in one line that names the cause. */
+/** Runs each setup of table.ts with its real packages. It must either work or fail with one line that names the cause. */
 import { generateKeyPairSync } from "node:crypto"
 import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
@@ -72,12 +72,18 @@ const scenarioFor = ({ program, payments = "payments.js", algorithm, isGraphQl }
 }
 
 const play = async (scenario: ReturnType<typeof scenarioFor>) => {
-  const { trace, digest, defect, invariants } = await outsidePromises(() => run(scenario, scenario.script(1)))
+  const { trace, digest, defect, invariants, warnings } = await outsidePromises(() => run(scenario, scenario.script(1)))
   const responses = [...trace].flatMap(({ kind, value }) => {
     const { outcome } = Object(value) as { readonly outcome: { readonly value?: string; readonly reason?: string } }
     return kind === Kind.return ? [outcome.value ?? outcome.reason] : []
   })
-  return { digest, defect, violation: invariants.find(({ violation }) => violation)?.violation?.because, responses }
+  return {
+    digest,
+    defect,
+    warnings,
+    violation: invariants.find(({ violation }) => violation)?.violation?.because,
+    responses,
+  }
 }
 
 const all = Object.values(setups).flat()
@@ -101,8 +107,12 @@ describe("a setup", { tags: "thorough" }, () => {
     expect(await play(scenario)).toEqual(first)
   })
 
-  it.each(all.filter(({ refused }) => refused !== undefined))("is refused in one line: $name", async (setup) => {
-    const refusal = async () => (await play(scenarioFor(setup, ["/orders"]))).defect
+  it.each(all.filter(({ refused }) => refused !== undefined))("is named in one line: $name", async (setup) => {
+    const refusal = async () => {
+      const { defect, warnings, violation } = await play(scenarioFor(setup, ["/orders"]))
+      expect(violation).toBeUndefined()
+      return defect ?? warnings.join(" ")
+    }
     const line = await refusal().catch((error) => (error instanceof DefinitionError ? error.message : undefined))
     expect(line).toContain(setup.refused?.message)
     expect(line).not.toContain("\n")

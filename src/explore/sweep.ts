@@ -12,12 +12,12 @@ import {
   Input,
   type InvariantResult,
   inPart,
+  obstaclesOf,
   type RunOptions,
   type RunResult,
   resolveParts,
   run,
   type Scenario,
-  unknownHostsAdvice,
 } from "#run"
 import { inBatch, withStackTraces } from "#sim"
 import { type BatchOptions, executeBatchRun, runOfBatch, sizeOfBatch, unrecorded } from "./batch.ts"
@@ -51,6 +51,8 @@ export const SweepTally = Schema.Struct({
   unrecordedFacts: Counts,
   /** For each host name that no node has, the number of runs that looked it up. */
   unknownHosts: Counts,
+  /** For each warning of a run, the number of runs that had it. */
+  warnings: Counts,
   /** For each invariant and each reason, the number of runs that did not check the invariant for that reason. */
   unchecked: Schema.Record(Schema.String, Counts),
   /** If no call succeeded: for each reason, the number of runs whose last call failed with it. */
@@ -113,6 +115,7 @@ export const emptyTally: SweepTally = {
   retriedChecks: {},
   unrecordedFacts: {},
   unknownHosts: {},
+  warnings: {},
   unchecked: {},
   closest: {},
   steps: {},
@@ -168,6 +171,7 @@ export const addTallies = (left: SweepTally, right: SweepTally): SweepTally => {
     retriedChecks: sumCounts(left.retriedChecks, right.retriedChecks),
     unrecordedFacts: sumCounts(left.unrecordedFacts, right.unrecordedFacts),
     unknownHosts: sumCounts(left.unknownHosts, right.unknownHosts),
+    warnings: sumCounts(left.warnings, right.warnings),
     unchecked: sumUnchecked(left.unchecked, right.unchecked),
     ...(hasOnlyFailures && { failures: sumCounts(left.failures ?? {}, right.failures ?? {}) }),
     ...((left.undecided ?? right.undecided) && { undecided: sumCounts(left.undecided ?? {}, right.undecided ?? {}) }),
@@ -242,10 +246,17 @@ const missedFlaws = (scenario: Scenario, { exercised }: Pick<SweepTally, "exerci
     .flatMap((part) => declarationOf(part.system, part.design).breaks.map((name) => inPart(part.as, name)))
     .filter((name) => Object.hasOwn(exercised, name))
 
+/** The obstacles that the programs of any run have met, each as a paragraph. */
+export const obstaclesIn = (tally: Pick<SweepTally, "unknownHosts" | "warnings">): readonly string[] =>
+  obstaclesOf({ unknownHosts: Object.keys(tally.unknownHosts), warnings: Object.keys(tally.warnings) })
+
 /** The signs that a pass under `design` may be wrong, each as a paragraph. */
 export const warningsOf = (
   scenario: Scenario,
-  tally: Pick<SweepTally, "runs" | "exercised" | "stalled" | "retriedChecks" | "unrecordedFacts" | "unknownHosts">,
+  tally: Pick<
+    SweepTally,
+    "runs" | "exercised" | "stalled" | "retriedChecks" | "unrecordedFacts" | "unknownHosts" | "warnings"
+  >,
   design: Design,
 ): readonly string[] => {
   const { runs, retriedChecks, unrecordedFacts } = tally
@@ -254,7 +265,7 @@ export const warningsOf = (
   const missed = missedFlaws(scenario, tally, design).join(", ")
   return [
     missed === "" ? undefined : `The design is declared to violate ${missed}, but these runs did not show that.`,
-    ...unknownHostsAdvice(Object.keys(tally.unknownHosts)),
+    ...obstaclesIn(tally),
     stallWarning(scenario, tally),
     retried &&
       `In ${retried[1]} of ${runs} runs, a final check failed and then passed when it was retried (${retried[0]}). If that error is a violation, report it with a sentence instead of throwing it.`,
@@ -323,6 +334,7 @@ const tallyOf = (result: RunResult): SweepTally => {
     retriedChecks: Object.fromEntries(result.retriedChecks.map((each) => [summarise(each), 1])),
     unrecordedFacts: Object.fromEntries(result.unrecordedFacts.map((name) => [name, 1])),
     unknownHosts: Object.fromEntries(result.unknownHosts.map((name) => [name, 1])),
+    warnings: Object.fromEntries(result.warnings.map((text) => [text, 1])),
     unchecked,
     ...(calls.succeeded === 0 && lastFailure !== undefined && { failures: { [lastFailure]: 1 } }),
     ...(Object.keys(undecided).length > 0 && { undecided }),

@@ -40,6 +40,8 @@ export interface PassedBatch {
   readonly unrecordedFacts?: Readonly<Record<string, number>>
   /** The number of runs for each host name that was not found. */
   readonly unknownHosts?: Readonly<Record<string, number>>
+  /** The number of runs for each warning, such as one about a function that is not simulated. */
+  readonly warnings?: Readonly<Record<string, number>>
   /** Why the verdict is unknown. */
   readonly inconclusive?: string
   /** The number of runs that checked each invariant. */
@@ -210,9 +212,11 @@ export const formatPass = (batch: PassedBatch, { ascii, brief }: PassOptions = {
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...(parameters.length === 0 ? [] : section("PARAMS", parameters.join(" "))),
     ...section("VERDICT", verdictOf(batch)),
-    ...warningsOf(scenario, { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, ...batch }, design).flatMap(
-      (each) => section("WARNING", each),
-    ),
+    ...warningsOf(
+      scenario,
+      { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, warnings: {}, ...batch },
+      design,
+    ).flatMap((each) => section("WARNING", each)),
     ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(hint === undefined ? [] : section("HINT", hint)),
     ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),

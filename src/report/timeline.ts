@@ -12,12 +12,12 @@ import {
   inPart,
   isNotable,
   nameOfFault,
+  obstaclesOf,
   type RunResult,
   replayLine,
   resolveParts,
   type Scenario,
   textSanitizer,
-  unknownHostsAdvice,
   withNamesOf,
 } from "#run"
 import { dropReasons, type Entry, Kind } from "#sim"
@@ -219,7 +219,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     ...(brief && started > 0 ? [`  calls: ${succeeded} of ${started} succeeded`] : []),
     ...(faults === "" ? [] : [`  faults: ${faults}`]),
     ...(brief ? ["  Add --verbose to see the timeline, each invariant and the metrics."] : faults === "" ? [] : [""]),
-    ...unknownHostsAdvice(result.unknownHosts),
+    ...obstaclesOf(result),
     ...(result.defect === undefined ? [] : [`no verdict because of an error: ${result.defect}`]),
     ...(scenario.needsFault && input.faults.length === 0
       ? ["This scenario needs a fault: inject one with --faults or in --tui, or let shake find one."]

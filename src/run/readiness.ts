@@ -37,12 +37,17 @@ interface Startup {
   readonly workers: readonly string[]
 }
 
-const neverReady = ({ scenario, now }: Run, { spec: { id, ready }, failure }: SupervisedNode): DefinitionError => {
+const neverReady = (
+  { scenario, now, world }: Run,
+  { spec: { id, ready }, failure }: SupervisedNode,
+): DefinitionError => {
   const why =
     failure === undefined
       ? `it has not met its option ready${ready instanceof RegExp ? `, because no line of its output matches ${ready}` : ""}`
-      : `it fails at every start: ${withoutStack(failure.text).replace(/\s+/g, " ")}`
-  return new DefinitionError(`${scenario.name}: ${id} is not ready after ${formatDuration(now)} without faults; ${why}`)
+      : `it fails at every start: ${withoutStack(world.directory.withIds(failure.text)).replace(/\s+/g, " ")}`
+  const line = `${scenario.name}: ${id} is not ready after ${formatDuration(now)} without faults; ${why}`
+  const warnings = [...world.simulation.sandbox.warnings.values()]
+  return new DefinitionError(warnings.length === 0 ? line : `${line}. ${warnings.join(" ")}`)
 }
 
 /**

@@ -50,13 +50,16 @@ export const withoutVerdict = (result: RunResult, why: string): RunResult => ({
   ),
 })
 
-/** Says how to add a node for host names that were not found. It returns one sentence, or none if there are no such names. */
-export const unknownHostsAdvice = (hosts: readonly string[]): readonly string[] => {
+/** The obstacles that programs have met, each as a paragraph: host names that were not found, and their other warnings. */
+export const obstaclesOf = ({
+  unknownHosts: hosts,
+  warnings,
+}: Pick<RunResult, "unknownHosts" | "warnings">): readonly string[] => {
   const names = hosts.toSorted().slice(0, maxUnknownHosts)
   const stub = `stub: { program: "./stub.js", hosts: ["${names.join('", "')}"] }`
-  return hosts.length === 0
-    ? []
-    : [`No node has the host name ${names.join(" or ")} (ENOTFOUND). Add one to nodes, such as ${stub}.`]
+  const codes = new Set(names.map((name) => (/^[\d.]+$|:/.test(name) ? "EHOSTUNREACH" : "ENOTFOUND")))
+  const advice = `No node has the host name ${names.join(" or ")} (${[...codes].join(", ")}). Add one to nodes, such as ${stub}.`
+  return [...(hosts.length === 0 ? [] : [advice]), ...warnings.toSorted()]
 }
 
 const maxUnknownHosts = 3
@@ -116,6 +119,8 @@ export interface RunResult {
   readonly unrecordedFacts: readonly string[]
   /** The host names that programs looked up, and that no node has. */
   readonly unknownHosts: readonly string[]
+  /** A paragraph for each other obstacle that a plain Node program has met, such as a function that is not simulated. */
+  readonly warnings: readonly string[]
   readonly metrics: readonly Metric[]
   readonly trace: Trace
   /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). */

@@ -15,6 +15,8 @@ const [serverUptime, workerUptime] = [1_000_000, 20_000_000]
 /** A start that fails this long after the faults cannot be blamed on them. */
 const aftermath = 5_000_000
 
+const [maxMessages, maxMessageLength] = [3, 200]
+
 /** One start of a node. */
 class Start {
   /** When it listened or met its `ready` option, and when it first went idle. */
@@ -31,6 +33,8 @@ class Start {
   quietSince = 0
   hasReceivedLast = false
   at = 0
+  /** Its last messages on stdout and stderr. */
+  output: readonly string[] = []
 }
 
 /** A failure that was set aside. If `isLate`, it was a crash of a running worker, unless the node turns out to be a server. */
@@ -82,8 +86,10 @@ export class Supervisor {
     const { start, spec } = node
     this.#update(index, kind === Kind.send && start.hasReceivedLast ? minSleep : minSilence)
     if (kind === Kind.stop) start.isStopping = true
-    if (kind === Kind.log && spec.ready instanceof RegExp) {
-      if ((value as { readonly words: readonly string[] }).words.join(" ").search(spec.ready) >= 0) start.readyAt ??= at
+    if (kind === Kind.log) {
+      const text = (value as { readonly words: readonly string[] }).words.join(" ")
+      start.output = [...start.output, text].slice(-maxMessages)
+      if (spec.ready instanceof RegExp && text.search(spec.ready) >= 0) start.readyAt ??= at
     }
     if (kind !== Kind.send && kind !== Kind.deliver) return
     const tag = (value as TcpSegment | null)?._tag
@@ -121,6 +127,16 @@ export class Supervisor {
       node.failure = undefined
   }
 
+  /** The end of a sentence about an exit, which quotes the node's last output. It is empty if there is none. */
+  afterOutput(index: number): string {
+    const messages = this.#nodes.get(index)?.start.output ?? []
+    const text = messages
+      .map((each) => each.replace(/\s+/g, " ").slice(0, maxMessageLength))
+      .join(" ")
+      .trim()
+    return text === "" ? "" : ` after it printed “${text}”`
+  }
+
   /** Sees that a node's program has thrown or exited. Returns whether that was set aside, so that the node restarts. */
   excuses(index: number, cause: Cause.Cause<unknown>): boolean {
     const node = this.#nodes.get(index)
@@ -140,7 +156,8 @@ export class Supervisor {
       : !isLate && (start.hasDialed || start.idleAt === undefined)
     if (!isStarting) return false
     node.idleAt = undefined
-    if (node.failure?.isLate !== true) node.failure = { text: Cause.pretty(cause), entry: trace.length, at, isLate }
+    const text = Cause.pretty(cause) + (Cause.hasDies(cause) ? "" : this.afterOutput(index))
+    if (node.failure?.isLate !== true) node.failure = { text, entry: trace.length, at, isLate }
     return true
   }
 

@@ -4,6 +4,16 @@ import type { HardwareClock } from "./hardware-clock.ts"
 import type { Timeline } from "./timeline.ts"
 import type { Trace } from "./trace.ts"
 
+/** A use of something that is not simulated. */
+export interface Gap {
+  /** What was used, such as `spawn of node:child_process through execa`. */
+  readonly name: string
+  /** A hint on what to use instead. */
+  readonly instead: string
+  /** The call site, for error messages. It is never part of the trace. */
+  readonly site: string
+}
+
 /** The simulated Node.js of a process that runs a plain Node program. The sandbox defers to it while that process runs. */
 export interface NodeRuntime {
   /** The process's own environment variables. */
@@ -16,6 +26,8 @@ export interface NodeRuntime {
   setGlobal(name: string, value: unknown): void
   /** Binds a callback to the current context of `AsyncLocalStorage`. */
   bind(task: () => void): () => void
+  /** Sees that the program gets an error with this message, because it has used something that is not simulated. */
+  onGap(gap: Gap, message: string): void
   /** Passes an uncaught exception, or the unhandled rejection of `promise`, to the program. Returns false if it is fatal. */
   handles(error: unknown, promise?: Promise<unknown>): boolean
 }

@@ -63,7 +63,7 @@ describe("the real disk is out of reach", () => {
 
   it("refuses each function that is not simulated, in one line with the caller's place", async () => {
     for (const each of functions.filter(({ name }) => refused.test(name))) {
-      const { defect } = await simulate(() => invoke(each))
+      const { defect } = await simulate(async () => Object(await invoke(each)).next?.())
       expect(defect).toMatch(new RegExp(`^c1 used ${each.name} of node:${each.module} at .*files\\.test\\.ts:\\d+.*$`))
     }
   })

@@ -277,10 +277,26 @@ describe("the loader", () => {
     expect(await responseOf(systemIn(project({ "main.mjs": client(body) }), "main.mjs"))).toEqual([2, 4, false])
   })
 
+  it.each([
+    ["fs.fsyncSync(fs.openSync(file))", "crash:app@20+10", "written"],
+    ["", "crash:app@20+10", "project"],
+    ["", "stop:app@20+10", "written"],
+    ["fs.fsyncSync(fs.openSync(file))", "wipe:app@20+10", "project"],
+  ])("loads what the disk has after a restart: %s %s", async (sync, faults, expected) => {
+    const folder = project({
+      "value.js": 'module.exports = "project"',
+      "app.js": `const fs = require("fs"), file = require.resolve("./value"), value = require(file)
+        fs.writeSync(fs.openSync(file, "r+"), 'module.exports = "written"'); ${sync}
+        require("http").createServer((_, response) => response.end(value)).listen(80)`,
+      "main.mjs": client('return (await fetch("http://app")).text()'),
+    })
+    expect(await responseOf(systemIn(folder, "main.mjs", { app: ["app.js"] }), faults)).toBe(expected)
+  })
+
   it("names the package through which a program has reached something that is refused", async () => {
     const folder = project({
       "node_modules/@scope/outer/index.js": 'exports.start = () => require("inner").start()',
-      "node_modules/inner/index.js": 'exports.start = () => new BroadcastChannel("")',
+      "node_modules/inner/index.js": 'exports.start = () => new BroadcastChannel("").postMessage(1)',
       "main.mjs": client("start()", 'import { start } from "@scope/outer"'),
     })
     expect(await responseOf(systemIn(folder, "main.mjs"))).toMatch(
@@ -370,13 +386,13 @@ describe("the file that defines a system", () => {
           const folder = project(
             {
               [`system.${own}`]: `${exported} (define, spec) => define(spec)`,
-              [program]: `\n${other === "cjs" ? "module.exports =" : "export default"} () => ({ call: () =>\nnew BroadcastChannel("") })`,
+              [program]: `\n${other === "cjs" ? "module.exports =" : "export default"} () => ({ call: () =>\nnew BroadcastChannel("").postMessage(1) })`,
             },
             name,
           )
           const { define } = createRequire(import.meta.url)(join(folder, `system.${own}`))
           const system = define(defineNodeSystem, { ...spec, nodes: { idle: () => {} }, client: `./${program}` })
-          expect(await responseOf(system)).toContain(`c1 used BroadcastChannel at ${join(folder, program)}:3:1: `)
+          expect(await responseOf(system)).toContain(`c1 used BroadcastChannel at ${join(folder, program)}:3:26: `)
         },
       ),
       {

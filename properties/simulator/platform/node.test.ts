@@ -7,6 +7,7 @@ import http from "node:http"
 import { connect, createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { parseArgs } from "node:util"
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import * as fc from "fast-check"
@@ -181,6 +182,21 @@ describe("a process", () => {
     }
     const { invariants } = await simulate(systemOf({ server }, get), [])
     expect(invariants[0]?.violation?.because).toContain("no configuration")
+  })
+})
+
+describe("a role", () => {
+  it("gives its program arguments", async () => {
+    const program = () =>
+      http.createServer((_, response) => response.end(parseArgs({ strict: false }).positionals.join())).listen(80)
+    const system = systemOf({ n: { program, count: 2, args: ({ id }) => ["serve", id] } }, get)
+    expect((await simulate(system, ["n2"])).responses).toEqual(["serve,n2"])
+  })
+
+  it("needs a list of them", () => {
+    expect(() => systemOf({ n: { program: () => {}, args: "serve" as never } }, get)).toThrow(
+      "nodes.n.args must be a list",
+    )
   })
 })
 

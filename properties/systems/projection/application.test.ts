@@ -51,6 +51,7 @@ const perform = async (call: object, script: Script) => {
     sendUnsafe: () => {},
     open: () => ({ send: () => {}, hasArrived: () => true }),
     lookup: (host) => [host],
+    addressOf: (id) => id,
     claim: () => {},
     installTcp: () => {},
     trace: () => {},

@@ -26,6 +26,7 @@ const routerOf = (design: Partial<RingDesign> = {}) => {
     sendUnsafe: () => {},
     open: () => ({ send: () => {}, hasArrived: () => true }),
     lookup: (host) => [host],
+    addressOf: (id) => id,
     claim: () => {},
     installTcp: () => {},
     trace: () => {},

@@ -78,6 +78,7 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
           hasArrived: () => true,
         }),
         lookup: (host) => [host],
+        addressOf: (id) => id,
         claim: () => {},
         installTcp: () => {},
         trace: () => {},

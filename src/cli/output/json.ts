@@ -156,6 +156,7 @@ export const shakeJson = (
     retriedChecks: result.retriedChecks,
     unrecordedFacts: result.unrecordedFacts,
     unknownHosts: result.unknownHosts,
+    warnings: result.warnings,
     ...(result.inconclusive === undefined ? {} : { inconclusive: result.inconclusive }),
     faultsFired: result.faultsFired,
     ...(scenario.faultLimits && { faultLimits: scenario.faultLimits }),

@@ -11,8 +11,8 @@ export type TcpSegment = {
   readonly id: string
 } & (
   | { readonly _tag: "~bytes"; readonly body: HttpBody; readonly messages?: readonly ProtocolMessage[] }
-  /** The first segment of the handshake, from the port `from`. Its response is the second. */
-  | { readonly _tag: "~connect"; readonly port: number; readonly from: number }
+  /** The first segment of the handshake, from the port `from`. Its response is the second. For `address`, see `Datagram`. */
+  | { readonly _tag: "~connect"; readonly port: number; readonly from: number; readonly address?: string }
   /** Flow control: the peer has read this many bytes, which frees buffer space. */
   | { readonly _tag: "~read"; readonly bytes: number }
   /** The third segment of the handshake, end of stream, connection reset, and a probe whether the peer has the connection. */
@@ -45,6 +45,8 @@ export interface Datagram {
   readonly _tag: "~datagram"
   readonly port: number
   readonly from: number
+  /** The destination, if the node sends to itself at another address than 127.0.0.1. */
+  readonly address?: string
   readonly body?: HttpBody
 }
 

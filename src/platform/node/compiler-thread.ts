@@ -59,7 +59,7 @@ const mainTest = /\b(?:require\.main *[=!]==? *module|module *[=!]==? *require\.
 
 const common = { sourcesContent: false, logLevel: "silent", legalComments: "none" } as const
 
-const firstPass = async (file: string, source: string, format: "esm" | "cjs"): Promise<string> => {
+const firstPass = async (file: string, source: string, format: "esm" | "cjs", isOnHost: boolean): Promise<string> => {
   const loader = loaders[extname(file)] ?? "js"
   const options = {
     ...common,
@@ -76,8 +76,9 @@ const firstPass = async (file: string, source: string, format: "esm" | "cjs"): P
     .replace(/^#!.*/, "")
     .replace(mainTest, (test) => `${test.includes("!") ? "!" : ""}__meta.main`.padEnd(test.length))
   // The empty export keeps esbuild from taking a file for CommonJS.
-  if (loader === "js" && (isInPackage(file) || !existsSync(file)))
+  if (loader === "js" && (!isOnHost || isInPackage(file) || !existsSync(file)))
     return (await transform(`${contents}\nexport {}`, { ...options, sourcefile: "source" })).code
+  if (!isOnHost) return (await transform(contents, { ...options, loader, sourcefile: "source" })).code
   // Only a build reads tsconfig.json, and follows the file's own source map.
   const [resolveDir, tsconfig] = [dirname(file), isInPackage(file) ? undefined : tsconfigOf(file)]
   const { outputFiles } = await build({
@@ -145,11 +146,15 @@ const accessOf = ({ from, name }: Reexport): string =>
 /** Matches the helpers that esbuild puts first. A cycle of imports can call a module's functions before its body has run. */
 const helpers = /^(?:\nvar __\w+ = (?:Object\.[\w.]+;|\[".*|\([\w, ]*\) => .*(?:\n[ }].*)*))*/
 
-const compile = async (file: string, source: string): Promise<Output> => {
-  const first = await firstPass(file, source, "esm")
+/** `isOnHost` is false for a file that a program has written, to which no tsconfig.json of the host applies. */
+const compile = async (file: string, source: string, isOnHost: boolean): Promise<Output> => {
+  const first = await firstPass(file, source, "esm", isOnHost)
   const assigned = assignmentsIn(first)
   if (/^export default require_[\w$]+\(\);$/m.test(first)) {
-    const { code, map } = await transform(await firstPass(file, source, "cjs"), { ...common, sourcemap: true })
+    const { code, map } = await transform(await firstPass(file, source, "cjs", isOnHost), {
+      ...common,
+      sourcemap: true,
+    })
     return {
       code: `var __meta = { main: require.main === module };\n${code.replace(dynamicImport, "__load")}`,
       map,

@@ -1,24 +1,26 @@
-/** `node:dgram` on the datagrams of the simulated network, and the lookups of `node:dns`. The address of a node is its id. */
-import type { RemoteInfo } from "node:dgram"
+/** `node:dgram` on the datagrams of the simulated network, and the lookups of `node:dns`. */
+import dns from "node:dns"
 import { EventEmitter } from "node:events"
-import { type AddressInfo, isIP } from "node:net"
+import type { AddressInfo } from "node:net"
 import { promisify } from "node:util"
 import * as Effect from "effect/Effect"
 import { type Datagram, serveOthers } from "#kit"
-import { outsideSandbox, refuse } from "#world"
+import { notSimulated, refuse } from "#world"
+import { addressField, destinationOf, Ports } from "../addresses.ts"
 import { packed, received } from "../body.ts"
 import { networkError } from "../tcp.ts"
-import { nodeError, portOf } from "./net.ts"
-import { callbackIn, currentOs, type OperatingSystem } from "./os.ts"
+import { addressInfo, bindError, localAddressOf, nodeError, portOf } from "./net.ts"
+import { callbackIn, currentOs, familyOf, type OperatingSystem } from "./os.ts"
 
-type Receiver = (bytes: Uint8Array, node: string, port: number) => void
+type Receiver = (bytes: Uint8Array, sender: string, port: number) => void
 
 /** Creates the table of bound UDP ports, and starts to deliver datagrams to them. */
-const createPorts = (os: OperatingSystem): Map<number, Receiver> => {
-  const ports = new Map<number, Receiver>()
+const createPorts = (os: OperatingSystem): Ports<Receiver> => {
+  const ports = new Ports<Receiver>()
   const deliver = (message: unknown, node: string) => {
     const { port, from, body = "" } = message as Datagram
-    ports.get(port)?.(received(body), node, from)
+    const address = destinationOf(os.network, node, message as Datagram)
+    ports.at(port, address)?.(received(body), os.endsOf(node, address, false)[1], from)
     return Effect.void
   }
   os.fork(serveOthers(deliver, ["~datagram"]))
@@ -33,18 +35,29 @@ type Part = string | ArrayBufferView
 const bytesOf = (part: Part): Buffer =>
   typeof part === "string" ? Buffer.from(part) : Buffer.from(part.buffer, part.byteOffset, part.byteLength)
 
+interface Destination {
+  /** An address, or a host name that no node has. */
+  readonly address: string
+  readonly port: number
+}
+
 class Socket extends EventEmitter {
   readonly #os = currentOs()
   readonly #ports = this.#os.state(createPorts, "node")
-  #port: number | undefined
+  readonly #isIpv6: boolean
+  #local: AddressInfo | undefined
   /** After `connect`, the only peer that the socket sends to and receives from. */
-  #peer: { readonly node: string; readonly port: number } | undefined
+  #peer: Destination | undefined
   #isClosed = false
   #hasRef = true
   #release: (() => void) | undefined
   readonly #unbind = () => {
-    this.#release?.()
-    if (this.#os.closers.delete(this.#unbind)) this.#ports.delete(this.#port as number)
+    if (this.#os.closers.delete(this.#unbind)) this.#release?.()
+  }
+
+  constructor(options?: string | { readonly type?: string }) {
+    super()
+    this.#isIpv6 = (typeof options === "object" ? options.type : options) === "udp6"
   }
 
   #expectOpen(): void {
@@ -56,10 +69,6 @@ class Socket extends EventEmitter {
     this.#os.dispatch(() => this.#isClosed || task())
   }
 
-  #addressOf(node: string): string {
-    return node === this.#os.network.self ? "127.0.0.1" : node
-  }
-
   #freePort(): number {
     const port = this.#os.connections.freePort()
     return this.#ports.has(port) ? this.#freePort() : port
@@ -67,33 +76,46 @@ class Socket extends EventEmitter {
 
   bind(...args: readonly unknown[]): this {
     this.#expectOpen()
-    if (this.#port !== undefined) throw nodeError("ERR_SOCKET_ALREADY_BOUND", "Socket is already bound")
-    const [first] = args
-    const given = Number(typeof first === "object" ? (first as { port?: number } | null)?.port : first)
+    if (this.#local !== undefined) throw nodeError("ERR_SOCKET_ALREADY_BOUND", "Socket is already bound")
+    const [first, second] = args
+    const options = (
+      typeof first === "object" ? first : { port: first, address: second }
+    ) as Partial<AddressInfo> | null
+    const given = Number(options?.port)
     const port = given || this.#freePort()
     this.#os.connections.servesDatagrams ||= port === given
-    if (this.#ports.has(port)) {
-      this.#later(() => this.emit("error", networkError("bind", "EADDRINUSE", "0.0.0.0", port)))
-      return this
-    }
+    const host = (typeof options?.address === "string" && options.address) || "0.0.0.0"
+    const address = this.#isIpv6
+      ? notSimulated("UDP over IPv6", "use udp4")
+      : localAddressOf(this.#os, host, port, "bind")
+    if (address instanceof Error) return this.#fail(address)
+    const free = this.#ports.bind(port, address, (bytes, sender, from) => {
+      if (this.#peer !== undefined && (this.#peer.address !== sender || this.#peer.port !== from)) return
+      this.#later(() => this.emit("message", bytes, { ...addressInfo(sender, from), size: bytes.length }))
+    })
+    if (free === undefined) return this.#fail(bindError("bind", "EADDRINUSE", address, port))
     const callback = callbackIn(args)
     if (callback) this.once("listening", callback)
-    this.#port = port
-    this.#ports.set(port, (bytes, node, from) => {
-      if (this.#peer !== undefined && (this.#peer.node !== node || this.#peer.port !== from)) return
-      const sender: RemoteInfo = { address: this.#addressOf(node), family: "IPv4", port: from, size: bytes.length }
-      this.#later(() => this.emit("message", bytes, sender))
-    })
+    this.#local = addressInfo(address, port)
     this.#os.closers.add(this.#unbind)
-    this.#release = this.#os.hold(() => this.#hasRef)
+    const release = this.#os.hold(() => this.#hasRef)
+    this.#release = () => {
+      free()
+      release()
+    }
     this.#later(() => this.emit("listening"))
+    return this
+  }
+
+  #fail(error: Error): this {
+    this.#later(() => this.emit("error", error))
     return this
   }
 
   connect(port: number, ...args: readonly unknown[]): void {
     if (this.#peer !== undefined) throw nodeError("ERR_SOCKET_DGRAM_IS_CONNECTED", "Already connected")
     this.#peer = this.#destinationOf([port, ...args])
-    if (this.#port === undefined) this.bind()
+    if (this.#local === undefined) this.bind()
     const callback = callbackIn(args)
     if (callback) this.once("connect", callback)
     this.#later(() => this.emit("connect"))
@@ -104,10 +126,10 @@ class Socket extends EventEmitter {
     this.#peer = undefined
   }
 
-  #destinationOf([port, host]: readonly unknown[]) {
-    const name = typeof host === "string" ? host : "localhost"
+  #destinationOf([port, host]: readonly unknown[]): Destination {
+    const name = (typeof host === "string" && host) || "localhost"
     // An unknown name fails when the socket sends.
-    return { port: portOf(port, 1), node: this.#os.nodeOf(name) ?? name }
+    return { port: portOf(port, 1), address: this.#os.resolve(name)[0] ?? name }
   }
 
   /** Takes `(message, offset, length, port, host, callback)`. The range, the host and the callback are optional. */
@@ -115,22 +137,27 @@ class Socket extends EventEmitter {
     const whole = Buffer.concat([message].flat().map(bytesOf))
     const hasRange = typeof args[1] === "number"
     const bytes = hasRange ? whole.subarray(Number(args[0]), Number(args[0]) + Number(args[1])) : whole
-    const { node, port } = this.#peer ?? this.#destinationOf(args.slice(hasRange ? 2 : 0))
+    const { address: host, port } = this.#peer ?? this.#destinationOf(args.slice(hasRange ? 2 : 0))
     this.#expectOpen()
-    if (this.#port === undefined) this.bind()
+    if (this.#local === undefined) this.bind()
     const callback = callbackIn(args)
-    // As in Node, only a callback learns that a datagram is too large.
-    if (bytes.length > maxPayload) {
-      setImmediate(() => callback?.(networkError("send", "EMSGSIZE", this.#addressOf(node), port)))
+    if (this.#local === undefined) return
+    if (familyOf(host) === 0) {
+      setImmediate(callback ?? ((error) => this.emit("error", error)), networkError("getaddrinfo", "ENOTFOUND", host))
       return
     }
-    const datagram: Datagram = { _tag: "~datagram", port, from: this.#port as number, ...packed(bytes) }
-    try {
-      this.#os.network.sendUnsafe(node, datagram)
-      if (callback) setImmediate(callback, null, bytes.length)
-    } catch {
-      setImmediate(callback ?? ((error) => this.emit("error", error)), networkError("getaddrinfo", "ENOTFOUND", node))
+    // As in Node, only a callback learns that a datagram is too large.
+    if (bytes.length > maxPayload) {
+      setImmediate(() => callback?.(networkError("send", "EMSGSIZE", host, port)))
+      return
     }
+    const { network } = this.#os
+    const { node, address } = this.#os.route(host)
+    if (node !== undefined) {
+      const fields = { port, from: this.#local.port, ...addressField(network, node, address), ...packed(bytes) }
+      network.sendUnsafe(node, { _tag: "~datagram", ...fields } satisfies Datagram)
+    }
+    if (callback) setImmediate(callback, null, bytes.length)
   }
 
   close(callback?: () => void): this {
@@ -158,13 +185,13 @@ class Socket extends EventEmitter {
 
   address(): AddressInfo {
     this.#expectOpen()
-    if (this.#port === undefined) throw networkError("getsockname", "EBADF")
-    return { address: "0.0.0.0", family: "IPv4", port: this.#port }
+    if (this.#local === undefined) throw networkError("getsockname", "EBADF")
+    return { ...this.#local }
   }
 
   remoteAddress(): AddressInfo {
     if (this.#peer === undefined) throw nodeError("ERR_SOCKET_DGRAM_NOT_CONNECTED", "Not connected")
-    return { address: this.#addressOf(this.#peer.node), family: "IPv4", port: this.#peer.port }
+    return addressInfo(this.#peer.address, this.#peer.port)
   }
 }
 
@@ -185,30 +212,49 @@ for (const name of [
 
 export const simulatedDgram = {
   Socket,
-  createSocket: (options: string | { readonly signal?: AbortSignal }, listener?: () => void) => {
-    const socket = listener ? new Socket().on("message", listener) : new Socket()
+  createSocket: (
+    options: string | { readonly type?: string; readonly signal?: AbortSignal },
+    listener?: () => void,
+  ) => {
+    const socket = listener ? new Socket(options).on("message", listener) : new Socket(options)
     if (typeof options === "object") options.signal?.addEventListener("abort", () => socket[Symbol.asyncDispose]())
     return socket
   },
 }
 
-/** Resolves a host name to the id of its node. An IP address resolves to itself. */
-const lookup = (host: string, options?: unknown) => {
-  const address = outsideSandbox(() => isIP(host))
-    ? host
-    : host === "localhost"
-      ? "127.0.0.1"
-      : currentOs().nodeOf(host)
-  if (address === undefined) return networkError("getaddrinfo", "ENOTFOUND", host)
-  const found = { address, family: 4 }
-  return (options as { readonly all?: boolean } | undefined)?.all ? [found] : found
+/** The result of `lookup`, or its error. */
+const lookup = (host: string, given?: unknown) => {
+  const { all, family } = (typeof given === "object" ? (given ?? {}) : { family: given }) as dns.LookupOptions
+  const wantsIpv6 = (family === 6 || family === "IPv6") && familyOf(host) === 0
+  const found = (wantsIpv6 ? [] : currentOs().resolve(host)).map((address) => ({ address, family: familyOf(address) }))
+  if (found[0] === undefined) return networkError("getaddrinfo", "ENOTFOUND", host)
+  return all ? found : found[0]
 }
 
-/** A name has one address, so the order of results does not matter. */
-const resultOrder = { setDefaultResultOrder: () => {}, getDefaultResultOrder: () => "verbatim" }
+/** A name has only IPv4 addresses, so their order does not matter. No query reaches a name server. */
+const settings = {
+  setDefaultResultOrder: () => {},
+  getDefaultResultOrder: () => "verbatim",
+  setServers: () => {},
+  getServers: () => ["127.0.0.11"],
+}
+
+/** A resolver has the queries of its module, which the sandbox refuses. */
+const resolverOf = (module: object) => {
+  class Resolver {
+    cancel(): void {}
+
+    setLocalAddress(): void {}
+  }
+  const queries = Object.entries(module).filter(([name]) => /^(?:resolve|reverse)/.test(name))
+  const methods = queries.map(([name]) => [name, (...args: unknown[]) => Reflect.get(module, name)(...args)])
+  Object.assign(Resolver.prototype, settings, Object.fromEntries(methods))
+  return Resolver
+}
 
 export const simulatedDnsPromises = {
-  ...resultOrder,
+  ...settings,
+  Resolver: resolverOf(dns.promises),
   lookup: (host: string, options?: unknown) => {
     const found = lookup(host, options)
     return new Promise((resolve, reject) => setImmediate(found instanceof Error ? reject : resolve, found))
@@ -223,6 +269,7 @@ const lookupWithCallback = (host: string, ...args: readonly unknown[]): void => 
 }
 
 export const simulatedDns = {
-  ...resultOrder,
+  ...settings,
+  Resolver: resolverOf(dns),
   lookup: Object.assign(lookupWithCallback, { [promisify.custom]: simulatedDnsPromises.lookup }),
 }

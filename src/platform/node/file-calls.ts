@@ -5,7 +5,7 @@
  */
 import fs from "node:fs"
 import { posix } from "node:path"
-import { Directory, type DiskNode, epochMillis, existingNode, refuse } from "#world"
+import { Directory, type DiskNode, epochMillis, existingNode, Inode, refuse } from "#world"
 import {
   bufferOf,
   bytesOf,
@@ -62,6 +62,9 @@ const statsOf = (node: DiskNode, { bigint }: Options): fs.Stats => {
   ])
   return Object.setPrototypeOf(bigints, Object.setPrototypeOf(tests, fs.Stats.prototype))
 }
+
+/** The standard streams are pipes. */
+const statsOfPipe = (): fs.Stats => Object.assign(statsOf(new Inode(0, 0, 0), {}), { mode: constants.S_IFIFO | 0o600 })
 
 /** Reports show the timestamp as a time of the run. */
 const formatStats = (stats: fs.Stats): string =>
@@ -231,7 +234,10 @@ export const fileCalls = (system: SystemCalls, isSync: boolean) => {
     },
     stat: statPath("stat", absent),
     lstat: statPath("lstat", ["ENOENT"]),
-    fstat: (fd, options) => stat("fstat", descriptorOf(fd), optionsOf(options)),
+    fstat: (given, options) => {
+      const fd = descriptorOf(given)
+      return fd > 2 ? stat("fstat", fd, optionsOf(options)) : system.call("fstat", fd, statsOfPipe)
+    },
     access: (given, mode) => {
       const [path, executes] = [pathOf(given), integerOf(mode ?? 0, "mode", 0, 7) & constants.X_OK]
       const access = () => {
@@ -260,14 +266,16 @@ export const fileCalls = (system: SystemCalls, isSync: boolean) => {
     rename: (from, to) => system.rename(pathOf(from), pathOf(to)),
     copyFile: (from, to, mode) =>
       system.copyFile(pathOf(from), pathOf(to), (Number(mode) & constants.COPYFILE_EXCL) !== 0),
-    cp: (from, to, given) => {
+    *cp(from, to, given) {
       const options = optionsOf(given)
-      return options.filter ? refuse("the option filter of cp") : copy(pathOf(from), pathOf(to), options)
+      return options.filter ? refuse("the option filter of cp") : yield* copy(pathOf(from), pathOf(to), options)
     },
     unlink: (path) => system.unlink(pathOf(path)),
-    rmdir: (given, options) => {
+    *rmdir(given, options) {
       const path = pathOf(given)
-      return optionsOf(options).recursive ? refuse("the option recursive of rmdir", "use rm") : system.rmdir(path)
+      return optionsOf(options).recursive
+        ? refuse("the option recursive of rmdir", "use rm")
+        : yield* system.rmdir(path)
     },
     *rm(given, options) {
       const [path, { force, recursive }] = [pathOf(given), optionsOf(options)]

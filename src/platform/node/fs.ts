@@ -9,7 +9,7 @@ import { posix } from "node:path"
 import { createInterface } from "node:readline"
 import { Readable } from "node:stream"
 import { promisify } from "node:util"
-import { random } from "#world"
+import { notSimulatedCode, random, refuse } from "#world"
 import { invalid, optionsOf, pathOf, throwIfAborted } from "./file-arguments.ts"
 import { type FileCall, fileCalls } from "./file-calls.ts"
 import { callbackIn, type OperatingSystem } from "./os.ts"
@@ -66,7 +66,8 @@ const runLater = (os: OperatingSystem, { disk }: SystemCalls, steps: Steps<unkno
         })
       }
     } catch (error) {
-      if (isFirst && (error as Error).name !== "AbortError") throw error
+      const { name, code } = error as NodeJS.ErrnoException
+      if (isFirst && name !== "AbortError" && code !== notSimulatedCode) throw error
       process.nextTick(callback, error)
     }
   }
@@ -176,6 +177,11 @@ const withIterables =
     }
   }
 
+const failingIterator = (name: string) =>
+  async function* () {
+    yield refuse(`${name} of node:fs/promises`)
+  }
+
 export const simulatedFs = (os: OperatingSystem) => {
   const system = new SystemCalls(os)
   const calls = fileCalls(system, false)
@@ -238,5 +244,6 @@ export const simulatedFs = (os: OperatingSystem) => {
       }
     },
   })
-  return { module, promises: Object.fromEntries(Object.entries(promised).filter(([name]) => !takesDescriptor(name))) }
+  const promises = Object.fromEntries(Object.entries(promised).filter(([name]) => !takesDescriptor(name)))
+  return { module, promises: { ...promises, watch: failingIterator("watch"), glob: failingIterator("glob") } }
 }

@@ -1,7 +1,7 @@
-/** Finds the modules of one process: in the project, through the hooks that the process has passed to `module.registerHooks`. */
+/** Finds the modules of one process: among its files, through the hooks that the process has passed to `module.registerHooks`. */
 import { isBuiltin, type RegisterHooksOptions } from "node:module"
 import type { ModuleSources, Target } from "./es-modules.ts"
-import { type EsModule, type Project, sourceError } from "./project.ts"
+import { type EsModule, type ModuleFiles, sourceError } from "./project.ts"
 
 export const urlOf = ({ path, suffix }: Target): string =>
   (path.startsWith("/") ? `file://${encodeURI(path).replace(/[?#]/g, encodeURIComponent)}` : path) + suffix
@@ -45,14 +45,14 @@ interface Loaded {
 }
 
 export class LoaderHooks implements ModuleSources {
-  readonly #project: Project
+  readonly #files: ModuleFiles
   readonly #hooks = new Set<RegisterHooksOptions>()
   readonly #loaded = new Map<string, Loaded>()
   /** Called before an `import` is resolved. */
   onImport = (): void => {}
 
-  constructor(project: Project) {
-    this.#project = project
+  constructor(files: ModuleFiles) {
+    this.#files = files
   }
 
   register(given: RegisterHooksOptions): { readonly deregister: () => void } {
@@ -89,7 +89,7 @@ export class LoaderHooks implements ModuleSources {
     if (isBuiltin(specifier)) return builtInTarget(specifier)
     if (specifier.startsWith("data:")) return { path: specifier, suffix: "" }
     const find = ({ path, suffix }: Target) => {
-      const found = this.#project.resolve(path, parent.path.startsWith("/") ? parent.path : "/app/", "import")
+      const found = this.#files.resolve(path, parent.path.startsWith("/") ? parent.path : "/app/", "import")
       return found === undefined ? undefined : { path: found, suffix }
     }
     // A relative specifier is a URL in Node, and a path in TypeScript.
@@ -103,7 +103,7 @@ export class LoaderHooks implements ModuleSources {
   }
 
   #positionOf(specifier: string, { path }: Target): string {
-    const lines = path.startsWith("/") && !path.endsWith("/") ? this.#project.source(path).split("\n") : []
+    const lines = path.startsWith("/") && !path.endsWith("/") ? this.#files.source(path).split("\n") : []
     const columns = lines.map((line) => line.replaceAll("'", '"').indexOf(`"${specifier}"`) + 1)
     const line = columns.findIndex((column) => column > 0)
     return line < 0 ? "" : `:${line + 1}:${columns[line]}`
@@ -113,11 +113,11 @@ export class LoaderHooks implements ModuleSources {
     if (path.startsWith("node:")) return "builtin"
     if (path.endsWith(".json")) return "json"
     if (path.endsWith(".node")) return "addon"
-    return path.startsWith("/") && this.#project.compiled(path).outline === undefined ? "commonjs" : "module"
+    return path.startsWith("/") && this.#files.compiled(path).outline === undefined ? "commonjs" : "module"
   }
 
   #read({ path }: Target): string | undefined {
-    if (path.startsWith("/")) return this.#project.source(path)
+    if (path.startsWith("/")) return this.#files.source(path)
     const [, isBase64, data] = /^data:[^,]*?(;base64)?,(.*)$/s.exec(path) ?? []
     return data && (isBase64 ? `${Buffer.from(data, "base64")}` : decodeURIComponent(data))
   }
@@ -145,7 +145,7 @@ export class LoaderHooks implements ModuleSources {
     if ((path.startsWith("node:") && suffix === "") || path.endsWith(".node")) return undefined
     const { source, format = path.startsWith("data:") ? "module" : undefined } = this.load(target)
     if (format === "builtin" || (format !== "module" && path.endsWith(".json"))) return undefined
-    const compiled = this.#project.compiled(path, source, format === "module")
+    const compiled = this.#files.compiled(path, source, format === "module")
     return compiled.outline && compiled
   }
 }

@@ -8,9 +8,10 @@ import { posix } from "node:path"
 import { callSiteHere, refuse } from "#world"
 import type { processScope } from "./compiler.ts"
 import { EsModules, type Exports, ModuleGraph, type Target } from "./es-modules.ts"
+import { loadAddon } from "./gaps.ts"
 import { builtInTarget, LoaderHooks, targetOf, urlOf } from "./loader-hooks.ts"
 import { packageFoldersOf } from "./posix.ts"
-import { type FileCode, type ModuleScope, Project } from "./project.ts"
+import { type FileCode, type ModuleFiles, type ModuleScope, Project } from "./project.ts"
 import { programPath } from "./source-files.ts"
 
 export interface MainModule {
@@ -41,7 +42,6 @@ export interface ModuleHost {
   readonly require: (specifier: string) => unknown
   /** Runs the body of a file. */
   readonly evaluate: <A>(code: FileCode, body: () => A) => A
-  readonly loadAddon: (path: string) => never
 }
 
 const ignored = () => {}
@@ -70,7 +70,7 @@ interface ResolveOptions {
 }
 
 /** Creates the class of `node:module` for one process. */
-const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loader: Modules) => {
+const moduleClass = (files: ModuleFiles, host: ModuleHost, hooks: LoaderHooks, loader: Modules) => {
   class Module {
     static Module = Module
     static globalPaths = []
@@ -82,7 +82,7 @@ const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loa
       ".json": (module, path) => {
         module.exports = JSON.parse(hooks.load({ path, suffix: "" }).source)
       },
-      ".node": (_, path) => host.loadAddon(path),
+      ".node": (_, path) => loadAddon(path),
     }
     static main: Module | undefined
 
@@ -110,7 +110,7 @@ const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loa
     static _resolveFilename(request: string, parent?: Module | null, _isMain?: boolean, options?: ResolveOptions) {
       if (isBuiltin(request)) return request
       const from = options?.paths?.map((folder) => `${posix.resolve(folder)}/`) ?? [parent?.filename ?? "/app/"]
-      const find = (specifier: string) => from.map((each) => project.resolve(specifier, each, "require")).find(Boolean)
+      const find = (specifier: string) => from.map((each) => files.resolve(specifier, each, "require")).find(Boolean)
       // A program may have added folders and extensions.
       const others = () => [
         ...(/^[./]/.test(request) ? [] : (parent?.paths ?? [])).map((folder) => posix.join(folder, request)),
@@ -142,7 +142,7 @@ const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loa
       const cached = Module._cache[path]
       if (cached !== undefined) return cached.exports
       const module = new Module(path, parent)
-      if (isMain) Module.main = module
+      if (isMain) Module.main = Object.assign(module, { id: "." })
       Module._cache[path] = module
       try {
         module.load(path)
@@ -164,7 +164,7 @@ const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loa
         refuse(
           "register of node:module",
           "its hooks are not simulated, so use registerHooks, or turn that feature off in the test",
-          site,
+          { site },
         )
     }
 
@@ -181,7 +181,7 @@ const moduleClass = (project: Project, host: ModuleHost, hooks: LoaderHooks, loa
     }
 
     _compile(source: string, filename: string): void {
-      const compiled = project.compiled(filename, source)
+      const compiled = files.compiled(filename, source)
       if (compiled.outline === undefined) {
         const scope = loader.scopeOf({ path: filename, suffix: "" }, requireOf(this))
         host.evaluate(compiled, () => compiled.script({ ...scope, module: this, exports: this.exports }))
@@ -233,10 +233,10 @@ export class Modules {
   /** The namespaces of CommonJS and of Node's own modules. */
   readonly #namespaces = new Map<string, Exports>()
 
-  constructor(project: Project, host: ModuleHost) {
+  constructor(files: ModuleFiles, host: ModuleHost) {
     this.#host = host
-    this.#hooks = new LoaderHooks(project)
-    this.Module = moduleClass(project, host, this.#hooks, this)
+    this.#hooks = new LoaderHooks(files)
+    this.Module = moduleClass(files, host, this.#hooks, this)
     this.esModules = new EsModules(this.#hooks, {
       scopeOf: (target) => ({ ...this.scopeOf(target), __meta: this.#metaOf(target) }),
       foreign: (target, isTranspiled) => this.#namespaceOf(target, isTranspiled),

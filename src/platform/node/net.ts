@@ -1,4 +1,4 @@
-/** `node:net` on the simulated TCP connections. The address of a node is its id. */
+/** `node:net` on the simulated TCP connections. */
 import { AsyncResource } from "node:async_hooks"
 import net from "node:net"
 import { Duplex } from "node:stream"
@@ -6,9 +6,11 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
-import { outsideSandbox, random, refuse } from "#world"
+import { notSimulated, outsideSandbox, random } from "#world"
+import { anyAddress } from "../addresses.ts"
 import { type Connection, networkError } from "../tcp.ts"
-import { callable, callbackIn, currentOs, inheritable } from "./os.ts"
+import { callable, callbackIn, currentOs, familyOf, inheritable, type OperatingSystem } from "./os.ts"
+import type { FileCode } from "./project.ts"
 
 /** The probability that a read ends at a random byte. TCP does not preserve the boundaries of writes. */
 const splitProbability = 1 / 16
@@ -31,7 +33,11 @@ export const portOf = (given: unknown, min = 0): number => {
 }
 
 type Endpoint = Partial<
-  Pick<net.TcpNetConnectOpts, "port" | "host" | "timeout" | "signal" | "lookup"> & { path: string }
+  Pick<net.TcpNetConnectOpts, "port" | "host" | "timeout" | "signal" | "lookup"> & {
+    path: string
+    ipv6Only: boolean
+    reusePort: boolean
+  }
 >
 
 /** Reads the arguments of `connect` and `listen`, which are `(options)`, `(port, host)` or `(path)`. */
@@ -39,8 +45,48 @@ export const endpointOf = ([first, host]: readonly unknown[]): Endpoint => {
   if (typeof first === "function") return {}
   const isPath = typeof first === "string" && Number.isNaN(Number(first))
   const given = isPath ? { path: first } : { port: first, host: typeof host === "string" ? host : undefined }
-  const endpoint = (typeof first === "object" && first !== null ? first : given) as Endpoint
-  return endpoint.path ? refuse("a Unix domain socket", "use a TCP port") : endpoint
+  return (typeof first === "object" && first !== null ? first : given) as Endpoint
+}
+
+const noUnixSocket = () => notSimulated("a Unix domain socket", "use a TCP port")
+const noSocketMocks = () =>
+  notSimulated(
+    "the socket mocks of nock or msw",
+    'they need real sockets, so replace the mock by a node with hosts: ["api.example.com"]',
+  )
+
+/** Whether a file is the part of nock 15 and msw that replaces the handles of sockets. */
+export const hasSocketMocks = ({ path, code }: FileCode): boolean =>
+  path.includes("/node_modules/@mswjs/interceptors/") && code.includes("._handle.getpeername")
+
+/** An address as Node describes it. */
+export const addressInfo = (address: string, port: number): net.AddressInfo => ({
+  address,
+  family: `IPv${familyOf(address)}`,
+  port,
+})
+
+/** The address to which a socket is bound for a host name, or the error of `syscall` if the node does not have it. */
+export const localAddressOf = (
+  os: OperatingSystem,
+  host: string,
+  port: number,
+  syscall: "listen" | "bind",
+): string | Error => {
+  const addresses = os.resolve(host)
+  if (addresses[0] === undefined) return networkError("getaddrinfo", "ENOTFOUND", host)
+  return addresses.find((each) => os.owns(each)) ?? bindError(syscall, "EADDRNOTAVAIL", addresses[0], port)
+}
+
+export const bindError = (
+  syscall: "listen" | "bind",
+  code: "EADDRINUSE" | "EADDRNOTAVAIL",
+  address: string,
+  port: number,
+): Error => {
+  const text = code === "EADDRINUSE" ? "address already in use" : "address not available"
+  const message = `listen ${code}: ${text} ${address}${port === 0 ? "" : `:${port}`}`
+  return Object.assign(networkError(syscall, code, address, port), syscall === "listen" && { message })
 }
 
 type Done = (error?: Error | null) => void
@@ -53,6 +99,23 @@ export type SocketOptions = Pick<
 
 /** The sockets of a process that have not emitted `close`. Get them with `os.state(openSockets)`. */
 export const openSockets = (): Set<Socket> => new Set()
+
+/** The addresses of a connection. `listener` is the address of the server that accepted it. On `::`, it shows IPv4 in the form of IPv6. */
+const endsOf = (os: OperatingSystem, { peer, address, localPort, remotePort }: Connection, listener?: string) => {
+  const prefix = listener === anyAddress && familyOf(address) === 4 ? "::ffff:" : ""
+  const [local, remote] = os.endsOf(peer, address, listener === undefined)
+  const family = `IPv${familyOf(prefix + address)}`
+  return {
+    localAddress: prefix + local,
+    localPort,
+    localFamily: family,
+    remoteAddress: prefix + remote,
+    remotePort,
+    remoteFamily: family,
+  }
+}
+
+type SocketEnds = ReturnType<typeof endsOf>
 
 export class Socket extends inheritable(Duplex) {
   connecting = false
@@ -69,6 +132,7 @@ export class Socket extends inheritable(Duplex) {
   #scope = new AsyncResource("TCPWRAP")
   #attempt: Fiber.Fiber<unknown> | undefined
   #connection: Connection | undefined
+  #ends: SocketEnds | undefined
   #bytesFlushed = 0
   #idleTimer: NodeJS.Timeout | undefined
   #keepAliveMillis: number | undefined
@@ -92,10 +156,20 @@ export class Socket extends inheritable(Duplex) {
     })
     this.#onread = onread
     this.setKeepAlive(keepAlive, keepAliveInitialDelay)
+    // The mocks replace the method of the prototype.
+    if (this.#os.mocksSockets) this.connect = () => this.#failToConnect(noSocketMocks())
+  }
+
+  #failToConnect(error: Error): this {
+    // Writes wait for the attempt, so that its error is the one that the program gets.
+    this.connecting = true
+    setImmediate(() => this.destroy(error))
+    return this
   }
 
   connect(...args: readonly unknown[]): this {
     const endpoint = endpointOf(args)
+    if (endpoint.path) return this.#failToConnect(noUnixSocket())
     if (endpoint.port === undefined)
       throw nodeError("ERR_MISSING_ARGS", 'The "options" or "port" or "path" argument must be specified', TypeError)
     const [host, port] = [endpoint.host || "localhost", portOf(endpoint.port)]
@@ -107,26 +181,31 @@ export class Socket extends inheritable(Duplex) {
     this.#scope = new AsyncResource("TCPWRAP")
     this.#touch()
     this.#os.state(openSockets).add(this)
-    if (endpoint.lookup === undefined || outsideSandbox(() => net.isIP(host))) this.#connectTo(host, port)
+    if (endpoint.lookup === undefined || familyOf(host) !== 0) this.#connectTo(host, port)
     else
       endpoint.lookup(host, { all: true }, (error, found) => {
         if (!this.connecting) return
         if (error) process.nextTick(() => this.destroy(error))
-        else this.#connectTo(typeof found === "string" ? found : found[0]?.address, port)
+        else this.#connectTo(typeof found === "string" ? found : (found[0]?.address ?? host), port)
       })
     return this
   }
 
-  #connectTo(host: string | undefined, port: number): void {
-    const peer = this.#os.nodeOf(host)
-    const connecting =
-      peer === undefined
-        ? Effect.fail(networkError("getaddrinfo", "ENOTFOUND", host))
-        : this.#os.connections.connect(peer, port)
-    const attempt = this.#os.call(connecting, (exit) => {
+  #dial(host: string, port: number): Effect.Effect<Connection, Error> {
+    const [found] = this.#os.resolve(host)
+    if (found === undefined) return Effect.fail(networkError("getaddrinfo", "ENOTFOUND", host))
+    if (found !== host) process.nextTick(() => this.emit("lookup", null, found, 4, host))
+    const { node, address } = this.#os.route(found)
+    return node === undefined
+      ? Effect.fail(networkError("connect", "EHOSTUNREACH", address, port))
+      : this.#os.connections.connect(node, port, address)
+  }
+
+  #connectTo(host: string, port: number): void {
+    const attempt = this.#os.call(this.#dial(host, port), (exit) => {
       if (this.#attempt !== attempt) return Exit.isSuccess(exit) ? exit.value.close("closed") : undefined
       if (Exit.isFailure(exit)) return void this.destroy(Cause.squash(exit.cause) as Error)
-      this.attach(exit.value)
+      this.attach(exit.value, endsOf(this.#os, exit.value))
       this.emit("connect")
       this.emit("ready")
       if (!this.isPaused()) this._read()
@@ -135,18 +214,9 @@ export class Socket extends inheritable(Duplex) {
   }
 
   /** Starts to use an established connection. */
-  attach(connection: Connection, onDestroy?: () => void): void {
-    const { peer, localPort, remotePort } = connection
-    const { self } = this.#os.network
-    const [localAddress, remoteAddress] = peer === self ? ["127.0.0.1", "127.0.0.1"] : [self, peer]
-    Object.assign(this, {
-      localAddress,
-      localPort,
-      localFamily: "IPv4",
-      remoteAddress,
-      remotePort,
-      remoteFamily: "IPv4",
-    })
+  attach(connection: Connection, ends: SocketEnds, onDestroy?: () => void): void {
+    Object.assign(this, ends)
+    this.#ends = ends
     this.connecting = false
     this.#connection = connection
     this.#onDestroy = onDestroy
@@ -163,7 +233,7 @@ export class Socket extends inheritable(Duplex) {
     plain.on("error", (error) => this.destroy(error)).once("close", () => this.destroy())
     const start = () => {
       this.#keepAliveMillis ??= plain.#keepAliveMillis
-      this.attach(plain.#connection as Connection)
+      this.attach(plain.#connection as Connection, plain.#ends as SocketEnds)
       if (plain.readableLength > 0) this.push(plain.read())
       if (!this.isPaused()) this._read()
     }
@@ -346,7 +416,7 @@ export class Socket extends inheritable(Duplex) {
 
   address(): Partial<net.AddressInfo> {
     const { localAddress: address = "", localPort: port = 0 } = this
-    return this.#connection === undefined ? {} : { address, family: "IPv4", port }
+    return this.#connection === undefined ? {} : addressInfo(address, port)
   }
 
   get bytesWritten(): number {
@@ -398,7 +468,7 @@ export const listening = (
     #release: (() => void) | undefined
     readonly #unbind = () => {
       this.#release?.()
-      if (this.#address !== null) this.#os.connections.ports.delete(this.#address.port)
+      this.#release = undefined
       this.#os.closers.delete(this.#unbind)
       this.#address = null
     }
@@ -407,33 +477,43 @@ export const listening = (
       if (this.listening)
         throw nodeError("ERR_SERVER_ALREADY_LISTEN", "Listen method has been called more than once without closing.")
       const { connections } = this.#os
-      const { host, port: given, signal } = endpointOf(args)
+      const { host, port: given, signal, path, ipv6Only, reusePort } = endpointOf(args)
+      if (path) return this.#fail(noUnixSocket())
       const port = portOf(given ?? 0) || connections.freePort()
-      // Other nodes can connect even if the program asks for the loopback address, as they could through a proxy.
-      const address = host === "localhost" || host === "127.0.0.1" ? "127.0.0.1" : "0.0.0.0"
+      const address = localAddressOf(this.#os, host || anyAddress, portOf(given ?? 0), "listen")
       const callback = callbackIn(args)
       if (callback) this.once("listening", callback)
       signal?.addEventListener("abort", () => this.close(), { once: true })
-      if (connections.ports.has(port)) {
-        const message = `listen EADDRINUSE: address already in use ${address}:${port}`
-        const error = Object.assign(networkError("listen", "EADDRINUSE", address, port), { message })
-        process.nextTick(() => this.emit("error", error))
-        return this
-      }
-      this.#address = { address, family: "IPv4", port }
-      connections.ports.set(port, (connection) => this.#os.dispatch(() => this.#admit(connection)))
+      if (address instanceof Error) return this.#fail(address)
+      // The only IPv6 address of a node is its loopback address.
+      const bound = ipv6Only && address === anyAddress ? "::1" : address
+      const free = connections.ports.bind(port, bound, (connection) => this.#os.dispatch(() => this.#admit(connection)))
+      if (free === undefined)
+        return this.#fail(
+          reusePort ? notSimulated("the option reusePort") : bindError("listen", "EADDRINUSE", address, port),
+        )
+      this.#address = addressInfo(address, port)
       this.#os.closers.add(this.#unbind)
-      this.#release = this.#os.hold(() => this.#hasRef)
+      const release = this.#os.hold(() => this.#hasRef)
+      this.#release = () => {
+        free()
+        release()
+      }
       process.nextTick(() => this.listening && this.emit("listening"))
       return this
     }
 
+    #fail(error: Error): this {
+      process.nextTick(() => this.emit("error", error))
+      return this
+    }
+
     #admit(connection: Connection): void {
-      const { localPort, peer: remoteAddress, remotePort } = connection
+      const ends = endsOf(this.#os, connection, this.#address?.address)
       if (!this.listening) connection.abort()
-      else if (this.#connections < (this.maxConnections ?? Number.POSITIVE_INFINITY)) this.#accept(connection)
+      else if (this.#connections < (this.maxConnections ?? Number.POSITIVE_INFINITY)) this.#accept(connection, ends)
       else {
-        this.emit("drop", { localPort, remoteAddress, remotePort })
+        this.emit("drop", ends)
         connection.close("closed")
       }
     }
@@ -442,7 +522,7 @@ export const listening = (
       return new Socket(options)
     }
 
-    #accept(connection: Connection): void {
+    #accept(connection: Connection, ends: SocketEnds): void {
       // The server keeps its keep-alive delay in seconds.
       const { allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay: seconds = 0 } = this
       const socket = this.createSocket({
@@ -452,7 +532,7 @@ export const listening = (
         keepAliveInitialDelay: seconds * 1000,
       })
       this.#connections++
-      Object.assign(socket, { server: this }).attach(connection, () => {
+      Object.assign(socket, { server: this }).attach(connection, ends, () => {
         this.#connections--
         this.#closeIfDrained()
       })

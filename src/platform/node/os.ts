@@ -1,5 +1,6 @@
 /** The operating system of a plain Node program: the node's network and disk, behind callbacks instead of effects. */
 import { AsyncResource } from "node:async_hooks"
+import { isIP } from "node:net"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
@@ -14,15 +15,20 @@ import {
   Network,
   type NodeRuntime,
   operationsOf,
+  outsideSandbox,
   type Process,
   random,
   runningRuntime,
 } from "#world"
+import { isLoopback } from "../addresses.ts"
 import type { Connections } from "../tcp.ts"
 import type { Deployment } from "./project-files.ts"
 
 /** The names by which a node refers to itself. */
 export const loopback: readonly string[] = ["localhost", "127.0.0.1", "::1", "0.0.0.0", "::"]
+
+/** 4 or 6 for an IP address, and 0 for a host name. */
+export const familyOf = (host: string): number => outsideSandbox(() => isIP(host))
 
 export class OperatingSystem {
   readonly network: Network["Service"]
@@ -36,6 +42,10 @@ export class OperatingSystem {
   runtime: NodeRuntime | undefined
   /** What precedes the file operations of this process in the trace: its pid, if the node has several processes. */
   label = ""
+  /** Whether the program has loaded a package that replaces the native handles of sockets, which simulated ones do not have. */
+  mocksSockets = false
+  /** The permissions that new files do not get. */
+  umask = 0o22
   readonly #services: Context.Context<NodeServices>
   readonly #state = new Map<unknown, unknown>()
 
@@ -99,11 +109,40 @@ export class OperatingSystem {
     )
   }
 
-  /** The node that a host name refers to, if any. Of several nodes, each lookup gets a random one, as with round-robin DNS. */
-  nodeOf(host: string | null | undefined): string | undefined {
-    if (!host || loopback.includes(host)) return this.network.self
+  /** The node's own private address. */
+  get address(): string {
+    return this.network.addressOf(this.network.self)
+  }
+
+  /** The nodes that have a host name or an address. Of several, each lookup starts with a random one, as with round-robin DNS. */
+  #nodesOf(host: string): readonly string[] {
     const ids = this.network.lookup(host)
-    return ids[ids.length > 1 ? Math.floor(random() * ids.length) : 0]
+    const first = ids.length > 1 ? Math.floor(random() * ids.length) : 0
+    return [...ids.slice(first), ...ids.slice(0, first)]
+  }
+
+  /** The addresses of a host name. An address resolves to itself. */
+  resolve(host: string): readonly string[] {
+    if (familyOf(host) !== 0) return [host]
+    return /^localhost\.?$/i.test(host) ? ["127.0.0.1"] : this.#nodesOf(host).map(this.network.addressOf)
+  }
+
+  /** The node that receives what is sent to an address, if any, and the address at which it does. */
+  route(given: string): { readonly node: string | undefined; readonly address: string } {
+    const address = { "0.0.0.0": "127.0.0.1", "::": "::1" }[given] ?? given.replace(/^::ffff:(?=\d+\.)/i, "")
+    return { address, node: isLoopback(address) ? this.network.self : this.#nodesOf(address)[0] }
+  }
+
+  /** The addresses of this node and of a peer, if one of them has sent to `destination`. */
+  endsOf(peer: string, destination: string, isSender: boolean): readonly [local: string, remote: string] {
+    const source = destination.startsWith("127.") ? "127.0.0.1" : destination
+    const from = peer === this.network.self ? source : isSender ? this.address : this.network.addressOf(peer)
+    return isSender ? [from, destination] : [destination, from]
+  }
+
+  /** Whether a socket of this node can be bound to an address. */
+  owns(address: string): boolean {
+    return loopback.includes(address) || isLoopback(address) || address === this.address
   }
 
   /** Returns the state that a module keeps for this process or for its whole node, and creates it on first use. */

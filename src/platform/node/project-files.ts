@@ -6,7 +6,7 @@
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { join } from "node:path"
-import { Directory, type DiskNode, hashText, Inode, IoError, outsideSandbox } from "#world"
+import { Directory, type DiskNode, hashText, Inode, IoError, namesOf, outsideSandbox } from "#world"
 import { isWindowsHost } from "./posix.ts"
 import { hostPath, packageRoot, programPath, projectRoot } from "./source-files.ts"
 
@@ -34,6 +34,9 @@ interface Origin {
 /** The files and directories whose contents are not copied yet. */
 const origins = new WeakMap<DiskNode, Origin>()
 
+/** The path under which each copied file or directory came to the disk. */
+const firstPaths = new WeakMap<DiskNode, string>()
+
 /** The names that the root directory of each disk has received. A program may have removed them since. */
 const mounted = new WeakMap<Directory, Set<string>>()
 
@@ -41,6 +44,7 @@ const install = (parent: Directory, name: string, Class: typeof Directory | type
   // The disk's own inode numbers count from 1, and must not depend on how many entries the host has.
   const node = new Class(2 ** 32 + (hashText(path) >>> 0), Class === Inode ? 0o644 : 0o755, 0)
   parent.install(name, node)
+  firstPaths.set(node, path)
   return node
 }
 
@@ -85,7 +89,7 @@ const copyEntries = (directory: Directory, { path, trail }: Origin): void => {
 }
 
 /** Copies the contents of a file or the entries of a directory from the host, if they are still missing. */
-export const copyIn = (node: DiskNode | undefined): void => {
+const copyIn = (node: DiskNode | undefined): void => {
   const origin = node && origins.get(node)
   if (node === undefined || origin === undefined) return
   try {
@@ -98,4 +102,37 @@ export const copyIn = (node: DiskNode | undefined): void => {
     throw new IoError("PermissionDenied", "the host cannot read it", "EACCES")
   }
   origins.delete(node)
+}
+
+/** Returns what is at an absolute path, and copies what is on the way from the host. */
+export const reach = (root: Directory, path: string, deployment: Deployment): DiskNode | undefined => {
+  const names = namesOf(path)
+  // A program that walks the whole disk must not find the whole host, so only its own name mounts it.
+  if (names[0] === "host" || names[0] === "app") mount(root, names[0], deployment)
+  let node: DiskNode | undefined = root
+  for (const name of names) {
+    node = node instanceof Directory ? node.cached.get(name) : undefined
+    copyIn(node)
+  }
+  return node
+}
+
+/**
+ * Like `reach`, but it copies nothing that is still in its place. It returns `none` if the path is as in the project, where it need not
+ * exist. A directory whose entries have been copied may have changed, so it is returned.
+ */
+export const changeAt = (root: Directory, path: string): DiskNode | "none" | undefined => {
+  const names = namesOf(path)
+  const [top = ""] = names
+  if ((top === "app" || top === "host") && !root.cached.has(top) && !mounted.get(root)?.has(top)) return "none"
+  let [node, walked]: [DiskNode | undefined, string] = [root, ""]
+  for (const name of names) {
+    node = node instanceof Directory ? node.cached.get(name) : undefined
+    if (node === undefined) return undefined
+    walked += `/${name}`
+    if (firstPaths.get(node) === walked && (node instanceof Inode ? node.changes === 0 : origins.has(node)))
+      return "none"
+    copyIn(node)
+  }
+  return node
 }

@@ -13,6 +13,7 @@ import {
   hostPath,
   isCommonJs,
   isInPackage,
+  type Manifest,
   manifestOf,
   programPath,
   projectRoot,
@@ -75,6 +76,11 @@ const forDebugger = (code: string, file: string, map?: string): string => {
 /** The number of generated scripts for each path. Several projects, or a loader hook, can give one path several sources. */
 const scripts = new Map<string, number>()
 
+/** Where a loader finds its modules: in the project, or on a node's disk. */
+export type ModuleFiles = Pick<Project, "resolve" | "source"> & {
+  compiled(path: string, source?: string, isModule?: boolean): CompiledModule
+}
+
 /** Its methods take and return the paths that programs see. */
 export class Project {
   static readonly #all = new Map<string, Project>()
@@ -103,7 +109,10 @@ export class Project {
   resolve(specifier: string, parent: string, how: "require" | "import"): string | undefined {
     const isPlain = how === "require" && !/\.[cm]?tsx?$/.test(parent)
     return remember(this.#resolved, `${how} ${isPlain} ${posix.dirname(`${parent}.`)}\0${specifier}`, () => {
-      const [request, from] = [this.onHost(specifier), this.onHost(parent)]
+      const request = specifier.startsWith("/") ? hostPath(this.root, specifier) : specifier
+      const from = hostPath(this.root, parent)
+      // Other paths exist only on the simulated disk.
+      if (request === undefined || from === undefined) return undefined
       const folder = dirname(`${from}.`)
       const asNode = () => {
         if (how === "require") return createRequire(from).resolve(request)
@@ -123,20 +132,25 @@ export class Project {
     return remember(this.#sources, path, () => readFileSync(this.onHost(path), "utf8").replace(/^\uFEFF/, ""))
   }
 
-  /** Compiles a module, or throws its syntax error. `isModule` says that it is an ES module, whatever its name. */
-  compiled(path: string, source = this.source(path), isModule = false): CompiledModule {
-    const bySource = remember(this.#compiled, path, () => new Map<string, CompiledModule | (() => never)>())
-    const compiled = remember(bySource, source, () => this.#compile(path, source, isModule))
+  /**
+   * Compiles a module, or throws its syntax error. `isModule` says that it is an ES module, whatever its name.
+   * A file that a program has written has the `manifest` from its disk.
+   */
+  compiled(path: string, source = this.source(path), isModule = false, manifest?: Manifest): CompiledModule {
+    const key = manifest === undefined ? path : `${path}\0${manifest.type} ${manifest.sideEffects}`
+    const bySource = remember(this.#compiled, key, () => new Map<string, CompiledModule | (() => never)>())
+    const compiled = remember(bySource, source, () => this.#compile(path, source, isModule, manifest))
     return typeof compiled === "function" ? compiled() : compiled
   }
 
-  #compile(path: string, source: string, isModule: boolean): CompiledModule | (() => never) {
+  #compile(path: string, source: string, isModule: boolean, given?: Manifest): CompiledModule | (() => never) {
     const file = this.onHost(path)
+    const manifest = given ?? manifestOf(file)
     const failing = (text: string, position: string) => () => {
       throw sourceError(SyntaxError, text, `${path}${position}`)
     }
     addProgramFile(path, file)
-    if (!isModule && isCommonJs(file, source)) {
+    if (!isModule && isCommonJs(file, source, manifest)) {
       const code = source.replace(dynamicImport, "__load")
       try {
         return {
@@ -151,13 +165,13 @@ export class Project {
         return failing(message, /^:\d+/.exec(stack.slice(path.length))?.[0] ?? "")
       }
     }
-    const response = compiler()("compile", file, source)
+    const response = compiler()("compile", file, source, given === undefined)
     if ("failure" in response) return failing(response.failure.text, response.failure.position)
     const { code, map, outline, assigned } = response.value
     const filename = this.#addScript(path, map)
     const mapped = forDebugger(code, file, map)
     if (outline === undefined) return { path, code, assigned, script: compile(mapped, filename, commonJsScope) }
-    const { type, sideEffects } = manifestOf(file)
+    const { type, sideEffects } = manifest
     const isPure = isInPackage(file) && (sideEffects === false || String(sideEffects) === "")
     const isTranspiled = type !== "module" && !/\.m[jt]s$/.test(file)
     return { path, code, assigned, outline, isPure, isTranspiled, script: compile(mapped, filename, esScope) }
@@ -177,7 +191,7 @@ export class Project {
       if (!("originalSource" in entry) || entry.generatedLine !== line - 2) return undefined
       const { originalSource: url, originalLine, originalColumn } = entry
       const source = (url !== "source" && attempt(() => fileURLToPath(new URL(url, pathToFileURL(file))))) || file
-      const path = programPath(this.root, source)
+      const path = source === file ? original : programPath(this.root, source)
       addProgramFile(path, source)
       return `${path}:${originalLine + 1}:${originalColumn + 1}`
     })

@@ -8,22 +8,26 @@ import { AsyncResource, createHook, type HookCallbacks } from "node:async_hooks"
 import { EventEmitter } from "node:events"
 import { isBuiltin } from "node:module"
 import { constants } from "node:os"
-import { Writable } from "node:stream"
+import { Readable, Writable } from "node:stream"
 import { parseEnv } from "node:util"
-import { makeGlobalPerProcess, makeStacksPortable, type NodeRuntime, refuse, runningRuntime } from "#world"
-import { Addons } from "./addons.ts"
+import { type Gap, makeGlobalPerProcess, makeStacksPortable, type NodeRuntime, refuse, runningRuntime } from "#world"
+import { interfacesOf } from "../addresses.ts"
 import { BuiltIns } from "./built-ins.ts"
 import { processScope } from "./compiler.ts"
 import { simulatedDgram, simulatedDns, simulatedDnsPromises } from "./dgram.ts"
+import { DiskModules } from "./disk-modules.ts"
 import type { Exports } from "./es-modules.ts"
+import { modeOf } from "./file-arguments.ts"
 import { simulatedFs } from "./fs.ts"
+import { Gaps, loadAddon } from "./gaps.ts"
 import { simulatedHttp, simulatedHttps } from "./http.ts"
 import { undiciScript } from "./internals.ts"
 import { type MainModule, Modules } from "./modules.ts"
-import { openSockets, simulatedNet } from "./net.ts"
+import { hasSocketMocks, openSockets, simulatedNet } from "./net.ts"
 import { callbackIn, type OperatingSystem, systemError } from "./os.ts"
 import { isWindowsHost, posixUrl } from "./posix.ts"
 import { simulatedSqlite } from "./sqlite/module.ts"
+import { standInGlobals, standIns } from "./stand-ins.ts"
 import { simulatedTls } from "./tls.ts"
 
 /** The globals that come from undici, Node's HTTP client. Each process loads its own copy on first use. */
@@ -58,13 +62,29 @@ const replacements: Readonly<Record<string, (runtime: Runtime) => object>> = {
   "fs/promises": ({ os }) => os.state(simulatedFs).promises,
   sqlite: () => simulatedSqlite,
   async_hooks: (runtime) => ({ createHook: (callbacks: HookCallbacks) => hookOf(runtime, callbacks) }),
-  // undici marks its objects with this function, which starts no thread.
-  worker_threads: () => ({ markAsUncloneable: () => {} }),
-  ...(isWindowsHost && { url: () => posixUrl, os: () => ({ EOL: "\n", devNull: "/dev/null" }) }),
+  ...standIns,
+  os: ({ os, env }) => ({
+    EOL: "\n",
+    devNull: "/dev/null",
+    homedir: () => env.HOME || "/",
+    tmpdir: () => (env.TMPDIR || env.TMP || env.TEMP || "/tmp").replace(/(?<=.)\/$/, ""),
+    networkInterfaces: () => interfacesOf(os.address),
+  }),
+  ...(isWindowsHost && { url: () => posixUrl }),
 }
 
 /** The simulated modules whose classes all processes share. */
-const sharedClasses = ["net", "http", "https", "tls", "dgram", "sqlite"]
+const sharedClasses = [
+  "net",
+  "http",
+  "https",
+  "tls",
+  "dgram",
+  "sqlite",
+  "dns",
+  "dns/promises",
+  ...Object.keys(standIns),
+]
 
 /** An async hook that sees only its own process, and ends with the run. */
 const hookOf = (runtime: Runtime, callbacks: HookCallbacks) => {
@@ -123,6 +143,7 @@ const listenerMethods = [
   "eventNames",
   "listenerCount",
   "setMaxListeners",
+  "getMaxListeners",
 ] as const
 
 /** The signals that do not end a Node process which has no listener for them. */
@@ -153,10 +174,19 @@ const outputTo = (host: NodeJS.WritableStream, fd: number): Writable => {
 /** The running processes of a node, by pid. */
 const processTable = () => new Map<number, Runtime>()
 
+/** What a process is started with. */
+export interface Launch {
+  readonly pid: number
+  readonly env: Readonly<Record<string, string>>
+  /** The command-line arguments after the program's path. */
+  readonly args: readonly string[]
+}
+
 export class Runtime implements NodeRuntime {
   readonly os: OperatingSystem
   readonly env: Record<string, string | undefined>
   readonly activeHandles: NodeRuntime["activeHandles"] = new Set()
+  readonly gaps: Gaps
   #hasExited = false
   /** After SIGTERM, the process exits once its event loop is empty. `ending` means that it has emitted `beforeExit`. */
   #shutdown: "none" | "draining" | "ending" = "none"
@@ -173,23 +203,23 @@ export class Runtime implements NodeRuntime {
   readonly #replaced = new Map<string, Exports>()
   readonly #loaded = new Map<string, unknown>()
   readonly #builtIns: BuiltIns
-  readonly #addons: Addons
   #modules: Modules | undefined
   #undici: Exports | undefined
 
   /** `onExit` is called when the program calls `process.exit`. */
-  constructor(os: OperatingSystem, pid: number, env: Readonly<Record<string, string>>, onExit: (code: number) => void) {
+  constructor(os: OperatingSystem, { pid, env, args }: Launch, onExit: (code: number) => void) {
     this.os = os
     os.runtime = this
     const processes = os.state(processTable, "node").set(pid, this)
     os.closers.add(() => processes.delete(pid))
     this.env = new Proxy({ ...env }, { set: (variables, name, value) => Reflect.set(variables, name, String(value)) })
     this.#onExit = onExit
-    this.#addons = new Addons(os.incarnation)
+    this.gaps = new Gaps(os.incarnation)
+    const stdin = Object.assign(new Readable({ read: () => void stdin.push(null) }), { fd: 0 })
     const forward =
       (name: (typeof listenerMethods)[number]) =>
-      (...args: unknown[]) => {
-        const result: unknown = Reflect.apply(this.#events[name], this.#events, args)
+      (...given: unknown[]) => {
+        const result: unknown = Reflect.apply(this.#events[name], this.#events, given)
         return result === this.#events ? this.#process : result
       }
     this.#ownProcess = {
@@ -197,21 +227,34 @@ export class Runtime implements NodeRuntime {
       ...(isWindowsHost && { platform: "linux" }),
       pid,
       env: this.env,
+      stdin,
+      openStdin: () => stdin.resume(),
       stdout: outputTo(process.stdout, 1),
       stderr: outputTo(process.stderr, 2),
       title: "node",
       argv0: "node",
-      argv: ["/usr/bin/node"],
+      argv: ["/usr/bin/node", "/app", ...args],
       cwd: () => os.deployment.cwd,
+      umask: (mask: number | string = os.umask) => {
+        const before = os.umask
+        os.umask = modeOf(mask)
+        return before
+      },
       loadEnvFile: (path = ".env") => this.#loadEnvFile(path),
       exitCode: undefined,
       exit: (code?: number) => this.#exit(Number(code ?? this.#exitCode)),
+      abort: () => this.#exit(128 + constants.signals.SIGABRT, "by-signal"),
       kill: (target: number, signal?: string | number) => this.#kill(processes.get(Number(target)), signal),
       getBuiltinModule: (name: string) => (isBuiltin(name) ? this.require(name) : undefined),
       setSourceMapsEnabled: () => {},
-      dlopen: (_: unknown, path: string) => this.#addons.load(path),
+      dlopen: (_: unknown, path: string) => loadAddon(path),
     }
-    this.#process = Object.create(process, Object.getOwnPropertyDescriptors(this.#ownProcess))
+    this.#process = Object.create(process, {
+      ...Object.getOwnPropertyDescriptors(this.#ownProcess),
+      mainModule: { get: () => this.#modules?.Module.main, set: () => {}, configurable: true },
+      // Node's own warnings do not get here. It emits most of them once, so only one of many runs would have them.
+      emitWarning: { value: (...given: unknown[]) => this.#warn(...given), writable: true, configurable: true },
+    })
     this.#globals = this.#createGlobals()
     this.#loaded.set("process", this.#process).set("console", this.#ownGlobals.console)
     makeStacksPortable()
@@ -261,7 +304,8 @@ export class Runtime implements NodeRuntime {
   simulated(module: string, name: string): unknown {
     if (module === "process") return this.#ownProcess[name]
     if (module !== "globalThis") return this.#replacedIn(module)?.[name]
-    if (Object.hasOwn(this.#ownGlobals, name) || !undiciGlobals.includes(name)) return this.#ownGlobals[name]
+    if (Object.hasOwn(this.#ownGlobals, name)) return this.#ownGlobals[name]
+    if (!undiciGlobals.includes(name)) return standInGlobals[name]
     if (this.#undici === undefined) {
       const module = { exports: {} }
       // undici reads some of its own globals while it loads.
@@ -270,6 +314,10 @@ export class Runtime implements NodeRuntime {
       this.#undici = module.exports
     }
     return this.#undici[name]
+  }
+
+  onGap(gap: Gap, message: string): void {
+    this.gaps.add(gap, message)
   }
 
   setGlobal(name: string, value: unknown): void {
@@ -300,23 +348,20 @@ export class Runtime implements NodeRuntime {
 
   /** Evaluates the program's main module, and returns its default export. */
   run({ project, path }: MainModule): Promise<unknown> {
-    ;(this.#ownProcess.argv as string[]).push(path)
-    const modules = new Modules(project, {
+    ;(this.#ownProcess.argv as string[])[1] = path
+    const modules = new Modules(new DiskModules(project, this.os), {
       scope: this.#scope,
       require: this.require,
       evaluate: (code, body) => {
         this.#builtIns.onEvaluate(code)
-        return this.#addons.evaluate(code, body)
+        this.os.mocksSockets ||= hasSocketMocks(code)
+        return this.gaps.evaluate(code, body)
       },
-      loadAddon: (addon) => this.#addons.load(addon),
     })
     this.#modules = modules
     this.#loaded.delete("module")
     this.setGlobal("__load", (specifier: string) => modules.import(specifier, { path, suffix: "" }))
-    const running = modules.run(path)
-    // The error of a client's program only fails its call, and never reaches `handles`.
-    running.catch((error) => this.#addons.onFailure(error))
-    return running
+    return modules.run(path)
   }
 
   /** Calls a program that is a function. */
@@ -361,7 +406,7 @@ export class Runtime implements NodeRuntime {
 
   handles(error: unknown, promise?: Promise<unknown>): boolean {
     if (this.#hasExited) return true
-    this.#addons.onFailure(error)
+    this.gaps.onUncaught(error)
     if (promise !== undefined && this.#events.listenerCount("unhandledRejection") > 0) {
       // In a tick, an error that the listener throws is an uncaught exception, as in Node.
       process.nextTick(() => this.#events.emit("unhandledRejection", error, promise))
@@ -374,6 +419,7 @@ export class Runtime implements NodeRuntime {
       // The listener has called `process.exit`, or has failed too.
       if (this.#hasExited) return true
     }
+    this.gaps.onDeath()
     this.close()
     return false
   }
@@ -390,6 +436,15 @@ export class Runtime implements NodeRuntime {
 
   #isFatal(name: NodeJS.Signals): boolean {
     return name === "SIGKILL" || (this.#events.listenerCount(name) === 0 && !ignoredSignals.includes(name))
+  }
+
+  /** `process.emitWarning`, which takes `(warning, type, code)` or `(warning, options)`. It prints nothing. */
+  #warn(...[warning, second, third]: unknown[]): void {
+    const options = typeof second === "object" ? second : { type: second, code: third }
+    const { type, code } = Object(options) as Record<string, unknown>
+    const fields = { name: typeof type === "string" ? type : "Warning", ...(typeof code === "string" && { code }) }
+    const error = typeof warning === "string" ? Object.assign(new Error(warning), fields) : warning
+    process.nextTick(() => this.#emit("warning", error))
   }
 
   /** `process.loadEnvFile`, which keeps the variables that are already set. */
@@ -420,7 +475,7 @@ export class Runtime implements NodeRuntime {
   #exit(code: number, how?: "by-signal"): never {
     if (!this.#hasExited) {
       this.#hasExited = true
-      if (code !== 0) this.#addons.onFailure()
+      if (how === undefined && this.#shutdown === "none") this.gaps.onDeath(code)
       if (how === undefined) this.#emit("exit", code)
       this.close()
       this.#onExit(code)

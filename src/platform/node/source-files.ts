@@ -69,7 +69,11 @@ export const hostPath = (root: string, path: string): string | undefined => {
 
 export const isInPackage = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file)
 
-interface Manifest {
+export interface Manifest {
+  readonly name?: unknown
+  readonly main?: unknown
+  readonly exports?: unknown
+  readonly imports?: unknown
   readonly type?: unknown
   readonly sideEffects?: unknown
 }
@@ -87,10 +91,10 @@ export const manifestOf = (file: string): Manifest => {
 }
 
 /** Whether Node loads a file as CommonJS. All other files are ES modules or TypeScript, which esbuild compiles. */
-export const isCommonJs = (file: string, source: string): boolean => {
+export const isCommonJs = (file: string, source: string, { type }: Manifest): boolean => {
   const extension = extname(file)
   if (extension !== ".js") return !/^\.(?:mjs|jsx|[cm]?tsx?)$/.test(extension)
-  if (manifestOf(file).type === "module") return false
+  if (type === "module") return false
   try {
     compileFunction(source)
     return true

@@ -15,12 +15,12 @@ import {
   FileOperations,
   fileAt,
   IoError,
-  namesOf,
+  notSimulated,
   type PathTarget,
 } from "#world"
 import { flagsOf, type OpenFlags } from "./file-arguments.ts"
 import type { OperatingSystem } from "./os.ts"
-import { copyIn, type Deployment, mount } from "./project-files.ts"
+import { type Deployment, mount, reach } from "./project-files.ts"
 
 export interface OpenFile extends PathTarget {
   readonly node: DiskNode
@@ -72,18 +72,24 @@ const quote = (bytes: Uint8Array): string => {
   return bytes.length > maxQuotedBytes ? `${text}… (${bytes.length} bytes)` : text
 }
 
-const umask = 0o22
+/** Matches the files that Linux has, and the simulated disk does not. */
+const systemFile = /^\/(?:(?:dev|proc|sys)(?:\/|$)|etc\/(?:hosts|hostname|resolv\.conf|passwd|os-release|localtime)$)/
+
 const maxNameBytes = 255
 const endsInDots = (path: string): string | undefined => /(?:^|\/)(\.\.?)\/*$/.exec(path)?.[1]
 
 export class SystemCalls {
   readonly disk: FileOperations
   readonly deployment: Deployment
+  readonly #os: OperatingSystem
   readonly #files = new Map<number, OpenFile>()
   /** Describes a change that the running call makes to a path. `how` is the disk's word for it. */
   #describe = (path: string, _how?: string): string => path
 
-  constructor({ disk: { device, host }, label, deployment }: OperatingSystem) {
+  constructor(os: OperatingSystem) {
+    const { disk, label, deployment } = os
+    const { device, host } = disk
+    this.#os = os
     this.disk = new FileOperations(device, {
       ...host,
       // Timestamps come from the node's clock, which can be wrong.
@@ -121,7 +127,9 @@ export class SystemCalls {
     } catch (error) {
       if (!(error instanceof IoError)) throw error
       note(error.code)
-      throw errorOf(error.code as Code, syscall, subject)
+      const thrown = errorOf(error.code as Code, syscall, subject)
+      const missing = error.code === "ENOENT" ? paths.find((path) => systemFile.test(path)) : undefined
+      throw missing === undefined ? thrown : notSimulated(`the file ${missing}`, undefined, { error: thrown })
     }
   }
 
@@ -135,15 +143,7 @@ export class SystemCalls {
 
   /** Resolves an absolute path, and copies what is on the way from the host. */
   #reach(path: string): PathTarget {
-    const { root } = this.disk.device.image
-    const names = namesOf(path)
-    // A program that walks the whole disk must not find the whole host.
-    if (names[0] === "host") mount(root, "host", this.deployment)
-    let node: DiskNode | undefined = root
-    for (const name of names) {
-      node = node instanceof Directory ? node.cached.get(name) : undefined
-      copyIn(node)
-    }
+    reach(this.disk.device.image.root, path, this.deployment)
     return this.disk.locate(path)
   }
 
@@ -163,7 +163,7 @@ export class SystemCalls {
     const target = flags.creates ? this.locate(path) : this.lookUp(path)
     if (flags.creates && path.endsWith("/") && !endsInDots(path)) fail("EISDIR")
     const onlyReads = !(flags.writes || flags.creates || flags.truncates)
-    const node = onlyReads ? existingNode(target) : this.disk.openFile(target, flags, 0, mode & ~umask)
+    const node = onlyReads ? existingNode(target) : this.disk.openFile(target, flags, 0, mode & ~this.#os.umask)
     return { ...target, node, flags, position: 0 }
   }
 
@@ -186,6 +186,8 @@ export class SystemCalls {
 
   /** Reads up to `length` bytes. Without a position, it reads at the descriptor's position and advances that. */
   read(fd: number, length: number, position?: number): Steps<Uint8Array> {
+    // The standard input is empty.
+    if (fd === 0) return this.call("read", fd, () => new Uint8Array())
     const read = () => {
       const file = this.#file(fd, "reads")
       const from = position ?? file.position
@@ -246,7 +248,7 @@ export class SystemCalls {
   #mkdir(path: string, mode: number): void {
     const target = this.locate(path)
     if (target.node !== undefined) fail("EEXIST")
-    this.disk.makeDirectory(target, mode & ~umask)
+    this.disk.makeDirectory(target, mode & ~this.#os.umask)
   }
 
   /** Creates the missing directories of a path. Returns the first that it created. */

@@ -4,7 +4,7 @@
  */
 import net from "node:net"
 import tls from "node:tls"
-import { refuse } from "#world"
+import { notSimulated } from "#world"
 import { allowed, endpointOf, type ListeningServer, listening, Socket, type SocketOptions } from "./net.ts"
 import { callable, callbackIn } from "./os.ts"
 
@@ -22,6 +22,8 @@ const certificateOf = (host: string) => ({
   valid_to: "Dec 31 23:59:59 9999 GMT",
   raw: Buffer.from(host),
 })
+
+const notOverSocket = () => notSimulated("TLS over a stream that is not a socket", "pass a socket of node:net")
 
 class TLSSocket extends Socket {
   readonly encrypted = true
@@ -45,21 +47,26 @@ class TLSSocket extends Socket {
     this.alpnProtocol = (Array.isArray(offered) && offered.find((name) => name !== "h2")) || false
     this.on("connect", () => this.#becomeSecure())
     if (!plain) return
-    if (!(plain instanceof Socket)) refuse("TLS over a stream that is not a socket", "pass a socket of node:net")
-    this.takeOver(plain as Socket)
-    if (!this.connecting) this.#becomeSecure()
+    if (plain instanceof Socket) {
+      this.takeOver(plain)
+      if (!this.connecting) this.#becomeSecure()
+    } else {
+      const fail = () => void this.destroy(notOverSocket())
+      // While got loads, it creates such a socket only to find the class of Node's wrapper for streams.
+      Object.assign(this, { _read: fail, _write: fail, _handle: { _parentWrap: new Socket() } })
+    }
   }
 
   /** Takes the arguments of `tls.connect`: `(options, callback)` or `(port, host, options, callback)`. */
   static open(...args: readonly unknown[]): TLSSocket {
     const given = args.find((each) => typeof each === "object") as tls.ConnectionOptions | undefined
-    const { port, host } = given?.socket ? given : endpointOf(args)
-    const options = { port, host, ...given } as tls.ConnectionOptions & TlsOptions
+    const options = { ...(given?.socket ? {} : endpointOf(args)), ...given } as tls.ConnectionOptions & TlsOptions
     const socket = new TLSSocket(options.socket, options)
     socket.servername = options.servername || false
     socket.#host = options.servername || options.host
     const callback = callbackIn(args)
     if (callback) socket.once("secureConnect", callback)
+    if (options.socket && !(options.socket instanceof Socket)) return socket.destroy(notOverSocket())
     return options.socket ? socket : socket.setTimeout(options.timeout ?? 0).connect(options)
   }
 

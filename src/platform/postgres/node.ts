@@ -3,6 +3,7 @@ import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
 import { type DefinitionCheck, type Events, expectIn, facts, SqlStatement } from "#kit"
 import { callerOf, outsideSandbox } from "#world"
+import { anyAddress } from "../addresses.ts"
 import { ServerNode } from "../node/server-node.ts"
 import { projectRoot } from "../node/source-files.ts"
 import { Connections } from "../tcp.ts"
@@ -104,7 +105,7 @@ const definitionOf = (own: Settings, primary: Settings, replicas: readonly Setti
         const connections = yield* Connections.own
         const [first = id] = replicaOf === undefined ? [] : (nodes[replicaOf] ?? [])
         if (replicas.length > 0) joinCluster(node, connections, { id, port }, { ...primary, id: first })
-        connections.ports.set(port, (connection) => {
+        connections.ports.bind(port, anyAddress, (connection) => {
           connection.keepAlive(keepAliveMillis)
           accept(node, connection)
         })

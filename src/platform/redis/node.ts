@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import { expectIn } from "#kit"
 import { hashPair, hashText, Network } from "#world"
+import { anyAddress } from "../addresses.ts"
 import { RecordedValue, ServerNode } from "../node/server-node.ts"
 import { Connections } from "../tcp.ts"
 import { isStateless } from "./commands.ts"
@@ -147,7 +148,7 @@ export const redis = (options: RedisOptions = {}): ServerNode => {
             return keyspace.evict((keys) => (isAll ? keys : keys.toSorted((a, b) => rank(a) - rank(b)).slice(0, 1)))
           })
         })
-        ports.set(port, (connection) => {
+        ports.bind(port, anyAddress, (connection) => {
           connection.keepAlive(keepAliveMillis)
           keyspace.after(0, connection.cause, () => new Session(keyspace, sessions, connection))
         })

@@ -4,10 +4,22 @@
  */
 import { runningRuntime } from "./virtual-globals.ts"
 
+export interface GapOptions {
+  /** The call site. By default, it is that of the running code. */
+  readonly site?: string
+  /** The error to use, if Node has one for the case. */
+  readonly error?: Error
+}
+
+/** The `code` of the errors for what is not simulated. */
+export const notSimulatedCode = "ERR_NOT_SIMULATED"
+
 /** The state of the active sandbox that the replacement functions use. */
 export interface SandboxState {
-  /** Records the use of a forbidden API with a hint on what to use instead, and throws. `site` defaults to the running code. */
-  readonly refuse: (name: string, instead: string, site?: string) => never
+  /** Records the use of a forbidden API with a hint on what to use instead, and returns the error for its caller. */
+  readonly errorFor: (name: string, instead: string, options?: GapOptions) => Error
+  /** Throws the result of `errorFor`. */
+  readonly refuse: (name: string, instead: string) => never
   /** The host name of the running node. */
   readonly hostname: () => string
   /** The environment variables. There are none except those that nodes set. */
@@ -61,31 +73,38 @@ export const forbiddenModules: Readonly<Record<string, string>> = {
 
 /** The I/O methods of classes, by module. They are wrapped too, because a program may hold a constructor from before the wrapping. */
 export const ioMethods: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  net: { Server: ["listen"], Socket: ["connect"] },
+  net: { Server: ["listen", "_listen2"], Socket: ["connect"] },
+  // The promisified `execFile` calls no exported function.
+  child_process: { ChildProcess: ["spawn"] },
   dgram: { Socket: ["bind", "connect", "send"] },
   sqlite: { DatabaseSync: ["exec", "prepare"] },
 }
 
 /** The classes of forbidden modules that do I/O. The other classes only hold data, and are allowed. */
 export const ioClasses =
-  /^(Worker|BroadcastChannel|MessageChannel|Socket|TLSSocket|Server|ReadStream|WriteStream|ClientRequest|Resolver|DatabaseSync)$/
+  /^(Worker|BroadcastChannel|MessageChannel|(Bound|TLS)?Socket|Server|ReadStream|WriteStream|ClientRequest|Resolver|DatabaseSync)$/
 
 export const refusing =
   (name: string, instead: string): BuiltinReplacement =>
   (_real, _args, { refuse }) =>
     refuse(name, runningRuntime() && [diskHint, eventLoopHint].includes(instead) ? plainNodeHint : instead)
 
-/** Refuses a function that returns a promise. The promise never settles, because a loop that retries on errors would never end. */
+/** Refuses a function that returns a promise. If that ends the run, the promise never settles, so a loop that retries ends too. */
 export const refusingAsync =
   (name: string, instead: string): BuiltinReplacement =>
-  (_real, _args, { refuse }) =>
-    new Promise(() => {
-      try {
-        refuse(name, instead)
-      } catch {
-        // Ignore the error: the forbidden call has already been recorded, which ends the run.
-      }
-    })
+  (_real, _args, { errorFor }) => {
+    const error = errorFor(name, instead)
+    return new Promise((_, reject) => runningRuntime() && setImmediate(reject, error))
+  }
+
+/** Refuses a function that passes its errors to a callback, if it has one. */
+export const refusingWithCallback =
+  (name: string, instead: string): BuiltinReplacement =>
+  (_real, args, { errorFor }) => {
+    const [error, callback] = [errorFor(name, instead), args.at(-1)]
+    if (typeof callback !== "function" || runningRuntime() === undefined) throw error
+    setImmediate(() => callback(error))
+  }
 
 const each = (names: readonly string[], instead: string, where = ""): Virtuals =>
   Object.fromEntries(names.map((name) => [name, refusing(`${where}${name}`, instead)]))
@@ -244,6 +263,10 @@ const loopback = {
   cidr: "127.0.0.1/8",
 }
 
+const sharedHint = "remove the call: all nodes share one real process"
+/** The internal modules of Node that have only constants and pure functions. */
+const harmlessBindings = ["buffer", "config", "constants", "http_parser", "natives", "util", "uv"]
+
 export const modules: Readonly<Record<string, Virtuals>> = {
   fs: { write: writingTo, writeSync: writingTo },
   crypto: {
@@ -253,6 +276,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     randomFillSync: standalone(fill),
     randomInt: standalone(randomInteger),
     randomUUIDv7: refusing("randomUUIDv7", "use randomUUID, which the seed determines"),
+    ...each(["setEngine", "setFips"], sharedHint, "crypto."),
     ...each(
       ["generateKeySync", "generateKeyPairSync", "generatePrimeSync"],
       "use a fixed key or prime: the seed does not control this function's randomness",
@@ -275,6 +299,20 @@ export const modules: Readonly<Record<string, Virtuals>> = {
   process: {
     ...each(["exit", "abort"], "let the program fail instead, and the node restarts", "process."),
     kill: refusing("process.kill", singleProcessHint),
+    ...each(
+      ["execve", "reallyExit", "_kill", "_debugProcess", "_linkedBinding", "dlopen", "openStdin"],
+      sharedHint,
+      "process.",
+    ),
+    ...each(["setuid", "seteuid", "setgid", "setegid", "setgroups", "initgroups"], sharedHint, "process."),
+    binding: (real, [name], { refuse }) =>
+      harmlessBindings.includes(String(name))
+        ? real(name as never)
+        : refuse(`process.binding("${name}")`, plainNodeHint),
+    // `node:domain` passes null whenever a domain has no listener for errors.
+    setUncaughtExceptionCaptureCallback: (_, [callback], { refuse }) =>
+      void (callback && refuse("process.setUncaughtExceptionCaptureCallback", "listen for uncaughtException")),
+    _rawDebug: (_, args) => console.error(...args),
     nextTick: (_, [task, ...args]) => process.nextTick(task as () => void, ...args),
     hrtime: standalone(hrtime),
     uptime,
@@ -295,6 +333,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
   },
   os: {
     hostname: (_real, _args, { hostname }) => hostname(),
+    setPriority: refusing("os.setPriority", sharedHint),
     uptime,
     ...constants({
       availableParallelism: 1,
@@ -315,7 +354,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
       getPriority: 0,
     }),
   },
-  tty: constants({ isatty: false }),
+  tty: { ...constants({ isatty: false }), ...each(["ReadStream", "WriteStream"], "a node has no terminal", "tty.") },
   perf_hooks: {
     // A real histogram would sample the host's event loop. This one stays empty.
     monitorEventLoopDelay: (real, args) =>
@@ -329,8 +368,16 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     }),
     getHeapCodeStatistics: statistics(),
     ...constants({ getHeapSpaceStatistics: [] }),
-    ...each(["setFlagsFromString"], "remove the call: all nodes share one real engine", "v8."),
-    ...each(["getHeapSnapshot", "writeHeapSnapshot"], "remove the call: all nodes share one real heap", "v8."),
+    ...each(
+      ["setFlagsFromString", "takeCoverage", "stopCoverage", "startCpuProfile"],
+      "remove the call: all nodes share one real engine",
+      "v8.",
+    ),
+    ...each(
+      ["getHeapSnapshot", "writeHeapSnapshot", "setHeapSnapshotNearHeapLimit", "queryObjects"],
+      "remove the call: all nodes share one real heap",
+      "v8.",
+    ),
   },
 }
 
@@ -341,6 +388,11 @@ export const processProperties = (): Readonly<Record<string, unknown>> => ({
   argv: ["/usr/bin/node"],
   execArgv: [],
   execPath: "/usr/bin/node",
+  // The real process may be a worker of a test runner, with a channel to its parent.
+  send: undefined,
+  disconnect: undefined,
+  connected: undefined,
+  channel: undefined,
 })
 
 /** Properties of `navigator`, with the values that a simulated node sees. */

@@ -14,6 +14,7 @@ import {
   defaultToNow,
   forbiddenGlobals,
   forbiddenModules,
+  type GapOptions,
   globals,
   ioClasses,
   ioMethods,
@@ -26,6 +27,7 @@ import {
   processProperties,
   refusing,
   refusingAsync,
+  refusingWithCallback,
   type SandboxState,
   type StackSettings,
   scheduler,
@@ -119,7 +121,7 @@ const virtualise = (owner: Owner, name: string, virtual: (sandbox: SandboxState)
 }
 
 const isFunction = (name: string, value: unknown): boolean =>
-  typeof value === "function" && (/^[a-z]/.test(name) || ioClasses.test(name))
+  typeof value === "function" && (/^(?:[a-z]|_create|_fork)/.test(name) || ioClasses.test(name))
 
 /** Suppresses the warning of Node 22 that SQLite is experimental. */
 const withoutWarning = <A>(load: () => A): A => {
@@ -165,9 +167,10 @@ const wrapModules = (): void => {
   wrapContexts(load("node:vm"))
   for (const [name, instead] of Object.entries(forbiddenModules)) {
     const module = withoutWarning(() => load(`node:${name}`))
-    const refusal = name.endsWith("/promises") ? refusingAsync : refusing
     const close = (owner: Owner, key: string) => {
-      const hint = owner !== module ? realClassHint : plainNodeHint
+      const hasCallback = (name === "fs" || name === "dns") && !key.includes("watch")
+      const refusal = name.endsWith("/promises") ? refusingAsync : hasCallback ? refusingWithCallback : refusing
+      const hint = owner !== module && name !== "child_process" ? realClassHint : plainNodeHint
       const refused: BuiltinReplacement = (...call) =>
         refusal(`${key} of node:${name}`, runningRuntime() === undefined ? instead : hint)(...call)
       // The promisified `exists` calls it from `node:fs`, which would pass for the module loader.
@@ -186,7 +189,7 @@ const wrapModules = (): void => {
   for (const [name, virtuals] of Object.entries(modules)) {
     const module = load(`node:${name}`)
     for (const [key, virtual] of Object.entries(virtuals))
-      wrap(module, key, name === "process" ? simulatedOr(name, key, virtual) : virtual)
+      wrap(module, key, name === "process" || name === "os" ? simulatedOr(name, key, virtual) : virtual)
   }
   for (const name of threadPoolModules) {
     const module = load(`node:${name}`)
@@ -221,12 +224,29 @@ const wrapGlobals = (): void => {
   // Browsers omit `SubtleCrypto` on pages served over plain HTTP.
   const ciphers = globalThis.SubtleCrypto?.prototype ?? {}
   for (const name of Object.keys(ciphers).filter((name) => name !== "constructor"))
-    wrap(owner(ciphers), name, subtle[name] ?? refusing(`crypto.subtle.${name}`, subtleHint))
+    wrap(owner(ciphers), name, subtle[name] ?? refusingAsync(`crypto.subtle.${name}`, subtleHint))
   // Loggers add colours on a terminal, which would make traces depend on the host.
   for (const stream of [process.stdout, process.stderr]) virtualise(owner(stream), "isTTY", () => undefined)
   virtualise(owner(performance), "timeOrigin", () => Date.now() - performance.now())
-  for (const name of Object.keys(processProperties())) virtualise(owner(process), name, () => processProperties()[name])
-  virtualise(owner(process), "stdin", ({ refuse }) => refuse("process.stdin", "send the node a request"))
+  const own = (name: string) => runningRuntime()?.simulated("process", name)
+  for (const name of Object.keys(processProperties()).filter((each) => each in process))
+    virtualise(owner(process), name, () => own(name) ?? processProperties()[name])
+  virtualise(
+    owner(process),
+    "stdin",
+    ({ refuse }) => own("stdin") ?? refuse("process.stdin", "send the node a request"),
+  )
+  virtualise(owner(process), "report", ({ refuse }) => ({
+    // Packages read a report to find out which C library they have.
+    getReport: () => ({ header: { glibcVersionRuntime: "2.36" }, sharedObjects: [] }),
+    writeReport: () => refuse("process.report.writeReport", plainNodeHint),
+  }))
+  // No other thread can end the wait.
+  wrap(owner(Atomics), "wait", (real, [array, index, value, millis = Number.POSITIVE_INFINITY], { refuse }) => {
+    const isEndless = millis === Number.POSITIVE_INFINITY
+    const result = real(...([array, index, value, isEndless ? 0 : millis] as never[]))
+    return isEndless && result === "timed-out" ? refuse("Atomics.wait without a timeout", plainNodeHint) : result
+  })
   for (const name of Object.keys(navigatorProperties()))
     virtualise(owner(globalThis.navigator ?? {}), name, () => navigatorProperties()[name])
   for (const [name, virtual] of Object.entries(memoryUsage)) wrap(owner(process.memoryUsage ?? {}), name, virtual)
@@ -332,10 +352,13 @@ export const outsideSandbox = <A>(call: () => A): A => {
   }
 }
 
-/** Ends the running simulation because a program uses something that is not simulated, and throws. `instead` is a hint. */
-export const refuse = (name: string, instead = plainNodeHint, site?: string): never => {
-  sandbox?.refuse(name, instead, site)
-  throw new Error(`${name} cannot be used here`)
+/** Records that a program uses something that is not simulated, and returns the error for it. `instead` is a hint. */
+export const notSimulated = (name: string, instead = plainNodeHint, options?: GapOptions): Error =>
+  sandbox?.errorFor(name, instead, options) ?? new Error(`${name} cannot be used here`)
+
+/** Throws the result of `notSimulated`. */
+export const refuse = (...use: Parameters<typeof notSimulated>): never => {
+  throw notSimulated(...use)
 }
 
 let isWrapped = false

@@ -4,11 +4,13 @@
  * Time, randomness, timers and the console come from the simulation. Any other access to the host, such as the real network or
  * event loop, ends the run without a verdict, and is recorded with its node and call site. Host code never sees the replacements,
  * because a step is one synchronous call.
+ *
+ * A plain Node program gets an ordinary error instead, because its packages often have a fallback. The run continues with a warning.
  */
 
 import { callSiteHere, callSiteIn, countProgramFiles, onHost, packageHere } from "../call-site.ts"
 import type { Kernel } from "../interfaces.ts"
-import { packageHints, type SandboxState } from "./node-builtins.ts"
+import { type GapOptions, notSimulatedCode, packageHints, plainNodeHint, type SandboxState } from "./node-builtins.ts"
 import { setActiveSandbox } from "./patch-node.ts"
 import { mayWait, PromiseTracker, watchPromises } from "./promises.ts"
 import {
@@ -34,6 +36,15 @@ export interface SandboxEscape {
   readonly instead: string
   /** The index of the trace entry that caused the call, or -1. */
   readonly entry: number
+  /** How a plain Node program has failed afterwards, unless it has thrown the sandbox's error unchanged. */
+  readonly failure?: ProgramFailure | undefined
+}
+
+export interface ProgramFailure {
+  /** The program's own error, or its exit code. */
+  readonly error: string | number
+  /** Whether that error is known to come from the sandbox's. */
+  readonly isCertain: boolean
 }
 
 type Globals = Record<string, unknown>
@@ -71,6 +82,8 @@ const swaps = (): NonNullable<typeof made> => {
 /** The sandbox of one simulation. call-site.ts looks for the name `Sandbox.enter` in stack traces. */
 export class Sandbox {
   readonly escapes: SandboxEscape[] = []
+  /** A sentence for each obstacle that a plain Node program has met, by its name. */
+  readonly warnings = new Map<string, string>()
   readonly #simulation: Kernel
   readonly #state: SandboxState
   readonly #promises: PromiseTracker
@@ -78,14 +91,11 @@ export class Sandbox {
 
   constructor(simulation: Kernel) {
     this.#simulation = simulation
-    const refuse = (name: string, instead: string, site = callSiteHere()): never => {
-      const through = packageHere()
-      if (through === undefined) this.escaped(name, instead, site)
-      else this.escaped(`${name} through ${through}`, packageHints[through] ?? instead, site)
-      throw new Error(`${name} cannot be used in a simulation`)
-    }
     this.#state = {
-      refuse,
+      errorFor: (...use) => this.#errorFor(...use),
+      refuse: (name, instead) => {
+        throw this.#errorFor(name, instead)
+      },
       hostname: () => simulation.hostname(simulation.runningNode()),
       env: {},
     }
@@ -95,11 +105,40 @@ export class Sandbox {
     })
   }
 
+  #errorFor(used: string, hint: string, { site = callSiteHere(), error }: GapOptions = {}): Error {
+    const through = packageHere()
+    const name = through === undefined ? used : `${used} through ${through}`
+    const instead = packageHints[through ?? ""] ?? hint
+    // The message may reach the trace, so it has no path of the host.
+    const thrown =
+      error ?? Object.assign(new Error(`${used} cannot be used in a simulation`), { code: notSimulatedCode })
+    const runtime = this.#simulation.runningProcess()?.runtime
+    if (runtime === undefined) this.escaped(name, instead, site)
+    else {
+      const where = site === "" ? "" : ` at ${onHost(site)}`
+      const advice = instead === plainNodeHint ? "" : ` If that matters: ${instead}.`
+      this.warn(used, `A program got an error for something that is not simulated: ${name}${where}.${advice}`)
+      runtime.onGap({ name, instead, site }, thrown.message)
+    }
+    return thrown
+  }
+
+  /** Adds a warning to the result of the run, unless there is one with this name. */
+  warn(name: string, sentence: string): void {
+    if (!this.warnings.has(name)) this.warnings.set(name, sentence)
+  }
+
   /** Records an escape, and ends the run. */
-  escaped(global: string, instead: string, site: string, node = this.#simulation.runningNode()): void {
+  escaped(
+    global: string,
+    instead: string,
+    site: string,
+    node = this.#simulation.runningNode(),
+    failure?: ProgramFailure,
+  ): void {
     const simulation = this.#simulation
     const { parent: entry } = simulation.runningCause()
-    this.escapes.push({ global, node, site: onHost(site), instead, entry })
+    this.escapes.push({ global, node, site: onHost(site), instead, entry, ...(failure && { failure }) })
     simulation.escaped()
     simulation.halt()
   }

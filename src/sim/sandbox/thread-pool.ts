@@ -3,7 +3,7 @@
  * Each does the same work synchronously, and delivers its result in a later task at the same simulated time.
  */
 import type { Transform } from "node:stream"
-import type { AnyFunction, BuiltinReplacement } from "./node-builtins.ts"
+import { type AnyFunction, type BuiltinReplacement, notSimulatedCode } from "./node-builtins.ts"
 
 export const threadPoolModules = ["crypto", "zlib"] as const
 
@@ -19,7 +19,7 @@ export const viaSynchronous =
       setImmediate(() => callback(null, result))
     } catch (error) {
       // Node throws for invalid arguments, and passes the errors of zlib, which have an `errno`, to the callback.
-      if (!("errno" in Object(error))) throw error
+      if (!("errno" in Object(error)) && Object(error).code !== notSimulatedCode) throw error
       setImmediate(() => callback(error))
     }
   }

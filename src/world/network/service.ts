@@ -96,6 +96,8 @@ export class Network extends Context.Service<
     readonly open: (to: string) => NodeConnection
     /** The ids of the nodes that have a host name, as DNS would return their addresses. Reports name the hosts that no node has. */
     readonly lookup: (host: string) => readonly string[]
+    /** The private IPv4 address of a node, such as `10.0.0.2`. */
+    readonly addressOf: (id: string) => string
     /** Moves a host name to this node for the rest of the run, as a failover does. Open connections keep their peer. */
     readonly claim: (host: string) => void
     /** Installs this node's TCP stack, so that faults can reach its connections. */

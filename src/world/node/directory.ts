@@ -1,9 +1,12 @@
-/** Looks up the nodes of a world by id or by host name. */
+/** Looks up the nodes of a world by id, host name or address. */
 import type { Incarnation } from "./incarnation.ts"
 import type { Node as Machine } from "./node.ts"
 
 /** A node whose running process is an `Incarnation`. */
 export type Node = Machine<Incarnation>
+
+/** The private IPv4 address of a node, in 10.0.0.0/16. The first is 10.0.0.2. */
+const addressOf = ({ index }: Node): string => `10.0.${Math.floor(index / 250)}.${(index % 250) + 2}`
 
 export class NodeDirectory {
   /** All nodes, by index. */
@@ -28,15 +31,28 @@ export class NodeDirectory {
     return this.#byId.get(name) ?? (from.part === "" ? undefined : this.#byId.get(`${from.part}.${name}`))
   }
 
-  /** The ids of the nodes that have a host name. An id is a host name too. As in DNS, case and a final dot do not matter. */
+  /** The ids of the nodes that have a host name. An id and an address count as one. As in DNS, case and a final dot do not matter. */
   lookup(from: Node, host: string): readonly string[] {
     const name = host.toLowerCase().replace(/\.$/, "")
     const exact = this.#moved.get(name) ?? this.reached(from, host)
     const found = exact
       ? [exact]
-      : this.nodes.filter(({ id, hosts }) => hosts.includes(name) || id.toLowerCase() === name)
+      : this.nodes.filter(
+          (node) => node.hosts.includes(name) || node.id.toLowerCase() === name || addressOf(node) === name,
+        )
     if (found.length === 0) this.unknownHosts.add(name)
     return found.map(({ id }) => id)
+  }
+
+  /** The IPv4 address of the node with this id. */
+  addressOf(from: Node, id: string): string {
+    return addressOf(this.reached(from, id) ?? from)
+  }
+
+  /** Replaces the address in each error such as `ECONNREFUSED 10.0.0.2:80` by the id of its node, which a reader knows. */
+  withIds(text: string): string {
+    const idAt = (address: string) => this.nodes.find((node) => addressOf(node) === address)?.id ?? address
+    return text.replace(/(?<=\bE[A-Z]+ )10\.0\.\d+\.\d+(?=:\d)/g, idAt)
   }
 
   /** Makes a host name refer to one node from now on. Open connections keep their peer. */

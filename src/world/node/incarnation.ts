@@ -71,6 +71,7 @@ export interface IncarnationHost {
     /** Resolves a name that the node `from` uses. */
     reached(from: Node, to: string): Node | undefined
     lookup(from: Node, host: string): readonly string[]
+    addressOf(from: Node, id: string): string
     move(host: string, to: Node): void
     /** The names of the nodes of a part. */
     within(part: string): readonly string[]
@@ -310,6 +311,7 @@ export class Incarnation {
         return { send, hasArrived: () => connection.requests.isEmpty }
       },
       lookup: (host) => world.directory.lookup(node, host),
+      addressOf: (id) => world.directory.addressOf(node, id),
       claim: (host) => world.directory.move(host, node),
       installTcp: (stack) => {
         this.tcp = stack

@@ -1,11 +1,13 @@
-/** Host names, and TLS as plain TCP. */
+/** Host names, addresses, and TLS as plain TCP. */
 import { hash } from "node:crypto"
 import { createSocket } from "node:dgram"
+import type { LookupAddress } from "node:dns"
 import { lookup } from "node:dns/promises"
 import { once } from "node:events"
 import http from "node:http"
 import https from "node:https"
 import { connect } from "node:net"
+import { hostname, networkInterfaces } from "node:os"
 import { PassThrough } from "node:stream"
 import { text } from "node:stream/consumers"
 import tls from "node:tls"
@@ -98,8 +100,10 @@ describe("a TLS socket", () => {
     expect((await simulate({ stub }, call)).response).toBe(8)
   })
 
-  it("refuses a stream that is not a socket", async () => {
-    const { response } = await simulate({ stub }, () => void tls.connect({ socket: new PassThrough() }))
+  it("fails to connect over a stream that is not a socket", async () => {
+    const { response } = await simulate({ stub }, () =>
+      once(tls.connect({ socket: new PassThrough() }), "secureConnect"),
+    )
     expect(response).toMatch(/TLS over a stream that is not a socket.*hosts\.test\.ts/s)
   })
 })
@@ -107,7 +111,7 @@ describe("a TLS socket", () => {
 describe("a host name", () => {
   it.each(["stubNode", "stubnode", "api.example.com", "API.Example.com."])("such as %s is found", async (host) => {
     const { response } = await simulate({ stubNode: stub }, () => lookup(host))
-    expect(response).toEqual({ address: "stubNode", family: 4 })
+    expect(response).toEqual({ address: "10.0.0.2", family: 4 })
   })
 
   it("of several nodes leads to each of them", async () => {
@@ -129,8 +133,8 @@ describe("a host name", () => {
       Promise.all(["api", "standby"].map(async (name) => (await lookup(`${name}.example.com`)).address))
     const { response } = await simulate({ stub, standby }, async () => [await both(), await sleep(1000).then(both)])
     expect(response).toEqual([
-      ["stub", "standby"],
-      ["standby", "standby"],
+      ["10.0.0.2", "10.0.0.3"],
+      ["10.0.0.3", "10.0.0.3"],
     ])
   })
 
@@ -154,6 +158,42 @@ describe("a host name", () => {
     [["stub"], "which already names stub"],
   ])("is rejected if hosts is %j", (hosts, message) => {
     expect(() => simulate({ stub, other: { ...stub, hosts: hosts as string[] } }, () => {})).toThrow(message)
+  })
+})
+
+describe("the address of a node", () => {
+  const peers = (host?: string) => () =>
+    void http
+      .createServer(({ socket }, response) => response.end(`${socket.remoteAddress} ${socket.localAddress}`))
+      .listen(80, host)
+
+  it.each([
+    [undefined, "::ffff:10.0.0.3 ::ffff:10.0.0.2"],
+    ["0.0.0.0", "10.0.0.3 10.0.0.2"],
+    ["app", "10.0.0.3 10.0.0.2"],
+  ])("is private, and a server that listens at %s sees it", async (host, seen) => {
+    const call = async () => {
+      const [own, { address }] = [networkInterfaces().eth0?.[0]?.address, await lookup("app")]
+      return [own, (await lookup(hostname())).address, await get("http://app"), await get(`http://${address}`)]
+    }
+    expect((await simulate({ app: peers(host) }, call)).response).toEqual(["10.0.0.3", "10.0.0.3", seen, seen])
+  })
+
+  it.each(["localhost", "127.0.0.1", "::1"])("does not reach a server at %s, and the run says so", async (host) => {
+    const { response, warnings } = await simulate({ app: peers(host) }, () => messageOf(get("http://app")))
+    expect(response).toBe("connect ECONNREFUSED 10.0.0.2:80")
+    expect(warnings).toEqual([expect.stringContaining("listens on port 80 only at its loopback address")])
+  })
+
+  it("is one of several for the host name of a role", async () => {
+    const { response } = await simulate({ stub: { ...stub, count: 2 } }, () => lookup("api.example.com", { all: true }))
+    expect((response as LookupAddress[]).map(({ address }) => address).sort()).toEqual(["10.0.0.2", "10.0.0.3"])
+  })
+
+  it("can be given in hosts, and any other is unreachable", async () => {
+    const call = async () => [await get("https://169.254.169.254"), await messageOf(get("http://10.9.9.9"))]
+    const { response, unknownHosts } = await simulate({ stub: { ...stub, hosts: ["169.254.169.254"] } }, call)
+    expect([response, unknownHosts]).toEqual([["stub", "connect EHOSTUNREACH 10.9.9.9:80"], ["10.9.9.9"]])
   })
 })
 

@@ -22,6 +22,7 @@ const outcomeOf = async (operation: () => unknown): Promise<unknown> => {
   try {
     return plain(await operation())
   } catch (error) {
+    if (Object(error).code === "ERR_NOT_SIMULATED") throw error
     return `throws ${(error as Error).name}`
   }
 }

@@ -10,7 +10,7 @@ import { connect, Socket } from "node:net"
 import { hostname, networkInterfaces, release, tmpdir } from "node:os"
 import { join } from "node:path"
 import { cwd, env, hrtime } from "node:process"
-import { DatabaseSync } from "node:sqlite"
+import sqlite from "node:sqlite"
 import { setTimeout as later, setImmediate as soon } from "node:timers"
 import { promisify } from "node:util"
 import { getHeapStatistics } from "node:v8"
@@ -137,7 +137,7 @@ describe("Node's built-in API", () => {
     ["connect of node:net", () => connect(1)],
     ["Socket of node:net", () => new Socket()],
     ["listen of node:net", () => madeBefore.listen(0)],
-    ["DatabaseSync of node:sqlite", () => new DatabaseSync(":memory:").exec("SELECT 1")],
+    ["DatabaseSync of node:sqlite", () => new sqlite.DatabaseSync(":memory:").exec("SELECT 1")],
     ["Worker of node:worker_threads", () => new Worker("", { eval: true })],
     ["generateKeySync", () => nodeCrypto.generateKey("hmac", { length: 64 }, () => {})],
     ["generateKeySync", () => nodeCrypto.generateKeySync("hmac", { length: 64 })],
