@@ -37,6 +37,8 @@ describe("a shard in the middle of the list", () => {
   it.each([
     ["ring", ["s2"]],
     ["rendezvous", ["s2"]],
+    ["range", ["s2"]],
+    ["directory", ["s2"]],
     ["jump", []],
   ])("is the only donor, if placement=%s lets it leave", (placement, donors) => {
     const { result, all } = observe({ operations, design: { placement } })

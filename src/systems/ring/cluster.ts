@@ -23,6 +23,7 @@ import {
   ranges,
   rendezvous,
   ring,
+  withGaps,
 } from "./placement/index.ts"
 
 export interface Cluster {
@@ -69,13 +70,11 @@ const placements = {
 export type PlacementName = keyof typeof placements
 export const placementNames = Object.keys(placements) as readonly PlacementName[]
 
-/** These placements derive each layout from the one with a shard less, so only their last shard can leave. */
-export const sequentialPlacements: readonly string[] = [
-  "doubling",
-  "jump",
-  "range",
-  "directory",
-] satisfies PlacementName[]
+/** The placements in which only the last shard can leave, each with the reason. */
+export const sequentialPlacements: Readonly<Record<string, string>> = {
+  doubling: "linear hashing can only undo its last split",
+  jump: "jump hashing numbers its shards without gaps",
+} satisfies Partial<Record<PlacementName, string>>
 
 const placementCache = new Map<string, Placement>()
 
@@ -84,7 +83,12 @@ export const placementOf = (name: PlacementName, shards: number, without?: reado
   const id = `${name} ${shards} ${without ?? ""}`
   let placement = placementCache.get(id)
   if (placement === undefined) {
-    placement = placements[name](shardNames(shards, without))
+    const nodes = shardNames(shards, without)
+    const steps = () => shardNames(shards + (without?.length ?? 0)).map((_, nth) => placementOf(name, nth + 1))
+    placement =
+      without?.length && (name === "range" || name === "directory")
+        ? withGaps(steps(), nodes, name === "range" ? "merge" : "spread")
+        : placements[name](nodes)
     placementCache.set(id, placement)
   }
   return placement

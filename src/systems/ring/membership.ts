@@ -13,8 +13,8 @@ export const membership: Membership<Resize, "shards" | "spare"> = {
   changeTo: (members, _, { placement = "ring" }) => {
     if (members.length === 0) return "The last shard cannot leave, because its keys would have no owner."
     const target = shardSetOf(members)
-    return target.without !== undefined && sequentialPlacements.includes(placement)
-      ? `With placement=${placement}, shards join and leave only at the end of the list.`
+    return target.without !== undefined && placement in sequentialPlacements
+      ? `Only the last shard can change: ${sequentialPlacements[placement]}.`
       : { _tag: "resize", ...target }
   },
 }

@@ -126,6 +126,30 @@ export const directory = (fallback: Placement, keys: readonly string[], previous
   return { nodes, owner: (key) => table.get(key) ?? fallback.owner(key) }
 }
 
+/**
+ * Lets any node leave a placement that grows one node at a time. `steps` are its placements on the first 1, 2, … nodes, and `nodes` are
+ * those that remain. Each key ranks all nodes once, and belongs to the first that remains, so only the keys of a leaving node move.
+ *
+ * A node that takes a key ranks first. Any other ranks last with `merge`, so a range returns to the node that it was split from. With
+ * `spread`, it ranks by a hash, so all nodes share the keys.
+ */
+export const withGaps = (
+  steps: readonly Placement[],
+  nodes: readonly string[],
+  how: "merge" | "spread",
+): Placement => ({
+  nodes,
+  owner: (key) => {
+    const ranking: string[] = []
+    for (const [count, step] of steps.entries()) {
+      const node = step.nodes[count] as string
+      const rank = how === "merge" ? count : 1 + ((hashPair(hashText(node), hashText(key)) >>> 0) % Math.max(1, count))
+      ranking.splice(step.owner(key) === node ? 0 : rank, 0, node)
+    }
+    return ranking.find((node) => nodes.includes(node)) as string
+  },
+})
+
 // Measures
 
 const add = (counts: Map<string, number>, node: string, amount = 1): void => {

@@ -10,5 +10,6 @@ export {
   rendezvous,
   shares,
   skew,
+  withGaps,
 } from "./alternatives.ts"
 export { HashRing, type Placement, ring, ringSize } from "./hash-ring.ts"
