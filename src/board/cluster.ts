@@ -47,6 +47,10 @@ const maxCaptions = 8
 const maxNamed = 3
 const maxMessages = 300
 
+const subjectOf = (ids: readonly string[]): string => (ids.length > maxNamed ? `${ids.length} nodes` : listed(ids))
+/** The part of a recovery's caption about the other nodes. */
+const stillUnavailable = /\. (?:(?!\. ).)* (?:is|are) still \w+\..*$/
+
 /** The faults that the entries of their nodes describe better. */
 const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
 const cutsOff = ["partition", "isolate", "sever"]
@@ -78,8 +82,16 @@ export class Cluster implements ClusterState {
   readonly members: ReadonlyMap<string, Member>
   readonly state: ReturnType<typeof initialState>
   readonly picture: ClusterViewModel | undefined
+  /** The ids of the nodes that a zoom leaves out. No caption names them. */
+  readonly #hidden: ReadonlySet<string>
 
-  constructor(members: ReadonlyMap<string, Member>, state: Cluster["state"], picture: ClusterViewModel | undefined) {
+  constructor(
+    members: ReadonlyMap<string, Member>,
+    state: Cluster["state"],
+    picture: ClusterViewModel | undefined,
+    hidden: ReadonlySet<string> = new Set(),
+  ) {
+    this.#hidden = hidden
     this.members = members
     this.state = state
     this.picture = picture
@@ -110,32 +122,57 @@ export class Cluster implements ClusterState {
   }
 
   readonly client = (id: string): { readonly succeeded: number; readonly status: TextSpan } => {
-    const { succeeded = 0, since = this.state.micros, isOk } = this.state.clients.get(id) ?? {}
-    const waited = this.state.micros - since
+    const { succeeded = 0, since, isOk } = this.state.clients.get(id) ?? {}
+    const waited = this.state.micros - (since ?? this.state.micros)
     if (waited > this.state.requests.timing.overdue)
       return { succeeded, status: [[`waits ${(waited / 1e6).toFixed(1)} s`, "waits"], "warn"] }
-    if (isOk === undefined) return { succeeded, status: ["idle", "dim"] }
+    if (isOk === undefined) return { succeeded, status: [since === undefined ? "idle" : "waits", "dim"] }
     return { succeeded, status: isOk ? ["✔ ok", "ok"] : [["✗ failed", "✗"], "bad"] }
   }
 
-  /** The nodes that a fault isolates, or that are on the smaller side of its partition. */
+  /** The nodes that a fault isolates, or that are on the side of its partition with fewer servers. */
   #cutOffBy({ kind, target }: Fault): readonly string[] {
-    if (kind === "partition") return groupsOf(target)?.toSorted((a, b) => a.length - b.length)[0] ?? []
+    if (kind === "partition") {
+      const clients = new Set([...this.members.values()].flatMap(({ id, client }) => (client ? id : [])))
+      const sizeOf = (side: readonly string[]) => side.filter((id) => !clients.has(id)).length
+      return groupsOf(target)?.toSorted((a, b) => sizeOf(a) - sizeOf(b) || a.length - b.length)[0] ?? []
+    }
     if (kind === "sever") return [...this.members.values()].flatMap(({ id, region }) => (region === target ? id : []))
     return kind === "isolate" ? [target] : []
   }
 
-  /** What is wrong with a node, in capitals: DOWN, PAUSED, ISOLATED or the name of another fault. */
+  /**
+   * What is wrong with a node, in capitals: DOWN, PAUSED, ISOLATED, PARTITIONED or the name of another fault. An isolated node reaches
+   * nothing, or only its own isolated region. A partitioned one still reaches some nodes or clients.
+   */
   troubleOf(node: string): string | undefined {
     const health = this.state.health.get(node)
     if (health === "down" || health === "paused") return health.toUpperCase()
     const { id = "", region } = this.members.get(node) ?? {}
     const faults = [...this.state.faults.values()]
-    if (faults.some((fault) => this.#cutOffBy(fault).includes(id))) return "ISOLATED"
+    const cuts = faults.filter((fault) => this.#cutOffBy(fault).includes(id))
+    if (cuts.length > 0) {
+      const isAlone = [...this.members.keys()].every((other) => other === node || this.isCut(node, other))
+      return isAlone || cuts.some(({ kind }) => kind === "sever") ? "ISOLATED" : "PARTITIONED"
+    }
     const other = faults.find(({ kind, target }) =>
       kind === "degrade" ? target === region : (linkEnds(target)?.find((end) => end !== "*") ?? target) === id,
     )
-    return other && nameOfFault(other.kind).toUpperCase()
+    return (
+      other &&
+      nameOfFault(other.kind)
+        .replace(/^slow region$/, "slow")
+        .toUpperCase()
+    )
+  }
+
+  /** Names the members that a fault cuts off, if there are any. Not every board draws clients, so servers come first. */
+  #subjectOfCut(fault: Fault): string | undefined {
+    const ids = this.#cutOffBy(fault)
+    const own = [...this.members.values()].filter(({ id }) => ids.includes(id))
+    const named = (own.every(({ client }) => client) ? own : own.filter(({ client }) => !client)).map(({ id }) => id)
+    if (named.length === 0) return undefined
+    return fault.kind === "sever" && named.length > maxNamed ? fault.target : subjectOf(named)
   }
 
   #serversIn(region: string): readonly string[] {
@@ -170,17 +207,23 @@ export class Cluster implements ClusterState {
 
   readonly say = (text: string, colour: Colour = "plain"): void => {
     const { captions, micros: at } = this.state
-    if (captions.at(-1)?.text === text) return
+    if (captions.at(-1)?.text === text || text.split(/\W+/).some((word) => this.#hidden.has(word))) return
     captions.push(Object.freeze({ at, text, colour }))
     if (captions.length > maxCaptions) captions.shift()
   }
 
   /** Reports a recovery, and names the nodes that are still unavailable. It is green only if there are none. */
   #sayRecovery(text: string): void {
-    const remaining = ["DOWN", "PAUSED", "ISOLATED"].flatMap((trouble) => {
+    const { captions, micros } = this.state
+    // Several nodes can recover at one instant. Only the last caption knows which of them remain.
+    for (const [nth, { at, text: earlier }] of captions.entries())
+      if (at === micros && stillUnavailable.test(earlier))
+        captions[nth] = Object.freeze({ at, text: earlier.replace(stillUnavailable, "."), colour: "plain" })
+    const remaining = ["DOWN", "PAUSED", "ISOLATED", "PARTITIONED"].flatMap((trouble) => {
       const ids = [...this.members.values()].flatMap(({ id, name }) => (this.troubleOf(name) === trouble ? id : []))
-      const subject = ids.length > maxNamed ? `${ids.length} nodes` : listed(ids)
-      return ids.length === 0 ? [] : `${subject} ${ids.length === 1 ? "is" : "are"} still ${trouble.toLowerCase()}.`
+      return ids.length === 0
+        ? []
+        : `${subjectOf(ids)} ${ids.length === 1 ? "is" : "are"} still ${trouble.toLowerCase()}.`
     })
     this.say([text, ...remaining].join(" "), remaining.length > 0 ? "warn" : "ok")
   }
@@ -211,10 +254,10 @@ export class Cluster implements ClusterState {
       const fault = value as Fault
       if (!faultShape(fault.kind).instant) faults.set(index, fault)
       if (fault.kind === "promote") this.state.shutdownEntry = index
-      const nodes = this.#cutOffBy(fault)
-      if (nodes.length > 0)
-        this.say(`A partition cuts off ${fault.kind === "sever" ? fault.target : listed(nodes)}.`, "warn")
-      else if (!describedByNodes.includes(fault.kind)) this.say(`Fault: ${describeFault(fault)}.`, "warn")
+      if (cutsOff.includes(fault.kind)) {
+        const subject = this.#subjectOfCut(fault)
+        if (subject !== undefined) this.say(`A partition cuts off ${subject}.`, "warn")
+      } else if (!describedByNodes.includes(fault.kind)) this.say(`Fault: ${describeFault(fault)}.`, "warn")
     } else if (kind === Kind.heal) {
       const fault = value as Fault
       faults.delete(cause)
@@ -224,8 +267,9 @@ export class Cluster implements ClusterState {
         [...faults.values()].some(({ kind, at }) => kind === "partition" && at === entry.at)
       )
         return
-      if (cutsOff.includes(fault.kind)) this.#sayRecovery("The partition heals.")
-      else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
+      if (cutsOff.includes(fault.kind)) {
+        if (this.#subjectOfCut(fault) !== undefined) this.#sayRecovery("The partition heals.")
+      } else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
         this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)
     } else if (kind === Kind.calm) this.state.shutdownEntry = index
     if ((kind === Kind.fault || kind === Kind.heal) && (value as Fault).kind === "power") this.#seePower(entry)

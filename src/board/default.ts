@@ -6,6 +6,7 @@ import {
   type BoardRow,
   type Box,
   clientsBox,
+  counted,
   type LiveBoard,
   type ShownItem,
   type ShownState,
@@ -19,6 +20,8 @@ import type { Cluster, Member } from "./cluster.ts"
 export interface BaselineSurvey {
   /** The distance of each role from the clients, in requests. A role is qualified by its part. */
   readonly depths: ReadonlyMap<string, number>
+  /** For each role, the roles to which it sends requests. */
+  readonly callees: ReadonlyMap<string, ReadonlySet<string>>
   /** The roles whose nodes have reported any state. */
   readonly stateful: ReadonlySet<string>
   /** The clients that have calls in the workload. */
@@ -69,7 +72,7 @@ export const surveyOf = (scenario: Scenario, input: Input): BaselineSurvey => {
     for (const callee of callees.get(role) ?? []) if (!depths.has(callee)) depths.set(callee, depth + 1)
   const stateful = new Set(roles.filter((_, node) => pictureOf(node)?.node(node)?.holds?.length))
   const callers = new Set(input.operations.map(({ client }) => client))
-  const survey = { depths, stateful, callers, duration: scenario.script(input.seed).calmAt / 1000 }
+  const survey = { depths, callees, stateful, callers, duration: scenario.script(input.seed).calmAt / 1000 }
   surveys.set(scenario, { key, survey })
   return survey
 }
@@ -123,7 +126,19 @@ const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => b
   })
 }
 
-export const defaultBoard = (cluster: Cluster, { depths, stateful, callers, duration }: BaselineSurvey): LiveBoard => {
+/** What the box of a node without state says instead: whose requests its role serves, and which roles it calls. */
+const dutiesOf = (role: string, { callees, stateful }: BaselineSurvey): readonly BoardRow[] => {
+  const served = [...callees].flatMap(([caller, called]) => (called.has(role) ? caller : []))
+  const lines = Object.entries({ calls: [...(callees.get(role) ?? [])], serves: served }).flatMap(([verb, roles]) => {
+    const names = roles.map((each) => each.replace(/^.*\./, "").replace(/^client$/, "clients"))
+    return names.length === 0 ? [] : [[`${verb} ${names.join(", ")}`, `${verb} ${counted(names.length, "role")}`, verb]]
+  })
+  const texts = stateful.has(role) ? [["empty"]] : lines.length > 0 ? lines : [["no state to show", "–"]]
+  return texts.map((text, nth) => ({ left: [[text, "dim"]], drop: nth }))
+}
+
+export const defaultBoard = (cluster: Cluster, survey: BaselineSurvey): LiveBoard => {
+  const { depths, stateful, callers, duration } = survey
   const servers = [...cluster.members.values()].filter(({ client }) => !client)
   const hasClients = cluster.nodes("client").length > 0
   const isActive = (name: string) =>
@@ -156,7 +171,7 @@ export const defaultBoard = (cluster: Cluster, { depths, stateful, callers, dura
       }
       const state = holds.flatMap((each) => (each.items.length === 0 ? [] : rowsOf(each, isStale)))
       const lines = stateful.has(roleOf(member)) || depths.get(roleOf(member)) !== 0 ? 7 : 2
-      return { id, note: role, rows: [{ list: state, lines }] }
+      return { id, note: role, rows: [{ list: state.length > 0 ? state : dutiesOf(roleOf(member), survey), lines }] }
     }
     const groupOf = (role: string, members: readonly Member[]): Box => {
       const nodes = members.map(({ name }) => name)

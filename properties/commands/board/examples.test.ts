@@ -46,6 +46,16 @@ describe("the board of replication", () => {
     expect(text.match(/✗[←→]+n\d/g)).toEqual(["✗→n5", "✗←n4"])
   })
 
+  it.for([
+    ["partition:n1+n3+c1+c2|n2+n4+n5", { n1: "PARTITIONED", n3: "PARTITIONED" }],
+    ["partition:n1|n2+n3+n4+n5", { n1: "PARTITIONED" }],
+    ["partition:n1|n2+n3+n4+n5+c1+c2", { n1: "ISOLATED" }],
+  ] as const)("calls a node isolated only if it reaches nothing: %s", ([fault, expected]) => {
+    const [part] = at("replication/failover", 0.2, { size: { nodes: 5 }, faults: faults(`${fault}@100+1s`) }).parts
+    const troubles = part?.cluster.nodes("replica").map((node) => [node, part.cluster.troubleOf(node)])
+    expect(Object.fromEntries(troubles ?? [])).toEqual(expected)
+  })
+
   it("names the writes that a failover loses, and the state of each node in words", () => {
     const text = textOf(
       at("replication/lost-write", 3, { faults: faults("crash:n1@1900+3s,isolate:n3@2950+1s") }),
@@ -154,6 +164,19 @@ describe("a scenario with two clusters", () => {
   })
 })
 
+it.for([
+  [80, 14],
+  [75, 35],
+] as const)("the ring of a lesson fills %i×%i, and names its arcs", ([width, height]) => {
+  const boards = at("ring/three-to-four", 1.3, { design: { placement: "bare-ring" } })
+  const { marks } = layOut(boards, width, height)
+  const ring = marks.find((mark) => mark.kind === "ring") ?? expect.fail("There is no ring.")
+  const labels = marks.flatMap(
+    (mark) => (mark.kind === "text" && mark.x >= ring.x - 4 && mark.text.match(/^s\d$/)) || [],
+  )
+  expect([ring.height >= 10, labels.sort()]).toEqual([true, ["s1", "s2", "s3"]])
+})
+
 it("a card and the board show the same ring, in the same colours", { tags: "slow" }, () => {
   const steps = scriptCardInSteps(playing("ring").named("join-under-load"), 1)
   let step = steps.next()
@@ -161,6 +184,31 @@ it("a card and the board show the same ring, in the same colours", { tags: "slow
   const view = step.value?.problem.views.find((each) => each.kind === "ring") ?? expect.fail("The card has no ring.")
   const [onCard] = layOutRing(view, { x: 0, y: 0, width: 60, height: 30 })
   expect(onCard).toHaveProperty("segments", at("ring/join-under-load", 3).parts[0]?.board.columns.at(-1)?.dial?.items)
+})
+
+it.for(["cache", "cdn", "list", "web", "checkout"])(
+  "no box of a node is empty on the default board of %s",
+  (system) => {
+    const boxes = at(`${system}/storm`, 0.3).parts.flatMap(({ board }) =>
+      board.columns.flatMap(({ boxes = [] }) => boxes),
+    )
+    const empty = boxes.filter(({ id, rows }) => id !== "clients" && rows.every(({ list }) => list?.length === 0))
+    expect(empty.map(({ id }) => id)).toEqual([])
+  },
+)
+
+it("a read that has R responses and fails in its read repair says so", () => {
+  const operations = [{ id: "r", client: "c1", at: 600_000, call: { _tag: "get", key: "x", via: 0 } }]
+  const write = { id: "w", client: "c1", at: 100_000, call: { _tag: "put", key: "x", via: 0 } }
+  const given = {
+    size: { r: 1, w: 2 },
+    operations: [write, ...operations],
+    faults: faults("crash:n3@500+9s,crash:n4@500+9s"),
+  }
+  const { captions } = at("dynamo/storm", 4, given)
+  expect(captions.map(({ text }) => text)).toContain(
+    "c1's read of x fails, after read repair has waited for W = 2 copies.",
+  )
 })
 
 it("a system's own board replaces the default", () => {

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The words and numbers of the boards are true, under generated faults and designs. */
+/** The words, numbers and captions of the boards are true, under generated faults and designs. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { Boards } from "#board"
@@ -7,6 +7,7 @@ import type { Input, Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, withoutStacks } from "../../systems/play.ts"
+import { expectTrueCaption } from "./caption-checks.ts"
 import { designsOf, improvised, runUpTo } from "./frames.ts"
 import { frameOf, readings, type Seen, zoomReadings } from "./readings.ts"
 
@@ -18,7 +19,8 @@ const [maxEntries, frames] = [20_000, 25]
 
 const expectTrueBoards = (scenario: Scenario, input: Input): void => {
   const run = runUpTo(scenario, input, maxEntries)
-  const [[part], [main]] = [run.parts, Boards.of(run).parts]
+  const whole = Boards.of(run)
+  const [[part], [main]] = [run.parts, whole.parts]
   if (part === undefined || main === undefined || main.isDefault) return
   const boards = [
     { board: main, read: readings[part.system.name as keyof typeof readings] },
@@ -26,12 +28,23 @@ const expectTrueBoards = (scenario: Scenario, input: Input): void => {
   ]
   const nameOf = (node: number) => run.nodeInfos[node]?.id ?? ""
   const past: Seen[] = []
+  /** Checks the captions of the present moment. Of those that differ only in numbers above 9, it takes the first. */
+  const checked = new Set<string>()
+  const checkCaptions = (now: number) => {
+    for (const { board } of boards)
+      for (const { at, text } of board.cluster.state.captions) {
+        const key = at === now && `${board.title} ${text.replace(/\d\d+/g, "")}`
+        if (key && !checked.has(key)) expectTrueCaption(text, () => frameOf(board, past, part), whole, board)
+        if (key) checked.add(key)
+      }
+  }
   for (let nth = 1; nth <= frames; nth++) {
     const { at } = run.trace.entry(Math.floor((nth * run.trace.length) / frames) - 1)
     for (const end = run.trace.since(at + 1); past.length < end; ) {
       const entry = run.trace.entry(past.length)
       past.push({ ...entry, node: nameOf(entry.node), peer: nameOf(entry.peer) })
       for (const { board } of boards) board.see(entry)
+      if (past.length === end || run.trace.entry(past.length).at > entry.at) checkCaptions(entry.at)
     }
     for (const { board, read } of boards) {
       const frame = frameOf(board, past, part)
@@ -48,6 +61,7 @@ const expectTrueBoards = (scenario: Scenario, input: Input): void => {
 }
 
 it.for([
+  "replication/failover",
   "ring/join-under-load",
   "dynamo/sloppy-quorum",
   "queue/broker-crash",
@@ -74,9 +88,15 @@ it.for([
   ["the effects on a lost disk are not done", "queue/broker-crash", "wipe:db@900+100"],
   ["a view can be ahead of a lost log", "projection/rebuild-live", "wipe:store@1500+100"],
   ["the queue of the cluster needs a majority", "cluster/shard-joins", "crash:b1@1s+4s,crash:b2@1s+4s"],
+  ["the events after a gap are counted", "projection/storm", "none"],
   ["each consumer group has its own copy of a message", "queue/storm", "none"],
   ["a record is stale if its region is partitioned", "geodns/region-lost", "isolate:us-east@20s+60s"],
   ["a view has one backlog, and a group one leader", "cluster/shard-joins", "sever:us-east@1s+2s"],
+  [
+    "a spare shard has no election, and an order waits for a view only if all others have it",
+    "cluster/region-lost",
+    "power:eu-west@1s+3s",
+  ],
 ] as const)("%s", { tags: "slow" }, ([, name, given]) => {
   expectTrueBoards(named(name), { ...named(name).script(1), faults: given === "none" ? [] : faults(given) })
 })

@@ -63,7 +63,7 @@ export const frameOf = ({ board, cluster }: PartBoard, past: readonly Seen[], { 
     },
   }
 }
-type Frame = ReturnType<typeof frameOf>
+export type Frame = ReturnType<typeof frameOf>
 
 /** A node that is shown as the leader has won the latest epoch of its group, and has not voted in a later one. */
 const expectLeads = ({ facts, all }: Frame, node: string): void => {
@@ -223,7 +223,11 @@ const queue = (frame: Frame): void => {
 const projection = ({ board, text, term, nodes, saved }: Frame): void => {
   const views = [...nodes("projection"), ...nodes("view")]
   const { length } = saved(nodes("store")[0] ?? views[0] ?? "", "store").filter(({ _tag }) => _tag === "EventAppended")
-  expect(stated(text("store"), /^(\d+) events?$/), "the log").toBe(length)
+  expect(stated(text("store"), /^(\d+) (?:events?$|published)/), "the log").toBe(length)
+  const store = text("store").split("\n")
+  expect(stated(text("store"), /published, (\d+) held back$/), "the events after a gap").toBe(
+    store.filter((line) => Number(/^ (\d+) (?! ?gap)/.exec(line)?.[1]) > length).length,
+  )
   for (const view of views) {
     const own = saved(view, view).filter((fact) => fact.view === view)
     const start = own.findLastIndex(({ _tag, emptied }) => _tag === "Switched" || _tag === "Lost" || emptied)
@@ -308,10 +312,16 @@ const cluster = (frame: Frame): void => {
     const absent = confirmed.filter((id) => !new RegExp(`\\b${id}\\b`).test(pages))
     if (!/not in a shard|twice/.test(text(view)))
       expect(text(view), view).toContain(absent.length > 0 ? `\n${absent.length} behind` : "up to date")
-    expect([0, absent.length], `waiting for ${view}`).toContain(term(new RegExp(`for ${view}$`)))
     return absent
   })
   expect(term(/all views/), "in all views").toBe(confirmed.length - new Set(lacking.flat()).size)
+  const awaited = board.tally.terms.flatMap(({ label }) => longest(label).match(/(?<=^waiting for .*)p\d/g) ?? [])
+  const lackedByOthers = new Set(nodes("view").flatMap((view, nth) => (awaited.includes(view) ? [] : lacking[nth])))
+  expect(term(/waiting/), "orders that only the awaited views lack").toBeLessThanOrEqual(
+    new Set(lacking.flat()).size - lackedByOthers.size,
+  )
+  if (nodes("view").every((view) => isUp(view) !== awaited.includes(view)))
+    expect(term(/queue|outbox|unpublished/), "orders that a running view lacks").toBe(lackedByOthers.size)
   if (term(/waiting/) === 0) expect(stated(text(), /^outbox (\d+)/), "the outboxes").toBeLessThanOrEqual(term(/outbox/))
 }
 

@@ -72,18 +72,28 @@ describe("the tasks of a speaker", { tags: "slow" }, () => {
   it("Raft: of the writes on both sides of a partition, that of the majority survives", () => {
     const speaker = new Speaker("replication").presses("d right right enter")
     speaker.presses("| right down right down down down down right")
-    speaker.sees(/│ n1 +replica, the leader/)
+    speaker.sees(/│ n1 +replica, leads now/)
     speaker.presses("enter w").sees(/n1 → n2 +sends entry 2/)
     speaker
       .selects("n3")
       .presses("w")
       .sees(/my2 +c2: write a ✔/)
     speaker.sees(/my1 +c1: write a ✗/)
-    speaker.presses("h").sees(/deletes/)
+    speaker.presses("h").sees(/deletes my1 from index 2 on/)
     speaker.presses("g").sees(/read a ✔ my2/)
     const { input, verdict } = speaker.quits()
     expect(input.faults.map(({ target }) => target)).toEqual(["n3+n4+n5+c2|n1+n2+c1"])
     expect(verdict).not.toBe("violated")
+  })
+
+  it("Dynamo: a write that fails in its read phase says so", () => {
+    const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("right enter")
+    expect(speaker.screen).toMatch(/dynamo\/storm +r=3/)
+    speaker
+      .selects("n2")
+      .presses("x down w")
+      .sees(/write of x fails, because it must first read x from R = 3/)
+    expect(speaker.screen).toMatch(/dynamo\/storm +r=3/)
   })
 
   it("Dynamo: a read is stale with R = 1, and fresh with R = 2", () => {
@@ -123,6 +133,7 @@ describe("the tasks of a speaker", { tags: "slow" }, () => {
     const worker = speaker.sees(/→ (w\d) +my1 for g\d, attempt 1/)
     speaker.presses("space").selects(worker).presses("x space")
     expect(speaker.sees(/→ (w\d) +my1 for g\d, attempt 2/)).not.toBe(worker)
+    speaker.sees(/Message 1 for g\d is delivered again, to w\d/)
     expect(speaker.quits().verdict).not.toBe("violated")
   })
 
@@ -138,6 +149,14 @@ describe("the tasks of a speaker", { tags: "slow" }, () => {
 })
 
 describe("a quiet session", () => {
+  it("replays the time between two actions in a few seconds, however long the user has waited", () => {
+    const controller = wait(press(new Speaker("dynamo").controller, "x"), 10_000)
+    press(controller, "h").redesign({ r: "3" })
+    let frames = 0
+    for (; controller.session.mode === "working" || controller.session.at < 10_000_000; frames++) controller.frame(100)
+    expect(frames).toBeLessThan(60)
+  })
+
   it("has calls only while its traffic is on, and a short token however many they are", () => {
     const { controller } = new Speaker("replication")
     for (const key of ["space", "t", "w", "t"]) wait(press(controller, key), 3000)
@@ -190,12 +209,14 @@ describe("a quiet session", () => {
     ["replication", "d 9 enter", "it must be from 3 to 5."],
     ["dynamo", "d down down 4 enter", "R and W cannot exceed N"],
     ["ring", "e w 9 9 enter", "key must be from 0 to"],
-    ["ring", "d / = j u m p enter m enter", "shards join and leave only at the end of the list."],
+    ["ring", "d / = j u m p enter m enter", "jump hashing numbers its shards without gaps."],
     ["queue", "g", "queue has no call to read with."],
     ["register", "m", "register has a fixed set of nodes."],
   ])("%s says why `%s` is impossible", (system, keys, reason) => {
     const speaker = new Speaker(system).presses(keys)
     expect(speaker.screen).toContain(reason)
+    // A paused screen keeps the reason until the next key.
+    if (!speaker.controller.session.playing) expect(textOf(settle(speaker.controller), 80, 24)).toContain(reason)
     expect(speaker.controller.session.run.input.operations).toEqual([])
   })
 

@@ -14,7 +14,7 @@ import { scenarios } from "#scenarios"
 import { Session } from "../../../src/ui/session/session.ts"
 import { runs } from "../../support/thorough/scale.ts"
 import { openPty } from "../../tools/pty.ts"
-import { lasts } from "./scenes.ts"
+import { lasts, openScenario, press, settle, textOf } from "./scenes.ts"
 
 const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
 const invariant = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
@@ -55,6 +55,39 @@ describe("x on the primary", () => {
 })
 
 describe("the first minute", () => {
+  /** Presses x on a region at a time in microseconds, and follows the instructions on the screen until none is lost. */
+  const follow = (at: number, downs: number): void => {
+    const controller = openScenario("cluster/first-minute", { lasts: 20_000_000 })
+    const screen = () => textOf(settle(controller), 80, 24).replace(/\s+/g, " ")
+    controller.session.playing = true
+    controller.session.pass(Math.max(0, at - controller.session.at), Number.POSITIVE_INFINITY)
+    controller.seek(at)
+    press(controller, ...Array<string>(downs).fill("down"))
+    expect(screen()).toContain(`take out ${controller.focus.region}.`)
+    press(controller, "x")
+    controller.session.playing = true
+    if (screen().includes("No confirmed order is lost so far.")) {
+      expect([controller.session.violations, screen()]).toEqual([
+        [],
+        expect.stringMatching(/ 0 lost.*Press r .* then x/),
+      ])
+      press(controller, "r", "x")
+    }
+    expect(screen()).toMatch(/loses \d+ confirmed order/)
+    press(controller, "enter")
+    expect(screen()).toMatch(/ack=quorum.* 0 lost.*is DOWN.*so none is lost. Press 1 to 5/)
+  }
+
+  it("loses an order, or says how to, whenever and wherever x is pressed", async () => {
+    await fc.assert(fc.property(fc.noShrink(fc.integer({ min: 1, max: 8_000_000 })), fc.nat(2), follow), {
+      numRuns: runs(2),
+      examples: [
+        [1_500_000, 1],
+        [7_130_000, 0],
+      ],
+    })
+  })
+
   it("leads from a running cluster to a replay token, in a real terminal", async () => {
     using screen = openPty([process.execPath, bin], { columns: 120, rows: 40 })
     await screen.until("Press x to take out us-east.")

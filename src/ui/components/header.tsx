@@ -7,10 +7,19 @@ import type { ColourRole } from "../terminal/theme.ts"
 import { Cell, Chip, Row, Span } from "./text.tsx"
 
 /** Returns alternatives for the verdict, longest first, and its colour. */
-const verdictOf = ({ statuses, mode }: SceneProps["scene"]): readonly [texts: readonly string[], tone: ColourRole] => {
+const verdictOf = ({
+  statuses,
+  mode,
+  view,
+}: SceneProps["scene"]): readonly [texts: readonly string[], tone: ColourRole] => {
   const [first, ...others] = statuses.filter(({ state }) => state === "broken")
-  const more = others.length === 0 ? "" : ` +${others.length}`
-  if (first !== undefined) return [[`✗ ${first.name} is violated${more}`, `✗ ${first.name}${more}`], "bad"]
+  const [more, plus] = others.length === 0 ? ["is", ""] : [`and ${others.length} more are`, ` +${others.length}`]
+  if (first !== undefined) return [[`✗ ${first.name} ${more} violated`, `✗ ${first.name}${plus}`], "bad"]
+  // A tally can count a loss long before the invariant about it is decided.
+  const isDamaged = view.boards.parts.some(({ board }) =>
+    board.tally.terms.some((term) => term.explains && term.count > 0),
+  )
+  if (isDamaged && mode !== "over") return [["… no verdict yet"], "warn"]
   if (!statuses.some(({ state }) => state === "holds")) return [["… not checked yet"], "dim"]
   // Before the end, a violation may be only one step away.
   return [mode === "over" ? ["✔ invariants hold", "✔ holds"] : ["✔ holds so far", "✔ so far"], "ok"]

@@ -40,12 +40,15 @@ export const sameDesign = (left: Design, right: Design): boolean => differingCho
 export const differingChoices = ([first = {}, ...others]: readonly Design[]): readonly string[] =>
   Object.keys(first).filter((choice) => others.some((design) => design[choice] !== first[choice]))
 
-const defaultDesign = ({ parts }: Scenario): Design =>
-  Object.fromEntries(
-    Object.entries(parts).flatMap(([as, { system }]) =>
+/** The default choices of a scenario's systems, with the scenario's own parameters. */
+const defaultDesign = (scenario: Scenario): Design => ({
+  ...settingsOf(scenario, scenario.script(1)),
+  ...Object.fromEntries(
+    Object.entries(scenario.parts).flatMap(([as, { system }]) =>
       Object.entries(system.designs).map(([choice, { default: value }]) => [inPart(as, choice), value]),
     ),
-  )
+  ),
+})
 
 /** Returns the choices that distinguish the designs. A single design is compared with the defaults. */
 const distinguishingChoices = memoized(

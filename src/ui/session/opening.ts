@@ -35,7 +35,7 @@ export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => (
   opening: {
     at: quietOpening,
     question:
-      "Send a request with w, g or e, or start background traffic with t. Change the members with m, or split the network with |.",
+      "Press e to choose a request, or t to start background traffic. Change the members with m, or split the network with |.",
   },
 })
 

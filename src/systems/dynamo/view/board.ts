@@ -48,7 +48,10 @@ export const board: BoardSpec = (watch) => {
   const doubts = keep(new Map<string, Set<string>>())
   /** For each client: its latest write, the result of its latest call, and what that call must see. */
   const clients = keep(
-    new Map<string, { write?: string; result?: BoardRow; since?: number; required?: readonly Write[] }>(),
+    new Map<
+      string,
+      { isUpdate?: boolean; write?: string; result?: BoardRow; since?: number; required?: readonly Write[] }
+    >(),
   )
 
   /** Whether some values lack an acknowledged write, or include one that was obsolete at a time. */
@@ -71,8 +74,8 @@ export const board: BoardSpec = (watch) => {
     if (Object.keys(row.vector).length > 0) hinted.add(`${node} ${owner} ${key}`)
     else if (hinted.delete(`${node} ${owner} ${key}`)) say(`${node} hands its hint for ${key} over to ${owner}.`, "ok")
   })
-  on(calls(Calls), ({ call: { key } }, { node, time }) => {
-    clients.set(node, { since: time, required: writes.current(key) })
+  on(calls(Calls), ({ call: { _tag, key } }, { node, time }) => {
+    clients.set(node, { isUpdate: _tag !== "get", since: time, required: writes.current(key) })
   })
   on(facts(Writing), (write, { node }) => void Object.assign(entryOf(clients, node, {}), { write: formatWrite(write) }))
   on(sentRequests(NodeRpcs, "hint"), ({ request: { key, owner } }, { node }) => {
@@ -86,7 +89,13 @@ export const board: BoardSpec = (watch) => {
       const isSent = client.write !== undefined
       const how = isSent ? "in doubt" : "failed"
       client.result = { left: [[[`${what} of ${key} ${how}`, `${what} ${how}`], "bad", "bold"]] }
-      say(`${node}'s ${what} of ${key} ${isSent ? "is not acknowledged, but may still take effect" : "fails"}.`, "warn")
+      const phase = quorums.get(node)?.isWritingBack
+        ? `, after read repair has waited for W = ${w} copies`
+        : client.isUpdate
+          ? `, because it must first read ${key} from R = ${r} owners`
+          : ""
+      const outcome = isSent ? "is not acknowledged, but may still take effect" : `fails${phase}`
+      say(`${node}'s ${what} of ${key} ${outcome}.`, "warn")
     } else if (Array.isArray(outcome.value)) {
       const text = formatValues(key, outcome.value)
       const isWrong = isStale(outcome.value, client.required ?? [], client.since)
@@ -153,9 +162,21 @@ export const board: BoardSpec = (watch) => {
     const clientBox = (id: string): Box => {
       const quorum = quorums.get(id)
       if (quorum === undefined) return { id, rows: [{ left: [["no call yet", "dim"]] }, {}, { drop: 1 }, { drop: 2 }] }
-      const { kind, key, coordinator, size, members } = quorum
+      const { kind, key, coordinator, size, members, isWritingBack } = quorum
       const { status } = cluster.client(id)
-      const pending: BoardRow = { left: [[`${kind}s ${key}`]], right: status[1] === "warn" ? [status] : [] }
+      const { isUpdate, result } = clients.get(id) ?? {}
+      // An update first reads the versions that it replaces.
+      const isFirstPhase = isUpdate === true && kind === "read"
+      const action = isFirstPhase ? [`reads ${key} to update it`, `reads ${key} first`] : `${kind}s ${key}`
+      const isCutOff = !cluster.isUp(coordinator) || cluster.isCut(id, coordinator) || cluster.isCut(coordinator, id)
+      const isAwaited = !result?.right
+      const route: TextSpan =
+        isAwaited && isWritingBack
+          ? [[`read repair needs W = ${w}`, `repair: W = ${w}`], "warn"]
+          : isAwaited && isCutOff
+            ? [[`${coordinator} is unreachable`, `via ${coordinator} ✗`], "warn"]
+            : [[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]
+      const pending: BoardRow = { left: [[action]], right: status[1] === "warn" ? [status] : [] }
       const votes = `${members.size} of ${kind === "read" ? "R" : "W"} = ${size}`
       const others = owners.get(key)?.filter((node) => !members.has(node)) ?? []
       const cells = [...members, ...others].map((node): BoardCell => {
@@ -165,15 +186,15 @@ export const board: BoardSpec = (watch) => {
       return {
         id,
         rows: [
-          clients.get(id)?.result ?? pending,
+          result ?? pending,
           {
             left: [
-              [["quorum: ", ""], "dim"],
+              [isFirstPhase ? ["its read: ", ""] : ["quorum: ", ""], "dim"],
               [votes, members.size < size ? "warn" : "ok"],
             ],
           },
           { cells, drop: 1 },
-          { left: [[[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]], drop: 2 },
+          { left: [route], drop: 2 },
         ],
       }
     }

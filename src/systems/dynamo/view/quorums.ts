@@ -1,6 +1,7 @@
 /** Follows the latest request of each client to its coordinator, and from there to the replicas. */
-import { type BoardWatch, deliveries, isFailed, sends, traceEntries } from "#kit"
+import { type BoardWatch, calls, deliveries, isFailed, sends, traceEntries } from "#kit"
 import { Kind } from "#world"
+import { Calls } from "../messages.ts"
 
 export interface Quorum {
   readonly kind: "read" | "write"
@@ -10,6 +11,8 @@ export interface Quorum {
   readonly size: number
   /** The nodes whose responses the coordinator has counted, including itself. It has at most `size`. */
   readonly members: Set<string>
+  /** Whether any attempt of the read has had to write its result back to W owners. */
+  isWritingBack: boolean
   /** The trace entries of the request and of the messages that follow from it. */
   readonly entries: Set<number>
 }
@@ -27,8 +30,11 @@ export const observeQuorums = ({ on, keep, parameters, design }: BoardWatch): Re
     const { _tag: kind, payload } = (message ?? {}) as Request
     if (kind !== "read" && kind !== "write") return
     const size = (kind === "read" ? parameters.r : parameters.w) ?? 1
-    quorums.set(node, { kind, key: payload.key, coordinator, size, members: new Set(), entries: new Set([entry]) })
+    const isWritingBack = kind === "read" && quorums.get(node)?.isWritingBack === true
+    const [members, entries] = [new Set<string>(), new Set([entry])]
+    quorums.set(node, { kind, key: payload.key, coordinator, size, members, entries, isWritingBack })
   })
+  on(calls(Calls), (_, { node }) => void Object.assign(quorums.get(node) ?? {}, { isWritingBack: false }))
   on(traceEntries(Kind.send, Kind.deliver), ({ kind, index, cause, value }, { node }) => {
     const quorum = quorumAt(cause)
     if (quorum === undefined) return
@@ -36,9 +42,10 @@ export const observeQuorums = ({ on, keep, parameters, design }: BoardWatch): Re
     const isOwnSend = isOwn && kind === Kind.send
     // A coordinator reads its own row at once. It sends nothing for a write until its own disk has the row.
     if (isOwnSend || (isOwn && quorum.kind === "read")) count(quorum, node)
-    const isFollowed = isOwnSend
-      ? counting[quorum.kind].includes((value as Request | null)?._tag ?? "")
-      : !isFailed(value)
+    const tag = (value as Request | null)?._tag ?? ""
+    if (isOwnSend && quorum.kind === "read" && tag === "store")
+      quorum.isWritingBack = design["read-repair"] === "blocking"
+    const isFollowed = isOwnSend ? counting[quorum.kind].includes(tag) : !isFailed(value)
     if (isFollowed) quorum.entries.add(index)
   })
   on(deliveries, ({ from }, { node, entry }) => {
