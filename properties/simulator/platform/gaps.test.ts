@@ -4,6 +4,7 @@ import { execFile } from "node:child_process"
 import { readdirSync } from "node:fs"
 import { join } from "node:path"
 import { promisify } from "node:util"
+import { Worker } from "node:worker_threads"
 import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
 import { formatPass, formatRun } from "#report"
@@ -166,6 +167,7 @@ describe("the real machine", () => {
     `require("inspector").open(0)`,
     `process.execve("/usr/bin/touch", ["touch", file])`,
     `process._kill(0, 0)`,
+    `new (Function("return process")().getBuiltinModule("worker_threads").Worker.prototype.constructor)("", { eval: true })`,
     `new (require("tty").WriteStream)(1)`,
     `net._createServerHandle("127.0.0.1", 0, 4)`,
     `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`,
@@ -179,6 +181,11 @@ describe("the real machine", () => {
   it("is not reached by a promisified function of a program that is a function", async () => {
     const { defect } = await simulate({ idle: () => {} }, () => promisify(execFile)("true"))
     expect(defect).toMatch(/^c1 used spawn of node:child_process/)
+  })
+
+  it("is not reached by the constructor of a class's prototype", async () => {
+    const start = () => Reflect.construct(Worker.prototype.constructor, ["", { eval: true }]).threadId
+    expect((await simulate({ idle: () => {} }, start)).defect).toMatch(/^c1 used constructor of node:worker_threads/)
   })
 
   it("has no module for a path of the simulated disk", async () => {

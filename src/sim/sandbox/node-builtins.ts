@@ -76,6 +76,7 @@ export const ioMethods: Readonly<Record<string, Readonly<Record<string, readonly
   net: { Server: ["listen", "_listen2"], Socket: ["connect"] },
   // The promisified `execFile` calls no exported function.
   child_process: { ChildProcess: ["spawn"] },
+  worker_threads: { Worker: ["constructor"] },
   dgram: { Socket: ["bind", "connect", "send"] },
   sqlite: { DatabaseSync: ["exec", "prepare"] },
 }
@@ -312,6 +313,8 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     // `node:domain` passes null whenever a domain has no listener for errors.
     setUncaughtExceptionCaptureCallback: (_, [callback], { refuse }) =>
       void (callback && refuse("process.setUncaughtExceptionCaptureCallback", "listen for uncaughtException")),
+    // A plain Node program gets its own modules, also through the `process` that `eval` sees.
+    getBuiltinModule: (real, [name]) => real(name as never),
     _rawDebug: (_, args) => console.error(...args),
     nextTick: (_, [task, ...args]) => process.nextTick(task as () => void, ...args),
     hrtime: standalone(hrtime),
