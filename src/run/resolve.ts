@@ -84,6 +84,9 @@ export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, 
     workers: parts.flatMap(({ system, nodes }) => (system.hasWork === true ? nodes.map(({ id }) => id) : [])),
     usesTcp: usesTcp(scenario),
     diskless: nodes.flatMap(({ id, server }) => (server === undefined ? [] : id)),
+    programs: parts.flatMap(({ system, nodes }) =>
+      nodes.flatMap(({ id, server }) => (system.needsPromises && !server ? id : [])),
+    ),
     evicting: nodes.flatMap(({ id, server }) => (server?.evicts ? id : [])),
     promotable: nodes.flatMap(({ id, server }) => (server?.promotable ? id : [])),
   }

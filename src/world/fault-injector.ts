@@ -148,6 +148,9 @@ export class FaultInjector {
         node.disk.wipe()
         node.replaced = true
         return () => this.#lifecycle.up(node)
+      case "kill":
+        this.#lifecycle.kill(node, fault, new Cause(salt, entry))
+        return () => this.#lifecycle.up(node)
       case "stop":
         this.#lifecycle.stop(node, entry)
         return () => this.#lifecycle.up(node)

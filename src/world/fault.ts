@@ -89,6 +89,7 @@ export const faultKinds = {
     modes: powerLoss,
     instant: true,
   }),
+  kill: shape("node", "amnesia", "node", "only the process dies, files are kept", { modes: ["reset", "close"] }),
   pause: shape("node", "absence", "node", "the process freezes, like a GC pause"),
   stop: shape("node", "absence", "node", "the node stops cleanly, then restarts"),
   upgrade: shape("node", "absence", "nodes", "nodes restart one at a time", planned),

@@ -19,6 +19,7 @@ const world = {
   regions: ["east", "west"],
   workers: ["n1", "n2", "n3"],
   diskless: [],
+  programs: ["n1", "n2", "n3"],
   evicting: ["n1", "n2", "n3"],
   promotable: ["n1", "n2", "n3"],
   usesTcp: true,

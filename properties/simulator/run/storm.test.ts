@@ -109,6 +109,7 @@ describe("a storm", () => {
         !targetsOneMessage(kind) &&
         kind !== "slow-cpu" &&
         kind !== "reset" &&
+        kind !== "kill" &&
         kind !== "evict" &&
         kind !== "promote" &&
         (faultShape(kind).class !== "damage" || damages.includes(kind)),

@@ -23,6 +23,7 @@ export interface Health {
 /** These faults stop a node or a link completely. The others only degrade it. */
 const outages: readonly FaultKind[] = [
   "crash",
+  "kill",
   "stop",
   "pause",
   "power",

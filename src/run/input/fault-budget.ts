@@ -70,6 +70,7 @@ const unavailableNodes = (fault: Fault, part: ResolvedPart): readonly string[] =
     case "isolate":
     case "crash":
     case "bounce":
+    case "kill":
     case "pause":
     case "stop":
     case "full":
@@ -128,7 +129,7 @@ const damagesIn = ({ nodes }: ResolvedPart, faults: readonly Fault[]): readonly 
   faults.filter((fault) => isDamage(fault) && nodes.some(({ id }) => id === fault.target))
 
 /** The kinds of faults that end a node's process. */
-const endingKinds = new Set<FaultKind>(["crash", "bounce", "stop", "upgrade", "wipe", "power"])
+const endingKinds = new Set<FaultKind>(["crash", "bounce", "kill", "stop", "upgrade", "wipe", "power"])
 
 /** Whether a fault ends the process of a node that is declared with `crashes: false`. */
 export const endsExemptNode = ({ nodes }: ResolvedPart, { kind, target }: Fault): boolean =>

@@ -30,16 +30,19 @@ export interface FaultTargets {
   readonly usesTcp: boolean
   /** The nodes whose data is not on the simulated disk, because they are real servers. */
   readonly diskless: readonly string[]
+  /** The nodes that run plain Node programs. Only these are valid targets of `kill`. */
+  readonly programs: readonly string[]
   /** The nodes whose options allow `evict`, and `promote`. */
   readonly evicting: readonly string[]
   readonly promotable: readonly string[]
 }
 
-/** The nodes whose options allow a kind of fault, or undefined if that kind needs no option. */
+/** The nodes to which a kind of fault applies, or undefined if that kind needs no special node. */
 export const nodesAllowing = (
   kind: FaultKind,
-  { evicting, promotable }: FaultTargets,
-): readonly string[] | undefined => (kind === "evict" ? evicting : kind === "promote" ? promotable : undefined)
+  { programs, evicting, promotable }: FaultTargets,
+): readonly string[] | undefined =>
+  kind === "kill" ? programs : kind === "evict" ? evicting : kind === "promote" ? promotable : undefined
 
 const units = [
   ["m", 60_000_000],
@@ -312,6 +315,9 @@ export const checkFault = (fault: Fault, world: FaultTargets): string | undefine
   }
   if ((family === "disk" || fault.kind === "wipe") && world.diskless.includes(fault.target)) {
     return `${fault.target} is a real server without a simulated disk, ${where}; use crash or pause instead`
+  }
+  if (fault.kind === "kill" && !world.programs.includes(fault.target)) {
+    return `${fault.target} is not a plain Node program, ${where}; use crash:${fault.target}=kept, which also keeps its files`
   }
   if (fault.kind === "evict" && !world.evicting.includes(fault.target)) {
     return `${fault.target} does not evict keys, ${where}; define it as redis({ evicts: "allkeys" }) or redis({ evicts: "volatile" })`

@@ -134,6 +134,7 @@ const stormKinds = allKinds.filter((kind) => !targetsOneMessage(kind))
 const kindWeights: Partial<Record<FaultKind, number>> = {
   partition: 6,
   crash: 4,
+  kill: 4,
   pause: 2,
   isolate: 2,
   reset: 6,

@@ -14,6 +14,7 @@ const faultLabels: Readonly<Record<string, string>> = {
   late: "late message",
   twice: "duplicated message",
   bounce: "restart",
+  kill: "process kill",
   stop: "graceful stop",
   upgrade: "rolling restart",
   "slow-cpu": "slow CPU",

@@ -25,7 +25,7 @@ export class FaultActions {
     const health = session.view.healthOf(this.#controller.selected)
     if (kind === "crash" && (health === "down" || health === "stopping")) {
       const ids = session.view.activeFaults.flatMap(({ fault: { kind, target, id } }) =>
-        (kind === "crash" || kind === "stop" || kind === "wipe") && target === node.id ? id : [],
+        ["crash", "kill", "stop", "wipe"].includes(kind) && target === node.id ? id : [],
       )
       const { gone = false, bootedAt = 0 } = session.run.world.directory.node(node.id) ?? {}
       if (ids.length > 0) this.heal(ids)

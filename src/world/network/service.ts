@@ -49,6 +49,8 @@ export interface TcpStack {
   readonly countTo: (peer: string) => number
   /** Ends this side of all connections to a node with `ECONNRESET`, without notifying that node. */
   readonly reset: (peer: string, cause: Cause) => void
+  /** Notifies all peers that the process has died: with resets, or else with the end of the stream wherever no data is unread. */
+  readonly abandon: (resets: boolean) => void
   /** Whether the stack responds to a message by itself, and so also while the process is paused. */
   readonly respondsTo: (message: unknown) => boolean
   /** The response to a message, if any, while the process has exited but the machine is still running. */

@@ -1,4 +1,4 @@
-/** The lifecycle of nodes: boot, crash, clean stop, pause, and restart after a failure. */
+/** The lifecycle of nodes: boot, crash, kill, clean stop, pause, and restart after a failure. */
 import { Cause, hashPair, hashText, Kind, RandomStream } from "#sim"
 import { type Fault, faultShape } from "../fault.ts"
 import type { Transport } from "../network/transport.ts"
@@ -66,6 +66,19 @@ export class NodeLifecycle {
   up(node: Node): void {
     node.downs--
     if (node.downs === 0) this.boot(node)
+  }
+
+  /** Ends a process at once, as SIGKILL does, and keeps it down until there is a matching call of `up`. Its machine keeps running. */
+  kill(node: Node, fault: Fault, cause: Cause): void {
+    node.downs++
+    const { incarnation } = node
+    if (incarnation === undefined) return
+    const { simulation } = this.#world
+    const before = simulation.ambientCause
+    simulation.ambientCause = cause
+    simulation.runAs(incarnation.process, () => incarnation.tcp?.abandon(fault.mode !== "close"))
+    simulation.ambientCause = before
+    this.#exit(node, incarnation, cause.parent)
   }
 
   /** Stops a node cleanly: interrupts its program, and kills it if it is still running after the grace period. */

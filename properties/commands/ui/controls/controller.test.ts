@@ -156,9 +156,9 @@ describe("fault keys", () => {
       "crash,isolate,pause,partition,latency,loss,slow disk,region outage,more…,link…",
     )
     const all = menu(press(controller, "m"))
-    // Single-message faults need an intercepted message, slow-cpu needs a node that does CPU work, reset needs TCP, and the last two a real server.
+    // Single-message faults need an intercepted message, slow-cpu needs a node that does CPU work, reset needs TCP, kill a Node program, and the last two a real server.
     const kinds = (Object.keys(faultKinds) as FaultKind[]).filter(
-      (kind) => !targetsOneMessage(kind) && !["slow-cpu", "reset", "evict", "promote"].includes(kind),
+      (kind) => !targetsOneMessage(kind) && !["slow-cpu", "reset", "kill", "evict", "promote"].includes(kind),
     )
     expect(new Set(all.items.map(({ label, key, description }) => [label, key, description]))).toEqual(
       new Set(kinds.map((kind) => [nameOfFault(kind), faultKeys[kind], faultKinds[kind].description])),
