@@ -99,7 +99,7 @@ describe("a program", () => {
     `if (require("optional").code !== "ERR_DLOPEN_DISABLED") throw new Error("another code")`,
     `import "optional/esm.mjs"`,
     `try { process.dlopen(module, "fast.node") } catch {}`,
-    `process.on("uncaughtException", () => {}); require("native")`,
+    `process.on("uncaughtException", () => setInterval(() => {}, 1000)); require("native")`,
   ])("continues if it has a fallback: %s", async (server) => {
     expect(await outcomeOf(server)).toEqual({ warnings: [expect.stringContaining("the native addon")] })
   })

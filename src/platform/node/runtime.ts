@@ -187,8 +187,14 @@ export class Runtime implements NodeRuntime {
   readonly env: Record<string, string | undefined>
   readonly activeHandles: NodeRuntime["activeHandles"] = new Set()
   readonly gaps: Gaps
+  /** A client's event loop is empty between its calls, so only a server exits because of that. */
+  isServer = false
   #hasExited = false
-  /** After SIGTERM, the process exits once its event loop is empty. `ending` means that it has emitted `beforeExit`. */
+  /** The last uncaught error that a listener has received. An exit after it is a crash, which the listener has only logged or delayed. */
+  #uncaught: { readonly error: unknown; isFatal?: true } | undefined
+  /** Whether another process has sent SIGTERM. */
+  #isStopping = false
+  /** After SIGTERM or an uncaught error, the process exits once its event loop is empty. `ending` means that it has emitted `beforeExit`. */
   #shutdown: "none" | "draining" | "ending" = "none"
   #isCheckQueued = false
   readonly #onExit: (code: number) => void
@@ -405,7 +411,9 @@ export class Runtime implements NodeRuntime {
   }
 
   handles(error: unknown, promise?: Promise<unknown>): boolean {
-    if (this.#hasExited) return true
+    if (this.#hasExited) return this.#uncaught?.isFatal !== true
+    this.#uncaught = { error }
+    if (this.isServer) this.#drain()
     this.gaps.onUncaught(error)
     if (promise !== undefined && this.#events.listenerCount("unhandledRejection") > 0) {
       // In a tick, an error that the listener throws is an uncaught exception, as in Node.
@@ -424,13 +432,22 @@ export class Runtime implements NodeRuntime {
     return false
   }
 
-  /** Delivers a signal. Without a listener, most signals end the process. */
+  #drain(): void {
+    this.#shutdown = "draining"
+    this.#checkLoopSoon()
+  }
+
+  /** Delivers a signal from another process. The exit that it causes has nothing to do with an earlier error. */
   signal(name: NodeJS.Signals): void {
+    this.#isStopping ||= name === "SIGTERM"
+    if (name === "SIGTERM" || this.#isFatal(name)) this.#uncaught = undefined
+    this.#raise(name)
+  }
+
+  /** Without a listener, most signals end the process. */
+  #raise(name: NodeJS.Signals): void {
     if (this.#isFatal(name)) this.#exit(128 + constants.signals[name], "by-signal")
-    if (name === "SIGTERM") {
-      this.#shutdown = "draining"
-      this.#checkLoopSoon()
-    }
+    if (name === "SIGTERM") this.#drain()
     this.#emit(name, name)
   }
 
@@ -462,8 +479,8 @@ export class Runtime implements NodeRuntime {
     if (name === "SIGSTOP") refuse("the signal SIGSTOP", "inject a pause fault")
     if (target === undefined) throw systemError("kill", "ESRCH")
     if (name === undefined) return true
-    if (target === this && this.#isFatal(name)) this.signal(name)
-    else target.os.dispatch(() => target.signal(name))
+    if (target === this && this.#isFatal(name)) this.#raise(name)
+    else target.os.dispatch(() => (target === this ? this.#raise(name) : target.signal(name)))
     return true
   }
 
@@ -475,13 +492,22 @@ export class Runtime implements NodeRuntime {
   #exit(code: number, how?: "by-signal"): never {
     if (!this.#hasExited) {
       this.#hasExited = true
-      if (how === undefined && this.#shutdown === "none") this.gaps.onDeath(code)
+      const crash = this.#isStopping && code === 0 ? undefined : this.#uncaught
+      if (crash !== undefined || (how === undefined && this.#shutdown === "none")) this.gaps.onDeath(code)
       if (how === undefined) this.#emit("exit", code)
       this.close()
-      this.#onExit(code)
+      if (crash === undefined) this.#onExit(code)
+      else this.#crash(crash.error)
     }
     // `process.exit` does not return. `handles` ignores this error.
     throw new Error("The process has exited.")
+  }
+
+  /** Reports an error as if the program had no listener for it. */
+  #crash(error: unknown): void {
+    this.#uncaught = { error, isFatal: true }
+    this.os.incarnation.simulation.uncaught(error)
+    this.#uncaught = undefined
   }
 
   /** Closes the connections of a process that has ended, as the operating system would. */
