@@ -34,6 +34,8 @@ const traitsOf = (scenario: Scenario) => {
     ownStorage: !serverStorage,
     /** Several nodes share a real server, so one can take over from another. */
     sharedServer: servers.length > 0 && countOf(scenario, "nodes", {}) - servers.length > 1,
+    /** Clients call plain Node programs or real servers, whose deadlines are known. */
+    service: parts.some(({ system, clients }) => system.needsPromises && clients.length > 0),
     postgres: databases.some(({ promotable }) => !(promotable && mayPromote)),
     standby: databases.some(({ promotable }) => promotable),
     redis: servers.length > databases.length,
@@ -50,6 +52,7 @@ const table: readonly Row[] = [
   ["commands",      18, "redis",         ["late", "reset", "pause", "crash"]],
   ["promotions",    18, "standby",       ["promote"]],
   ["healthy",        1, "any"],
+  ["deadlines",      7, "service"],
   ["connections",    8, "tcp",           ["reset", "late"]],
   ["writes",        12, "sharedServer",  ["late"]],
   ["leader",         5, "any",           ["crash", "partition", "isolate", "pause"]],

@@ -9,6 +9,7 @@ import {
   builtInInvariants,
   endedWithoutVerdict,
   firstViolated,
+  formatUnmetDeadlines,
   Input,
   type InvariantResult,
   inPart,
@@ -68,6 +69,10 @@ export const SweepTally = Schema.Struct({
   ),
   /** How many faults each type of event triggered, such as `sends Vote granted=true`. */
   steps: Counts,
+  /** How often programs exited by themselves before the first fault of a run, by role and reason. */
+  exits: Schema.optionalKey(Counts),
+  /** For each owner of deadlines and each length in seconds, the number of runs in which a call met one. */
+  deadlines: Schema.optionalKey(Schema.Record(Schema.String, Counts)),
   /** The total number of runs of an exhaustive batch. */
   planned: Schema.optionalKey(Schema.Int),
 })
@@ -149,7 +154,7 @@ const nearestOf = (
   return nearest
 }
 
-const sumUnchecked = (left: SweepTally["unchecked"], right: SweepTally["unchecked"]): SweepTally["unchecked"] => {
+const sumNested = (left: SweepTally["unchecked"], right: SweepTally["unchecked"]): SweepTally["unchecked"] => {
   const sum = { ...left }
   for (const [name, reasons] of Object.entries(right)) sum[name] = sumCounts(sum[name] ?? {}, reasons)
   return sum
@@ -172,11 +177,13 @@ export const addTallies = (left: SweepTally, right: SweepTally): SweepTally => {
     unrecordedFacts: sumCounts(left.unrecordedFacts, right.unrecordedFacts),
     unknownHosts: sumCounts(left.unknownHosts, right.unknownHosts),
     warnings: sumCounts(left.warnings, right.warnings),
-    unchecked: sumUnchecked(left.unchecked, right.unchecked),
+    unchecked: sumNested(left.unchecked, right.unchecked),
     ...(hasOnlyFailures && { failures: sumCounts(left.failures ?? {}, right.failures ?? {}) }),
     ...((left.undecided ?? right.undecided) && { undecided: sumCounts(left.undecided ?? {}, right.undecided ?? {}) }),
     closest: nearestOf(left.closest, right.closest),
     steps: sumCounts(left.steps, right.steps),
+    ...((left.exits ?? right.exits) && { exits: sumCounts(left.exits ?? {}, right.exits ?? {}) }),
+    ...((left.deadlines ?? right.deadlines) && { deadlines: sumNested(left.deadlines ?? {}, right.deadlines ?? {}) }),
     ...(planned !== undefined && { planned }),
   }
 }
@@ -240,6 +247,14 @@ const stallWarning = (
   return `In ${stalled} of ${runs} runs, calls stopped succeeding after a fault, and never succeeded again. To check that ${system.name} recovers, add the invariant ${invariant}.`
 }
 
+/** The warning for a pass in which programs exited by themselves. */
+const exitWarning = ({ exits = {} }: Pick<SweepTally, "exits">): string | undefined => {
+  const all = Object.entries(exits).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
+  const count = all.reduce((sum, [, times]) => sum + times, 0)
+  const often = all.length > 1 ? "most often " : ""
+  return all[0] && `Programs exited ${count === 1 ? "once" : `${count} times`} before any fault (${often}${all[0][0]}).`
+}
+
 /** The invariants that a batch has checked, and that its design is declared to violate. */
 const missedFlaws = (scenario: Scenario, { exercised }: Pick<SweepTally, "exercised">, design: Design) =>
   resolveParts(scenario, { design, size: {} })
@@ -255,7 +270,15 @@ export const warningsOf = (
   scenario: Scenario,
   tally: Pick<
     SweepTally,
-    "runs" | "exercised" | "stalled" | "retriedChecks" | "unrecordedFacts" | "unknownHosts" | "warnings"
+    | "runs"
+    | "exercised"
+    | "stalled"
+    | "retriedChecks"
+    | "unrecordedFacts"
+    | "unknownHosts"
+    | "warnings"
+    | "exits"
+    | "deadlines"
   >,
   design: Design,
 ): readonly string[] => {
@@ -267,6 +290,8 @@ export const warningsOf = (
     missed === "" ? undefined : `The design is declared to violate ${missed}, but these runs did not show that.`,
     ...obstaclesIn(tally),
     stallWarning(scenario, tally),
+    exitWarning(tally),
+    formatUnmetDeadlines(tally.deadlines ?? {}),
     retried &&
       `In ${retried[1]} of ${runs} runs, a final check failed and then passed when it was retried (${retried[0]}). If that error is a violation, report it with a sentence instead of throwing it.`,
     ...unrecorded
@@ -310,7 +335,7 @@ export const whyInconclusive = (
 const summarise = (error: string): string => (error.split("\n")[0] ?? "").replace(/\b\d+\b/g, "N").slice(0, 120)
 
 const tallyOf = (result: RunResult): SweepTally => {
-  const { calls, lastFailure } = result
+  const { calls, lastFailure, exits, deadlines } = result
   const exercised: Record<string, number> = {}
   const closest: Record<string, SafetyMargin> = {}
   const undecided: Record<string, number> = {}
@@ -340,6 +365,8 @@ const tallyOf = (result: RunResult): SweepTally => {
     ...(Object.keys(undecided).length > 0 && { undecided }),
     closest,
     steps: {},
+    ...(Object.keys(exits).length > 0 && { exits }),
+    ...(Object.keys(deadlines).length > 0 && { deadlines }),
   }
 }
 

@@ -8,6 +8,7 @@ import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn, war
 import {
   asciiOnly,
   changedParametersOf,
+  type DeadlineCounts,
   formatDuration,
   formatInstant,
   inPart,
@@ -42,6 +43,9 @@ export interface PassedBatch {
   readonly unknownHosts?: Readonly<Record<string, number>>
   /** The number of runs for each warning, such as one about a function that is not simulated. */
   readonly warnings?: Readonly<Record<string, number>>
+  /** The exits before any fault, and the deadlines with the number of runs in which a call met them. */
+  readonly exits?: Readonly<Record<string, number>>
+  readonly deadlines?: DeadlineCounts
   /** Why the verdict is unknown. */
   readonly inconclusive?: string
   /** The number of runs that checked each invariant. */

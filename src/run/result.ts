@@ -3,6 +3,7 @@ import type { Invariant, SafetyMargin, Verdict, Violation } from "#consistency"
 import type { Metric } from "#kit"
 import type { Trace } from "#sim"
 import type { Fault } from "#world"
+import type { DeadlineCounts } from "./deadlines.ts"
 import type { Input } from "./input/input.ts"
 import type { Scenario } from "./scenario/scenario.ts"
 
@@ -121,6 +122,10 @@ export interface RunResult {
   readonly unknownHosts: readonly string[]
   /** A paragraph for each other obstacle that a plain Node program has met, such as a function that is not simulated. */
   readonly warnings: readonly string[]
+  /** How often plain Node programs exited by themselves before the first fault, by role and reason. */
+  readonly exits: Readonly<Record<string, number>>
+  /** The timers and TTLs that they set, by owner and length in seconds: 1 if a call ended after one had passed, and otherwise 0. */
+  readonly deadlines: DeadlineCounts
   readonly metrics: readonly Metric[]
   readonly trace: Trace
   /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). */

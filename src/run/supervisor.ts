@@ -6,6 +6,7 @@ import * as Cause from "effect/Cause"
 import type { NodeSpec, TcpSegment } from "#kit"
 import { type Entry, Kind } from "#sim"
 import { type Fault, messageDelayOf, type World } from "#world"
+import { Deadlines } from "./deadlines.ts"
 
 // A program is idle once it has slept between a response and its next request, or has had no traffic for longer. One that polls without
 // a pause counts as idle after `maxBusy`. All times are in microseconds.
@@ -56,6 +57,9 @@ export interface SupervisedNode {
 }
 
 export class Supervisor {
+  readonly deadlines: Deadlines
+  /** How often each role has exited by itself before the first fault, by a text such as `app: the process exited with code 1`. */
+  readonly exits: Record<string, number> = {}
   readonly #world: World
   readonly #nodes: ReadonlyMap<number, SupervisedNode>
 
@@ -63,6 +67,7 @@ export class Supervisor {
     this.#world = world
     const indexOf = ({ id }: NodeSpec) => world.directory.node(id)?.index ?? -1
     this.#nodes = new Map(specs.map((spec) => [indexOf(spec), { spec, start: new Start(), wasReady: false }]))
+    this.deadlines = new Deadlines(world, (index) => this.#nodes.get(index)?.spec.role ?? "the client")
   }
 
   /** The current state of each node. */
@@ -79,8 +84,13 @@ export class Supervisor {
         Object.assign(start, { isDisturbed: true, quietSince: Math.max(start.quietSince, end) })
       return
     }
+    if (kind === Kind.return) this.deadlines.onCallEnd()
     const node = this.#nodes.get(index)
     if (node === undefined) return
+    // One of several processes of a node restarts alone, and leaves only this fact.
+    const code =
+      kind === Kind.fact && /^process \d+ (exited with code \d+)$/.exec((value as { name?: string }).name ?? "")
+    if (code) this.#countExit(node, `a process ${code[1]}`)
     if (kind === Kind.boot)
       node.start = Object.assign(new Start(), { at, quietSince: at, isDisturbed: this.#world.faults.hasActive })
     const { start, spec } = node
@@ -137,11 +147,23 @@ export class Supervisor {
     return text === "" ? "" : ` after it printed “${text}”`
   }
 
+  /** After a fault has begun, any exit may be its consequence. */
+  #countExit({ spec }: SupervisedNode, why: string): void {
+    const text = `${spec.role}: ${why.split("\n")[0]}`
+    if (this.#world.faults.begun === 0) this.exits[text] = (this.exits[text] ?? 0) + 1
+  }
+
   /** Sees that a node's program has thrown or exited. Returns whether that was set aside, so that the node restarts. */
   excuses(index: number, cause: Cause.Cause<unknown>): boolean {
     const node = this.#nodes.get(index)
     if (node === undefined) return false
     this.#update(index)
+    const isExcused = this.#setsAside(index, node, cause)
+    if (!isExcused) this.#countExit(node, String(Cause.squash(cause)))
+    return isExcused
+  }
+
+  #setsAside(index: number, node: SupervisedNode, cause: Cause.Cause<unknown>): boolean {
     const { start, spec } = node
     const { now: at, trace } = this.#world.simulation
     const isLate = start.hasSettled && !node.wasReady && spec.ready === undefined

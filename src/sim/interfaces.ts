@@ -54,6 +54,17 @@ export interface TaskOwner {
   readonly hold: (task: () => void) => void
 }
 
+/** A time at which a program or a real server will act by itself. */
+export interface Deadline {
+  /** What it is called in a report, such as `timer` or `TTL`. */
+  readonly kind: string
+  /** Its length in milliseconds, and its end in microseconds of the simulation. */
+  readonly millis: number
+  readonly at: number
+  /** It returns false once the deadline is known to be cancelled. */
+  readonly isPending: () => boolean
+}
+
 /** The simulation, as the sandbox uses it. */
 export interface Kernel {
   readonly seed: number
@@ -70,6 +81,8 @@ export interface Kernel {
   /** Called when a program reaches outside the sandbox. */
   readonly escaped: () => void
   readonly hostname: (node: number) => string
+  /** Sees each deadline that the running node sets. */
+  readonly onDeadline: ((deadline: Deadline) => void) | undefined
   /** The process that is running, if any. */
   runningProcess(): TaskOwner | undefined
   /** The index of the running node, or -1. */

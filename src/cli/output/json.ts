@@ -161,6 +161,8 @@ export const shakeJson = (
     faultsFired: result.faultsFired,
     ...(scenario.faultLimits && { faultLimits: scenario.faultLimits }),
     steps: result.steps,
+    ...(result.exits && { exits: result.exits }),
+    ...(result.deadlines && { deadlines: result.deadlines }),
     ...(result.every && { every: result.every, after: result.after, planned: result.planned }),
     ...(result.defect === undefined ? {} : { defect: result.defect.line }),
     ...(violations[0] === undefined ? {} : { violation: violations[0], violations }),

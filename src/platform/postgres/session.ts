@@ -338,6 +338,8 @@ class Session implements Participant {
     const left = Math.max(0, millis - (this.#node.now - start) / 1000)
     const expire = this.#unlessChanged(() => task(name))
     if (millis > 0) this.#node.after(left, this.#cause, expire)
+    const changes = this.#changes
+    if (millis > 0 && name.startsWith("idle")) this.#node.announce("timeout", millis, () => this.#changes === changes)
   }
 
   #blockersOf({ backend }: Participant): readonly Participant[] {

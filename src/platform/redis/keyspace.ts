@@ -129,7 +129,7 @@ export class Keyspace extends Stepper {
     if (lost.length > 0)
       this.record(RedisLoss, { how: "crashed", text: `has lost ${writes} ${why}: ${this.formatWrites(lost)}` })
     this.server.restore(log.join(""))
-    this.#follow(commandsIn(log.join("")))
+    this.#follow(commandsIn(log.join("")), true)
   }
 
   /** The last argument of a script. */
@@ -157,7 +157,7 @@ export class Keyspace extends Stepper {
   }
 
   /** Notes the deadlines and the consumers in some writes. */
-  #follow(writes: readonly Command[]): void {
+  #follow(writes: readonly Command[], isRestored = false): void {
     for (const write of writes) {
       const [name = "", second = "", ...rest] = write
       if (/^xclaim$/i.test(name)) this.seeConsumer([second, ...rest.slice(0, 2)], true)
@@ -166,6 +166,7 @@ export class Keyspace extends Stepper {
       if (!(deadline > 0) || this.#deadlines.has(deadline)) continue
       this.#deadlines.add(deadline)
       this.#expireAt(deadline)
+      if (!isRestored && deadline > this.millis) this.announce("TTL", deadline + 1 - this.now / 1000)
     }
   }
 

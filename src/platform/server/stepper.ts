@@ -48,6 +48,17 @@ export class Stepper {
     this.#process.after(micros, runTask, () => this.under(cause, task))
   }
 
+  /** Announces that something expires after some milliseconds on the node's clock, so that the search can aim calls at that time. */
+  announce(kind: string, millis: number, isPending = () => true): void {
+    const { clock, simulation } = this.#process
+    simulation.onDeadline?.({
+      kind,
+      millis,
+      at: simulation.now + (clock?.toSimulatedMicros(millis * 1000) ?? 0),
+      isPending,
+    })
+  }
+
   /** Runs a task under `cause` now. */
   under(cause: Cause, task: () => void): void {
     const { simulation } = this.#process

@@ -151,6 +151,9 @@ const bindCallback = (task: Task, args: readonly unknown[]) => {
   }
 }
 
+/** A shorter timer, in milliseconds, is a pause and no deadline. */
+const minDeadline = 100
+
 const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
   // Node treats a delay that is not a number as the shortest one.
   const at = last.now + micros(Math.max(0, Number(millis) || 0))
@@ -165,6 +168,11 @@ const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
   const { seq } = timeout.timer
   timeout.seq = seq
   timeout.restart = () => void set(timeout, millis, task)
+  if (millis >= minDeadline && runningRuntime() !== undefined) {
+    const owner = last.runningProcess()
+    const isPending = () => !timeout.isOver && timeout.seq === seq && owner?.alive === true
+    last.onDeadline?.({ kind: "timer", millis: Number(millis), at, isPending })
+  }
   return timeout
 }
 
