@@ -100,7 +100,9 @@ describe("atEnd", () => {
 describe("a pass warns", () => {
   const warningsFor = async (invariants: Invariants) => {
     const scenario = scenarioOf(systemOf("none", invariants))
-    return warningsOf(scenario, await outsidePromises(() => shake(scenario, { seed: 1, numRuns: 1 })), {})
+    const result = await outsidePromises(() => shake(scenario, { seed: 1, numRuns: 1 }))
+    // A single run meets none of the timers of HTTP.
+    return warningsOf(scenario, { ...result, deadlines: {} }, {})
   }
 
   it("if a final check passes only because its first attempt has removed the evidence", async () => {

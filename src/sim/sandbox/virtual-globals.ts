@@ -151,8 +151,8 @@ const bindCallback = (task: Task, args: readonly unknown[]) => {
   }
 }
 
-/** A shorter timer, in milliseconds, is a pause and no deadline. */
-const minDeadline = 100
+/** The range of deadlines in milliseconds. A shorter timer is a pause, and a longer one only keeps its process alive. */
+const [minDeadline, maxDeadline] = [100, 2 ** 29]
 
 const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
   // Node treats a delay that is not a number as the shortest one.
@@ -168,7 +168,7 @@ const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
   const { seq } = timeout.timer
   timeout.seq = seq
   timeout.restart = () => void set(timeout, millis, task)
-  if (millis >= minDeadline && runningRuntime() !== undefined) {
+  if (millis >= minDeadline && millis < maxDeadline && runningRuntime() !== undefined) {
     const owner = last.runningProcess()
     const isPending = () => !timeout.isOver && timeout.seq === seq && owner?.alive === true
     last.onDeadline?.({ kind: "timer", millis: Number(millis), at, isPending })
