@@ -16,6 +16,8 @@ export interface InvariantResult {
   /** How often the invariant was checked. */
   readonly exercised: number
   readonly violation?: Violation & { readonly at: number; readonly entry: number }
+  /** For a violation: the indexes of the last trace entries that the invariant has read, in order. */
+  readonly read?: readonly number[]
   /** Set for a violation under faults that the design does not tolerate: the faults that exceed its budget. */
   readonly untolerated?: readonly Fault[]
   /** When the invariant was first checked. */

@@ -85,11 +85,12 @@ const sitesIn = (trace: string): readonly string[] => {
 /** The first location in user code in a stack trace, as `file:line:column`. It is empty if there is none. */
 export const callSiteIn = (trace: string): string => sitesIn(trace).map(onHost).find(isUserCode) ?? ""
 
+/** The first location in user code in the stack trace of an error, or else the first in a package. It is empty if there is none. */
+export const throwSiteIn = (trace: string): string =>
+  callSiteIn(trace) || onHost(sitesIn(trace).find((site) => programFiles.has(fileOf(site))) ?? "")
+
 /** The line in user code that led to the running code, or else that in a package of a plain Node program. It is empty if there is none. */
-export const callSiteHere = (): string => {
-  const stack = withStackTraces(() => String(new Error().stack))
-  return callSiteIn(stack) || onHost(sitesIn(stack).find((site) => programFiles.has(fileOf(site))) ?? "")
-}
+export const callSiteHere = (): string => throwSiteIn(withStackTraces(() => String(new Error().stack)))
 
 /** The package through which a plain Node program has reached the running code, if any. */
 export const packageHere = (): string | undefined => {

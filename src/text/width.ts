@@ -37,13 +37,6 @@ export const cut = (line: string, columns: number): string => {
   return `${cells.slice(0, end).join("")}…`
 }
 
-/** Like `cut`, but keeps the end of the line too, which often has a result. Few columns are not worth dividing. */
-export const cutMiddle = (line: string, columns: number): string => {
-  if (columns < 24 || widthOf(line) <= columns) return cut(line, columns)
-  const end = cellsOf(line).slice(-Math.floor(columns / 2))
-  return cut(line, columns - end.length) + end.join("")
-}
-
 /** Overwrites a row of cells from column `from` on, and extends the row if needed. A half-covered wide character becomes spaces. */
 export const writeCells = (row: string[], from: number, text: string): void => {
   const cells = cellsOf(text)

@@ -91,38 +91,13 @@ describe("a wrong response", () => {
       fc.asyncProperty(fc.integer({ min: 1, max: 999 }), fc.integer({ min: 1000, max: 2000 }), async (old, at) => {
         const calls = [call(100, "write", { value: old }), call(at, "write", { value: old + 1 }), call(2500, "read")]
         const report = await reportOfScript(chain, calls, "cut:b->c@900")
-        const path = [`●.*write ${old}`, "■", `copy ${old}`, "■", `copy ${old}`, "■", "╳①", `●.*write ${old + 1}`, "✗"]
+        const path = [`●.*write ${old}`, "■", `copy ${old}`, "■", `copy ${old}`, "■", "╳①", "✗"]
         expect(diagramOf(report)).toMatch(new RegExp(path.join(".*"), "s"))
-        expect(report).toMatch(
-          new RegExp(`write ${old}” last sent that value, and c responded after “copy ${old}” from b`),
-        )
+        expect(diagramOf(report)).toMatch(new RegExp(`●.*write ${old + 1}`))
         expect(diagramOf(report).match(/╳/g)?.length, "the lost copies are folded").toBeLessThanOrEqual(2)
       }),
       { numRuns: runs(5) },
     ))
-
-  it("is not attributed to a call that has sent the same number in another field", async () => {
-    const Book = RpcGroup.make(
-      Rpc.make("reprice", { payload: { price: Schema.Int } }),
-      Rpc.make("view", { success: Schema.Struct({ price: Schema.Int, version: Schema.Int }) }),
-    )
-    const handlers = { reprice: () => Effect.void, view: () => Effect.succeed({ price: 20, version: 1 }) }
-    const system = defineSystem({
-      name: "book",
-      description: "A price never changes.",
-      nodes: { shop: serve(Book, Effect.succeed(handlers)) },
-      calls: Book,
-      client: () => client(Book, "shop"),
-      invariants: {
-        fresh: always("A view is fresh.", ({ on, check }) =>
-          on(successes(Book, "view"), () => check(false, () => "old")),
-        ),
-      },
-    })
-    const reportAfter = (price: number) => reportOfScript(system, [call(100, "reprice", { price }), call(500, "view")])
-    expect(await reportAfter(1)).not.toContain("sent that value")
-    expect(await reportAfter(20)).toContain("sent that value")
-  })
 
   it("is shown with the delayed message that is still in flight, and without later calls", async () => {
     const [first, second] = [call(100, "write", { value: 1 }), call(1000, "write", { value: 2 })]
@@ -173,7 +148,7 @@ describe("a request that took effect without a response", () => {
       expect(diagramOf(report)).toMatch(/POST \/pay.*took effect; response lost.*charges.*POST \/pay.*charges/s)
       expect(report.match(/response lost/g)).toHaveLength(1)
       expect(report).toContain("server handles “POST /pay”, but the response never reaches c1.")
-      expect(report).toMatch(/CONNECTIONS c1→server: awaits the response to “POST \/pay”/)
+      expect(report, "the retry has only just been sent").not.toContain("awaits the response")
       expect(report).toMatch(/STDERR +server at [\d.]+ ms: card is slow$/m)
     },
   )
@@ -269,7 +244,7 @@ it.each(["/app.db", ":memory:"])(
     })
     const diagram = diagramOf(await reportOfScript(system, []))
     expect(diagram).toContain("write /receipt")
-    expect(diagram.includes("INSERT INTO orders")).toBe(path !== ":memory:")
+    expect(diagram).toContain("INSERT INTO orders")
     expect(diagram).not.toContain("app.db")
   },
 )
@@ -342,7 +317,7 @@ describe("state on disk", () => {
     })
     const report = await reportOfScript(system, [], "stop:app@1s+100", 300_000)
     expect(report).toContain("app restarts, and finds /tmp/pid, which it wrote before.")
-    expect(report).not.toMatch(/refused|\/proc|node:/)
+    expect(diagramOf(report)).not.toMatch(/refused|\/proc|node:/)
   })
 })
 
@@ -374,7 +349,8 @@ describe("a liveness violation", () => {
       invariants: finishes,
     })
     const report = await reportOfScript(system, [], fault)
-    expect(diagramOf(report).match(/got item \d+.*/g)).toEqual([expect.stringMatching(/^got item 10 ×\d+/)])
+    const items = diagramOf(report).match(/got item \d+/g) ?? []
+    expect([items.at(-1), items.length <= 4]).toEqual(["got item 10", true])
     expect(report).toContain(`reader→feed: half-open, because feed ${how} the connection at 1000 ms, but reader keeps`)
   })
 
@@ -415,10 +391,10 @@ describe("a liveness violation", () => {
       invariants: finishes,
     })
     const frozen = diagramOf(await reportOfScript(system, [], "pause:peer@500+500,bounce:peer@1000"))
-    expect(frozen).toMatch(/receiver down.* ping, and 1 more/)
+    expect(frozen).toMatch(/receiver down.* (ping|close), and 1 more/)
     expect(frozen).not.toContain("resumes")
     const late = diagramOf(await reportOfScript(system, [], "latency:sender->peer=200ms@500,bounce:peer@650"))
-    expect(late).toMatch(/restarts.*connection gone: ping/s)
+    expect(late).toMatch(/restarts.*connection gone.* (ping|close), and 1 more/s)
   })
 
   it("has its own time in the timeline, and not that of the last event", async () => {

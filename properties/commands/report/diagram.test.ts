@@ -1,5 +1,6 @@
 // @module-tag slow
 /** Tests details of a report's diagram and workload, of the matrix's errors, and of long text in a diff. */
+import { fileURLToPath } from "node:url"
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -94,7 +95,8 @@ it("a design that contradicts its declaration is reported with a replay command"
   const replay =
     /one-leader is declared as holds, but the result is violated.*\n {2}replay {2}npx snowglobe (run|replay) /
   // A system from a test file gets no commands.
-  await expect(matrix({ ...election, file: "election.ts" }, { numRuns: 5 })).rejects.toThrow(replay)
+  const exported = new URL("../../../demos/guide/tutorial/election.ts", import.meta.url)
+  await expect(matrix({ ...election, file: fileURLToPath(exported) }, { numRuns: 5 })).rejects.toThrow(replay)
   await expect(breaks(election, { design: { hope: "vain" }, invariant: "asked", numRuns: 5 })).rejects.toThrow(
     /asked holds in/,
   )

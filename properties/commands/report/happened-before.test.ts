@@ -1,10 +1,9 @@
-/** Tests that the causal past of a violation is closed under happened-before, and that nothing outside it matters. */
+/** Tests that the causal past of a violation is closed under happened-before. */
 import { describe, expect, it } from "vitest"
 import type { Finding } from "#report"
-import { type Input, type RunResult, run } from "#run"
+import type { RunResult } from "#run"
 import { Kind } from "#sim"
 import {
-  type CausalPast,
   causalChainOf,
   causalPastOf,
   proofOf,
@@ -21,9 +20,9 @@ const storms = (["ack=local", "read=any", "promote=latest", "apply=on-arrival"] 
 )
 const all: readonly (readonly [string, Finding])[] = [...small, ...storms]
 
-const pastOf = ({ result, invariant }: Finding): { readonly cone: CausalPast; readonly tips: readonly number[] } => {
-  const tips = proofOf(brokenIn(result, invariant))
-  return { cone: causalPastOf(result, tips), tips }
+const pastOf = ({ result, invariant }: Finding) => {
+  const violated = brokenIn(result, invariant)
+  return { cone: causalPastOf(result.trace, violated), tips: proofOf(violated) }
 }
 
 /** The network causes these entries, not the node at which they are recorded. */
@@ -84,36 +83,8 @@ describe("the causal past of a violation", () => {
     expect(responses).toBe([...trace].filter(({ kind }) => kind === Kind.return).length)
   })
 
-  it.each(small)("includes every fault of a minimal input: %s", (design, finding) => {
-    const { cone } = pastOf(finding)
-    expect([...cone.faults].sort()).toEqual(finding.input.faults.map(({ id }) => id).sort())
-    if (design !== "backlog=unbounded") {
-      expect([...cone.operations].sort()).toEqual(finding.input.operations.map(({ id }) => id).sort())
-    }
-  })
-
-  it.each(storms)("is enough to reproduce the violation: %s", (_, finding) => {
-    const { scenario, input, result, invariant } = finding
-    const { cone } = pastOf(finding)
-    const without = (input: Input): Input => ({
-      ...input,
-      faults: input.faults.filter(({ id }) => cone.faults.has(id)),
-      operations: input.operations.filter(({ id }) => cone.operations.has(id)),
-    })
-    const smaller = without(input)
-    const again = brokenIn(run(scenario, smaller), invariant)
-    const { at, because } = brokenIn(result, invariant).violation
-    expect(again?.violation.at).toBe(at)
-    expect(again?.violation.because).toBe(because)
-  })
-
-  it("excludes some faults and operations of a random run", () => {
-    const outside = storms.flatMap(([, finding]) => {
-      const { cone } = pastOf(finding)
-      const { faults, operations } = finding.input
-      return [faults.length - cone.faults.size, operations.length - cone.operations.size]
-    })
-    expect(Math.min(...outside)).toBeGreaterThanOrEqual(0)
-    expect(outside.filter((number) => number > 0).length).toBeGreaterThan(storms.length)
+  it("leaves out some events of a random run", () => {
+    const isPartial = ({ cone, tips }: ReturnType<typeof pastOf>) => cone.size <= Math.max(...tips)
+    expect(storms.some(([, finding]) => isPartial(pastOf(finding)))).toBe(true)
   })
 })

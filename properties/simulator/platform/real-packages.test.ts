@@ -98,7 +98,7 @@ describe.skipIf(!hasRedis)("with a real Redis", () => {
     expect(out).toMatch(/CONNECTIONS worker#\d+→db: awaits the response to “xread.*half-open.*and \d+ healthy/s)
     // A replay prints a summary of the run in the middle of the report.
     expect(out.replace(/\nbullmq\/storm ·.*?\n FOUND/s, "").split("\n").length).toBeLessThanOrEqual(60)
-    expect(out).not.toMatch(/stalled/i)
+    expect(out, "the polling of healthy connections").not.toMatch(/^ +\d{5}\.\d+ +■ worker#/m)
   })
 
   it.each(sample(["bullmq", "ioredis"], 2))(

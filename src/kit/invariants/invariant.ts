@@ -146,6 +146,9 @@ const explanation = Is.either(
 )
 const assumes = Is.list(Is.oneOf(...new Set(Object.values(faultKinds).map((kind) => kind.class))))
 
+/** How many of the events that an invariant has read are remembered for a report. */
+const maxRead = 256
+
 /** The state of one invariant during a run. */
 class Watcher {
   readonly kinds: Kind[] = []
@@ -159,6 +162,9 @@ class Watcher {
   #violation: Violation | undefined = undefined
   /** Which code of the invariant may be running: its function, a handler of `on`, or neither. */
   phase: "setup" | "handler" | "idle" = "setup"
+  /** A ring buffer with the trace indexes of the last events, and the number of all events. */
+  readonly #read: number[] = []
+  #reads = 0
   tests = 0
   nearest: SafetyMargin | undefined = undefined
   undecided: string | undefined = undefined
@@ -166,6 +172,10 @@ class Watcher {
   constructor(kind: InvariantKind, context: CheckerContext) {
     this.#kind = kind
     this.#cursor = sharedCursor(context)
+  }
+
+  get read(): readonly number[] {
+    return [...new Set(this.#read)].sort((a, b) => a - b)
   }
 
   get watch(): Watch {
@@ -196,10 +206,11 @@ class Watcher {
     if (this.phase !== "setup")
       throw new DefinitionError("`on` was called during the run, and would miss events; call it at the start")
     if (kinds.includes(Kind.fact)) this.facts = facts && this.facts?.concat(facts)
-    const see = to((value, cursor) => {
+    const see = to((value, { at }) => {
       // Every field of a promise is undefined, which many conditions accept.
       if (value instanceof Promise) throw new DefinitionError("an event is a promise; remove async from its stream")
-      Is.checked(Is.finished, handle(value, cursor.at), "the result of a handler of `on`")
+      this.#read[this.#reads++ % maxRead] = at.entry
+      Is.checked(Is.finished, handle(value, at), "the result of a handler of `on`")
     })
     for (const tag of facts ?? []) {
       const handlers = this.#factHandlers.get(tag) ?? []
@@ -275,6 +286,7 @@ const makeChecker =
       see: (entry) => watcher.see(entry),
       exercised: () => watcher.tests,
       undecided: () => watcher.undecided,
+      read: () => watcher.read,
       closest: () => watcher.nearest,
       ...(kind === "eventually" && {
         waits: () => {

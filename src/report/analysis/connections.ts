@@ -13,7 +13,7 @@ import {
 } from "#kit"
 import { callOf, entryFormatter, formatInstant, type RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
-import { cutMiddle, plural } from "#text"
+import { cut, plural } from "#text"
 import { MessageKind } from "#world"
 import { longTransit } from "./fault-attribution.ts"
 
@@ -176,7 +176,7 @@ export const unansweredIn = (result: RunResult, connections: readonly Connection
 export const quoteOf = (format: (entry: Entry) => string, entry: Entry): string => {
   const { value } = entry
   const text = isSqlStatement(value) ? value.sql : isRedisCommand(value) ? value.command : format(entry)
-  return `“${cutMiddle(text, 60).replace(/\w{0,12}…\w{0,12}/, "…")}”`
+  return `“${cut(text, 60).replace(/\w{0,12}…$/, "…")}”`
 }
 
 /** If only one side of a connection has ended, and not just now: the other side, and a clause that says so. */
@@ -245,9 +245,8 @@ export const describeConnections = (
       waiters.length > 0 && `holds a lock that blocks ${waiters.map((each) => each.name).join(", ")}`,
       blockers && `awaits a lock of ${blockers.join(", ")}`,
     ]
-    // A Redis command that blocks or has just been sent is no sign of trouble.
-    const isNormal =
-      connection.command && (isListening(connection) || now - (pending?.request.at ?? now) <= longTransit)
+    // A Redis command that blocks, or a request that has just been sent, is no sign of trouble.
+    const isNormal = isListening(connection) || now - (pending?.request.at ?? now) <= longTransit
     const awaits =
       ends[0] === undefined && pending?.isAwaited && !isNormal && `awaits the response to ${quote(pending.request)}`
     const states = [...(ends[1] === undefined ? atServer : []), awaits].filter(Boolean)

@@ -1,9 +1,9 @@
 /** Finds out whether a violation depends on the model of the disk, by repeating the run with the other model. */
-import { ifBudgetAllows, inPart, type RunResult, run } from "#run"
+import { ifBudgetAllows, inPart, run } from "#run"
 import { Kind } from "#sim"
 import type { DiskModel } from "#world"
 import type { Finding } from "../finding.ts"
-import type { CausalPast } from "./happened-before.ts"
+import type { ReportRow } from "./diagram-rows.ts"
 
 export interface DiskDependence {
   /** The model of the disks that lost changes. */
@@ -14,22 +14,18 @@ export interface DiskDependence {
   readonly passesOnOther?: boolean
 }
 
-/** The crashes in the causal past that lost or tore changes, each with the paths of those changes. */
-export const lossesIn = ({ trace }: RunResult, past: CausalPast) =>
-  trace
-    .filter(({ kind, index }) => kind === Kind.crash && past.has(index))
-    .flatMap(({ index, node, value }) => {
-      const { paths } = value as { readonly paths: readonly string[] }
-      return paths.length === 0 ? [] : [{ index, node, paths }]
-    })
-
-/** Returns undefined if no crash lost anything, or if the system names no model and the model makes no difference. */
+/** Returns undefined if no crash among the rows lost anything, or if the system names no model and the model makes no difference. */
 export const diskDependenceOf = (
   { scenario, input, result, invariant }: Finding,
-  past: CausalPast,
+  rows: readonly ReportRow[],
   mayRerun: boolean,
 ): DiskDependence | undefined => {
-  const losses = lossesIn(result, past)
+  const losses = rows.flatMap(({ entry, drawn }) => {
+    const { kind, node, value } = result.trace.entry(entry)
+    const { paths = [] } =
+      drawn === "down" && kind === Kind.crash ? (value as { readonly paths: readonly string[] }) : {}
+    return paths.length === 0 ? [] : { node, paths }
+  })
   const as = result.world.nodes[losses[0]?.node ?? -1]?.part
   const part = as === undefined ? undefined : scenario.parts[as]
   if (as === undefined || part === undefined) return undefined

@@ -42,25 +42,15 @@ const delayingKinds = new Set<FaultKind>(["latency", "reorder", "degrade", "clog
 /** A message that is in flight for at least this long counts as slow, in microseconds. */
 export const longTransit = 25_000
 
-export interface Message {
-  readonly from: number
-  readonly to: number
-  /** When the message was sent, and when it was delivered, dropped or last seen, in microseconds. */
-  readonly sent: number
-  readonly ended: number
-}
-
 export class FaultAttribution {
   readonly #result: RunResult
   readonly #places: readonly { readonly id: string; readonly region: string; readonly name: number }[]
-  readonly #byId: ReadonlyMap<string, Fault>
   /** The crash and stop entries of each node, computed lazily. */
   #ends: Map<number, readonly number[]> | undefined = undefined
 
   constructor(result: RunResult) {
     this.#result = result
     this.#places = result.world.nodes.map(({ id, region }) => ({ id, region, name: 0 }))
-    this.#byId = new Map(result.input.faults.map((fault) => [fault.id, fault]))
   }
 
   #isInForce(fault: Fault, from: number, until: number): boolean {
@@ -70,7 +60,7 @@ export class FaultAttribution {
   /**
    * Whether a fault covers a message's link. A `swizzle` fault stalls the links of random nodes, so either end counts.
    */
-  #reaches(fault: Fault, { from, to }: Pick<Message, "from" | "to">): boolean {
+  #reaches(fault: Fault, { from, to }: { readonly from: number; readonly to: number }): boolean {
     const [left, right] = [this.#places[from], this.#places[to]]
     if (left === undefined || right === undefined) return false
     if (fault.kind === "swizzle") return [left, right].some(({ id }) => linksOf(fault, id)(left, right))
@@ -78,26 +68,12 @@ export class FaultAttribution {
     return knows && linksOf(fault, undefined)(left, right)
   }
 
-  /** The faults that may have affected a message in flight, even if they left no trace entry. */
-  touching(message: Message): readonly Fault[] {
-    const { faults } = this.#result.input
-    return faults.filter(
-      (fault) => this.#isInForce(fault, message.sent, message.ended) && this.#reaches(fault, message),
-    )
-  }
-
-  /** The fault of the input that an entry of the trace begins or ends. */
-  begunBy({ value }: Entry): Fault | undefined {
-    return this.#byId.get((value as Fault).id)
-  }
-
   /** The faults that caused an entry, such as a dropped, held, late or duplicated message, a crash, or a disk error. */
   behind(entry: Entry): readonly Fault[] {
     const { trace, input } = this.#result
     const { kind, at, cause } = entry
     if (kind === Kind.fault || kind === Kind.heal) {
-      const fault = this.begunBy(entry)
-      return fault === undefined ? [] : [fault]
+      return input.faults.filter(({ id }) => id === (entry.value as Fault).id)
     }
     const causing = cause < 0 ? undefined : trace.entry(cause)
     if (causing?.kind === Kind.fault) return this.behind(causing)
@@ -118,10 +94,10 @@ export class FaultAttribution {
 
   /** The faults of a link that delayed a slow delivery. A fault of all links does not single out any message. */
   #delaying({ at, cause }: Entry): readonly Fault[] {
-    const { node: from, peer: to, at: sent } = this.#result.trace.entry(cause)
-    if (at - sent < longTransit) return []
-    return this.touching({ from, to, sent, ended: sent }).filter(
-      ({ kind, target }) => delayingKinds.has(kind) && target !== "*->*",
+    const sent = this.#result.trace.entry(cause)
+    if (at - sent.at < longTransit) return []
+    return this.#result.input.faults.filter(
+      (fault) => fault.kind !== "late" && fault.target !== "*->*" && this.delays(fault, sent),
     )
   }
 

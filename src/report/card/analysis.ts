@@ -1,8 +1,9 @@
 /** What reruns establish about a violation: its cause, its fix, and where the run with the fix differs. Cards and reports share it. */
 import { isUnevenRead } from "#kit"
 import { type CardSpec, type Input, inPart, type Operation, type RunResult } from "#run"
-import { Clues } from "../analysis/clues.ts"
-import { pastOfViolation, type ViolatedInvariant } from "../analysis/happened-before.ts"
+import { Kind } from "#sim"
+import { causalPastOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
+import { Slice } from "../analysis/slice.ts"
 import { diff } from "../diff/diff.ts"
 import { type DiffRow, diffRowsOf, firstSignificantRow } from "../diff/rows.ts"
 import { formatCall, formatCause, hiddenCauses, neededFaults, subjectsOf } from "./cause.ts"
@@ -11,7 +12,7 @@ import { type Rerunner, read, type Steps, type Traced, violationsOf } from "./re
 
 export interface Analysis extends FixSearch {
   readonly violated: ViolatedInvariant
-  readonly clues: Clues
+  readonly slice: Slice
   /** The faults that the violation needs. It is absent if there were no reruns, or if those faults alone cause another violation. */
   readonly needed?: Input["faults"]
   /** The run with only the `needed` faults, and the same run with the fix. */
@@ -62,9 +63,8 @@ export function* analyse(
   const named = subjectsOf(problem, violated)
   const causes = faults.kept.length > 0 ? [] : yield* hiddenCauses(rerunner, result.input, invariant, named)
   const calls = causes.map((cause) => formatCall(problem.result, cause))
-  return {
+  const found = {
     violated,
-    clues: new Clues(result, violated),
     ...(result === smaller && { needed: faults.kept }),
     problem,
     fixed: fixedResult && (yield* read(fixedResult)),
@@ -74,20 +74,27 @@ export function* analyse(
     subjects: result.input.operations.filter((operation) => named.includes(operation) || causes.includes(operation)),
     rerun: formatCause(result, input.faults, faults, calls),
   }
+  const called = result.trace.filter(
+    ({ kind, index }) => kind === Kind.call && causes.some(({ id }) => id === problem.operationAt(index)),
+  )
+  const entries = [...called, ...decisiveDifferences(found).flatMap(({ a }) => a ?? [])].map(({ index }) => index)
+  return {
+    ...found,
+    slice: new Slice(result, violated, { faults: faults.isMinimal ? faults.kept : undefined, entries }),
+  }
 }
 
 /** What a run shows by itself, for a report that cannot rerun it. */
 export function* analyseAlone(result: RunResult, violated: ViolatedInvariant): Steps<Analysis> {
   const problem = yield* read(result)
-  const clues = new Clues(result, violated)
   return {
     violated,
-    clues,
+    slice: new Slice(result, violated),
     problem,
     fixed: undefined,
     fix: undefined,
     others: [],
-    subjects: [],
+    subjects: subjectsOf(problem, violated),
     causes: [],
     rerun: undefined,
   }
@@ -103,10 +110,15 @@ const actions = new Set(["fact", "deliver", "return"])
  * The first events that lead to the violation and do not happen with the fix. They are usually the step at which the flaw takes
  * effect, which a checker does not know. Side `b` is the other outcome of the same message or call, if it has one.
  */
-export const decisiveDifferences = ({ problem, fixed, violated, subjects }: Analysis): readonly DiffRow[] => {
+export const decisiveDifferences = ({
+  problem,
+  fixed,
+  violated,
+  subjects,
+}: Omit<Analysis, "slice">): readonly DiffRow[] => {
   if (fixed === undefined || Math.max(problem.result.trace.length, fixed.result.trace.length) > maxComparedEntries)
     return []
-  const past = pastOfViolation(problem.result, violated)
+  const past = causalPastOf(problem.result.trace, violated)
   const rows = diffRowsOf(diff(problem.result, fixed.result))
   // An extra message changes the keys of later ones, so an event counts only if the other run has none that reads the same.
   const labelOf = ({ kind, node, peer, text }: NonNullable<DiffRow["a"]>) => `${kind} ${node} ${peer} ${text}`

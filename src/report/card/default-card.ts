@@ -18,11 +18,10 @@ import {
   withNamesOf,
 } from "#run"
 import { Kind } from "#sim"
-import { Clues } from "../analysis/clues.ts"
-import { type ReportRow, RowSelector } from "../analysis/diagram-rows.ts"
-import { pastOfViolation, proofOf, type ViolatedInvariant, withOmissionFaults } from "../analysis/happened-before.ts"
-import { tcpStepOf } from "../analysis/tcp-events.ts"
-import { type Analysis, decisiveDifferences } from "./analysis.ts"
+import { type ReportRow, rowsOf } from "../analysis/diagram-rows.ts"
+import { proofOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
+import { Slice } from "../analysis/slice.ts"
+import type { Analysis } from "./analysis.ts"
 import { formatCall } from "./cause.ts"
 import { choicesOf, triedLines } from "./fix.ts"
 import type { Traced } from "./rerunner.ts"
@@ -47,10 +46,10 @@ const entriesOf = (run: Traced, operations: readonly Operation[], ...kinds: read
     .map(({ entry }) => entry)
 
 /**
- * At most 3 steps: the hidden causes, what TCP did, and the checker's steps, or else its evidence. Of more, the first and the checker's last 2 are
- * kept. If there are fewer, the clues fill them up. A clue about one of the checker's steps continues its sentence.
+ * At most 3 steps, all of them in the slice: the hidden causes, and the checker's steps or else its evidence. Of more, the first and the
+ * checker's last 2 are kept. If there are fewer, the clues fill them up.
  */
-const defaultSteps = ({ problem: run, violated, causes, clues }: Analysis): readonly DefaultStep[] => {
+const defaultSteps = ({ problem: run, violated, causes, slice }: Analysis): readonly DefaultStep[] => {
   const { trace, world, input } = run.result
   const { steps = [], because, entry: last } = violated.violation
   const [format, sanitize] = [entryFormatter(run.result), textSanitizer(input)]
@@ -72,16 +71,15 @@ const defaultSteps = ({ problem: run, violated, causes, clues }: Analysis): read
         what: `${cause.client} calls “${formatCall(run.result, cause)}” (${operationName(cause.id)})`,
       })),
   )
-  const past = pastOfViolation(run.result, violated)
-  const before = Array.from({ length: last }, (_, index) => index).filter((index) => past.has(index))
-  const ofTcp = [tcpStepOf(run.result, before, proofOf(violated)) ?? []].flat()
-  const given = new Map([...called, ...ofTcp, ...checked].map(({ entry, what }) => [entry, sentence(sanitize(what))]))
-  for (const { entry: shown, what } of clues.all) {
+  const given = new Map([...called, ...checked].map(({ entry, what }) => [entry, sentence(sanitize(what))]))
+  const read = slice.subject && { entry: slice.subject, what: describe(slice.subject.index) }
+  for (const {
+    entry: { index, kind, cause },
+    what,
+  } of [...slice.clues, ...(read ? [read] : [])]) {
     // A liveness violation is reported at the last entry, which may be the delivery of a message that is a step too.
-    const entry = shown === last && trace.entry(shown).kind === Kind.deliver ? trace.entry(shown).cause : shown
-    const isResponse = given.has(entry) && trace.entry(entry).kind === Kind.return
-    if (what === undefined || !(isResponse || (given.size < maxSteps && !given.has(entry)))) continue
-    given.set(entry, `${given.get(entry) ?? ""} ${sentence(what)}`.trim())
+    const entry = index === last && kind === Kind.deliver ? cause : index
+    if (given.size < maxSteps && !given.has(entry)) given.set(entry, sentence(what))
   }
   const all = [...given].map(([entry, text]) => ({ entry, text })).sort((a, b) => a.entry - b.entry)
   const isChecked = (step: DefaultStep) => Number(checked.some(({ entry }) => entry === step.entry))
@@ -106,26 +104,19 @@ const tones: Partial<Record<ReportRow["drawn"], Tone>> = {
   broken: "bad",
 }
 
-/** The rank of key events such as elections. Rows with a lower priority are background, unless they belong to a subject. */
-const keyEventRank = 3
+/** A card has less room than a report, so rows that are further away in the slice are background, unless they belong to a subject. */
+const maxRank = 3
 
-/** The rows around the proof of a violation. Every fault of the run counts as needed. */
 const rankedRows = (
   run: Traced,
   violated: ViolatedInvariant,
   subjects: readonly Operation[],
-  decisive: readonly number[],
-  clues: Clues,
-): readonly ReportRow[] => {
-  const { result } = run
-  const past = withOmissionFaults(result, pastOfViolation(result, violated), violated.violation.entry, () => true)
-  const rows = new RowSelector(result, violated, past, new Map(), decisive, clues).choose(maxRows, maxActors)
-  // Key events before the first row of the proof or of a fault are only the cluster's startup.
-  const start = rows.find(({ rank }) => rank < keyEventRank)?.entry ?? 0
-  const isRelevant = ({ rank, entry }: ReportRow) =>
-    (rank <= keyEventRank && entry >= start) || subjects.some(({ id }) => id === run.operationAt(entry))
-  return rows.filter((row) => row.drawn !== "leaves" && isRelevant(row))
-}
+  slice: Slice,
+): readonly ReportRow[] =>
+  rowsOf(run.result, violated, slice, { rows: maxRows, lanes: maxActors }).filter(
+    ({ drawn, rank, entry }) =>
+      drawn !== "leaves" && (rank <= maxRank || subjects.some(({ id }) => id === run.operationAt(entry))),
+  )
 
 /** Draws the rows that fit, and adds their nodes to `actors` while there is room. A step always gets a row. */
 const draw = (run: Traced, rows: readonly ReportRow[], steps: readonly DefaultStep[], actors: Set<string>) => {
@@ -158,12 +149,14 @@ const draw = (run: Traced, rows: readonly ReportRow[], steps: readonly DefaultSt
 }
 
 const sequenceOf = (run: Traced, rows: ReturnType<typeof draw>, names: ReadonlySet<string>): SequenceView => {
-  const actors = run.result.world.nodes.filter(({ id }) => names.has(id)).map(({ id, role }) => ({ name: id, role }))
+  // The sentences name nodes, and not their roles.
+  const actors = run.result.world.nodes.filter(({ id }) => names.has(id)).map(({ id }) => ({ name: id, role: "" }))
   const laneOf = (name: string) => (name === "" ? undefined : actors.findIndex((actor) => actor.name === name))
   const [first = 0, last = 0] = [rows[0], rows.at(-1)].map((each) => each && toSeconds(each.row.at))
   return {
     kind: "sequence",
     actors,
+    origin: 0,
     rows: rows.map(
       ({ row: { entry, at, drawn, node, from = node, text: description, reason, more }, step }): SequenceRow => {
         const text = drawn === "broken" ? `violates ${description}` : withoutId(run, entry, description)
@@ -187,18 +180,11 @@ const sequenceOf = (run: Traced, rows: ReturnType<typeof draw>, names: ReadonlyS
 const defaultViews = (
   analysis: Analysis,
   steps: readonly DefaultStep[],
-  decisive: readonly number[],
 ): readonly [problem: SequenceView, fix: SequenceView | undefined] => {
   const { problem, fixed: fix, violated, subjects } = analysis
   const actors = new Set<string>()
   const { violation } = violated
-  const evidence = [...violation.evidence, ...steps.map(({ entry }) => entry)]
-  const left = draw(
-    problem,
-    rankedRows(problem, { ...violated, violation: { ...violation, evidence } }, subjects, decisive, analysis.clues),
-    steps,
-    actors,
-  )
+  const left = draw(problem, rankedRows(problem, violated, subjects, analysis.slice), steps, actors)
   if (fix === undefined) return [sequenceOf(problem, left, actors), undefined]
   // The run with the fix has no proof, so the same operations stand in for it, up to the time of the violation or their return.
   const { trace } = fix.result
@@ -214,9 +200,10 @@ const defaultViews = (
         subjects.some(({ id }) => mentionsOperation(event.value.value, id)),
     )
   const same = [...calls, ...mentions.slice(-maxRows / 2).map((event) => event.entry)]
-  const standIn = { because: "", evidence: same, entry, at: trace.entry(entry).at }
-  const asViolated = { ...violated, kind: "eventually", violation: standIn } as const
-  const rows = rankedRows(fix, asViolated, subjects, [], new Clues(fix.result, { ...asViolated, kind: "always" }))
+  const end = same.length > 0 ? Math.max(...same) : entry
+  const proof = { because: "", evidence: same, entry: end, at: trace.entry(end).at }
+  const standIn = { ...violated, kind: "always", violation: proof, read: [] } as const
+  const rows = rankedRows(fix, standIn, subjects, new Slice(fix.result, standIn))
   const right = draw(
     fix,
     rows.filter(({ drawn }) => drawn !== "broken"),
@@ -235,9 +222,8 @@ export const defaultCard = (analysis: Analysis): Card => {
   const { scenario, input, trace } = problem.result
   const invariant = inPart(violated.part, violated.name)
   const concept = scenario.about.includes(invariant) ? scenario.card?.concept : undefined
-  const decisive = decisiveDifferences(analysis).flatMap(({ a }) => a?.index ?? [])
   const steps = defaultSteps(analysis)
-  const [left, right] = defaultViews(analysis, steps, decisive)
+  const [left, right] = defaultViews(analysis, steps)
   const because = sentence(textSanitizer(input)(violated.violation.because))
   const choices = choicesOf(scenario, input)
   const flawed = choices.filter(({ name, value, values }) => {

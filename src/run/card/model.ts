@@ -116,6 +116,8 @@ export interface SequenceView {
   readonly kind: "sequence"
   readonly actors: readonly { readonly name: string; readonly role: string }[]
   readonly rows: readonly SequenceRow[]
+  /** The time from which its clock counts, in seconds. Default: that of its first row. */
+  readonly origin?: number
   readonly bands: readonly TimeBand[]
 }
 

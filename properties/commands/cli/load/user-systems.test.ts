@@ -74,7 +74,7 @@ describe("a loaded system", () => {
     const { code, out } = await runCli("run", "rumour/storm", "--faults", "cut:first->second@0+1s", ...load)
     expect(code).toBe(1)
     expect(out).toMatch(/^ FAULTS +① one-way cut first→second at 0 ms for 1 s/m)
-    expect(out).toMatch(/cut: tell \d+ ?─+╳①/)
+    expect(out).toMatch(/cut ?─+╳① tell \d+/)
     expect(squeezed(out)).toContain("RERUN Passes without")
   })
 

@@ -13,7 +13,7 @@ import { entryFormatter, type InvariantResult, Run, run } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { faultShape } from "#world"
 import { findPostgres } from "../../../../src/platform/postgres/supervisor.ts"
-import { Clues } from "../../../../src/report/analysis/clues.ts"
+import { Slice } from "../../../../src/report/analysis/slice.ts"
 import { runCli } from "../../../commands/cli/run-cli.ts"
 import { probing } from "../../../support/fixtures/postgres/system.ts"
 import { fixture, responsesOf, simulate, statementsOf } from "./runs.ts"
@@ -91,7 +91,7 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
     const entry = result.trace.length - 1
     const violation = { because: "it is lost", evidence: [entry], entry, at: result.virtualMicros }
     const violated = { ...(result.invariants.find(({ name }) => name === "small") as InvariantResult), violation }
-    expect(new Clues(result, violated).all.map(({ what }) => what)).toContain(
+    expect(new Slice(result, violated).clues.map(({ what }) => what)).toContain(
       "c1#1 begins a transaction and never ends it, so the server rolls back its 1 write",
     )
   })
