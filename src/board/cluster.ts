@@ -212,6 +212,18 @@ export class Cluster implements ClusterState {
     if (captions.length > maxCaptions) captions.shift()
   }
 
+  readonly countRequest = (isServed: boolean): void => this.#count(Number(isServed), Number(!isServed))
+
+  /** Counts requests of simulated users, which have ended just now. */
+  #count(succeeded: number, failed: number): void {
+    const { calls, requests, micros } = this.state
+    calls.areRequests = true
+    requests.end(micros, succeeded, failed)
+    calls.started += succeeded + failed
+    calls.succeeded += succeeded
+    calls.failed += failed
+  }
+
   /** Reports a recovery, and names the nodes that are still unavailable. It is green only if there are none. */
   #sayRecovery(text: string): void {
     const { captions, micros } = this.state
@@ -319,11 +331,7 @@ export class Cluster implements ClusterState {
       clients.set(name, { succeeded: (clients.get(name)?.succeeded ?? 0) + Number(isOk), isOk })
     } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {
       // A group of simulated users records its results as facts.
-      calls.areRequests = true
-      requests.end(at, value.inTime, value.first + value.again - value.inTime)
-      calls.started += value.first + value.again
-      calls.succeeded += value.inTime
-      calls.failed += value.first + value.again - value.inTime
+      this.#count(value.inTime, value.first + value.again - value.inTime)
     }
   }
 }

@@ -62,7 +62,7 @@ export const drawDial = (sheet: Sheet, { items, centre, legend }: Dial, area: Re
     sheet.centre(x + radius - half, row, 2 * half, spans)
     for (const mark of sheet.marks.slice(first))
       if (mark.kind === "text")
-        for (let offset = 0; offset < mark.width; offset++) taken.add(`${mark.x + offset} ${row}`)
+        for (let offset = -1; offset <= mark.width; offset++) taken.add(`${mark.x + offset} ${row}`)
   }
   for (const [nth, { mark, label, colour }] of items.entries()) {
     if (mark !== undefined) put(...around(nth, isTight ? hole - 1.7 : radius + 1.7, 1), mark.glyph, mark.colour)

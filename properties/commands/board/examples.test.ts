@@ -107,6 +107,11 @@ describe("the strip of requests", () => {
     expect(stripOf(at("replication/failover", 2.9, { faults: [] }))).toMatch(/^[▆·]+ +0 overdue, 0 failed/)
   })
 
+  it("counts the requests of simulated users, and not only the calls of clients", () => {
+    const strip = stripOf(at("geodns/region-lost", 12, { faults: faults("crash:us-east@6s+60s") }))
+    expect(strip).toMatch(/▆[▁-▅]+ +0 overdue, [1-9]\d* failed/)
+  })
+
   it("shows calls that hang, and so does the time line", () => {
     const boards = at("queue/broker-crash", 0.7, { faults: faults("isolate:c1@300+2s") })
     expect([stripOf(boards), boards.health]).toEqual([expect.stringContaining("1 overdue"), "warn"])

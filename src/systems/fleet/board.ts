@@ -74,7 +74,7 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters }) => {
       { id: "users", rows: [{ ...countRow("served", fleet.served), drop: 1 }, countRow("failed", fleet.failed)] },
     ]
     const shared: Box[] = [
-      { id: "database", rows: [{}] },
+      { id: "database", rows: [countRow("servers", servers.size)] },
       { id: "queue", rows: [countRow("images", fleet.images)] },
     ]
     const list = { list: used.map(rowOf), lines: machines.length }

@@ -83,7 +83,7 @@ export const board: BoardSpec = (watch) => {
   })
 }
 
-export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: Site): LiveBoard => {
+export const dnsBoard = ({ on, keep, say, countRequest, cluster, design }: BoardWatch, site: Site): LiveBoard => {
   const isAnycast = design.address === "anycast"
   const { loadWindow, serviceTime, hostOf } = site
   const { failures, ttl } = site.parameters
@@ -124,6 +124,7 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
   on(site.cached, ({ resolver, subnet, region, ttl }, { time }) => {
     if (ttl > 0) entryOf(caches, resolver, new Map()).set(subnet, { region, until: time + ttl })
   })
+  on(facts(Visited), ({ outcome }) => countRequest(outcome === "served"))
   on(site.visits, (visit) => void users.set(visit.subnet, { ...users.get(visit.subnet), ...visit }))
   on(site.arrivals, ({ region, isRejected }, { time }) => {
     const times = entryOf(arrivals, region, [])
