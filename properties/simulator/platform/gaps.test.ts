@@ -1,8 +1,9 @@
 // @module-tag slow
 /** What is not simulated fails with an ordinary error, and the run names it. The run ends only if the program dies of that error. */
 import { execFile } from "node:child_process"
-import { readdirSync } from "node:fs"
+import { readdirSync, statSync } from "node:fs"
 import { join } from "node:path"
+import { DatabaseSync } from "node:sqlite"
 import { promisify } from "node:util"
 import { Worker } from "node:worker_threads"
 import { describe, expect, it } from "vitest"
@@ -60,6 +61,9 @@ const uses: readonly (readonly [name: string, code: string])[] = [
   ["resolveSrv of node:dns", `new (require("dns").Resolver)().resolveSrv("a", failed)`],
   ["a Unix domain socket", `net.connect("/run/a.sock").on("error", failed).write("a")`],
   ["a Unix domain socket", `require("http").createServer().listen("/run/a.sock").on("error", failed)`],
+  ["a socket on a file descriptor", `net.createServer().listen({ fd: 3 }).on("error", failed)`],
+  ["a socket on a file descriptor", `new net.Socket({ fd: 1 }).on("error", failed).write("a")`],
+  ["tty.ReadStream", `new (require("tty").ReadStream)(0).on("error", failed).resume()`],
   ["connect of node:http2", `require("http2").connect("http://a").on("error", failed)`],
   ["a server of node:http2", `require("http2").createServer().listen(80).on("error", failed)`],
   ["generateKeyPairSync", `require("crypto").generateKeyPair("ed25519", failed)`],
@@ -88,6 +92,7 @@ describe("importing, reading or constructing", () => {
     `for (const name in process) process[name]`,
     `new MessageChannel().port1.unref(); new BroadcastChannel("a").close(); new DecompressionStream("gzip")`,
     `new (require("dns").promises.Resolver)(); require("http2").createServer(); new (require("inspector").Session)()`,
+    `const { WriteStream } = require("tty"); new WriteStream(1); WriteStream.prototype.hasColors()`,
     `new (require("tls").TLSSocket)(new (require("stream").PassThrough)())._handle._parentWrap.constructor`,
   ])("is neither refused nor named: %s", async (server) => {
     expect(await outcomeOf(server)).toEqual({ warnings: [] })
@@ -109,6 +114,11 @@ describe("a program", () => {
     [`import "native"`, "server"],
     [`setTimeout(require("lazy").open, 10)`, "server"],
     [`process.on("uncaughtException", () => setTimeout(process.exit, 10)); require("native")`, "server"],
+    [
+      `process.on("uncaughtException", (error) => { console.error(error); process.exit(1) }); require("native")`,
+      "server",
+    ],
+    [`process.on("unhandledRejection", console.error); import("native")`, "server"],
     [
       `try { require("native") } catch (cause) { setTimeout(() => { throw new Error("failed", { cause }) }, 10) }`,
       "server failed with “failed”, because it",
@@ -141,6 +151,7 @@ describe("a program", () => {
     `require("optional"); throw new Error("a bug")`,
     `import "optional/esm.mjs"; throw new Error("a bug")`,
     `try { require("native") } catch {} setTimeout(() => { throw new Error("a bug") }, 10)`,
+    `process.on("uncaughtException", () => { try { require("native") } finally { process.exit(1) } }); throw new Error("a bug")`,
   ])("is still blamed for another defect: %s", async (server) => {
     expect((await outcomeOf(server)).violation).toMatch(/a bug/)
   })
@@ -168,7 +179,7 @@ describe("the real machine", () => {
     `process.execve("/usr/bin/touch", ["touch", file])`,
     `process._kill(0, 0)`,
     `new (Function("return process")().getBuiltinModule("worker_threads").Worker.prototype.constructor)("", { eval: true })`,
-    `new (require("tty").WriteStream)(1)`,
+    `new (require("tty").WriteStream)(1).write("a")`,
     `net._createServerHandle("127.0.0.1", 0, 4)`,
     `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`,
   ])("is not reached by %s", async (code) => {
@@ -186,6 +197,21 @@ describe("the real machine", () => {
   it("is not reached by the constructor of a class's prototype", async () => {
     const start = () => Reflect.construct(Worker.prototype.constructor, ["", { eval: true }]).threadId
     expect((await simulate({ idle: () => {} }, start)).defect).toMatch(/^c1 used constructor of node:worker_threads/)
+  })
+
+  it("is not written by the class of SQLite that a function has imported", async () => {
+    const file = join(project({}), "db")
+    // The import itself is the real class only if it precedes the first simulation of this worker.
+    const Real = DatabaseSync.prototype.constructor as typeof DatabaseSync
+    const write = () => void new Real(file).createTagStore().run`CREATE TABLE a (b)`
+    expect((await simulate({ idle: () => {} }, write)).defect).toMatch(/^c1 used createTagStore of node:sqlite/)
+    expect(statSync(file).size).toBe(0)
+  })
+
+  it.each(["title", "exitCode"] as const)("keeps its process.%s", async (name) => {
+    const before = process[name]
+    expect(await outcomeOf(`Function("return process")().${name} = "7"`)).toEqual({ warnings: [] })
+    expect(process[name]).toBe(before)
   })
 
   it("has no module for a path of the simulated disk", async () => {

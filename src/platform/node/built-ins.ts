@@ -142,6 +142,8 @@ const settings: readonly { readonly get: () => number; readonly set: (value: num
     get: () => EventEmitter.defaultMaxListeners,
     set: (value) => void Reflect.set(EventEmitter, "defaultMaxListeners", value),
   },
+  // A function, and code that `eval` compiles, can set the host's exit code.
+  { get: () => process.exitCode as number, set: (value) => void Reflect.set(process, "exitCode", value) },
   ...[false, true].map((isObjectMode) => ({
     get: () => getDefaultHighWaterMark(isObjectMode),
     set: (value: number) => setDefaultHighWaterMark(isObjectMode, value),

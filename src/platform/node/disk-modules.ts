@@ -17,6 +17,8 @@ const asFile = (path: string) => ["", ...extensions].map((extension) => path + e
 const asIndex = (path: string) => extensions.map((extension) => `${path}/index${extension}`)
 
 const isPath = (specifier: string): boolean => /^(?:\/|\.\.?(?:\/|$))/.test(specifier)
+/** Whether a specifier, such as `.` or `./lib/`, can only name a folder. */
+const isFolder = (specifier: string): boolean => /(?:^|\/)\.{0,2}$/.test(specifier)
 
 /** Splits `@scope/name/file` into the package and the key for its `exports`. */
 const partsOf = (specifier: string): readonly [name: string, key: string] => {
@@ -33,11 +35,12 @@ const targetIn = (value: unknown, how: How): string | null | undefined => {
     .find((target) => target !== undefined)
 }
 
-/** Looks a key up in `exports` or `imports`. Of several patterns, the one with the longest start applies. */
+/** Looks a key up in `exports` or `imports`. Of several patterns, the one with the longest start applies, and then the longest one. */
 const mapped = (map: unknown, key: string, how: How): string | null | undefined => {
   const table = (Object.keys(Object(map)).some((each) => /^[.#]/.test(each)) ? map : { ".": map }) as object
   if (Object.hasOwn(table, key)) return targetIn(Reflect.get(table, key), how)
-  for (const [pattern, value] of Object.entries(table).sort(([a], [b]) => b.indexOf("*") - a.indexOf("*"))) {
+  const patterns = Object.entries(table).sort(([a], [b]) => b.indexOf("*") - a.indexOf("*") || b.length - a.length)
+  for (const [pattern, value] of patterns) {
     const [start = "", end] = pattern.split("*")
     if (end !== undefined && key.startsWith(start) && key.endsWith(end))
       return targetIn(value, how)?.replaceAll("*", key.slice(start.length, key.length - end.length))
@@ -100,7 +103,9 @@ export class DiskModules implements ModuleFiles {
       const given = typeof main === "string" ? [posix.resolve(path, main)] : []
       return firstFile(...given.flatMap((each) => [...asFile(each), ...asIndex(each)]), ...asIndex(path))
     }
-    const at = (path: string) => (how === "import" ? firstFile(path) : (firstFile(...asFile(path)) ?? mainOf(path)))
+    const fileAt = (path: string) =>
+      isFolder(specifier) ? undefined : firstFile(...(how === "import" ? [path] : asFile(path)))
+    const at = (path: string) => fileAt(path) ?? (how === "import" ? undefined : mainOf(path))
     const inMap = (root: string, map: unknown, key: string) => {
       const target = mapped(map, key, how)
       if (typeof target !== "string") return undefined

@@ -131,11 +131,21 @@ export const freeParsers = (os: OperatingSystem): void => {
 const RealRequest = http.ClientRequest.prototype.constructor as new (...args: unknown[]) => http.ClientRequest
 
 /** Takes `(url, options, callback)`, each of which is optional. */
-const request = (globalAgent: http.Agent, args: readonly unknown[]): http.ClientRequest => {
+const withAgent = (globalAgent: http.Agent, args: readonly unknown[]): unknown[] => {
   const url = args.filter((each) => typeof each === "string" || each instanceof URL)
   const options = (args.find((each) => typeof each === "object" && !(each instanceof URL)) ?? {}) as http.RequestOptions
-  return new RealRequest(...url, { ...options, _defaultAgent: globalAgent }, callbackIn(args))
+  return [...url, { ...options, _defaultAgent: globalAgent }, callbackIn(args)]
 }
+
+const request = (globalAgent: http.Agent, args: readonly unknown[]) => new RealRequest(...withAgent(globalAgent, args))
+
+/** The sandbox returns the module of the running process. */
+const ownAgent = () => process.getBuiltinModule("node:http").globalAgent
+
+const ClientRequest = new Proxy(RealRequest, {
+  construct: (_, args, made) => Reflect.construct(RealRequest, withAgent(ownAgent(), args), made),
+  apply: (_, self, args) => Reflect.apply(RealRequest, self, withAgent(ownAgent(), args)),
+})
 
 /** `exported` returns the module as the program sees it, because a program may replace `globalAgent`. */
 const moduleOf = (ServerClass: typeof SecureServer, AgentClass: typeof Agent, exported: () => typeof http) => ({
@@ -149,6 +159,7 @@ const moduleOf = (ServerClass: typeof SecureServer, AgentClass: typeof Agent, ex
 
 export const simulatedHttp = (exported: () => typeof http) => ({
   ...allowed(http, "validateHeaderName", "validateHeaderValue"),
+  ClientRequest,
   ...moduleOf(Server, Agent, exported),
 })
 

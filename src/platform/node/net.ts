@@ -35,6 +35,7 @@ export const portOf = (given: unknown, min = 0): number => {
 type Endpoint = Partial<
   Pick<net.TcpNetConnectOpts, "port" | "host" | "timeout" | "signal" | "lookup"> & {
     path: string
+    fd: number
     ipv6Only: boolean
     reusePort: boolean
   }
@@ -49,6 +50,7 @@ export const endpointOf = ([first, host]: readonly unknown[]): Endpoint => {
 }
 
 const noUnixSocket = () => notSimulated("a Unix domain socket", "use a TCP port")
+const noDescriptor = () => notSimulated("a socket on a file descriptor", "use a TCP port")
 const noSocketMocks = () =>
   notSimulated(
     "the socket mocks of nock or msw",
@@ -95,7 +97,7 @@ export type SocketOptions = Pick<
   net.ServerOpts,
   "allowHalfOpen" | "highWaterMark" | "keepAlive" | "keepAliveInitialDelay"
 > &
-  Pick<net.SocketConstructorOpts, "signal" | "onread">
+  Pick<net.SocketConstructorOpts, "signal" | "onread" | "fd">
 
 /** The sockets of a process that have not emitted `close`. Get them with `os.state(openSockets)`. */
 export const openSockets = (): Set<Socket> => new Set()
@@ -147,7 +149,8 @@ export class Socket extends inheritable(Duplex) {
   #onDestroy: (() => void) | undefined
   readonly #close = () => this.#connection?.close("closed")
 
-  constructor({ allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay, signal, onread }: SocketOptions = {}) {
+  constructor(options: SocketOptions = {}) {
+    const { allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay, signal, onread, fd } = options
     super({
       allowHalfOpen: Boolean(allowHalfOpen),
       emitClose: false,
@@ -156,6 +159,7 @@ export class Socket extends inheritable(Duplex) {
     })
     this.#onread = onread
     this.setKeepAlive(keepAlive, keepAliveInitialDelay)
+    if (fd !== undefined) this._read = this._write = () => void this.destroy(noDescriptor())
     // The mocks replace the method of the prototype.
     if (this.#os.mocksSockets) this.connect = () => this.#failToConnect(noSocketMocks())
   }
@@ -477,8 +481,9 @@ export const listening = (
       if (this.listening)
         throw nodeError("ERR_SERVER_ALREADY_LISTEN", "Listen method has been called more than once without closing.")
       const { connections } = this.#os
-      const { host, port: given, signal, path, ipv6Only, reusePort } = endpointOf(args)
+      const { host, port: given, signal, path, fd, ipv6Only, reusePort } = endpointOf(args)
       if (path) return this.#fail(noUnixSocket())
+      if (fd !== undefined) return this.#fail(noDescriptor())
       const port = portOf(given ?? 0) || connections.freePort()
       const address = localAddressOf(this.#os, host || anyAddress, portOf(given ?? 0), "listen")
       const callback = callbackIn(args)

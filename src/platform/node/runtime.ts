@@ -493,7 +493,9 @@ export class Runtime implements NodeRuntime {
     if (!this.#hasExited) {
       this.#hasExited = true
       const crash = this.#isStopping && code === 0 ? undefined : this.#uncaught
-      if (crash !== undefined || (how === undefined && this.#shutdown === "none")) this.gaps.onDeath(code)
+      // Only the uncaught error explains a crash. A gap that its listener has met since does not.
+      if (crash !== undefined) this.gaps.onDeath()
+      else if (how === undefined && this.#shutdown === "none") this.gaps.onDeath(code)
       if (how === undefined) this.#emit("exit", code)
       this.close()
       if (crash === undefined) this.#onExit(code)

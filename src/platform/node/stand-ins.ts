@@ -4,7 +4,8 @@
  */
 import { EventEmitter } from "node:events"
 import http2 from "node:http2"
-import { PassThrough } from "node:stream"
+import { Duplex, PassThrough } from "node:stream"
+import tty from "node:tty"
 import { promisify } from "node:util"
 import { notSimulated, refuse } from "#world"
 import { allowed } from "./net.ts"
@@ -122,6 +123,17 @@ const inspector = {
 const Tracing = classWithout("node:trace_events", "enable", "disable")
 const WASI = classWithout("node:wasi", "start", "initialize", "getImportObject")
 
+/** The class keeps its prototype, on which packages call `hasColors`. */
+const terminalStream = (name: "ReadStream" | "WriteStream") =>
+  new Proxy(tty[name], {
+    construct: () => {
+      const fail = () => void stream.destroy(notSimulated(`tty.${name}`, "a node has no terminal"))
+      const stream: Duplex = new Duplex({ read: fail, write: fail })
+      return stream
+    },
+  })
+const terminal = { ReadStream: terminalStream("ReadStream"), WriteStream: terminalStream("WriteStream") }
+
 /** The exports that are replaced, by module. The sandbox refuses the other functions that would reach the host. */
 export const standIns: Readonly<Record<string, () => object>> = {
   child_process: () => ({
@@ -150,6 +162,7 @@ export const standIns: Readonly<Record<string, () => object>> = {
   inspector: () => inspector,
   "inspector/promises": () => inspector,
   trace_events: () => ({ createTracing: () => new Tracing() }),
+  tty: () => terminal,
   wasi: () => ({ WASI }),
   test: () => refusing("test", "run"),
 }

@@ -78,7 +78,7 @@ export const ioMethods: Readonly<Record<string, Readonly<Record<string, readonly
   child_process: { ChildProcess: ["spawn"] },
   worker_threads: { Worker: ["constructor"] },
   dgram: { Socket: ["bind", "connect", "send"] },
-  sqlite: { DatabaseSync: ["exec", "prepare"] },
+  sqlite: { DatabaseSync: ["exec", "prepare", "createTagStore", "applyChangeset", "loadExtension"] },
 }
 
 /** The classes of forbidden modules that do I/O. The other classes only hold data, and are allowed. */
@@ -388,6 +388,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
 export const processProperties = (): Readonly<Record<string, unknown>> => ({
   pid: 1,
   ppid: 0,
+  title: "node",
   argv: ["/usr/bin/node"],
   execArgv: [],
   execPath: "/usr/bin/node",
