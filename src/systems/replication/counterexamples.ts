@@ -139,6 +139,8 @@ export const counterexamples: Counterexamples = {
   "recover=trust-length": {
     "acknowledged-writes-survive":
       "sg1.nZPdCoJAEIVfZdhbFWYcf7YgyBfoXqKL0tUiUdhdbR8_0hCLiOh2LoZzDt-3F1lmTy7P412PsLTtWFzb7taoslZlMH4wgen1cBmUmAO8LEgUIkKYIgJjDCkxrBIJhLQSvnAxOGJwJMGNh4LHHfnblPhHvV96T1AySY-QZmifqGJKHifyjeAQKfIk-qP0bbhhtyVEj81ngpfc8iOTVkU3KC3Wwure2KBRbW3Pk4gVQRVBlUJFKA53-CWl",
+    "commits-survive-any-election":
+      "sg1.bZRLCoMwEECvErKsCjNJk6grl120J5AupMQPaGydaPH2RaWthcLsZ3i8Nzl_uKI_ndtazBe2r-3Wd13jKaJxmJrJRoWbI9tuSPnngh-EIjEATBoAHvJ18t2urQChlQgwicN3hYdMYqICFLEJv0U6zCTKONDahGvBm6GZUaDVSAEqVDHASP_9kct7qFZU5Io71b3nqQLYC7QAGuytn-zAU-6HkXzUWlf5equjxIKewEpz1A2xErtWVaxDya8vT5_D",
     converges:
       "sg1.i1ZyBIE036KqwHwF5NyWnJ9XllqUnlqsBLcOJbyMDIoVjMwMDJR0lMAoOlZHCZ4QIJFuZmFobl5ajBbF8GhLzYFEkJKVkakBctSCnF6UmpxfllqkZKVUUlRaXKKbk5qXXpIBSbdpRkqxAA0jwp",
     "every-successor-is-complete":
@@ -178,5 +180,4 @@ export const counterexamples: Counterexamples = {
     "responses-are-final":
       "sg1.bZTBCsIwDEB_ZQS8uBVS7YYXwYNe_ITJDmN2mzCa0VTEv5c4dSt4CIVCaJO8lws8y_Ox7E50R0qWtnnLIzm2rGpvVXtz9QC_h6PObYoCMZEwBiED2vVjLjjGPZISFD2cir8TFVxlMJssIK73GnF1wNRw9hV-ul8KpHMUa1LD_3HazmjI3uje5xIldvXIPYXPYLwN_iaJ0JLvKATrJmMafU0aPUD1AgANB_",
   },
-  "vote=in-memory": {},
 }
