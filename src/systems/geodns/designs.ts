@@ -184,8 +184,9 @@ export const designs = {
     values: {
       crdt: "CRDTs merge concurrent changes and keep both.",
       home: {
-        description: "Each document has one home region that makes all its changes, so changes never conflict.",
+        description: "One home region makes all changes to a document. They never conflict, but fail while it is down.",
         variant: [variants.forwardToHome, variants.logicalClockWins],
+        breaks: ["available"],
       },
       "hybrid-clock": {
         description: "Hybrid logical clocks order changes, and the last write wins.",

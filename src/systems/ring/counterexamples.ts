@@ -47,6 +47,8 @@ export const counterexamples: Counterexamples = {
       "sg1.bdM9C4MwEAbgv_JyswHzoVI3Zyfn4iAxmBRjpLFLof-9RFpQ8MY7uIOH9-7UpOq6pm0Djt-WLkY2PA3zYQlbWJxOCUuKfzJelXkOHsHsMi5gTlUjbkUONo8PSxlNosQqBWYlMCl1tjz6TWa70ltfl-3Z7WmP7m2olofBaU2fEWXkObyAl4gcUSBKRIVY7A80aPODsmGjmvSgraFP_wU8IMh",
   },
   "migrate=one-script": {
+    available:
+      "sg1.bZPBCoMwDIZfJeRsoabqNh9gJxm7DxmdlE6wtrTV2959VJT1sEMS-AkkfD__A7vL63nv-O3qNORpk6scpz1qG7sDlKCGc2hSY8Ksb2AkSzUBoynyNJzTNRZoK7CU6gSWzomjODiKnJ0ZtZdRYfbwH8nbJSOcrJY-Yhv9orItreLPhb5ALNCUYAiMgFBCIAgCQgWh3hIkB7WTOi62aGfFwuBHF_HTfwELIjd",
     "resharding-settles":
       "sg1.XZOxDsIwDER_xfJKK8VNK6pO9BMYEANiiEpaKpEE2Wbk31EKlSo8ePXd890F-zwnorM5wrZt7OXu-DbHqRSv-vCSA5YhrsSI9mTgu1qgFgtMFlKdkdk_QGGe2KnHjSplF2X0jAWOnMLySU2LPRfSKyp21GSxa9qkOphdbQwWGAhCBcGCEEgFYkFqkGaphRv8z_56tMMUfSkDz0_F9_UDHhQV",
     "transfers-keep-the-total":
