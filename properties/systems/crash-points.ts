@@ -3,7 +3,6 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { drawValues, type Input, type RunResult, run, type Scenario } from "#run"
 import type { Entry } from "#world"
-import { sample } from "../support/thorough/scale.ts"
 import { violated } from "./play.ts"
 
 /** A time just after an event, and the node that crashes then. */
@@ -108,7 +107,7 @@ export const testCrashPoints = (
   })
 
   it(`survives each of its ${points.length} crashes`, { tags: "slow" }, () => {
-    for (const point of sample(points, 3)) survives([point])
+    for (const point of points) survives([point])
   })
 
   it("survives any two of them", { tags: "slow" }, () => {

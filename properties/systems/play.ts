@@ -4,7 +4,6 @@ import type { System } from "#kit"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import type { Fault } from "#world"
-import { isThorough } from "../support/thorough/scale.ts"
 
 /** Returns functions that look up and run a system's scenarios by the part of their name after the slash. */
 export const playing = (system: string) => {
@@ -52,9 +51,8 @@ export const testFlawedScenarios = (system: Pick<System, "name" | "designs">): v
     const design = Object.fromEntries(choices.map((choice) => [choice, system.designs[choice]?.default ?? ""]))
     expect(choices).not.toEqual([])
     // The test of the scenario's card covers seed 1.
-    for (const input of (isThorough ? [1, 2] : [2]).map((seed) => scenario.script(seed))) {
-      expect(violated(run(scenario, input, { keep: "nothing" }))).toEqual(expect.arrayContaining([...scenario.about]))
-      expect(violated(run(scenario, { ...input, design }, { keep: "nothing" }))).toEqual([])
-    }
+    const input = scenario.script(2)
+    expect(violated(run(scenario, input, { keep: "nothing" }))).toEqual(expect.arrayContaining([...scenario.about]))
+    expect(violated(run(scenario, { ...input, design }, { keep: "nothing" }))).toEqual([])
   })
 }

@@ -6,7 +6,7 @@ import { Boards, layOut, type Mark } from "#board"
 import { declarationOf, isCorrect } from "#kit"
 import { drawValues, type Input, type Run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { isMain, isThorough, runs, sample, seed } from "../../support/thorough/scale.ts"
+import { isMain, rotating, runs, seed } from "../../support/thorough/scale.ts"
 import { withoutStacks } from "../../systems/play.ts"
 import { defectsOf, designsOf, fold, improvised, runUpTo, sizes, violationBefore } from "./frames.ts"
 
@@ -98,22 +98,19 @@ describe("frames have no overlap, cut word, moving box, empty tally or false ala
     // Half of the runs have the correct design, so that they hold.
     const designs = fc.oneof(fc.constant({}), designsOf(scenario))
     const inputs = fc.tuple(scenario.inputs, designs).map(([input, design]) => ({ ...input, design }))
-    check(scenario, inputs, runs(2), 20_000, isThorough ? 30 : 6)
+    check(scenario, inputs, runs(2), 20_000, 6)
   })
 
   const others = scenarios.filter((scenario) => !storms.includes(scenario))
   // These have several parts, or a view that reads a stream with state.
   const special = others.filter(({ name, parts }) => Object.keys(parts).length > 1 || name === "list/storm")
-  it.for([...new Set([...sample(others, 18), ...special])])("in $name, with a failure and a partition", (scenario) => {
-    // CI draws only the start of a run, so the faults must come early.
-    const maxEntries = isThorough ? 40_000 : 2000
-    const early = runUpTo(scenario, scenario.script(1), maxEntries / 2).now
-    check(
-      scenario,
-      improvised(scenario, Math.min(early, scenario.script(1).calmAt / 2)),
-      isThorough ? 2 : 1,
-      maxEntries,
-      isThorough ? 12 : 3,
-    )
-  })
+  it.for([...new Set([...rotating(others, 18), ...special])])(
+    "in $name, with a failure and a partition",
+    (scenario) => {
+      // The test draws only the start of a run, so the faults must come early.
+      const maxEntries = 2000
+      const early = runUpTo(scenario, scenario.script(1), maxEntries / 2).now
+      check(scenario, improvised(scenario, Math.min(early, scenario.script(1).calmAt / 2)), runs(1), maxEntries, 3)
+    },
+  )
 })

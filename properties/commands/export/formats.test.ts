@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#scenarios"
 import { isPassed } from "../../../src/lessons/runner.ts"
-import { isThorough, sample } from "../../support/thorough/scale.ts"
+import { rotating } from "../../support/thorough/scale.ts"
 import { runCli, runCliJson } from "../cli/run-cli.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
 import {
@@ -216,7 +216,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
-  it.each(sample(scenarios, 40).map(({ name }) => name))(
+  it.each(rotating(scenarios, 40).map(({ name }) => name))(
     "of %s has the command line's digest, also after a crash",
     async (name) => {
       const page = await open(name)
@@ -267,7 +267,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
-  const taught = isThorough ? lessons : lessons.filter(({ name }) => name === "read-your-writes")
+  const taught = lessons.filter(({ name }) => name === "read-your-writes")
 
   it.each(taught)("runs the lesson $title by keyboard, with reduced motion", async (lesson: Lesson) => {
     const { questions, challenge, repairs } = lesson

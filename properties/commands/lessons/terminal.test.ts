@@ -11,7 +11,6 @@ import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#scenarios"
-import { isThorough } from "../../support/thorough/scale.ts"
 import { openPty } from "../../tools/pty.ts"
 
 const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
@@ -29,7 +28,7 @@ const sizes = [
 const defaultNames = ["quorums", "cache-aside"]
 const chosen = lessons.flatMap((lesson, nth) => {
   const at = defaultNames.indexOf(lesson.name)
-  const shown = isThorough ? sizes : sizes.filter((_, size) => size === at)
+  const shown = sizes.filter((_, size) => size === at)
   return shown.map((size) => ({ title: lesson.title, number: nth + 1, lesson, size, columns: size[0] }))
 })
 

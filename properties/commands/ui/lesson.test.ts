@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest"
 import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import { Guide } from "../../../src/ui/lesson/guide.ts"
-import { sample } from "../../support/thorough/scale.ts"
 import { lessonFrameOf } from "../../tools/headless.ts"
 import { hinted, isExpensive } from "../lessons/hints.ts"
 
@@ -77,10 +76,7 @@ describe("a challenge", () => {
     expect(learner.notes().solution).toBeUndefined()
   })
 
-  const cheap = sample(
-    hinted.filter((each) => !isExpensive(each)),
-    4,
-  )
+  const cheap = hinted.filter((each) => !isExpensive(each))
   for (const { lesson, pauses, nodes, keys, starts, ends } of cheap)
     it(`of ${lesson.name} is won by keys alone, at its pauses, on nodes that are drawn`, { tags: "slow" }, () => {
       const { guide, press, screen, until, notes } = open(lesson)

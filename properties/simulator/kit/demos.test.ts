@@ -25,7 +25,7 @@ describe("a user-defined system", () => {
   it.each(sample(systems, 9).map((system) => [system.name, system] as const))(
     "%s behaves as its designs declare",
     async (_, system) => {
-      await matrix(system, { numRuns: runs(100) })
+      await matrix(system, { numRuns: 100 })
     },
   )
 

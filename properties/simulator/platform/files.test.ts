@@ -11,7 +11,7 @@ import { entryFormatter, fileOperationOf, type RunResult } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { runProgram } from "../../support/fixtures/node/file-programs.ts"
 import { program } from "../../support/fixtures/node/file-steps.ts"
-import { isThorough, seed } from "../../support/thorough/scale.ts"
+import { runs, seed } from "../../support/thorough/scale.ts"
 import { runScript } from "../kit/helpers.ts"
 
 type Spec = NodeSystemSpec<never, Record<never, never>, "server", { call: string }>
@@ -47,7 +47,7 @@ it.runIf(process.platform === "linux" && process.umask() === 0o22)(
     const matches = fc.asyncProperty(program, async (steps) => {
       expect(responseOf(await callOnce(system, JSON.stringify(steps)))).toEqual(await runProgram(steps))
     })
-    await fc.assert(matches, { seed, numRuns: isThorough ? 3000 : 100 })
+    await fc.assert(matches, { seed, numRuns: runs(100) })
   },
 )
 

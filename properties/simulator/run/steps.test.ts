@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { Run, run, runInSteps } from "#run"
 import { scenarios } from "#scenarios"
-import { sample } from "../../support/thorough/scale.ts"
+import { rotating } from "../../support/thorough/scale.ts"
 import { playing } from "../../systems/play.ts"
 
 const steps: Readonly<Record<string, (paused: Run) => void>> = {
@@ -19,7 +19,7 @@ const steps: Readonly<Record<string, (paused: Run) => void>> = {
 // This scenario has events at exactly the time of its first completion check.
 const coinciding = scenarios.find(({ name }) => name === "fleet/self-healing-outage") ?? expect.fail("It is missing.")
 
-describe.each([...new Set([coinciding, ...sample(scenarios, 40)])])("$name", (scenario) => {
+describe.each([...new Set([coinciding, ...rotating(scenarios, 40)])])("$name", (scenario) => {
   it.each(Object.entries(steps))("has the same trace and verdicts if it is paused %s", (_, step) => {
     const paused = new Run(scenario, scenario.script(1))
     // Entering the sandbox for each step would take most of the time.

@@ -22,7 +22,7 @@ import { portableCommand } from "#explore"
 import { faultsOverBudget, resolveParts } from "#run"
 import { replication } from "#systems/replication"
 import { runCliInline } from "../../commands/cli/run-cli.ts"
-import { runs, sample } from "../../support/thorough/scale.ts"
+import { runs } from "../../support/thorough/scale.ts"
 
 const root = join(import.meta.dirname, "../../..")
 const times = { calmAt: 1000, until: 3000 }
@@ -38,7 +38,7 @@ it("a wrong call does not compile", () => {
   expect(() => defineScenario({ system: replication, script: { calls, ...times } }).script(1)).toThrow("wirte")
 })
 
-it.for(sample(systems, 3))("a schedule of faults is valid for $name, which tolerates it", (system) =>
+it.for(systems)("a schedule of faults is valid for $name, which tolerates it", (system) =>
   fc.assert(
     fc.property(faultSchedule(system, { until: 1000 }), (faults) => {
       const scenario = defineScenario({ system, script: { calls: [], faults, ...times } })

@@ -21,9 +21,9 @@ export const isMain = (name: string): boolean => /^(replication|ring|dynamo|queu
 export const shuffled = <A>(all: readonly A[]): readonly A[] =>
   drawValues(fc.shuffledSubarray([...all], { minLength: all.length }), { seed, numRuns: 1 })[0] ?? []
 
-/** One case in `every`. The seed decides which, and seed 1 starts with the first. */
+/** One input in `every`, for a property that has too many to try. The seed decides which, and seed 1 starts with the first. */
 export const rotating = <A>(all: readonly A[], every: number): readonly A[] =>
   all.filter((_, nth) => (nth + 1) % every === seed % every)
 
-/** One case in `every`, starting with the first. A thorough test gets all cases. */
+/** One case in `every`, starting with the first. A thorough test gets all cases, so the file must be in `thoroughFiles`. */
 export const sample = <A>(all: readonly A[], every: number): readonly A[] => (isThorough ? all : rotating(all, every))

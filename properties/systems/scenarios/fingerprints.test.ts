@@ -6,7 +6,6 @@ import { execFileSync } from "node:child_process"
 import { expect, it } from "vitest"
 import { scenarios } from "#scenarios"
 import { nodeFlags } from "../../support/node-flags.ts"
-import { isThorough } from "../../support/thorough/scale.ts"
 import { committed, hint, linesOf } from "./committed-fingerprints.ts"
 
 /** Matches the fingerprints of a storm scenario: those of its script and of its system's designs. */
@@ -18,11 +17,11 @@ it("the file has one line for each scenario's script, and otherwise only those o
 })
 
 it("a new process in another time zone and locale computes the fingerprints of all designs", { tags: "slow" }, () => {
-  const tool = ["properties/tools/fingerprints.ts", "--print", ...(isThorough ? [] : ["--storms"])]
+  const tool = ["properties/tools/fingerprints.ts", "--print", "--storms"]
   const printed = execFileSync(process.execPath, [...nodeFlags, ...tool], {
     cwd: new URL("../../..", import.meta.url),
     encoding: "utf8",
     env: { PATH: "", TZ: "Pacific/Kiritimati", LC_ALL: "tr_TR.UTF-8" },
   })
-  expect(linesOf(printed), hint).toEqual(committed.filter((line) => isThorough || ofStorm.test(line)))
+  expect(linesOf(printed), hint).toEqual(committed.filter((line) => ofStorm.test(line)))
 })

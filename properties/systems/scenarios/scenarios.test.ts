@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest"
 import { drawValues, Input, inPart, parseFaults, type RunResult, run, type Scenario, validateDesignAndSize } from "#run"
 import { scenarios } from "#scenarios"
 import type { Fault } from "#world"
-import { isThorough } from "../../support/thorough/scale.ts"
+import { runs } from "../../support/thorough/scale.ts"
 import { committed } from "./committed-fingerprints.ts"
 
 const named = (name: string): Scenario => {
@@ -128,7 +128,7 @@ describe("random runs", () => {
     "of %s violate nothing",
     { tags: "slow" },
     (_, scenario) => {
-      for (const input of drawValues(scenario.inputs, { seed: 2, numRuns: isThorough ? 12 : 3 })) {
+      for (const input of drawValues(scenario.inputs, { seed: 2, numRuns: runs(3) })) {
         expect(run(scenario, input, { keep: "nothing", digest: false }).verdict).not.toBe("violated")
       }
     },

@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest"
 import { type BatchOptions, inputOfBatch, matrixRowsOf, sizeOfBatch } from "#explore"
 import { run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { isLong, isThorough, sample } from "../../support/thorough/scale.ts"
+import { isLong, isThorough, runs, sample } from "../../support/thorough/scale.ts"
 import { targetedFaults } from "./targeted-faults.ts"
 
 const named = (name: string): Scenario => {
@@ -20,10 +20,10 @@ const named = (name: string): Scenario => {
 const broken = (
   scenario: Scenario,
   batch: BatchOptions,
-  runs: number,
+  most: number,
   counts: (invariant: string) => boolean = () => true,
 ): number | undefined => {
-  const all = Math.min(runs, sizeOfBatch(scenario, batch) ?? runs)
+  const all = Math.min(most, sizeOfBatch(scenario, batch) ?? most)
   for (let nth = 0; nth < all; nth++) {
     const { invariants } = run(scenario, inputOfBatch(scenario, batch, nth), { keep: "nothing", digest: false })
     if (invariants.some(({ name, verdict }) => verdict === "violated" && counts(name))) return nth
@@ -37,8 +37,8 @@ describe("a mechanism that guards against a fault right after one step", () => {
     const batch = { seed: 1, every, after }
     const lacking = { ...batch, design: Object.fromEntries([without]) }
     // The first run has no injected fault and must pass, so the violation must come in a later run.
-    expect(broken(named(name), lacking, isThorough ? 1000 : 40, (each) => each === breaks)).toBeGreaterThan(0)
-    expect(broken(named(name), batch, isThorough ? 1000 : 6)).toBeUndefined()
+    expect(broken(named(name), lacking, 1000, (each) => each === breaks)).toBeGreaterThan(0)
+    expect(broken(named(name), batch, runs(6))).toBeUndefined()
   })
 })
 
@@ -61,6 +61,6 @@ describe("the maximum number of tolerated faults, right after a step", () => {
   )
 
   it.each(sample(correct, 24))("violate no invariant of $name", ({ storm, design, holds }) => {
-    expect(broken(storm, { seed: 1, every: "burst", design }, isThorough ? 100 : 3, holds)).toBeUndefined()
+    expect(broken(storm, { seed: 1, every: "burst", design }, 3, holds)).toBeUndefined()
   })
 })

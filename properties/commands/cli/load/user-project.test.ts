@@ -6,7 +6,6 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { awkwardFolder, writeFiles } from "../../../support/folders.ts"
-import { sample } from "../../../support/thorough/scale.ts"
 
 const root = fileURLToPath(new URL("../../../..", import.meta.url))
 const folder = awkwardFolder("project #1 100%")
@@ -135,21 +134,16 @@ describe("a user's project", () => {
     })
   })
 
-  it.each(
-    sample(
-      [
-        [
-          "an error thrown in a library",
-          'import { Schema } from "effect"\n\nexport const a = Schema.Struct({ a: undefined as never })',
-          3,
-        ],
-        ["a syntax error", "export const a = 1\nconst b = (1))", 2],
-        ["a duplicate declaration", "export const a = 1\n\nconst a = 2", 3],
-        ["a missing export", 'enum A {}\n\nimport { nothing } from "snowglobe"\nexport const a = nothing', 3],
-      ] as const,
-      2,
-    ),
-  )("gets the source line of a load error: %s", async (_, text, line) => {
+  it.each([
+    [
+      "an error thrown in a library",
+      'import { Schema } from "effect"\n\nexport const a = Schema.Struct({ a: undefined as never })',
+      3,
+    ],
+    ["a syntax error", "export const a = 1\nconst b = (1))", 2],
+    ["a duplicate declaration", "export const a = 1\n\nconst a = 2", 3],
+    ["a missing export", 'enum A {}\n\nimport { nothing } from "snowglobe"\nexport const a = nothing', 3],
+  ] as const)("gets the source line of a load error: %s", async (_, text, line) => {
     writeFileSync(join(folder, "wrong.ts"), text)
     const { code, err } = await snowglobe("list", "--load", "wrong.ts")
     expect({ code, err }).toEqual({

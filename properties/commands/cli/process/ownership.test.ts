@@ -8,7 +8,6 @@ import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { saveInput, scenarioOf } from "#run"
 import { oneNode } from "../../../../demos/register.ts"
-import { sample } from "../../../support/thorough/scale.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-ownership-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -67,16 +66,11 @@ describe("a loaded module", () => {
     expect(await runWith("setInterval(() => {}, 1000)", violating, true)).toMatchObject({ code: 1, err: "" })
   })
 
-  it.each(
-    sample(
-      [
-        ["try { process.exit(0) } catch {}", /it calls process\.exit, .* at \S+\.ts:\d+/],
-        ["await new Promise(() => setTimeout(() => process.exit(0), 1))", /it calls process\.exit/],
-        ["await new Promise(() => {})", /its top-level await never finishes/],
-      ] as const,
-      2,
-    ),
-  )("is invalid with %s", async (source, message) => {
+  it.each([
+    ["try { process.exit(0) } catch {}", /it calls process\.exit, .* at \S+\.ts:\d+/],
+    ["await new Promise(() => setTimeout(() => process.exit(0), 1))", /it calls process\.exit/],
+    ["await new Promise(() => {})", /its top-level await never finishes/],
+  ] as const)("is invalid with %s", async (source, message) => {
     const { code, out, err } = await runWith(source, violating)
     expect([code, out, err.trimEnd().split("\n")]).toEqual([3, "", [expect.stringMatching(message)]])
   })

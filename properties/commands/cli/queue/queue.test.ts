@@ -8,7 +8,6 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { holds } from "#testing"
 import { oneNode } from "../../../../demos/register.ts"
-import { isThorough } from "../../../support/thorough/scale.ts"
 import { runCli, withoutTimings } from "../run-cli.ts"
 import { type Server, skipReason, startPostgres } from "./postgres.ts"
 
@@ -58,10 +57,8 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
   const work = () => start("work", "--jobs", "1", "--lease", "2s")
 
   const batches: readonly { readonly which: string; readonly options: readonly string[] }[] = [
-    { which: "holds", options: ["--runs", isThorough ? "2000" : "60"] },
-    ...(isThorough
-      ? [{ which: "breaks", options: ["--design", "recover=trust-length", "--keep-going", "--runs", "200"] }]
-      : []),
+    { which: "holds", options: ["--runs", "60"] },
+    { which: "breaks", options: ["--design", "recover=trust-length", "--keep-going", "--runs", "60"] },
   ]
 
   it.each(batches)(

@@ -12,7 +12,7 @@ import { chunkRows } from "#sim"
 import { TraceList } from "../../../../src/ui/controls/trace-list.ts"
 import { Session, type SessionOptions } from "../../../../src/ui/session/session.ts"
 import { ClusterView } from "../../../../src/ui/session/view.ts"
-import { runs, sample } from "../../../support/thorough/scale.ts"
+import { runs } from "../../../support/thorough/scale.ts"
 import { lasts } from "../scenes.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
@@ -87,7 +87,7 @@ const seen = (session: Session, entry: number, instant: number) => {
 /** A rerun that was started before the user injected a fault lacks that fault, and must not be reused. */
 const injectedLater = [seek(100), live, inject("crash", "n1"), advance, advance, advance, seek(550)]
 
-it.each(sample(["replication/lost-write", "replication/failover"] as const, 2))(
+it.each(["replication/lost-write", "replication/failover"] as const)(
   "%s looks the same with a minimal window",
   async (name) => {
     await fc.assert(

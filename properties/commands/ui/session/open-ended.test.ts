@@ -4,10 +4,10 @@ import { expect, it } from "vitest"
 import { Run } from "#run"
 import { scenarios } from "#scenarios"
 import { Session } from "../../../../src/ui/session/session.ts"
-import { sample } from "../../../support/thorough/scale.ts"
+import { rotating } from "../../../support/thorough/scale.ts"
 import { lasts } from "../scenes.ts"
 
-it.each(sample(scenarios, 12).map((scenario) => [scenario.name, scenario] as const))("%s", (_, scenario) => {
+it.each(rotating(scenarios, 12).map((scenario) => [scenario.name, scenario] as const))("%s", (_, scenario) => {
   const session = new Session(scenario, { lasts })
   for (let slices = 0; slices < 40; slices++) {
     session.playing = true

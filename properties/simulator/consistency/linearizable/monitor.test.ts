@@ -11,7 +11,6 @@ import {
   register,
 } from "../../../../src/consistency/linearizable/models/register.ts"
 import { LinearizabilityMonitor } from "../../../../src/consistency/linearizable/monitor.ts"
-import { sample } from "../../../support/thorough/scale.ts"
 import { buildHistory, hardCasHistory, type OperationSpec, times } from "./build-history.ts"
 import { cases } from "./cases.ts"
 import * as toys from "./random-histories.ts"
@@ -83,20 +82,15 @@ describe("the monitor agrees with a check of the prefix at every return", () => 
   })
 
   const long = { operations: 150, minOperations: 100, processes: 5, lies: 60 }
-  it.each(
-    sample(
-      [
-        { name: "a register", toy: toys.registers, shape: long },
-        { name: "a cas-register", toy: toys.casRegisters, shape: long },
-        {
-          name: "a register that is slow",
-          toy: toys.registers,
-          shape: { ...long, processes: 12, takes: 40, lies: 20 },
-        },
-      ] as const,
-      3,
-    ),
-  )("for a long history of $name", async ({ toy, shape }) => {
+  it.each([
+    { name: "a register", toy: toys.registers, shape: long },
+    { name: "a cas-register", toy: toys.casRegisters, shape: long },
+    {
+      name: "a register that is slow",
+      toy: toys.registers,
+      shape: { ...long, processes: 12, takes: 40, lies: 20 },
+    },
+  ] as const)("for a long history of $name", async ({ toy, shape }) => {
     let explained = 0
     await fc.assert(
       fc.property(toys.histories(toy as toys.Toy, shape), (history) => {

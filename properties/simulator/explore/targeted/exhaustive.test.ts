@@ -12,7 +12,7 @@ import { holds } from "#testing"
 import type { Fault } from "#world"
 import { exhaustiveFaults, serverSteps } from "../../../../src/explore/targeted/exhaustive.ts"
 import { type Step, stepsOf } from "../../../../src/explore/targeted/trace-analysis.ts"
-import { isThorough, runs } from "../../../support/thorough/scale.ts"
+import { runs, seed } from "../../../support/thorough/scale.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
 const faultFree = (name: string): Input => ({ ...scenario(name).script(1), faults: [] })
@@ -70,7 +70,7 @@ describe("crashes with no step between them", () => {
         }
         expect(events(one)).toEqual(events(other))
       }),
-      { numRuns: runs(10), ...(!isThorough && { seed: 1 }) },
+      { numRuns: runs(10), seed },
     )
   })
 })

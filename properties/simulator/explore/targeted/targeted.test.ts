@@ -28,7 +28,7 @@ import { linkPriorities } from "../../../../src/explore/targeted/link-priorities
 import { type Nemesis, runWithNemesis } from "../../../../src/explore/targeted/nemesis.ts"
 import type { StrategyName } from "../../../../src/explore/targeted/targeted.ts"
 import { denseWorkload } from "../../../../src/explore/targeted/workloads.ts"
-import { isLong, isThorough, runs, sample } from "../../../support/thorough/scale.ts"
+import { isLong, runs } from "../../../support/thorough/scale.ts"
 
 const named = (name: string) => scenarios.find((each) => each.name === name) as Scenario
 const baseline = named("replication/storm")
@@ -143,7 +143,7 @@ describe("targeted runs", () => {
     expect(events(await outsidePromises(() => run(scenario, attacked.input)))).toEqual(events(attacked))
   })
 
-  const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
+  const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && !isLong(name))
   const withNemesis = ["leader", "triggers", "priorities", "stale", "acks", "quorums", "rounds"] as const
   const cases = [...storms, scenarioOf(deposits)].map((scenario, nth) => ({ scenario, name: scenario.name, nth }))
   it.each(cases)("of $name end the same whether they are continued or replayed", async ({ scenario, nth }) => {
@@ -179,18 +179,13 @@ describe("targeted runs", () => {
     expect(violations).toBe(2)
   })
 
-  it.each(
-    sample(
-      [
-        ["outage", "queue/storm", { handoff: "direct" }, "publishing-needs-no-worker"],
-        ["outage", "replication/storm", { read: "wall-clock-lease" }, "reads-have-a-quorum"],
-        ["quorums", "replication/storm", { ack: "local" }, "acknowledged-writes-survive"],
-        ["rounds", "replication/storm", { read: "primary" }, "read-your-writes"],
-        ["acks", "replication/storm", { ack: "unsynced-primary" }, "acknowledged-writes-survive"],
-      ] as const,
-      4,
-    ),
-  )("with the strategy %s find the flaw of %s under %o", (strategy, name, design, invariant) => {
+  it.each([
+    ["outage", "queue/storm", { handoff: "direct" }, "publishing-needs-no-worker"],
+    ["outage", "replication/storm", { read: "wall-clock-lease" }, "reads-have-a-quorum"],
+    ["quorums", "replication/storm", { ack: "local" }, "acknowledged-writes-survive"],
+    ["rounds", "replication/storm", { read: "primary", guard: "none" }, "read-your-writes"],
+    ["acks", "replication/storm", { ack: "unsynced-primary" }, "acknowledged-writes-survive"],
+  ] as const)("with the strategy %s find the flaw of %s under %o", (strategy, name, design, invariant) => {
     const scenario = named(name)
     let violated: string | undefined
     for (const each of runsOf(scenario, strategy, 40, design)) {

@@ -10,7 +10,6 @@ import { formatReport, reportOf } from "#report"
 import { type RunResult, run, scenarioOf } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { refunds } from "../../../../demos/guide/property-based/refunds.ts"
-import { sample } from "../../../support/thorough/scale.ts"
 import { runScript } from "../helpers.ts"
 
 const callsOf = ({ trace }: RunResult) =>
@@ -19,7 +18,7 @@ const callsOf = ({ trace }: RunResult) =>
 describe("the refunds example", () => {
   const scenario = scenarioOf(refunds)
 
-  it.each(sample([1, 2, 3], 3))(
+  it.each([1, 2, 3])(
     "is shrunk to 1 order and 2 refunds, which the report names: seed %d",
     { tags: "slow" },
     (seed) => {

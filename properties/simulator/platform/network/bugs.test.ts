@@ -10,7 +10,7 @@ import { outsidePromises } from "#sim"
 import { breaks, holds } from "#testing"
 import { framing } from "../../../support/fixtures/node/framing.ts"
 import { saga } from "../../../support/fixtures/node/saga.ts"
-import { isThorough } from "../../../support/thorough/scale.ts"
+import { runs } from "../../../support/thorough/scale.ts"
 import { sleep } from "./simulate.ts"
 
 /** The report of a script with a call every 0.3 s, or undefined if the run holds. Lines are joined, because sentences wrap. */
@@ -119,6 +119,6 @@ describe.each<[string, System, Design, string]>([
   it("finds the bug", { tags: "slow", timeout: 300_000 }, () => breaks(system, { design, invariant, numRuns: 200 }))
 
   it("finds none in the correct design", { tags: "slow", timeout: 600_000 }, () =>
-    holds(system, { seed: 1, numRuns: isThorough ? 200 : 5 }),
+    holds(system, { seed: 1, numRuns: runs(5) }),
   )
 })

@@ -12,7 +12,7 @@ import {
   serverActions,
   socketActions,
 } from "../../../support/fixtures/node/network-programs.ts"
-import { isThorough } from "../../../support/thorough/scale.ts"
+import { runs } from "../../../support/thorough/scale.ts"
 import { callOnce } from "./simulate.ts"
 
 const system = defineNodeSystem({
@@ -91,6 +91,6 @@ describe.runIf(process.platform === "linux")("the simulator produces the outcome
     ["net", netPrograms],
     ["http and fetch", httpPrograms],
   ])("for random programs that use %s", { tags: "slow", timeout: 600_000 }, async (_, programs) => {
-    await fc.assert(fc.asyncProperty(fc.noBias(programs), compare), { numRuns: isThorough ? 300 : 15 })
+    await fc.assert(fc.asyncProperty(fc.noBias(programs), compare), { numRuns: runs(15) })
   })
 })

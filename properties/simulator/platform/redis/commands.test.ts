@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest"
 import { treatmentOf } from "../../../../src/platform/redis/commands.ts"
 import { Server } from "../../../../src/platform/redis/server.ts"
 import { converse, hasRedis, open, repliesTo, type Words } from "../../../support/fixtures/redis/conversation.ts"
-import { sample } from "../../../support/thorough/scale.ts"
 
 /** The commands of Redis 7 and 8 and of Valkey that are refused on purpose. A name also stands for its remaining subcommands. */
 const refused = new Set(
@@ -74,11 +73,11 @@ describe.skipIf(!hasRedis)("the commands of a Redis node", () => {
     const all = allCommands().filter(({ isRefused }) => isRefused)
     const line = (who: string, name: string) =>
       `redis: ${who} uses ${name.toUpperCase().replace("|", " ")}, which Snowglobe`
-    for (const { name, words } of sample(all, 6)) {
+    for (const { name, words } of all) {
       await expect(repliesTo([words])).rejects.toThrow(line("app#1", name))
       await expect(repliesTo([["MULTI"], words, ["EXEC"]])).rejects.toThrow(line("app#1", name))
     }
-    for (const { name, words, isNoScript } of sample(all, 12)) {
+    for (const { name, words, isNoScript } of all) {
       const replies = repliesTo([["EVAL", "return {pcall(redis.call, unpack(ARGV))}", 0, ...words]])
       if (isNoScript) expect(String(await replies)).toMatch(/not allowed from script/)
       else await expect(replies).rejects.toThrow(line("a Lua script", name))
