@@ -73,7 +73,7 @@ export const dropReasons = [
   "answer too late",
   "clogged",
   "receiver paused",
-  "dropped by hand",
+  "dropped",
   "region cut",
 ] as const
 export type DropReason = (typeof dropReasons)[number]

@@ -326,7 +326,7 @@ describe("a fault", () => {
       const histories = hundred({ faults: [fault("drop", `a->b#${key(round)}`, 0)] })
       const lost = histories.filter(({ dropped }) => dropped.length > 0)
       expect(lost).toMatchObject([
-        { from: "a", to: "b", message: { nth: round }, dropped: [{ reason: "dropped by hand" }], delivered: [] },
+        { from: "a", to: "b", message: { nth: round }, dropped: [{ reason: "dropped" }], delivered: [] },
       ])
       const other = hundred({ faults: [fault("drop", `b->a#${key(round)}`, 0)] })
       expect(other.every(({ dropped }) => dropped.length === 0)).toBe(true)
@@ -355,7 +355,7 @@ describe("a fault", () => {
       const twice = nth(hundred({ faults: [...clogs, fault("twice", target, at)] }))
       expect(twice?.delivered).toHaveLength(2)
       const lost = nth(hundred({ faults: [...clogs, fault("drop", target, at)] }))
-      expect(lost?.dropped).toMatchObject([{ at: (baseline?.sent ?? 0) + after, reason: "dropped by hand" }])
+      expect(lost?.dropped).toMatchObject([{ at: (baseline?.sent ?? 0) + after, reason: "dropped" }])
     }
   })
 
@@ -645,7 +645,7 @@ it("a drop fault with a key from a run's trace drops only that message", () => {
   const [from, to] = [quiet.world.nodes[sent?.node ?? 0]?.id, quiet.world.nodes[sent?.peer ?? 0]?.id]
   const drop: Fault = { id: "f1", kind: "drop", target: `${from}->${to}#${key}`, at: 0 }
   const lost = [...run(scenario, { ...input, faults: [drop] }).trace].filter(
-    (entry) => entry.kind === Kind.drop && dropReasons[entry.detail] === "dropped by hand",
+    (entry) => entry.kind === Kind.drop && dropReasons[entry.detail] === "dropped",
   )
   expect(lost.map(({ n, at }) => [n, at])).toEqual([[sent?.n, sent?.at]])
 })

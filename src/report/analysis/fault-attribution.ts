@@ -32,7 +32,7 @@ const kindsBehind: Partial<Record<DropReason, readonly FaultKind[]>> = {
   corrupt: ["corrupt"],
   clogged: ["clog", "swizzle"],
   "receiver paused": ["pause"],
-  "dropped by hand": ["drop"],
+  dropped: ["drop"],
   "region cut": ["sever"],
 }
 

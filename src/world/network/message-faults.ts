@@ -196,7 +196,7 @@ export class NetworkFaults {
       delivery.heldBy = undefined
       if (kind === "late") delivery.delay += value
       else if (kind === "twice") delivery.twice = true
-      else delivery.lostTo = "dropped by hand"
+      else delivery.lostTo = "dropped"
     }
     return delivery
   }
