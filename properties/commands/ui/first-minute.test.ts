@@ -88,6 +88,14 @@ describe("the first minute", () => {
     })
   })
 
+  it.each([
+    [80, 24],
+    [120, 40],
+  ])("says why the lost order is in the views, at %i×%i", (width, height) => {
+    const controller = settle(press(openScenario("cluster/first-minute", { lasts: 20_000_000 }), "x"))
+    expect(textOf(controller, width, height).replace(/\s+/g, " ")).toMatch(/because it had reached the queue/)
+  })
+
   it("leads from a running cluster to a replay token, in a real terminal", async () => {
     using screen = openPty([process.execPath, bin], { columns: 120, rows: 40 })
     await screen.until("Press x to take out us-east.")

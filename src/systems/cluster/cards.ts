@@ -130,6 +130,8 @@ export const lostOrder: CardSpec = {
   },
   text: (run, fix) => {
     const { id, primary, election, count } = lossOf(run)
+    const isInView = run.events(savedPages).some(({ value }) => value.added === id)
+    const inViews = isInView ? ` ${id} is in the views, because it had reached the queue.` : ""
     return {
       answer: `The cluster loses ${counted(count, "confirmed order")}.`,
       steps: [
@@ -137,7 +139,7 @@ export const lostOrder: CardSpec = {
         `${election.node} is elected as primary without ${id}.`,
       ],
       times: { 1: faultOf(run).from },
-      why: "The log entry was only in the lost region. The customer has a confirmation, and does not retry.",
+      why: `The log entry was only in the lost region, and the customer does not retry.${inViews}`,
       fix: "Confirm an order only when a quorum (2 of 3 regions) has it. Until then, the customer retries.",
       price: prose`The median order takes ${latenciesOf(fix).median} ms instead of ${latenciesOf(run).median} ms.`,
     }
