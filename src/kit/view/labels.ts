@@ -65,8 +65,13 @@ const formatWith = (value: unknown, formatPart: (part: unknown) => string): stri
 }
 
 /** The default format of a message, call, response or fact: its tag and its fields. */
-export const formatPlainData = (value: unknown): string =>
-  isRecord(value) && Object.keys(value).length < 2 ? formatField(value) : formatWith(value, formatField)
+export const formatPlainData = (value: unknown): string => {
+  // The reason of an error is a phrase, which would run into the tag.
+  const { _tag: tag, reason, ...rest } = Object(isFailed(value) ? value.error : undefined) as Record<string, unknown>
+  if (typeof tag === "string" && typeof reason === "string" && reason !== "" && Object.keys(rest).length === 0)
+    return `error: ${reason} (${formatTag(tag).replace(/^unknown$/, "outcome unknown")})`
+  return isRecord(value) && Object.keys(value).length < 2 ? formatField(value) : formatWith(value, formatField)
+}
 
 /** Formats an error as the reason of a failed call. That is part of the trace, so a change of this format changes digests. */
 export const formatReason = (error: unknown): string => formatWith(error, formatReason)

@@ -1,6 +1,7 @@
 /** The definition of the `cdn` system: its designs, parameters, nodes and metrics. */
 import * as fc from "fast-check"
 import {
+  counted,
   defineSystem,
   type Events,
   facts,
@@ -142,7 +143,7 @@ export const cdn = defineSystem({
   metrics,
   labels: labels(
     Site,
-    { page: () => "get the page", images: ({ count, from }) => `${count} images from the ${from}` },
+    { page: () => "get the page", images: ({ count, from }) => `${counted(count, "image")} from the ${from}` },
     {
       page: ({ release, logo }) => `release ${release}, ${logo === null ? "no logo" : `with ${logo}`}`,
       account: ({ user }) => user,

@@ -1,5 +1,5 @@
 /** The labels and the metrics of the `row-locks` system. */
-import { type ComputedMetrics, facts, labelFor, labels, traceEntries } from "#kit"
+import { type ComputedMetrics, counted, facts, labelFor, labels, traceEntries } from "#kit"
 import { Kind } from "#world"
 import { Aborted, Blocked, Calls, Counted, Granted, Recovered, Store } from "./row-locks.ts"
 
@@ -10,7 +10,7 @@ export const messageLabels = [
     { act: (counted) => `${counted} counted` },
   ),
   labels(Store, { increment: ({ id }) => `count ${id}` }),
-  labelFor(Recovered, ({ commits }) => `reads ${commits.length} records from its disk`),
+  labelFor(Recovered, ({ commits }) => `reads ${counted(commits.length, "record")} from its disk`),
   labelFor(Counted, ({ id, rows }) => `counts ${id} in ${rows} ${rows === 1 ? "row" : "rows"}`),
   labelFor(Blocked, ({ id, row, holder }) => `${id} waits for row ${row}, locked by ${holder}`),
   labelFor(Granted, ({ id, row }) => `${id} locks row ${row}`),

@@ -167,7 +167,8 @@ export const paintSequence = (
   const rows = fitRows(all, layout, sheet.height - header)
   const dropped = all.filter((row) => !rows.includes(row))
   for (const { label } of dropped) sheet.omit(label)
-  if (dropped.length > 0) sheet.write(left, header, ` ${dropped.length} rows are not shown `, "dim")
+  if (dropped.length > 0)
+    sheet.write(left, header, ` ${dropped.length} ${dropped.length === 1 ? "row is" : "rows are"} not shown `, "dim")
   // Spare rows go where the most time passes, so that waiting is visible.
   const wait = (nth: number) => (rows[nth]?.at ?? 0) - (rows[nth - 1]?.at ?? Number.NEGATIVE_INFINITY)
   const first = header + Number(dropped.length > 0)

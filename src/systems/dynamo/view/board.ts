@@ -90,9 +90,9 @@ export const board: BoardSpec = (watch) => {
       const how = isSent ? "in doubt" : "failed"
       client.result = { left: [[[`${what} of ${key} ${how}`, `${what} ${how}`], "bad", "bold"]] }
       const phase = quorums.get(node)?.isWritingBack
-        ? `, after read repair has waited for W = ${w} copies`
+        ? `, after read repair has waited for W = ${w} ${w === 1 ? "copy" : "copies"}`
         : client.isUpdate
-          ? `, because it must first read ${key} from R = ${r} owners`
+          ? `, because it must first read ${key} from R = ${r} ${r === 1 ? "owner" : "owners"}`
           : ""
       const outcome = isSent ? "is not acknowledged, but may still take effect" : `fails${phase}`
       say(`${node}'s ${what} of ${key} ${outcome}.`, "warn")

@@ -106,7 +106,7 @@ const formatFact = (fact: Fact): string => {
     case "Truncated":
       return `deletes entries after ${fact.lsn}`
     case "Recovered":
-      return `recovers ${fact.snapshot ? `a snapshot of ${fact.snapshot.lsn} entries and ` : ""}${counted(fact.entries.length, "entry")} from disk${fact.tail === "whole" ? "" : `, the last record is ${fact.tail}`}`
+      return `recovers ${fact.snapshot ? `a snapshot of ${counted(fact.snapshot.lsn, "entry")} and ` : ""}${counted(fact.entries.length, "entry")} from disk${fact.tail === "whole" ? "" : `, the last record is ${fact.tail}`}`
     case "SnapshotTaken":
       return `takes a snapshot of entries 1–${fact.lsn}`
     case "SnapshotInstalled":
