@@ -1,5 +1,6 @@
 /** Formats a run as text: a timeline of its key events, the verdicts of its invariants, and its metrics. */
 
+import type { Invocation } from "#consistency"
 import { filesToReplay } from "#explore"
 import {
   asciiOnly,
@@ -10,6 +11,7 @@ import {
   type Input,
   type InvariantResult,
   inPart,
+  isManual,
   isNotable,
   nameOfFault,
   obstaclesOf,
@@ -29,7 +31,10 @@ export interface FormatOptions {
   readonly at?: number
   /** Shows every trace entry instead of the key events. */
   readonly trace?: boolean
-  /** Leaves out the timeline, the invariants that hold and the metrics. With `at` or `trace`, the events remain. */
+  /**
+   * Leaves out the timeline, the invariants that hold and the metrics. With `at` or `trace`, the events remain.
+   * So do the calls that the user has sent by hand.
+   */
   readonly brief?: boolean
   /** The user's files, for the `--load` flags of the replay command. */
   readonly load?: readonly string[]
@@ -58,6 +63,10 @@ export const designChangesOf = (scenario: Scenario, input: Pick<Input, "design" 
 /** Whether a response arrived after its caller timed out. */
 const isLateResponse = ({ kind, detail }: Entry): boolean =>
   kind === Kind.drop && dropReasons[detail] === "answer too late"
+
+/** Whether an entry is a call that the user has sent by hand, or its response. */
+const isByHand = ({ kind, value }: Entry): boolean =>
+  (kind === Kind.call || kind === Kind.return) && isManual((value as Invocation).id)
 
 /** Counts the outcomes of calls and the lost messages between two lines of the timeline. */
 class Tally {
@@ -97,10 +106,12 @@ class Tally {
 
 /**
  * The timeline of a run up to `at` (microseconds): one line per key event, with a summary of the calls between them.
+ * A brief one has only the user's own calls, their responses, faults and violations. It is empty without such a call.
  */
-const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY): readonly string[] => {
+const formatTimeline = (result: RunResult, isBrief: boolean, at = Number.POSITIVE_INFINITY): readonly string[] => {
+  if (isBrief && !result.input.operations.some(({ id }) => isManual(id))) return []
   const format = entryFormatter(result)
-  const notable = isNotable(result)
+  const notable = isBrief ? ({ kind }: Entry) => kind === Kind.fault || kind === Kind.heal : isNotable(result)
   const violations = Map.groupBy(
     result.invariants.filter((each) => each.violation !== undefined),
     ({ violation }) => violation?.entry,
@@ -116,8 +127,8 @@ const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY): reado
   }
   for (const entry of result.trace) {
     if (entry.at > at) break
-    tally.see(entry)
-    if (notable(entry)) {
+    if (!isBrief && !isByHand(entry)) tally.see(entry)
+    if (notable(entry) || isByHand(entry)) {
       summary()
       line(`${formatInstant(entry.at)} ms`, result.world.nodes[entry.node]?.id ?? "", format(entry))
     }
@@ -196,7 +207,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
   const servers = world.nodes.filter(({ client }) => !client).map(({ id }) => id)
   const clients = world.nodes.filter(({ client }) => client).length
   const { brief, trace, at } = options
-  const events = trace ? formatTrace(result, at) : brief && at === undefined ? [] : formatTimeline(result, at)
+  const events = trace ? formatTrace(result, at) : formatTimeline(result, brief === true && at === undefined, at)
   const { started, succeeded } = result.calls
   const faults = fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")
   const metricWidth = Math.max(32, ...result.metrics.map(({ name }) => widthOf(name)))

@@ -3,6 +3,7 @@
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { formatRun } from "#report"
 import { decodeToken, isManual, run, type Scenario, scenariosIn, tokenOfRun, validateInput } from "#run"
 import { scenarios } from "#scenarios"
 import * as register from "../../../demos/register.ts"
@@ -71,7 +72,7 @@ class Speaker {
 describe("the tasks of a speaker", { tags: "slow" }, () => {
   it("Raft: of the writes on both sides of a partition, that of the majority survives", () => {
     const speaker = new Speaker("replication").presses("d right right enter")
-    speaker.presses("| right down right down down down down right")
+    speaker.presses("| right down right up up up right")
     speaker.sees(/│ n1 +replica, leads now/)
     speaker.presses("enter w").sees(/n1 → n2 +sends entry 2/)
     speaker
@@ -86,6 +87,18 @@ describe("the tasks of a speaker", { tags: "slow" }, () => {
     expect(verdict).not.toBe("violated")
   })
 
+  it("Raft: the write of the minority is resent, and survives if the partition heals in time", () => {
+    const speaker = new Speaker("replication").presses("| right up up right enter w")
+    speaker.sees(/my1 +c1: write a … waiting \(resent 1×/)
+    speaker.presses("h").sees(/my1 +c1: write a ✔.*\(resent \d+×/)
+    speaker.presses("g").sees(/my2 +c1: read a ✔ my1.*\(\d+ ms\)/)
+    const result = speaker.quits()
+    for (const brief of [true, false])
+      expect(formatRun(result, { brief }).join("\n")).toMatch(
+        /partition.* begins.*c1 +my1: write a.*partition.* ends.*c1 +my1: saved.*c1 +my2: read a.*c1 +my2: my1/s,
+      )
+  })
+
   it("Dynamo: a write that fails in its read phase says so", () => {
     const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("right enter")
     expect(speaker.screen).toMatch(/dynamo\/storm +r=3/)
@@ -94,6 +107,7 @@ describe("the tasks of a speaker", { tags: "slow" }, () => {
       .presses("x down w")
       .sees(/write of x fails, because it must first read x from R = 3/)
     expect(speaker.screen).toMatch(/dynamo\/storm +r=3/)
+    expect(formatRun(speaker.quits(), { trace: true }).join("\n")).toContain("error: no quorum (outcome unknown)")
   })
 
   it("Dynamo: a read is stale with R = 1, and fresh with R = 2", () => {
@@ -226,6 +240,10 @@ describe("a quiet session", () => {
   })
 })
 
+/** A count of 1 before a plural noun. */
+const wrongPlural =
+  /(?<![\w.,=-])1 (keys|rows|records|entries|orders|pages|posts|hits|requests|actions|lines|images|parts|users|shards)\b/
+
 describe("any system", { tags: "slow" }, () => {
   const systems = known.flatMap(({ name }) => /^(.*)\/storm$/.exec(name)?.[1] ?? [])
 
@@ -235,7 +253,11 @@ describe("any system", { tags: "slow" }, () => {
     const part = partOf(controller)
     const count = part.clients.length === 0 ? 0 : formsOf(part).all.length
     for (let nth = 0; nth < count; nth++) wait(speaker.presses(`e ${"down ".repeat(nth)}enter enter`).controller, 300)
-    const { input, invariants } = replayed(controller)
+    const result = replayed(controller)
+    const { input, invariants } = result
+    const text = formatRun(result, { brief: true }).join("\n")
+    for (const { id } of input.operations) expect(text).toContain(` ${id}: `)
+    expect(formatRun(result, { trace: true }).filter((line) => wrongPlural.test(line))).toEqual([])
     expect(input.operations.filter(({ id }) => isManual(id))).toHaveLength(count)
     expect(invariants.filter(({ verdict }) => verdict === "violated")).toEqual([])
   })

@@ -54,18 +54,20 @@ export const hopCaption = ({ view, at, pace, run }: Session, describe: Describe)
   return { at: step.at, label: `${from} ${isDropped ? "✗" : "→"} ${to}`, text, colour: isDropped ? "warn" : "accent" }
 }
 
-/** A line for each of the latest requests, with its response. */
+/** A line for each of the latest requests, with its response and its retries. */
 export const requestLines = ({ view, at }: Session, describe: Describe): NonNullable<Scene["board"]["requests"]> =>
-  view.requests.all.slice(-2).map(({ id, call, response }) => {
+  view.requests.all.slice(-2).map(({ id, call, response, sent }) => {
     const textOf = (entry: Entry) => describe(entry).replace(`${id}: `, "")
     const isOk = (response?.value as Completion | undefined)?.outcome._tag === "ok"
     const colour = response === undefined ? "accent" : isOk ? "ok" : "bad"
     const millis = Math.round(((response?.at ?? at) - call.at) / 1000)
     const client = view.cast[call.node]?.id
+    const repeats = Math.max(0, ...sent.map((each) => each.repeats))
+    const resent = `resent ${repeats}×`
     return [
       [` ${id} `, colour, "chip"],
       [[` ${client}: ${textOf(call)} `, ` ${client}: ${textOf(call).split(" ")[0]} `], "strong"],
       [response === undefined ? "… waiting" : `${isOk ? "✔" : "✗"} ${textOf(response)}`, colour, "bold"],
-      [[` (${millis} ms)`, ""], "dim"],
+      repeats > 0 ? [[` (${resent}, ${millis} ms)`, ` (${resent})`, ""], "warn"] : [[` (${millis} ms)`, ""], "dim"],
     ]
   })
