@@ -6,7 +6,7 @@ import { layOut, layOutPage, layOutRing, nodeAt } from "#board"
 import { clone } from "#kit"
 import { scriptCardInSteps } from "#report"
 import { type Input, Run, scenarioOf } from "#run"
-import { Kind } from "#sim"
+import { type Entry, Kind } from "#sim"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, playing, withoutStacks } from "../../systems/play.ts"
@@ -116,6 +116,19 @@ describe("the strip of requests", () => {
     const boards = at("queue/broker-crash", 0.7, { faults: faults("isolate:c1@300+2s") })
     expect([stripOf(boards), boards.health]).toEqual([expect.stringContaining("1 overdue"), "warn"])
   })
+})
+
+it("the queue does not count a message as lost while it is on its way to a worker, or held for a paused one", () => {
+  const scenario = playing("queue").named("broker-crash")
+  const script = scenario.script(1)
+  const input = { ...script, design: { ...script.design, settle: "auto" }, faults: [] }
+  const isDelivery = ({ kind, at, value }: Entry) =>
+    kind === Kind.send && at > 400_000 && JSON.stringify(value).includes('"attempt"')
+  const quiet = runUpTo(scenario, input, 3000)
+  const { at, peer } = Array.from(quiet.trace).find(isDelivery) as Entry
+  const pause = faults(`pause:${quiet.nodeInfos[peer]?.id}@${Math.floor(at / 1000)}+500`)
+  const run = runUpTo(scenario, { ...input, faults: pause }, 6000)
+  for (const later of [1, 100_000, 400_000]) expect(textOf(boardsAt(run, at + later), 120, 37)).toContain("+ 0 lost")
 })
 
 it("a message that has arrived is never drawn on its way", () => {
