@@ -30,6 +30,9 @@ let inspections = 0
 const eventOfRun = (): string =>
   `[this.firstLook ??= ${++inspections}, this.simulation.events, this.simulation.sandbox.compiledFiles].join()`
 
+/** Returns a debugger expression for a member of the real `process`, which the sandbox hides during an event. */
+const onRealProcess = (member: string): string => `this.simulation.sandbox.outside(() => process.${member})`
+
 /** The line and column in the user's source, from 1. The debugger counts from 0, in the code that tsx has compiled. */
 const originOf = ({ lineNumber, columnNumber = 0 }: Debugger.Location, sourceMapUrl = ""): string => {
   const [, inline] = /^data:application\/json;.*?base64,(.*)/.exec(sourceMapUrl) ?? []
@@ -113,7 +116,7 @@ class Inspection {
     this.#evaluate(world, `[this.nodes[this.simulation.runningNode()]?.id, ${site}]`, (answer) => {
       const [node, source] = (answer ?? []) as readonly string[]
       const place = places.length === 0 ? "" : ` at ${source || places[0]}`
-      this.#evaluate(world, "process.stdin.isRaw === true", (hasScreen) => {
+      this.#evaluate(world, onRealProcess("stdin.isRaw === true"), (hasScreen) => {
         if (hasScreen === true) writeSync(1, leaveScreen)
         const line = printable(`snowglobe: ${node} is stuck in an infinite loop${place}`)
         writeSync(2, `${line}${hasScreen === true ? "\r\n" : "\n"}`)
@@ -121,7 +124,7 @@ class Inspection {
         closeSync(2)
         this.#session.post("Debugger.evaluateOnCallFrame", {
           callFrameId: world.callFrameId,
-          expression: "process.reallyExit(1)",
+          expression: onRealProcess("reallyExit(1)"),
         })
         setTimeout(() => this.#session.disconnect(), exitMillis)
       })

@@ -11,7 +11,7 @@
 import { callSiteHere, callSiteIn, countProgramFiles, onHost, packageHere } from "../call-site.ts"
 import type { Kernel } from "../interfaces.ts"
 import { type GapOptions, notSimulatedCode, packageHints, plainNodeHint, type SandboxState } from "./node-builtins.ts"
-import { setActiveSandbox } from "./patch-node.ts"
+import { outsideSandbox, setActiveSandbox } from "./patch-node.ts"
 import { mayWait, PromiseTracker, watchPromises } from "./promises.ts"
 import {
   fill,
@@ -188,6 +188,11 @@ export class Sandbox {
   /** The first of these locations that is in the user's source, after source maps. The loop detector calls it through the debugger. */
   callSiteAmong(locations: readonly string[]): string {
     return callSiteIn(locations.map((location) => `    at ${location}`).join("\n"))
+  }
+
+  /** Calls the real platform in the middle of an event. The loop detector ends the process with it, through the debugger. */
+  outside<A>(call: () => A): A {
+    return outsideSandbox(call)
   }
 
   /** The number of files that have been compiled for plain Node programs. The loop detector reads it through the debugger. */
