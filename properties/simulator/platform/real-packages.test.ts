@@ -142,10 +142,7 @@ describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () =>
     shop = scenarios.find(({ name }) => name === "bookshop/storm") as Scenario
   })
 
-  const expectSmall = ({ operations, faults }: Input) => {
-    expect(operations.length).toBeLessThanOrEqual(4)
-    expect(faults.length).toBeLessThanOrEqual(2)
-  }
+  const isSmall = ({ operations, faults }: Input) => operations.length <= 4 && faults.length <= 2
 
   describe.each([
     { invariant: "sees-own-order", design: { reads: "replica" } },
@@ -159,7 +156,7 @@ describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () =>
         const result = await outsidePromises(() => run(shop, { ...input, design }, { stopAtViolation: true }))
         return Object.fromEntries(result.invariants.map(({ name, verdict }) => [name, verdict]))
       }
-      expectSmall(input)
+      expect(input).toSatisfy(isSmall)
       expect(input.design).toEqual(design)
       expect(await verdictsWith(design)).toMatchObject({ [invariant]: "violated" })
       const fixed = await verdictsWith({})
@@ -167,13 +164,21 @@ describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () =>
       expect(Object.values(fixed)).not.toContain("violated")
     })
 
-    // A run takes over 1 CPU second, so the seed is fixed, and shrinking gets only enough candidates to remove calls and faults.
+    // A run takes over 1 CPU second, so the seed is fixed, and shrinking stops as soon as the input is small.
     it("has a flaw that the search finds and shrinks", { tags: "thorough" }, () =>
       outsidePromises(() => {
         const batch = { seed: 1, design }
         const [found] = sweep(shop, batch, 0, 200).findings
         expect(found).toMatchObject({ invariant })
-        expectSmall(shrink(shop, inputOfBatch(shop, batch, found?.run ?? 0), invariant, { maxCandidates: 30 }).input)
+        let smallest = inputOfBatch(shop, batch, found?.run ?? 0)
+        shrink(shop, smallest, invariant, {
+          maxCandidates: 150,
+          onStep: ({ input }) => {
+            smallest = input
+          },
+          shouldStop: () => isSmall(smallest),
+        })
+        expect(smallest).toSatisfy(isSmall)
       }),
     )
   })

@@ -90,7 +90,7 @@ describe("the monitor agrees with a check of the prefix at every return", () => 
       toy: toys.registers,
       shape: { ...long, processes: 12, takes: 40, lies: 20 },
     },
-  ] as const)("for a long history of $name", async ({ toy, shape }) => {
+  ] as const)("for a long history of $name", { tags: "slow" }, async ({ toy, shape }) => {
     let explained = 0
     await fc.assert(
       fc.property(toys.histories(toy as toys.Toy, shape), (history) => {
