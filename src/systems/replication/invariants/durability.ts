@@ -172,7 +172,7 @@ export const acknowledgedWritesSurviveOn = (
 
 export const acknowledgedWritesSurvive = acknowledgedWritesSurviveOn(
   undefined,
-  "An acknowledged write is in the log of the primary, and of every later primary.",
+  "An acknowledged write is in the log of the primary, and of every later one that a majority accepts.",
 )
 
 /** An acknowledged write must be on every node that could have won the election, not only on the winner. */
