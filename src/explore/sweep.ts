@@ -514,7 +514,7 @@ const stemOf = (word: string): string =>
 
 /**
  * The signature of a violation, which distinguishes two bugs behind one invariant. It is the explanation without the
- * names, numbers and plurals that vary between runs. Source locations stay. It is empty if the violation gives no
+ * names, numbers, ranges and plurals that vary between runs. Source locations stay. It is empty if the violation gives no
  * reason.
  */
 export const reasonOf = ({ input, world }: RunResult, { violation }: InvariantResult): string => {
@@ -522,5 +522,6 @@ export const reasonOf = ({ input, world }: RunResult, { violation }: InvariantRe
   const names = new Set(textsIn([world.nodes, input.operations]).flatMap((text) => text.match(wordPattern) ?? []))
   const isSignificant = (word: string) =>
     sourceLocation.test(word) || !(word.length === 1 || /\p{N}/u.test(word) || names.has(word) || grammar.has(word))
-  return (violation.reason.match(wordPattern) ?? []).filter(isSignificant).map(stemOf).join(" ")
+  const withoutRanges = violation.reason.replace(/(?<=\d) to (?=-?\d)/g, " ")
+  return (withoutRanges.match(wordPattern) ?? []).filter(isSignificant).map(stemOf).join(" ")
 }

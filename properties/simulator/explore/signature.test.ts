@@ -1,40 +1,12 @@
 /** Tests that two bugs that violate the same invariant are found, shrunk and reported separately. */
-import { Effect, Schema } from "effect"
-import { Rpc, RpcGroup } from "effect/rpc"
+import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
-import { always, client, defineSystem, serve, successes } from "#kit"
+import { client, defineSystem, serve } from "#kit"
 import { type Input, run, scenarioOf } from "#run"
 import { holds } from "#testing"
 import { reasonOf } from "../../../src/explore/sweep.ts"
-
-const Digit = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 9 }))
-const Desk = RpcGroup.make(Rpc.make("ask", { payload: { n: Digit }, success: Schema.String }))
-
-/** A system with a common bug (a request for 0) and a rare one (a fourth distinct number). */
-const desk = defineSystem({
-  name: "desk",
-  description: "Clients request numbers.",
-  nodes: {
-    desk: serve(
-      Desk,
-      Effect.sync(() => {
-        const requested = new Set<number>()
-        return {
-          ask: ({ n }) =>
-            Effect.sync(() => (n === 0 ? "nought" : requested.add(n).size > 3 ? `too many since ${n}` : "fine")),
-        }
-      }),
-    ),
-  },
-  calls: Desk,
-  client: client(Desk, "desk"),
-  invariants: {
-    right: always("Every answer is right.", ({ on, check }) =>
-      on(successes(Desk), ({ response, id }) => check(response === "fine", () => `${id} was sent "${response}"`)),
-    ),
-  },
-})
+import { Desk, desk } from "../../support/fixtures/desk.ts"
 
 const requested = ({ operations }: Input) => operations.map(({ call }) => (call as { readonly n: number }).n)
 
@@ -73,8 +45,7 @@ describe("two bugs that violate one invariant", () => {
   })
 
   it("are both in the report of a test", { tags: "slow" }, async () => {
-    // A system from a test file gets no commands.
-    await expect(holds({ ...desk, file: "desk.ts" }, { seed: 2 })).rejects.toThrow(
+    await expect(holds(desk, { seed: 2 })).rejects.toThrow(
       /was sent "too many since \d".* ALSO {5}Another run violates it differently: \w+ was sent "nought"\n +npx snowglobe replay sg1\./s,
     )
   })
@@ -109,15 +80,24 @@ describe("a defect", () => {
   })
 })
 
+const signaturesOf = (...reasons: readonly string[]) => {
+  const result = run(scenarioOf(desk), scenarioOf(desk).script(1))
+  return reasons.map((reason) => {
+    const violation = { because: "", reason, evidence: [], entry: 0, at: 0 }
+    return reasonOf(result, { ...(result.invariants[0] ?? expect.fail()), violation })
+  })
+}
+
 it.each(["key keys", "entry entries", "cookie cookies", "batch batches", "cache caches", "process processes"])(
   "a signature is the same for the singular and the plural: %s",
   (nouns) => {
-    const result = run(scenarioOf(desk), scenarioOf(desk).script(1))
-    const [one, many, other] = [...nouns.split(" "), "vote"].map((noun) => {
-      const violation = { because: "", reason: `lost ${noun}`, evidence: [], entry: 0, at: 0 }
-      return reasonOf(result, { ...(result.invariants[0] ?? expect.fail()), violation })
-    })
+    const [one, many, other] = signaturesOf(...[...nouns.split(" "), "vote"].map((noun) => `lost ${noun}`))
     expect(one).toBe(many)
     expect(one).not.toBe(other)
   },
 )
+
+it("a signature is the same for a number and a range", () => {
+  const [number, ...ranges] = signaturesOf("should have 99", "should have 99 to 100", "should have -5 to -1")
+  expect(ranges).toEqual([number, number])
+})
