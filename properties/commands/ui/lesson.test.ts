@@ -1,9 +1,11 @@
 // @module-tag slow
 /** Tests of lessons in the terminal UI: their views and cards, scoring the learner's faults, saving progress, and resuming. */
+
 import { describe, expect, it } from "vitest"
 import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import { Guide } from "../../../src/ui/lesson/guide.ts"
+import { sample } from "../../support/thorough/scale.ts"
 import { lessonFrameOf } from "../../tools/headless.ts"
 import { hinted, isExpensive } from "../lessons/hints.ts"
 
@@ -76,7 +78,10 @@ describe("a challenge", () => {
     expect(learner.notes().solution).toBeUndefined()
   })
 
-  const cheap = hinted.filter((each) => !isExpensive(each))
+  const cheap = sample(
+    hinted.filter((each) => !isExpensive(each)),
+    4,
+  )
   for (const { lesson, pauses, nodes, keys, starts, ends } of cheap)
     it(`of ${lesson.name} is won by keys alone, at its pauses, on nodes that are drawn`, { tags: "slow" }, () => {
       const { guide, press, screen, until, notes } = open(lesson)

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { holds } from "#testing"
 import { oneNode } from "../../../../demos/register.ts"
+import { sample } from "../../../support/thorough/scale.ts"
 import { runCli, withoutTimings } from "../run-cli.ts"
 import { type Server, skipReason, startPostgres } from "./postgres.ts"
 
@@ -61,7 +62,7 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
     { which: "breaks", options: ["--design", "recover=trust-length", "--keep-going", "--runs", "60"] },
   ]
 
-  it.each(batches)(
+  it.each(sample(batches, 2))(
     "gives the result of a single process for a batch that $which, even if processes are killed",
     async ({ options }) => {
       const coordinator = start(...shake, ...options)
