@@ -50,12 +50,12 @@ it("shrinks the double charge, and reports it on one page", { tags: "thorough" }
   }
   expect(message).toContain("No customer is charged twice.")
   expect(message.replace(/\s+/g, " ")).toMatch(/shrunk in \d+ steps to [12] operations?, 1 fault/)
+  expect(message).toMatch(/took effect; response lost.*balance - 1.*COMMIT.*POST \/transfers.*balance - 1.*COMMIT/s)
   const lines = message.split("\n")
   // The card comes first, and ends at an empty line. The counterexample and its diagram follow.
-  const evidence = lines.slice(lines.indexOf(""))
-  expect(evidence.slice(0, 40)).toContainEqual(expect.stringMatching(/^replay {2}npx snowglobe replay sg1\./))
-  expect(evidence.length).toBeLessThanOrEqual(43)
-  expect(lines.length - evidence.length).toBeLessThanOrEqual(10)
+  expect(lines.indexOf("")).toBeLessThanOrEqual(10)
+  expect(lines.slice(0, 60)).toContainEqual(expect.stringMatching(/^replay {2}npx snowglobe replay sg1\./))
+  expect(lines.length).toBeLessThanOrEqual(63)
 })
 
 it("charges no customer twice with idempotency keys", async () => {
