@@ -10,12 +10,15 @@ import { pathToFileURL } from "node:url"
 import { expect, it, onTestFinished } from "vitest"
 import { awkwardFolder, writeFiles } from "../../support/folders.ts"
 
-/** Each program has its breakpoint in line 3, and the system in line 7. */
+/**
+ * Each program has its breakpoint in line 3, and the system in line 7. A program pauses while it loads, because on a busy machine
+ * it could otherwise pass that line before the client has set the breakpoint.
+ */
 const files = {
   "package.json": '{ "type": "module" }',
   "a.ts":
-    'import type { ProgramContext } from "snowglobe/node"\nexport default ({ record }: ProgramContext) => {\n  record("id", 1)\n}',
-  "b.cjs": 'module.exports = ({ record }) => {\n  // The same id.\n  record("id", 1)\n}',
+    'import type { ProgramContext } from "snowglobe/node"; debugger\nexport default ({ record }: ProgramContext) => {\n  record("id", 1)\n}',
+  "b.cjs": 'debugger; module.exports = ({ record }) => {\n  // The same id.\n  record("id", 1)\n}',
   "system.ts": `import { Invariant } from "snowglobe"
 import { defineNodeSystem } from "snowglobe/node"
 export const ids = defineNodeSystem({
