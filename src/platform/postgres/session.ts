@@ -429,7 +429,7 @@ class Session implements Participant {
     const why = reason === undefined ? connectionEnded : errors[reason][1]
     this.recordUncommitted()
     if (this.#conversation.status !== "I" || this.isStopped || this.#owesCommit) this.#record(why, "ROLLBACK")
-    // A command tag would tell the client that its statement has committed.
+    // A command tag would acknowledge a statement that has not committed yet.
     if (this.#owesCommit) this.#responses = []
     this.#enter("ended")
     outsideSandbox(() => {

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The commit that ends a request is a step of its own, and the client cannot tell. */
+/** The commit that ends a request is a step of its own, and the client receives the same responses as without that step. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { isSqlStatement } from "#kit"
