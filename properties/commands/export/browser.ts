@@ -56,6 +56,21 @@ const timeoutMillis = 100_000
 /** An expression that waits until the page has reacted to a change of its size. */
 const nextFrames = "(async () => { for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame) })()"
 
+/**
+ * An expression that scrolls to an element, and gives its box once that has been the same for 3 frames. The page lays out its board
+ * in the frames after the text above it has changed, so a click at an earlier position can miss.
+ */
+const settledBox = (element: string) => `(async () => {
+  for (let last, frames = 0; ; await new Promise(requestAnimationFrame)) {
+    const target = ${element}, box = target.getBoundingClientRect()
+    const isVisible = target.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2))
+    if (!isVisible) target.scrollIntoView({ block: "center" })
+    frames = JSON.stringify(box) === last ? frames + 1 : 0
+    last = JSON.stringify(box)
+    if (frames === 3) return box.toJSON()
+  }
+})()`
+
 export const openBrowser = async (): Promise<Browser> => {
   const profile = mkdtempSync(join(tmpdir(), "snowglobe-chromium-"))
   const child = spawn(chromium ?? "", [...quiet, `--user-data-dir=${profile}`, "about:blank"])
@@ -126,11 +141,7 @@ export const openBrowser = async (): Promise<Browser> => {
       await evaluate(nextFrames)
     }
     const tap = async (expression: string) => {
-      await evaluate(`{
-        const target = ${expression}, { x, y, width, height } = target.getBoundingClientRect()
-        if (!target.contains(document.elementFromPoint(x + width / 2, y + height / 2))) target.scrollIntoView({ block: "center" })
-      }`)
-      const box = await evaluate(`(${expression}).getBoundingClientRect().toJSON()`)
+      const box = await evaluate(settledBox(expression))
       const { x, y, width, height } = box as Readonly<Record<"x" | "y" | "width" | "height", number>>
       const click = { x: x + width / 2, y: y + height / 2, button: "left", clickCount: 1 }
       for (const type of ["mousePressed", "mouseReleased"])

@@ -207,6 +207,17 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
+  it("keeps a click on a node while the run is loading", async () => {
+    const page = await open("replication/storm")
+    const first = await finishedRun(page)
+    // Both clicks come before the next frame, so the second finds the run of the first still loading.
+    const click = (id: string) => `${nodeOf(id)}.dispatchEvent(new MouseEvent("click", { bubbles: true }))`
+    await page.evaluate(`${click("n1")}; ${click("n2")}`)
+    await finishedRun(page, first.digest)
+    await untilShows(page, "replay", /crash:n1@.*crash:n2@/)
+    expect(page.problems()).toEqual([])
+  })
+
   it("escapes hostile names", async () => {
     const page = await open(...hostile, ...load)
     await finishedRun(page)

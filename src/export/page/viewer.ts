@@ -54,6 +54,8 @@ interface Current {
   explanation?: Explanation | undefined
   isExplaining?: true
   command?: string
+  /** A click on a node while this run was loading. It takes effect once the run is on display. */
+  waitingToggle?: { readonly tool: string; readonly node: string } | undefined
 }
 
 const withoutFix = ({ fix: _, problem, ...rest }: Card): Card => {
@@ -267,6 +269,12 @@ export class Viewer {
     const current = this.#current
     if (progress !== undefined) render("time", `${Math.round(100 * progress)} %`)
     if (isChanging) return
+    const { waitingToggle } = current
+    if (waitingToggle !== undefined) {
+      current.waitingToggle = undefined
+      this.#toggle(waitingToggle.tool, waitingToggle.node)
+      return
+    }
     if (demo !== undefined && !this.#isChanged && at >= demo.loopsAt)
       this.#play(this.#shown.from, !prefersReducedMotion())
     this.#explain(current)
@@ -396,7 +404,11 @@ export class Viewer {
 
   /** Injects a fault into a node at the displayed time, or ends the one that it has. */
   #toggle(tool: string, node: string): void {
-    if (!this.allows.faults || this.#player.isChanging) return
+    if (!this.allows.faults) return
+    if (this.#player.isChanging) {
+      this.#current.waitingToggle = { tool, node }
+      return
+    }
     const { scenario, from, pauses } = this.#shown
     const { input } = this.#current
     // The recovery phase has no faults, so the run then starts over.
