@@ -16,7 +16,7 @@ import {
 import { delimiter, dirname, join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { runCli } from "../commands/cli/run-cli.ts"
+import { runCli } from "../cli/run-cli.ts"
 import { awkwardFolder } from "../support/folders.ts"
 import { isThorough } from "../support/thorough/scale.ts"
 

@@ -7,13 +7,13 @@ import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { lessons } from "#lessons"
-import { applyDesign, run, type Scenario, scenarioOf, withFaults } from "#run"
-import { scenarios, systems } from "#scenarios"
-import { outsidePromises } from "#sim"
-import { faultKinds } from "#world"
+import { outsidePromises } from "#simulator/kernel"
+import { applyDesign, run, type Scenario, scenarioOf, withFaults } from "#simulator/run"
+import { faultKinds } from "#simulator/world"
+import { folderOf, scenarios, systems } from "#systems"
 import { oneNode } from "../../demos/register.ts"
 import { deposits } from "../../demos/services/deposits/system.ts"
-import { runCli } from "../commands/cli/run-cli.ts"
+import { runCli } from "../cli/run-cli.ts"
 import { orders } from "../support/fixtures/postgres/failover.ts"
 import { scenarioOf as withRedis } from "../support/fixtures/redis/conversation.ts"
 import { filesMatching } from "../support/glob.ts"
@@ -31,7 +31,7 @@ const found = (text: string, pattern: RegExp): readonly string[] =>
 const root = fileURLToPath(pageUrl(""))
 const allPages = filesMatching(["*.md", "{.github,demos,properties,src}/**/*.md"], root)
 const guide = allPages.filter((page) => page.startsWith("demos/guide/"))
-const chapters = systems.map(({ name }) => `src/systems/${name}/README.md`)
+const chapters = systems.map(({ name }) => `src/systems/${folderOf(name)}/README.md`)
 
 /** The link anchors of a page's headings. */
 const anchorsOf = (page: string): readonly string[] =>

@@ -2,8 +2,8 @@
 /** The tutorial and the page on property-based testing show code that works, and its real output. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { drawValues, run, scenarioOf } from "#run"
-import { holds } from "#testing"
+import { holds } from "#search/testing"
+import { drawValues, run, scenarioOf } from "#simulator/run"
 import { findAndShrink, survivesOneCrash } from "../../demos/guide/property-based/properties.ts"
 import { stock } from "../../demos/guide/property-based/stock.ts"
 import { invoices } from "../../demos/guide/tutorial/final/invoices.ts"

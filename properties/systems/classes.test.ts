@@ -1,7 +1,7 @@
 /** The table "The classes of a node" in the README of each main system matches the sources. */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { topics } from "#scenarios"
+import { topics } from "#systems"
 import { filesMatching } from "../support/glob.ts"
 
 /** Classes that are values or small utilities, and not parts of a node. */

@@ -3,9 +3,9 @@
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { executeBatchRun, runOfBatch } from "#explore"
-import { isCorrect } from "#kit"
-import { parametersOf, type Scenario, unmetConstraints, withParameters } from "#run"
+import { executeBatchRun, runOfBatch } from "#search"
+import { isCorrect } from "#simulator/kit"
+import { parametersOf, type Scenario, unmetConstraints, withParameters } from "#simulator/run"
 import { runs } from "../support/thorough/scale.ts"
 import { playing, violated, withoutStacks } from "./play.ts"
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Performance budgets on counts, which are the same on every machine. A system that exceeds one has become slower. */
 import { describe, expect, it } from "vitest"
-import { scenarios } from "#scenarios"
+import { scenarios } from "#systems"
 import { isLong, isThorough } from "../support/thorough/scale.ts"
 import { countBudgets, countsOf } from "./counts.ts"
 

@@ -1,8 +1,8 @@
 /** Crash-point testing: run a scenario once, then rerun it with a crash right after each of its events. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { drawValues, type Input, type RunResult, run, type Scenario } from "#run"
-import type { Entry } from "#world"
+import { drawValues, type Input, type RunResult, run, type Scenario } from "#simulator/run"
+import type { Entry } from "#simulator/world"
 import { violated } from "./play.ts"
 
 /** A time just after an event, and the node that crashes then. */

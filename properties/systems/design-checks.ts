@@ -1,8 +1,8 @@
 /** Checks one row of a system's matrix. */
 import { expect } from "vitest"
-import { checkMatrixRow, type MatrixRow, scriptsOfMatrixRow } from "#explore"
-import type { Scenario } from "#run"
-import { scenarios } from "#scenarios"
+import { checkMatrixRow, type MatrixRow, scriptsOfMatrixRow } from "#search"
+import type { Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
 
 /** Each system with its storm. */
 export const systems = scenarios.flatMap((storm) => {

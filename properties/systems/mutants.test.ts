@@ -1,6 +1,6 @@
 /** The mutants of `npm run flaws` still apply to the sources, and `shake` reports each blatant one as a violation. */
 import { describe, expect, it } from "vitest"
-import { systems } from "#scenarios"
+import { systems } from "#systems"
 import { sample } from "../support/thorough/scale.ts"
 import { blatantRuns, mutatedSource, search, searchFor } from "../tools/flaws/mutant.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"

@@ -1,9 +1,9 @@
 /** Helpers that run scenarios in the tests of systems. */
 import { afterAll, beforeAll, expect, it } from "vitest"
-import type { System } from "#kit"
-import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
-import { scenarios } from "#scenarios"
-import type { Fault } from "#world"
+import type { System } from "#simulator/kit"
+import { type Input, parseFaults, type RunResult, run, type Scenario } from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { scenarios } from "#systems"
 
 /** Returns functions that look up and run a system's scenarios by the part of their name after the slash. */
 export const playing = (system: string) => {

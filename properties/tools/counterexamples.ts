@@ -23,11 +23,11 @@ import {
   scriptsOfMatrixRow,
   shrink,
   withBatchDesign,
-} from "#explore"
-import { type Counterexamples, type Design, parseDesign, type System, spellDesign } from "#kit"
-import { decodeToken, type Input, type RunResult, resolveParts, run, type Scenario, tokenOfRun } from "#run"
-import { scenarios } from "#scenarios"
-import { inBatch } from "#sim"
+} from "#search"
+import { inBatch } from "#simulator/kernel"
+import { type Counterexamples, type Design, parseDesign, type System, spellDesign } from "#simulator/kit"
+import { decodeToken, type Input, type RunResult, resolveParts, run, type Scenario, tokenOfRun } from "#simulator/run"
+import { folderOf, scenarios } from "#systems"
 
 /** The number of candidates that shrinking may try for one token. */
 const maxCandidates = 60
@@ -126,7 +126,7 @@ class Collection {
     if (isNew && designs.length === 0) return
     const text = [
       `/** Runs in which a flawed design violates more than its \`breaks\`. \`npm run generate -- counterexamples ${this.#system.name}\` writes this file. */`,
-      'import type { Counterexamples } from "#kit"',
+      'import type { Counterexamples } from "#simulator/kit"',
       "",
       `export const counterexamples: Counterexamples = ${JSON.stringify(Object.fromEntries(designs), null, 2)}`,
     ]
@@ -144,7 +144,7 @@ const update = async (name: string): Promise<void> => {
   const system = storm?.parts[""]?.system
   if (storm === undefined || system === undefined)
     return fail(`there is no system ${name} with a scenario ${name}/storm`)
-  const file = new URL(`../../src/systems/${name}/counterexamples.ts`, import.meta.url)
+  const file = new URL(`../../src/systems/${folderOf(name)}/counterexamples.ts`, import.meta.url)
   const { counterexamples }: { readonly counterexamples: Counterexamples } = existsSync(file)
     ? await import(file.href)
     : { counterexamples: {} }

@@ -9,10 +9,10 @@
  */
 import { createHash } from "node:crypto"
 import { readFileSync, writeFileSync } from "node:fs"
-import { inputOfRun, withBatchDesign } from "#explore"
-import { type Input, type RunResult, run, type Scenario } from "#run"
-import { scenarios } from "#scenarios"
-import { inBatch } from "#sim"
+import { inputOfRun, withBatchDesign } from "#search"
+import { inBatch } from "#simulator/kernel"
+import { type Input, type RunResult, run, type Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
 
 export const fingerprintFile = new URL("../systems/scenarios/fingerprints.tsv", import.meta.url)
 

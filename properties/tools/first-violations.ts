@@ -1,10 +1,10 @@
 /**
- * `npm run generate -- first-violations [SEEDS]` regenerates explore/shrink/first-violations.ts, which caches the number of the first failing run for each
+ * `npm run generate -- first-violations [SEEDS]` regenerates search/shrink/first-violations.ts, which caches the number of the first failing run for each
  * seed. The shrinking tests read it, so that they need not search for those runs.
  */
 import { writeFileSync } from "node:fs"
-import { findViolatingRun, seedsInTests, shrinkCases } from "../simulator/explore/shrink/cases.ts"
-import { firstViolations } from "../simulator/explore/shrink/first-violations.ts"
+import { findViolatingRun, seedsInTests, shrinkCases } from "../search/shrink/cases.ts"
+import { firstViolations } from "../search/shrink/first-violations.ts"
 
 const rows = shrinkCases.map((value) => {
   const seeds = Math.max(Number(process.argv[2] ?? 0), seedsInTests[value.name] ?? 0)
@@ -14,7 +14,7 @@ const rows = shrinkCases.map((value) => {
   return `  ${JSON.stringify(value.name)}: [${runs.join(", ")}],\n`
 })
 writeFileSync(
-  new URL("../simulator/explore/shrink/first-violations.ts", import.meta.url),
+  new URL("../search/shrink/first-violations.ts", import.meta.url),
   `/** Written by \`npm run generate -- first-violations\`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
 export const firstViolations: Readonly<Record<string, readonly number[]>> = {
 ${rows.join("")}}

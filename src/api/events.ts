@@ -15,5 +15,5 @@ export {
   starts,
   stored,
   successes,
-} from "#kit"
-export { collect } from "#run"
+} from "#simulator/kit"
+export { collect } from "#simulator/run"

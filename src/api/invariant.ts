@@ -26,4 +26,4 @@ export {
   readYourWrites,
   recovers,
   type Watch,
-} from "#kit"
+} from "#simulator/kit"

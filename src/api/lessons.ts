@@ -1,5 +1,5 @@
 /** The built-in lessons, and the measures for writing your own. */
-import { wrapPlatform } from "#sim"
+import { wrapPlatform } from "#simulator/kernel"
 
 // Wrap Node's functions now, because a module that is loaded later may save a reference to `setTimeout` or to a
 // function of `fs`.

@@ -13,4 +13,4 @@ export {
   stations,
   type UsersOptions,
   users,
-} from "#kit"
+} from "#simulator/kit"

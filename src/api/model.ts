@@ -12,4 +12,4 @@ export {
   refused,
   register,
   unknown,
-} from "#consistency"
+} from "#simulator/consistency"

@@ -1,5 +1,5 @@
 /** Runs plain Node programs as nodes and clients, on simulated versions of `node:net`, `node:http`, `node:fs` and `fetch`. */
-import { wrapPlatform } from "#sim"
+import { wrapPlatform } from "#simulator/kernel"
 
 wrapPlatform()
 

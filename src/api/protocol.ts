@@ -14,5 +14,5 @@ export {
   type Variant,
   variant,
   withVariants,
-} from "#kit"
-export { Network, type Topology } from "#world"
+} from "#simulator/kit"
+export { Network, type Topology } from "#simulator/world"

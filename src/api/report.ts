@@ -1,2 +1,2 @@
 /** Explains a run as text. */
-export { formatRun } from "#report"
+export { formatRun } from "#search/report"

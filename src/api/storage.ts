@@ -3,4 +3,4 @@
  *
  * Declare storage at the top level of the file, so that invariants can refer to it. Open it with `yield*` when the node starts.
  */
-export { type Durable, durable, type Journal, journal, memory, type Table, table } from "#kit"
+export { type Durable, durable, type Journal, journal, memory, type Table, table } from "#simulator/kit"

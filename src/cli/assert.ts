@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs"
 import { buffer } from "node:stream/consumers"
 import { deserialize } from "node:v8"
-import { findByName, scenariosIn } from "#run"
-import { wrapPlatform } from "#sim"
-import { type AssertionRequest, breaks, holds, matrix } from "#testing"
+import { type AssertionRequest, breaks, holds, matrix } from "#search/testing"
+import { wrapPlatform } from "#simulator/kernel"
+import { findByName, scenariosIn } from "#simulator/run"
 import { describeImportError, importFile } from "./load/imports.ts"
 
 const assert = async ({ assertion, file, name, options }: AssertionRequest): Promise<void> => {

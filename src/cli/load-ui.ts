@@ -1,6 +1,6 @@
 /** Loads the terminal UI, which only the commands that open it pay for. */
 import * as Effect from "effect/Effect"
-import { quote } from "#run"
+import { quote } from "#simulator/run"
 import { refuse } from "./usage.ts"
 
 /** React and Ink read these once, when they load. Without colours, Ink also drops bold and inverse, so the UI limits the depth itself. */

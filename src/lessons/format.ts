@@ -3,8 +3,8 @@
  * for pipes and screen readers.
  */
 import * as Result from "effect/Result"
-import { type RunResult, replayCommand } from "#run"
-import { beside, wrap } from "#text"
+import { type RunResult, replayCommand } from "#simulator/run"
+import { beside, wrap } from "#simulator/text"
 import { byChapter } from "./course/index.ts"
 import {
   type ChallengeAttempt,

@@ -1,9 +1,9 @@
 /** Grades a student's answers to questions and solutions to challenges, by measuring runs. */
 import * as Result from "effect/Result"
-import { DefinitionError } from "#kit"
-import { formatFaults, parseTime, withFaults } from "#run"
-import { plural } from "#text"
-import { type Fault, faultKinds, faultShape } from "#world"
+import { DefinitionError } from "#simulator/kit"
+import { formatFaults, parseTime, withFaults } from "#simulator/run"
+import { plural } from "#simulator/text"
+import { type Fault, faultKinds, faultShape } from "#simulator/world"
 import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, RunSpec } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"
 import type { LessonRunner, RunnableInput } from "./runner.ts"

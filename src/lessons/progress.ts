@@ -1,5 +1,5 @@
 /** A student's submission and progress in a lesson, the order of the steps, and the letters that label options. */
-import { shellQuote } from "#run"
+import { shellQuote } from "#simulator/run"
 import type { Lesson } from "./lesson.ts"
 
 export interface Submission {

@@ -3,8 +3,8 @@
  * the trials separate correct repairs from flawed ones. It also searches for a `par`, so that an author need not find one by hand.
  */
 import * as Result from "effect/Result"
-import { addFaults, formatFaults, type Input, run } from "#run"
-import { type Fault, faultShape } from "#world"
+import { addFaults, formatFaults, type Input, run } from "#simulator/run"
+import { type Fault, faultShape } from "#simulator/world"
 import { firstFailedTrial, formatTrialMarks } from "./format.ts"
 import { controlOf, correctAnswerIndex, formatScore, gradeAttempt, isPuzzle, pausesOf } from "./grading.ts"
 import type { Lesson, RunSpec } from "./lesson.ts"

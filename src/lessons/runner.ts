@@ -1,7 +1,7 @@
 /** Builds and executes the runs of lessons. It caches them, because several steps of a lesson need the same run. */
 
-import { DefinitionError, type Design, declarationOf, isCorrect, type System } from "#kit"
-import { cardInSteps, scriptCardInSteps } from "#report"
+import { cardInSteps, scriptCardInSteps } from "#search/report"
+import { DefinitionError, type Design, declarationOf, isCorrect, type System } from "#simulator/kit"
 import {
   type Card,
   findByName,
@@ -12,7 +12,7 @@ import {
   type Scenario,
   unmetConstraints,
   withFaults,
-} from "#run"
+} from "#simulator/run"
 import { invariantOf, type Lesson, type Repair, type RunSpec } from "./lesson.ts"
 
 const seed = 1

@@ -1,5 +1,5 @@
 /** The addresses of a node: a private IPv4 address, and the loopback addresses, which no other node can reach. */
-import type { Network } from "#world"
+import type { Network } from "#simulator/world"
 
 /** A socket that is bound to this address receives at all addresses, of IPv4 too. It is the default of Node's servers. */
 export const anyAddress = "::"

@@ -1,5 +1,5 @@
 /** Converts between bytes, which programs use, and the text or base64 that simulated messages carry. */
-import type { HttpBody } from "#kit"
+import type { HttpBody } from "#simulator/kit"
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })
 

@@ -1,6 +1,6 @@
 /** Compact formatting of numbers, times and node names, and fitting text into a given width. */
 
-import type { NodeInfo } from "#run"
+import type { NodeInfo } from "#simulator/run"
 import { columnsOf } from "./terminal/canvas.ts"
 import { glyphs } from "./terminal/glyphs.ts"
 

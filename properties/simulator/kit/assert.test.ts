@@ -2,7 +2,7 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { expect, it } from "vitest"
-import { assert, client, defineSystem, serve, sometimes, starts } from "#kit"
+import { assert, client, defineSystem, serve, sometimes, starts } from "#simulator/kit"
 import { defectOf, runScript } from "./helpers.ts"
 
 const Account = RpcGroup.make(Rpc.make("withdraw", { payload: { cents: Schema.Int } }))

@@ -1,10 +1,10 @@
 // @module-tag slow
 /** Tests the systems in demos/protocols: correct designs pass under random faults, and flawed ones violate what they declare. */
 import { describe, expect, it } from "vitest"
-import { shake } from "#explore"
-import { drawValues, run, scenarioOf } from "#run"
-import { Kind } from "#sim"
-import { breaks, holds, matrix } from "#testing"
+import { shake } from "#search"
+import { breaks, holds, matrix } from "#search/testing"
+import { Kind } from "#simulator/kernel"
+import { drawValues, run, scenarioOf } from "#simulator/run"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { busy } from "../../../demos/protocols/busy.ts"
 import { cacheAside } from "../../../demos/protocols/cache-aside.ts"

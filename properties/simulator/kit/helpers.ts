@@ -1,8 +1,8 @@
 /** Test helpers that run a small system with scripted calls and faults. */
 
 import type * as Schema from "effect/Schema"
-import type { System } from "#kit"
-import { type Input, parseFaults, type RunResult, run, scenarioOf } from "#run"
+import type { System } from "#simulator/kit"
+import { type Input, parseFaults, type RunResult, run, scenarioOf } from "#simulator/run"
 
 export interface Script {
   /** The calls, each with its time in milliseconds and its client (default: c1). */

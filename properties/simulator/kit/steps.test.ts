@@ -2,9 +2,20 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
-import { always, client, defineSystem, durable, isStateFact, journal, makeSteps, notify, serve, stored } from "#kit"
-import { entryFormatter, type RunResult } from "#run"
-import { Kind } from "#sim"
+import { Kind } from "#simulator/kernel"
+import {
+  always,
+  client,
+  defineSystem,
+  durable,
+  isStateFact,
+  journal,
+  makeSteps,
+  notify,
+  serve,
+  stored,
+} from "#simulator/kit"
+import { entryFormatter, type RunResult } from "#simulator/run"
 import { defectOf, outcomes, runScript, type Script } from "./helpers.ts"
 
 const { Int } = Schema

@@ -1,6 +1,6 @@
 /** Tests the builders of a card's views, and the format of its numbers. */
 import { describe, expect, it } from "vitest"
-import { chart, formatNumber, lanes, logs, mark, prose, ring, spansOf } from "#run"
+import { chart, formatNumber, lanes, logs, mark, prose, ring, spansOf } from "#simulator/run"
 
 const samples = [
   { at: 0.1, value: 2 },

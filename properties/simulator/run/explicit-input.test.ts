@@ -2,8 +2,8 @@
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { shake } from "#explore"
 import { lessons } from "#lessons"
+import { shake } from "#search"
 import {
   decodeToken,
   defineScenario,
@@ -17,15 +17,15 @@ import {
   type Script,
   scenarioOf,
   withFaults,
-} from "#run"
-import { scenarios } from "#scenarios"
-import { type Fault, type FaultKind, faultKinds, faultShape, Kind } from "#world"
+} from "#simulator/run"
+import { type Fault, type FaultKind, faultKinds, faultShape, Kind } from "#simulator/world"
+import { scenarios } from "#systems"
 import { oneNode } from "../../../demos/register.ts"
-import { parseTalk } from "../../../src/cli/lesson/talk.ts"
+import { parseTalk } from "../../../src/cli/lesson/talk-file.ts"
 import * as library from "../../../src/index.ts"
 import { isViolatedOnlyAtEnd } from "../../../src/ui/session/opening.ts"
 import { Session } from "../../../src/ui/session/session.ts"
-import { runCli, runCliJson } from "../../commands/cli/run-cli.ts"
+import { runCli, runCliJson } from "../../cli/run-cli.ts"
 import { runs } from "../../support/thorough/scale.ts"
 
 const second = 1_000_000

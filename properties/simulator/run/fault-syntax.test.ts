@@ -2,7 +2,7 @@
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Fault, type FaultKind, faultKinds, faultShape } from "#world"
+import { type Fault, type FaultKind, faultKinds, faultShape } from "#simulator/world"
 import {
   checkFault,
   closestName,
@@ -11,7 +11,7 @@ import {
   formatTime,
   parseFaults,
   parseTime,
-} from "../../../src/run/input/fault-syntax.ts"
+} from "../../../src/simulator/run/input/fault-syntax.ts"
 
 const world = {
   nodes: ["n1", "n2", "n3"],

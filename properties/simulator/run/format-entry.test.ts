@@ -5,11 +5,11 @@
 import { Clock, Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
-import { always, client, defineSystem, serve, successes } from "#kit"
-import { type Finding, formatReport, formatRun, reportOf } from "#report"
-import { entryFormatter, type Input, parseFaults, run, scenarioOf } from "#run"
-import { epochMillis } from "#sim"
-import { textSanitizer } from "../../../src/run/text/format-entry.ts"
+import { type Finding, formatReport, formatRun, reportOf } from "#search/report"
+import { epochMillis } from "#simulator/kernel"
+import { always, client, defineSystem, serve, successes } from "#simulator/kit"
+import { entryFormatter, type Input, parseFaults, run, scenarioOf } from "#simulator/run"
+import { textSanitizer } from "../../../src/simulator/run/text/format-entry.ts"
 
 /** A system with one node that returns the wall-clock time, and an invariant that the time is monotonic. */
 const Clocks = RpcGroup.make(Rpc.make("ask", { success: Schema.Finite }))

@@ -4,8 +4,9 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Invocation } from "#consistency"
-import { formatRun } from "#report"
+import { formatRun } from "#search/report"
+import type { Invocation } from "#simulator/consistency"
+import { Kind } from "#simulator/kernel"
 import {
   applyDesign,
   defaultStormOptions,
@@ -19,10 +20,9 @@ import {
   type Scenario,
   storm,
   validateDesignAndSize,
-} from "#run"
-import { scenarios } from "#scenarios"
-import { Kind } from "#sim"
-import type { Fault } from "#world"
+} from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { scenarios } from "#systems"
 
 const named = (name: string): Scenario => {
   const found = scenarios.find((scenario) => scenario.name === `replication/${name}`)

@@ -1,8 +1,8 @@
 // @module-tag slow
 /** A run must not depend on where it is paused. */
 import { describe, expect, it } from "vitest"
-import { Run, run, runInSteps } from "#run"
-import { scenarios } from "#scenarios"
+import { Run, run, runInSteps } from "#simulator/run"
+import { scenarios } from "#systems"
 import { rotating } from "../../support/thorough/scale.ts"
 import { playing } from "../../systems/play.ts"
 

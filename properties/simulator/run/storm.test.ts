@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from "node:util"
 import * as Schema from "effect/Schema"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { hashText, schedulingStrategies } from "#simulator/kernel"
 import {
   defaultStormOptions,
   drawValues,
@@ -18,11 +19,10 @@ import {
   targetsOf,
   validateDesignAndSize,
   withinBudget,
-} from "#run"
-import { scenarios } from "#scenarios"
-import { hashText, schedulingStrategies } from "#sim"
-import { endOf, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#world"
-import { checkFault } from "../../../src/run/input/fault-syntax.ts"
+} from "#simulator/run"
+import { endOf, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#simulator/world"
+import { scenarios } from "#systems"
+import { checkFault } from "../../../src/simulator/run/input/fault-syntax.ts"
 import { checked } from "../../support/checked.ts"
 
 const [correct] = scenarios.filter(({ name }) => name === "replication/storm") as [Scenario]

@@ -8,10 +8,10 @@ import * as Result from "effect/Result"
 import type * as Schema from "effect/Schema"
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
-import { hashText, schedulingStrategies } from "#sim"
-import { type Fault, type FaultKind, faultKinds } from "#world"
-import { type Input, versions } from "../../../src/run/input/input.ts"
-import { decodeToken, encodeToken, readSaved, saveInput } from "../../../src/run/input/token.ts"
+import { hashText, schedulingStrategies } from "#simulator/kernel"
+import { type Fault, type FaultKind, faultKinds } from "#simulator/world"
+import { type Input, versions } from "../../../src/simulator/run/input/input.ts"
+import { decodeToken, encodeToken, readSaved, saveInput } from "../../../src/simulator/run/input/token.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-token-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

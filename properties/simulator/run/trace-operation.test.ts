@@ -6,7 +6,8 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { client, defineSystem, serve } from "#kit"
+import { Kind } from "#simulator/kernel"
+import { client, defineSystem, serve } from "#simulator/kit"
 import {
   entryFormatter,
   type Input,
@@ -16,10 +17,9 @@ import {
   run,
   type Scenario,
   traceOperation,
-} from "#run"
-import { scenarios } from "#scenarios"
-import { Kind } from "#sim"
-import { defaultTopology } from "#world"
+} from "#simulator/run"
+import { defaultTopology } from "#simulator/world"
+import { scenarios } from "#systems"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
 

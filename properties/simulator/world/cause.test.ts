@@ -11,11 +11,11 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { defineSystem } from "#kit"
-import { defaultStormOptions, type Input, Run, storm } from "#run"
-import { scenarios } from "#scenarios"
-import { dropReasons, Kind, kindName, schedulingStrategies } from "#sim"
-import { Facts, type Fault, faultShape, Network, type Program } from "#world"
+import { dropReasons, Kind, kindName, schedulingStrategies } from "#simulator/kernel"
+import { defineSystem } from "#simulator/kit"
+import { defaultStormOptions, type Input, Run, storm } from "#simulator/run"
+import { Facts, type Fault, faultShape, Network, type Program } from "#simulator/world"
+import { scenarios } from "#systems"
 import {
   entriesOf,
   eventBudget,

@@ -2,9 +2,9 @@
 /** The same input gives the same trace, regardless of earlier runs in the process. A failure names the first entry that differs. */
 
 import { describe, expect, it } from "vitest"
-import { drawValues, type Input, run, type Scenario } from "#run"
-import { scenarios } from "#scenarios"
-import { type Entry, Kind, kindName, schedulingStrategies, Trace } from "#sim"
+import { type Entry, Kind, kindName, schedulingStrategies, Trace } from "#simulator/kernel"
+import { drawValues, type Input, run, type Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
 import { runs } from "../../support/thorough/scale.ts"
 import { withoutStackTraces } from "./test-world.ts"
 

@@ -10,8 +10,8 @@ import type { PlatformError } from "effect/PlatformError"
 import type * as Scope from "effect/Scope"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { hashText, randomBits, uniformBelow } from "#sim"
-import { Disk } from "#world"
+import { hashText, randomBits, uniformBelow } from "#simulator/kernel"
+import { Disk } from "#simulator/world"
 
 type DiskHost = Parameters<Disk["fileSystem"]>[0]
 type PowerLoss = Parameters<Disk["powerLoss"]>[0]

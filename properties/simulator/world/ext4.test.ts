@@ -2,8 +2,8 @@
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import { describe, expect, it } from "vitest"
-import { randomBits } from "#sim"
-import { Disk, type DiskModel } from "#world"
+import { randomBits } from "#simulator/kernel"
+import { Disk, type DiskModel } from "#simulator/world"
 
 type PowerLoss = Parameters<Disk["powerLoss"]>[0]
 

@@ -6,8 +6,6 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { run } from "#run"
-import { scenarios } from "#scenarios"
 import {
   type DropReason,
   dropReasons,
@@ -17,7 +15,8 @@ import {
   hashText,
   Kind,
   schedulingStrategies,
-} from "#sim"
+} from "#simulator/kernel"
+import { run } from "#simulator/run"
 import {
   CallTimeout,
   type Fault,
@@ -27,7 +26,8 @@ import {
   Network,
   type Program,
   targetsOneMessage,
-} from "#world"
+} from "#simulator/world"
+import { scenarios } from "#systems"
 import {
   eventBudget,
   fault,

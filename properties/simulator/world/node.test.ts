@@ -7,8 +7,8 @@ import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { epochMillis, Kind, kindName, schedulingStrategies } from "#sim"
-import { type Fault, type FaultKind, Network, type Program, type World } from "#world"
+import { epochMillis, Kind, kindName, schedulingStrategies } from "#simulator/kernel"
+import { type Fault, type FaultKind, Network, type Program, type World } from "#simulator/world"
 import {
   eventBudget,
   fault,

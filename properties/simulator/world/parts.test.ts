@@ -1,10 +1,10 @@
 /** Two systems in one world are independent: each part has its own nodes, design and verdicts. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Input, inputFormat, type RunResult, run, type Scenario, type ScenarioPart, storm } from "#run"
-import { schedulingStrategies } from "#sim"
+import { schedulingStrategies } from "#simulator/kernel"
+import { type Input, inputFormat, type RunResult, run, type Scenario, type ScenarioPart, storm } from "#simulator/run"
+import { defaultTopology, type Fault } from "#simulator/world"
 import { replication } from "#systems/replication"
-import { defaultTopology, type Fault } from "#world"
 import { entriesOf, fault, millis, second, withoutStackTraces } from "./test-world.ts"
 
 const log: ScenarioPart = { system: replication, parameters: {}, design: {}, topology: defaultTopology }

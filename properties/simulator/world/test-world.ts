@@ -1,7 +1,15 @@
 /** Helpers for tests of small worlds: a builder, minimal node programs, and queries on the trace. */
 import * as Effect from "effect/Effect"
-import { type DropReason, dropReasons, Kind, kindName, type SchedulingStrategy, type Trace } from "#sim"
-import { defaultTopology, type Fault, type FaultKind, Network, type Program, type Topology, World } from "#world"
+import { type DropReason, dropReasons, Kind, kindName, type SchedulingStrategy, type Trace } from "#simulator/kernel"
+import {
+  defaultTopology,
+  type Fault,
+  type FaultKind,
+  Network,
+  type Program,
+  type Topology,
+  World,
+} from "#simulator/world"
 
 export interface TestWorldOptions {
   readonly seed?: number

@@ -2,9 +2,9 @@
 import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Kind } from "#sim"
+import { Kind } from "#simulator/kernel"
+import { type Coordinates, fibreMicrosPerKilometre, kilometresBetween, Network } from "#simulator/world"
 import { earth } from "#systems/geodns"
-import { type Coordinates, fibreMicrosPerKilometre, kilometresBetween, Network } from "#world"
 import { eventBudget, listener, second, testWorld } from "./test-world.ts"
 
 const place = fc.record({

@@ -1,9 +1,9 @@
 /** The report of every scenario fits on one page. */
 import { describe, expect, it } from "vitest"
-import { formatReport, formatRun, reportOf } from "#report"
-import { firstViolated, inPart, run } from "#run"
-import { scenarios } from "#scenarios"
-import { effectiveWidth } from "../../commands/report/line-width.ts"
+import { formatReport, formatRun, reportOf } from "#search/report"
+import { firstViolated, inPart, run } from "#simulator/run"
+import { scenarios } from "#systems"
+import { effectiveWidth } from "../../search/report/line-width.ts"
 
 describe("thoroughly", { tags: "thorough" }, () => {
   it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(

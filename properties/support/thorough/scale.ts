@@ -1,6 +1,6 @@
 /** Scales the tests. `SNOWGLOBE_THOROUGH=SEED` gives them that seed and 10 times as many runs. `npm run thorough` sets it. */
 import * as fc from "fast-check"
-import { drawValues } from "../../../src/run/draw.ts"
+import { drawValues } from "../../../src/simulator/run/sample-arbitrary.ts"
 
 const givenSeed = process.env.SNOWGLOBE_THOROUGH
 

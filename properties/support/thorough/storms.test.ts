@@ -1,9 +1,9 @@
 /** Searches every correct scenario for bugs, with a new seed. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type BatchOptions, sizeOfBatch, sweep } from "#explore"
-import { drawValues, type Scenario } from "#run"
-import { scenarios } from "#scenarios"
+import { type BatchOptions, sizeOfBatch, sweep } from "#search"
+import { drawValues, type Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
 import { isLong, isMain, seed } from "./scale.ts"
 
 /** Whether a scenario uses no flawed design and is expected to hold. */

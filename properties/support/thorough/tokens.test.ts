@@ -1,8 +1,8 @@
 /** Hostile tokens are replayed by the real command, as if a user had pasted them. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { scenarios } from "#scenarios"
-import { hostileTokens } from "../../commands/cli/hostile-tokens.ts"
+import { scenarios } from "#systems"
+import { hostileTokens } from "../../cli/hostile-tokens.ts"
 import { costOf } from "./command-cost.ts"
 
 describe("thoroughly", { tags: "thorough" }, () => {

@@ -1,7 +1,7 @@
 /** A cluster for the golden scripts. Its disks are in memory, and only commands move its messages and its clock. */
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { CallTimeout, Network } from "#world"
+import { CallTimeout, Network } from "#simulator/world"
 import type { Context } from "../../../src/systems/dynamo/designs.ts"
 import type { Host } from "../../../src/systems/dynamo/host.ts"
 import { type Hint, NodeRpcs } from "../../../src/systems/dynamo/messages.ts"

@@ -1,7 +1,7 @@
 /** The logic of a name server, without a network: health checks, routing policies and slow start. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Design } from "#kit"
+import type { Design } from "#simulator/kit"
 import { usersOf } from "../../../src/systems/geodns/client.ts"
 import { parametersOf } from "../../../src/systems/geodns/config.ts"
 import { everyRegion, namesOf, populations } from "../../../src/systems/geodns/geography.ts"

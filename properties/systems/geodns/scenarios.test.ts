@@ -1,8 +1,8 @@
 // @module-tag slow
 /** The GeoDNS scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
-import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
-import { scenarios } from "#scenarios"
+import { type Input, parseFaults, type RunResult, run, type Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
 import { withoutStacks } from "../play.ts"
 
 withoutStacks()

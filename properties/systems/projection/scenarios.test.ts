@@ -1,9 +1,9 @@
 // @module-tag slow
 /** The projection scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
-import { type Input, run } from "#run"
+import { type Input, run } from "#simulator/run"
+import { Kind } from "#simulator/world"
 import { projection } from "#systems/projection"
-import { Kind } from "#world"
 import { faults, figure, playing, testFlawedScenarios, violated, withoutStacks } from "../play.ts"
 
 const { named, play } = playing("projection")

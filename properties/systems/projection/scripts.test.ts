@@ -8,10 +8,10 @@
  *     wait MS
  *     check                          ends the faults, finishes the run, and prints the violated invariants
  */
-import { isStateFact } from "#kit"
-import { defineScenario, entryFormatter, type Input, Run, run } from "#run"
+import { isStateFact } from "#simulator/kit"
+import { defineScenario, entryFormatter, type Input, Run, run } from "#simulator/run"
+import { type Entry, Kind } from "#simulator/world"
 import { projection } from "#systems/projection"
-import { type Entry, Kind } from "#world"
 import { goldenScripts } from "../golden.ts"
 import { faults } from "../play.ts"
 

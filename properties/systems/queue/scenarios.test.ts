@@ -1,7 +1,7 @@
 // @module-tag slow
 /** The queue scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
-import { type Input, type RunResult, run } from "#run"
+import { type Input, type RunResult, run } from "#simulator/run"
 import { queue } from "#systems/queue"
 import { faults, figure, playing, withoutStacks } from "../play.ts"
 

@@ -2,8 +2,8 @@
  * The golden scripts of the queue. They run the whole system in the simulator, with a network latency and a disk sync of 1 ms each.
  * Every `wait` runs the input again from the start, which gives the same events because the simulator is deterministic.
  */
-import { appended, type Events, facts, listen, merge, requests, returns } from "#kit"
-import { defineScenario, type Input, run } from "#run"
+import { appended, type Events, facts, listen, merge, requests, returns } from "#simulator/kit"
+import { defineScenario, type Input, run } from "#simulator/run"
 import { queue } from "#systems/queue"
 import { leadership } from "#systems/replication"
 import { AttemptStarted, BrokerApi, Effects, ProducerApi, StateChanged } from "../../../src/systems/queue/messages.ts"

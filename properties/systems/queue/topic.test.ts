@@ -1,7 +1,7 @@
 /** A broker's topic and its queues against the sequential model, without a network or a disk. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { withVariants } from "#kit"
+import { withVariants } from "#simulator/kit"
 import { designs } from "../../../src/systems/queue/designs.ts"
 import { BoundedTopic, type BoundedTopicConfig } from "../../../src/systems/queue/extensions/overflow.ts"
 import type { Topic } from "../../../src/systems/queue/queue.ts"

@@ -1,11 +1,11 @@
 /** The explanations and safety margins that the log's invariants report: they match the trace and its order. */
 import { describe, expect, it } from "vitest"
-import type { Completion } from "#consistency"
-import { run } from "#run"
-import { type Entry, Kind } from "#sim"
+import type { Completion } from "#simulator/consistency"
+import { type Entry, Kind } from "#simulator/kernel"
+import { run } from "#simulator/run"
 import { readsOwnWrites } from "../../../src/systems/replication/invariants/clients.ts"
 import { ObservedLogs } from "../../../src/systems/replication/invariants/observed-logs.ts"
-import { flawedDesigns, scenarioOf, smallestOf } from "../../commands/report/findings.ts"
+import { flawedDesigns, scenarioOf, smallestOf } from "../../search/report/findings.ts"
 
 const broken = flawedDesigns.map((design) => {
   const { result, invariant } = smallestOf(design)

@@ -1,8 +1,8 @@
 /** Leader leases: how long a primary may serve reads without a quorum, under the maximum clock drift. */
 import { expect, test } from "vitest"
-import { type Input, run } from "#run"
-import { scenarios } from "#scenarios"
-import type { Fault } from "#world"
+import { type Input, run } from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { scenarios } from "#systems"
 import { runs } from "../../support/thorough/scale.ts"
 
 const named = (name: string) => {

@@ -4,9 +4,9 @@
  * crashing there.
  */
 import { describe, expect, it } from "vitest"
-import { type Input, run, type Scenario } from "#run"
+import { type Input, run, type Scenario } from "#simulator/run"
+import { defaultTopology, Kind } from "#simulator/world"
 import { ring } from "#systems/ring"
-import { defaultTopology, Kind } from "#world"
 import { crashedAt, type Point, pointsOf } from "../crash-points.ts"
 import { withoutStacks } from "../play.ts"
 import { named, violated } from "./play.ts"

@@ -1,8 +1,8 @@
 /** Feeds whose authors have more posts than a row keeps. Random runs are too short for that. */
 import { expect, it } from "vitest"
-import type { Completion } from "#consistency"
-import { defineScenario, every, run } from "#run"
-import { Kind } from "#sim"
+import type { Completion } from "#simulator/consistency"
+import { Kind } from "#simulator/kernel"
+import { defineScenario, every, run } from "#simulator/run"
 import { ring } from "#systems/ring"
 import { postsKept } from "../../../src/systems/ring/extensions/feeds.ts"
 

@@ -1,7 +1,7 @@
 /** Properties that hold during a reshard, and that its final state does not reveal. */
 import { describe, expect, it } from "vitest"
-import { type Events, facts, listen, requests } from "#kit"
-import { type Input, run } from "#run"
+import { type Events, facts, listen, requests } from "#simulator/kit"
+import { type Input, run } from "#simulator/run"
 import { placementOf } from "../../../src/systems/ring/cluster.ts"
 import { Adopted, Moved, Served } from "../../../src/systems/ring/facts.ts"
 import { ShardRpcs } from "../../../src/systems/ring/messages.ts"

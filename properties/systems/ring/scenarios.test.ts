@@ -1,8 +1,8 @@
 // @module-tag slow
 /** The sharding scenarios: their metrics respond to their parameters. */
 import { describe, expect, it } from "vitest"
-import type { Input, RunResult } from "#run"
-import { defineScenario, firstViolated, run } from "#run"
+import type { Input, RunResult } from "#simulator/run"
+import { defineScenario, firstViolated, run } from "#simulator/run"
 import { ring } from "#systems/ring"
 import { placementOf } from "../../../src/systems/ring/cluster.ts"
 import { everyKey } from "../../../src/systems/ring/config.ts"

@@ -1,14 +1,14 @@
 /** Checks the card of a scenario against independent reruns. */
 import { expect } from "vitest"
-import { isCorrect, parseDesign } from "#kit"
-import { type Card, type CardView, type Input, inPart, parseFaults, run, type Scenario } from "#run"
-import { cardInSteps, pinsOf } from "../../../src/report/card/card.ts"
-import { neededFaults } from "../../../src/report/card/cause.ts"
-import { choicesOf, withChange } from "../../../src/report/card/fix.ts"
-import { finish, type Rerunner } from "../../../src/report/card/rerunner.ts"
-import { isTaught, stepDefectsOf } from "../../commands/board/step-checks.ts"
-import { expectTallyAgrees } from "../../commands/board/tally-checks.ts"
-import { cardFrameOf } from "../../commands/ui/views/card-frame.ts"
+import { isCorrect, parseDesign } from "#simulator/kit"
+import { type Card, type CardView, type Input, inPart, parseFaults, run, type Scenario } from "#simulator/run"
+import { cardInSteps, pinsOf } from "../../../src/search/report/card/card.ts"
+import { neededFaults } from "../../../src/search/report/card/cause.ts"
+import { choicesOf, withChange } from "../../../src/search/report/card/fix.ts"
+import { finish, type Rerunner } from "../../../src/search/report/card/rerunner.ts"
+import { isTaught, stepDefectsOf } from "../../ui/board/step-checks.ts"
+import { expectTallyAgrees } from "../../ui/board/tally-checks.ts"
+import { cardFrameOf } from "../../ui/diagrams/card-frame.ts"
 
 const verdictsOnly = { keep: "nothing", digest: false, metrics: false } as const
 

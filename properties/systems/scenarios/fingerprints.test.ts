@@ -4,7 +4,7 @@
  */
 import { execFileSync } from "node:child_process"
 import { expect, it } from "vitest"
-import { scenarios } from "#scenarios"
+import { scenarios } from "#systems"
 import { nodeFlags } from "../../support/node-flags.ts"
 import { committed, hint, linesOf } from "./committed-fingerprints.ts"
 

@@ -1,13 +1,13 @@
 /** Regression tests: runs in which a correct design stalled although it had the nodes that it needs. */
 import { expect, it } from "vitest"
-import type { System } from "#kit"
-import { defineScenario, every, run, type Script } from "#run"
+import type { System } from "#simulator/kit"
+import { defineScenario, every, run, type Script } from "#simulator/run"
+import { Kind } from "#simulator/world"
 import { geodns } from "#systems/geodns"
-import { partitionedLog } from "#systems/partitioned-log"
+import { partitionedLog } from "#systems/patterns/partitioned-log"
 import { queue } from "#systems/queue"
 import { replication } from "#systems/replication"
 import { ring } from "#systems/ring"
-import { Kind } from "#world"
 
 const call = (at: number, _tag: string, fields = {}, client = 1) => ({ at, client, call: { _tag, ...fields } })
 

@@ -4,9 +4,18 @@
  */
 import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
-import { drawValues, Input, inPart, parseFaults, type RunResult, run, type Scenario, validateDesignAndSize } from "#run"
-import { scenarios } from "#scenarios"
-import type { Fault } from "#world"
+import {
+  drawValues,
+  Input,
+  inPart,
+  parseFaults,
+  type RunResult,
+  run,
+  type Scenario,
+  validateDesignAndSize,
+} from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { scenarios } from "#systems"
 import { runs } from "../../support/thorough/scale.ts"
 import { committed } from "./committed-fingerprints.ts"
 

@@ -4,9 +4,9 @@
  * and every correct design survives its declared fault tolerance right after any step.
  */
 import { describe, expect, it } from "vitest"
-import { type BatchOptions, inputOfBatch, matrixRowsOf, sizeOfBatch } from "#explore"
-import { run, type Scenario } from "#run"
-import { scenarios } from "#scenarios"
+import { type BatchOptions, inputOfBatch, matrixRowsOf, sizeOfBatch } from "#search"
+import { run, type Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
 import { isLong, isThorough, runs, sample } from "../../support/thorough/scale.ts"
 import { targetedFaults } from "./targeted-faults.ts"
 

@@ -3,7 +3,7 @@
  * corresponds to a command `shake … --every … --after …`, which finds that step in a recorded run and injects the fault
  * there.
  */
-import type { ExhaustiveKind } from "#explore"
+import type { ExhaustiveKind } from "#search"
 
 export interface TargetedFault {
   /** The mechanism of the correct design, as a sentence. */

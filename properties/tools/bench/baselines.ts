@@ -2,7 +2,7 @@
  * The baselines that the simulator is compared with: a raw timer heap, and bare Effect.
  *
  * The raw heap is a binary heap of timers that drive plain callbacks, without fibers, nodes or a trace. It is separate from the
- * timeline of `#sim`, so that it stays the same when that changes. Its delays are fractions, like random latencies. With integers it
+ * timeline of `#simulator/kernel`, so that it stays the same when that changes. Its delays are fractions, like random latencies. With integers it
  * would be 2× faster, and unlike a simulator.
  */
 import * as Clock from "effect/Clock"

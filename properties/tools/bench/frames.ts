@@ -1,6 +1,6 @@
 /** The cost of a frame of the terminal UI: the simulation, the board, React, and Ink's layout and output. */
 import { Writable } from "node:stream"
-import { scenarioNamed } from "#scenarios"
+import { scenarioNamed } from "#systems"
 import { Controller } from "../../../src/ui/controls/controller.ts"
 import { Session } from "../../../src/ui/session/session.ts"
 import { assertCount, type Effort, median, medianRatio, sideBySide, type Workload } from "./measure.ts"

@@ -8,7 +8,7 @@ import * as Fiber from "effect/Fiber"
 import * as Queue from "effect/Queue"
 import * as Ref from "effect/Ref"
 import * as TestClock from "effect/testing/TestClock"
-import { Network, type Program, World, withOwnRandom } from "#world"
+import { Network, type Program, World, withOwnRandom } from "#simulator/world"
 import { inFlight, maxDelay, sleepMillis } from "./baselines.ts"
 import { assertCount, type Workload } from "./measure.ts"
 

@@ -2,7 +2,7 @@
 /** Measures the articles' claims, whose verdicts the guide lists. A changed verdict means that a system now teaches something else. */
 import { expect, it } from "vitest"
 import { LessonRunner } from "#lessons"
-import { scenarios } from "#scenarios"
+import { scenarios } from "#systems"
 import { sample } from "../../support/thorough/scale.ts"
 import { articles } from "./articles.ts"
 import type { Claim, Experiment } from "./claim.ts"

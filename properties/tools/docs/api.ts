@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { type ESTree, parseSync } from "rolldown/utils"
-import { wrap } from "#text"
+import { wrap } from "#simulator/text"
 
 const root = new URL("../../../", import.meta.url)
 

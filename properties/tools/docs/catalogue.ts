@@ -1,8 +1,8 @@
 /** Generates the tables in the README of each system, and the index of the systems. */
-import { exampleOf, loadSource } from "#explain"
-import { type Design, type DesignDeclaration, type System, spellDesign, violatedBy } from "#kit"
-import type { Scenario } from "#run"
-import { scenarios, systems } from "#scenarios"
+import { exampleOf, loadSource } from "#lessons/explain"
+import { type Design, type DesignDeclaration, type System, spellDesign, violatedBy } from "#simulator/kit"
+import type { Scenario } from "#simulator/run"
+import { folderOf, scenarios, systems } from "#systems"
 import { targetedFaults } from "../../systems/scenarios/targeted-faults.ts"
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ")
@@ -96,7 +96,7 @@ const scenarioTable = (system: System): string => {
 /** The generators of the sections of every system's README, by page and section. */
 export const systemPages = Object.fromEntries(
   systems.map((system) => [
-    `src/systems/${system.name}/README.md`,
+    `src/systems/${folderOf(system.name)}/README.md`,
     {
       invariants: () => invariantTable(system),
       designs: () => designTable(system),

@@ -3,9 +3,9 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
-import type { Input, Scenario } from "#run"
-import { holds } from "#testing"
-import { wrap } from "#text"
+import { holds } from "#search/testing"
+import type { Input, Scenario } from "#simulator/run"
+import { wrap } from "#simulator/text"
 import { pageUrl, read, withSection } from "./sections.ts"
 
 type System = Scenario["parts"][string]["system"]

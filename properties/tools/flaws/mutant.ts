@@ -6,7 +6,7 @@ import { execFile } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
-import type { Design } from "#kit"
+import type { Design } from "#simulator/kit"
 
 export interface Mutant {
   /** The bug, as a clause: "a follower acknowledges an entry before it syncs the entry". */

@@ -10,7 +10,9 @@
  * `scenario:NAME`, `violates:INVARIANT` and a design as `CHOICE=VALUE`. `Mutant` describes these fields.
  * The text of the `-` lines must occur exactly once in the file, and may begin or end inside a line. The `+` lines replace it.
  */
+
 import { readFileSync } from "node:fs"
+import { folderOf } from "#systems"
 import type { Mutant } from "./mutant.ts"
 
 /**
@@ -47,6 +49,6 @@ export const parseMutants = (text: string, path: string): readonly Mutant[] =>
 
 /** The mutants of a built-in system. Throws if its file is missing or malformed. */
 export const mutantsOf = (system: string): readonly Mutant[] => {
-  const path = `properties/systems/${system}/mutants.txt`
+  const path = `properties/systems/${folderOf(system)}/mutants.txt`
   return parseMutants(readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8"), path)
 }

@@ -7,8 +7,16 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as FileSystem from "effect/FileSystem"
 import * as Layer from "effect/Layer"
-import type { NodeServices } from "#kit"
-import { CallTimeout, CurrentCause, type ExitToResponse, Facts, type MessageHandler, Network, Processor } from "#world"
+import type { NodeServices } from "#simulator/kit"
+import {
+  CallTimeout,
+  CurrentCause,
+  type ExitToResponse,
+  Facts,
+  type MessageHandler,
+  Network,
+  Processor,
+} from "#simulator/world"
 
 /** The local UDP port of each machine. */
 export type Ports = Readonly<Record<string, number>>

@@ -1,6 +1,6 @@
 /** Runs one node of the replicated log as a process: `node.ts BOOT PORTS FOLDER`. It prints a line when it starts. */
 import * as Effect from "effect/Effect"
-import type { BootContext } from "#kit"
+import type { BootContext } from "#simulator/kit"
 import { replication } from "#systems/replication"
 import { machine, type Ports } from "./machine.ts"
 

@@ -1,9 +1,9 @@
 /** Renders a board as a picture for the documentation. */
-import type { PageLayout } from "#board"
-import { escapeXml, renderBoard } from "#export"
-import { boardRules } from "../../../src/export/svg/board.ts"
-import { cellHeight, cellWidth } from "../../../src/export/svg/glyphs.ts"
-import { colours, svgRules } from "../../../src/export/svg/theme.ts"
+import type { PageLayout } from "#ui/board"
+import { escapeXml, renderBoard } from "#web"
+import { boardRules } from "../../../src/web/svg/board.ts"
+import { cellHeight, cellWidth } from "../../../src/web/svg/glyphs.ts"
+import { colours, svgRules } from "../../../src/web/svg/theme.ts"
 
 /** A board as an SVG file of its own. */
 export const renderBoardSvg = (layout: PageLayout, title: string): string => {

@@ -1,7 +1,7 @@
 /** The recording of `shake --tui` in the guide: a search that fails after a few runs, and the shrinking of that run. */
 
-import { findByName } from "#run"
-import { scenarios } from "#scenarios"
+import { findByName } from "#simulator/run"
+import { scenarios } from "#systems"
 import { playbackOf, searchFrameOf } from "../headless.ts"
 import type { Frame } from "./terminal.ts"
 

@@ -5,10 +5,10 @@
  * viewer who prefers reduced motion sees the last frame.
  */
 
-import { escapeXml } from "#export"
-import { cellHeight, cellWidth } from "../../../src/export/svg/glyphs.ts"
-import { colours, svgRules } from "../../../src/export/svg/theme.ts"
+import { escapeXml } from "#web"
 import type { Canvas } from "../../../src/ui/terminal/canvas.ts"
+import { cellHeight, cellWidth } from "../../../src/web/svg/glyphs.ts"
+import { colours, svgRules } from "../../../src/web/svg/theme.ts"
 import { type Mark, marksOf, renderMarks } from "./cells.ts"
 
 export interface Frame {

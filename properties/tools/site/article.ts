@@ -1,5 +1,5 @@
 /** The frame and the typography of the site's pages of text. */
-import { type HtmlDocument, renderDocument } from "#export"
+import { type HtmlDocument, renderDocument } from "#web"
 import { navigationOf, type SiteFile } from "./paths.ts"
 
 const articleRules = `

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { posix } from "node:path"
 import { Marked, Renderer } from "marked"
-import { escapeXml } from "#export"
+import { escapeXml } from "#web"
 import { articleOf } from "./article.ts"
 import { documentPath, hrefOf, inProject, linkOf, type SiteFile, scenarioPath } from "./paths.ts"
 

@@ -4,11 +4,11 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { folderOf, scenarios } from "#scenarios"
+import { scenarios } from "#systems"
 import { siteFiles } from "./site.ts"
 
 const [folder, system] = process.argv.slice(2)
-const selected = scenarios.filter(({ name }) => system === undefined || folderOf(name) === system)
+const selected = scenarios.filter(({ name }) => system === undefined || name.startsWith(`${system}/`))
 if (folder === undefined || selected.length === 0) {
   process.stderr.write(
     folder === undefined

@@ -1,9 +1,9 @@
 /** The 2 index pages of the site: the home page with the syllabus, and the scenarios by topic. */
 import * as Result from "effect/Result"
-import { boardAt, escapeXml, exportDemo, renderBoard, renderDocument, viewBoxOf } from "#export"
 import { type Chapter, chapters, type Lesson, LessonRunner, lessons } from "#lessons"
-import { findByName, parseTime, type Scenario } from "#run"
-import { folderOf, scenarios, topics } from "#scenarios"
+import { findByName, parseTime, type Scenario } from "#simulator/run"
+import { folderOf, scenarios, topics } from "#systems"
+import { boardAt, escapeXml, exportDemo, renderBoard, renderDocument, viewBoxOf } from "#web"
 import { articleOf } from "./article.ts"
 import {
   documentPath,

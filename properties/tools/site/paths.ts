@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs"
 import { join, posix } from "node:path"
 import { fileURLToPath } from "node:url"
-import { escapeXml } from "#export"
 import type { Lesson } from "#lessons"
+import { escapeXml } from "#web"
 
 /** A file of the site. `path` is relative to the site's folder. */
 export interface SiteFile {

@@ -1,10 +1,10 @@
 /** Generates the files of the site: the home page, a page for each lesson and scenario, and the documents that they link to. */
 import * as Result from "effect/Result"
-import { exportLesson, exportRun, type SiteLinks } from "#export"
 import { type Lesson, LessonRunner, lessons } from "#lessons"
-import { cardOfPass, formatReport, invariantToExplain, reportOf } from "#report"
-import { run, type Scenario } from "#run"
-import { scenarios } from "#scenarios"
+import { cardOfPass, formatReport, invariantToExplain, reportOf } from "#search/report"
+import { run, type Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
+import { exportLesson, exportRun, type SiteLinks } from "#web"
 import { documentsFrom } from "./documents.ts"
 import { homePage, readmeOf, type ScenarioEntry, scenariosPage } from "./indexes.ts"
 import {

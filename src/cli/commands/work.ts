@@ -28,7 +28,7 @@ export const work = Command.make(
     const jobs = yield* acceptOr(typed.jobs, availableParallelism(), (text) => parseInteger("jobs", text, 1, 64))
     const lease = yield* acceptOr(typed.lease, defaultLease, (text) => parseDuration("lease", text, 2_000_000))
     // Loaded on demand, because other commands do not need the SQL modules.
-    const { work: begin } = yield* Effect.promise(() => import("../queue/remote-worker.ts"))
+    const { work: begin } = yield* Effect.promise(() => import("../work-queue/remote-worker.ts"))
     yield* begin({ url, code: codeHash(load), load, jobs, lease: Duration.micros(BigInt(lease)) })
   }),
 ).pipe(

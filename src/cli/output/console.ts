@@ -1,6 +1,6 @@
 /** Everything that a command prints passes through here, so control characters from outside never reach the terminal. */
 import * as Console from "effect/Console"
-import { escapeControls } from "#text"
+import { escapeControls } from "#simulator/text"
 
 /** Text with our own escape sequences, such as colours. Whatever it quotes must already be free of control characters. */
 export class Styled {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { checkOutput, quote } from "#run"
+import { checkOutput, quote } from "#simulator/run"
 import { importedFiles } from "../load/imports.ts"
 import { accept, refuse } from "../usage.ts"
 

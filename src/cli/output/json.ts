@@ -1,8 +1,9 @@
 /** The `--json` output of `list`, `run` and `shake`, and the exit codes of results. All functions are pure. */
-import type { InvariantKind, Verdict } from "#consistency"
-import type { ShakeResult, ViolationFound } from "#explore"
-import { type Design, isCorrect, type System } from "#kit"
-import { endedWithoutVerdict, formatFault, inPart, type RunResult, resolveParts, type Scenario } from "#run"
+
+import type { ShakeResult, ViolationFound } from "#search"
+import type { InvariantKind, Verdict } from "#simulator/consistency"
+import { type Design, isCorrect, type System } from "#simulator/kit"
+import { endedWithoutVerdict, formatFault, inPart, type RunResult, resolveParts, type Scenario } from "#simulator/run"
 
 /** The exit code of a verdict. */
 export const exitCodes: Readonly<Record<Verdict, number>> = { holds: 0, violated: 1, unknown: 2 }

@@ -1,6 +1,6 @@
 /** The status line that shows the progress of a long command on a terminal. */
-import { requiredIn } from "#explore"
-import { cut, plural, printable } from "#text"
+import { requiredIn } from "#search"
+import { cut, plural, printable } from "#simulator/text"
 import type { Progress } from "../pool/pool.ts"
 
 /** The minimum time between redraws, in real milliseconds. */

@@ -10,7 +10,7 @@ import { openSync, readSync, unlinkSync, writeSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { StringDecoder } from "node:string_decoder"
-import type { CandidateOutcome, SharedOutcomes } from "#explore"
+import type { CandidateOutcome, SharedOutcomes } from "#search"
 
 /** Creates an empty log, and returns its descriptor. The file has no name, so it cannot be left behind. Returns undefined if that fails. */
 export const openOutcomeLog = (): number | undefined => {

@@ -19,8 +19,8 @@ import {
   toShrink,
   type ViolationFinding,
   type ViolationFound,
-} from "#explore"
-import type { Input, Scenario } from "#run"
+} from "#search"
+import type { Input, Scenario } from "#simulator/run"
 import { awaitSignal } from "../process/events.ts"
 import { openOutcomeLog } from "./outcome-log.ts"
 import {

@@ -9,9 +9,17 @@ import {
   scriptsOfMatrixRow,
   shrinkFound,
   sweep,
-} from "#explore"
-import { DefinitionError } from "#kit"
-import { inPart, replayCommand, run, type Scenario, setUpServers, withFaultLimits, withParameters } from "#run"
+} from "#search"
+import { DefinitionError } from "#simulator/kit"
+import {
+  inPart,
+  replayCommand,
+  run,
+  type Scenario,
+  setUpServers,
+  withFaultLimits,
+  withParameters,
+} from "#simulator/run"
 import { loadScenarios } from "../load/catalogue.ts"
 import { OutcomeLog } from "./outcome-log.ts"
 import type { Batch, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"

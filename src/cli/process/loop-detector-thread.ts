@@ -7,7 +7,7 @@ import { type Debugger, Session } from "node:inspector"
 import { SourceMap, type SourceMapping } from "node:module"
 import { fileURLToPath } from "node:url"
 import { workerData } from "node:worker_threads"
-import { printable } from "#text"
+import { printable } from "#simulator/text"
 
 /** A loop also runs through libraries, so the main thread is paused up to this many times to catch it in the user's code. */
 const maxPauses = 100

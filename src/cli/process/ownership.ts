@@ -5,8 +5,8 @@
 import { closeSync } from "node:fs"
 import { flushCompileCache } from "node:module"
 import { fileURLToPath } from "node:url"
-import { callSiteIn, withStackTraces } from "#sim"
-import { escapeControls, printable } from "#text"
+import { callSiteIn, withStackTraces } from "#simulator/kernel"
+import { escapeControls, printable } from "#simulator/text"
 import { isDebugged, signals } from "./events.ts"
 
 const events: NodeJS.EventEmitter = process

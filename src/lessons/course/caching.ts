@@ -1,5 +1,5 @@
 /** The lessons of the chapter "Caching". */
-import { formatDuration } from "#run"
+import { formatDuration } from "#simulator/run"
 import { type Chapter, invariantOf, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
 
 /** The 6 interleavings of the puzzle's steps, in the order in which the scenario's clients produce them. */
@@ -77,7 +77,7 @@ export const cacheAside: Lesson = {
   example:
     "Facebook's memcache gives the client a lease on each miss. A delete cancels the lease, so the cache refuses the late, stale value.",
   read: "Nishtala et al., Scaling Memcache at Facebook (2013)",
-  file: "src/systems/cache/cache-aside.ts",
+  file: "src/systems/patterns/cache/cache-aside.ts",
   notes: [
     "Act it out with 2 people and 4 steps.",
     "5 of the 6 orders are harmless, so a test rarely meets the sixth.",
@@ -94,7 +94,7 @@ export const coldCache: Lesson = {
   },
   intro:
     "The server web gets 1,000 requests per second, and cache1 serves 87 % of them. db can run 300 queries per second. After 1 s, a request times out, and its result is not cached.",
-  scenario: "cache/cold-restart",
+  scenario: "cache-load/cold-restart",
   invariant: "recovers-after-faults",
   questions: [
     {
@@ -160,7 +160,7 @@ export const coldCache: Lesson = {
   example:
     "In September 2010, Facebook's clients deleted a cache key after each failed query. The misses kept the databases overloaded until engineers turned the site off.",
   read: "Bronson et al., Metastable Failures in Distributed Systems (2021)",
-  file: "src/systems/cache-load/cache-tier.ts",
+  file: "src/systems/patterns/cache-load/cache-tier.ts",
   notes: [
     "Ask who has restarted a cache to fix an incident.",
     "db now gets over 3× the load that it can serve.",

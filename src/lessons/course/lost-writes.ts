@@ -1,6 +1,6 @@
 /** What the lessons on the replicated log measure about acknowledged writes. */
-import { formatDuration, type RunResult } from "#run"
-import type { Fault } from "#world"
+import { formatDuration, type RunResult } from "#simulator/run"
+import type { Fault } from "#simulator/world"
 import { outcome, readMetric, recorded } from "../lesson.ts"
 
 export const elections = (result: RunResult) => recorded<{ readonly epoch: number }>(result, "Elected")

@@ -1,5 +1,5 @@
 /** The lessons of the chapter "Multi-region and DNS". */
-import { formatDuration } from "#run"
+import { formatDuration } from "#simulator/run"
 import { type Chapter, type Lesson, readMetric, recorded } from "../lesson.ts"
 
 const meanOutage = readMetric(

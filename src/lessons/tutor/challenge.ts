@@ -3,9 +3,9 @@
  * and the student's score.
  */
 import * as Result from "effect/Result"
-import { DefinitionError } from "#kit"
-import { formatDuration, formatFaults, parseTime } from "#run"
-import type { Fault } from "#world"
+import { DefinitionError } from "#simulator/kit"
+import { formatDuration, formatFaults, parseTime } from "#simulator/run"
+import type { Fault } from "#simulator/world"
 import {
   type ChallengeAttempt,
   controlOf,

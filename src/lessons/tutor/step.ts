@@ -1,5 +1,5 @@
 /** The interfaces between the tutor, the steps of a lesson, and the front end that displays them. */
-import type { Fault, FaultFamily } from "#world"
+import type { Fault, FaultFamily } from "#simulator/world"
 import type { Lesson } from "../lesson.ts"
 import type { LessonStep, Submission } from "../progress.ts"
 import type { LessonRunner, RunnableInput, TrialResult } from "../runner.ts"

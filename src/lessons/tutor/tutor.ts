@@ -1,5 +1,5 @@
 /** Guides a student through the steps of a lesson, and records the submission. It never reads the wall clock. */
-import { parseTime } from "#run"
+import { parseTime } from "#simulator/run"
 import { definitionsOf, referencesOf } from "../format.ts"
 import { isPuzzle } from "../grading.ts"
 import { completeStep, type LessonProgress, type LessonStep, type Submission, startingProgress } from "../progress.ts"

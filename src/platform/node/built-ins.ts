@@ -15,7 +15,7 @@ import { EventEmitter } from "node:events"
 import { createRequire } from "node:module"
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream"
 import { inspect } from "node:util"
-import { type NodeRuntime, outsideSandbox, type Process, refuse } from "#world"
+import { type NodeRuntime, outsideSandbox, type Process, refuse } from "#simulator/world"
 import type { FileCode } from "./project.ts"
 import { assignmentsIn, isInPackage } from "./source-files.ts"
 

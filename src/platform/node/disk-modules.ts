@@ -3,7 +3,7 @@
  * Only where a program has written, moved or removed a file does this loader follow Node's rules on the disk itself.
  */
 import { posix } from "node:path"
-import { Directory, Inode } from "#world"
+import { Directory, Inode } from "#simulator/world"
 import type { OperatingSystem } from "./os.ts"
 import { packageFoldersOf } from "./posix.ts"
 import type { CompiledModule, ModuleFiles, Project } from "./project.ts"

@@ -2,7 +2,7 @@
 import { constants } from "node:fs"
 import { inspect } from "node:util"
 import type { OpenFlag } from "effect/FileSystem"
-import { accessOf, epochMillis, type OpenMode } from "#world"
+import { accessOf, epochMillis, type OpenMode } from "#simulator/world"
 import { posixUrl, withSlashes } from "./posix.ts"
 
 /** The options of all functions. Each function reads those that Node documents for it. */

@@ -5,7 +5,7 @@
  */
 import fs from "node:fs"
 import { posix } from "node:path"
-import { Directory, type DiskNode, epochMillis, existingNode, Inode, refuse } from "#world"
+import { Directory, type DiskNode, epochMillis, existingNode, Inode, refuse } from "#simulator/world"
 import {
   bufferOf,
   bytesOf,

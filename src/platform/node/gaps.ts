@@ -2,7 +2,7 @@
  * A program that uses something that is not simulated gets an ordinary error, and often has a fallback. If its process dies of that
  * error instead, the run ends without a verdict, because that is a gap of the simulation and no defect of the program.
  */
-import { type Gap, type Process, refuse } from "#world"
+import { type Gap, type Process, refuse } from "#simulator/world"
 import type { FileCode } from "./project.ts"
 import { isInPackage } from "./source-files.ts"
 

@@ -5,7 +5,7 @@
  */
 import RealModule, { isBuiltin, type RegisterHooksOptions } from "node:module"
 import { posix } from "node:path"
-import { callSiteHere, refuse } from "#world"
+import { callSiteHere, refuse } from "#simulator/world"
 import type { processScope } from "./compiler.ts"
 import { EsModules, type Exports, ModuleGraph, type Target } from "./es-modules.ts"
 import { loadAddon } from "./gaps.ts"

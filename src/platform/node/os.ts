@@ -7,7 +7,7 @@ import type * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import * as FileSystem from "effect/FileSystem"
 import * as Scheduler from "effect/Scheduler"
-import type { NodeServices } from "#kit"
+import type { NodeServices } from "#simulator/kit"
 import {
   CurrentCause,
   Facts,
@@ -19,7 +19,7 @@ import {
   type Process,
   random,
   runningRuntime,
-} from "#world"
+} from "#simulator/world"
 import { isLoopback } from "../addresses.ts"
 import type { Connections } from "../tcp.ts"
 import type { Deployment } from "./project-files.ts"

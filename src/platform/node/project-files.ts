@@ -6,7 +6,7 @@
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { join } from "node:path"
-import { Directory, type DiskNode, hashText, Inode, IoError, namesOf, outsideSandbox } from "#world"
+import { Directory, type DiskNode, hashText, Inode, IoError, namesOf, outsideSandbox } from "#simulator/world"
 import { isWindowsHost } from "./posix.ts"
 import { hostPath, packageRoot, programPath, projectRoot } from "./source-files.ts"
 

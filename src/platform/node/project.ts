@@ -3,7 +3,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs"
 import { createRequire, SourceMap } from "node:module"
 import { dirname, posix, resolve } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
-import { addProgramFile, addSourceMap, outsideSandbox } from "#world"
+import { addProgramFile, addSourceMap, outsideSandbox } from "#simulator/world"
 import { compile, compiler, processScope, type Script } from "./compiler.ts"
 import type { ModuleInterface } from "./compiler-thread.ts"
 import {

@@ -10,7 +10,14 @@ import { isBuiltin } from "node:module"
 import { constants } from "node:os"
 import { Readable, Writable } from "node:stream"
 import { parseEnv } from "node:util"
-import { type Gap, makeGlobalPerProcess, makeStacksPortable, type NodeRuntime, refuse, runningRuntime } from "#world"
+import {
+  type Gap,
+  makeGlobalPerProcess,
+  makeStacksPortable,
+  type NodeRuntime,
+  refuse,
+  runningRuntime,
+} from "#simulator/world"
 import { interfacesOf } from "../addresses.ts"
 import { BuiltIns } from "./built-ins.ts"
 import { processScope } from "./compiler.ts"

@@ -1,7 +1,7 @@
 /** A node of `defineNodeSystem` that is backed by a real server, such as Postgres, instead of a program. */
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import type { Designs, NodeContext, NodeServices, RealServer } from "#kit"
+import type { Designs, NodeContext, NodeServices, RealServer } from "#simulator/kit"
 
 /** A named value that a program or a server has recorded. Invariants read it with `facts(name)`. */
 export const RecordedValue = Schema.TaggedStruct("Recorded", {

@@ -7,7 +7,7 @@ import http2 from "node:http2"
 import { Duplex, PassThrough } from "node:stream"
 import tty from "node:tty"
 import { promisify } from "node:util"
-import { notSimulated, refuse } from "#world"
+import { notSimulated, refuse } from "#simulator/world"
 import { allowed } from "./net.ts"
 import { callbackIn } from "./os.ts"
 

@@ -17,7 +17,7 @@ import {
   IoError,
   notSimulated,
   type PathTarget,
-} from "#world"
+} from "#simulator/world"
 import { flagsOf, type OpenFlags } from "./file-arguments.ts"
 import type { OperatingSystem } from "./os.ts"
 import { type Deployment, mount, reach } from "./project-files.ts"

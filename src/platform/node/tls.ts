@@ -4,7 +4,7 @@
  */
 import net from "node:net"
 import tls from "node:tls"
-import { notSimulated } from "#world"
+import { notSimulated } from "#simulator/world"
 import { allowed, endpointOf, type ListeningServer, listening, Socket, type SocketOptions } from "./net.ts"
 import { callable, callbackIn } from "./os.ts"
 

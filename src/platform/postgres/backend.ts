@@ -1,5 +1,5 @@
 /** A connection to the real server, and the backend process behind it. It is read and written without the event loop. */
-import { PostgresWire } from "#kit"
+import { PostgresWire } from "#simulator/kit"
 import { Socket } from "../server/socket.ts"
 import { signal } from "../server/supervisor.ts"
 import { type StartupParameters, startupMessage } from "./messages.ts"

@@ -2,8 +2,8 @@
  * A primary and its replicas, under a failover manager that makes no mistakes. When the fault `promote` picks a replica, the manager
  * shuts the old primary down, moves its host names, and makes the other replicas follow the new one.
  */
-import { formatStatement, SqlLoss } from "#kit"
-import { type Cause, outsideSandbox } from "#world"
+import { formatStatement, SqlLoss } from "#simulator/kit"
+import { type Cause, outsideSandbox } from "#simulator/world"
 import { listWrites } from "../server/stepper.ts"
 import type { Connections } from "../tcp.ts"
 import { withoutLiterals } from "./commit.ts"

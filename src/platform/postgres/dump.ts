@@ -1,5 +1,5 @@
 /** The plain format of `pg_dump` and `pg_dumpall`, which is a script for `psql` and not only SQL. */
-import { epochMillis } from "#world"
+import { epochMillis } from "#simulator/world"
 
 /** SQL that the server accepts as one request, and the data of each `COPY … FROM stdin` in it. */
 interface Script {

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks"
 import crypto from "node:crypto"
 import { syncBuiltinESMExports } from "node:module"
 import { Socket } from "node:net"
-import { epochMillis } from "#world"
+import { epochMillis } from "#simulator/world"
 
 type Replacement = readonly [owner: object, name: string, replace: (this: never, ...args: never[]) => unknown]
 

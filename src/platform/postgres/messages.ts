@@ -1,5 +1,5 @@
 /** Translates the messages of a client for the real server. */
-import { PostgresWire } from "#kit"
+import { PostgresWire } from "#simulator/kit"
 import { renameTimeouts } from "./overrides.ts"
 
 const { encode, Reader, typeOf } = PostgresWire

@@ -1,8 +1,8 @@
 /** `postgres`, which defines a node, and the program of that node. */
 import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
-import { type DefinitionCheck, type Events, expectIn, facts, SqlStatement } from "#kit"
-import { callerOf, outsideSandbox } from "#world"
+import { type DefinitionCheck, type Events, expectIn, facts, SqlStatement } from "#simulator/kit"
+import { callerOf, outsideSandbox } from "#simulator/world"
 import { anyAddress } from "../addresses.ts"
 import { ServerNode } from "../node/server-node.ts"
 import { projectRoot } from "../node/source-files.ts"

@@ -4,8 +4,8 @@
  */
 import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
-import { PostgresWire } from "#kit"
-import { type Cause, outsideSandbox } from "#world"
+import { PostgresWire } from "#simulator/kit"
+import { type Cause, outsideSandbox } from "#simulator/world"
 import { RecordedValue } from "../node/server-node.ts"
 import type { Connection, Connections } from "../tcp.ts"
 import type { Lockstep, Replication } from "./lockstep.ts"

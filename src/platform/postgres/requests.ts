@@ -1,5 +1,5 @@
 /** Groups the messages of a client into requests, and determines when the server has completed one. */
-import { PostgresWire } from "#kit"
+import { PostgresWire } from "#simulator/kit"
 
 const { typeOf } = PostgresWire
 

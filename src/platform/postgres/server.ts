@@ -3,8 +3,8 @@
  * rows therefore do not depend on earlier runs, and several runs can be open at once.
  */
 import fs from "node:fs"
-import { PostgresWire } from "#kit"
-import { epochMillis } from "#world"
+import { PostgresWire } from "#simulator/kit"
+import { epochMillis } from "#simulator/world"
 import { signal } from "../server/supervisor.ts"
 import { Backend, SqlError } from "./backend.ts"
 import { scriptOf } from "./dump.ts"

@@ -4,8 +4,8 @@
  * before a commit, and a crash can come on either side of it. Timeouts, `pg_sleep` and the detection of deadlocks use simulated time.
  */
 import * as Effect from "effect/Effect"
-import { connectionEnded, PostgresWire, SqlConversation, SqlStatement } from "#kit"
-import { type Cause, outsideSandbox } from "#world"
+import { connectionEnded, PostgresWire, SqlConversation, SqlStatement } from "#simulator/kit"
+import { type Cause, outsideSandbox } from "#simulator/world"
 import type { Connection } from "../tcp.ts"
 import type { Backend } from "./backend.ts"
 import { SplitRequest } from "./commit.ts"

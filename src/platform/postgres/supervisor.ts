@@ -1,7 +1,7 @@
 /** Finds Postgres, creates an empty database, and starts servers on copies of it. */
 import fs from "node:fs"
 import { dirname, join } from "node:path"
-import { DefinitionError } from "#kit"
+import { DefinitionError } from "#simulator/kit"
 import { asWhom, findPrograms, poller, Shell } from "../server/supervisor.ts"
 import { timeouts } from "./overrides.ts"
 

@@ -1,7 +1,7 @@
 /** `redis`, which defines a node, and the program of that node. */
 import * as Effect from "effect/Effect"
-import { expectIn } from "#kit"
-import { hashPair, hashText, Network } from "#world"
+import { expectIn } from "#simulator/kit"
+import { hashPair, hashText, Network } from "#simulator/world"
 import { anyAddress } from "../addresses.ts"
 import { RecordedValue, ServerNode } from "../node/server-node.ts"
 import { Connections } from "../tcp.ts"

@@ -3,8 +3,8 @@
  * another. A blocking command blocks in the real server without a timeout, and the node unblocks it in simulated time.
  */
 import * as Effect from "effect/Effect"
-import { RedisCommand } from "#kit"
-import type { Cause } from "#world"
+import { RedisCommand } from "#simulator/kit"
+import type { Cause } from "#simulator/world"
 import type { Connection } from "../tcp.ts"
 import { evaluating, streamOptionsOf, timeoutOf } from "./commands.ts"
 import type { Keyspace } from "./keyspace.ts"

@@ -3,8 +3,8 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
 import * as Scheduler from "effect/Scheduler"
-import type { NodeServices, recorder } from "#kit"
-import { type Cause, CurrentCause, epochMillis, Network, type Process, type TimerCallback } from "#world"
+import type { NodeServices, recorder } from "#simulator/kit"
+import { type Cause, CurrentCause, epochMillis, Network, type Process, type TimerCallback } from "#simulator/world"
 
 const runTask: TimerCallback = { run: (task) => (task as () => void)() }
 

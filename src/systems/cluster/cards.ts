@@ -1,6 +1,6 @@
 /** The explanation cards of the cluster's scenarios. Times are in seconds. */
-import { counted, facts, responses } from "#kit"
-import { type CardSpec, chart, type LayerSpec, lanes, mark, prose, type Recording, sequence } from "#run"
+import { counted, facts, responses } from "#simulator/kit"
+import { type CardSpec, chart, type LayerSpec, lanes, mark, prose, type Recording, sequence } from "#simulator/run"
 import { GeoDns } from "#systems/geodns"
 import { Cqrs } from "#systems/projection"
 import { Queue, StateChanged } from "#systems/queue"

@@ -1,5 +1,5 @@
 /** Runs in which a flawed design violates more than its `breaks`. `npm run generate -- counterexamples cluster` writes this file. */
-import type { Counterexamples } from "#kit"
+import type { Counterexamples } from "#simulator/kit"
 
 export const counterexamples: Counterexamples = {
   "ack=all": {

@@ -1,6 +1,6 @@
 /** The design choices. All but `publish` are those of the five systems, with the end-to-end invariants that they violate here. */
 import * as Record from "effect/Record"
-import type { Designs, NodeContext } from "#kit"
+import type { Designs, NodeContext } from "#simulator/kit"
 import { GeoDns } from "#systems/geodns"
 import { Cqrs } from "#systems/projection"
 import { Queue } from "#systems/queue"

@@ -12,7 +12,7 @@ import {
   merge,
   sometimes,
   successes,
-} from "#kit"
+} from "#simulator/kit"
 import { Cqrs } from "#systems/projection"
 import { Wal } from "#systems/replication"
 import { Ring } from "#systems/ring"

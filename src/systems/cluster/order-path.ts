@@ -7,12 +7,12 @@
  * therefore counts exactly once, without a transaction across tiers (Helland 2007, "Life beyond Distributed Transactions").
  */
 import * as Effect from "effect/Effect"
-import { client, serve } from "#kit"
+import { client, serve } from "#simulator/kit"
+import { CallTimeout } from "#simulator/world"
 import type { GeoDns } from "#systems/geodns"
 import { Cqrs } from "#systems/projection"
 import { Consumer, type Delivery, Queue } from "#systems/queue"
 import { Ring } from "#systems/ring"
-import { CallTimeout } from "#world"
 import { gateways, pageSize, regions, timing } from "./config.ts"
 import {
   emptyPage,

@@ -1,6 +1,16 @@
 /** The explanation cards of the `dynamo` scenarios. */
-import { type Events, facts, faults, responses, sentRequests, stored, successes } from "#kit"
-import { type CardSpec, type Label, lanes, mark, prose, type Recording, type Sample, sequence, spansOf } from "#run"
+import { type Events, facts, faults, responses, sentRequests, stored, successes } from "#simulator/kit"
+import {
+  type CardSpec,
+  type Label,
+  lanes,
+  mark,
+  prose,
+  type Recording,
+  type Sample,
+  sequence,
+  spansOf,
+} from "#simulator/run"
 import { timing } from "./config.ts"
 import { preferenceLists } from "./dynamo.ts"
 import { isPending } from "./extensions/hinted-handoff.ts"

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { type ClientHandlers, client, Refused, record } from "#kit"
+import { type ClientHandlers, client, Refused, record } from "#simulator/kit"
 import { timing } from "./config.ts"
 import type { Context } from "./designs.ts"
 import { preferenceLists } from "./dynamo.ts"

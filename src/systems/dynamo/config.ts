@@ -1,5 +1,5 @@
 /** The parameters and timeouts of the store. */
-import type { ParameterConstraint } from "#kit"
+import type { ParameterConstraint } from "#simulator/kit"
 
 export const parameters = {
   nodes: { description: "Number of nodes on the ring", min: 3, max: 5, default: 5 },

@@ -1,5 +1,5 @@
 /** The design choices of the store. The first value of each is the default, and variants.ts has the others. */
-import type { NodeContext } from "#kit"
+import type { NodeContext } from "#simulator/kit"
 import type { Parameters } from "./config.ts"
 import * as variants from "./variants.ts"
 

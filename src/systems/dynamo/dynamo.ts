@@ -7,7 +7,7 @@
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
-import { assert, Unknown } from "#kit"
+import { assert, Unknown } from "#simulator/kit"
 import { ring } from "#systems/ring/placement"
 import { vnodes } from "./config.ts"
 import type { Host, Remote, Steps } from "./host.ts"

@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { durable, intBelow, memory, table, Unknown } from "#kit"
+import { durable, intBelow, memory, table, Unknown } from "#simulator/kit"
 import { Row, VersionVector } from "./versions.ts"
 
 const key = Schema.String

@@ -1,5 +1,5 @@
 /** The scenarios of the `dynamo` system. */
-import { defineScenario, every, type Scenario, type ScriptCall } from "#run"
+import { defineScenario, every, type Scenario, type ScriptCall } from "#simulator/run"
 import * as cards from "./cards.ts"
 import { dynamo } from "./index.ts"
 

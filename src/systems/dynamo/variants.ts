@@ -1,6 +1,6 @@
 /** The other designs. Each overrides only the methods that differ from the default. designs.ts lists what it breaks. */
 import * as Effect from "effect/Effect"
-import { variant } from "#kit"
+import { variant } from "#simulator/kit"
 import { timing } from "./config.ts"
 import { Replica, type Reply } from "./dynamo.ts"
 import { AntiEntropy } from "./extensions/anti-entropy.ts"

@@ -1,6 +1,6 @@
 /** The explanation cards of the `geodns` scenarios. */
-import { facts, faults, requests, responses, sentRequests } from "#kit"
-import { type CardSpec, chart, type Label, lanes, mark, prose, type Recording, sequence, spansOf } from "#run"
+import { facts, faults, requests, responses, sentRequests } from "#simulator/kit"
+import { type CardSpec, chart, type Label, lanes, mark, prose, type Recording, sequence, spansOf } from "#simulator/run"
 import { Applied, leadership } from "#systems/replication"
 import { parametersOf } from "./config.ts"
 import { capacityOf } from "./extensions/admission-control.ts"

@@ -1,7 +1,7 @@
 /** The numeric parameters of the system, and the configuration that each node receives. */
 
 import * as Record from "effect/Record"
-import type { Designs, NodeContext, Parameter } from "#kit"
+import type { Designs, NodeContext, Parameter } from "#simulator/kit"
 import { snapshotParameter } from "#systems/replication"
 
 const day = 86_400_000

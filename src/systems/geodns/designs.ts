@@ -1,5 +1,5 @@
 /** The design choices: for each value, its description, the variant that implements it, and the invariants that it violates. */
-import type { Designs, NodeContext } from "#kit"
+import type { Designs, NodeContext } from "#simulator/kit"
 import type { Parameters, Role } from "./config.ts"
 import * as variants from "./variants.ts"
 

@@ -1,7 +1,7 @@
 /** The facts that nodes record in the trace. Invariants, metrics and the board read them. */
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import type { recorder } from "#kit"
+import type { recorder } from "#simulator/kit"
 import { policyNames } from "./config.ts"
 import { DocumentValue, VersionVector } from "./messages.ts"
 

@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { intBelow, NotLeader, Refused, Unknown } from "#kit"
+import { intBelow, NotLeader, Refused, Unknown } from "#simulator/kit"
 
 // DNS
 

@@ -1,7 +1,7 @@
 /** The scenarios of the `geodns` system. */
-import { defineScenario, every, type Scenario } from "#run"
+import { defineScenario, every, type Scenario } from "#simulator/run"
+import type { Topology } from "#simulator/world"
 import { withFrequentSnapshots } from "#systems/replication"
-import type { Topology } from "#world"
 import * as cards from "./cards.ts"
 import { earth, geodns } from "./index.ts"
 import type { DocumentKind } from "./messages.ts"

@@ -3,8 +3,8 @@
  * violates.
  */
 import * as Effect from "effect/Effect"
-import { occupyWorker, variant } from "#kit"
-import { hashText } from "#world"
+import { occupyWorker, variant } from "#simulator/kit"
+import { hashText } from "#simulator/world"
 import type { Parameters } from "./config.ts"
 import { PageServer } from "./extensions/admission-control.ts"
 import { Router } from "./extensions/anycast.ts"

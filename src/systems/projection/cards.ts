@@ -1,6 +1,6 @@
 /** The explanation cards of the `projection` scenarios. */
-import { calls, facts, requests, responses, sentRequests } from "#kit"
-import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence } from "#run"
+import { calls, facts, requests, responses, sentRequests } from "#simulator/kit"
+import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence } from "#simulator/run"
 import { Captured, EventAppended, EventApplied, EventWithheld, GapOpened, ProductSaved, Switched } from "./facts.ts"
 import { type Batch, Calls, Copies, Feed, Store, Timestamps } from "./messages.ts"
 

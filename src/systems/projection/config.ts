@@ -1,7 +1,7 @@
 /** The parameters, the timeouts and the retry policy, and the services that a node's class receives. */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
-import { type Journal, monotonicClock, type NodeContext, type NodeServices } from "#kit"
+import { type Journal, monotonicClock, type NodeContext, type NodeServices } from "#simulator/kit"
 import type { Fact } from "./facts.ts"
 import type { Summaries } from "./summaries.ts"
 

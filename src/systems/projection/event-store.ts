@@ -4,7 +4,7 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { assert, client, GroupCommit, notify, Refused, serve, Unknown } from "#kit"
+import { assert, client, GroupCommit, notify, Refused, serve, Unknown } from "#simulator/kit"
 import { type Context, type Host, retry, type Task, timing } from "./config.ts"
 import {
   type Append,

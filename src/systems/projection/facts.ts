@@ -1,6 +1,6 @@
 /** The facts that nodes record in the trace, and the event streams over them that invariants and views use. */
 import * as Schema from "effect/Schema"
-import { type Events, facts, type KeyAccess, merge, successes, tagOf } from "#kit"
+import { type Events, facts, type KeyAccess, merge, successes, tagOf } from "#simulator/kit"
 import { Calls } from "./messages.ts"
 import { Event } from "./payments.ts"
 import { Changes } from "./summaries.ts"

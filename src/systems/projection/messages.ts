@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { journal } from "#kit"
+import { journal } from "#simulator/kit"
 import { Body, Event, State } from "./payments.ts"
 import { Changes, Row } from "./summaries.ts"
 

@@ -4,7 +4,7 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { client, serve, variant } from "#kit"
+import { client, serve, variant } from "#simulator/kit"
 import { type AddCommand, Application } from "./client.ts"
 import { retry, type Task, timing, viewsOf } from "./config.ts"
 import { CommandHandler, EventStore, stateOf } from "./event-store.ts"

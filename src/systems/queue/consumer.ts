@@ -3,7 +3,7 @@
  * second delivery harmless, so each effect happens exactly once (Hohpe and Woolf 2003, "Idempotent Receiver").
  */
 import * as Effect from "effect/Effect"
-import { client, type NodeServices, record, serve } from "#kit"
+import { client, type NodeServices, record, serve } from "#simulator/kit"
 import {
   AttemptFailed,
   AttemptStarted,

@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { journal, NotLeader } from "#kit"
+import { journal, NotLeader } from "#simulator/kit"
 
 export const Message = Schema.Struct({
   /** The deduplication id: a topic stores one message for each id. */

@@ -3,7 +3,7 @@
  * extensions/.
  */
 import * as Effect from "effect/Effect"
-import { client, variant } from "#kit"
+import { client, variant } from "#simulator/kit"
 import { Broker, timing } from "./broker.ts"
 import { Producer, retryPolicy, Uploader } from "./client.ts"
 import { Consumer, IdempotentHandler } from "./consumer.ts"

@@ -1,6 +1,6 @@
 /** The facts that a node records in the trace, for invariants and views. */
 import * as Schema from "effect/Schema"
-import { isOneOf } from "#kit"
+import { isOneOf } from "#simulator/kit"
 
 const Lsn = Schema.Int
 const Epoch = Schema.Int

@@ -9,7 +9,7 @@ import * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
 import * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
-import { frame, makeDirectory, parseJson, syncDirectory, unframe } from "#kit"
+import { frame, makeDirectory, parseJson, syncDirectory, unframe } from "#simulator/kit"
 
 export const HardState = Schema.Struct({
   epoch: Schema.Int,

@@ -1,6 +1,6 @@
 /** The application on top of the log: a key-value store. It keeps the latest value of each key, and serves clients. */
 import * as Effect from "effect/Effect"
-import { type LogEntry, withVariants } from "#kit"
+import { type LogEntry, withVariants } from "#simulator/kit"
 import { timing } from "./config.ts"
 import { designs, type ReplicationDesign } from "./designs.ts"
 import { CompareAndSet } from "./extensions/compare-and-set.ts"

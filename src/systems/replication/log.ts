@@ -4,8 +4,8 @@
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
-import { assert, type LogEntry } from "#kit"
-import { type Cause, withCause } from "#world"
+import { assert, type LogEntry } from "#simulator/kit"
+import { type Cause, withCause } from "#simulator/world"
 import { type Host, retryDisk } from "./host.ts"
 
 /** A change that is not on disk yet. The trace attributes its disk write to `cause`. */

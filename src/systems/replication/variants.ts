@@ -1,7 +1,7 @@
 /** The other designs. Each overrides only the methods that differ from the default. designs.ts lists what it breaks. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { variant } from "#kit"
+import { variant } from "#simulator/kit"
 import { type Route, Session } from "./client.ts"
 import { timing } from "./config.ts"
 import { FlowControl } from "./extensions/flow-control.ts"

@@ -1,9 +1,9 @@
 /** The environment of a router, a shard or the coordinator: the placement function, the RPC clients and the replicated log. */
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import { client, monotonicClock, type recorder } from "#kit"
+import { client, monotonicClock, type recorder } from "#simulator/kit"
+import { CallTimeout } from "#simulator/world"
 import type { Commands } from "#systems/replication"
-import { CallTimeout } from "#world"
 import { everyKey, type Parameters, shardNames, shardOf, timing } from "./config.ts"
 import {
   type CoordinatorClient,

@@ -1,6 +1,6 @@
 /** The parameters and timeouts of the store, and the names of its nodes and keys. */
 
-import type { ParameterConstraint } from "#kit"
+import type { ParameterConstraint } from "#simulator/kit"
 import { snapshotParameter } from "#systems/replication"
 import type { ShardSet } from "./messages.ts"
 

@@ -1,5 +1,5 @@
 /** The design choices of the store: each value with its variant, and the invariants that it is known to violate. */
-import type { NodeContext } from "#kit"
+import type { NodeContext } from "#simulator/kit"
 import type { Parameters } from "./config.ts"
 import { saga } from "./extensions/saga.ts"
 import * as variants from "./variants.ts"

@@ -1,5 +1,5 @@
 /** How a user and a search choose the shards that join or leave. */
-import { facts, type Membership } from "#kit"
+import { facts, type Membership } from "#simulator/kit"
 import { sequentialPlacements } from "./cluster.ts"
 import { namesIn, shardNames, shardSetOf } from "./config.ts"
 import { Published } from "./facts.ts"

@@ -1,6 +1,6 @@
 /** The other designs. Each overrides only the methods that differ from the correct code. designs.ts lists what it breaks. */
 import * as Effect from "effect/Effect"
-import { monotonicClock, variant } from "#kit"
+import { monotonicClock, variant } from "#simulator/kit"
 import { Client } from "./client.ts"
 import type { PlacementName } from "./cluster.ts"
 import { allShards, dedicatedShard, isPlain, keyName, timing } from "./config.ts"

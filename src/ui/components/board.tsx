@@ -1,12 +1,12 @@
-/** A board's tally, node boxes and captions. `#board` decides their places, because the wires and the web pages need the same ones. */
+/** A board's tally, node boxes and captions. `#ui/board` decides their places, because the wires and the web pages need the same ones. */
 import { Box, type BoxProps } from "ink"
 import { memo } from "react"
-import { type Boards, type LayoutOptions, layOut, type Mark, nodeAt, type Rect } from "#board"
+import { type Boards, type LayoutOptions, layOut, type Mark, nodeAt, type Rect } from "#ui/board"
 import { deepEqual } from "../deep-equal.ts"
+import { type Drawing, isDrawing, paintDrawings } from "../diagrams/board-marks.ts"
 import { useMouse } from "../hooks/use-mouse.ts"
 import { useBorder } from "../hooks/use-theme.ts"
 import type { Size } from "../terminal/canvas.ts"
-import { type Drawing, isDrawing, paintDrawings } from "../views/drawings.ts"
 import { Bar } from "./bar.tsx"
 import { Picture } from "./picture.tsx"
 import { Span } from "./text.tsx"

@@ -1,11 +1,11 @@
 /** A menu has a row for each item: key, label, description and note. It renders only the visible rows, because Ink also pays for clipped ones. */
 import { Spacer } from "ink"
-import { wrapHard } from "#text"
+import { wrapHard } from "#simulator/text"
+import { widest } from "../diagrams/sheet.ts"
 import { firstVisible, truncate } from "../format.ts"
 import type { MenuItem, MenuOverlay } from "../scene.ts"
 import { columnsOf, type Size } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
-import { widest } from "../views/sheet.ts"
 import { Panel } from "./panel.tsx"
 import { Cell, Lines, Row, Span } from "./text.tsx"
 

@@ -1,13 +1,13 @@
 /** A run as every screen shows it: one page with its captions, above the timeline. */
 import { Box } from "ink"
-import { layOutCaptions } from "#board"
+import { layOutCaptions } from "#ui/board"
 import { useMouse } from "../hooks/use-mouse.ts"
 import type { SceneProps } from "../scene.ts"
 import { Board, type BoardProps, Marks } from "./board.tsx"
+import { Views } from "./diagrams.tsx"
 import { Invariants } from "./invariants.tsx"
 import { Timeline, type TimelineProps } from "./timeline.tsx"
 import { Trace } from "./trace.tsx"
-import { Views } from "./views.tsx"
 
 export interface StageProps extends SceneProps, Pick<BoardProps, "onSelect">, Pick<TimelineProps, "onSeek"> {
   readonly onScroll?: (rows: number) => void

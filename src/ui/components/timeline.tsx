@@ -1,13 +1,13 @@
 /** The timeline and the clock. The track has the colour of the tally's worst term at each time. */
 import { Box, Spacer } from "ink"
-import { formatBoardTime } from "#board"
+import { formatBoardTime } from "#ui/board"
+import { clamp } from "../diagrams/sheet.ts"
 import { formatSpeed } from "../format.ts"
 import { useMouse } from "../hooks/use-mouse.ts"
 import type { Scene, SceneProps } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
-import { clamp } from "../views/sheet.ts"
 import { Picture } from "./picture.tsx"
 import { Span } from "./text.tsx"
 

@@ -1,12 +1,12 @@
 /** The trace: a log with the selected row at the bottom. It highlights the causal chain of a violation. */
 import { Box } from "ink"
 import { memo } from "react"
-import type { NodeInfo } from "#run"
+import type { NodeInfo } from "#simulator/run"
+import { widest } from "../diagrams/sheet.ts"
 import { formatInteger, formatSeconds, shortName, truncate } from "../format.ts"
 import type { Scene, SceneProps, TraceRow } from "../scene.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type ColourRole, hue } from "../terminal/theme.ts"
-import { widest } from "../views/sheet.ts"
 import { Panel } from "./panel.tsx"
 import { Cell, Row, Span } from "./text.tsx"
 

@@ -3,8 +3,8 @@
  * which follow the calls' Schemas, and also cover the inputs of plain Node programs, which have none.
  */
 import type * as Schema from "effect/Schema"
-import { selectorsField } from "#kit"
-import { drawValues, type ResolvedPart } from "#run"
+import { selectorsField } from "#simulator/kit"
+import { drawValues, type ResolvedPart } from "#simulator/run"
 
 export type Call = { readonly _tag: string; readonly [field: string]: Schema.Json }
 

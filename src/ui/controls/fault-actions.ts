@@ -1,6 +1,7 @@
 /** Injects and heals faults. The board's captions report their effects, so a notice appears only if nothing could be done. */
-import { regionalFaults } from "#board"
-import type { FaultKind } from "#world"
+
+import type { FaultKind } from "#simulator/world"
+import { regionalFaults } from "#ui/board"
 import type { FaultRequest } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
 import { deliveryMenu, faultRows } from "./menus.ts"

@@ -1,5 +1,5 @@
 /** What the user looks at on a board: a selected region, and the zoom that is open in place of the board. */
-import type { PartBoard } from "#board"
+import type { PartBoard } from "#ui/board"
 import type { Session } from "../session/session.ts"
 
 export class Focus {

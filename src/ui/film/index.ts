@@ -1,8 +1,8 @@
 /** A run for exported pages. It is simulated in slices, and its board can be shown at any time that it has reached. */
-import { type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#run"
+import { type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#simulator/run"
+import type { ClusterView } from "../session/cluster-view.ts"
 import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts"
 import { type FaultMarker, Snapshots } from "../session/snapshots.ts"
-import type { ClusterView } from "../session/view.ts"
 
 export { openingOf } from "../session/opening.ts"
 export { type CaptionStop, type CardPlayback, storyOf } from "./story.ts"

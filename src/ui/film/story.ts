@@ -1,7 +1,7 @@
 /** The times at which playback pauses to explain a card. The terminal UI and the pages stop at the same ones. */
-import { type Colour, type Design, parseDesign } from "#kit"
-import type { Card, CardView } from "#run"
-import { extentOf, isTimed } from "../views/growing.ts"
+import { type Colour, type Design, parseDesign } from "#simulator/kit"
+import type { Card, CardView } from "#simulator/run"
+import { extentOf, isTimed } from "../diagrams/growing.ts"
 
 /** A caption at which playback pauses. `at` is in microseconds. */
 export interface CaptionStop {

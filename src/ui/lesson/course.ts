@@ -7,9 +7,9 @@ import {
   type LessonProgress,
   type LessonRunner,
 } from "#lessons"
-import type { Scenario } from "#run"
+import type { Scenario } from "#simulator/run"
 import type { MenuItem, MenuOverlay } from "../scene.ts"
-import { Guide, type LessonScene } from "./guide.ts"
+import { Guide, type LessonScene } from "./lesson-controller.ts"
 
 export interface CourseOptions extends ListOptions {
   readonly scenarios: readonly Scenario[]

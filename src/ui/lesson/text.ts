@@ -1,6 +1,6 @@
 /** Breaks the text of a lesson into rows. The run gets the rows that are left, so a screen needs their number before Ink lays it out. */
 import { blankLine, type TutorLine } from "#lessons"
-import { wrapHard } from "#text"
+import { wrapHard } from "#simulator/text"
 import type { StyledLine } from "../scene.ts"
 import { columnsOf } from "../terminal/canvas.ts"
 

@@ -1,5 +1,6 @@
 /** The detail page of an event: its description, its causes, and the trace of its operation. */
-import { operationName } from "#consistency"
+import { operationName } from "#simulator/consistency"
+import { type Entry, Kind } from "#simulator/kernel"
 import {
   type FormattableRun,
   type OperationTrace,
@@ -9,8 +10,7 @@ import {
   toSeconds,
   traceOperation,
   withNamesOf,
-} from "#run"
-import { type Entry, Kind } from "#sim"
+} from "#simulator/run"
 import type { DetailPage } from "../controls/overlays.ts"
 import { formatActor } from "../controls/trace-list.ts"
 import { formatMillis, formatSeconds } from "../format.ts"

@@ -1,8 +1,8 @@
 /** The detail page of an invariant: its description, its verdict history, its verdict under other designs, and any failure report. */
 
-import type { InvariantKind } from "#consistency"
-import { formatReport, reportOf } from "#report"
-import { inPart } from "#run"
+import { formatReport, reportOf } from "#search/report"
+import type { InvariantKind } from "#simulator/consistency"
+import { inPart } from "#simulator/run"
 import type { DetailPage } from "../controls/overlays.ts"
 import { formatInteger, formatSeconds } from "../format.ts"
 import type { StyledLine } from "../scene.ts"

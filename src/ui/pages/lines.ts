@@ -1,5 +1,5 @@
 /** Helpers that format the lines of a page to fit the smallest terminal. */
-import { wrapHard } from "#text"
+import { wrapHard } from "#simulator/text"
 import type { StyledLine } from "../scene.ts"
 
 /** The width of a page in an 80-column terminal. */

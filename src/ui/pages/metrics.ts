@@ -1,5 +1,5 @@
 /** The page of a run's metrics so far. */
-import type { Run } from "#run"
+import type { Run } from "#simulator/run"
 import type { DetailPage } from "../controls/overlays.ts"
 import { formatSeconds } from "../format.ts"
 

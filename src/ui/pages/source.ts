@@ -1,8 +1,8 @@
 /** The page that shows the source code of the design values that a card compares, as `snowglobe explain` prints it. */
-import { formatDesign, type ListingStyle, loadSource, type StyledLine } from "#explain"
-import { parseDesign } from "#kit"
-import { type Card, inPart, type Scenario } from "#run"
-import { systems } from "#scenarios"
+import { formatDesign, type ListingStyle, loadSource, type StyledLine } from "#lessons/explain"
+import { parseDesign } from "#simulator/kit"
+import { type Card, inPart, type Scenario } from "#simulator/run"
+import { systems } from "#systems"
 import type { DetailPage } from "../controls/overlays.ts"
 import type { ColourRole } from "../terminal/theme.ts"
 

@@ -1,5 +1,5 @@
 /** Describes a step of shrinking by comparing two inputs. Shrinking preserves the ids of calls and faults. */
-import { isUnresolved } from "#kit"
+import { isUnresolved } from "#simulator/kit"
 import {
   describeFault,
   describeFaultWithTime,
@@ -9,9 +9,9 @@ import {
   resolveParts,
   type Scenario,
   textSanitizer,
-} from "#run"
-import { listed, plural } from "#text"
-import type { Fault } from "#world"
+} from "#simulator/run"
+import { listed, plural } from "#simulator/text"
+import type { Fault } from "#simulator/world"
 import { deepEqual } from "../deep-equal.ts"
 
 /** The size of an input: `92 calls, 5 faults`. */

@@ -7,12 +7,12 @@ import {
   type ResolvedPart,
   resolveParts,
   type Scenario,
-} from "#run"
-import { endOf, type Fault, type FaultFamily, faultShape, groupsOf, linkEnds } from "#world"
+} from "#simulator/run"
+import { endOf, type Fault, type FaultFamily, faultShape, groupsOf, linkEnds } from "#simulator/world"
+import { timeTicks } from "../diagrams/time-axis.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import type { ColourRole } from "../terminal/theme.ts"
-import { timeTicks } from "../views/time-axis.ts"
 import { formatCall, missingIn } from "./captions.ts"
 
 interface Timeline {

@@ -1,8 +1,9 @@
 /** The user's changes to a run: faults, calls, background traffic and intercepted links. All of them become part of the input. */
-import { type Input, mergeWorkload, type Operation, type Run, type Traffic } from "#run"
-import { type Entry, Kind } from "#sim"
-import { type Fault, faultShape } from "#world"
-import type { ClusterView } from "./view.ts"
+
+import { type Entry, Kind } from "#simulator/kernel"
+import { type Input, mergeWorkload, type Operation, type Run, type Traffic } from "#simulator/run"
+import { type Fault, faultShape } from "#simulator/world"
+import type { ClusterView } from "./cluster-view.ts"
 
 /** The default duration of a fault that moves from node to node, in microseconds. */
 const defaultDuration = 5_000_000

@@ -1,5 +1,5 @@
-import { formatUntolerated, type InvariantResult, inPart } from "#run"
-import type { Trace } from "#sim"
+import type { Trace } from "#simulator/kernel"
+import { formatUntolerated, type InvariantResult, inPart } from "#simulator/run"
 
 /** The status of an invariant at one point in a run. */
 export interface InvariantStatus {

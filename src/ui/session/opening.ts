@@ -2,8 +2,8 @@
  * The time at which a session first pauses, the question that it shows there, and whether its violation appears only
  * after the script ends.
  */
-import { inPart, type Scenario, type ScenarioOpening, type Traffic } from "#run"
-import type { Fault } from "#world"
+import { inPart, type Scenario, type ScenarioOpening, type Traffic } from "#simulator/run"
+import type { Fault } from "#simulator/world"
 
 /** By default, a scenario opens this many microseconds before its first fault. */
 const leadMicros = 100_000

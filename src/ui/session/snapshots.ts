@@ -2,10 +2,11 @@
  * Periodic snapshots of a run's `ClusterView`, so that showing any time replays only the entries since one. Snapshots and entries older
  * than a window are dropped, and recomputed on demand. What the timeline shows is collected here too.
  */
-import { Boards } from "#board"
-import { type Input, Run } from "#run"
-import { chunkRows, type Entry, Kind, type Trace, type TraceRecovery } from "#sim"
-import { ClusterView } from "./view.ts"
+
+import { chunkRows, type Entry, Kind, type Trace, type TraceRecovery } from "#simulator/kernel"
+import { type Input, Run } from "#simulator/run"
+import { Boards } from "#ui/board"
+import { ClusterView } from "./cluster-view.ts"
 
 /**
  * The rerun that recovers dropped history advances synchronously by at most this many microseconds. Longer gaps show a progress bar.

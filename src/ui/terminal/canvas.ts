@@ -4,7 +4,7 @@
  * canvas's top left corner.
  */
 
-import type { Rect } from "#board"
+import type { Rect } from "#ui/board"
 import { type ColourLevel, hasBackgrounds } from "./ansi.ts"
 import { cellOf, glyphs } from "./glyphs.ts"
 import { type Style, type StyleId, showsOnBlank, styleId } from "./theme.ts"

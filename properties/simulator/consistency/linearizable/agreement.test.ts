@@ -1,7 +1,7 @@
 /** Compares the linearizability search with an independent brute-force oracle on thousands of random histories. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { checkLinearizable, type History, type HistoryEntry, illegal, type Model } from "#consistency"
+import { checkLinearizable, type History, type HistoryEntry, illegal, type Model } from "#simulator/consistency"
 import { runs } from "../../../support/thorough/scale.ts"
 import { cases } from "./cases.ts"
 import { isLinearizable } from "./oracle.ts"

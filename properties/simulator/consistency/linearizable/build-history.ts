@@ -1,7 +1,7 @@
 /** Builds hand-written histories for tests. */
-import { randomBits, uniformBelow } from "#sim"
-import { type History, type HistoryEntry, ok, refused, unknown } from "../../../../src/consistency/history.ts"
-import type { CasRegisterInput } from "../../../../src/consistency/linearizable/models/register.ts"
+import { randomBits, uniformBelow } from "#simulator/kernel"
+import { type History, type HistoryEntry, ok, refused, unknown } from "../../../../src/simulator/consistency/history.ts"
+import type { CasRegisterInput } from "../../../../src/simulator/consistency/linearizable/models/register.ts"
 
 /** One operation as a tuple. Without `returnedAt`, its outcome is unknown. */
 export type OperationSpec<Input> = readonly [

@@ -1,6 +1,6 @@
 /** The cases for random histories: each model, with repeated values and with unique ones. */
 
-import type { Model } from "../../../../src/consistency/linearizable/model.ts"
+import type { Model } from "../../../../src/simulator/consistency/linearizable/model.ts"
 import * as toys from "./random-histories.ts"
 
 export interface Case {

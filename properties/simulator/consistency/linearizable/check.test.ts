@@ -1,7 +1,7 @@
 /** Tests the evidence of a violation, the budget, and histories that are long or have many timeouts. */
 import { describe, expect, it } from "vitest"
-import { type CasRegisterInput, casRegister, checkLinearizable, listAppend } from "#consistency"
-import type { ListAppendInput } from "../../../../src/consistency/linearizable/models/list-append.ts"
+import { type CasRegisterInput, casRegister, checkLinearizable, listAppend } from "#simulator/consistency"
+import type { ListAppendInput } from "../../../../src/simulator/consistency/linearizable/models/list-append.ts"
 import { buildHistory, hardCasHistory, type OperationSpec, times } from "./build-history.ts"
 
 type Spec = OperationSpec<CasRegisterInput>

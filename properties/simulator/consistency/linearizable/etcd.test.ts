@@ -5,7 +5,14 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { type CasRegisterInput, casRegister, checkLinearizable, type HistoryEntry, ok, unknown } from "#consistency"
+import {
+  type CasRegisterInput,
+  casRegister,
+  checkLinearizable,
+  type HistoryEntry,
+  ok,
+  unknown,
+} from "#simulator/consistency"
 
 const folder = process.env.SNOWGLOBE_HISTORIES
 const linesOf = (file: string): readonly string[] =>

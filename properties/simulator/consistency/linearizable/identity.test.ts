@@ -1,7 +1,7 @@
 /** Tests that `identityOf` compares plain data by its contents. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { identityOf } from "../../../../src/consistency/linearizable/model.ts"
+import { identityOf } from "../../../../src/simulator/consistency/linearizable/model.ts"
 
 const data = fc.jsonValue({ maxDepth: 2 })
 

@@ -1,16 +1,19 @@
 /** Tests the built-in models with transition tables, and custom models with only the required members. */
 import { describe, expect, it } from "vitest"
-import { type Outcome, ok, unknown } from "../../../../src/consistency/history.ts"
-import { checkLinearizable, type NotLinearizable } from "../../../../src/consistency/linearizable/check.ts"
-import { illegal, type Model, type ModelValue } from "../../../../src/consistency/linearizable/model.ts"
-import { type KeyValueInput, keyValue } from "../../../../src/consistency/linearizable/models/key-value.ts"
-import { type ListAppendInput, listAppend } from "../../../../src/consistency/linearizable/models/list-append.ts"
-import { empty, type QueueInput, queue } from "../../../../src/consistency/linearizable/models/queue.ts"
+import { type Outcome, ok, unknown } from "../../../../src/simulator/consistency/history.ts"
+import { checkLinearizable, type NotLinearizable } from "../../../../src/simulator/consistency/linearizable/check.ts"
+import { illegal, type Model, type ModelValue } from "../../../../src/simulator/consistency/linearizable/model.ts"
+import { type KeyValueInput, keyValue } from "../../../../src/simulator/consistency/linearizable/models/key-value.ts"
+import {
+  type ListAppendInput,
+  listAppend,
+} from "../../../../src/simulator/consistency/linearizable/models/list-append.ts"
+import { empty, type QueueInput, queue } from "../../../../src/simulator/consistency/linearizable/models/queue.ts"
 import {
   type CasRegisterInput,
   casRegister,
   register,
-} from "../../../../src/consistency/linearizable/models/register.ts"
+} from "../../../../src/simulator/consistency/linearizable/models/register.ts"
 import { buildHistory } from "./build-history.ts"
 
 /** One row of a transition table. */

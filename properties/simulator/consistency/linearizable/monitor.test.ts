@@ -1,16 +1,16 @@
 /** Tests that the online monitor agrees with a batch check of the history after every return. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type History, type HistoryEntry, ok, unknown } from "../../../../src/consistency/history.ts"
-import { checkLinearizable, type NotLinearizable } from "../../../../src/consistency/linearizable/check.ts"
-import type { Model } from "../../../../src/consistency/linearizable/model.ts"
+import { type History, type HistoryEntry, ok, unknown } from "../../../../src/simulator/consistency/history.ts"
+import { checkLinearizable, type NotLinearizable } from "../../../../src/simulator/consistency/linearizable/check.ts"
+import type { Model } from "../../../../src/simulator/consistency/linearizable/model.ts"
 import {
   type CasRegisterInput,
   casRegister,
   type RegisterInput,
   register,
-} from "../../../../src/consistency/linearizable/models/register.ts"
-import { LinearizabilityMonitor } from "../../../../src/consistency/linearizable/monitor.ts"
+} from "../../../../src/simulator/consistency/linearizable/models/register.ts"
+import { LinearizabilityMonitor } from "../../../../src/simulator/consistency/linearizable/monitor.ts"
 import { buildHistory, hardCasHistory, type OperationSpec, times } from "./build-history.ts"
 import { cases } from "./cases.ts"
 import * as toys from "./random-histories.ts"

@@ -2,8 +2,8 @@
  * The linearizability oracle: a readable version of the Wing & Gong search (1993) with Lowe's cache (2017), as in
  * Porcupine. It shares no code with the checker, and uses only the model's steps.
  */
-import type { History } from "../../../../src/consistency/history.ts"
-import { illegal, type Model } from "../../../../src/consistency/linearizable/model.ts"
+import type { History } from "../../../../src/simulator/consistency/history.ts"
+import { illegal, type Model } from "../../../../src/simulator/consistency/linearizable/model.ts"
 
 interface Event {
   readonly operation: number

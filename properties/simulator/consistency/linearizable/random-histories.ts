@@ -3,17 +3,20 @@
  * coincide. Some operations never get a response, and some of those still take effect, possibly late.
  */
 import * as fc from "fast-check"
-import type { History, HistoryEntry, Outcome } from "../../../../src/consistency/history.ts"
-import type { Model } from "../../../../src/consistency/linearizable/model.ts"
-import { type KeyValueInput, keyValue } from "../../../../src/consistency/linearizable/models/key-value.ts"
-import { type ListAppendInput, listAppend } from "../../../../src/consistency/linearizable/models/list-append.ts"
-import { empty, type QueueInput, queue } from "../../../../src/consistency/linearizable/models/queue.ts"
+import type { History, HistoryEntry, Outcome } from "../../../../src/simulator/consistency/history.ts"
+import type { Model } from "../../../../src/simulator/consistency/linearizable/model.ts"
+import { type KeyValueInput, keyValue } from "../../../../src/simulator/consistency/linearizable/models/key-value.ts"
+import {
+  type ListAppendInput,
+  listAppend,
+} from "../../../../src/simulator/consistency/linearizable/models/list-append.ts"
+import { empty, type QueueInput, queue } from "../../../../src/simulator/consistency/linearizable/models/queue.ts"
 import {
   type CasRegisterInput,
   casRegister,
   type RegisterInput,
   register,
-} from "../../../../src/consistency/linearizable/models/register.ts"
+} from "../../../../src/simulator/consistency/linearizable/models/register.ts"
 
 /** A reference implementation of a model, with generators for its inputs and for wrong responses. */
 export interface Toy<Input extends { readonly _tag: string } = { readonly _tag: string }> {

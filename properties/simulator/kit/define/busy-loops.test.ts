@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs"
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
-import { shake } from "#explore"
-import { client, defineSystem, serve } from "#kit"
-import { defineScenario, firstViolated, type RunResult, run, scenarioOf } from "#run"
+import { shake } from "#search"
+import { client, defineSystem, serve } from "#simulator/kit"
+import { defineScenario, firstViolated, type RunResult, run, scenarioOf } from "#simulator/run"
 
 const Digit = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 99 }))
 const Desk = RpcGroup.make(Rpc.make("ask", { payload: { n: Digit }, success: Schema.Int }))

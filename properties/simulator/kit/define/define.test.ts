@@ -3,10 +3,10 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { matrixRowsOf } from "#explore"
-import { client, defineSystem, facts, intBelow, labels, type SystemSpec, serve, sometimes } from "#kit"
-import { drawValues, faultsOverBudget, type Input, type ResolvedPart, resolveParts, scenarioOf } from "#run"
-import { Kind } from "#world"
+import { matrixRowsOf } from "#search"
+import { client, defineSystem, facts, intBelow, labels, type SystemSpec, serve, sometimes } from "#simulator/kit"
+import { drawValues, faultsOverBudget, type Input, type ResolvedPart, resolveParts, scenarioOf } from "#simulator/run"
+import { Kind } from "#simulator/world"
 
 const Group = RpcGroup.make(Rpc.make("ask", { payload: { key: intBelow("keys") } }))
 const server = serve(Group, { ask: () => Effect.void })

@@ -25,9 +25,9 @@ import { FetchHttpClient, HttpClient } from "effect/http"
 import { KeyValueStore, RateLimiter } from "effect/persistence"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it, vi } from "vitest"
-import { client, defineSystem, type NodeServices, serve, sometimes } from "#kit"
-import type { RunResult } from "#run"
-import { Kind } from "#sim"
+import { Kind } from "#simulator/kernel"
+import { client, defineSystem, type NodeServices, serve, sometimes } from "#simulator/kit"
+import type { RunResult } from "#simulator/run"
 import { defectOf, outcomes, runScript } from "../helpers.ts"
 
 const Ask = RpcGroup.make(Rpc.make("ask", { success: Schema.Json }))

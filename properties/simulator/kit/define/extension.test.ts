@@ -1,6 +1,6 @@
 /** Tests of `extension` and `combine`. */
 import { describe, expect, it } from "vitest"
-import { combine, extension, variant, withVariants } from "#kit"
+import { combine, extension, variant, withVariants } from "#simulator/kit"
 
 class Server {
   steps(): string[] {

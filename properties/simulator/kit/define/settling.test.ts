@@ -2,9 +2,9 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
-import { executeBatchRun } from "#explore"
-import { always, client, defineSystem, durable, serve, starts } from "#kit"
-import { Run, scenarioOf } from "#run"
+import { executeBatchRun } from "#search"
+import { always, client, defineSystem, durable, serve, starts } from "#simulator/kit"
+import { Run, scenarioOf } from "#simulator/run"
 import { runScript } from "../helpers.ts"
 
 const Service = RpcGroup.make(Rpc.make("ping"))

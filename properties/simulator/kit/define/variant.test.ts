@@ -1,6 +1,6 @@
 /** Tests of `variant` and `withVariants`. */
 import { describe, expect, it } from "vitest"
-import { variant, withVariants } from "#kit"
+import { variant, withVariants } from "#simulator/kit"
 
 class Server {
   steps(): string[] {

@@ -3,7 +3,7 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { shake } from "#explore"
+import { shake } from "#search"
 import {
   type AvailableOptions,
   always,
@@ -15,8 +15,8 @@ import {
   type Health,
   Refused,
   serve,
-} from "#kit"
-import { scenarioOf } from "#run"
+} from "#simulator/kit"
+import { scenarioOf } from "#simulator/run"
 import { runScript, verdictOf } from "../helpers.ts"
 
 const Door = RpcGroup.make(Rpc.make("open", { payload: { key: Schema.Boolean }, error: Refused }))

@@ -2,9 +2,9 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
-import { client, defineSystem, type Events, eventually, facts, labels, record, serve, successes } from "#kit"
-import { formatReport, formatRun, reportOf } from "#report"
-import { firstViolated, type RunResult, run, scenarioOf } from "#run"
+import { formatReport, formatRun, reportOf } from "#search/report"
+import { client, defineSystem, type Events, eventually, facts, labels, record, serve, successes } from "#simulator/kit"
+import { firstViolated, type RunResult, run, scenarioOf } from "#simulator/run"
 
 const Numbers = RpcGroup.make(Rpc.make("keep", { payload: { n: Schema.Int, by: Schema.Int }, success: Schema.Int }))
 const Others = RpcGroup.make(Rpc.make("tell", { payload: { all: Schema.Array(Schema.Int) } }))

@@ -2,8 +2,8 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
-import { always, client, defineSystem, facts, record, recorder, serve } from "#kit"
-import { run, scenarioOf } from "#run"
+import { always, client, defineSystem, facts, record, recorder, serve } from "#simulator/kit"
+import { run, scenarioOf } from "#simulator/run"
 
 const Counted = Schema.TaggedStruct("Counted", { count: Schema.Int })
 const Counter = RpcGroup.make(Rpc.make("count"))

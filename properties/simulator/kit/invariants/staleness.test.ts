@@ -13,7 +13,7 @@ import {
   sometimes,
   staleness,
   successes,
-} from "#kit"
+} from "#simulator/kit"
 import { runScript } from "../helpers.ts"
 
 const version = Schema.Int

@@ -1,8 +1,8 @@
 /** Tests that cohorts approximate individually simulated requests. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import type { RetryPolicy } from "#kit"
-import { defineScenario, run } from "#run"
+import type { RetryPolicy } from "#simulator/kit"
+import { defineScenario, run } from "#simulator/run"
 import { runs } from "../../../support/thorough/scale.ts"
 import { figure, violated } from "../../../systems/play.ts"
 import { serviceOf } from "./service.ts"

@@ -14,7 +14,7 @@ import {
   serveCohort,
   stations,
   users,
-} from "#kit"
+} from "#simulator/kit"
 
 interface Service {
   readonly workers: number

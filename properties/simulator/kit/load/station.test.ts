@@ -1,9 +1,9 @@
 /** Tests stations against queueing theory, and tests histograms. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { exponential, hashPair } from "#sim"
-import { addSample, bucketOf, mergeHistogram, percentile } from "../../../../src/kit/load/histogram.ts"
-import { grouped } from "../../../../src/kit/load/stations.ts"
+import { exponential, hashPair } from "#simulator/kernel"
+import { addSample, bucketOf, mergeHistogram, percentile } from "../../../../src/simulator/kit/load/histogram.ts"
+import { grouped } from "../../../../src/simulator/kit/load/stations.ts"
 import { runs } from "../../../support/thorough/scale.ts"
 
 /** The mean response time of an M/M/c queue (Erlang, 1917), in milliseconds. */

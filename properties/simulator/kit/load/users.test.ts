@@ -3,8 +3,8 @@ import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import { expect, it } from "vitest"
-import { type Cohort, defineSystem, monotonicClock, recoversUnderLoad, users } from "#kit"
-import { defineScenario, run } from "#run"
+import { type Cohort, defineSystem, monotonicClock, recoversUnderLoad, users } from "#simulator/kit"
+import { defineScenario, run } from "#simulator/run"
 
 /**
  * The time and size of each cohort at 1,000 requests per second, if all requests fail for the first `silent` seconds.

@@ -3,7 +3,7 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { always, client, defineSystem, Events, holds, record, Storage, serve } from "snowglobe"
 import { describe, expect, it } from "vitest"
-import { cycleIn, Facts, Network } from "#world"
+import { cycleIn, Facts, Network } from "#simulator/world"
 import { defectOf, runScript } from "../helpers.ts"
 
 interface Tree {

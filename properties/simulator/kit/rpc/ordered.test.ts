@@ -2,9 +2,9 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
-import { always, client, defineSystem, record, serve, traceEntries } from "#kit"
-import { matrix } from "#testing"
-import { Kind } from "#world"
+import { matrix } from "#search/testing"
+import { always, client, defineSystem, record, serve, traceEntries } from "#simulator/kit"
+import { Kind } from "#simulator/world"
 import { runScript, type Script } from "../helpers.ts"
 
 const Ear = RpcGroup.make(Rpc.make("say", { payload: { n: Schema.Int } }))

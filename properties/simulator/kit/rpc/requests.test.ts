@@ -17,8 +17,8 @@ import {
   serveOthers,
   sometimes,
   successes,
-} from "#kit"
-import { Network } from "#world"
+} from "#simulator/kit"
+import { Network } from "#simulator/world"
 import { defectOf, outcomes, runScript, verdictOf } from "../helpers.ts"
 
 const nothing = { asked: sometimes("A client sends a request.", () => {}) }

@@ -4,9 +4,20 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { shake } from "#explore"
-import { always, client, defineSystem, durable, facts, record, serve, sometimes, stored, successes } from "#kit"
-import { decodeToken, encodeToken, type Input, run, scenarioOf } from "#run"
+import { shake } from "#search"
+import {
+  always,
+  client,
+  defineSystem,
+  durable,
+  facts,
+  record,
+  serve,
+  sometimes,
+  stored,
+  successes,
+} from "#simulator/kit"
+import { decodeToken, encodeToken, type Input, run, scenarioOf } from "#simulator/run"
 import { defectOf, outcomes, runScript } from "../helpers.ts"
 
 class Money extends Schema.Class<Money>("Money")({ cents: Schema.BigInt }) {}

@@ -1,7 +1,7 @@
 /** Group commit shares one sync between concurrent writers. */
 import * as Effect from "effect/Effect"
 import { describe, expect, it } from "vitest"
-import { GroupCommit } from "#kit"
+import { GroupCommit } from "#simulator/kit"
 
 describe("group commit", () => {
   it("batches the records that arrive while the disk is busy, and applies them in order", async () => {

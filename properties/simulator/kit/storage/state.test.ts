@@ -17,8 +17,8 @@ import {
   stored,
   successes,
   table,
-} from "#kit"
-import { collect } from "#run"
+} from "#simulator/kit"
+import { collect } from "#simulator/run"
 import { outcomes, runScript, verdictOf } from "../helpers.ts"
 
 const Keeper = RpcGroup.make(

@@ -5,7 +5,7 @@
  * of earlier incarnations before it starts a transaction. As in WAL mode, a transaction reads a snapshot, and only one can write.
  */
 import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite"
-import { outsideSandbox, refuse } from "#world"
+import { outsideSandbox, refuse } from "#simulator/world"
 import type { OperatingSystem } from "../os.ts"
 import type { Functions } from "./functions.ts"
 import { type LoggedStatement, sqliteError, type Transaction, type TransactionLog } from "./transaction-log.ts"

@@ -10,7 +10,7 @@ import type {
   SQLOutputValue,
   StatementSync,
 } from "node:sqlite"
-import { outsideSandbox } from "#world"
+import { outsideSandbox } from "#simulator/world"
 
 export type SqlFunction = (...args: SQLOutputValue[]) => SQLInputValue
 export type FunctionCall = readonly [name: string, result: SQLInputValue]

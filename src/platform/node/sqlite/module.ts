@@ -2,7 +2,7 @@
 import type * as NodeFs from "node:fs"
 import { posix } from "node:path"
 import type * as Sqlite from "node:sqlite"
-import { outsideSandbox, refuse } from "#world"
+import { outsideSandbox, refuse } from "#simulator/world"
 import { simulatedFs } from "../fs.ts"
 import { currentOs, type OperatingSystem } from "../os.ts"
 import { posixUrl, withSlashes } from "../posix.ts"

@@ -1,8 +1,8 @@
 /** The file format of a simulated SQLite database: an append-only log of committed transactions, with a checksum for each. */
 import type * as NodeFs from "node:fs"
 import { posix } from "node:path"
-import { frame, unframe } from "#kit"
-import { refuse } from "#world"
+import { frame, unframe } from "#simulator/kit"
+import { refuse } from "#simulator/world"
 import type { FunctionCall } from "./functions.ts"
 
 /** An executed statement, with everything that is needed to replay it. */

@@ -4,8 +4,8 @@
  * A node has one tree for each other node, over the keys that both own. In each round it compares one pair of trees from the root down,
  * follows only the hashes that differ, and pulls the rows below them. Replicas that agree exchange 1 hash.
  */
-import { extension } from "#kit"
-import { hashText } from "#world"
+import { extension } from "#simulator/kit"
+import { hashText } from "#simulator/world"
 import { Repaired } from "../facts.ts"
 import { othersOf, type Steps } from "../host.ts"
 import type { Differences, Hashes } from "../messages.ts"

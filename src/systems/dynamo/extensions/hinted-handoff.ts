@@ -5,7 +5,7 @@
  * Here a hint does not count towards W, so quorums stay strict. In `quorum=sloppy` it does.
  */
 import * as Effect from "effect/Effect"
-import { extension, Unknown } from "#kit"
+import { extension, Unknown } from "#simulator/kit"
 import type { Remote, Steps } from "../host.ts"
 import type { Hint } from "../messages.ts"
 import { emptyRow, type Row } from "../versions.ts"

@@ -4,8 +4,8 @@
  * Each key belongs to one leaf, and each inner position has the hash of its children. If 2 trees agree at a position, they agree on
  * all keys below it. Positions are numbered level by level, from the root 0.
  */
-import { assert } from "#kit"
-import { hashPair, hashText } from "#world"
+import { assert } from "#simulator/kit"
+import { hashPair, hashText } from "#simulator/world"
 
 const fanOut = 4
 const depth = 4

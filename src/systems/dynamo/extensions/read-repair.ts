@@ -5,7 +5,7 @@
  * W owners have its result, which is the write-back of the ABD algorithm (Attiya, Bar-Noy and Dolev 1995, "Sharing Memory Robustly in
  * Message-Passing Systems").
  */
-import { extension } from "#kit"
+import { extension } from "#simulator/kit"
 import { quorum, Replica, type Reply } from "../dynamo.ts"
 import type { Steps } from "../host.ts"
 import { haveSameSiblings, type Row } from "../versions.ts"

@@ -7,7 +7,7 @@
  * the node's *horizon*: a write below it that the node does not have must have been deleted. The horizon can thus serve as the vector
  * of every missing row, and replaces all tombstones that it covers. No step depends on a timeout.
  */
-import { extension } from "#kit"
+import { extension } from "#simulator/kit"
 import type { Steps } from "../host.ts"
 import { descends, type Row, union, type VersionVector } from "../versions.ts"
 import { AntiEntropy } from "./anti-entropy.ts"

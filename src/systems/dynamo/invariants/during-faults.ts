@@ -1,6 +1,6 @@
 /** What a call needs while a fault lasts. */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import type { ClientOperation, DuringFaultsOf } from "#kit"
+import type { ClientOperation, DuringFaultsOf } from "#simulator/kit"
 import { timing } from "../config.ts"
 import { preferenceLists } from "../dynamo.ts"
 import type { Calls } from "../messages.ts"

@@ -11,7 +11,7 @@ import {
   starts,
   type ViolationStep,
   type Watch,
-} from "#kit"
+} from "#simulator/kit"
 import { Detected } from "../facts.ts"
 import { NodeRpcs } from "../messages.ts"
 

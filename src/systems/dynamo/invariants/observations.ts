@@ -1,5 +1,14 @@
 /** What the invariants observe: the writes that clients send, and the values on each disk. */
-import { type EventOrigin, facts, faults, keptState, merge, stored, successes, type TraceObserver } from "#kit"
+import {
+  type EventOrigin,
+  facts,
+  faults,
+  keptState,
+  merge,
+  stored,
+  successes,
+  type TraceObserver,
+} from "#simulator/kit"
 import { Writing } from "../facts.ts"
 import { Calls, HintsFile, RowsFile } from "../messages.ts"
 import { emptyRow, type Row, valuesOf } from "../versions.ts"

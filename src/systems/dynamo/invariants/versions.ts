@@ -1,5 +1,5 @@
 /** The invariants of dots and version vectors. A merge trusts both, so a wrong one loses a write as soon as 2 rows meet. */
-import { agreement, always, type EventOrigin, facts, memoryChanges, merge, stored } from "#kit"
+import { agreement, always, type EventOrigin, facts, memoryChanges, merge, stored } from "#simulator/kit"
 import { nodeNames } from "../config.ts"
 import { preferenceLists } from "../dynamo.ts"
 import { Writing } from "../facts.ts"

@@ -11,7 +11,7 @@ import {
   returns,
   sentRequests,
   type TextSpan,
-} from "#kit"
+} from "#simulator/kit"
 import { preferenceLists } from "../dynamo.ts"
 import { Detected, Repaired, Writing } from "../facts.ts"
 import { copies, formatValues, formatWrite, type Write, Writes, watchDisks, wipes } from "../invariants/observations.ts"

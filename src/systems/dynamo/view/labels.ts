@@ -1,5 +1,5 @@
 /** Short labels for the calls, messages and facts of the store, for traces and reports. */
-import { type Labels, labelFor, labels } from "#kit"
+import { type Labels, labelFor, labels } from "#simulator/kit"
 import { Detected, Repaired, Writing } from "../facts.ts"
 import { formatValues } from "../invariants/observations.ts"
 import { Calls, Differences, Gossip, Hashes, Hint, NodeRpcs } from "../messages.ts"

@@ -1,6 +1,6 @@
 /** Follows the latest request of each client to its coordinator, and from there to the replicas. */
-import { type BoardWatch, calls, deliveries, isFailed, sends, traceEntries } from "#kit"
-import { Kind } from "#world"
+import { type BoardWatch, calls, deliveries, isFailed, sends, traceEntries } from "#simulator/kit"
+import { Kind } from "#simulator/world"
 import { Calls } from "../messages.ts"
 
 export interface Quorum {

@@ -3,7 +3,7 @@
  * packets to the nearest region that announces it. Users cache nothing, so a failover does not wait for a TTL.
  */
 import * as Effect from "effect/Effect"
-import { notify } from "#kit"
+import { notify } from "#simulator/kit"
 import type { Node, Parameters } from "../config.ts"
 import { regionsOf } from "../geography.ts"
 import { probeTimeout } from "../health-check.ts"

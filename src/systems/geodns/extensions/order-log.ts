@@ -5,7 +5,8 @@
 import * as Effect from "effect/Effect"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Scope from "effect/Scope"
-import { type Client, client, type NodeServices, NotLeader, recorder, Unknown } from "#kit"
+import { type Client, client, type NodeServices, NotLeader, recorder, Unknown } from "#simulator/kit"
+import type { Network } from "#simulator/world"
 import {
   type Application,
   defaultDesign,
@@ -13,7 +14,6 @@ import {
   type ReplicationDesign,
   replica,
 } from "#systems/replication"
-import type { Network } from "#world"
 import type { Node } from "../config.ts"
 import { OrderAccepted, OrdersRestored, type Recorder } from "../facts.ts"
 import { OrderRpcs } from "../messages.ts"

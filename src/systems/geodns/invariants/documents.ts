@@ -1,5 +1,5 @@
 /** The invariants of the documents: acknowledged changes survive, reads are recent enough, and the regions converge. */
-import { operationName } from "#consistency"
+import { operationName } from "#simulator/consistency"
 import {
   always,
   calls,
@@ -14,7 +14,7 @@ import {
   successes,
   timeSinceFault,
   type Watch,
-} from "#kit"
+} from "#simulator/kit"
 import { Applied, Reset } from "#systems/replication"
 import { parametersOf } from "../config.ts"
 import { emptyValue, kindOf, slots } from "../extensions/crdts.ts"

@@ -1,6 +1,6 @@
 /** What a call needs while a fault lasts: an address, and then the region that has this address. */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { type ClientOperation, type DuringFaultsOf, type Health, stored } from "#kit"
+import { type ClientOperation, type DuringFaultsOf, type Health, stored } from "#simulator/kit"
 import { failoverMillis, leadership } from "#systems/replication"
 import { parametersOf } from "../config.ts"
 import { DocumentsFile } from "../extensions/documents.ts"

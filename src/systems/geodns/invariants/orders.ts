@@ -1,6 +1,16 @@
 /** The invariants of the order log: there is no split brain, and a failover loses no more orders than the design allows. */
-import { operationName } from "#consistency"
-import { agreement, always, type EventOrigin, eventually, facts, merge, starts, successes, type Watch } from "#kit"
+import { operationName } from "#simulator/consistency"
+import {
+  agreement,
+  always,
+  type EventOrigin,
+  eventually,
+  facts,
+  merge,
+  starts,
+  successes,
+  type Watch,
+} from "#simulator/kit"
 import { Applied, Elected, Followed, Reset } from "#systems/replication"
 import { parametersOf } from "../config.ts"
 import { OrderAccepted, OrdersRestored } from "../facts.ts"

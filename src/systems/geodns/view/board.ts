@@ -17,7 +17,7 @@ import {
   requests,
   responses,
   sends,
-} from "#kit"
+} from "#simulator/kit"
 import { type DnsParameters, parametersOf } from "../config.ts"
 import { capacityOf } from "../extensions/admission-control.ts"
 import { Admission, StatusChanged, Visited } from "../facts.ts"

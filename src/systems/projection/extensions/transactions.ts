@@ -5,7 +5,7 @@
  * filled. That position is the high-water mark, and is the store's `head`.
  */
 import * as Effect from "effect/Effect"
-import { variant } from "#kit"
+import { variant } from "#simulator/kit"
 import { EventStore } from "../event-store.ts"
 import { type Append, isBegin } from "../messages.ts"
 import type { Event } from "../payments.ts"

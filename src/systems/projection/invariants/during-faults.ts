@@ -1,6 +1,6 @@
 /** What a call needs while a fault lasts. No node has a replica, but each part works without the others. */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { type ClientOperation, type DuringFaultsOf, facts, successes } from "#kit"
+import { type ClientOperation, type DuringFaultsOf, facts, successes } from "#simulator/kit"
 import { timing } from "../config.ts"
 import { commands, EventAppended, EventApplied, restarts, withReplays } from "../facts.ts"
 import { Calls } from "../messages.ts"

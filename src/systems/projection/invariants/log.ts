@@ -1,5 +1,5 @@
 /** The invariants of the write side: acknowledged events are durable, and concurrent commands lose no update. */
-import { always, calls, type EventOrigin, facts, returns, stored } from "#kit"
+import { always, calls, type EventOrigin, facts, returns, stored } from "#simulator/kit"
 import { commands, EventAppended, EventWithheld, restarts, withReplays } from "../facts.ts"
 import { Calls, isBegin, StoreJournal } from "../messages.ts"
 import { type Event, upcast } from "../payments.ts"

@@ -3,7 +3,7 @@
  * form a consumer group. The topic copies a message into the queue of every group, and within a group the workers compete for it
  * (Hohpe and Woolf 2003, "Publish-Subscribe Channel" and "Competing Consumers").
  */
-import { variant } from "#kit"
+import { variant } from "#simulator/kit"
 
 /** Assigns workers to consumer groups, and consumer groups to queues. */
 export class FanOut {

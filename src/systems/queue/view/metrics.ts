@@ -1,5 +1,5 @@
 /** The metrics of the queue: latency, depth, attempts and throughput. */
-import { appended, type Events, facts, gauge, hundredths, type MetricsByName, maximum, merge } from "#kit"
+import { appended, type Events, facts, gauge, hundredths, type MetricsByName, maximum, merge } from "#simulator/kit"
 import { AttemptFailed, AttemptStarted, Effects, Enqueued, StateChanged } from "../messages.ts"
 
 /** After each effect: all latencies from enqueue to effect so far, and the time since the first enqueue, in milliseconds. */

@@ -1,5 +1,5 @@
 /** What the default board of a system that includes the queue shows of its nodes. */
-import { facts, itemSet, keyValueList } from "#kit"
+import { facts, itemSet, keyValueList } from "#simulator/kit"
 import {
   AttemptFailed,
   AttemptStarted,

@@ -1,5 +1,5 @@
 /** The explanation cards about elections, commits, reads and recovery. */
-import { exits, facts, faults, isOneOf, merge, returns, sends, starts } from "#kit"
+import { exits, facts, faults, isOneOf, merge, returns, sends, starts } from "#simulator/kit"
 import {
   type CardSpec,
   chart,
@@ -12,7 +12,7 @@ import {
   sequence,
   spansOf,
   type ViewContext,
-} from "#run"
+} from "#simulator/run"
 import { majorityOf, timing } from "../config.ts"
 import { driftMargin } from "../extensions/lease.ts"
 import {

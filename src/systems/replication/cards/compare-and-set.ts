@@ -1,6 +1,6 @@
 /** The card of the scenario about compare-and-set. */
-import { facts, sends } from "#kit"
-import { type CardSpec, type Label, mark, prose, type Recording, sequence } from "#run"
+import { facts, sends } from "#simulator/kit"
+import { type CardSpec, type Label, mark, prose, type Recording, sequence } from "#simulator/run"
 import { Appended } from "../facts.ts"
 import { Calls, isReply, isRequest } from "../messages.ts"
 

@@ -1,6 +1,6 @@
 /** The cards of the scenarios about pre-vote and check-quorum. */
-import { deliveries, facts, faults, sends } from "#kit"
-import { type CardSpec, lanes, mark, prose, type Recording, spansOf } from "#run"
+import { deliveries, facts, faults, sends } from "#simulator/kit"
+import { type CardSpec, lanes, mark, prose, type Recording, spansOf } from "#simulator/run"
 import { Elected } from "../facts.ts"
 import { Calls, epochOf } from "../messages.ts"
 import { roleLanes, slowestWrite } from "./basics.ts"

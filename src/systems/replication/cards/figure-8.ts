@@ -1,6 +1,6 @@
 /** The card of the scenario about Figure 8 of the Raft paper. */
-import { facts, successes } from "#kit"
-import { type CardSpec, type Label, logs, mark, prose, type Recording } from "#run"
+import { facts, successes } from "#simulator/kit"
+import { type CardSpec, type Label, logs, mark, prose, type Recording } from "#simulator/run"
 import { Elected, type EntryId, Truncated } from "../facts.ts"
 import { Calls } from "../messages.ts"
 import { entry, logsAt, replicasOf } from "./basics.ts"

@@ -1,6 +1,6 @@
 /** The cards of the scenarios about membership change. */
-import { facts, faults } from "#kit"
-import { type CardSpec, lanes, logs, mark, prose, type Recording, spansOf } from "#run"
+import { facts, faults } from "#simulator/kit"
+import { type CardSpec, lanes, logs, mark, prose, type Recording, spansOf } from "#simulator/run"
 import { majorityOf, membersIn } from "../config.ts"
 import { Appended, Elected, type EntryId, Truncated } from "../facts.ts"
 import { AllCalls, Calls } from "../messages.ts"

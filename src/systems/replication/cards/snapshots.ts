@@ -1,6 +1,17 @@
 /** The explanation cards about snapshots and log compaction. */
-import { exits, facts, isOneOf, sends } from "#kit"
-import { type CardSpec, chart, type Label, lanes, logs, mark, prose, type Recording, sequence, spansOf } from "#run"
+import { exits, facts, isOneOf, sends } from "#simulator/kit"
+import {
+  type CardSpec,
+  chart,
+  type Label,
+  lanes,
+  logs,
+  mark,
+  prose,
+  type Recording,
+  sequence,
+  spansOf,
+} from "#simulator/run"
 import {
   Appended,
   Applied,

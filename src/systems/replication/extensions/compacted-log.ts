@@ -3,7 +3,7 @@
  * their epochs, for the consistency check, and the LSN of each client request, so that a retry is recognized. Raft can
  * therefore call `epochAt` and `find` without knowing about compaction.
  */
-import { assert } from "#kit"
+import { assert } from "#simulator/kit"
 import { RaftLog } from "../log.ts"
 import type { Snapshot } from "../messages.ts"
 

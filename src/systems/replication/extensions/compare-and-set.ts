@@ -5,7 +5,7 @@
  * all replicas reach the same result, and no other write can come between the comparison and the write.
  */
 import type * as Effect from "effect/Effect"
-import { type LogEntry, parseJson, variant } from "#kit"
+import { type LogEntry, parseJson, variant } from "#simulator/kit"
 import type { Reply, Value, Write, WriteResult } from "../messages.ts"
 import type { ReadPermit } from "./reads.ts"
 

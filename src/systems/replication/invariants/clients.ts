@@ -1,5 +1,5 @@
 /** The invariants that clients can observe. Their verdicts depend only on calls and responses. */
-import { formatEntry, type LogPosition } from "#consistency"
+import { formatEntry, type LogPosition } from "#simulator/consistency"
 import {
   always,
   available,
@@ -15,7 +15,7 @@ import {
   successes,
   type ViolationStep,
   type Watch,
-} from "#kit"
+} from "#simulator/kit"
 import { expired, timedOut } from "../client.ts"
 import { snapshotParameter, timing } from "../config.ts"
 import { Appended, Applied, lastRecovered, Recovered, Reset, SnapshotInstalled, Truncated } from "../facts.ts"

@@ -1,5 +1,5 @@
 /** The invariants of durability: acknowledged writes survive failovers, and synced entries survive restarts. */
-import { formatEntry } from "#consistency"
+import { formatEntry } from "#simulator/consistency"
 import {
   always,
   counted,
@@ -16,8 +16,8 @@ import {
   traceEntries,
   unreadable,
   type ViolationStep,
-} from "#kit"
-import { Kind } from "#world"
+} from "#simulator/kit"
+import { Kind } from "#simulator/world"
 import {
   Compacted,
   Elected,

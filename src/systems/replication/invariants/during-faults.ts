@@ -1,6 +1,6 @@
 /** What a call of the key-value store needs while a fault lasts. */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import type { ClientOperation, DuringFaultsOf } from "#kit"
+import type { ClientOperation, DuringFaultsOf } from "#simulator/kit"
 import { failoverMillis, timing } from "../config.ts"
 import type { AllCalls } from "../messages.ts"
 import { leadership } from "../view/state.ts"

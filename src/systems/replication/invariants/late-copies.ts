@@ -1,6 +1,6 @@
 /** The invariant of final responses. The network can deliver a copy of a request at any later time, to any later primary. */
-import { formatEntry } from "#consistency"
-import { always, calls, type EventOrigin, facts, returns } from "#kit"
+import { formatEntry } from "#simulator/consistency"
+import { always, calls, type EventOrigin, facts, returns } from "#simulator/kit"
 import { clientRequestIn } from "../config.ts"
 import { Appended, Applied } from "../facts.ts"
 import { AllCalls } from "../messages.ts"

@@ -1,5 +1,5 @@
 /** The invariants of leadership: only one majority can elect a primary, which keeps its role exactly while it has one. */
-import { always, deliveries, type EventOrigin, exits, facts, faults, sends } from "#kit"
+import { always, deliveries, type EventOrigin, exits, facts, faults, sends } from "#simulator/kit"
 import { maxDrift, membersIn, parameters as ranges, timing } from "../config.ts"
 import { Appended, Elected, Followed } from "../facts.ts"
 import { epochOf, isPeerMessage } from "../messages.ts"

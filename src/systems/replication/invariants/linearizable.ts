@@ -6,8 +6,8 @@ import {
   type ModelValue,
   type Outcome,
   ok,
-} from "#consistency"
-import { always, calls, type EventOrigin, returns, sends, type ViolationStep, type Watch } from "#kit"
+} from "#simulator/consistency"
+import { always, calls, type EventOrigin, returns, sends, type ViolationStep, type Watch } from "#simulator/kit"
 import { Calls, isRequest, keyName } from "../messages.ts"
 
 /** The operations on one key. */

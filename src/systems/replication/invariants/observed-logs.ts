@@ -7,8 +7,8 @@
  *
  * A board copies these classes, so they have no `#private` fields.
  */
-import type { LogPosition } from "#consistency"
-import { facts, type Watch } from "#kit"
+import type { LogPosition } from "#simulator/consistency"
+import { facts, type Watch } from "#simulator/kit"
 import {
   Appended,
   type EntryId,

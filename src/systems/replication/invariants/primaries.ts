@@ -1,7 +1,7 @@
 /** What decides whether an acknowledged write is lost. The invariant and the boards share it. */
-import type { Completion, LogPosition } from "#consistency"
-import { type EventOrigin, facts, keptState, starts, type TraceObserver, traceEntries } from "#kit"
-import { Kind } from "#world"
+import type { Completion, LogPosition } from "#simulator/consistency"
+import { type EventOrigin, facts, keptState, starts, type TraceObserver, traceEntries } from "#simulator/kit"
+import { Kind } from "#simulator/world"
 import { membersIn } from "../config.ts"
 import { Appended, Elected, Followed } from "../facts.ts"
 import type { Quorum } from "./quorums.ts"

@@ -1,6 +1,6 @@
 /** The quorums of a cluster whose members can change, as invariants and views derive them from the log of each node. */
-import { isBefore, type LogPosition } from "#consistency"
-import { type BoardWatch, type EventOrigin, exits, facts, faults, type Watch } from "#kit"
+import { isBefore, type LogPosition } from "#simulator/consistency"
+import { type BoardWatch, type EventOrigin, exits, facts, faults, type Watch } from "#simulator/kit"
 import { majorityOf, membersIn } from "../config.ts"
 import { Rebuilt, Recovered, type SnapshotId, snapshotKey } from "../facts.ts"
 import { logChanges, type ObservedLogs } from "./observed-logs.ts"

@@ -1,6 +1,6 @@
 /** The invariants behind linearizable reads. They fail long before an election and a write make a read stale. */
-import { always, type EventOrigin, facts, sends, traceEntries, type Watch } from "#kit"
-import { Kind, MessageKind } from "#world"
+import { always, type EventOrigin, facts, sends, traceEntries, type Watch } from "#simulator/kit"
+import { Kind, MessageKind } from "#simulator/world"
 import { maxDrift, membersIn, parameters as ranges } from "../config.ts"
 import { Appended, Elected } from "../facts.ts"
 import { isPeerMessage, isReply, isRequest } from "../messages.ts"

@@ -1,6 +1,6 @@
 /** The invariant of votes: a node cannot take one back, not even by losing its disk. */
-import type { LogPosition } from "#consistency"
-import { always, type EventOrigin, facts, sends } from "#kit"
+import type { LogPosition } from "#simulator/consistency"
+import { always, type EventOrigin, facts, sends } from "#simulator/kit"
 import { Rebuilt, Recovered } from "../facts.ts"
 import { isPeerMessage } from "../messages.ts"
 import { formatNames } from "./consensus.ts"

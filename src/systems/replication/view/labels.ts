@@ -1,6 +1,6 @@
 /** Short labels for calls, messages and facts, as traces and reports print them. */
-import { formatEntry } from "#consistency"
-import { counted, type Labels, labels } from "#kit"
+import { formatEntry } from "#simulator/consistency"
+import { counted, type Labels, labels } from "#simulator/kit"
 import { type Fact, isFact } from "../facts.ts"
 import {
   AllCalls,

@@ -1,5 +1,5 @@
 /** The metrics of a replicated log: replication lag, stale reads, and the data loss (RPO) and outage (RTO) of failovers. */
-import { isBefore, type LogPosition } from "#consistency"
+import { isBefore, type LogPosition } from "#simulator/consistency"
 import {
   type ComputedMetrics,
   calls,
@@ -9,7 +9,7 @@ import {
   type Metric,
   returns,
   successes,
-} from "#kit"
+} from "#simulator/kit"
 import {
   Appended,
   Applied,

@@ -1,5 +1,5 @@
 /** The Raft state of each node, as its messages and facts show it. */
-import { type BoardWatch, deliveries, entryOf, exits, facts, faults, sends } from "#kit"
+import { type BoardWatch, deliveries, entryOf, exits, facts, faults, sends } from "#simulator/kit"
 import { Applied, Elected, Followed, Recovered, SnapshotInstalled, SteppedDown, Truncated } from "../facts.ts"
 import { epochOf, isPeerMessage } from "../messages.ts"
 

@@ -1,5 +1,5 @@
 /** What a default board shows of a replicated log: its primary and the entries of each node. */
-import { cells, type Events, facts, type StateView } from "#kit"
+import { cells, type Events, facts, type StateView } from "#simulator/kit"
 import {
   Appended,
   Elected,

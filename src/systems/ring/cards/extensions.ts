@@ -1,6 +1,6 @@
 /** The cards about operations that span several shards: transfers, audits, scans, feeds and schema migrations. */
-import { calls, exits, facts, faults, merge, responses, returns, sentRequests, starts, successes } from "#kit"
-import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence, spansOf } from "#run"
+import { calls, exits, facts, faults, merge, responses, returns, sentRequests, starts, successes } from "#simulator/kit"
+import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence, spansOf } from "#simulator/run"
 import { shardNames, userKey } from "../config.ts"
 import { initialBalance } from "../extensions/two-phase-commit.ts"
 import { Migrated, Published, Served, Stored } from "../facts.ts"

@@ -1,5 +1,5 @@
 /** The cards about keys that move between shards. Each diagram follows one key, which it calls x. */
-import { calls, facts, requests, responses, sentRequests, successes } from "#kit"
+import { calls, facts, requests, responses, sentRequests, successes } from "#simulator/kit"
 import {
   type CardSpec,
   type Label,
@@ -11,7 +11,7 @@ import {
   type SequenceView,
   sequence,
   spansOf,
-} from "#run"
+} from "#simulator/run"
 import { Dropped, Moved, Published, Served, Stored } from "../facts.ts"
 import { type Content, ofKind, ShardRpcs, Store } from "../messages.ts"
 

@@ -1,6 +1,6 @@
 /** What a call needs while a fault lasts: the shards of its own keys, and no others. */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { type ClientOperation, calls, type DuringFaultsOf, facts, type Health, successes } from "#kit"
+import { type ClientOperation, calls, type DuringFaultsOf, facts, type Health, successes } from "#simulator/kit"
 import { failoverMillis, leadership } from "#systems/replication"
 import { allShards, keyName, shardOf, timing, userKey } from "../config.ts"
 import { Migrated, Moved, Published } from "../facts.ts"

@@ -1,5 +1,12 @@
 /** Invariants on the values that clients read: of single keys, of scans and pages, and of the counters of likes. */
-import { isBefore, type LogPosition, type Model, type ModelValue, type RegisterInput, register } from "#consistency"
+import {
+  isBefore,
+  type LogPosition,
+  type Model,
+  type ModelValue,
+  type RegisterInput,
+  register,
+} from "#simulator/consistency"
 import {
   always,
   calls,
@@ -11,7 +18,7 @@ import {
   returns,
   successes,
   type Watch,
-} from "#kit"
+} from "#simulator/kit"
 import { isPlain, keyName } from "../config.ts"
 import { Migrated, Published, Served, Stored } from "../facts.ts"
 import { type Pages, Store, usersPerLike } from "../messages.ts"

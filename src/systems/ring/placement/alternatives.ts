@@ -1,5 +1,5 @@
 /** The alternatives to the hash ring, and the two measures that compare placements: balance, and the keys that a resize moves. */
-import { hashPair, hashText } from "#world"
+import { hashPair, hashText } from "#simulator/world"
 import { type HashRing, type Placement, positionOf, ringSize } from "./hash-ring.ts"
 
 /**

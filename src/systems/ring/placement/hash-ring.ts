@@ -5,7 +5,7 @@
  * therefore takes keys only from the successors of its virtual nodes, and no key moves between the other nodes. With 1 virtual node
  * each, the arcs differ widely in length. With 100, the differences average out, and a new node takes a few keys from every node.
  */
-import { hashPair, hashText } from "#world"
+import { hashPair, hashText } from "#simulator/world"
 
 /** Assigns each key to one node. Routers that hold equal placements agree on every owner without communicating. */
 export interface Placement {

@@ -1,6 +1,6 @@
 /** The metrics of a run: the load on each shard, and the cost of each resharding. */
 
-import { type ComputedMetrics, deliveries, facts, hundredths, isFailed, type Metric } from "#kit"
+import { type ComputedMetrics, deliveries, facts, hundredths, isFailed, type Metric } from "#simulator/kit"
 import { placementOf } from "../cluster.ts"
 import { everyKey, hasSameShards, shardOf } from "../config.ts"
 import { Moved, Published, Shed, Stored } from "../facts.ts"

@@ -1,0 +1,44 @@
+/** A worker that executes its tasks in the test's process. It copies every message, as the channel to a real worker does. */
+import { taskExecutor } from "../../src/cli/pool/tasks.ts"
+import type { FromWorker, Listener, Worker, WorkerSetup } from "../../src/cli/pool/worker-process.ts"
+
+/** The workers load their files one after another, because imports of a user's files must not overlap. */
+let loading: Promise<unknown> = Promise.resolve()
+
+export const startInlineWorker = (setup: WorkerSetup, listener: Listener): Worker => {
+  let isKilled = false
+  const lose = (why: string): void => {
+    if (isKilled) return
+    worker.kill()
+    listener.onLost(worker, why)
+  }
+  const deliver = (message: FromWorker): void => {
+    if (isKilled) return
+    if (message._tag === "alive") worker.currentRun = message.run
+    if (message._tag === "mistaken") lose(message.line)
+    else listener.onMessage(worker, message)
+  }
+  const respond = (message: FromWorker): boolean => {
+    setImmediate(deliver, structuredClone(message))
+    return true
+  }
+  const executor = loading.then(() =>
+    taskExecutor(structuredClone(setup), (run, event) => respond({ _tag: "alive", run, event })),
+  )
+  loading = executor.catch((error: unknown) => lose(String(error)))
+  const worker: Worker = {
+    task: undefined,
+    currentRun: undefined,
+    currentInput: undefined,
+    send: (task) => {
+      worker.task = task
+      // A task starts in a macrotask of its own, where simulated programs can await promises.
+      void executor.then((execute) => setImmediate(() => isKilled || respond(execute(structuredClone(task)))))
+    },
+    checkTimeout: () => {},
+    kill: () => {
+      isKilled = true
+    },
+  }
+  return worker
+}

@@ -1,0 +1,45 @@
+/**
+ * Runs command lines inside the test's process, and captures their output and exit code. A new process costs 1 to 2 CPU seconds before it
+ * does anything, so start one only to test what needs it: signals, pipes, exit, a run that hangs, or state that leaks between runs.
+ */
+import * as Console from "effect/Console"
+import * as Effect from "effect/Effect"
+import { expect } from "vitest"
+import { invoke } from "../../src/cli/main.ts"
+import { StartWorker } from "../../src/cli/pool/pool.ts"
+import { startInlineWorker } from "./inline-worker.ts"
+
+export interface CliResult {
+  readonly code: number
+  readonly out: string
+  readonly err: readonly string[]
+}
+
+const capture = async (command: ReturnType<typeof invoke>): Promise<CliResult> => {
+  const out: string[] = []
+  const err: string[] = []
+  const console: Console.Console = {
+    ...globalThis.console,
+    log: (...values) => out.push(values.join(" ")),
+    error: (...values) => err.push(values.join(" ")),
+  }
+  const code = await Effect.runPromise(Effect.provideService(command, Console.Console, console))
+  return { code, out: out.join("\n"), err }
+}
+
+const withJson = (result: CliResult) => {
+  expect(result.out.split("\n")).toHaveLength(1)
+  return { ...result, json: JSON.parse(result.out) }
+}
+
+/** Runs a command line. `shake`, `matrix` and `merge` start real worker processes. */
+export const runCli = (...args: readonly string[]) => capture(invoke(args))
+export const runCliJson = async (...args: readonly string[]) => withJson(await runCli(...args, "--json"))
+
+/** Like `runCli`, but the workers run in the test's process too. They have no watchdog, and share the state of loaded modules. */
+export const runCliInline = (...args: readonly string[]) =>
+  capture(Effect.provideService(invoke(args), StartWorker, startInlineWorker))
+export const runCliInlineJson = async (...args: readonly string[]) => withJson(await runCliInline(...args, "--json"))
+
+/** Sets the wall-clock durations in JSON output to 0, so that outputs can be compared. */
+export const withoutTimings = (out: string): string => out.trimEnd().replace(/"millis":[\d.]+/g, '"millis":0')

@@ -1,0 +1,118 @@
+/** The parts of the Postgres node that need no server: rewriting SQL, grouping messages into requests, and checking options. */
+import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { postgres } from "#platform/postgres"
+import { PostgresWire, SqlConversation } from "#simulator/kit"
+import { withoutRealTimes } from "../../../src/platform/postgres/dump.ts"
+import { millisOf, nondeterminismIn, renameTimeouts, rewrite } from "../../../src/platform/postgres/overrides.ts"
+import { Requests } from "../../../src/platform/postgres/requests.ts"
+import { Supervisor } from "../../../src/platform/postgres/supervisor.ts"
+
+describe("rewriting SQL", () => {
+  it.each([
+    ["SELECT CURRENT_TIMESTAMP, localtime (2)", 'SELECT "current_timestamp"(), "localtime" (2)'],
+    ["SELECT 'now'::date, CAST('today' AS timestamp)", "SELECT now()::date, CAST((now()::date + 0) AS timestamp)"],
+    ["SELECT timestamp with time zone 'now'", "SELECT now()::timestamp with time zone"],
+    ["DO $x$ BEGIN PERFORM current_date; END $x$", 'DO $x$ BEGIN PERFORM "current_date"(); END $x$'],
+    [
+      "SET LOCAL lock_timeout TO 5; RESET statement_timeout",
+      "SET LOCAL snowglobe.lock_timeout TO 5; RESET snowglobe.statement_timeout",
+    ],
+  ])("changes %s", (sql, expected) => expect(rewrite(sql)).toBe(expected))
+
+  it.each([
+    "SELECT 'it''s current_date', E'\\' current_date', $$current_date$$, \"current_date\", $1, $2",
+    "SELECT 1 AS current_date, t.localtime, my_current_time -- current_date",
+    "SELECT * FROM a JOIN b ON database IS NULL, pg_database_size(1), 'CREATE DATABASE x'",
+    "SELECT 'now', 'today' AS day /* SET lock_timeout = 1 */",
+    "UPDATE jobs SET lock_timeout = 5, statement_timeout = $1 WHERE id = 1",
+    "INSERT INTO jobs VALUES (1) ON CONFLICT (id) DO UPDATE SET statement_timeout = 3",
+  ])("keeps %s", (sql) => expect(rewrite(sql)).toBe(sql))
+
+  it("finds the keywords that it cannot replace", () => {
+    expect(nondeterminismIn(rewrite("SELECT CURRENT_TIMESTAMP, 'now'::date"))).toBeUndefined()
+    expect(nondeterminismIn(rewrite("DO $$ BEGIN EXECUTE 'SELECT current_date'; END $$"))).toBe("current_date")
+  })
+
+  it("renames timeouts in startup options, and converts their units", () => {
+    expect(renameTimeouts("-c lock_timeout=1s --search_path=lock_timeout")).toBe(
+      "-c snowglobe.lock_timeout=1s --search_path=lock_timeout",
+    )
+    expect(["250", "'1.5 s'", "2min", "0"].map(millisOf)).toEqual([250, 1500, 120_000, 0])
+  })
+})
+
+describe("the dump of a setup function", () => {
+  it("loses the real times of its setup in every format, and keeps all others", () => {
+    const from = Date.UTC(2031, 4, 6, 7, 8, 9)
+    const rowAt = (millis: number) => {
+      const json = new Date(millis).toJSON()
+      const text = `${json.replace("T", " ").replace(/\.?0*Z/, "")}+00`
+      return [text, `{"at": "${json}"}`, millis, millis / 1000, `${millis}000`].join("\t")
+    }
+    for (const passed of [0, 120, 4999])
+      expect(withoutRealTimes(rowAt(from + passed), from, from + 5000)).toBe(rowAt(Date.UTC(2026, 0)))
+    for (const other of [rowAt(from - 2001), rowAt(from + 7001)])
+      expect(withoutRealTimes(other, from, from + 5000)).toBe(other)
+  })
+})
+
+describe("the requests of a client", () => {
+  it.each([
+    ["a pipeline", "PBESPBES", ["PBES:12CZ", "PBES:1EZ"]],
+    ["a Flush", "PDHBES", ["PDH:1tT", "BES:2DCZ"]],
+    ["a Flush after an error", "PDHBHS", ["PDH:E", "BH:", "S:Z"]],
+    ["COPY in a query", "QdHdcQ", ["Q:G", "dHdc:CZ", "Q:CZ"]],
+    ["COPY in a prepared statement", "BESdcS", ["BES:2G", "dcS:CZ"]],
+  ])("end with the last response to %s", (_, sent, exchanges) => {
+    const requests = new Requests()
+    for (const type of sent) requests.add({ message: PostgresWire.encode(type) })
+    for (const [request, responses = ""] of exchanges.map((each) => each.split(":"))) {
+      const messages = requests.take()?.map(({ message }) => message) ?? []
+      expect(messages.map(PostgresWire.typeOf).join("")).toBe(request)
+      requests.onSend(messages)
+      for (const type of responses) {
+        expect(requests.isComplete).toBe(false)
+        requests.onResponse(type)
+      }
+      expect(requests.isComplete).toBe(true)
+    }
+  })
+})
+
+describe("the text of a statement", () => {
+  it("has the values of binary parameters, and a commit that fails has its error", () => {
+    const { encode } = PostgresWire
+    const shorts = (...values: number[]) => Buffer.from(values.flatMap((value) => [value >> 8, value]))
+    const conversation = new SqlConversation()
+    conversation.onRequest(
+      encode("P", "", "UPDATE t\n  SET n = $1, price = $2, note = '$1' || $3;", shorts(3), 23, 1700, 25),
+    )
+    const values = [4, -7, 12, shorts(2, 0, 0, 2, 12, 5000), -1]
+    conversation.onRequest(encode("B", "", "", shorts(1, 1, 3), ...values, shorts(0)))
+    const sql = "UPDATE t SET n = -7, price = 12.50, note = '$1' || NULL"
+    expect([encode("E", "", 0), encode("S")].map((message) => conversation.onRequest(message))).toEqual([
+      sql,
+      undefined,
+    ])
+    const responses = [encode("C", "UPDATE 1"), encode("E", "C40001", "Mcould not serialize", "")]
+    expect(responses.map((message) => conversation.onResponse(message))).toEqual([
+      { sql, result: "UPDATE 1" },
+      { sql: "COMMIT", result: "ERROR 40001 could not serialize" },
+    ])
+  })
+})
+
+describe("the definition", () => {
+  it("rejects invalid options, and needs no server", () => {
+    expect(() => postgres({ schema: "" } as object)).toThrow('postgres: unknown option "schema"; expected setup')
+    expect(() => postgres({ setup: [1] } as object)).toThrow("setup must be SQL")
+  })
+
+  it("says in one line how to install Postgres", () => {
+    vi.stubEnv("SNOWGLOBE_POSTGRES", "/nowhere")
+    onTestFinished(() => void vi.unstubAllEnvs())
+    expect(() => Reflect.construct(Supervisor, [])).toThrow(
+      /^postgres: initdb was not found in \/nowhere; install Postgres \(apt install postgresql.*$/,
+    )
+  })
+})

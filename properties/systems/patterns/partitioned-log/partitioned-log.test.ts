@@ -1,0 +1,59 @@
+/** The partitioned log: its scenarios, and the state of a consumer group. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { Group } from "../../../../src/systems/patterns/partitioned-log/extensions/consumer-group.ts"
+import { groupClass } from "../../../../src/systems/patterns/partitioned-log/nodes.ts"
+import { faults, playing, violated, withoutStacks } from "../../play.ts"
+
+const { play } = playing("partitioned-log")
+withoutStacks()
+
+it("lets a paused consumer write out of order, unless its generation is fenced", () => {
+  expect(violated(play("rebalance"))).toEqual(["consumed-in-order"])
+  expect(violated(play("rebalance", { design: { fence: "generation" } }))).toEqual([])
+})
+
+it.for([
+  ["all brokers lose power at once", "crash:broker1@900+300,crash:broker2@900+300,crash:broker3@900+300"],
+  ["a leader loses its disk while a follower is down", "crash:broker2@600+1200,wipe:broker1@1400+100"],
+  ["the controller is down for 2 s", "crash:controller@500+2000"],
+] as const)("keeps every invariant if %s", ([, text]) => {
+  const result = play("storm", { faults: faults(text) })
+  expect([violated(result), result.verdict]).toEqual([[], "holds"])
+})
+
+describe("a consumer group", () => {
+  const change = fc.record({ _tag: fc.constantFrom("join", "leave"), consumer: fc.constantFrom("r1", "r2", "r3") })
+
+  it("gives each partition exactly one consumer, and starts a generation with each change of its members", async () => {
+    await fc.assert(
+      fc.property(fc.array(change, { maxLength: 30 }), fc.integer({ min: 1, max: 4 }), (changes, count) => {
+        const group = new Group()
+        for (const each of changes) {
+          const { generation } = group
+          const changesMembers = group.consumers.has(each.consumer) !== (each._tag === "join")
+          group.apply(each)
+          expect(group.generation - generation).toBe(Number(changesMembers))
+        }
+        const owned = ["r1", "r2", "r3"].flatMap((consumer) => group.assignment(consumer, count).partitions)
+        const all = Array.from({ length: group.consumers.size === 0 ? 0 : count }, (_, nth) => nth)
+        expect(owned.map(({ partition }) => partition).sort()).toEqual(all)
+      }),
+      { numRuns: 200 },
+    )
+  })
+
+  it.for([
+    ["generation", null],
+    ["none", 1],
+  ] as const)(
+    "with fence=%s, has the committed offset %s after a commit from an earlier generation",
+    ([fence, committed]) => {
+      const group = new (groupClass({ fence }))()
+      group.apply({ _tag: "join", consumer: "r1" })
+      group.apply({ _tag: "join", consumer: "r2" })
+      group.apply({ _tag: "commit", generation: 1, partition: 0, offset: 1 })
+      expect(group.assignment("r1", 1).partitions).toEqual([{ partition: 0, committed }])
+    },
+  )
+})

@@ -1,0 +1,80 @@
+/** Checks that a caption is true of the trace, and that it names only what its board shows. */
+import { expect } from "vitest"
+import { Kind } from "#simulator/kernel"
+import { type Boards, layOut, type PartBoard } from "#ui/board"
+import { sizes } from "./frames.ts"
+import type { Frame } from "./readings.ts"
+
+const isElected = ({ facts }: Frame, node: string): boolean => facts("Elected").some((each) => each.node === node)
+
+/** Whether a node has an entry of one of these kinds at the present instant. */
+const hasJust =
+  (...kinds: readonly Kind[]) =>
+  ({ all, past }: Frame, node: string): boolean =>
+    kinds.flatMap(all).some((each) => each.node === node && each.at === past.at(-1)?.at)
+
+/** What captions claim, each with a reading of the trace. It gets the groups of the pattern. */
+const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) => boolean])[] = [
+  [/^(\S+) (?:crashes|stops|pauses|is shut down)\b/, hasJust(Kind.crash, Kind.stopped, Kind.pause)],
+  [/^(\S+) (?:restarts|runs again)\./, hasJust(Kind.boot, Kind.resume)],
+  [/(\S+) (?:is|are) still (?:down|paused)/, ({ isUp }, node) => !isUp(node)],
+  [/^(\S+) becomes (?:primary|the leader)/, isElected],
+  [
+    // A shard that the cluster's board calls spare has no leader there.
+    /^(\S+) in \S+ now leads/,
+    (frame, node) => isElected(frame, node) && !new RegExp(`^${node} spare`, "m").test(frame.text()),
+  ],
+  [
+    /^(\S+) starts an election for epoch (\d+)/,
+    ({ all }, node, epoch) =>
+      all(Kind.send).some(
+        (each) => each.node === node && each.value?._tag === "RequestVote" && each.value.epoch === Number(epoch),
+      ),
+  ],
+  [
+    /(\S+) marks (\S+) as (down|healthy)/,
+    ({ facts }, node, region, status) =>
+      (facts("StatusChanged").findLast((each) => each.node === node && each.value.region === region)?.value.status ===
+        "down") ===
+      (status === "down"),
+  ],
+  [/(\d+) acknowledged writes? lost/, ({ term }, count) => term(/lost/) >= Number(count)],
+  [
+    /^The confirmed order (\S+) is lost/,
+    ({ term, succeeded }, id) => term(/lost/) > 0 && succeeded("order").includes(id),
+  ],
+  [/^Message .* is lost with/, ({ term }) => term(/lost/) > 0],
+  [
+    /is delivered again, to (\w+)/,
+    ({ facts }, node) => facts("AttemptStarted").findLast((each) => each.node === node)?.value.attempt > 1,
+  ],
+  [/becomes a dead letter/, ({ facts }) => facts("StateChanged").some(({ value }) => value.to === "dead")],
+  [/^(\S+) falls (\d+) events behind/, ({ text }, view) => text(view).includes("behind")],
+  [/^(\S+) has caught up/, ({ text }, view) => !/\d behind/.test(text(view))],
+]
+
+const wordsOf = (text: string): readonly string[] => text.match(/[a-z][a-z\d]*(?:-[a-z\d]+)*/gi) ?? []
+
+/** `frame` gives that of `board`, after all entries at the time of the caption. */
+export const expectTrueCaption = (text: string, frame: () => Frame, boards: Boards, board: PartBoard): void => {
+  for (const [pattern, isTrue] of claims) {
+    const [found, ...groups] = pattern.exec(text) ?? []
+    if (found !== undefined) expect(isTrue(frame(), ...groups), `“${text}” is true`).toBe(true)
+  }
+  // Regions and clients are exempt, because the caption of a fault must name its target even if the board does not draw that.
+  const named = wordsOf(text).filter((word) => boards.parts[0]?.cluster.members.get(word)?.client === false)
+  if (named.length === 0) return
+  const { marks, targets } = layOut(boards, ...sizes[0], { zoom: board.title ? board : undefined, hasCaptions: false })
+  const shown = new Set([
+    ...marks.flatMap((mark) => (mark.kind === "text" ? wordsOf(mark.text) : [])),
+    ...targets.map(({ node }) => node),
+  ])
+  // The box of a group shows the faults of all its nodes.
+  const groups = board.board.columns.flatMap(({ boxes = [] }) => boxes.map(({ nodes = [] }) => nodes))
+  const isShown = (name: string) =>
+    shown.has(name) || groups.some((all) => all.includes(name) && shown.has(all[0] ?? ""))
+  expect(
+    named.filter((name) => !isShown(name)),
+    `what “${text}” names`,
+  ).toEqual([])
+}

@@ -1,0 +1,72 @@
+/**
+ * A small UI for tests that need a real process. It shows its size, the keys pressed and a frame count, and certain keys make it fail
+ * in different ways.
+ */
+import * as Effect from "effect/Effect"
+import { ownProcess } from "../../../src/cli/process/ownership.ts"
+import type { Size } from "../../../src/ui/terminal/canvas.ts"
+
+// As in the command, this passes uncaught errors on to the UI.
+ownProcess({ isWorker: false })
+
+// Node cannot run TSX sources, so import the build output.
+const built = (path: string) => import(new URL(`../../../dist/${path}.js`, import.meta.url).href)
+await Effect.runPromise((await built("cli/load-ui")).loadUi)
+const { createElement } = await import("react")
+const { runApp }: typeof import("../../../src/ui/app.tsx") = await built("ui/app")
+const [{ Store }, { Panel }, { Lines }] = await Promise.all(
+  ["store", "components/panel", "components/text"].map((path) => built(`ui/${path}`)),
+)
+
+const [moving = "moving"] = process.argv.slice(2)
+const pressed: string[] = []
+let frames = 0
+let moves = moving === "moving"
+let breaks: "paint" | "frame" | undefined
+
+const broken = (where: string): Error => new Error(`broken in ${where}`)
+
+const Screen = ({ width, height }: Size) => {
+  if (breaks === "paint") throw broken("paint")
+  const lines = [
+    { text: `${width}x${height}`, look: "dim" },
+    { text: `keys ${pressed.join(" ")}.`, look: "accent" },
+    { text: "✔ holds ✗ violated … unknown", look: "bad" },
+    { text: `frame ${frames}`, look: "ok" },
+  ]
+  return createElement(Panel, { title: "fixture", width, height }, createElement(Lines, { lines }))
+}
+
+const press = (name: string): void => {
+  pressed.push(name)
+  if (name === "space") moves = !moves
+  if (name === "K") throw broken("key")
+  if (name === "P") breaks = "paint"
+  if (name === "F") breaks = "frame"
+  if (name === "T")
+    setTimeout(() => {
+      throw broken("a timer")
+    }, 5)
+  if (name === "R") void Promise.reject(broken("an invariant"))
+  if (name === "C") console.log("printed %d\nto the console", pressed.length)
+  if (name === "W") for (let line = 0; line < 300; line++) console.error(`line ${line}`)
+}
+
+const store = new Store({
+  press,
+  scene: () => undefined,
+  get hasQuit() {
+    return pressed.includes("q")
+  },
+  frame: () => {
+    if (breaks === "frame") throw broken("frame")
+    if (moves) frames++
+    return moves
+  },
+})
+const { stdin, stdout, env } = process
+const ended = await runApp({ stdin, stdout, process, ascii: env.ASCII !== undefined }, store, Screen)
+for (const line of ended.printed) console.log(line)
+console.log(`ended by ${ended.by}`, ended.by === "signal" ? ended.signal : "", ended.by === "error" ? ended.error : "")
+const codes = { quit: 0, error: 4, signal: 0, SIGINT: 130, SIGTERM: 143, SIGHUP: 129 }
+process.exit(codes[ended.by === "signal" ? ended.signal : ended.by])

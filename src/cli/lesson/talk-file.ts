@@ -1,0 +1,142 @@
+/**
+ * The parser of talk files. Each line is one slide, called a beat: a title, a section, a lesson step, a run or a search. The text
+ * after a space and `#` is a speaker note.
+ */
+import * as Result from "effect/Result"
+import { type Lesson, type LessonStep, lessonSteps } from "#lessons"
+import { shrinkFound, sweep, toShrink } from "#search"
+import { applyDesign, quote, type Scenario, withFaults } from "#simulator/run"
+import type { Playback, TalkStep } from "#ui"
+import { find, parseDesign } from "../usage.ts"
+import { findLesson } from "./answers.ts"
+
+/** The built-in 10-minute talk. It shows the cluster, one failure and its fix in each of its 5 systems, and a search. */
+export const tenMinutes = `
+title Snowglobe | How 5 distributed systems fail, and what fixes them # Every slide is a live, deterministic simulation.
+
+section Cluster | What happens when a region fails?      # An order passes through 5 systems, in 3 regions.
+run cluster/region-lost      # Each row is a region, and each column is one of the next 5 sections.
+
+section Replication | Is an acknowledged write safe?     # A primary copies its log to 2 replicas.
+async-replication predict    # Let the audience vote, and press the most popular answer.
+async-replication watch      # The writes survive the crash on n1's disk, but not the failover.
+async-replication verify     # Ask which of these fixes they would have built.
+async-replication summary    # Ask how many disks have their last order.
+
+section Consistent hashing | How much data moves when you add a server? # One machine no longer holds all keys.
+consistent-hashing predict   # Let the audience point at a place on the ring for s4.
+consistent-hashing watch     # One arc is split, and the other 2 shards do nothing.
+consistent-hashing summary   # Without a ring, most keys move. In a cache, each is a miss.
+
+section Queues | Does each job run exactly once?         # A broker hands jobs to workers.
+duplicate-delivery predict   # Ask who has been promised exactly-once delivery.
+duplicate-delivery watch     # The broker cannot distinguish a lost ack from a lost job.
+duplicate-delivery summary   # Delivery still repeats. Only the effect happens once.
+
+section CQRS | Does a view agree with its event log?     # Commands append events, and queries read views.
+projections predict          # This is the queue's problem again, but in a read model.
+projections watch            # Each duplicate raises the count, and nothing corrects it.
+projections summary          # The checkpoint and the view change in one write.
+
+section GeoDNS | How long does failover to another region take? # DNS sends each user to the nearest region.
+dns-failover predict         # DNS failover is often described as instant.
+dns-failover watch           # First the probes must fail, and then the caches must expire.
+dns-failover summary         # The outage is the detection time plus the rest of the TTL.
+
+section Testing | Can a test find such a failure by itself? # So far, a person has chosen every fault.
+shake replication/lost-write --design promote=fenced # Random runs find a lost write, and shrinking keeps only its cause.
+
+title Your turn | Break these systems yourself: npx snowglobe lesson # Each failure in this talk is also a lesson.
+`
+
+const stepOf = (word: string): LessonStep | undefined =>
+  lessonSteps.find((step) => step === word || step.split(" ")[0] === word)
+
+/** The values of all occurrences of a flag. */
+const flagValues = (words: readonly string[], flag: string): readonly string[] =>
+  words.flatMap((word, nth) => (word === flag ? [words[nth + 1] ?? ""] : []))
+
+const parseRun = (scenarios: readonly Scenario[], [name = "", ...words]: readonly string[]) =>
+  Result.gen(function* () {
+    const scenario = yield* find("scenario", name, scenarios)
+    const stray = words.find((word, nth) => nth % 2 === 0 && word !== "--faults" && word !== "--design")
+    if (stray !== undefined) return yield* Result.fail(`${quote(stray)} must be --faults or --design`)
+    const design = yield* parseDesign(flagValues(words, "--design"))
+    const applied = applyDesign(scenario, scenario.script(1), design)
+    if (applied._tag !== "ok") return yield* Result.fail(applied.line)
+    let { input } = applied
+    for (const faults of flagValues(words, "--faults")) input = yield* withFaults(scenario, input, faults)
+    return { _tag: "run", scenario, input } as const
+  })
+
+const maxRuns = 1000
+
+/** Feeds a playback from a search in this process. It yields after each run, so that a slide stays responsive. */
+export function* searchInSteps(playback: Playback, runs = maxRuns): Generator<void, void> {
+  const { scenario, seed, design } = playback.search
+  for (let nth = 0; nth < runs; nth++) {
+    const [found] = toShrink(
+      sweep(scenario, { seed, design, onChecked: (run) => playback.addRun(run) }, nth, nth + 1).findings,
+    )
+    yield
+    if (playback.marks.at(-1) === "error") return playback.end("error", `Run ${nth + 1} has ended in an error.`)
+    if (found === undefined) continue
+    shrinkFound(scenario, { seed, design }, found, { onStep: (step) => playback.addStep(step) })
+    return playback.end("violated")
+  }
+  const isComplete = Object.values(playback.exercised).every((count) => count > 0)
+  playback.end(isComplete ? "holds" : "unknown", `None of ${runs} runs has violated an invariant.`)
+}
+
+/** Parses `TEXT` or `TEXT | SUBTITLE`. */
+const parseHeading = (_tag: "title" | "section", text: string) => {
+  const [title = "", ...rest] = text.split("|")
+  return title.trim() === ""
+    ? Result.fail(`the ${_tag} has no text; write, for example, \`${_tag} Queues | Does each job run once?\``)
+    : Result.succeed({ _tag, title: title.trim(), subtitle: rest.join("|").trim() })
+}
+
+/** A `#` inside a word is not a note: it occurs in the target of a fault, such as `n1->n2#w1`, and in titles. */
+const noteMark = /\s#/
+
+const parseBeat = (lessons: readonly Lesson[], scenarios: readonly Scenario[], written: string) =>
+  Result.gen(function* () {
+    const [line = "", ...notes] = written.split(noteMark).map((part) => part.trim())
+    const [first = "", ...words] = line.split(/\s+/)
+    if (first === "run") return { line, note: notes.join(" #"), ...(yield* parseRun(scenarios, words)) }
+    if (first === "shake") {
+      if (words.includes("--faults")) return yield* Result.fail("shake chooses its own faults; remove --faults")
+      return {
+        line,
+        note: notes.join(" #"),
+        ...(yield* parseRun(scenarios, words)),
+        _tag: "search",
+        search: searchInSteps,
+      } as const
+    }
+    if (first === "title" || first === "section")
+      return { line, note: notes.join(" #"), ...(yield* parseHeading(first, words.join(" "))) }
+    const lesson = yield* findLesson(lessons, first)
+    const step = stepOf(words.join(" "))
+    if (step === undefined)
+      return yield* Result.fail(`${quote(words.join(" "))} is not a lesson step; choose from ${lessonSteps.join(", ")}`)
+    const note = notes.join(" #") || (lesson.notes?.[lessonSteps.indexOf(step)] ?? "")
+    return { _tag: "step", line, note, lesson, number: lessons.indexOf(lesson) + 1, step } as const
+  })
+
+/** Parses a talk. An error message starts with the line number. */
+export const parseTalk = (
+  text: string,
+  lessons: readonly Lesson[],
+  scenarios: readonly Scenario[],
+): Result.Result<readonly TalkStep[], string> =>
+  Result.gen(function* () {
+    const beats: TalkStep[] = []
+    for (const [nth, written] of text.split("\n").entries()) {
+      if (/^\s*(#|$)/.test(written)) continue
+      beats.push(yield* Result.mapError(parseBeat(lessons, scenarios, written), (why) => `line ${nth + 1}: ${why}`))
+    }
+    return beats.length === 0
+      ? yield* Result.fail("the talk is empty; add a line such as `split-brain predict`")
+      : beats
+  })

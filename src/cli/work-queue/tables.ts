@@ -1,0 +1,214 @@
+/**
+ * The queue's tables: batches, and their tasks with one result each. Effect's `PersistedQueue` delivers a task at least once. The table keeps
+ * the first result, and compares any later result with it.
+ */
+import * as Effect from "effect/Effect"
+import * as PersistedQueue from "effect/persistence/PersistedQueue"
+import * as Schedule from "effect/Schedule"
+import * as Schema from "effect/Schema"
+import { SqlClient } from "effect/sql/SqlClient"
+import { SweepResult } from "#search"
+import { canonicalJson } from "#simulator/run"
+import type { MatrixRow } from "../pool/pool.ts"
+import type { Batch, Task } from "../pool/worker-process.ts"
+
+/**
+ * A batch that is not renewed for this long is abandoned, and its coordinator requeues the tasks when it reconnects. Workers drop the tasks only
+ * after twice this time, so no task is lost.
+ */
+const abandonedAfter = "30 seconds"
+const droppedAfter = "60 seconds"
+/** How long a batch can be resumed. */
+const keptFor = "30 days"
+
+export interface QueuedBatch {
+  readonly id: string
+  /** The code hash that a worker must have. */
+  readonly code: string
+  /** The name of the batch in the workers' logs. */
+  readonly name: string
+  readonly load: readonly string[]
+  readonly setting: RunSettings
+}
+
+export interface RunSettings {
+  readonly batch?: Batch
+  /** How long a run may take before its process is killed, in real milliseconds. */
+  readonly watchdogMillis: number
+}
+
+/** A task with its number in the batch. */
+export interface QueuedTask {
+  readonly nth: number
+  readonly task: Task
+}
+
+export type TaskResult =
+  /** The result of a range of runs or of a matrix row. `isRepeatable` is whether the script gave the same trace after those runs. */
+  { readonly swept: SweepResult; readonly isRepeatable: boolean } | { readonly row: MatrixRow }
+
+export interface CompletedTask extends QueuedTask {
+  readonly answer: TaskResult
+  /** The task's duration on one core, in real milliseconds. */
+  readonly millis: number
+}
+
+const SweptJson = Schema.toCodecJson(SweepResult)
+
+const encodeResult = (answer: TaskResult): string =>
+  canonicalJson("swept" in answer ? { ...answer, swept: Schema.encodeSync(SweptJson)(answer.swept) } : answer)
+
+const decodeResult = (answer: TaskResult): TaskResult =>
+  "swept" in answer ? { ...answer, swept: Schema.decodeSync(SweptJson)(answer.swept) } : answer
+
+export const createTables = Effect.gen(function* () {
+  const sql = yield* SqlClient
+  const statements = Effect.gen(function* () {
+    yield* sql`SELECT pg_advisory_xact_lock(hashtext('snowglobe'))`
+    yield* sql`CREATE TABLE IF NOT EXISTS snowglobe_batch (
+      id text PRIMARY KEY, code text NOT NULL, name text NOT NULL, load json NOT NULL, setting json NOT NULL,
+      awaited timestamptz NOT NULL DEFAULT now(), is_over boolean NOT NULL DEFAULT false, last integer)`
+    yield* sql`CREATE TABLE IF NOT EXISTS snowglobe_task (
+      batch text REFERENCES snowglobe_batch ON DELETE CASCADE, nth integer, task json NOT NULL,
+      answer json, millis integer, differs boolean NOT NULL DEFAULT false, PRIMARY KEY (batch, nth))`
+  })
+  yield* sql.withTransaction(statements)
+})
+
+/** Each code hash has its own queue, so workers never see tasks for different code. */
+export const queueOf = (code: string) =>
+  PersistedQueue.make({
+    name: code,
+    schema: Schema.Struct({ batch: Schema.String, nth: Schema.Int }),
+    // Retry almost without limit, because losing a machine counts as a failed attempt even if the task did not cause it.
+    maxAttempts: 1_000_000,
+    retrySchedule: Schedule.spaced(1000),
+  })
+
+const offer = Effect.fnUntraced(function* ({ id, code }: QueuedBatch, tasks: readonly { readonly nth: number }[]) {
+  const queue = yield* queueOf(code)
+  yield* Effect.forEach(tasks, ({ nth }) => queue.offer({ batch: id, nth }), { discard: true })
+})
+
+/**
+ * Creates or renews a batch, and cancels its tasks after `last`. If the batch was abandoned, workers may have dropped its unfinished
+ * tasks, so they are queued again.
+ */
+export const renewBatch = Effect.fnUntraced(function* (batch: QueuedBatch, last: number | undefined) {
+  const sql = yield* SqlClient
+  const { id, code, name, load, setting } = batch
+  const statements = Effect.gen(function* () {
+    yield* sql`INSERT INTO snowglobe_batch (id, code, name, load, setting)
+      VALUES (${id}, ${code}, ${name}, ${JSON.stringify(load)}::json, ${canonicalJson(setting)}::json) ON CONFLICT DO NOTHING`
+    const [before] = yield* sql<{ readonly wasLeft: boolean }>`
+      SELECT is_over OR awaited < now() - ${abandonedAfter}::interval AS "wasLeft" FROM snowglobe_batch WHERE id = ${id} FOR UPDATE`
+    yield* sql`UPDATE snowglobe_batch SET awaited = now(), is_over = false, last = ${last ?? null} WHERE id = ${id}`
+    if (before?.wasLeft !== true) return
+    yield* offer(
+      batch,
+      yield* sql<QueuedTask>`SELECT nth FROM snowglobe_task WHERE batch = ${id} AND answer IS NULL ORDER BY nth`,
+    )
+  })
+  yield* sql.withTransaction(statements)
+})
+
+/** Marks a batch as over, and deletes batches and queue entries that are older than `keptFor`. */
+export const closeBatch = Effect.fnUntraced(function* (id: string) {
+  const sql = yield* SqlClient
+  yield* sql`UPDATE snowglobe_batch SET is_over = true WHERE id = ${id}`
+  yield* sql`DELETE FROM snowglobe_batch WHERE awaited < now() - ${keptFor}::interval`
+  yield* sql`DELETE FROM snowglobe_queue WHERE updated_at < now() - ${keptFor}::interval`
+})
+
+/** The tasks of a batch with a number greater than `nth`. */
+export const tasksAfter = Effect.fnUntraced(function* (id: string, nth: number) {
+  const sql = yield* SqlClient
+  return yield* sql<QueuedTask>`SELECT nth, task FROM snowglobe_task WHERE batch = ${id} AND nth > ${nth} ORDER BY nth`
+})
+
+/** Queues tasks and returns them. If another coordinator has added tasks after `known`, it returns those instead. */
+export const enqueueTasks = Effect.fnUntraced(function* (
+  batch: QueuedBatch,
+  known: number,
+  tasks: readonly QueuedTask[],
+) {
+  const sql = yield* SqlClient
+  const statements = Effect.gen(function* () {
+    yield* sql`SELECT id FROM snowglobe_batch WHERE id = ${batch.id} FOR UPDATE`
+    const others = yield* tasksAfter(batch.id, known)
+    if (others.length > 0) return others
+    yield* sql`INSERT INTO snowglobe_task (batch, nth, task) SELECT ${batch.id}, nth, task::json
+      FROM unnest(${tasks.map(({ nth }) => nth)}::integer[], ${tasks.map(({ task }) => canonicalJson(task))}::text[]) AS asked (nth, task)`
+    yield* offer(batch, tasks)
+    return tasks
+  })
+  return yield* sql.withTransaction(statements)
+})
+
+/** Returns up to `limit` of the `open` tasks that have a result. */
+export const completedTasks = Effect.fnUntraced(function* (id: string, open: readonly number[], limit: number) {
+  const sql = yield* SqlClient
+  const rows = yield* sql<CompletedTask>`SELECT nth, task, answer, millis FROM snowglobe_task
+    WHERE batch = ${id} AND nth = ANY(${open}::integer[]) AND answer IS NOT NULL ORDER BY nth LIMIT ${limit}`
+  return rows.map((row): CompletedTask => ({ ...row, answer: decodeResult(row.answer) }))
+})
+
+/** Whether two machines have returned different results for the same task. */
+export const hasDifferences = Effect.fnUntraced(function* (id: string) {
+  const sql = yield* SqlClient
+  return (yield* sql`SELECT nth FROM snowglobe_task WHERE batch = ${id} AND differs LIMIT 1`).length > 0
+})
+
+/** Looks up a delivered task. Returns undefined if its result is no longer needed. */
+export const pendingTask = Effect.fnUntraced(function* (id: string, nth: number) {
+  const sql = yield* SqlClient
+  const [row] = yield* sql<QueuedTask & { readonly name: string; readonly setting: RunSettings }>`
+    SELECT nth, task, name, setting FROM snowglobe_task JOIN snowglobe_batch ON id = batch
+    WHERE batch = ${id} AND nth = ${nth} AND answer IS NULL
+      AND NOT is_over AND awaited > now() - ${droppedAfter}::interval AND (last IS NULL OR nth <= last)`
+  return row
+})
+
+/** Saves the first result of a task. Returns false if a later result differs, which means that the runs are not deterministic. */
+export const saveResult = Effect.fnUntraced(function* (id: string, nth: number, answer: TaskResult, millis: number) {
+  const sql = yield* SqlClient
+  const json = encodeResult(answer)
+  const kept = yield* sql`UPDATE snowglobe_task SET answer = ${json}::json, millis = ${Math.ceil(millis)}
+    WHERE batch = ${id} AND nth = ${nth} AND answer IS NULL RETURNING nth`
+  if (kept.length > 0) return true
+  const [first] = yield* sql<CompletedTask>`SELECT answer FROM snowglobe_task WHERE batch = ${id} AND nth = ${nth}`
+  const isSame = first === undefined || canonicalJson(first.answer) === json
+  if (!isSame) yield* sql`UPDATE snowglobe_task SET differs = true WHERE batch = ${id} AND nth = ${nth}`
+  return isSame
+})
+
+/** A worker describes itself in its connection's name, so `pg_stat_activity` is the list of workers. */
+export const workerName = (code: string, cores: number, who: string): string =>
+  `snowglobe ${code} ${cores} ${who}`.slice(0, 63)
+
+export interface WorkerCount {
+  readonly workers: number
+  readonly cores: number
+  /** The number of workers with different code or `--load` files. */
+  readonly others: number
+}
+
+export const countWorkers = Effect.fnUntraced(function* (code: string) {
+  const sql = yield* SqlClient
+  const rows = yield* sql<{ readonly name: string }>`
+    SELECT DISTINCT application_name AS name FROM pg_stat_activity WHERE application_name LIKE 'snowglobe % % %'`
+  const crew = rows.map(({ name }) => name.split(" "))
+  const same = crew.filter(([, each]) => each === code)
+  return {
+    workers: same.length,
+    cores: same.reduce((sum, [, , cores]) => sum + Number(cores), 0),
+    others: crew.length - same.length,
+  }
+})
+
+/** The active batches that need a different code hash. */
+export const incompatibleBatches = Effect.fnUntraced(function* (code: string) {
+  const sql = yield* SqlClient
+  return yield* sql<Pick<QueuedBatch, "id" | "name" | "load">>`SELECT id, name, load FROM snowglobe_batch
+    WHERE code <> ${code} AND NOT is_over AND awaited > now() - ${abandonedAfter}::interval`
+})

@@ -1,0 +1,34 @@
+/** Chooses the command that shows what a design does. */
+import { type Design, declarationOf, type System, violatedBy } from "#simulator/kit"
+import type { Scenario } from "#simulator/run"
+
+/** A command line, and the scenario that it runs if that was written for the design. */
+export interface Example {
+  readonly command: string
+  readonly scenario?: Scenario
+}
+
+/**
+ * A command that demonstrates a design value. For a flawed design it ends in a violation, and is a scripted scenario if possible,
+ * otherwise a random search or a stored counterexample. For a correct design it runs `SYSTEM/storm`.
+ */
+export const exampleOf = (scenarios: readonly Scenario[], system: System, design: Design): Example => {
+  const declared = declarationOf(system, design)
+  const pairs = Object.entries(design)
+  const own = scenarios.filter(({ parts }) => parts[""]?.system === system)
+  const otherChoices = ({ parts }: Scenario) => Object.keys(parts[""]?.design ?? {}).length
+  const [scenario] = own
+    .filter(({ parts }) => pairs.every(([choice, value]) => parts[""]?.design[choice] === value))
+    .filter(({ expects, about }) =>
+      expects === "holds"
+        ? violatedBy(declared).length === 0
+        : about.some((name) => violatedBy(declared).includes(name)),
+    )
+    .toSorted((a, b) => otherChoices(a) - otherChoices(b))
+  if (scenario) return { command: `npx snowglobe ${scenario.needsFault ? "shake" : "run"} ${scenario.name}`, scenario }
+  const [token] = Object.values(declared.canBreak)
+  if (declared.breaks.length === 0 && token !== undefined) return { command: `npx snowglobe replay ${token}` }
+  const storm = own.find(({ name }) => name.endsWith("/storm")) ?? own[0]
+  const flags = pairs.map(([choice, value]) => ` --design ${choice}=${value}`).join("")
+  return { command: `npx snowglobe shake ${storm?.name ?? `${system.name}/storm`}${flags}` }
+}

@@ -1,0 +1,75 @@
+/** The last step of every generated input, which adapts it to the scenario's fault limits, and to how its programs start and use files. */
+
+import { hashText, randomBits } from "#simulator/kernel"
+import {
+  addFaults,
+  defaultStormOptions,
+  type Input,
+  limitFault,
+  noLimits,
+  postponeInput,
+  readyAt,
+  resolveParts,
+  rolesWithoutFiles,
+  type Scenario,
+  stretchFaultPhase,
+  targetsOf,
+  whenReady,
+} from "#simulator/run"
+import { type Fault, faultShape } from "#simulator/world"
+
+/** Drops the operations and faults that exceed the scenario's `storm.operations` and `storm.faults`. */
+export const withinCounts = ({ storm = defaultStormOptions }: Scenario, input: Input): Input => ({
+  ...input,
+  operations: input.operations.slice(0, storm.operations),
+  faults: input.faults.slice(0, storm.faults),
+})
+
+/** Applies the fault limits. The recovery phase is postponed until the longest fault has ended. */
+const withinLimits = (scenario: Scenario, drawn: Input): Input => {
+  const { faultLimits: limits = noLimits } = scenario
+  const input = stretchFaultPhase(limits, withinCounts(scenario, drawn))
+  const faults = input.faults.flatMap((fault) => limitFault(limits, fault, input.calmAt) ?? [])
+  const mayCrash = !limits.excluded.includes("crash") && scenario.storm?.faults !== 0
+  if (limits.duration === undefined && mayCrash) return { ...input, faults }
+  // A node outside the core would crash for good.
+  const whole = { ...input, core: targetsOf(scenario, input).nodes }
+  return limits.duration === undefined ? { ...whole, faults } : addFaults({ ...whole, faults: [] }, faults)
+}
+
+/** Drops the disk faults of programs without files, unless the user has asked for them by name. */
+const withoutIdleDisks = (scenario: Scenario, input: Input): Input => {
+  const isOnDisk = ({ kind }: Fault) => faultShape(kind).family === "disk"
+  if (scenario.faultLimits?.isExplicit || !input.faults.some(isOnDisk)) return input
+  const roles = rolesWithoutFiles(scenario, input)
+  const idle = resolveParts(scenario, input).flatMap(({ nodes }) =>
+    nodes.flatMap(({ id, role }) => (roles.includes(role) ? id : [])),
+  )
+  return { ...input, faults: input.faults.filter((fault) => !(isOnDisk(fault) && idle.includes(fault.target))) }
+}
+
+/** 1 in this many runs has faults while the nodes start, and up to this many of its generated faults are moved there. */
+const [startupPeriod, maxStartupFaults] = [5, 2]
+
+/** Prepares a generated input for its run. Its calls begin when the nodes are ready, and its faults at `faultsFrom` microseconds. */
+export const prepareInput = (
+  scenario: Scenario,
+  drawn: Input,
+): { readonly input: Input; readonly faultsFrom: number } => {
+  const limited = withinLimits(scenario, drawn)
+  const start = readyAt(scenario, limited)
+  const input = postponeInput(withoutIdleDisks(scenario, limited), start)
+  if (start === 0 || (randomBits(input.seed, hashText("startup"), 0) >>> 0) % startupPeriod !== 0)
+    return { input, faultsFrom: start }
+  const early = (fault: Fault) => ({ ...fault, at: Math.floor(((fault.at - start) * start) / limited.calmAt) })
+  return {
+    input: { ...input, faults: input.faults.map((fault, nth) => (nth < maxStartupFaults ? early(fault) : fault)) },
+    faultsFrom: 0,
+  }
+}
+
+/** Prepares the scenario's script for a search. It loses its excluded faults, and the others keep their times. */
+export const prepareScript = (scenario: Scenario, script: Input): Input => {
+  const faults = script.faults.filter(({ kind }) => scenario.faultLimits?.excluded.includes(kind) !== true)
+  return whenReady(scenario, { ...script, faults })
+}

@@ -1,0 +1,126 @@
+/**
+ * The runs of a batch. A run's input depends only on the batch's options and the run's number, so any process can
+ * execute any run, in any order.
+ */
+import * as Schema from "effect/Schema"
+import type { Design } from "#simulator/kit"
+import { DefinitionError } from "#simulator/kit"
+import {
+  applyDesign,
+  Input,
+  nameOfFault,
+  normaliseInput,
+  type RunOptions,
+  type RunResult,
+  resizeInput,
+  run,
+  type Scenario,
+} from "#simulator/run"
+import { prepareScript } from "./adapt-input.ts"
+import { scheduleOf } from "./schedule.ts"
+import { type ExhaustiveKind, exhaustiveFaults, exhaustiveKinds } from "./strategies/exhaustive.ts"
+import { type BatchRun, targetedRun } from "./strategies/targeted.ts"
+
+export const BatchOptions = Schema.Struct({
+  seed: Schema.Int,
+  design: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
+  /** Checks only this invariant, given as `part.name`. */
+  invariant: Schema.optionalKey(Schema.String),
+  /** Inputs of earlier failures, which run first. They have negative numbers, and the last one is run -1. */
+  corpus: Schema.optionalKey(Schema.Array(Input)),
+  /**
+   * Searches exhaustively: injects each possible single fault of this kind into the script, instead of random faults.
+   */
+  every: Schema.optionalKey(Schema.Literals(exhaustiveKinds)),
+  /** Limits `every` to faults right after a step whose description contains this text. */
+  after: Schema.optionalKey(Schema.String),
+})
+export type BatchOptions = typeof BatchOptions.Type
+
+/** Applies a batch's design to an input, and normalises the input. */
+export const withBatchDesign = (scenario: Scenario, drawn: Input, design: Design): Input => {
+  const applied = applyDesign(scenario, drawn, design)
+  if (applied._tag === "bad") throw new DefinitionError(`${scenario.name}: ${applied.line}`)
+  return normaliseInput(scenario, applied.input)
+}
+
+/** The scenario's script under the batch's design, without its faults. */
+const faultFreeScript = (scenario: Scenario, { seed, design = {} }: BatchOptions): Input => ({
+  ...prepareScript(scenario, withBatchDesign(scenario, scenario.script(seed), design)),
+  faults: [],
+})
+
+const planned = new WeakMap<Scenario, { readonly name: string; readonly faults: ReturnType<typeof exhaustiveFaults> }>()
+
+/** The faults of an exhaustive search, cached in each process. */
+const plannedFaults = (
+  scenario: Scenario,
+  options: BatchOptions,
+  kind: ExhaustiveKind,
+): ReturnType<typeof exhaustiveFaults> => {
+  const name = JSON.stringify([kind, options.seed, options.design, options.after])
+  const known = planned.get(scenario)
+  if (known?.name === name) return known.faults
+  const faults = exhaustiveFaults(scenario, faultFreeScript(scenario, options), kind, options.after)
+  planned.set(scenario, { name, faults })
+  return faults
+}
+
+/** The number of runs of an exhaustive batch; undefined for a random batch. */
+export const sizeOfBatch = (scenario: Scenario, options: BatchOptions): number | undefined =>
+  options.every && plannedFaults(scenario, options, options.every).length + 1
+
+/**
+ * Run `nth` of a batch. Negative runs come from the corpus, and run 0 is the script (without its faults in an
+ * exhaustive search). The later runs follow the schedule.
+ */
+export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: number, mayRun = true): BatchRun => {
+  const { seed, design = {}, corpus = [], every } = options
+  const under = (drawn: Input) => withBatchDesign(scenario, drawn, design)
+  if (every !== undefined) {
+    const faults = (nth === 0 ? undefined : plannedFaults(scenario, options, every)[nth - 1]?.()) ?? []
+    const how = nth === 0 ? "the scenario without its scripted faults" : `every single ${nameOfFault(every)} in turn`
+    return { input: { ...faultFreeScript(scenario, options), faults }, how }
+  }
+  if (nth < 0) {
+    const saved = resizeInput(scenario, corpus[corpus.length + nth] as Input)
+    return { input: under({ ...saved, design: {} }), how: "a saved input from the corpus" }
+  }
+  if (nth === 0)
+    return {
+      input: prepareScript(scenario, under(scenario.script(seed))),
+      how: "the scenario's scripted faults",
+    }
+  const cycle = scheduleOf(scenario)
+  return targetedRun(scenario, under, seed, nth, cycle[(nth - 1) % cycle.length] ?? "random", mayRun)
+}
+
+/** The options for the runs of a batch, whose traces are not needed. */
+export const unrecorded = {
+  keep: "nothing",
+  digest: false,
+  metrics: false,
+  toleratedOnly: true,
+} as const satisfies RunOptions
+
+/**
+ * Executes a run of a batch. If choosing its faults already executed part of the run, it continues from there, which
+ * halves the cost. A failing run is repeated from the start, so that every failure is reproducible from its input.
+ */
+export const executeBatchRun = (
+  scenario: Scenario,
+  { input, begun }: Pick<BatchRun, "input" | "begun">,
+  options: Pick<RunOptions, "stopAtViolation" | "only"> = {},
+): RunResult => {
+  const result = options.only === undefined ? begun?.runToEnd() : undefined
+  begun?.stop()
+  const passed = (result?.outcome === "done" || result?.outcome === "horizon") && result.verdict !== "violated"
+  return passed ? result : run(scenario, input, { ...unrecorded, ...options })
+}
+
+/**
+ * The input of a run of a batch. Some strategies choose faults while they execute the run. Set `mayRun` to false for a run that hangs
+ * before its first such fault.
+ */
+export const inputOfBatch = (scenario: Scenario, options: BatchOptions, nth: number, mayRun = true): Input =>
+  runOfBatch(scenario, options, nth, mayRun).input

@@ -1,0 +1,61 @@
+/**
+ * The corpus: a folder of past counterexamples, as JSON files. They run before new inputs, so a regression is found at
+ * once.
+ */
+
+import { mkdirSync, readdirSync } from "node:fs"
+import { join } from "node:path"
+import * as Result from "effect/Result"
+import { formatFileError, type Input, quote, readSaved, type Scenario, saveInput, validateInput } from "#simulator/run"
+
+/** A corpus file is named after the scenario, the violated invariant and the digest. */
+const nameOf = (input: Input, invariant: string, digest: string): string =>
+  `${input.scenario.replaceAll("/", "-")}.${invariant}.${digest.slice(0, 8)}.json`
+
+export interface CorpusEntry {
+  readonly path: string
+  /** The input without its design overrides, so that it can run under any design. */
+  readonly input: Input
+  /** Why the input is no longer valid, if the system has changed. */
+  readonly wrong: string | undefined
+}
+
+/**
+ * Reads a scenario's inputs from a corpus, sorted by file name. A missing folder is an empty corpus. Fails with a
+ * one-line error.
+ */
+export const readCorpus = (folder: string, scenario: Scenario): Result.Result<readonly CorpusEntry[], string> => {
+  let names: readonly string[]
+  try {
+    names = readdirSync(folder)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return Result.succeed([])
+    return Result.fail(`cannot read the corpus ${quote(folder)}: ${formatFileError(error)}`)
+  }
+  const all: CorpusEntry[] = []
+  for (const name of [...names].filter((each) => each.endsWith(".json")).sort()) {
+    const path = join(folder, name)
+    const read = readSaved(path)
+    if (Result.isFailure(read)) return Result.fail(read.failure)
+    if (read.success.input.scenario !== scenario.name) continue
+    const input = { ...read.success.input, design: {} }
+    all.push({ path, input, wrong: validateInput(scenario, input) })
+  }
+  return Result.succeed(all)
+}
+
+/** Saves a counterexample to a corpus, and returns the file's path. Fails with a one-line error. */
+export const saveToCorpus = (
+  folder: string,
+  input: Input,
+  invariant: string,
+  digest: string,
+): Result.Result<string, string> => {
+  try {
+    mkdirSync(folder, { recursive: true })
+  } catch (error) {
+    return Result.fail(`cannot write the corpus ${quote(folder)}: ${formatFileError(error)}`)
+  }
+  const path = join(folder, nameOf(input, invariant, digest))
+  return Result.map(saveInput(path, input, digest, invariant), () => path)
+}

@@ -1,0 +1,61 @@
+/** Many runs: random and targeted search for a violation, shrinking, and the matrix of designs and invariants. */
+
+export { prepareScript } from "./adapt-input.ts"
+export {
+  BatchOptions,
+  executeBatchRun,
+  inputOfBatch,
+  runOfBatch,
+  sizeOfBatch,
+  withBatchDesign,
+} from "./batch.ts"
+export { readCorpus, saveToCorpus } from "./corpus.ts"
+export {
+  checkMatrixRow,
+  defaultMatrixRuns,
+  type MatrixCell,
+  type MatrixRow,
+  type MatrixRowResult,
+  matrixRowOf,
+  matrixRowsOf,
+  replayCounterexample,
+  scriptsOfMatrixRow,
+} from "./matrix.ts"
+export {
+  determinismCheck,
+  filesToLoad,
+  filesToReplay,
+  formatLeakedState,
+  formatLikelyCause,
+  formatModuleState,
+  formatNondeterminism,
+  portableCommand,
+} from "./module-state.ts"
+export { lostRun, SweepAggregator, type SweepChunk } from "./partial-result.ts"
+export { inputOfRun } from "./random-input.ts"
+export {
+  addTallies,
+  type CheckedRun,
+  checkOneRun,
+  distinct,
+  emptyTally,
+  minExercisedRuns,
+  obstaclesIn,
+  rarelyChecked,
+  requiredIn,
+  type SweepFinding,
+  SweepResult,
+  SweepTally,
+  sweep,
+  toShrink,
+  type ViolationFinding,
+  warningsOf,
+  whyInconclusive,
+  whyUndecided,
+} from "./run-range.ts"
+export { type ShakeOptions, type ShakeResult, shake, shrinkFound, toShakeResult, type ViolationFound } from "./shake.ts"
+export { removalCandidates } from "./shrink/delta-debugging.ts"
+export type { CandidateOutcome, SharedOutcomes, ShrinkStep } from "./shrink/reduction.ts"
+export { type Counterexample, shrink } from "./shrink/shrink.ts"
+export { claimOf, coveredBy, type ExhaustiveKind, exhaustiveKinds } from "./strategies/exhaustive.ts"
+export { type BatchRun, targetedRun } from "./strategies/targeted.ts"

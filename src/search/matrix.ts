@@ -1,0 +1,246 @@
+/**
+ * The matrix: checks every design against every invariant, and compares the result with what the design declares. A row
+ * is the correct default, one changed choice, or a pair of choices that fails only in combination.
+ */
+
+import { isDeepStrictEqual } from "node:util"
+import * as Result from "effect/Result"
+import type { Verdict } from "#simulator/consistency"
+import { inBatch, withStackTraces } from "#simulator/kernel"
+import { type Design, declarationOf, isCorrect, type System } from "#simulator/kit"
+import {
+  decodeToken,
+  endedInError,
+  firstViolated,
+  type Input,
+  type Scenario,
+  validateDesignAndSize,
+} from "#simulator/run"
+import { executeBatchRun, runOfBatch, withBatchDesign } from "./batch.ts"
+import { minExercisedRuns } from "./run-range.ts"
+import { shrink } from "./shrink/shrink.ts"
+
+// biome-ignore lint/suspicious/noExplicitAny: systems of any vocabulary
+type AnySystem = System<any, any>
+
+/**
+ * What a design declares about an invariant. A search must find a violation that is declared as `violated`. For `can-break`, a stored
+ * token must show one. An `unspecified` invariant does not apply to the design, and is not checked. The other invariants of a flawed
+ * design are `undeclared`: one flaw often violates several invariants under rare faults, so only a correct design claims that any `holds`.
+ */
+type Declared = "holds" | "violated" | "can-break" | "unspecified" | "undeclared"
+
+/** A row of the matrix: a design, and what it declares about each invariant. */
+export interface MatrixRow {
+  /** Overrides of the default design; empty for the default itself. */
+  readonly design: Design
+  readonly declared: Readonly<Record<string, Declared>>
+}
+
+export interface MatrixCell {
+  readonly system: string
+  readonly design: Design
+  readonly invariant: string
+  readonly declared: Declared
+  /** It is never `holds` for an `undeclared` invariant. */
+  readonly observed: Verdict
+  /** The number of runs, up to and including the first violation. */
+  readonly runs: number
+  /** The number of those runs that checked the invariant. */
+  readonly exercised: number
+  readonly agrees: boolean
+  /** An input that violates the invariant, if one is known. */
+  readonly input?: Input
+  /** Why an unspecified invariant does not apply. */
+  readonly reason?: string
+}
+
+/** The cells of a variant. There are none if a run ended in an error. */
+export interface MatrixRowResult {
+  readonly cells: readonly MatrixCell[]
+  readonly defect?: { readonly input: Input; readonly line: string }
+}
+
+/** A design with what it declares about each invariant of its system. */
+export const matrixRowOf = (system: AnySystem, design: Design): MatrixRow => {
+  const declaration = declarationOf(system, design)
+  const { breaks, canBreak, unspecified } = declaration
+  const declared = (name: string): Declared => {
+    if (breaks.includes(name)) return "violated"
+    if (Object.hasOwn(canBreak, name)) return "can-break"
+    if (Object.hasOwn(unspecified, name)) return "unspecified"
+    return isCorrect(declaration) ? "holds" : "undeclared"
+  }
+  return { design, declared: Object.fromEntries(system.invariants.map(({ name }) => [name, declared(name)])) }
+}
+
+/** Every variant of a system, the default first. */
+export const matrixRowsOf = (system: AnySystem): readonly MatrixRow[] =>
+  [
+    {},
+    ...Object.entries(system.designs).flatMap(([choice, { default: defaults, values }]) =>
+      Object.keys(values).flatMap((value) => (value === defaults ? [] : [{ [choice]: value }])),
+    ),
+    ...(system.pairs ?? []).map(({ values }) => values),
+  ].map((design) => matrixRowOf(system, design))
+
+/** The input of a stored counterexample, if it still violates the invariant under faults that the design tolerates. */
+export const replayCounterexample = (storm: Scenario, token: string, invariant: string): Input | undefined => {
+  const input = Result.getOrUndefined(decodeToken(token, [storm]))?.input
+  if (input?.scenario !== storm.name || validateDesignAndSize(storm, input) !== undefined) return undefined
+  const { verdict } = executeBatchRun(storm, { input }, { only: invariant, stopAtViolation: true })
+  return verdict === "violated" ? input : undefined
+}
+
+/** The default number of runs per design. That is about 3 turns through all strategies of the search. */
+export const defaultMatrixRuns = 80
+/**
+ * The search uses up to this many times the runs if a declared violation is missing, or an invariant was rarely
+ * checked.
+ */
+const maxRunsFactor = 15
+
+/** The scripts of the scenarios that use exactly this design, converted to inputs of `SYSTEM/storm`. */
+export const scriptsOfMatrixRow = (
+  scenarios: readonly Scenario[],
+  storm: Scenario,
+  { design }: MatrixRow,
+): readonly Input[] => {
+  const [system] = Object.values(storm.parts).map((part) => part.system)
+  return scenarios.flatMap((scenario) => {
+    const { "": part, ...others } = scenario.parts
+    if (part === undefined || part.system !== system || Object.keys(others).length > 0) return []
+    if (!isDeepStrictEqual({ ...part.design }, { ...design })) return []
+    const script = scenario.script(1)
+    // Set every parameter explicitly, because `SYSTEM/storm` may have other defaults.
+    const defaults = Object.fromEntries(
+      Object.entries(part.system.parameters).map(([name, each]) => [name, each.default]),
+    )
+    return [{ ...script, scenario: storm.name, size: { ...defaults, ...part.parameters, ...script.size } }]
+  })
+}
+
+/** The first run that violated an invariant, and how many runs had checked the invariant by then. */
+interface ViolatingRun {
+  readonly run: number
+  readonly input: Input
+  readonly exercised: number
+}
+
+/**
+ * The shrinking budget for a cell. Its token only has to be short, and the first few candidates achieve most of that.
+ */
+const maxCandidates = 20
+/**
+ * An input with at most this many operations and faults already has a short token, and such inputs are the slowest to
+ * shrink.
+ */
+const fewLines = 20
+
+const isLong = ({ operations, faults }: Input): boolean => operations.length + faults.length > fewLines
+
+export interface VariantOptions {
+  readonly seed: number
+  readonly runs: number
+  /** Scripts for this design, which run first. */
+  readonly known?: readonly Input[]
+  /** Executes all runs, to find out what else a flawed design violates. */
+  readonly keepGoing?: boolean
+  /** Also shrinks long counterexamples of declared violations, because their tokens will be printed. */
+  readonly shrinksLongInputs?: boolean
+  readonly onRun?: (run: number) => void
+}
+
+/**
+ * Checks a design under random faults. It stops once every declared violation was found and the other invariants were checked often
+ * enough. A correct design gets at least `runs` runs.
+ */
+export const checkMatrixRow = (
+  scenario: Scenario,
+  { design, declared }: MatrixRow,
+  { seed, runs, known = [], keepGoing = false, shrinksLongInputs = false, onRun }: VariantOptions,
+): MatrixRowResult => {
+  const part = scenario.parts[""]
+  const system = part?.system.name ?? scenario.name
+  const { canBreak, unspecified } = declarationOf(part?.system ?? { designs: {} }, design)
+  const names = Object.keys(declared)
+  const exercised = new Map<string, number>(names.map((name) => [name, 0]))
+  const violations = new Map<string, ViolatingRun>()
+  const unfinished = new Set<string>()
+  const isFlawed = Object.values(declared).some((each) => each === "violated" || each === "can-break")
+  const minRuns = Object.fromEntries(names.map((name) => [name, minExercisedRuns(scenario, name, runs)]))
+  const isTested = (name: string) => (exercised.get(name) ?? 0) >= (minRuns[name] ?? 0)
+  const needsRuns = (name: string, done: number): boolean => {
+    if (violations.has(name)) return false
+    if (declared[name] === "undeclared") return !isTested(name) && done < runs
+    return declared[name] === "holds" ? !isTested(name) : declared[name] === "violated"
+  }
+  const isSettled = (done: number) =>
+    (done >= runs || (isFlawed && !keepGoing)) && !names.some((name) => needsRuns(name, done))
+  /** Shrinks a cell's counterexample if that is useful. Run 0 is the script, whose token is short already. */
+  const shorter = ({ run, input }: ViolatingRun, invariant: string): Input =>
+    run === 0 || (declared[invariant] === "violated" && !(shrinksLongInputs && isLong(input)))
+      ? input
+      : shrink(scenario, input, invariant, { maxCandidates, onTry: () => onRun?.(run), anyReason: true }).input
+  return inBatch(() => {
+    let done = 0
+    const scripts = isFlawed ? known : []
+    const runOf = (nth: number) => {
+      const script = scripts[nth - 1]
+      if (script !== undefined) return { input: withBatchDesign(scenario, script, design) }
+      return runOfBatch(scenario, { seed, design }, nth === 0 ? 0 : nth - scripts.length)
+    }
+    for (; done < runs * maxRunsFactor && !isSettled(done); done++) {
+      onRun?.(done)
+      const next = runOf(done)
+      const { input } = next
+      const result = executeBatchRun(scenario, next)
+      if (endedInError(result)) {
+        const again = withStackTraces(() => executeBatchRun(scenario, { input }))
+        const line = firstViolated(again)?.violation?.because ?? `${again.outcome}: ${again.defect}`
+        return { cells: [], defect: { input, line } }
+      }
+      for (const { name, verdict, exercised: times, undecided } of result.invariants) {
+        if (undecided !== undefined) unfinished.add(name)
+        if (verdict === "unknown" || violations.has(name)) continue
+        if (times > 0) exercised.set(name, (exercised.get(name) ?? 0) + 1)
+        if (verdict === "violated") violations.set(name, { run: done, input, exercised: exercised.get(name) ?? 0 })
+      }
+    }
+    return {
+      cells: names.map((invariant): MatrixCell => {
+        const expected = declared[invariant] as Declared
+        const cell = { system, design, invariant, declared: expected }
+        if (expected === "unspecified") {
+          const reason = unspecified[invariant]
+          return { ...cell, observed: "unknown", runs: 0, exercised: 0, agrees: true, ...(reason && { reason }) }
+        }
+        if (expected === "can-break") {
+          const input = replayCounterexample(scenario, canBreak[invariant] ?? "", invariant)
+          const found = input !== undefined
+          return {
+            ...cell,
+            observed: found ? "violated" : "unknown",
+            runs: 1,
+            exercised: Number(found),
+            agrees: found,
+            ...(found && { input }),
+          }
+        }
+        const violation = violations.get(invariant)
+        const times = exercised.get(invariant) ?? 0
+        const isPass = expected !== "undeclared" && isTested(invariant) && !unfinished.has(invariant)
+        const observed = violation !== undefined ? "violated" : isPass ? "holds" : "unknown"
+        const input = violation && shorter(violation, invariant)
+        return {
+          ...cell,
+          observed,
+          runs: violation === undefined ? done : violation.run + 1,
+          exercised: violation?.exercised ?? times,
+          agrees: expected === observed || expected === "undeclared",
+          ...(input !== undefined && { input }),
+        }
+      }),
+    }
+  })
+}

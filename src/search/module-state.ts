@@ -1,0 +1,229 @@
+/**
+ * Detects mutable module-level state in a user's system. Such state survives crashes and leaks into the next run.
+ * Comparing runs misses it if each run uses new keys, so this file scans the source for variables that the system's
+ * definition reaches, changes and reads.
+ */
+import { existsSync, readFileSync, realpathSync } from "node:fs"
+import { basename, relative } from "node:path"
+import * as Result from "effect/Result"
+import {
+  type Input,
+  type RunResult,
+  realServersOf,
+  replayCommand,
+  run,
+  type Scenario,
+  scenarioOfSetup,
+  withLoadFlags,
+  withSetup,
+} from "#simulator/run"
+
+export interface ModuleState {
+  readonly name: string
+  readonly file: string
+  readonly line: number
+}
+
+/** Comments, strings and regular expressions, which are blanked before the code is scanned. */
+const nonCode =
+  /\/\/.*|\/\*[\s\S]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\[\s\S]|[^`\\])*`|(?<=[(,=:[!&|?{;]\s*)\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\//g
+
+/** A top-level statement: the text from one unindented line to the next. */
+interface Statement {
+  readonly text: string
+  /** The string literals in it. */
+  readonly quoted: ReadonlySet<string>
+  readonly line: number
+  readonly declares: string | undefined
+}
+
+const statementsOf = (source: string): readonly Statement[] => {
+  const code = source.replace(nonCode, (text) => text.replace(/[^\n]/g, " "))
+  const pieces: Statement[] = []
+  let line = 1
+  let from = 0
+  for (const text of code.split(/^(?=[\w$])/m)) {
+    const [, declares] =
+      /^(?:export\s+)?(?:default\s+)?(?:async\s+)?(?:const|let|var|function\*?|class)\s+([\w$]+)/.exec(text) ?? []
+    const quoted = new Set(
+      source
+        .slice(from, from + text.length)
+        .match(nonCode)
+        ?.map((each) => each.slice(1, -1)),
+    )
+    pieces.push({ text, quoted, line, declares })
+    line += text.split("\n").length - 1
+    from += text.length
+  }
+  return pieces
+}
+
+/** A pattern that matches a name, unless it is a property or the suffix of another name. */
+const named = (name: string): string => `(?<![\\w$.])${name.replaceAll("$", "\\$")}`
+
+const mentions = (text: string, name: string): boolean => new RegExp(`${named(name)}(?![\\w$])`).test(text)
+
+/** The statements that the roots refer to, transitively. */
+const reachedFrom = (roots: readonly Statement[], all: readonly Statement[]): ReadonlySet<Statement> => {
+  const reached = new Set(roots)
+  for (const { text } of reached) {
+    for (const each of all) if (each.declares !== undefined && mentions(text, each.declares)) reached.add(each)
+  }
+  return reached
+}
+
+const assigned = String.raw`\s*(?:(?:[-+*/%&|^]|\*\*|&&|\|\||\?\?|<<|>>)?=(?![=>])|\+\+|--)`
+const cells = String.raw`(?:\w*Ref|Queue|PubSub|Semaphore|Latch|Deferred)`
+
+/** Matches a `const` declaration up to its value. */
+const constant = String.raw`^(?:export\s+)?const\s+[\w$]+\s*(?::(?:=>|[^=;])*)?=\s*`
+const generics = String.raw`\s*(?:<(?:[^()]|\([^()]*\))*>)?`
+
+/** Pairs of patterns: a mutable declaration, and a mutation of it. `_` stands for the variable's name. */
+const mutablePatterns = (
+  [
+    [String.raw`^(?:export\s+)?(?:let|var)\s`, String.raw`_${assigned}|(?:\+\+|--)_(?![\w$])`],
+    [
+      String.raw`${constant}new\s+(?:Weak)?(?:Map|Set)${generics}\(\s*\)`,
+      String.raw`_\s*\.(?:set|add|delete|clear)\(|[(,]\s*_\s*[,)]`,
+    ],
+    [
+      String.raw`${constant}(?:\[\s*\]|\{\s*\}|new\s+Array\b)`,
+      String.raw`_\s*\.(?:push|pop|shift|unshift|splice)\(|_(?:\.[\w$]+|\[[^\]]*\])+${assigned}`,
+    ],
+    [
+      String.raw`${constant}(?:Effect\.runSync\(\s*${cells}\.|${cells}\.makeUnsafe${generics}\(|Mutable\w+\.)`,
+      String.raw`_(?![\w$])`,
+    ],
+  ] as const
+).map(([declared, changed]) => [new RegExp(declared), changed] as const)
+
+/** Matches writes that read nothing, such as a test's counter of runs. They cannot affect the system's behaviour. */
+const writeOnly = String.raw`(?:^|[;{}]|\bvoid)\s*(?:_(?:\+\+|--|\s*[-+]=)|(?:\+\+|--)_|_\.(?:push|add|set|delete|clear)\()`
+
+/**
+ * The module-level variables that a definition changes and reads. The definition is the declaration that contains one
+ * of `names` as a string.
+ */
+export const moduleStateIn = (source: string, names: readonly string[]): readonly Omit<ModuleState, "file">[] => {
+  const pieces = statementsOf(source)
+  const roots = pieces.filter(
+    ({ declares, quoted }) => declares !== undefined && names.some((name) => quoted.has(name)),
+  )
+  const reached = reachedFrom(roots, pieces)
+  return [...reached].flatMap((piece) => {
+    const { declares: name, text, line } = piece
+    const [, changed] = mutablePatterns.find(([declared]) => declared.test(text)) ?? []
+    if (name === undefined || changed === undefined) return []
+    const about = (pattern: string, flags?: string) => new RegExp(pattern.replaceAll("_", named(name)), flags)
+    const used = [...reached].filter((each) => each !== piece).map((each) => each.text)
+    const isChanged = used.some((each) => about(changed).test(each))
+    const isRead = used.some((each) => about("_(?![\\w$])").test(each.replace(about(writeOnly, "gm"), "")))
+    return isChanged && isRead ? [{ name, line }] : []
+  })
+}
+
+/** The mutable module-level state of a scenario and its systems, if their source files are known. */
+const moduleStateOf = ({ name: scenario, file, parts }: Scenario): readonly ModuleState[] => {
+  const systems = Object.values(parts).map(({ system }) => system)
+  const names = [scenario, ...systems.map(({ name }) => name)]
+  const files = new Set([file, ...systems.map((system) => system.file)])
+  return [...files].flatMap((each) => {
+    if (each === undefined) return []
+    try {
+      return moduleStateIn(readFileSync(each, "utf8"), names).map((state) => ({ ...state, file: each }))
+    } catch {
+      // The source may not exist as a file, for example in a bundle.
+      return []
+    }
+  })
+}
+
+/** Matches test files, which only a test runner can load. */
+const testFile = /\.(?:test|spec)\.\w+$/
+
+/** The `--load` arguments for a user's scenario, relative to the working directory. */
+export const filesToLoad = ({ file }: Scenario): readonly string[] =>
+  file === undefined || testFile.test(file) ? [] : [relative("", file)]
+
+/** Matches a top-level statement whose value is a system or a scenario, and captures which. */
+const definition = /^(?:export\s+default|[^=(]*=)\s*(?:\w+\.)?define(?:Node)?(System|Scenario)\b/
+/** Matches a statement that exports earlier declarations by their names, singly or in an array. */
+const exportList = /^(?:export\s*\{|export\s+default\s+[\w$[]|export\s+const\s[^=]+=\s*\[|module\.exports\s*=)[^(.]*$/
+
+/**
+ * Whether a source file certainly exports the system with this name, by itself or in a scenario. A system that a function creates does not
+ * count, because it may depend on the function's arguments.
+ */
+const exportsSystem = (source: string, name: string): boolean => {
+  const pieces = statementsOf(source)
+  const creators = pieces.filter(({ text }) => /\bdefine(?:Node)?System\s*[(<]/.test(text))
+  const [own, ...others] = creators.length === 1 ? creators : creators.filter(({ quoted }) => quoted.has(name))
+  const kindOf = ({ text }: Statement) => definition.exec(text)?.[1]
+  if (own === undefined || others.length > 0 || kindOf(own) !== "System") return false
+  const isIn = ({ declares }: Statement, { text }: Statement) => declares !== undefined && mentions(text, declares)
+  const lists = pieces.filter(({ text }) => exportList.test(text))
+  return [own, ...pieces.filter((each) => kindOf(each) === "Scenario" && isIn(own, each))].some(
+    (each) => /^(?:module\.)?exports?\b/.test(each.text) || lists.some((list) => isIn(each, list)),
+  )
+}
+
+/** Whether `--load` gets a system from its file. It would also run the tests of a test file, and of this process's main script. */
+const isLoadable = ({ name, file }: Pick<Scenario, "name" | "file">): boolean => {
+  if (file === undefined) return true
+  const [, main = ""] = process.argv
+  if (testFile.test(file) || !existsSync(file) || (existsSync(main) && realpathSync(main) === file)) return false
+  return exportsSystem(readFileSync(file, "utf8"), name)
+}
+
+/** The `--load` arguments with which another process replays a run. Undefined if no file provides one of the systems. */
+export const filesToReplay = ({ parts }: Scenario): readonly string[] | undefined => {
+  const systems = Object.values(parts).map(({ system }) => system)
+  const files = new Set(systems.flatMap(({ file }) => (file === undefined ? [] : relative("", file))))
+  return systems.every(isLoadable) ? [...files] : undefined
+}
+
+/** The command, with its `--load` flags, that replays a run in another process. Undefined if there is none. */
+export const portableCommand = (result: RunResult, invariant?: string): string | undefined => {
+  const { scenario } = result
+  const input = withSetup(scenario, result.input)
+  if (input.setup && Result.isFailure(scenarioOfSetup(input, [{ ...scenario, name: "" }]))) return undefined
+  const [command, load] = [replayCommand(result, invariant), filesToReplay(scenario)]
+  return command && load && withLoadFlags(command, load)
+}
+
+/** Runs an input, and returns a function that runs it again and reports whether the result is unchanged. */
+export const determinismCheck = (scenario: Scenario, input: Input): (() => boolean) => {
+  const play = () => {
+    const { digest, invariants } = run(scenario, input, { keep: "nothing" })
+    // Compare the verdicts too, because state that an invariant keeps between runs does not change the trace.
+    return [digest, ...invariants.map(({ verdict }) => verdict)].join()
+  }
+  const first = play()
+  return () => play() === first
+}
+
+/** The likely cause of a run that does not repeat, if one is known: a statement for a real server, or leaking variables. */
+export const formatLikelyCause = (scenario: Scenario): string | undefined =>
+  realServersOf(scenario).flatMap((server) => server.nondeterminism?.() ?? [])[0] ?? formatModuleState(scenario)
+
+/** The advice for a run whose result changes after other runs. */
+export const formatLeakedState = (scenario: Scenario): string =>
+  formatLikelyCause(scenario) ??
+  "Some state outlives a run, such as a module-level variable; create it when the node starts"
+
+export const formatNondeterminism = (scenario: Scenario): string =>
+  `the same input gives a different result after other runs. ${formatLeakedState(scenario)}`
+
+/** A one-line warning about a scenario's mutable module-level state; undefined if there is none. */
+export const formatModuleState = (scenario: Scenario): string | undefined => {
+  const outside = moduleStateOf(scenario)
+  if (outside.length === 0) return undefined
+  const names = outside.map(({ name, file, line }) => `\`${name}\` (${basename(file)}:${line})`).join(", ")
+  const [is, survives, leaks, it] =
+    outside.length === 1 ? ["is", "survives", "leaks", "it"] : ["are", "survive", "leak", "them"]
+  return (
+    `${names} ${is} defined outside the nodes: ${outside.length === 1 ? "it" : "they"} ${survives} crashes and ${leaks} into the next run. ` +
+    `Create ${it} when the node starts, or inside the invariant that uses ${it}`
+  )
+}

@@ -1,0 +1,101 @@
+/**
+ * Combines the partial results of a batch. A chunk is the result of a range of runs, from any process, machine or CI
+ * job. Chunks are added in the order of the runs, so the total does not depend on how the batch was split.
+ */
+import type { Input } from "#simulator/run"
+import {
+  addTallies,
+  distinct,
+  emptyTally,
+  type SweepFinding,
+  type SweepOptions,
+  type SweepResult,
+} from "./run-range.ts"
+
+export interface SweepChunk {
+  readonly from: number
+  /** The exclusive end of the range. */
+  readonly to: number
+  readonly swept: SweepResult
+}
+
+/** The chunk for a run that hung or whose process died. */
+export const lostRun = (run: number, why: string, input?: Input): SweepChunk => ({
+  from: run,
+  to: run + 1,
+  swept: {
+    tally: emptyTally,
+    findings: [
+      { _tag: "defect", run, line: `run ${run + 1} did not finish: ${why}`, hung: true, ...(input && { input }) },
+    ],
+  },
+})
+
+/** Accepts chunks in any order, and tracks the first missing run. */
+export class SweepAggregator {
+  readonly #options: Pick<SweepOptions, "keepGoing" | "every">
+  readonly #to: number
+  /** Every run before this one is counted. */
+  next: number
+  #counted = emptyTally
+  readonly #findings: SweepFinding[] = []
+  /** Chunks that arrived before an earlier chunk, by their first run. */
+  readonly #early = new Map<number, SweepChunk>()
+  /** The total of all chunks so far, including those after the first finding. */
+  tally = emptyTally
+  /** The first finding of each kind so far. */
+  distinct: readonly SweepFinding[] = []
+
+  /** Covers the runs from `from` (inclusive) to `to` (exclusive). */
+  constructor(options: Pick<SweepOptions, "keepGoing" | "every">, from: number, to: number) {
+    this.#options = options
+    this.#to = to
+    this.next = from
+  }
+
+  /** The exclusive end of the batch, if nothing is found. */
+  get end(): number {
+    return Math.min(this.#to, this.tally.planned ?? Number.POSITIVE_INFINITY)
+  }
+
+  /** The last run that counts: the first with a finding, unless the batch keeps going. */
+  get last(): number {
+    const [first] = this.distinct
+    const { keepGoing = false, every } = this.#options
+    // An exhaustive search cannot continue if the script, from which it plans its faults, hangs.
+    const continues = keepGoing && !(every !== undefined && first?._tag === "defect" && first.hung)
+    return continues || first === undefined ? Number.POSITIVE_INFINITY : first.run
+  }
+
+  /** Whether no further chunk can change the result. */
+  get isComplete(): boolean {
+    return this.next >= this.end || this.next > this.last
+  }
+
+  /** Adds a chunk. Duplicates are ignored. */
+  add(chunk: SweepChunk): void {
+    if (chunk.from < this.next || chunk.from === chunk.to || this.#early.has(chunk.from)) return
+    this.#early.set(chunk.from, chunk)
+    this.tally = addTallies(this.tally, chunk.swept.tally)
+    this.distinct = distinct([...this.distinct, ...chunk.swept.findings])
+    while (!this.isComplete) {
+      const next = this.#early.get(this.next)
+      if (next === undefined) break
+      this.#early.delete(this.next)
+      this.#counted = addTallies(this.#counted, next.swept.tally)
+      this.#findings.push(...next.swept.findings)
+      this.next = next.to
+    }
+  }
+
+  /** The result that a single process would give. If runs are missing, a result without findings ends before the first of them: a run may be slow because it is broken, so later runs must not stand in for it. */
+  get swept(): SweepResult {
+    const { last } = this
+    const later = this.distinct.length === 0 ? [] : [...this.#early.values()]
+    const early = later.filter(({ from }) => from <= last).sort((a, b) => a.from - b.from)
+    return {
+      tally: early.map(({ swept }) => swept.tally).reduce(addTallies, this.#counted),
+      findings: [...this.#findings, ...early.flatMap(({ swept }) => swept.findings)].filter(({ run }) => run <= last),
+    }
+  }
+}

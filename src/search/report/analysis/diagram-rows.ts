@@ -1,0 +1,233 @@
+/** Turns the slice of a violation into the rows of a space-time diagram: it folds repeats, and drops the most distant steps. */
+
+import { dropReasons, type Entry, Kind } from "#simulator/kernel"
+import { isDataLoss, isStateFact, isStatement } from "#simulator/kit"
+import { describeFault, fileOperationOf, nameOfFault, type RunResult } from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { isOwnStop } from "./clues.ts"
+import { longTransit } from "./fault-attribution.ts"
+import type { ViolatedInvariant } from "./happened-before.ts"
+import { essential, polling, type Slice } from "./slice.ts"
+import { isFate } from "./steps.ts"
+
+/** How a row is drawn. */
+type RowKind =
+  "arrives" | "leaves" | "dies" | "waits" | "called" | "returned" | "did" | "down" | "up" | "fault" | "broken"
+
+export interface ReportRow {
+  /** The index of the trace entry. */
+  readonly entry: number
+  /** Microseconds. */
+  readonly at: number
+  readonly drawn: RowKind
+  /** The node of the event, or the receiver of a message; empty for a global event. */
+  readonly node: string
+  /** The sender of a message. */
+  readonly from?: string
+  readonly text: string
+  /** Why a message was dropped or held, or whether a fault made it `late` or `duplicated`. */
+  readonly reason?: string
+  /** The number of the fault that caused it. */
+  readonly fault?: number
+  /** The number of similar rows that are omitted. */
+  readonly more?: number
+  /** Set on a request that took effect, and whose response never arrived. */
+  readonly isUnanswered?: true
+  /** Whether the text continues on further lines if it does not fit, because its end matters. */
+  readonly wraps?: true
+  /** Its distance in the slice. The most distant rows are omitted first. */
+  readonly rank: number
+}
+
+interface Ranked {
+  readonly entry: Entry
+  readonly rank: number
+  readonly more?: number
+  /** The number of different messages that had the same fate, and are omitted. */
+  readonly others?: number
+}
+
+/** Up to this many equal steps each get a row. */
+const maxRepeats = 3
+/** Steps that are further away than `maxRank` only fill up a diagram to `minRows`. */
+const maxRank = 4.5
+const minRows = 10
+
+const drawnAs = new Map<number, RowKind>([
+  [Kind.send, "leaves"],
+  [Kind.deliver, "arrives"],
+  [Kind.drop, "dies"],
+  [Kind.hold, "waits"],
+  [Kind.call, "called"],
+  [Kind.return, "returned"],
+  [Kind.crash, "down"],
+  [Kind.stopped, "down"],
+  [Kind.boot, "up"],
+  [Kind.fault, "fault"],
+  [Kind.heal, "fault"],
+  [Kind.reset, "fault"],
+  [Kind.calm, "fault"],
+])
+
+const goesDown = new Set<number>([Kind.crash, Kind.stopped, Kind.pause])
+const comesBack = new Set<Kind>([Kind.boot, Kind.resume])
+
+/** The steps of the slice, nearest first. One row stands for repeats, and for the messages that one link loses for one reason. */
+const folded = ({ trace }: RunResult, { steps, distances, clues, proof }: Slice): readonly Ranked[] => {
+  const pinned = new Set(clues.flatMap(({ entry, shows = [] }) => [entry, ...shows].map(({ index }) => index)))
+  const lossOf = (entry: Entry) => {
+    const { node, peer } = steps.originOf(entry)
+    return entry.kind !== Kind.deliver && steps.isLost(entry)
+      ? `${entry.kind} ${node} ${peer} ${entry.detail}`
+      : undefined
+  }
+  const losses = Map.groupBy(steps.all, lossOf)
+  const seen = new Set<string>()
+  return [...distances]
+    .filter(
+      ([index, rank]) =>
+        steps.has(index) ||
+        rank === 0 ||
+        pinned.has(index) ||
+        [Kind.send, Kind.write].some((kind) => kind === trace.entry(index).kind),
+    )
+    .sort(([a, m], [b, n]) => m - n || b - a)
+    .flatMap(([index, rank]): Ranked | [] => {
+      const entry = trace.entry(index)
+      const [loss, text, alike] = [lossOf(entry), steps.textOf(entry), steps.alike(entry)]
+      // The same step for another of the input's operations is not a repeat.
+      const own = steps.inputOperationOf(index)
+      const equal = alike.filter(
+        (each) => steps.textOf(each) === text && (rank > 2 || steps.inputOperationOf(each.index) === own),
+      )
+      const isProbe = own === "" && (entry.kind === Kind.call || entry.kind === Kind.return)
+      const isOutage = (goesDown.has(entry.kind) || comesBack.has(entry.kind)) && !isOwnStop(trace, entry)
+      const isPolling = alike.length >= polling && (rank > 2 || isProbe)
+      const repeats = loss ? (losses.get(loss) ?? []) : isPolling ? alike : equal
+      // Near the violation, the order of equal steps matters.
+      const isNear =
+        rank <= 2 && !loss && !isProbe && !isOwnStop(trace, entry) && (equal.length < polling || fileOperationOf(entry))
+      const isCause =
+        entry.kind === Kind.deliver &&
+        steps.hasEffect(entry) &&
+        equal.filter((each) => steps.hasEffect(each)).length <= maxRepeats &&
+        equal.length > maxRepeats
+      if (isOutage || isCause || isNear || repeats.length <= (loss ? 1 : maxRepeats)) return { entry, rank }
+      const keys = loss ? [loss] : [`${steps.shapeOf(entry)} ${text}`, steps.shapeOf(entry)]
+      const isSeen = seen.has(keys.at(isPolling ? -1 : 0) as string)
+      for (const key of keys) seen.add(key)
+      if (isSeen)
+        return proof.has(index) ||
+          (rank <= essential && isFate(entry) && !loss) ||
+          (loss && equal.length === 1 && rank <= 2)
+          ? { entry, rank }
+          : []
+      return {
+        entry: (loss && equal[0]) || entry,
+        rank,
+        [loss && equal.length < repeats.length ? "others" : "more"]: repeats.length - 1,
+      }
+    })
+}
+
+/** A fault that takes a node down is drawn as the crash, a reset as the lost connections, and a message to a paused node as its delivery. */
+const isRedundant = ({ steps }: Slice, { kind, index, node, at, cause, detail }: Entry): boolean => {
+  const isOutage = (of: number) => steps.effectsOf(of).some((each) => goesDown.has(each.kind) && each.node === node)
+  const happens = (kinds: readonly Kind[]) =>
+    kinds.some((of) => steps.ofKind(of).some((each) => each.at === at && each.node === node))
+  if (kind === Kind.fault) return isOutage(index) || steps.effectsOf(index).some((each) => each.kind === Kind.reset)
+  if (kind === Kind.heal) return isOutage(cause) && happens([...comesBack])
+  if (kind === Kind.resume) return happens([Kind.boot])
+  return kind === Kind.hold && dropReasons[detail] === "receiver paused" && steps.drawnAt(cause) !== index
+}
+
+/** The nearest rows of a slice in order of time, within the limits on rows and lanes. The invariant's events may exceed the lanes. */
+export const rowsOf = (
+  result: RunResult,
+  { name, kind, violation }: ViolatedInvariant,
+  slice: Slice,
+  limits: { readonly rows: number; readonly lanes: number },
+): readonly ReportRow[] => {
+  const { trace, world, input } = result
+  const { steps, clues } = slice
+  const id = (node: number) => world.nodes[node]?.id ?? ""
+  const lanes = new Set<number>()
+  const kept = new Map<number, Ranked>()
+  for (const ranked of folded(result, slice)) {
+    const { entry, rank } = ranked
+    const { node, peer, kind: origin } = steps.originOf(entry)
+    const added = [node, origin === Kind.send ? peer : -1].filter((each) => each >= 0 && !lanes.has(each))
+    if (kept.size >= (rank > maxRank ? minRows : limits.rows)) break
+    if (kept.has(entry.index) || isRedundant(slice, entry)) continue
+    if (rank > essential && lanes.size + new Set(added).size > limits.lanes) continue
+    for (const each of added) lanes.add(each)
+    kept.set(entry.index, ranked)
+    // The lane of a node stays dotted until a row shows its return.
+    const isBack = (each: Entry) =>
+      each.index > entry.index && each.node === node && comesBack.has(each.kind) && !isRedundant(slice, each)
+    const back = goesDown.has(entry.kind) && ranked.more === undefined ? steps.all.find(isBack) : undefined
+    if (back !== undefined) kept.set(back.index, { entry: back, rank })
+  }
+
+  const textOf = (entry: Entry): string => {
+    const text = steps.textOf(entry)
+    if (entry.kind === Kind.fault || entry.kind === Kind.heal) {
+      const fault = entry.value as Fault
+      const what = entry.node < 0 ? describeFault(fault) : nameOfFault(fault.kind)
+      return `${what} ${entry.kind === Kind.fault ? "begins" : "ends"}`
+    }
+    if (entry.kind === Kind.write && fileOperationOf(entry) === undefined) return `${text}, not yet synced`
+    if (isStateFact(entry.value) && entry.value.durable === "found") return `finds on disk: ${text}`
+    if (isOwnStop(trace, entry)) return "stops with an error"
+    return isStatement(entry.value) ? text.replace(/(?<= → .*) \w+=NULL\b/g, "") : text
+  }
+
+  const reasonOf = (entry: Entry): string | undefined => {
+    const { kind, index, node, detail } = entry
+    if (kind === Kind.send) return "in flight"
+    if (steps.discarded.has(index)) return "connection gone"
+    if (kind === Kind.deliver)
+      return steps.faultsOf(entry).map((each) => (each.kind === "twice" ? "duplicated" : "late"))[0]
+    if (!isFate(entry)) return undefined
+    // A message for a connection from before a restart is dropped although its receiver is up.
+    const isLifecycle = (each: Entry) =>
+      each.index < index && each.node === node && drawnAs.get(each.kind)?.match(/^(down|up)$/)
+    const isUp = dropReasons[detail] === "receiver down" && steps.all.findLast(isLifecycle)?.kind === Kind.boot
+    return isUp ? "connection gone" : dropReasons[detail]
+  }
+
+  const rowOf = ({ entry, rank, more, others }: Ranked): ReportRow => {
+    const { index, at, value } = entry
+    const origin = steps.originOf(entry)
+    const [reason, [fault]] = [reasonOf(entry), steps.faultsOf(entry)]
+    const isLong = rank <= essential || isStatement(value) || isDataLoss(value) || isStateFact(value)
+    return {
+      entry: index,
+      at,
+      drawn: steps.discarded.has(index) ? "dies" : (drawnAs.get(entry.kind) ?? "did"),
+      ...(origin.kind === Kind.send ? { node: id(origin.peer), from: id(origin.node) } : { node: id(entry.node) }),
+      text: `${textOf(entry)}${others === undefined ? "" : `, and ${others} more`}`,
+      ...(reason !== undefined && { reason }),
+      ...(fault !== undefined && { fault: input.faults.indexOf(fault) + 1 }),
+      ...(clues.some((clue) => clue.isUnanswered && clue.entry.index === index) && { isUnanswered: true }),
+      ...(more !== undefined && { more }),
+      ...(isLong && { wraps: true }),
+      rank,
+    }
+  }
+
+  // A slow message also gets a row for its send, if other rows lie between the send and the arrival.
+  const indexes = [...kept.keys()]
+  const departures = [...kept.values()].flatMap(({ entry, rank }): ReportRow | [] => {
+    const sent = steps.originOf(entry)
+    const isHeld = steps.effectsOf(sent.index).some((each) => each.kind === Kind.hold && kept.has(each.index))
+    if (entry.at - sent.at < longTransit || isHeld || !indexes.some((each) => sent.index < each && each < entry.index))
+      return []
+    const { reason: _, fault: __, ...row } = rowOf({ entry: sent, rank: rank <= essential ? essential : rank + 0.5 })
+    return row
+  })
+  // A liveness violation belongs to no node: the node of the last entry is arbitrary.
+  const node = kind === "eventually" ? "" : id(trace.entry(violation.entry).node)
+  const broken: ReportRow = { entry: violation.entry, at: violation.at, drawn: "broken", node, text: name, rank: 0 }
+  return [...[...departures, ...[...kept.values()].map(rowOf)].sort((a, b) => a.entry - b.entry), broken]
+}

@@ -1,0 +1,157 @@
+/**
+ * Attributes trace entries to faults, using the reason in the trace and the faults that were active on that node or
+ * link.
+ */
+
+import { type DropReason, dropReasons, type Entry, Kind } from "#simulator/kernel"
+import {
+  describeFaultWithTime,
+  entryFormatter,
+  formatDuration,
+  formatFaultValue,
+  nameOfFault,
+  type RunResult,
+} from "#simulator/run"
+import {
+  endOf,
+  type Fault,
+  type FaultKind,
+  faultShape,
+  linkEnds,
+  linksOf,
+  parseMessageTarget,
+  targetsOneMessage,
+} from "#simulator/world"
+
+/** The kinds of fault that can cause each drop or hold reason. `receiver down` is attributed separately. */
+const kindsBehind: Partial<Record<DropReason, readonly FaultKind[]>> = {
+  lost: ["loss"],
+  cut: ["cut"],
+  partitioned: ["partition"],
+  isolated: ["isolate"],
+  corrupt: ["corrupt"],
+  clogged: ["clog", "swizzle"],
+  "receiver paused": ["pause"],
+  dropped: ["drop"],
+  "region cut": ["sever"],
+}
+
+/** The kinds of fault that can delay any message on a link. */
+const delayingKinds = new Set<FaultKind>(["latency", "reorder", "degrade", "clog", "swizzle"])
+
+/** A message that is in flight for at least this long counts as slow, in microseconds. */
+export const longTransit = 25_000
+
+export class FaultAttribution {
+  readonly #result: RunResult
+  readonly #places: readonly { readonly id: string; readonly region: string; readonly name: number }[]
+  /** The crash and stop entries of each node, computed lazily. */
+  #ends: Map<number, readonly number[]> | undefined = undefined
+
+  constructor(result: RunResult) {
+    this.#result = result
+    this.#places = result.world.nodes.map(({ id, region }) => ({ id, region, name: 0 }))
+  }
+
+  #isInForce(fault: Fault, from: number, until: number): boolean {
+    return fault.at <= until && from <= endOf(fault, this.#result.input.calmAt)
+  }
+
+  /**
+   * Whether a fault covers a message's link. A `swizzle` fault stalls the links of random nodes, so either end counts.
+   */
+  #reaches(fault: Fault, { from, to }: { readonly from: number; readonly to: number }): boolean {
+    const [left, right] = [this.#places[from], this.#places[to]]
+    if (left === undefined || right === undefined) return false
+    if (fault.kind === "swizzle") return [left, right].some(({ id }) => linksOf(fault, id)(left, right))
+    const knows = linkEnds(fault.target) !== undefined || networkKinds.has(fault.kind)
+    return knows && linksOf(fault, undefined)(left, right)
+  }
+
+  /** The faults that caused an entry, such as a dropped, held, late or duplicated message, a crash, or a disk error. */
+  behind(entry: Entry): readonly Fault[] {
+    const { trace, input } = this.#result
+    const { kind, at, cause } = entry
+    if (kind === Kind.fault || kind === Kind.heal) {
+      return input.faults.filter(({ id }) => id === (entry.value as Fault).id)
+    }
+    const causing = cause < 0 ? undefined : trace.entry(cause)
+    if (causing?.kind === Kind.fault) return this.behind(causing)
+    const id = this.#places[entry.node]?.id
+    const onNode = (kinds: readonly FaultKind[]) =>
+      input.faults.filter(
+        (fault) => kinds.includes(fault.kind) && fault.target === id && this.#isInForce(fault, at, at),
+      )
+    if (kind === Kind.refuse) return onNode(["full"])
+    if (kind === Kind.damage) return onNode(["misdirect"])
+    if (kind === Kind.sync && (entry.value as { readonly how?: string }).how === "lie") return onNode(["lie"])
+    if (kind === Kind.deliver) return [...this.#of(["late", "twice"], entry), ...this.#delaying(entry)]
+    if (kind === Kind.duplicate) return this.#of(["duplicate", "twice"], entry)
+    if (kind !== Kind.drop && kind !== Kind.hold) return []
+    if (dropReasons[entry.detail] === "receiver down") return this.#behindAbsence(entry)
+    return this.#of(kindsBehind[dropReasons[entry.detail] as DropReason] ?? [], entry)
+  }
+
+  /** The faults of a link that delayed a slow delivery. A fault of all links does not single out any message. */
+  #delaying({ at, cause }: Entry): readonly Fault[] {
+    const sent = this.#result.trace.entry(cause)
+    if (at - sent.at < longTransit) return []
+    return this.#result.input.faults.filter(
+      (fault) => fault.kind !== "late" && fault.target !== "*->*" && this.delays(fault, sent),
+    )
+  }
+
+  /** Whether a fault delays the message that an entry sends. */
+  delays(fault: Fault, sent: Entry): boolean {
+    if (fault.kind === "late") return this.targets(fault, sent)
+    const { node: from, peer: to, at } = sent
+    return delayingKinds.has(fault.kind) && this.#isInForce(fault, at, at) && this.#reaches(fault, { from, to })
+  }
+
+  /** The faults that took down the receiver of a dropped message. */
+  #behindAbsence({ index, cause }: Entry): readonly Fault[] {
+    const { trace } = this.#result
+    if (this.#ends === undefined) {
+      this.#ends = new Map()
+      for (const { kind, index, node } of trace)
+        if (kind === Kind.crash || kind === Kind.stopped) this.#ends.set(node, [...(this.#ends.get(node) ?? []), index])
+    }
+    const end = this.#ends.get(trace.entry(cause).peer)?.findLast((each) => each < index)
+    return end === undefined ? [] : this.behind(trace.entry(end))
+  }
+
+  /** Whether a fault of a single message targets the message that an entry sends. */
+  targets(fault: Fault, { kind, at, n }: Entry): boolean {
+    return (
+      kind === Kind.send && fault.at <= at && parseMessageTarget(fault.target)?.key === (this.#result.keyOf(n) ?? "")
+    )
+  }
+
+  #of(kinds: readonly FaultKind[], { at, cause }: Entry): readonly Fault[] {
+    const sent = this.#result.trace.entry(cause)
+    const { node: from, peer: to } = sent
+    return this.#result.input.faults.filter((fault) => {
+      if (!kinds.includes(fault.kind)) return false
+      if (targetsOneMessage(fault.kind)) return this.targets(fault, sent)
+      if (!this.#isInForce(fault, at, at)) return false
+      return fault.kind === "pause" ? fault.target === this.#places[to]?.id : this.#reaches(fault, { from, to })
+    })
+  }
+}
+
+const networkKinds = new Set<FaultKind>(["partition", "isolate", "sever", "degrade"])
+
+/** A fault's label and description. A fault of a single message is described by that message, because its key means nothing to a reader. */
+export const faultWordsOf = (
+  result: RunResult,
+  fault: Fault,
+): { readonly label: string; readonly description: string } => {
+  const attribution = new FaultAttribution(result)
+  for (const sent of targetsOneMessage(fault.kind) ? result.trace : []) {
+    if (!attribution.targets(fault, sent)) continue
+    const link = [sent.node, sent.peer].map((node) => result.world.nodes[node]?.id).join("→")
+    const label = `${nameOfFault(fault.kind)} ${link} ${formatFaultValue(fault)}`.trimEnd()
+    return { label: `${label} at ${formatDuration(sent.at)}`, description: `“${entryFormatter(result)(sent)}”` }
+  }
+  return { label: describeFaultWithTime(fault), description: faultShape(fault.kind).description }
+}

@@ -1,0 +1,192 @@
+/**
+ * Draws the space-time diagram: one lane per node, one event per line, with time running downwards.
+ *
+ * A message is an arrow between two lanes, on the line of its delivery or drop. A local event is a label at its node's
+ * lane. The lane of a node that is down is dotted.
+ */
+
+import { formatDropReason, formatInstant } from "#simulator/run"
+import { cut, padEnd, widthOf, wrapHard, writeCells } from "#simulator/text"
+import type { ReportRow } from "./diagram-rows.ts"
+
+/** The columns for the time on the left, and for labels to the right of the last lane. */
+const left = 11
+const right = 19
+const minLaneWidth = 5
+const unanswered = "╳ took effect; response lost"
+
+/** The default width of a report, in columns. */
+export const defaultReportWidth = 80
+
+/** The number of lanes that fit in a width. */
+export const maxLanes = (columns: number): number => 1 + Math.floor((columns - left - right) / minLaneWidth)
+
+/** The circled number of a fault, as in the list of faults and the diagram. */
+export const circled = (number: number): string =>
+  number >= 1 && number <= 20 ? String.fromCodePoint(0x2460 + number - 1) : `(${number})`
+
+/** The nodes and clients that appear in any row, in their original order. */
+export const lanesOf = (nodeIds: readonly string[], rows: readonly ReportRow[]): readonly string[] => {
+  const seen = new Set(rows.flatMap(({ node, from }) => [node, from ?? node]))
+  return nodeIds.filter((id) => seen.has(id))
+}
+
+const glyphs: Partial<Record<ReportRow["drawn"], string>> = {
+  called: "●",
+  returned: "◆",
+  did: "■",
+  down: "✝",
+  up: "↑",
+  fault: "!",
+  broken: "✗",
+}
+
+/** Explains the symbols. */
+export const legend = "● call  ◆ return  ■ event  ╳ lost  ╌ waits  ✝ down  ↑ up  ! fault  ×n repeats"
+
+/** A further line of a row: its first column, and its text. */
+type Continuation = readonly [from: number, text: string]
+
+class Diagram {
+  readonly #lanes: readonly string[]
+  readonly #width: number
+  readonly #columns: number
+  readonly #down = new Set<string>()
+
+  constructor(lanes: readonly string[], columns: number) {
+    this.#lanes = lanes
+    this.#columns = columns
+    const between = Math.max(1, lanes.length - 1)
+    this.#width = Math.max(minLaneWidth, Math.min(26, Math.floor((columns - left - right) / between)))
+  }
+
+  at(id: string): number {
+    const lane = this.#lanes.indexOf(id)
+    return lane < 0 ? left : left + lane * this.#width
+  }
+
+  get head(): string {
+    return `${"t (ms)".padStart(left - 3)}   ${this.#lanes.map((id) => padEnd(cut(id, this.#width - 1), this.#width)).join("")}`.trimEnd()
+  }
+
+  mark(row: ReportRow): void {
+    if (row.drawn === "down") this.#down.add(row.node)
+    if (row.drawn === "up") this.#down.delete(row.node)
+  }
+
+  #emptyLine(): string[] {
+    const chars = Array.from({ length: this.#columns }, () => " ")
+    for (const id of this.#lanes) chars[this.at(id)] = this.#down.has(id) ? "·" : "│"
+    return chars
+  }
+
+  /** The lines of a row. A label is cut only at its end. */
+  lines(row: ReportRow): readonly string[] {
+    const chars = this.#emptyLine()
+    write(chars, 0, formatInstant(row.at).padStart(left - 3))
+    const isArrow = row.from !== undefined && row.from !== row.node
+    const below = [...(isArrow ? this.#arrow(chars, row, row.from) : this.#beside(chars, row))]
+    if (row.isUnanswered) below.push([Math.min(this.at(row.node) + 2, this.#columns - widthOf(unanswered)), unanswered])
+    const continued = below.map(([from, text]) => {
+      const line = this.#emptyLine()
+      write(line, from, `${text} `.slice(0, from + widthOf(text) < this.#columns ? undefined : -1))
+      return line
+    })
+    return [chars, ...continued].map((line) => line.join("").trimEnd())
+  }
+
+  /**
+   * Writes a label after the column `high`, or before the column `low` if it fits better there. If the row `wraps`, it returns the
+   * further lines with their columns: 1 for a message, and 2 otherwise.
+   */
+  #place(
+    chars: string[],
+    label: string,
+    [low, high]: readonly [number, number],
+    row: ReportRow,
+  ): readonly Continuation[] {
+    const [after, before] = [this.#columns - high - 2, low - left - 1]
+    const [isAfter, room] = [widthOf(label) <= after || after >= before, Math.max(after, before)]
+    const put = (text: string) =>
+      write(chars, isAfter ? high + 1 : low - widthOf(text) - 1, isAfter ? ` ${text}` : `${text} `)
+    if (row.wraps !== true || widthOf(label) <= room) {
+      if (label !== "") put(cut(label, room))
+      return []
+    }
+    const max = row.from === undefined ? 2 : 1
+    // The result of a statement starts a line, if there are enough lines for that.
+    const parts = label.split(/ (?=→ )/).flatMap((part) => wrapHard(part, room))
+    const [first = "", ...rest] = parts.length <= max + 1 ? parts : wrapHard(label, room)
+    if (isAfter && rest.length <= max) {
+      put(first)
+      return rest.map((text) => [high + 2, text])
+    }
+    // A label that starts before an arrow would read as two labels.
+    const start = isAfter || row.from === undefined ? first : ""
+    if (start !== "") put(start)
+    const width = this.#columns - left - 2
+    const lines = wrapHard(label.slice(label.indexOf(start) + start.length).trim(), width)
+    const kept = [...lines.slice(0, max - 1), cut(lines.slice(max - 1).join(" "), width)].filter((text) => text !== "")
+    return kept.map((text) => [left + 2, text])
+  }
+
+  /** Writes the sign and the label of an event at its lane. */
+  #beside(chars: string[], row: ReportRow): readonly Continuation[] {
+    const at = this.at(row.node)
+    const glyph = row.from === undefined ? glyphs[row.drawn] : row.drawn === "dies" ? "╳" : "▶"
+    const sign = `${glyph}${row.fault === undefined ? "" : circled(row.fault)}`
+    write(chars, at, sign)
+    const label = `${row.from === undefined ? "" : "to itself: "}${row.text}${more(row)}`
+    return this.#place(chars, label, [at, at + widthOf(sign) - 1], row)
+  }
+
+  /** Draws a labelled arrow between two lanes, which ends in a cross if the message is dropped. */
+  #arrow(chars: string[], row: ReportRow, from: string): readonly Continuation[] {
+    const [a, b] = [this.at(from), this.at(row.node)]
+    const [low, high] = [Math.min(a, b) + 1, Math.max(a, b) - 1]
+    const waits = row.drawn === "waits" || row.drawn === "leaves"
+    for (let i = low; i <= high; i++) chars[i] = waits ? "╌" : "─"
+    const [rightwards, leftwards] = waits ? [">", "<"] : ["▶", "◀"]
+    chars[b > a ? high : low] = row.drawn === "dies" ? "╳" : b > a ? rightwards : leftwards
+    const room = high - low
+    const [after, before] = [chars.length - high - 3, low - left - 2]
+    const isCutOnArrow =
+      row.reason === undefined && row.wraps !== true && widthOf(row.text) > room && room - 4 > Math.max(after, before)
+    const on = isCutOnArrow ? ` ${cut(row.text, room - 4)} ` : this.#label(row, room)
+    write(chars, (b > a ? low : low + 1) + Math.max(0, Math.floor((room - widthOf(on)) / 2)), on)
+    if (!waits && row.fault !== undefined) chars[b] = circled(row.fault)
+    const label = `${isCutOnArrow || on.trim().endsWith(row.text) ? "" : row.text}${more(row)}`.trim()
+    return this.#place(chars, label, [low - 1, high + 1], row)
+  }
+
+  /** The longest label that fits on an arrow: the reason and the message, the reason alone, or nothing. */
+  #label({ text, reason }: ReportRow, room: number): string {
+    const fits = (text: string) => (widthOf(text) + 4 <= room ? ` ${text} ` : widthOf(text) <= room ? text : undefined)
+    if (reason === undefined) return fits(text) ?? ""
+    const why = formatDropReason(reason)
+    return fits(`${why}: ${text}`) ?? fits(why) ?? cut(why, room)
+  }
+}
+
+const more = ({ more: count }: ReportRow): string => (count === undefined ? "" : ` ×${count + 1}`)
+
+/** Writes text into a line, truncated at its end. */
+const write = (chars: string[], from: number, text: string): void => {
+  if (from < chars.length) writeCells(chars, from, cut(text, chars.length - from))
+}
+
+/** The lines of the diagram: a header, and usually one line per row. */
+export const drawRows = (
+  nodeIds: readonly string[],
+  rows: readonly ReportRow[],
+  columns: number,
+): readonly string[] => {
+  const diagram = new Diagram(lanesOf(nodeIds, rows), columns)
+  return [
+    diagram.head,
+    ...rows.flatMap((row) => {
+      diagram.mark(row)
+      return diagram.lines(row)
+    }),
+  ]
+}

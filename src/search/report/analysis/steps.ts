@@ -1,0 +1,226 @@
+/**
+ * The steps of a run: the trace entries that can get a row in a diagram, with the keys by which they relate to each other. A message is
+ * one step, at its delivery or loss. A database records each statement, which stands for the request and the response.
+ */
+import type { Invocation } from "#simulator/consistency"
+import { type Entry, Kind } from "#simulator/kernel"
+import { isStateFact, isStatement, isTcpUpkeep, isUnevenRead, type TcpSegment } from "#simulator/kit"
+import { entryFormatter, fileOperationOf, type RunResult } from "#simulator/run"
+import { type Fault, MessageKind, targetsOneMessage } from "#simulator/world"
+import { type Connection, changesData, connectionsAt } from "./connections.ts"
+import { FaultAttribution, longTransit } from "./fault-attribution.ts"
+
+/** Only this many entries before the violation are searched, because that formats them. */
+const maxEntries = 20_000
+/** A step with more words than this, such as a list of all keys, is not about any of them. */
+const maxWords = 40
+
+/** Libraries look for these paths to inspect the machine, to find a native addon, or to quote the source of a stack frame. */
+const ofRuntime = /^\/(proc|sys|usr\/bin)\/|(^|\/)node:|\/node_modules\//
+
+export const isFate = ({ kind }: Entry): boolean => kind === Kind.deliver || kind === Kind.drop || kind === Kind.hold
+
+/** The path of a disk entry. */
+export const pathOf = ({ value }: Entry): string => Object(value).path ?? ""
+
+const wordsOf = (text: string): readonly string[] => text.match(/\/[\w./$-]+|\w[\w#-]*/g) ?? []
+
+/** The words and numbers in plain data, without its tags and the names of its fields. */
+export const valuesOf = (value: unknown): readonly string[] => {
+  if (typeof value === "string" || typeof value === "number") return `${value}`.match(/\w[\w#-]*/g) ?? []
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return []
+  return Object.entries(value).flatMap(([key, each]) => (key === "_tag" ? [] : valuesOf(each)))
+}
+
+/** Whether an entry changes stored data. */
+export const isWrite = (entry: Entry): boolean =>
+  changesData(entry.value) ||
+  entry.kind === Kind.write ||
+  (isStateFact(entry.value) && entry.value.durable !== undefined && entry.value.durable !== "found")
+
+const segmentOf = ({ value }: Entry): Partial<TcpSegment> => Object(value)
+
+export class Steps {
+  /** The entries up to the violation, and the steps among them. */
+  readonly entries: readonly Entry[]
+  readonly all: readonly Entry[]
+  readonly connections: readonly Connection[]
+  /** The deliveries of data for a connection that the receiver no longer had, each with the loss of the connection. */
+  readonly discarded: ReadonlyMap<number, Entry>
+  readonly databases: ReadonlySet<number>
+  /** The ids of the input's operations. */
+  readonly inputIds: ReadonlySet<string>
+  readonly attribution: FaultAttribution
+  readonly #result: RunResult
+  readonly #format: (entry: Entry) => string
+  readonly #effects: ReadonlyMap<number, readonly Entry[]>
+  readonly #members: ReadonlySet<number>
+  readonly #texts = new Map<number, string>()
+  readonly #operations = new Map<number, string>()
+  readonly #byKey = new Map<string, Entry[]>()
+  readonly #byNode: (readonly Entry[])[] = []
+  readonly #byKind: ReadonlyMap<Kind, readonly Entry[]>
+  readonly #byShape: ReadonlyMap<string, readonly Entry[]>
+
+  constructor(result: RunResult, last: number) {
+    const { trace } = result
+    const first = Math.max(0, last - maxEntries)
+    this.#result = result
+    this.#format = entryFormatter(result)
+    this.inputIds = new Set(result.input.operations.map(({ id }) => id))
+    this.attribution = new FaultAttribution(result)
+    this.entries = Array.from({ length: last + 1 - first }, (_, nth) => trace.entry(first + nth))
+    this.connections = connectionsAt(trace, last)
+    this.discarded = new Map(this.connections.flatMap(({ discarded }) => discarded))
+    this.databases = new Set(this.entries.flatMap(({ node, value }) => (isStatement(value) ? node : [])))
+    this.#effects = Map.groupBy(this.entries, ({ cause }) => cause)
+    for (const { index, kind, value, cause } of this.entries)
+      this.#operations.set(index, kind === Kind.call ? (value as Invocation).id : this.operationOf(cause))
+    this.all = this.entries.filter(this.#isStep())
+    this.#members = new Set(this.all.map(({ index }) => index))
+    this.#byKind = Map.groupBy(this.all, ({ kind }) => kind)
+    this.#byShape = Map.groupBy(this.all, (step) => this.shapeOf(step))
+    for (const step of this.all)
+      for (const key of this.keysOf(step)) this.#byKey.get(key)?.push(step) ?? this.#byKey.set(key, [step])
+  }
+
+  #isStep(): (entry: Entry) => boolean {
+    const { trace } = this.#result
+    const now = this.entries.at(-1)?.at ?? 0
+    // Each statement of SQLite starts with an `fstat` of its file, and stands for the operations on that file.
+    const isOfSqlite = (entry: Entry, nth: number) => {
+      if (!fileOperationOf(entry)?.includes("fstat ")) return false
+      const next = this.entries.slice(nth, nth + 20).find((each) => pathOf(each) !== pathOf(entry))
+      return Object(next?.value)._tag === "SQLite"
+    }
+    const ofSqlite = new Set(this.entries.filter(isOfSqlite).map(pathOf))
+    const connectionOf = (sent: Entry) => `${segmentOf(sent).id}`.replace("'", "")
+    /** The connections that have carried data, and have not been closed yet. Further closes only complete the teardown. */
+    const inUse = new Set<string>()
+    const isWorthARow = (entry: Entry, sent: Entry): boolean => {
+      const request = sent.detail === MessageKind.answer && sent.cause >= 0 ? trace.entry(sent.cause) : sent
+      const { _tag: tag } = segmentOf(request)
+      const hasFailed = entry.kind !== Kind.deliver || sent.value === "connection refused"
+      if (isTcpUpkeep(request.value)) return tag === "~connect" && hasFailed && entry !== sent
+      if (hasFailed) return true
+      if (tag === "~bytes") inUse.add(connectionOf(sent))
+      if (tag === "~end" || tag === "~reset") return inUse.delete(connectionOf(sent))
+      if (this.isLost(entry) || this.faultsOf(entry).length > 0) return true
+      // A database may also send a notification, in which case another node has caused the message.
+      if (this.databases.has(sent.node)) return sent.cause >= 0 && trace.entry(sent.cause).peer !== sent.peer
+      return !this.databases.has(sent.peer)
+    }
+    return (entry) => {
+      const { kind, value, index, n } = entry
+      if (isFate(entry)) return isWorthARow(entry, trace.entry(entry.cause))
+      if (kind === Kind.send)
+        return now - entry.at >= longTransit && !this.effectsOf(index).some(isFate) && isWorthARow(entry, entry)
+      if (fileOperationOf(entry) !== undefined) return !ofRuntime.test(pathOf(entry)) && !ofSqlite.has(pathOf(entry))
+      if (kind === Kind.fault || kind === Kind.heal) return !targetsOneMessage((value as Fault).kind)
+      if (kind === Kind.sync) return this.faultsOf(entry).length > 0
+      if (kind === Kind.boot) return n > 0
+      return kind !== Kind.write && kind !== Kind.log && kind !== Kind.duplicate && !isUnevenRead(value)
+    }
+  }
+
+  /** The steps in which a node takes part. */
+  at(node: number): readonly Entry[] {
+    this.#byNode[node] ??= this.all.filter((step) => this.isAt(step, node))
+    return this.#byNode[node]
+  }
+
+  ofKind(kind: Kind): readonly Entry[] {
+    return this.#byKind.get(kind) ?? []
+  }
+
+  has(index: number): boolean {
+    return this.#members.has(index)
+  }
+
+  /** The entries that an entry has caused directly. */
+  effectsOf(index: number): readonly Entry[] {
+    return this.#effects.get(index) ?? []
+  }
+
+  /** Whether the handler of a message has recorded or stored anything. */
+  hasEffect({ index }: Entry): boolean {
+    return this.effectsOf(index).some(({ kind }) => kind === Kind.fact || kind === Kind.write)
+  }
+
+  /** The entry at which an entry is drawn. For a send, that is the delivery or the loss of its message. */
+  drawnAt(index: number): number {
+    const fates = this.#result.trace.entry(index).kind === Kind.send ? this.effectsOf(index).filter(isFate) : []
+    return (fates.find(({ kind }) => kind !== Kind.hold) ?? fates[0])?.index ?? index
+  }
+
+  /** Whether a step is a message that no program has received at that point. */
+  isLost({ kind, index }: Entry): boolean {
+    return kind === Kind.drop || kind === Kind.hold || kind === Kind.send || this.discarded.has(index)
+  }
+
+  faultsOf(entry: Entry): readonly Fault[] {
+    const { faults } = this.#result.input
+    if (entry.kind === Kind.send) return faults.filter((fault) => this.attribution.delays(fault, entry))
+    return this.attribution.behind(this.discarded.get(entry.index) ?? entry)
+  }
+
+  /** The send of a message, or else the entry itself. */
+  originOf(entry: Entry): Entry {
+    return isFate(entry) ? this.#result.trace.entry(entry.cause) : entry
+  }
+
+  /** The node whose program has caused an entry, such as the sender of a message or of an SQL statement. */
+  actorOf(entry: Entry): number {
+    const { value } = entry
+    if (!isStatement(value)) return this.originOf(entry).node
+    return this.#result.world.nodes.findIndex(({ id }) => value.connection.startsWith(`${id}#`))
+  }
+
+  /** Whether a node takes part in a step. */
+  isAt(entry: Entry, node: number): boolean {
+    const origin = this.originOf(entry)
+    return origin.node === node || (origin.kind === Kind.send ? origin.peer : this.actorOf(entry)) === node
+  }
+
+  /** The id of the call that has caused an entry, or the empty string. */
+  operationOf(index: number): string {
+    return this.#operations.get(index) ?? ""
+  }
+
+  /** Like `operationOf`, but without the calls of final checks. */
+  inputOperationOf(index: number): string {
+    const id = this.operationOf(index)
+    return this.inputIds.has(id) ? id : ""
+  }
+
+  textOf(entry: Entry): string {
+    const origin = this.originOf(entry)
+    const text = this.#texts.get(origin.index) ?? this.#format(origin)
+    this.#texts.set(origin.index, text)
+    return text
+  }
+
+  /** It is equal for steps that differ only in their numbers, such as the rounds of a polling loop. */
+  shapeOf(entry: Entry): string {
+    const { node, peer } = this.originOf(entry)
+    return `${entry.kind} ${node} ${peer} ${this.textOf(entry).replace(/(?<![a-z])\d+/gi, "")}`
+  }
+
+  /** The steps with the shape of an entry. */
+  alike(entry: Entry): readonly Entry[] {
+    return this.#byShape.get(this.shapeOf(entry)) ?? []
+  }
+
+  /** What a step may be about: its operation, the words of its label, and the values that the label leaves out. */
+  keysOf(entry: Entry): ReadonlySet<string> {
+    const origin = this.originOf(entry)
+    const isData = origin.kind === Kind.fact || (origin.kind === Kind.send && !segmentOf(origin)._tag?.startsWith("~"))
+    const text = this.textOf(entry)
+    const words = new Set([...wordsOf(text), ...valuesOf(isData ? origin.value : text)])
+    return new Set([this.operationOf(entry.index) || [], ...(words.size > maxWords ? [] : words)].flat())
+  }
+
+  withKey(key: string): readonly Entry[] {
+    return this.#byKey.get(key) ?? []
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * Finds the cause of a violation by reruns: a fault or an operation is a cause only if the violation disappears without it. The
+ * budgets count runs and simulated events, so the result does not depend on the machine.
+ */
+
+import { removalCandidates } from "#search"
+import type { Invocation } from "#simulator/consistency"
+import { type Entry, Kind } from "#simulator/kernel"
+import { describeFault, type Input, type Operation, type RunResult, resolveParts, textSanitizer } from "#simulator/run"
+import { type Fault, targetsOneMessage } from "#simulator/world"
+import { faultWordsOf } from "../analysis/fault-attribution.ts"
+import { proofOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
+import type { Rerunner, Steps, Traced } from "./rerunner.ts"
+
+interface Budget {
+  readonly runs: number
+  readonly events: number
+}
+
+const faultBudget: Budget = { runs: 60, events: 2_000_000 }
+const operationBudget: Budget = { runs: 24, events: 60_000 }
+/** More operations than this are a workload, not a cause. */
+const maxCauses = 3
+
+export interface Reduced<A> {
+  readonly kept: readonly A[]
+  /** Whether the search finished, so that each kept element is needed. */
+  readonly isMinimal: boolean
+}
+
+/** Removes elements while the violation remains. Removals accumulate: of 2 faults that each suffice, one is kept. */
+function* reduce<A>(
+  rerunner: Rerunner,
+  budget: Budget,
+  all: readonly A[],
+  violates: (kept: readonly A[]) => Steps<boolean | undefined>,
+): Steps<Reduced<A>> {
+  const [maxRuns, maxEvents] = [rerunner.runs + budget.runs, rerunner.events + budget.events]
+  let kept = all
+  const candidates = removalCandidates(() => kept)
+  for (let next = candidates.next(); next.done !== true; ) {
+    const isViolated = rerunner.runs < maxRuns && rerunner.events < maxEvents ? yield* violates(next.value) : undefined
+    if (isViolated === undefined) return { kept, isMinimal: false }
+    if (isViolated) kept = next.value
+    next = candidates.next(isViolated)
+  }
+  return { kept, isMinimal: true }
+}
+
+/** The faults that a violation needs. */
+export const neededFaults = (rerunner: Rerunner, input: Input, invariant: string): Steps<Reduced<Fault>> =>
+  reduce(rerunner, faultBudget, input.faults, (faults) => rerunner.violates({ ...input, faults }, invariant))
+
+/** The operations that caused the evidence of a violation, and those that the checker's sentences name. */
+export const subjectsOf = (run: Traced, violated: ViolatedInvariant): readonly Operation[] => {
+  const { because, steps = [] } = violated.violation
+  const words = new Set([because, ...steps.map(({ what }) => what)].join(" ").split(/[^\w-]+/))
+  // The word `c1` or `w1` may be a node as well as an operation.
+  for (const { id } of run.result.world.nodes) words.delete(id)
+  const causes = new Set(proofOf(violated).map((entry) => run.operationAt(entry)))
+  return run.result.input.operations.filter(({ id }) => causes.has(id) || words.has(id))
+}
+
+/**
+ * The causes that the checker's evidence lacks, such as a report that occupies all workers: the operations other than the `subjects`
+ * without which the whole input passes.
+ */
+export function* hiddenCauses(
+  rerunner: Rerunner,
+  input: Input,
+  invariant: string,
+  subjects: readonly Operation[],
+): Steps<readonly Operation[]> {
+  const violatesWith = (keep: (operation: Operation) => boolean) =>
+    rerunner.violates({ ...input, operations: input.operations.filter(keep) }, invariant)
+  const others = input.operations.filter((operation) => !subjects.includes(operation))
+  const { kept } = yield* reduce(rerunner, operationBudget, others, (some) => {
+    const wanted = new Set([...subjects, ...some])
+    return violatesWith((operation) => wanted.has(operation))
+  })
+  const causes: Operation[] = []
+  for (const candidate of kept.length <= maxCauses ? kept : []) {
+    if ((yield* violatesWith((operation) => operation !== candidate)) === false) causes.push(candidate)
+  }
+  return causes
+}
+
+/** An operation's call, in the words of its system. It is read from the trace, where its references are resolved. */
+export const formatCall = ({ scenario, input, trace }: RunResult, { id, client, call: stored }: Operation): string => {
+  const isCalled = ({ kind, value }: Entry) => kind === Kind.call && (value as Invocation).id === id
+  const { call = stored } = (trace.filter(isCalled)[0]?.value ?? {}) as Partial<Invocation>
+  const part = resolveParts(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
+  return textSanitizer(input)(part?.system.format(call, undefined, part.parameters) ?? "")
+}
+
+const quoted = (text: string): string => `“${text}”`
+
+/** The "Rerun" line of a card. `calls` are the hidden causes. */
+export const formatCause = (
+  result: RunResult,
+  all: readonly Fault[],
+  { kept, isMinimal }: Reduced<Fault>,
+  calls: readonly string[],
+): string => {
+  const isAmbiguous = (fault: Fault) => all.filter((each) => describeFault(each) === describeFault(fault)).length > 1
+  const name = ([fault, ...others]: readonly Fault[], many: string) =>
+    fault !== undefined && others.length === 0
+      ? quoted(
+          isAmbiguous(fault) || targetsOneMessage(fault.kind)
+            ? faultWordsOf(result, fault).label
+            : describeFault(fault),
+        )
+      : `${many} ${others.length + 1} faults`
+  if (kept.length > 0 && !isMinimal)
+    return `Fails with ${name(kept, "these")}. ${kept.length > 1 ? "Fewer may suffice" : "It may also fail without it"}.`
+  // A removed fault may suffice too, so the whole input need not pass without a kept one.
+  if (kept.length > 0 && kept.length < all.length)
+    return kept.length === 1
+      ? `Also fails with ${name(kept, "")} alone. Passes with no faults.`
+      : `Also fails with only ${kept.length} of the ${all.length} faults, and then passes if any one is removed.`
+  if (kept.length > 1) return `Passes if any one of the ${kept.length} faults is removed.`
+  if (kept.length > 0) return `Passes without ${name(kept, "the")}.`
+  const unneeded = all.length === 0 ? [] : [`Still fails without ${name(all, "its")}.`]
+  const needed = calls.length === 0 ? [] : [`Passes without the call ${[...new Set(calls)].map(quoted).join(" or ")}.`]
+  return [...(all.length === 0 ? ["Fails even with no crash or network fault."] : []), ...needed, ...unneeded].join(" ")
+}

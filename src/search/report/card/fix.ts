@@ -1,0 +1,179 @@
+/** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
+import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
+import {
+  applyConstraints,
+  type CardLine,
+  type Input,
+  inPart,
+  parametersOf,
+  type RunResult,
+  resizeInput,
+  resolveParts,
+  type Scenario,
+  unmetConstraints,
+  validateDesignAndSize,
+} from "#simulator/run"
+import { type Rerunner, type Steps, violationsOf } from "./rerunner.ts"
+
+/**
+ * How the input fares after a change.
+ *
+ * - `passes`: nothing is violated, and the change is declared correct.
+ * - `lucky`: nothing is violated in this run, but the design is declared to violate the invariant in others.
+ * - `flawed`: nothing is violated in this run, but the design is declared to violate another invariant.
+ * - `trades`: the invariant holds, and another one is violated.
+ * - `unchecked`: nothing is violated, but the invariant gets no verdict.
+ */
+type Outcome = "passes" | "lucky" | "flawed" | "trades" | "unchecked" | "fails"
+
+export interface Attempt {
+  /** Design values or parameters, by `part.name`. */
+  readonly change: Design
+  readonly outcome: Outcome
+  /** The first invariant that the run violates, if any. */
+  readonly violated?: string | undefined
+}
+
+export interface FixSearch {
+  readonly fix: Design | undefined
+  /** The other changes that were tried. If there is a fix, these are only its alternatives. */
+  readonly others: readonly Attempt[]
+}
+
+/** After it has found a fix, the search tries alternatives until it has used this many events. */
+const alternativeEvents = 50_000
+
+/** Applies design values and parameters to an input. It throws if a name or a value is unknown. */
+export const withChange = (scenario: Scenario, input: Input, change: Design): Input => {
+  const parameters = new Set(parametersOf(scenario).map(({ name }) => name))
+  const { size = [], design = [] } = Object.groupBy(Object.entries(change), ([name, value]) =>
+    parameters.has(name) && /^\d+$/.test(value) ? "size" : "design",
+  )
+  const designed = { ...input, design: { ...input.design, ...Object.fromEntries(design) } }
+  const numbers = Object.fromEntries(size.map(([name, value]) => [name, Number(value)]))
+  const changed = size.length === 0 ? designed : resizeInput(scenario, designed, numbers)
+  const error = validateDesignAndSize(scenario, changed)
+  if (error !== undefined) throw new Error(`${scenario.name} cannot run with ${spellDesign(change)}: ${error}`)
+  return changed
+}
+
+/** Every design choice of an input, with its `part.name` and its value. */
+export const choicesOf = (scenario: Scenario, input: Input) =>
+  resolveParts(scenario, input).flatMap(({ as, system, design }) =>
+    Object.entries(system.designs).map(([name, choice]) => ({
+      ...choice,
+      name: inPart(as, name),
+      value: design[name] ?? choice.default,
+    })),
+  )
+
+/** The change that resets every choice to its default. */
+const defaultsOf = (scenario: Scenario, input: Input): Design =>
+  Object.fromEntries(
+    choicesOf(scenario, input).flatMap((choice) =>
+      choice.value === choice.default ? [] : [[choice.name, choice.default]],
+    ),
+  )
+
+/** The smallest change of parameters that meets the constraints which an input violates. */
+const requiredParameters = (scenario: Scenario, { size }: Input): Design => {
+  const names = unmetConstraints(scenario, size).flatMap(({ on }) => on)
+  const required = applyConstraints(scenario, size, names)
+  return Object.fromEntries(names.map((name) => [name, String(required[name])]))
+}
+
+/** Whether every design value of a change is declared correct. */
+const hasCorrectValues = (scenario: Scenario, input: Input, change: Design): boolean =>
+  choicesOf(scenario, input).every(({ name, values }) => {
+    const declaration = values[change[name] ?? ""]
+    return declaration === undefined || isCorrect(declaration)
+  })
+
+/** Whether the design as a whole is declared to violate an invariant. */
+const isKnownToViolate = (scenario: Scenario, input: Input, invariant: string): boolean =>
+  resolveParts(scenario, input).some(({ as, system, design }) =>
+    violatedBy(declarationOf(system, design)).some((name) => inPart(as, name) === invariant),
+  )
+
+const outcomeOf = (result: RunResult, invariant: string, ifItHolds: Outcome): Outcome => {
+  const violations = violationsOf(result)
+  if (violations.length > 0) return violations.includes(invariant) ? "fails" : "trades"
+  const holds = result.invariants.some(
+    ({ part, name, verdict }) => inPart(part, name) === invariant && verdict === "holds",
+  )
+  return holds ? ifItHolds : "unchecked"
+}
+
+/**
+ * Whether a change is worth comparing with the fix: another value of the same choice. If the fix changes several choices, no single
+ * change can replace it, so the comparison is with each of its parts alone.
+ */
+const isAlternative = (change: Design, fix: Design): boolean =>
+  Object.entries(change).every(([name, value]) => (Object.keys(fix).length > 1 ? fix[name] === value : name in fix))
+
+/**
+ * Tries the preferred change, and the parameters that a violated constraint requires. For the choices that are not at their default, it
+ * then tries each default, each other value, and finally all defaults together. `runCandidate` runs a change that may become the fix,
+ * so that the caller can keep its trace.
+ */
+export function* findFix(
+  rerunner: Rerunner,
+  input: Input,
+  invariant: string,
+  prefer: string | undefined,
+  runCandidate: Rerunner["checked"],
+): Steps<FixSearch> {
+  const { scenario } = rerunner
+  const unusual = choicesOf(scenario, input).filter((choice) => choice.value !== choice.default)
+  const resets = unusual.map((choice): Design => ({ [choice.name]: choice.default }))
+  const singles = unusual.flatMap(({ name, value, values }) =>
+    Object.keys(values).flatMap((other): Design[] => (other === value ? [] : [{ [name]: other }])),
+  )
+  const preferred = prefer === undefined ? undefined : parseDesign(prefer)
+  const required = requiredParameters(scenario, input)
+  const together = { ...defaultsOf(scenario, input), ...required }
+  const maxEvents = rerunner.events + alternativeEvents
+  const tried = new Set([""])
+  const others: Attempt[] = []
+  let fix: Design | undefined
+  for (const change of [preferred ?? {}, required, ...resets, ...singles, together]) {
+    if (fix !== undefined && (change === together || rerunner.events > maxEvents)) break
+    if (tried.has(spellDesign(change)) || (fix !== undefined && !isAlternative(change, fix))) continue
+    tried.add(spellDesign(change))
+    const changed = withChange(scenario, input, change)
+    // A preferred fix may leave another flaw in place, which the scenario needs in order to show the first one.
+    const isLucky = isKnownToViolate(scenario, changed, invariant)
+    const isSafe = hasCorrectValues(scenario, input, change) && (change === preferred || !isLucky)
+    const result = yield* isSafe && fix === undefined ? runCandidate(changed) : rerunner.checked(changed)
+    if (result === undefined) break
+    const outcome = outcomeOf(result, invariant, isSafe ? "passes" : isLucky ? "lucky" : "flawed")
+    if (outcome === "passes" && fix === undefined) fix = change
+    else others.push({ change, outcome, violated: violationsOf(result)[0] })
+  }
+  return { fix, others: others.filter(({ change }) => fix === undefined || isAlternative(change, fix)) }
+}
+
+const wording: Readonly<Record<Outcome, readonly [mark: CardLine["mark"], one: string, several: string]>> = {
+  passes: ["passes", "also fixes it", "also fix it"],
+  lucky: ["partly", "passes only by luck", "pass only by luck"],
+  flawed: ["partly", "has another flaw", "have other flaws"],
+  trades: ["partly", "fixes it, but violates", "fix it, but violate"],
+  unchecked: ["partly", "leaves too little to check", "leave too little to check"],
+  fails: ["fails", "does not fix it", "do not fix it"],
+}
+
+/** The "Tried" lines of a card: one for each outcome. */
+export const triedLines = (attempts: readonly Attempt[], fix: Design = {}): readonly CardLine[] =>
+  Object.entries(wording)
+    .flatMap(([outcome, [mark, one, several]]) => {
+      const alike = attempts.filter((each) => each.outcome === outcome)
+      const [first, ...rest] = alike.map(({ change }) => spellDesign(change))
+      if (first === undefined) return []
+      const more = rest.length === 1 ? rest[0] : `${rest.length} other settings`
+      const alone = Object.keys(fix).length > 1 ? " alone" : ""
+      const [violated, ...further] = new Set(alike.map((each) => each.violated))
+      const what = outcome !== "trades" ? "" : further.length === 0 ? ` ${violated}` : " other invariants"
+      const subject = rest.length === 0 ? `${first}${alone} ${one}` : `${first} and ${more}${alone} ${several}`
+      return { mark, text: `${subject}${what}.` }
+    })
+    .map((line, nth) => ({ ...line, label: nth === 0 ? "Tried" : "" }))

@@ -1,0 +1,110 @@
+/** Reruns variations of one input in small steps. It remembers their results, and counts their cost in simulated events. */
+
+import { inBatch, withStackTraces } from "#simulator/kernel"
+import {
+  builtInInvariants,
+  type Input,
+  inPart,
+  isOverBudget,
+  type Recording,
+  type RunOptions,
+  type RunResult,
+  recordingInSteps,
+  resolveParts,
+  runInSteps,
+  type Scenario,
+} from "#simulator/run"
+
+/** A computation that yields every few milliseconds, so that its caller can stay responsive or abandon it. */
+export type Steps<A> = Generator<void, A>
+
+/** Runs all steps at once. */
+export const finish = <A>(steps: Steps<A>): A => {
+  for (;;) {
+    const { done, value } = steps.next()
+    if (done === true) return value
+  }
+}
+
+/** A run with its whole trace, indexed for reading. */
+export type Traced = Recording<RunResult>
+
+export const read = (result: RunResult): Steps<Traced> =>
+  recordingInSteps(result, resolveParts(result.scenario, result.input))
+
+const eventsPerStep = 200
+const verdictsOnly: RunOptions = { keep: "nothing", digest: false, metrics: false }
+
+/** The names of the invariants that a run violates, in the order of their violations. */
+export const violationsOf = ({ invariants }: RunResult): readonly string[] =>
+  invariants
+    .filter(({ verdict }) => verdict === "violated")
+    .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))
+    .map(({ part, name }) => inPart(part, name))
+
+/** Each method returns undefined if the event budget (`withinEvents`) ends its run. */
+export class Rerunner {
+  readonly scenario: Scenario
+  /** The number of runs so far, and of their events. */
+  runs = 0
+  events = 0
+  readonly #traced = new Map<string, RunResult>()
+  readonly #checked = new Map<string, RunResult>()
+  readonly #violates = new Map<string, boolean>()
+
+  /** `known` is a complete run with its trace and metrics, which need not be repeated. */
+  constructor(scenario: Scenario, known?: RunResult) {
+    this.scenario = scenario
+    if (known !== undefined) this.#traced.set(JSON.stringify(known.input), known)
+  }
+
+  /** The complete run, with its trace and metrics. It lasts at least until `minEnd` (microseconds) or its horizon. */
+  *traced(input: Input, minEnd = 0): Steps<RunResult | undefined> {
+    const key = JSON.stringify(input)
+    const known = this.#traced.get(key)
+    if (known !== undefined && (known.virtualMicros >= minEnd || known.outcome !== "done")) return known
+    const fast = yield* this.#run(input, { minEnd })
+    // Stack traces are slow, and only an uncaught exception needs one, for its source location.
+    const hasDefect = fast?.invariants.some(
+      ({ name, violation }) => violation && name === builtInInvariants.defect.name,
+    )
+    const result = hasDefect ? yield* this.#run(input, { minEnd }, withStackTraces) : fast
+    if (result !== undefined) this.#traced.set(key, result)
+    return result
+  }
+
+  /** The complete run, with only its verdicts. */
+  *checked(input: Input): Steps<RunResult | undefined> {
+    const key = JSON.stringify(input)
+    const result = this.#traced.get(key) ?? this.#checked.get(key) ?? (yield* this.#run(input, verdictsOnly))
+    if (result !== undefined) this.#checked.set(key, result)
+    return result
+  }
+
+  /** Whether an input violates an invariant. The run ends at the violation. */
+  *violates(input: Input, invariant: string): Steps<boolean | undefined> {
+    const key = JSON.stringify([invariant, input])
+    if (!this.#violates.has(key)) {
+      const result = yield* this.#run(input, {
+        ...verdictsOnly,
+        only: invariant,
+        stopAtViolation: true,
+      })
+      if (result !== undefined) this.#violates.set(key, violationsOf(result).includes(invariant))
+    }
+    return this.#violates.get(key)
+  }
+
+  *#run(input: Input, options: RunOptions, within = inBatch): Steps<RunResult | undefined> {
+    const steps = runInSteps(this.scenario, input, options, eventsPerStep)
+    while (!isOverBudget()) {
+      const { done, value } = within(() => steps.next())
+      yield
+      if (done !== true) continue
+      this.runs++
+      this.events += value.events
+      return value
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,42 @@
+/** The input of a report: a run with a violation and its full trace, and the batch that found it. */
+
+import type { Counterexample } from "#search"
+import type { Input, RunResult, Scenario } from "#simulator/run"
+
+/** The batch in which a violation was found. */
+export interface Batch {
+  readonly seed: number
+  /** The run that found it; 0 is the script. */
+  readonly run: number
+  /** Where that run's faults came from, such as "random faults". */
+  readonly how?: string
+  /** The number of runs in the batch. */
+  readonly runs: number
+  /** The wall-clock time until it was found, in milliseconds. */
+  readonly millis: number
+  /** The number of shrinking steps. */
+  readonly steps: number
+  /** Whether shrinking was stopped before it had finished. */
+  readonly isCutShort?: boolean
+  /** The number of runs that violated the invariant, if the batch kept going. */
+  readonly seenIn?: number
+  /** The number of runs that checked each invariant. */
+  readonly exercised: Readonly<Record<string, number>>
+  /** How many faults of each kind took effect. */
+  readonly faultsFired: Readonly<Record<string, number>>
+  /** The input before shrinking. */
+  readonly drawnFrom?: Input
+  /** A small input that violates the same invariant for a different reason. */
+  readonly otherwise?: Counterexample
+}
+
+/** A run that violates an invariant. It is the argument of `reportOf`. */
+export interface Finding {
+  readonly scenario: Scenario
+  readonly input: Input
+  /** The input's run, with its full trace. */
+  readonly result: RunResult
+  /** The violated invariant, as `part.name`. */
+  readonly invariant: string
+  readonly batch?: Batch
+}

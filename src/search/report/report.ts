@@ -1,0 +1,392 @@
+/**
+ * Builds the report of a violation as plain data: the invariant, the counterexample, a diagram and an
+ * explanation. The same finding always gives the same report.
+ */
+import { type Completion, type InvariantKind, operationName } from "#simulator/consistency"
+import { type Entry, Kind } from "#simulator/kernel"
+import {
+  builtInInvariants,
+  type Card,
+  changedParametersOf,
+  entryFormatter,
+  formatInstant,
+  formatUntolerated,
+  type Input,
+  ifBudgetAllows,
+  inPart,
+  type OperationNames,
+  operationNamesOf,
+  type RunResult,
+  replayCommand,
+  resolveParts,
+  run,
+  type Scenario,
+  textSanitizer,
+  withLoadFlags,
+} from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { describeConnections } from "./analysis/connections.ts"
+import { type ReportRow, rowsOf } from "./analysis/diagram-rows.ts"
+import { type DiskDependence, diskDependenceOf } from "./analysis/disk-model.ts"
+import { faultWordsOf } from "./analysis/fault-attribution.ts"
+import type { ViolatedInvariant } from "./analysis/happened-before.ts"
+import { findDivergence, type LivenessCutoff, livenessCutoffOf } from "./analysis/reruns.ts"
+import { fewOperations, Slice } from "./analysis/slice.ts"
+import { defaultReportWidth, maxLanes } from "./analysis/space-time-diagram.ts"
+import { analyseAlone, violationOf } from "./card/analysis.ts"
+import { explainViolation } from "./card/card.ts"
+import { formatCall } from "./card/cause.ts"
+import { defaultCard } from "./card/default-card.ts"
+import { finish, Rerunner } from "./card/rerunner.ts"
+import type { Batch, Finding } from "./finding.ts"
+import { kindsNeverFired } from "./pass-report.ts"
+
+/** A design choice that differs from the correct default. */
+interface DesignChoice {
+  readonly choice: string
+  readonly value: string
+  readonly description: string
+  readonly question: string
+  readonly defaultValue: string
+  readonly defaultDescription: string
+}
+
+interface ReportedOperation {
+  readonly id: string
+  readonly client: string
+  /** When the operation was called, or scheduled if it never was, in microseconds. */
+  readonly at: number
+  readonly call: string
+  /** The response; absent if the call never returned. */
+  readonly answer?: string
+  readonly returnedAt?: number
+}
+
+interface FaultEffect {
+  /** Its number in the report. */
+  readonly number: number
+  readonly id: string
+  /** The fault with its target and time. */
+  readonly label: string
+  /** What this kind of fault does, or the message that it targets. */
+  readonly description: string
+  /** Whether it affected a row of the diagram, or the violation needs it. */
+  readonly matters: boolean
+  /** Whether the violation needs it. It is absent if there were no reruns. */
+  readonly isNeeded?: boolean
+}
+
+interface Coverage {
+  readonly runs: number
+  /** The number of runs that checked each invariant, in descending order. */
+  readonly exercised: readonly (readonly [name: string, runs: number])[]
+  readonly fired: readonly (readonly [kind: string, times: number])[]
+  readonly neverExercised: readonly string[]
+  readonly neverFired: readonly string[]
+}
+
+/** The explanation of a violation, as data. `formatReport` turns it into text. */
+export interface Report {
+  readonly scenario: string
+  readonly seed: number
+  readonly invariant: string
+  readonly kind: InvariantKind
+  readonly description: string
+  readonly because: string
+  /** What happened and why, and the fix. The terminal UI shows the same card. */
+  readonly card: Card
+  /** Set if the faults exceed what the design tolerates: a clause that says so, and names them. */
+  readonly untolerated?: string
+  readonly design: readonly DesignChoice[]
+  /** Overrides of the scenario's parameters. */
+  readonly size: Readonly<Record<string, number>>
+  /** Those of them that differ from the scenario's values, each as `name=value`. */
+  readonly changedParameters: readonly string[]
+  readonly found?: Omit<Batch, "exercised" | "faultsFired" | "drawnFrom" | "otherwise" | "seed"> & {
+    /** What shrinking removed. */
+    readonly shrunkAway?: { readonly operations: number; readonly faults: number; readonly families: readonly string[] }
+  }
+  /** The relevant operations, and the total number of operations. */
+  readonly workload: readonly ReportedOperation[]
+  readonly operations: number
+  /** The names that the text of the report shows in place of random operation ids. */
+  readonly operationNames: OperationNames
+  readonly faults: readonly FaultEffect[]
+  /** Set if a crash lost unsynced changes, and the model of the disk may matter. */
+  readonly disk?: DiskDependence
+  /** The TCP connections that are in a transaction, hold or await a lock, await a response, or belong to a node that is stuck. */
+  readonly connections: readonly string[]
+  /** The last lines that nodes wrote to standard error before the violation. */
+  readonly stderr: readonly string[]
+  /** The host names that programs looked up, and that no node has. */
+  readonly unknownHosts: readonly string[]
+  readonly warnings: readonly string[]
+  readonly cast: readonly string[]
+  readonly diagram: {
+    readonly rows: readonly ReportRow[]
+    /** The number of steps in the slice of the violation. */
+    readonly past: number
+  }
+  readonly rule: {
+    readonly required?: string
+    readonly seen?: string
+    /** When the violation was detected, and when it began if that is known, in microseconds. */
+    readonly at: number
+    readonly since?: number
+    /** Whether the violation was in a response to a client. */
+    readonly isInResponse: boolean
+    /** For a liveness invariant: the start of the recovery phase, and why the waiting ended. */
+    readonly calmAt?: number
+    readonly cutoff?: LivenessCutoff
+  }
+  /** A different reason for a violation of the same invariant, and the command that replays it. */
+  readonly otherwise?: { readonly because: string; readonly replay?: string }
+  readonly coverage?: Coverage
+  /** The command that replays the run; absent if the input is too long for a token. */
+  readonly replay?: string
+  readonly build: {
+    readonly format: number
+    readonly digest: string
+    /** Whether a second run gave the same trace; absent if there was no second run. */
+    readonly same?: boolean
+    /** Where the second run diverged, and a likely cause. */
+    readonly parting?: string
+  }
+}
+
+const maxRows = 32
+const maxErrorLines = 4
+
+const designChoicesOf = ({ scenario, input }: Finding): readonly DesignChoice[] =>
+  resolveParts(scenario, input).flatMap(({ as, system, design }) =>
+    Object.entries(design).flatMap(([choice, value]): readonly DesignChoice[] => {
+      const about = system.designs[choice]
+      const defaultValue = about?.default
+      if (about === undefined || defaultValue === undefined || defaultValue === value) return []
+      return [
+        {
+          choice: inPart(as, choice),
+          value,
+          description: about.values[value]?.description ?? "",
+          question: about.description,
+          defaultValue,
+          defaultDescription: about.values[defaultValue]?.description ?? "",
+        },
+      ]
+    }),
+  )
+
+/** The operations to list, in order of time, up to the violation. Of too many, only the `subjects` of the violation are listed, or else those in the diagram. */
+const operationsOf = (
+  { result, input }: Finding,
+  rows: readonly ReportRow[],
+  last: number,
+  subjects: Input["operations"],
+): readonly ReportedOperation[] => {
+  const format = entryFormatter(result)
+  const drawn = new Set(rows.map(({ entry }) => entry))
+  const answers = new Map<string, { readonly answer: string; readonly returnedAt: number }>()
+  const seen = new Set<string>()
+  const calledAt = new Map<string, number>()
+  for (let index = 0; index <= last; index++) {
+    const entry = result.trace.entry(index)
+    if (entry.kind !== Kind.call && entry.kind !== Kind.return) continue
+    const { id } = entry.value as Completion
+    if (drawn.has(index)) seen.add(id)
+    if (entry.kind === Kind.return)
+      answers.set(id, { answer: format(entry).slice(operationName(id).length + 2), returnedAt: entry.at })
+    else calledAt.set(id, entry.at)
+  }
+  const { operations } = input
+  const isDrawn = ({ id }: { readonly id: string }) => seen.has(id)
+  const candidates = [subjects.filter(isDrawn), subjects, operations.filter(isDrawn)]
+  const shown = operations.length <= fewOperations ? operations : (candidates.find(({ length }) => length > 0) ?? [])
+  const inTime = shown
+    .filter(({ id }) => calledAt.has(id))
+    .map((operation) => ({ ...operation, at: calledAt.get(operation.id) ?? operation.at }))
+    .toSorted((a, b) => a.at - b.at)
+  return inTime.slice(-fewOperations).map((operation) => {
+    const { id, client, at } = operation
+    return { id, client, at, call: formatCall(result, operation), ...answers.get(id) }
+  })
+}
+
+const faultEffectsOf = (
+  { input, result }: Finding,
+  rows: readonly ReportRow[],
+  needed: ReadonlySet<string> | undefined,
+): readonly FaultEffect[] =>
+  input.faults.map((fault: Fault, nth) => ({
+    number: nth + 1,
+    id: fault.id,
+    ...faultWordsOf(result, fault),
+    matters: needed?.has(fault.id) === true || rows.some((row) => row.fault === nth + 1),
+    ...(needed !== undefined && { isNeeded: needed.has(fault.id) }),
+  }))
+
+/** The last lines of standard error of the nodes in the diagram. Lines that differ only in their numbers appear once, with their count. */
+const stderrOf = (
+  result: RunResult,
+  rows: readonly ReportRow[],
+  { entry: last, because }: ViolatedInvariant["violation"],
+): readonly string[] => {
+  const format = entryFormatter(result)
+  const errors = result.trace.filter(
+    ({ kind, index, value }) =>
+      kind === Kind.log && index <= last && /^(Warn|Error|Fatal)/.test((value as { readonly level: string }).level),
+  )
+  const involved = new Set(rows.flatMap(({ node, from }) => [node, from]))
+  // The first lines of the report already have the error that stopped a program.
+  const isStated = (entry: Entry) =>
+    entry.index >= last - 2 && because.includes(format(entry).replace(/^stopped: /, ""))
+  const own = errors
+    .filter((entry) => involved.has(result.world.nodes[entry.node]?.id ?? "?") && !isStated(entry))
+    .reverse()
+  const alike = [...Map.groupBy(own, (entry) => format(entry).replace(/\d+/g, "")).values()]
+  return alike
+    .slice(0, maxErrorLines)
+    .reverse()
+    .map((group) => {
+      const [latest] = group as [Entry]
+      const nodes = [...new Set(group.map(({ node }) => result.world.nodes[node]?.id))].sort().join(" ")
+      return `${nodes} at ${formatInstant(latest.at)} ms${group.length > 1 ? ` (×${group.length})` : ""}: ${format(latest)}`
+    })
+}
+
+const shrunkAway = (from: Input, to: Input) => ({
+  operations: from.operations.length - to.operations.length,
+  faults: from.faults.length - to.faults.length,
+  families: [...new Set(from.faults.map(({ kind }) => kind))].filter(
+    (kind) => !to.faults.some((fault) => fault.kind === kind),
+  ),
+})
+
+const coverageOf = ({ runs, exercised, faultsFired }: Batch, scenario: Scenario): Coverage => ({
+  runs,
+  exercised: Object.entries(exercised).sort(([, a], [, b]) => b - a),
+  fired: Object.entries(faultsFired)
+    .filter(([, times]) => times > 0)
+    .sort(([, a], [, b]) => b - a),
+  neverExercised: Object.keys(exercised).filter((name) => exercised[name] === 0),
+  neverFired: kindsNeverFired(scenario, faultsFired),
+})
+
+const foundOf = ({ scenario, batch, input }: Finding): Pick<Report, "found" | "coverage"> => {
+  if (batch === undefined) return {}
+  const { run, runs, how, millis, steps, isCutShort, seenIn, drawnFrom } = batch
+  return {
+    found: {
+      run,
+      runs,
+      ...(how !== undefined && { how }),
+      millis,
+      steps,
+      ...(isCutShort && { isCutShort }),
+      ...(seenIn !== undefined && { seenIn }),
+      ...(drawnFrom !== undefined && { shrunkAway: shrunkAway(drawnFrom, input) }),
+    },
+    coverage: coverageOf(batch, scenario),
+  }
+}
+
+const otherwiseOf = ({ scenario, batch }: Finding): Pick<Report, "otherwise"> => {
+  if (batch?.otherwise === undefined) return {}
+  const { because, input } = batch.otherwise
+  const replay = replayCommand(run(scenario, input, { keep: "nothing" }))
+  return { otherwise: { because: textSanitizer(input)(because), ...(replay !== undefined && { replay }) } }
+}
+
+/**
+ * Builds the report of a finding. With `alone`, it executes no other runs, so it omits the fix and the determinism check. A stopped
+ * run implies `alone`, because other runs would not stop at the same point. If the caller has already repeated the run, its
+ * `secondDigest` may save the determinism check.
+ *
+ * @throws If the run does not violate the finding's invariant.
+ *
+ * @example
+ * const result = run(scenario, failingInput)
+ * const lines = formatReport(reportOf({ scenario, input: failingInput, result, invariant: "linearizable" }))
+ */
+export const reportOf = (
+  finding: Finding,
+  options: { readonly alone?: boolean; readonly secondDigest?: string | undefined } = {},
+): Report => {
+  const { scenario, input, result, invariant } = finding
+  const alone = options.alone === true || result.outcome === "stopped"
+  const violated = violationOf(result, invariant)
+  if (violated === undefined) throw new Error(`This run does not violate ${invariant}: there is nothing to report.`)
+  const { violation } = violated
+  const { trace } = result
+  const sanitize = textSanitizer(input)
+  const determinism = options.secondDigest === result.digest ? { same: true } : alone ? {} : checkDeterminism(result)
+  // Skip the search for a fix after a busy loop. Similar runs usually loop too, and each takes 1 s to detect.
+  const isSearched = !alone && violated.name !== builtInInvariants.busy.name
+  const rerunner = new Rerunner(scenario, result)
+  const explained = isSearched ? finish(explainViolation(rerunner, input, invariant)) : undefined
+  const analysis = explained?.analysis ?? finish(analyseAlone(result, violated))
+  const needed = analysis.needed && new Set(analysis.needed.map(({ id }) => id))
+  // If faults were removed, the analysis is about another trace.
+  const slice =
+    analysis.problem.result === result ? analysis.slice : new Slice(result, violated, { faults: analysis.needed })
+  const rows = rowsOf(result, violated, slice, { rows: maxRows, lanes: maxLanes(defaultReportWidth) })
+  const disk = diskDependenceOf(finding, rows, isSearched)
+  const replay = replayCommand(result, finding.invariant)
+  return {
+    scenario: scenario.name,
+    seed: input.seed,
+    invariant,
+    kind: violated.kind,
+    description: violated.description,
+    because: sanitize(analysis.violated.violation.because),
+    card: explained?.card ?? defaultCard(analysis),
+    ...(violated.untolerated !== undefined && { untolerated: formatUntolerated(violated.untolerated) }),
+    design: designChoicesOf(finding),
+    size: input.size,
+    changedParameters: changedParametersOf(scenario, input.size),
+    ...foundOf(finding),
+    workload: operationsOf(finding, rows, violation.entry, analysis.subjects),
+    operations: input.operations.length,
+    operationNames: operationNamesOf(input),
+    faults: faultEffectsOf(finding, rows, needed),
+    ...(disk !== undefined && { disk }),
+    connections: describeConnections(result, slice.steps.connections, violation.at, slice.stuck),
+    stderr: stderrOf(result, rows, violation),
+    unknownHosts: result.unknownHosts,
+    warnings: result.warnings,
+    cast: result.world.nodes.map(({ id }) => id),
+    diagram: { rows, past: [...slice.distances.keys()].filter((index) => slice.steps.has(index)).length },
+    rule: {
+      ...(violation.required !== undefined && { required: sanitize(violation.required) }),
+      ...(violation.seen !== undefined && { seen: sanitize(violation.seen) }),
+      at: violation.at,
+      ...(violation.since !== undefined && { since: trace.entry(violation.since).at }),
+      isInResponse: violated.kind === "always" && trace.entry(violation.entry).kind === Kind.return,
+      ...(violated.kind === "eventually" && {
+        calmAt: input.calmAt,
+        cutoff: livenessCutoffOf(result, violated, alone),
+      }),
+    },
+    ...otherwiseOf(finding),
+    ...(replay !== undefined && { replay }),
+    build: { format: input.format, digest: result.digest, ...determinism },
+  }
+}
+
+/** Repeats a run to check determinism. The result is empty if that exceeds the event budget. */
+const checkDeterminism = (result: RunResult): Pick<Report["build"], "same" | "parting"> => {
+  const again = ifBudgetAllows(() => ({ parting: findDivergence(result) }))
+  if (again === undefined) return {}
+  const { parting } = again
+  return parting === undefined ? { same: true } : { same: false, parting }
+}
+
+/** Appends `--load` flags for the user's files to every command in a report. */
+export const withLoadFlagsInReport = (report: Report, load: readonly string[]): Report => {
+  const loaded = <A extends { readonly replay?: string }>(section: A): A =>
+    section.replay === undefined ? section : { ...section, replay: withLoadFlags(section.replay, load) }
+  const { otherwise } = report
+  return {
+    ...loaded(report),
+    ...(otherwise && { otherwise: loaded(otherwise) }),
+  }
+}

@@ -1,0 +1,101 @@
+/** Shrinking passes that remove faults, operations and time, using delta debugging (Zeller and Hildebrandt, 2002). */
+
+import { Kind } from "#simulator/kernel"
+import type { Input } from "#simulator/run"
+import type { Reduction } from "./reduction.ts"
+
+/**
+ * Yields the `current` list without one chunk, for chunks of decreasing size. The caller passes back whether it has accepted the
+ * candidate. With `isRepeated`, single elements are tried again until none can be removed.
+ */
+export function* removalCandidates<A>(
+  current: () => readonly A[],
+  isRepeated = true,
+): Generator<readonly A[], void, boolean> {
+  for (let size = current().length; size >= 1; ) {
+    let removed = false
+    for (let end = current().length; end > 0; end -= size) {
+      const from = Math.max(0, end - size)
+      if (yield current().filter((_, i) => i < from || i >= end)) removed = true
+    }
+    if ((size === 1 && !(removed && isRepeated)) || current().length === 0) return
+    size = Math.max(1, Math.min(size >> 1, current().length))
+  }
+}
+
+/** Removes the faults or the operations that the violation does not need. */
+export const removeUnneeded = (
+  reduction: Reduction,
+  list: "faults" | "operations",
+  effort?: "whatever it takes",
+): void => {
+  // A pass runs again after any progress, and the other passes may have made a second attempt unnecessary by then.
+  const candidates = removalCandidates<unknown>(() => reduction.smallest[list], effort !== undefined)
+  for (let next = candidates.next(); next.done !== true; ) {
+    next = candidates.next(reduction.tryCandidate({ ...reduction.smallest, [list]: next.value }, effort))
+  }
+}
+
+/** Ends the run at the violation, and removes later operations and faults. */
+export const truncateAtViolation = (reduction: Reduction): void => {
+  if (reduction.isEventual) return
+  const input = reduction.smallest
+  const until = reduction.violatedAt + 1
+  if (until >= input.until) return
+  reduction.tryCandidate({
+    ...input,
+    until,
+    calmAt: Math.min(input.calmAt, until),
+    operations: input.operations.filter(({ at }) => at < until),
+    faults: input.faults.filter(({ at }) => at < until),
+  })
+}
+
+/** The recovery phase of a shrunk input starts at a multiple of this, in microseconds. */
+const grain = 100_000
+
+/**
+ * Restores the original length of the recovery phase after truncation, so that the input can be checked in full under
+ * another design.
+ */
+export const restoreRecovery = (reduction: Reduction, { calmAt, until }: Input): void => {
+  if (reduction.isEventual || (reduction.isStopped && reduction.steps === 0)) return
+  const { smallest, violatedAt } = reduction
+  // A violation in the recovery phase depends on when that phase starts, so the start stays.
+  const over = violatedAt >= smallest.calmAt ? smallest.calmAt : Math.ceil((violatedAt + 1) / grain) * grain
+  reduction.restartFrom({ ...smallest, calmAt: over, until: over + until - calmAt })
+  // The longer run may make more faults and operations unnecessary.
+  const lists = reduction.isStopped ? [] : (["faults", "operations"] as const)
+  for (const list of lists) removeUnneeded(reduction, list, "whatever it takes")
+}
+
+/** The operations that the smallest input's run calls, each at the time of its call. */
+const calledOperations = (reduction: Reduction): Input["operations"] => {
+  const { trace } = reduction.replay()
+  const calledAt = new Map<string, number>()
+  for (const { kind, at, value } of trace) {
+    if (kind === Kind.call) calledAt.set((value as { readonly id: string }).id, at)
+  }
+  trace.release()
+  return reduction.smallest.operations.flatMap((operation) => {
+    const at = calledAt.get(operation.id)
+    return at === undefined ? [] : [{ ...operation, at }]
+  })
+}
+
+/** Removes operations, and keeps the others at the times of their calls. An operation is often needed only because it delays the next. */
+export const removeOperationsInPlace = (reduction: Reduction): void => {
+  const input = reduction.smallest
+  let kept = input.operations
+  if (kept.length > 1 && reduction.hasBudget) {
+    const called = { ...input, operations: calledOperations(reduction) }
+    const differs = kept.some(({ at }, nth) => at !== called.operations[nth]?.at)
+    if (differs && (reduction.tryCandidate(called) || reduction.violates(called))) kept = called.operations
+  }
+  const candidates = removalCandidates(() => kept, false)
+  for (let next = candidates.next(); next.done !== true; ) {
+    const isAccepted = reduction.tryCandidate({ ...reduction.smallest, operations: next.value })
+    if (isAccepted) kept = reduction.smallest.operations
+    next = candidates.next(isAccepted)
+  }
+}

@@ -1,0 +1,190 @@
+/**
+ * Shrinking passes that simplify faults. They replace a complex fault by a simple one, merge two faults into one, and
+ * replace a probabilistic fault, such as 30 % loss, by faults on single messages.
+ */
+
+import { dropReasons, Kind } from "#simulator/kernel"
+import type { RunResult } from "#simulator/run"
+import { endOf, type Fault, type FaultKind, faultShape, linkEnds } from "#simulator/world"
+import { removeUnneeded } from "./delta-debugging.ts"
+import { affectedNodes, type Cluster, clusterOf, complexity, fullRate, isRate, simpleKinds } from "./measures.ts"
+import type { Reduction } from "./reduction.ts"
+
+/** A fault with the same id and timing, but another kind and target. */
+const withKind = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string): Fault => ({
+  id,
+  kind,
+  target,
+  at,
+  ...(lasts !== undefined && !faultShape(kind).instant && { for: lasts }),
+})
+
+/** Candidates to replace a fault, simplest first. */
+const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] => {
+  // No fault is simpler than a reset or a kill, so only their targets and modes are simplified.
+  const rank = fault.kind === "reset" || fault.kind === "kill" ? 0 : complexity(fault.kind)
+  const nodes = affectedNodes(fault, cluster)
+  const candidates: Fault[] = []
+  for (const kind of simpleKinds.slice(0, rank)) {
+    if (faultShape(kind).targetKind === "node") for (const node of nodes) candidates.push(withKind(fault, kind, node))
+  }
+  if (rank > complexity("cut") && faultShape(fault.kind).targetKind === "link")
+    candidates.push(withKind(fault, "cut", fault.target))
+  // Try narrower targets.
+  const ends: readonly string[] | undefined = linkEnds(fault.target)
+  if (ends?.some((end) => end === "*") === true) {
+    const [left, right] = ends.map((end) =>
+      end !== "*" ? [end] : fault.kind === "reset" ? [...cluster.nodes, ...cluster.clients] : cluster.nodes,
+    )
+    for (const from of left ?? []) {
+      for (const to of right ?? []) {
+        if (from !== to) candidates.push({ ...fault, target: `${from}->${to}` })
+      }
+    }
+  }
+  if (faultShape(fault.kind).targetKind === "nodes" && nodes.length > 1) {
+    for (const node of nodes) candidates.push({ ...fault, target: node })
+    for (const node of nodes) candidates.push({ ...fault, target: nodes.filter((each) => each !== node).join("+") })
+  }
+  if (fault.kind === "upgrade") for (const node of nodes) candidates.push(withKind(fault, "stop", node))
+  if (fault.mode !== undefined) {
+    const { mode: _, ...plain } = fault
+    candidates.push(plain)
+  }
+  return candidates
+}
+
+const replaceAt = (faults: readonly Fault[], i: number, fault: Fault): readonly Fault[] => faults.with(i, fault)
+
+/** Replaces each fault by the simplest one that preserves the violation. */
+export const simplifyFaults = (reduction: Reduction): void => {
+  const cluster = clusterOf(reduction)
+  for (let i = 0; i < reduction.smallest.faults.length; i++) {
+    const fault = reduction.smallest.faults[i] as Fault
+    simplerThan(fault, cluster).some((simpler) =>
+      reduction.tryCandidate({ ...reduction.smallest, faults: replaceAt(reduction.smallest.faults, i, simpler) }),
+    )
+  }
+}
+
+/** Replaces two faults by one longer or moved fault. */
+export const mergeFaults = (reduction: Reduction): void => {
+  const pairs = () => {
+    const { faults } = reduction.smallest
+    return faults.flatMap((kept, i) => faults.flatMap((gone, j) => (i === j ? [] : [{ kept, gone, i, j }])))
+  }
+  const once = (): boolean =>
+    pairs().some(({ kept, gone, i, j }) => {
+      const { for: _, ...permanent } = kept
+      const longer = { ...permanent, at: Math.min(kept.at, gone.at) }
+      const rest = (fault: Fault) => replaceAt(reduction.smallest.faults, i, fault).filter((_, at) => at !== j)
+      return [{ ...permanent }, longer, { ...kept, at: gone.at }].some((fault) =>
+        reduction.tryCandidate({ ...reduction.smallest, faults: rest(fault) }),
+      )
+    })
+  while (reduction.smallest.faults.length > 1 && once());
+}
+
+/** The limit on the nodes that are swapped. The violation may then come later, by up to `extraTime` microseconds. */
+const [maxSwapped, extraTime] = [4, 1_000_000]
+
+/** Removes the first fault, and swaps two nodes in the others. That fault often only decides which node leads. */
+export const removeAndSwapNodes = (reduction: Reduction): void => {
+  const input = reduction.smallest
+  const cluster = clusterOf(reduction)
+  const [, ...rest] = input.faults.toSorted((a, b) => a.at - b.at)
+  const nodes = [...new Set(input.faults.flatMap((fault) => affectedNodes(fault, cluster)))].slice(0, maxSwapped)
+  const end = input.calmAt === input.until && { calmAt: input.until + extraTime, until: input.until + extraTime }
+  const trySwap = (a: string, b: string): boolean => {
+    const swap = (name: string) => (name === a ? b : name === b ? a : name)
+    const swapIn = (target: string) => target.split(/(->|[|+#])/).map(swap)
+    const faults = rest.map((fault) => ({ ...fault, target: swapIn(fault.target).join("") }))
+    return reduction.tryCandidate({ ...input, ...end, faults })
+  }
+  nodes.some((a, nth) => nodes.slice(nth + 1).some((b) => trySwap(a, b)))
+}
+
+/**
+ * A probabilistic fault that affected more messages than this is kept, because a list of them would be harder to read.
+ */
+const maxMessages = 40
+
+interface Hit {
+  readonly at: number
+  readonly from: string
+  readonly to: string
+  readonly key: string
+}
+
+const matches = (pattern: string, id: string): boolean => pattern === "*" || pattern === id
+
+/** The drop reason that each kind of fault leaves in the trace. */
+const reasonOf: Partial<Record<Fault["kind"], string>> = { loss: "lost", corrupt: "corrupt" }
+
+/** The messages that a fault lost, corrupted or duplicated. */
+const hitsOf = (fault: Fault, { trace, keyOf, world, input }: RunResult): readonly Hit[] => {
+  const ends = linkEnds(fault.target)
+  if (ends === undefined) return []
+  const sent = new Map<number, Hit>()
+  const hit: Hit[] = []
+  const until = endOf(fault, input.calmAt)
+  for (const { kind, at, node, peer, n, detail } of trace) {
+    if (kind === Kind.send) {
+      const [from, to, key] = [world.nodes[node]?.id, world.nodes[peer]?.id, keyOf(n)]
+      if (from === undefined || to === undefined || key === undefined) continue
+      if (at >= fault.at && at < until && matches(ends[0], from) && matches(ends[1], to))
+        sent.set(n, { at, from, to, key })
+      continue
+    }
+    const isHit =
+      fault.kind === "duplicate"
+        ? kind === Kind.duplicate
+        : (kind === Kind.drop || kind === Kind.hold) && dropReasons[detail] === reasonOf[fault.kind]
+    const message = isHit ? sent.get(n) : undefined
+    if (message !== undefined) hit.push(message)
+  }
+  return hit
+}
+
+/** One single-message fault for each message that a probabilistic fault affected. */
+const perMessageFaults = (fault: Fault, hits: readonly Hit[]): readonly Fault[] =>
+  hits.map(({ at, from, to, key }, nth) => {
+    const id = nth === 0 ? fault.id : `${fault.id}.${nth}`
+    return fault.kind === "duplicate"
+      ? { id, kind: "duplicate", target: `${from}->${to}`, at, for: 1, value: fullRate }
+      : { id, kind: "drop", target: `${from}->${to}#${key}`, at }
+  })
+
+/**
+ * Replaces each probabilistic fault by faults on single messages, and removes the unneeded ones. One lost message
+ * explains more than "30 % loss".
+ */
+export const replaceRatesWithMessages = (reduction: Reduction): void => {
+  for (const fault of reduction.smallest.faults.filter(isRate)) {
+    const result = reduction.replay()
+    const hits = hitsOf(fault, result)
+    result.trace.release()
+    if (hits.length === 0 || hits.length > maxMessages) continue
+    const input = reduction.smallest
+    const faults = input.faults.flatMap((each) => (each.id === fault.id ? perMessageFaults(fault, hits) : [each]))
+    const taken = reduction.tryCandidate({ ...input, faults })
+    if (taken) removeUnneeded(reduction, "faults")
+  }
+}
+
+/** Repeatedly shortens each probabilistic fault to the first or second half of its duration. */
+export const halveDurations = (reduction: Reduction): void => {
+  for (let i = 0; i < reduction.smallest.faults.length; i++) {
+    for (let shorter = true; shorter; ) {
+      const { faults, calmAt } = reduction.smallest
+      const fault = faults[i] as Fault
+      const lasts = endOf(fault, calmAt) - fault.at
+      if (!isRate(fault) || lasts < 2) break
+      const half = lasts >> 1
+      shorter = [
+        { ...fault, for: half },
+        { ...fault, at: fault.at + half, for: lasts - half },
+      ].some((each) => reduction.tryCandidate({ ...reduction.smallest, faults: faults.with(i, each) }))
+    }
+  }
+}

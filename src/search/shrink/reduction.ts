@@ -1,0 +1,368 @@
+/**
+ * The state of shrinking: the smallest input so far that violates the invariant, and the candidates that were tried.
+ *
+ * Several processes can shrink the same input together, by speculative execution. Each runs the same passes. When one reaches a candidate
+ * that another is running, it guesses that the candidate will be rejected, as most are, and continues with the next. It accepts nothing
+ * until its guesses are confirmed, and repeats a pass after a wrong guess. The result is therefore that of a single process.
+ */
+
+import { withStackTraces } from "#simulator/kernel"
+import {
+  builtInInvariants,
+  exceedsLimits,
+  type Input,
+  inPart,
+  neverSucceeds,
+  noLimits,
+  normaliseInput,
+  type RunOptions,
+  type RunResult,
+  readyAt,
+  run,
+  type Scenario,
+  unmetConstraints,
+} from "#simulator/run"
+import { inputOfRun, variedIn } from "../random-input.ts"
+import { reasonOf } from "../run-range.ts"
+import { isSmaller } from "./order.ts"
+
+/** A candidate that needs more than this many times the events of the smallest input counts as passing. */
+const eventBudgetFactor = 4
+const minEventBudget = 200_000
+
+/** A violation of the invariant. `at` is its time, in microseconds. */
+interface Violated {
+  readonly reason: string
+  readonly because: string
+  readonly at: number
+  readonly isEventual: boolean
+}
+
+/** What shrinking needs to know about the run of a candidate, as JSON. */
+export interface CandidateOutcome {
+  readonly violated?: Violated | undefined
+  readonly events: number
+}
+
+/** The outcomes of candidates, shared by the processes that shrink one input. */
+export interface SharedOutcomes {
+  /** Returns whether this process is the first to claim the candidate. If so, it runs the candidate and publishes the outcome. */
+  claim(key: string): boolean
+  publish(key: string, outcome: CandidateOutcome): void
+  get(key: string): CandidateOutcome | undefined
+  /** Blocks until the outcome of a claimed candidate is known. Returns undefined if the process that claimed it has died. */
+  wait(key: string): CandidateOutcome | undefined
+}
+
+export type Pass = (reduction: Reduction) => void
+
+/** A candidate that another process is running. `rollBack` restores the state before its pass, and returns the index of that pass. */
+class Guess {
+  readonly key: string
+  readonly execute: () => CandidateOutcome
+  readonly rollBack: () => number
+
+  constructor(key: string, execute: () => CandidateOutcome, rollBack: () => number) {
+    this.key = key
+    this.execute = execute
+    this.rollBack = rollBack
+  }
+}
+
+/** An input that shrinking has accepted. It violates the invariant for the same reason as the original input. */
+export interface ShrinkStep {
+  readonly input: Input
+  /** The explanation of its violation, and the time of that violation in microseconds. */
+  readonly because: string
+  readonly violatedAt: number
+}
+
+export interface ShrinkBudget {
+  /** The maximum number of candidates to run. */
+  readonly maxCandidates: number
+  readonly onTry: () => void
+  /** Once it returns true, no more candidates run, so the result may not be minimal. */
+  readonly shouldStop?: (() => boolean) | undefined
+  /** Called with the original input, and then with each step. The last step is the result, unless the reason may change. */
+  readonly onStep?: ((step: ShrinkStep) => void) | undefined
+  readonly shared?: SharedOutcomes | undefined
+}
+
+/** The input to shrink does not violate the invariant. */
+export class NotViolated extends Error {}
+
+export class Reduction {
+  readonly scenario: Scenario
+  /** The invariant that every candidate must violate, as `part.name`. */
+  readonly invariant: string
+  /** The parameters that vary between the scenario's random inputs. Shrinking changes no others. */
+  readonly parameters: ReadonlySet<string>
+  /** No call is moved before this time, in microseconds. It would fail only because the nodes are not ready. */
+  readonly earliest: number
+  /** How many candidates were accepted, and how many were tried. */
+  steps = 0
+  tried = 0
+  /** The reason of the original violation, and the smallest input so far with that reason. */
+  readonly #reason: string
+  #lastStep: ShrinkStep
+  readonly #isStrict: boolean
+  #smallest: Input
+  #violated: Violated
+  #events: number
+  #maxCandidates: number
+  /** The candidates that were tried, each with the value of `tried` before its first try. */
+  readonly #seen = new Map<string, number>()
+  #failedOn = new Map<Pass, Input>()
+  readonly #shared: SharedOutcomes | undefined
+  #guesses: Guess[] = []
+  /** Set while a pass runs. Elsewhere, nothing can be repeated, so nothing is guessed. */
+  #rollBack: Guess["rollBack"] | undefined
+  /** The value of `steps` that was reported last. A repeated pass does not report its steps again. */
+  #reported = -1
+  readonly #onTry: () => void
+  readonly #shouldStop: () => boolean
+  #onStep: ShrinkBudget["onStep"]
+
+  /** Throws unless `input` violates the invariant. If `isStrict`, candidates must violate it for the same reason. */
+  constructor(
+    scenario: Scenario,
+    input: Input,
+    invariant: string,
+    { maxCandidates, onTry, shouldStop = () => false, onStep, shared }: ShrinkBudget,
+    isStrict = false,
+  ) {
+    this.scenario = scenario
+    this.invariant = invariant
+    this.parameters = new Set(variedIn(scenario, inputOfRun(scenario, 0, 1)))
+    this.earliest =
+      input.operations.length === 0 ? 0 : Math.min(readyAt(scenario, input), ...input.operations.map(({ at }) => at))
+    this.#smallest = input
+    this.#isStrict = isStrict
+    this.#maxCandidates = maxCandidates
+    this.#onTry = onTry
+    this.#shouldStop = shouldStop
+    this.#onStep = onStep
+    this.#shared = shared
+    const { violated, events } = this.#outcomeOf(this.#run(input, {}))
+    if (violated === undefined) throw new NotViolated(`The input does not break ${invariant}.`)
+    this.#violated = violated
+    this.#reason = violated.reason
+    this.#events = events
+    this.#seen.set(JSON.stringify(input), -1)
+    this.#lastStep = this.#reportStep()
+  }
+
+  /** The smallest input so far that violates the invariant for the original reason. */
+  get smallestWithSameReason(): Input {
+    return this.#lastStep.input
+  }
+
+  /** The explanation of the violation in the smallest input. */
+  get because(): string {
+    return this.#violated.because
+  }
+
+  get smallest(): Input {
+    return this.#smallest
+  }
+
+  /** The time of the violation in the smallest input, in microseconds. */
+  get violatedAt(): number {
+    return this.#violated.at
+  }
+
+  /** Whether the invariant is a liveness invariant, or a final check that fails by never succeeding. */
+  get isEventual(): boolean {
+    return this.#violated.isEventual
+  }
+
+  /**
+   * Runs a candidate that is smaller than the smallest input, and accepts it if it still violates the invariant. Returns whether it was
+   * accepted. Unless `effort` is given, it skips candidates that were tried before, and all candidates once the budget is used up.
+   */
+  tryCandidate(candidate: Input, effort?: "whatever it takes"): boolean {
+    if (effort === undefined && !this.hasBudget) return false
+    const input = normaliseInput(this.scenario, candidate)
+    return isSmaller(this, input, this.#smallest) && this.#tryInput(input, effort)
+  }
+
+  /** Continues from an input of any size, if it violates the invariant. A pass must not call this, or the passes could cycle. */
+  restartFrom(input: Input): void {
+    this.#tryInput(normaliseInput(this.scenario, input), "whatever it takes")
+  }
+
+  #tryInput(input: Input, effort?: "whatever it takes"): boolean {
+    // Parameters that violate a further constraint would replace the bug by a flawed configuration.
+    const known = unmetConstraints(this.scenario, this.#smallest.size).map(({ rule }) => rule)
+    if (unmetConstraints(this.scenario, input.size).some(({ rule }) => !known.includes(rule))) return false
+    if (input.operations.some(({ at }) => at < this.earliest)) return false
+    // A saved input may already exceed the fault limits, but no candidate adds a fault that does.
+    const excessIn = ({ faults }: Input) =>
+      faults.filter((fault) => exceedsLimits(this.scenario.faultLimits ?? noLimits, fault))
+    const excess = excessIn(this.#smallest)
+    if (excessIn(input).some(({ id, kind }) => !excess.some((each) => each.id === id && each.kind === kind)))
+      return false
+    const key = JSON.stringify(input)
+    if (effort === undefined && this.#seen.has(key)) return false
+    if (!this.#seen.has(key)) this.#seen.set(key, this.tried)
+    this.tried++
+    this.#onTry()
+    const budget = Math.max(minEventBudget, this.#events * eventBudgetFactor)
+    const execute = () => this.#outcomeOf(this.#run(input, { budget }))
+    const outcome = this.#executeOnce(`${this.invariant} ${budget} ${key}`, execute)
+    if (outcome === undefined || !this.#accepts(outcome)) return false
+    this.#checkGuesses("wait")
+    const { violated, events } = outcome
+    this.#smallest = input
+    this.#violated = violated
+    this.#events = events
+    this.steps++
+    if (violated.reason === this.#reason) this.#lastStep = this.#reportStep()
+    return true
+  }
+
+  /** Runs an input with its full trace. The default is the smallest input. */
+  replay(input = this.#smallest): RunResult {
+    return this.#run(input, { keep: "everything" })
+  }
+
+  /** Whether an input violates the invariant. It does not become the smallest input. */
+  violates(input: Input): boolean {
+    return this.#accepts(this.#outcomeOf(this.#run(input, {})))
+  }
+
+  /** Whether an input's run checks the invariant at all. */
+  exercises(input: Input): boolean {
+    const { invariants } = this.#run(input, {})
+    return invariants.some(({ part, name, exercised }) => inPart(part, name) === this.invariant && exercised > 0)
+  }
+
+  /** Applies passes in order. It skips those that have already failed on the smallest input, because some replay it before they try anything. */
+  apply(passes: readonly Pass[]): void {
+    for (let nth = 0; nth < passes.length || this.#guesses.length > 0; ) {
+      const pass = this.isStopped ? undefined : passes[nth]
+      const before = this.#smallest
+      this.#rollBack = this.#shared && this.#checkpoint(nth)
+      try {
+        if (pass === undefined) this.#checkGuesses("wait")
+        else if (this.#failedOn.get(pass) !== before) pass(this)
+        if (pass !== undefined && this.hasBudget && this.#smallest === before) this.#failedOn.set(pass, before)
+        nth++
+      } catch (wrong) {
+        if (!(wrong instanceof Guess)) throw wrong
+        nth = wrong.rollBack()
+      }
+    }
+    this.#rollBack = undefined
+  }
+
+  /** Limits one search to `max` candidates of the budget. */
+  within<A>(max: number, search: () => A): A {
+    const all = this.#maxCandidates
+    this.#maxCandidates = Math.min(all, this.tried + max)
+    try {
+      return search()
+    } finally {
+      this.#maxCandidates = all
+    }
+  }
+
+  /** Runs a search that passes through larger inputs, and reports only where it ends. */
+  asOneStep(search: () => void): void {
+    const onStep = this.#onStep
+    this.#onStep = undefined
+    search()
+    this.#onStep = onStep
+    onStep?.(this.#lastStep)
+  }
+
+  /** Whether the budget allows another candidate. */
+  get hasBudget(): boolean {
+    return this.tried < this.#maxCandidates && !this.isStopped
+  }
+
+  /** Whether the caller wants no more candidates at all. */
+  get isStopped(): boolean {
+    return this.#shouldStop()
+  }
+
+  #reportStep(): ShrinkStep {
+    const step = { input: this.#smallest, because: this.because, violatedAt: this.violatedAt }
+    if (this.steps > this.#reported) this.#onStep?.(step)
+    this.#reported = Math.max(this.#reported, this.steps)
+    return step
+  }
+
+  #run(input: Input, options: RunOptions): RunResult {
+    const execute = () =>
+      run(this.scenario, input, {
+        keep: "nothing",
+        digest: false,
+        metrics: false,
+        stopAtViolation: true,
+        only: this.invariant,
+        toleratedOnly: true,
+        ...options,
+      })
+    // Enable stack traces when shrinking an uncaught exception, because its source location identifies the bug.
+    return this.invariant.endsWith(builtInInvariants.defect.name) ? withStackTraces(execute) : execute()
+  }
+
+  #outcomeOf(result: RunResult): CandidateOutcome {
+    const { events, outcome, invariants, input } = result
+    const found = invariants.find(
+      ({ part, name, verdict }) => inPart(part, name) === this.invariant && verdict === "violated",
+    )
+    if (found === undefined || outcome === "escape") return { events }
+    const { because = "", at = input.until, reason } = found.violation ?? {}
+    const isEventual = found.kind === "eventually" || reason === neverSucceeds
+    return { events, violated: { reason: reasonOf(result, found), because, at, isEventual } }
+  }
+
+  #accepts(outcome: CandidateOutcome): outcome is CandidateOutcome & { readonly violated: Violated } {
+    return outcome.violated !== undefined && (!this.#isStrict || outcome.violated.reason === this.#reason)
+  }
+
+  /** Returns the outcome of a candidate, and executes it unless another process has. Returns undefined after making a guess. */
+  #executeOnce(key: string, execute: () => CandidateOutcome): CandidateOutcome | undefined {
+    const shared = this.#shared
+    if (shared === undefined) return execute()
+    this.#checkGuesses()
+    const known = shared.get(key)
+    if (known !== undefined) return known
+    if (shared.claim(key)) return this.#publish(key, execute())
+    if (this.#rollBack === undefined) return shared.wait(key) ?? this.#publish(key, execute())
+    this.#guesses.push(new Guess(key, execute, this.#rollBack))
+    return undefined
+  }
+
+  #publish(key: string, outcome: CandidateOutcome): CandidateOutcome {
+    this.#shared?.publish(key, outcome)
+    return outcome
+  }
+
+  /** Forgets the guesses that were right, up to the first whose outcome is unknown. Throws a wrong guess, which `apply` catches. */
+  #checkGuesses(wait?: "wait"): void {
+    for (let guess = this.#guesses[0]; guess !== undefined; guess = this.#guesses[0]) {
+      const { key, execute } = guess
+      const outcome = wait ? (this.#shared?.wait(key) ?? this.#publish(key, execute())) : this.#shared?.get(key)
+      if (outcome === undefined) return
+      if (this.#accepts(outcome)) throw guess
+      this.#guesses.shift()
+    }
+  }
+
+  /** Saves the state before the pass with this index. */
+  #checkpoint(nth: number): Guess["rollBack"] {
+    const { steps, tried } = this
+    const saved = [this.#smallest, this.#violated, this.#events, this.#lastStep, new Map(this.#failedOn)] as const
+    return () => {
+      ;[this.#smallest, this.#violated, this.#events, this.#lastStep, this.#failedOn] = saved
+      this.steps = steps
+      this.tried = tried
+      this.#guesses = []
+      for (const [key, before] of this.#seen) if (before >= tried) this.#seen.delete(key)
+      return nth
+    }
+  }
+}

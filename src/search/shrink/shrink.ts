@@ -1,0 +1,140 @@
+/**
+ * Shrinks a counterexample until it is 1-minimal: no single fault or operation can be removed. The invariant and the
+ * reason stay the same.
+ *
+ * The passes reduce faults, parameters, operations, values and times, and repeat until none makes progress. Each step
+ * must be smaller in the order of order.ts. Random draws are keyed by their cause, so a removal does not change unrelated draws.
+ */
+import type { Input, Scenario } from "#simulator/run"
+import { removeAndAimAgain } from "./aimed-faults.ts"
+import { alignLateMessages, mergeDelays } from "./delays.ts"
+import { removeOperationsInPlace, removeUnneeded, restoreRecovery, truncateAtViolation } from "./delta-debugging.ts"
+import { halveDurations, mergeFaults, removeAndSwapNodes, replaceRatesWithMessages, simplifyFaults } from "./faults.ts"
+import { mergeOperations, raceTwoOperations, removeOperationPairs, shortenCalls, simplifyCalls } from "./operations.ts"
+import { linesOf } from "./order.ts"
+import { lowerSize, simplifyRest, tradeForParameters } from "./parameters.ts"
+import { type Pass, Reduction, type ShrinkBudget } from "./reduction.ts"
+import { findSingleFault } from "./single-fault.ts"
+import { roundTimes, shiftEarlier } from "./times.ts"
+
+/** An input that violates an invariant, with the explanation of the violation. */
+export interface Counterexample {
+  readonly input: Input
+  readonly because: string
+}
+
+/** The result of `shrink`: the smallest `input` that was found. */
+export interface Shrunk extends Counterexample {
+  /** A small input that violates the same invariant for a different reason, if one was found. */
+  readonly otherwise?: Counterexample
+  /** How many candidates were accepted, and how many were tried. */
+  readonly steps: number
+  readonly tried: number
+}
+
+export interface ShrinkOptions extends Partial<ShrinkBudget> {
+  /** Allows the reason for the violation to change. */
+  readonly anyReason?: boolean
+}
+
+const defaultMaxCandidates = 1400
+/** The number of candidates in the search for a single fault. It rarely succeeds, so the budget follows what it could remove. */
+const searchBudgetOf = ({ faults }: Input): number => Math.min(400, 60 * Math.max(2, faults.length))
+
+const removeFaults: Pass = (reduction) => removeUnneeded(reduction, "faults")
+const removeOperations: Pass = (reduction) => removeUnneeded(reduction, "operations")
+
+/** The passes that remove something. */
+const removalPasses: readonly Pass[] = [
+  truncateAtViolation,
+  removeFaults,
+  mergeDelays,
+  lowerSize,
+  removeAndAimAgain,
+  removeOperationsInPlace,
+  truncateAtViolation,
+  shiftEarlier,
+  simplifyRest,
+]
+
+/** The passes that simplify what cannot be removed. */
+const simplificationPasses: readonly Pass[] = [
+  raceTwoOperations,
+  removeOperationPairs,
+  removeAndSwapNodes,
+  mergeFaults,
+  mergeOperations,
+  tradeForParameters,
+  simplifyFaults,
+  replaceRatesWithMessages,
+  halveDurations,
+  shortenCalls,
+  simplifyCalls,
+  lowerSize,
+]
+
+const runToFixpoint = (reduction: Reduction, passes: readonly Pass[]): void => {
+  for (let before = -1; before !== reduction.steps; ) {
+    before = reduction.steps
+    reduction.apply(passes)
+  }
+}
+
+/** An input with more faults and operations than this may be a poor local minimum. */
+const fewLines = 7
+
+/**
+ * Starts again from the original input, removes operations before faults, and keeps the smaller result. Removing faults first can
+ * leave many calls whose timing happens to do the work of one fault.
+ */
+const retryOperationsFirst = (reduction: Reduction, input: Input): void => {
+  const first = reduction.smallest
+  if (linesOf(first) <= fewLines || first.faults.length === input.faults.length || !reduction.hasBudget) return
+  reduction.asOneStep(() => {
+    reduction.restartFrom(input)
+    runToFixpoint(reduction, [truncateAtViolation, removeOperationsInPlace])
+    runToFixpoint(reduction, removalPasses)
+    reduction.tryCandidate(first, "whatever it takes")
+  })
+}
+
+/** The passes that only make an input easier to read. Each rounded time would start another round of all passes, so they run once. */
+const finalPasses: readonly Pass[] = [roundTimes, alignLateMessages]
+
+/** Applies all passes. */
+const reduce = (reduction: Reduction, input: Input): void => {
+  runToFixpoint(reduction, removalPasses)
+  retryOperationsFirst(reduction, input)
+  reduction.within(searchBudgetOf(reduction.smallest), () => reduction.apply([findSingleFault]))
+  runToFixpoint(reduction, [...removalPasses, ...simplificationPasses])
+  reduction.apply(finalPasses)
+  runToFixpoint(reduction, [removeFaults, removeOperations, truncateAtViolation])
+  restoreRecovery(reduction, input)
+}
+
+/**
+ * Shrinks an input that violates an invariant to a minimal counterexample. `invariant` is the invariant's name, or
+ * `part.name` in a scenario with several systems.
+ *
+ * @example
+ * const { input } = shrink(scenarioOf(system), failingInput, "linearizable")
+ */
+export const shrink = (scenario: Scenario, input: Input, invariant: string, options: ShrinkOptions = {}): Shrunk => {
+  const { maxCandidates = defaultMaxCandidates, onTry = () => {}, anyReason = false } = options
+  const budget = { ...options, maxCandidates, onTry }
+  const first = new Reduction(scenario, input, invariant, budget)
+  reduce(first, input)
+  const { smallest, because, steps, tried } = first
+  if (anyReason || first.smallestWithSameReason === smallest) return { input: smallest, because, steps, tried }
+  // Shrinking ended at a different, simpler bug. Resume from the last input with the original reason, and preserve that
+  // reason.
+  const second = new Reduction(scenario, first.smallestWithSameReason, invariant, budget, true)
+  reduce(second, input)
+  return {
+    input: second.smallest,
+    because: second.because,
+    otherwise: { input: smallest, because },
+    steps: steps + second.steps,
+    tried: tried + second.tried,
+  }
+}

@@ -1,0 +1,182 @@
+/**
+ * A search for the same violation under one simple fault. Four faults that depend on each other cannot be removed one
+ * by one, but a single fault at the right time may replace them all.
+ */
+
+import { Kind } from "#simulator/kernel"
+import { type Input, resolveParts, usesTcp } from "#simulator/run"
+import { type Fault, type FaultKind, faultShape } from "#simulator/world"
+import { affectedNodes, clusterOf } from "./measures.ts"
+import { callsOf } from "./operations.ts"
+import { withMinParameters, withRaisedParameters } from "./parameters.ts"
+import type { Reduction } from "./reduction.ts"
+
+/** The minimum gap between the times at which a fault is tried, in microseconds, and the limits on their number. */
+const minMomentGap = 10_000
+const maxMoments = 6
+const maxResponses = 4
+
+/** The minimum gap and the limit for fault times that come right after a write, before it is durable. */
+const minWriteGap = 1000
+const maxWrites = 30
+
+/** The search is skipped for inputs with more operations than this. */
+const maxOperations = 4
+
+/** How much longer than the smallest input a candidate may run, in microseconds. */
+const extraTime = 2_000_000
+
+/** The maximum number of extra end times that are tried for a fault. */
+const maxEnds = 3
+
+/** The default duration of a fault, in microseconds. */
+const defaultDuration = 1_000_000
+
+/**
+ * Starting points for the search: inputs without faults that are still smaller than the smallest input after one fault
+ * is added.
+ */
+const faultFreeInputs = (reduction: Reduction): readonly Input[] => {
+  const { smallest, isEventual } = reduction
+  const { faults, operations } = smallest
+  const until = isEventual ? smallest.until : smallest.until + extraTime
+  const quiet: Input = { ...smallest, until, calmAt: isEventual ? smallest.calmAt : until, faults: [] }
+  const silent = { ...quiet, operations: [] }
+  const withOneCall = (input: Input): readonly Input[] => {
+    const [client] = resolveParts(reduction.scenario, input)[0]?.clients ?? []
+    const [first] = operations
+    return first === undefined || client === undefined
+      ? []
+      : callsOf(reduction, input).map((call) => ({
+          ...input,
+          operations: [{ ...first, at: 0, client: client.id, call }],
+        }))
+  }
+  const one =
+    operations.length + faults.length < 3
+      ? []
+      : [
+          ...withOneCall(withRaisedParameters(reduction, quiet)),
+          ...withOneCall(withMinParameters(reduction, quiet)),
+          ...operations.map((each) => ({ ...quiet, operations: [each] })),
+        ]
+  const candidates = [
+    ...(operations.length > 0 ? [withMinParameters(reduction, silent)] : []),
+    ...one,
+    ...(faults.length > 1 ? [quiet] : []),
+  ]
+  // Prefer inputs that check the invariant. If there are none, the check may need a fault, so keep them all.
+  const tested = candidates.filter((input) => reduction.exercises(input))
+  return tested.length > 0 ? tested : candidates
+}
+
+/** An input without faults, and the times at which to try a fault. */
+interface Start {
+  readonly input: Input
+  readonly moments: readonly number[]
+  readonly writes: readonly number[]
+}
+
+/**
+ * Finds promising times for a fault. `moments` has those right after a response to a client, then those after calls,
+ * returns and writes. `writes` has those right after each write.
+ */
+const startOf = (reduction: Reduction, input: Input): Start => {
+  const { trace, world } = reduction.replay(input)
+  const responses: number[] = []
+  const moments: number[] = []
+  const writes: number[] = []
+  let begun = input.operations.length === 0
+  const note = (list: number[], at: number, gap: number): void => {
+    if (at + 1 - (list.at(-1) ?? -gap) >= gap) list.push(at + 1)
+  }
+  for (const { kind, at, peer } of trace) {
+    begun ||= kind === Kind.call
+    if (!begun) continue
+    if (kind === Kind.send && world.nodes[peer]?.client === true) note(responses, at, minWriteGap)
+    if (kind === Kind.call || kind === Kind.return || kind === Kind.write) note(moments, at, minMomentGap)
+    if (kind === Kind.write) note(writes, at, minWriteGap)
+  }
+  trace.release()
+  return {
+    input,
+    moments: [...responses.slice(0, maxResponses), ...moments.slice(0, maxMoments)],
+    writes: writes.slice(0, maxWrites),
+  }
+}
+
+/** End times to try for a fault: 1 s after it begins, and right after it holds or drops a client's message. */
+const endsOf = (reduction: Reduction, input: Input, begin: number): readonly number[] => {
+  const { trace, world } = reduction.replay(input)
+  const ends = new Set([begin + defaultDuration])
+  for (const { kind, at, node, peer } of trace) {
+    if (kind !== Kind.hold && kind !== Kind.drop) continue
+    if (world.nodes[node]?.client !== true && world.nodes[peer]?.client !== true) continue
+    if (at > begin && ends.size <= maxEnds) ends.add(at + 1)
+  }
+  trace.release()
+  return [...ends]
+}
+
+/** How a write is torn depends on the fault's id and node, so this many of each are tried. */
+const maxTorn = 3
+
+/** A restart can do harm at any time, so it is tried this many times, at this interval in microseconds. */
+const restartAttempts = 100
+const restartInterval = 12_500
+/** Restarts are tried with at most this many kinds of calls, so that they leave some of the budget for other faults. */
+const maxRestartKinds = 3
+
+/** Keeps one starting input for each sequence of call kinds, because the others differ little. */
+const firstOfEachKind = (starts: readonly Start[]): readonly Start[] => {
+  const kinds = ({ input }: Start) => input.operations.map(({ call }) => (call as { _tag?: string })._tag).join()
+  return starts.filter((start, nth) => starts.findIndex((other) => kinds(other) === kinds(start)) === nth)
+}
+
+/** Searches for a smaller input that violates the invariant with a single fault. Returns whether it found one. */
+export const findSingleFault = (reduction: Reduction): boolean => {
+  const { faults, operations } = reduction.smallest
+  const lines = faults.length + operations.length
+  if (lines < 2 || operations.length > maxOperations || (lines === 2 && faults.length === 0)) return false
+  // Each run loads real programs, and may start a real server, so hundreds of guesses would take minutes.
+  if (usesTcp(reduction.scenario)) return false
+  const cluster = clusterOf(reduction)
+  const targets = [
+    ...new Set([...cluster.nodes.slice(0, 1), ...faults.flatMap((each) => affectedNodes(each, cluster))]),
+  ]
+  const ids = [...new Set([...faults.map(({ id }) => id), "f1", "f2", "f3"])].slice(0, maxTorn)
+  const [id = "f1"] = ids
+  const isTorn = faults.some(({ kind, mode }) => mode !== undefined || faultShape(kind).family === "disk")
+  const starts = faultFreeInputs(reduction).map((input) => startOf(reduction, input))
+  const one = (input: Input, fault: Fault): boolean => reduction.tryCandidate({ ...input, faults: [fault] })
+  const tears = ({ input, writes }: Start): boolean =>
+    isTorn &&
+    cluster.nodes.slice(0, maxTorn).some((target) =>
+      // The fault's id determines how a write is torn. Try several ids if the input has no operations, because such
+      // runs are short.
+      ids
+        .slice(0, input.operations.length === 0 ? maxTorn : 1)
+        .some((each) => writes.some((at) => one(input, { id: each, kind: "bounce", mode: "torn", target, at }))),
+    )
+  const bounces = ({ input }: Start): boolean =>
+    input.operations.length > 0 &&
+    Array.from({ length: restartAttempts }, (_, nth) => (nth + 1) * restartInterval).some((at) =>
+      one(input, { id, kind: "bounce", target: targets[0] as string, at }),
+    )
+  /** Tries a permanent fault, and then the same fault with an end. */
+  const breaks = (kind: FaultKind): boolean =>
+    starts.some(({ input, moments }) =>
+      targets.slice(0, 2).some((target) =>
+        moments.some((at) => {
+          const fault: Fault = { id, kind, target, at }
+          if (one(input, fault)) return true
+          if (!reduction.hasBudget) return false
+          const ends = kind === "crash" ? [at + defaultDuration] : endsOf(reduction, { ...input, faults: [fault] }, at)
+          return ends.some((end) => one(input, { ...fault, for: end - at }))
+        }),
+      ),
+    )
+  const kinds = firstOfEachKind(starts)
+  const restarted = kinds.slice(0, maxRestartKinds)
+  return kinds.some(tears) || restarted.some(bounces) || breaks("crash") || breaks("pause") || breaks("isolate")
+}

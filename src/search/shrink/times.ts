@@ -1,0 +1,73 @@
+/** Shrinking passes for times and durations. Round numbers are easier to read, and show which digits matter. */
+import type { Input } from "#simulator/run"
+import { faultShape } from "#simulator/world"
+import { grains } from "./measures.ts"
+import type { Reduction } from "./reduction.ts"
+
+/** Rounder times near `at`, roundest first, in microseconds. */
+const rounder = (at: number): readonly number[] => {
+  const found: number[] = []
+  for (const grain of grains) {
+    if (at % grain === 0) break
+    const down = Math.floor(at / grain) * grain
+    found.push(...(at - down <= grain / 2 ? [down, down + grain] : [down + grain, down]))
+  }
+  return [...new Set(found)]
+}
+
+const withFault = (input: Input, i: number, change: object): Input => ({
+  ...input,
+  faults: input.faults.map((fault, at) => (at === i ? { ...fault, ...change } : fault)),
+})
+
+const withOperation = (input: Input, i: number, at: number): Input => ({
+  ...input,
+  operations: input.operations.map((operation, nth) => (nth === i ? { ...operation, at } : operation)),
+})
+
+/** Moves all faults and operations earlier, which also makes later candidates faster to run. */
+export const shiftEarlier = (reduction: Reduction): void => {
+  const input = reduction.smallest
+  const first = Math.min(...[...input.faults, ...input.operations].map(({ at }) => at))
+  if (!Number.isFinite(first)) return
+  for (const start of [0, 100_000, 500_000, 1_000_000]) {
+    const by = first - reduction.earliest - start
+    if (by <= 0) return
+    const sooner = <A extends { readonly at: number }>(each: A): A => ({ ...each, at: each.at - by })
+    const taken = reduction.tryCandidate({
+      ...input,
+      faults: input.faults.map(sooner),
+      operations: input.operations.map(sooner),
+      calmAt: input.calmAt - by,
+      until: input.until - by,
+    })
+    if (taken) return
+  }
+}
+
+/** Rounds the times of operations and faults, and their delays, and removes or rounds the durations of faults. */
+export const roundTimes = (reduction: Reduction): void => {
+  for (let i = 0; i < reduction.smallest.operations.length; i++) {
+    const at = reduction.smallest.operations[i]?.at ?? 0
+    for (const other of at === 0 ? [] : [reduction.earliest, ...rounder(at)]) {
+      if (reduction.tryCandidate(withOperation(reduction.smallest, i, other))) break
+    }
+  }
+  for (let i = 0; i < reduction.smallest.faults.length; i++) {
+    const { id, kind, at, for: lasts, value = 0 } = reduction.smallest.faults[i] as Input["faults"][number]
+    // The time of a `late` fault follows from its message.
+    for (const other of kind === "late" ? [] : rounder(at))
+      if (reduction.tryCandidate(withFault(reduction.smallest, i, { at: other }))) break
+    for (const other of faultShape(kind).unit === "micros" ? rounder(value) : [])
+      if (other > 0 && reduction.tryCandidate(withFault(reduction.smallest, i, { value: other }))) break
+    const input = reduction.smallest
+    const fault = input.faults[i]
+    // A fault is dropped if its time was rounded up into the recovery phase.
+    if (lasts === undefined || fault?.id !== id) continue
+    const { for: _, ...permanent } = fault
+    if (reduction.tryCandidate({ ...input, faults: input.faults.with(i, permanent) })) continue
+    for (const other of rounder(lasts)) {
+      if (other > 0 && reduction.tryCandidate(withFault(reduction.smallest, i, { for: other }))) break
+    }
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Calls that are interrupted between two of their requests to real servers. Most races need only one preemption (Musuvathi and Qadeer,
+ * 2007): a call reads, another call runs from start to end, and the first one continues with what it has read. Calls at random times
+ * rarely fall into such a gap, so this nemesis makes the calls itself.
+ */
+
+import { Kind, type Prng } from "#simulator/kernel"
+import type { Operation, Run } from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import type { Nemesis } from "./nemesis.ts"
+import { delayed, followStatements } from "./open-transactions.ts"
+import { byClass, typeNameOf } from "./trace-analysis.ts"
+
+/** The time between two calls, and the longest wait for a call that may be stuck, in microseconds. */
+const [gap, maxWait] = [10_000, 500_000]
+
+/**
+ * Makes one call at a time. It delays a response on the way of that call while other clients make calls of different types, and then
+ * repeats the call, which may show the damage. Some runs end calls halfway instead, by a crash or a reset. All runs do that
+ * to a worker that has just called another program.
+ */
+export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
+  const follow = followStatements(run)
+  const clients = run.parts.flatMap((part) => part.clients)
+  // A delay is long enough for a few calls, and shorter than most timeouts.
+  const [lasts, abortShare] = [prng.logUniform(100_000, 250_000), prng.pick([0, 0, 0.5, 1])]
+  /** The steps that have been interrupted, such as `view 2` for the second response during a call `view`. */
+  const tried = new Set<string>()
+  let current: { readonly operation: Operation; responses: number } | undefined
+  let held: { readonly operation: Operation; readonly until: number; readonly others: Operation[] } | undefined
+  let abort: Omit<Fault, "id" | "at"> | undefined
+  let delay = 0
+  let wakesAt = run.now + gap
+
+  /** Makes a call like `model` on an idle client, unless the calls or the time are used up. */
+  const call = (model: Operation | undefined) => {
+    const part = run.parts.find(({ clients }) => clients.some(({ id }) => id === model?.client))
+    const client = prng.shuffle(part?.clients ?? []).find(({ id }) => run.isIdle(id))
+    const { id } = calls[run.input.operations.length] ?? {}
+    if (!model || !client || !id || run.now + gap >= run.input.calmAt) return undefined
+    const operation = { ...model, id, client: client.id, at: run.now + gap }
+    run.call(operation)
+    return { operation, responses: 0 }
+  }
+
+  return {
+    wakesAt: () => wakesAt,
+    isTrigger: (entry) => {
+      delay = 0
+      const seen = follow(entry)
+      if (entry.kind === Kind.return) return true
+      if (!seen?.place.startsWith("after")) return false
+      const { place, client, server } = seen
+      const owner = run.world.transport.operation === current?.operation.id ? current : undefined
+      // Background work polls the servers all the time. Its calls to other programs are rare, and a retry repeats their effect.
+      if (owner === undefined && place !== "after a remote call") return false
+      // A rare step, such as the read after a cache miss, is tried about as often as a common one.
+      const step = owner ? `${typeNameOf(owner.operation.call)} ${++owner.responses}` : `${client.role} ${server.role}`
+      if (!prng.chance(tried.has(step) ? 0.05 : 0.8)) return false
+      tried.add(step)
+      if (owner !== undefined && !prng.chance(abortShare)) {
+        const types = byClass(prng.shuffle(calls).map((each) => [typeNameOf(each.call), each]))
+        const others = [...types.values()].slice(0, 2 + prng.below(2)).map((all) => prng.pick(all))
+        held = { operation: owner.operation, until: run.now + lasts, others }
+        delay = lasts
+      } else if (client.client || prng.chance(0.5)) abort = { kind: "reset", target: `${client.id}->${server.id}` }
+      else abort = { kind: "bounce", target: client.id }
+      if (owner !== undefined) current = undefined
+      return true
+    },
+    onSend: (message) => delayed(run, message, delay),
+    nextFaults: (id) => {
+      const faults = abort === undefined ? [] : [{ id, ...abort, at: run.now + 1 }]
+      if (abort !== undefined) abort = undefined
+      else if (held !== undefined && run.now < held.until) call(held.others.pop())
+      else if (run.now >= wakesAt || clients.every(({ id }) => run.isIdle(id))) {
+        current = call(held?.operation ?? calls[run.input.operations.length])
+        held = undefined
+      }
+      wakesAt = run.now + maxWait
+      return faults
+    },
+  }
+}

@@ -1,0 +1,220 @@
+/**
+ * Faults that react to a run in progress, such as removing each new leader. Some protocol bugs need several well-timed
+ * failovers (Figure 8 of the Raft paper needs four), and only a live run shows when and where those are possible.
+ *
+ * For systems with a leader, `replaceLeaders` removes each new leader, `restartOthers` also restarts the other nodes,
+ * and `forkHistories` partitions the leader as soon as it gets a request. For other systems, `outlastTimeout` removes a
+ * node that is serving a request until a timeout or lease expires. `longOutage` injects a single long fault.
+ */
+
+import { type Entry, Kind, type Prng } from "#simulator/kernel"
+import { type Run, type Scenario, turningPointsOf } from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { drawAbsence, makeUnavailable, participantsOf, removeAndRestartOthers, rolesOf } from "./correlated.ts"
+import { heal, type Nemesis } from "./nemesis.ts"
+
+/**
+ * Upper bounds on the delay between an election and the fault, in microseconds: from before the followers know to after
+ * the cluster is stable.
+ */
+const delays = [2000, 30_000, 300_000]
+
+/**
+ * Returns a predicate for entries at which a node becomes the leader. If a system shows no leader, every key event
+ * counts.
+ */
+const leaderDetector = ({ scenario, input, nodeInfos, parts }: Run): ((entry: Entry) => boolean) => {
+  const isTurningPoint = turningPointsOf({ scenario, input, world: { nodes: nodeInfos } })
+  const pictures = new Map(
+    parts.map(({ as, system, parameters }) => [
+      as,
+      system.picture?.({
+        name: (node) => nodeInfos[node]?.id ?? "",
+        isClient: (node) => nodeInfos[node]?.client === true,
+        parameters,
+        onlyLeaders: true,
+      }),
+    ]),
+  )
+  return (entry) => {
+    const picture = pictures.get(nodeInfos[entry.node]?.part ?? "")
+    picture?.see(entry)
+    return isTurningPoint(entry) && picture?.node(entry.node)?.isLeader !== false
+  }
+}
+
+/** The entries that show a node working on a request. */
+const requestWork = new Set<number>([Kind.deliver, Kind.sync, Kind.send])
+
+/** A strategy that injects faults `within()` microseconds after each election. */
+const whenLeading = (
+  run: Run,
+  within: () => number,
+  faultsAt: (leader: string, at: number, id: string) => readonly Fault[],
+): Nemesis => {
+  const isElected = leaderDetector(run)
+  let leader = ""
+  let injectedAt = 0
+  return {
+    isTrigger: (entry) => {
+      // Ignore elections until the previous fault has begun.
+      if (!isElected(entry) || entry.at < injectedAt) return false
+      leader = run.nodeInfos[entry.node]?.id ?? ""
+      return true
+    },
+    nextFaults: (id) => {
+      injectedAt = run.now + 1 + within()
+      return faultsAt(leader, injectedAt, id)
+    },
+  }
+}
+
+const replaceLeaders = (run: Run, prng: Prng): Nemesis => {
+  const cast = participantsOf(run.nodeInfos, run.input)
+  // Swarm testing: in half of the runs, every leader gets the same fault.
+  const always = prng.below(2) === 0 ? drawAbsence(prng) : undefined
+  return whenLeading(
+    run,
+    () => prng.below(prng.pick(delays)) * cast.pace,
+    (target, at, id) => makeUnavailable({ id, target, at }, always ?? drawAbsence(prng), cast, prng),
+  )
+}
+
+/**
+ * Removes each new leader and restarts the other nodes. From the first fault on, two nodes are also partitioned from
+ * each other, so they may follow different leaders.
+ */
+const restartOthers = (run: Run, prng: Prng): Nemesis => {
+  const cast = participantsOf(run.nodeInfos, run.input)
+  const one = prng.pick(cast.nodes)
+  const others = cast.nodes.filter((each) => each !== one)
+  let deaf = others.length < 2 ? [] : [`${one}|${prng.pick(others)}`]
+  return whenLeading(
+    run,
+    () => prng.below(2000) * cast.pace,
+    (leader, at, id) => {
+      const lasts = run.input.calmAt - at
+      const cut = deaf.map((target): Fault => ({ id: "deaf", kind: "partition", target, at, for: lasts }))
+      deaf = []
+      return [...cut, ...removeAndRestartOthers([leader], cast.nodes, at, `${id}n`, cast, prng)]
+    },
+  )
+}
+
+/**
+ * Partitions the leader when a client sends it a request, and heals the previous partition, so that the logs diverge.
+ */
+const forkHistories = (run: Run, prng: Prng): Nemesis => {
+  const { nodes, clients } = participantsOf(run.nodeInfos, run.input)
+  const isElected = leaderDetector(run)
+  let leader = -1
+  let requester = ""
+  let last: string | undefined
+  return {
+    isTrigger: (entry) => {
+      if (isElected(entry)) leader = entry.node
+      const from = run.nodeInfos[entry.node]
+      if (leader < 0 || entry.kind !== Kind.send || entry.peer !== leader || from?.client !== true) return false
+      requester = from.id
+      return true
+    },
+    nextFaults: (id) => {
+      if (last !== undefined) heal(run, last)
+      last = id
+      const target = run.nodeInfos[leader]?.id ?? ""
+      leader = -1
+      // Either the requesting client joins the leader's side, or all clients reach both sides.
+      const goesAlong = prng.below(2) === 0
+      const side = goesAlong ? [target, requester] : [target]
+      const others = [...nodes, ...(goesAlong ? clients : [])].filter((each) => !side.includes(each))
+      // Start after the previous partition has healed, so that the two do not overlap.
+      const at = run.now + 2
+      const lasts = run.input.calmAt - at
+      return others.length === 0 || lasts <= 0
+        ? []
+        : [{ id, kind: "partition", target: `${side.join("+")}|${others.join("+")}`, at, for: lasts }]
+    },
+  }
+}
+
+/** The maximum number of steps to skip before the first fault. It doubles after each fault. */
+const maxInitialSkips = 12
+
+/** Makes a node unavailable while it serves a request, until just after a timer on another node fires. */
+const outlastTimeout = (run: Run, prng: Prng): Nemesis => {
+  const cast = participantsOf(run.nodeInfos, run.input)
+  let server = -1
+  let until = 0
+  let maxSkips = maxInitialSkips
+  let skips = prng.below(maxSkips)
+  return {
+    isTrigger: ({ at, kind, node }) => {
+      if (at < until || !requestWork.has(kind) || run.nodeInfos[node]?.client !== false || skips-- > 0) return false
+      server = node
+      return true
+    },
+    nextFaults: (id) => {
+      const at = run.now + 1
+      const waits = run.world.simulation
+        .timersOfOtherNodes(server)
+        .filter((each) => each > at && each < run.input.calmAt)
+      const end = waits.length === 0 ? at : prng.pick(waits)
+      until = end + 1 + prng.below(Math.ceil((end - at) / 4) + 1000)
+      maxSkips *= 2
+      skips = prng.below(maxSkips)
+      const absence = makeUnavailable(
+        { id, target: run.nodeInfos[server]?.id ?? "", at },
+        drawAbsence(prng),
+        cast,
+        prng,
+      )
+      return absence.map((fault) => ({ ...fault, for: until - at }))
+    },
+  }
+}
+
+/** Whether any system of a scenario declares key events, such as a change of leader. */
+export const hasLeader = ({ parts }: Scenario): boolean =>
+  Object.values(parts).some(({ system }) => system.isTurningPoint !== undefined)
+
+/** A random one of the strategies above that suit the system. */
+export const chase = (run: Run, prng: Prng): Nemesis =>
+  prng.pick(hasLeader(run.scenario) ? [replaceLeaders, forkHistories, restartOthers] : [outlastTimeout])(run, prng)
+
+/** A long outage begins within this share of the time before the recovery phase, and lasts until that phase. */
+const outageStartShare = 1 / 4
+
+/**
+ * One long outage of a node of a random role. Some bugs show only after every retry has failed, or while a deposed
+ * leader still serves clients.
+ *
+ * Usually, the node that last responded to a client is partitioned from the other nodes, but not from the clients. Its
+ * clock also jumps back as far as the design tolerates, so that a wall-clock lease does not expire. Otherwise a random
+ * node crashes.
+ */
+export const longOutage = (run: Run, prng: Prng): Nemesis => {
+  const { calmAt } = run.input
+  const peers = prng.pick(rolesOf(run.parts))
+  let from = prng.below(Math.ceil(calmAt * outageStartShare))
+  let server: (typeof peers)[number] | undefined
+  return {
+    isTrigger: ({ at, kind, node, peer }) => {
+      if (kind === Kind.send && run.nodeInfos[peer]?.client)
+        server = peers.find(({ id }) => id === run.nodeInfos[node]?.id) ?? server
+      return at >= from
+    },
+    nextFaults: (id): readonly Fault[] => {
+      from = calmAt
+      const at = run.now + 1
+      const base = { id, at, for: calmAt - at }
+      if (server === undefined || peers.length === 1 || prng.below(4) === 0) {
+        return [{ ...base, kind: "crash", target: prng.pick(peers).id }]
+      }
+      const { id: target, part } = server
+      const others = participantsOf(run.nodeInfos, run.input).nodes.filter((each) => each !== target)
+      const cut: Fault = { ...base, kind: "partition", target: `${target}|${others.join("+")}` }
+      const { jump } = part.system.tolerates(part.parameters, part.design)
+      return jump === 0 ? [cut] : [cut, { id: `${id}j`, kind: "jump", target, at, value: -jump }]
+    },
+  }
+}

@@ -1,0 +1,229 @@
+/**
+ * Targeted runs. Independent random faults rarely hit a narrow window, and rarely reorder messages. Each strategy here combines a
+ * workload with faults that aim at one family of bugs, and ../schedule.ts gives each its share of the runs.
+ */
+
+import { canRetryWithPromises, hashText, Prng } from "#simulator/kernel"
+import { calmAfter, type Input, type Run, type Scenario, type StormMode } from "#simulator/run"
+import { prepareInput, withinCounts } from "../adapt-input.ts"
+import { cachedInputOfRun, inputOfRun } from "../random-input.ts"
+import { bareQuorums } from "./bare-quorums.ts"
+import { connectionFaults } from "./connection-faults.ts"
+import { deadlines, withTimeForDeadlines } from "./deadlines.ts"
+import { deploys } from "./deploys.ts"
+import { earlyAcks } from "./early-acks.ts"
+import { type EventCoverage, eventTriggers } from "./event-triggers.ts"
+import { interruptions } from "./interruptions.ts"
+import { lastingFault, withLostRegion, withSteadyCalls } from "./lasting-fault.ts"
+import { chase, hasLeader, longOutage } from "./leader-chase.ts"
+import { linkPriorities } from "./link-priorities.ts"
+import { type Nemesis, runWithNemesis } from "./nemesis.ts"
+import { openTransactions, promotions, staleWrites } from "./open-transactions.ts"
+import { rounds } from "./rounds.ts"
+import { staleMessages } from "./stale-messages.ts"
+import { timeouts, withTimeToWait } from "./timeouts.ts"
+import { partialBroadcasts, tinyWorkload } from "./tiny-runs.ts"
+import {
+  denseWorkload,
+  extremeWorkload,
+  fullWorkload,
+  scriptWorkload,
+  smallWorkload,
+  sparseWorkload,
+  withAllReturning,
+  withSlowDisks,
+  withSlowLinks,
+  withStragglers,
+} from "./workloads.ts"
+
+/** A run of a batch: its input, and how that was generated. */
+export interface BatchRun {
+  readonly input: Input
+  /** Where its faults came from, as a noun phrase: "random faults". */
+  readonly how: string
+  readonly triggers?: EventCoverage
+  /** The unfinished run, if choosing the faults required running up to the recovery phase. It keeps no trace. */
+  readonly begun?: Run
+}
+
+/** What a strategy uses to generate a run. */
+interface Context {
+  readonly scenario: Scenario
+  readonly prng: Prng
+  /** The random input with this run's number. */
+  readonly random: () => Input
+  /** Draws a workload, and applies the batch's design to it. */
+  readonly draw: (workload: (scenario: Scenario, prng: Prng) => Input) => Input
+  /** Lets a nemesis add faults to an input. */
+  readonly attack: (
+    input: Input,
+    nemesis: (run: Run, prng: Prng) => Nemesis,
+    mode?: StormMode,
+  ) => Pick<BatchRun, "input" | "begun">
+}
+
+const randomFaults = (scenario: Scenario, prng: Prng): Input => inputOfRun(scenario, prng.below(2 ** 32), 1)
+
+/** A strategy whose nemesis also starts the calls. */
+const withLiveCalls =
+  (nemesis: typeof rounds, how: string) =>
+  ({ draw, attack }: Context): BatchRun => {
+    const input = draw(smallWorkload)
+    return { ...attack({ ...input, operations: [] }, (run, prng) => nemesis(run, prng, input.operations)), how }
+  }
+
+/** One run of a batch makes up to this many tiny runs, but starts none after this many events. A large system gets one. */
+const [maxTinyRuns, maxTinyEvents] = [8, 1500]
+
+/** Makes several tiny runs, and returns the first that does not pass, or else the last. */
+const tiny = ({ scenario, draw, attack, prng }: Context): BatchRun => {
+  const pool = withAllReturning(scenario, draw(smallWorkload))
+  const broadcasts = new Set<string>()
+  for (let runs = 1, events = 0; ; runs++) {
+    const one = attack(tinyWorkload(scenario, pool, prng), (run) => partialBroadcasts(run, prng, broadcasts))
+    const result = one.begun?.runToEnd()
+    events += result?.events ?? 0
+    if (result?.outcome !== "done" || result.verdict === "violated" || runs === maxTinyRuns || events >= maxTinyEvents)
+      return { ...one, how: "a few competing calls, with late and partial broadcasts" }
+  }
+}
+
+const strategies = {
+  random: ({ draw, random }) => ({ input: draw(random), how: "random faults" }),
+  // Some invariants apply only to a healthy cluster.
+  healthy: ({ draw }) => ({ input: draw(extremeWorkload), how: "no faults" }),
+  dense: ({ draw, prng }) => ({
+    input: withSlowLinks(draw(denseWorkload), prng),
+    how: "concurrent calls over slow links",
+  }),
+  script: ({ draw, prng }) => ({
+    input: withSlowLinks(draw(scriptWorkload), prng),
+    how: "the scenario's workload over slow links",
+  }),
+  outage: ({ draw, attack }) => ({
+    ...attack(draw(scriptWorkload), longOutage),
+    how: "the scenario's workload with one long outage",
+  }),
+  lasting: ({ scenario, draw, attack, prng }) => ({
+    ...attack(withSteadyCalls(scenario, draw(fullWorkload), prng), lastingFault),
+    how: "steady calls during one long fault",
+  }),
+  region: ({ scenario, draw, prng }) => ({
+    input: withLostRegion(scenario, withSteadyCalls(scenario, draw(fullWorkload), prng), prng),
+    how: "steady calls while one region is lost",
+  }),
+  leader: ({ scenario, draw, attack, prng }) => ({
+    // Most runs may take down more nodes than the design tolerates, because few sequences of failovers fit within that limit.
+    ...attack(
+      withSlowDisks(scenario, draw(sparseWorkload), prng),
+      chase,
+      prng.chance(1 / 3) ? "survivable" : "any-outage",
+    ),
+    how: `faults aimed at ${hasLeader(scenario) ? "the leader" : "nodes that receive requests"}`,
+  }),
+  acks: ({ scenario, draw, attack, prng }) => ({
+    ...attack(withSlowDisks(scenario, withAllReturning(scenario, draw(sparseWorkload)), prng), earlyAcks),
+    how: "crashes right after a response",
+  }),
+  stale: ({ draw, attack, prng }) => ({
+    ...attack(withStragglers(draw(denseWorkload), prng), staleMessages),
+    how: "partitions right after stale messages",
+  }),
+  priorities: ({ draw, attack, prng }) => ({
+    ...attack(draw(prng.pick([randomFaults, denseWorkload])), linkPriorities),
+    how: "links that stall in a random order",
+  }),
+  triggers: ({ draw, attack, prng }) => {
+    const triggers: EventCoverage = new Map()
+    return {
+      ...attack(draw(prng.pick([sparseWorkload, denseWorkload])), (run) => eventTriggers(run, prng, triggers)),
+      how: "late messages and faults triggered by events",
+      triggers,
+    }
+  },
+  tiny,
+  quorums: withLiveCalls(bareQuorums, "bare quorums, and restarts right after a response"),
+  rounds: withLiveCalls(rounds, "rounds of partitions, with calls at each change"),
+  connections: ({ draw, attack, prng }) => ({
+    ...attack(draw(prng.pick([sparseWorkload, denseWorkload])), connectionFaults),
+    how: "resets and late data on TCP connections",
+  }),
+  transactions: ({ draw, attack, prng }) => ({
+    ...attack(draw(prng.pick([sparseWorkload, denseWorkload, scriptWorkload])), openTransactions),
+    how: "faults between the statements of transactions",
+  }),
+  commands: ({ draw, attack, prng }) => ({
+    ...attack(draw(prng.pick([sparseWorkload, denseWorkload, scriptWorkload])), (run) =>
+      openTransactions(run, prng, "redis"),
+    ),
+    how: "faults before and after Redis commands",
+  }),
+  promotions: ({ draw, attack, prng }) => ({
+    ...attack(draw(prng.pick([sparseWorkload, denseWorkload])), promotions),
+    how: "promotions of a replica that lags",
+  }),
+  interruptions: withLiveCalls(interruptions, "calls that are interrupted between two requests"),
+  writes: ({ draw, attack }) => ({
+    ...attack(draw(sparseWorkload), staleWrites),
+    how: "late writes from paused nodes",
+  }),
+  deploys: ({ draw, attack, prng }) => ({
+    ...attack(draw(prng.pick([sparseWorkload, denseWorkload])), deploys),
+    how: "rolling deploys during calls",
+  }),
+  timeouts: ({ draw, attack, prng }) => {
+    const { operations, ...input } = withTimeToWait(draw(smallWorkload), prng)
+    const attacked = attack({ ...input, operations: [] }, (run) => timeouts(run, prng, operations))
+    return { ...attacked, how: "responses that are held until their callers give up" }
+  },
+  deadlines: ({ draw, attack, prng }) => {
+    const { operations, ...drawn } = withTimeForDeadlines(draw(smallWorkload))
+    const { input, begun } = attack({ ...drawn, operations: [] }, (run) => deadlines(run, prng, operations))
+    // A defect can end the run before the nemesis has shortened it.
+    const calmAt = Math.min(input.calmAt, calmAfter(input.faults, (begun?.now ?? 0) + 1_000_000))
+    const shortened = { ...input, calmAt, until: calmAt + input.until - input.calmAt }
+    return { input: shortened, ...(begun && { begun }), how: "calls at the programs' own deadlines" }
+  },
+} satisfies Record<string, (context: Context) => BatchRun>
+
+export type StrategyName = keyof typeof strategies
+
+const stream = hashText("aimed")
+
+/** Generates run `nth` of a batch with a strategy. `withDesign` applies the batch's design to an input. */
+export const targetedRun = (
+  scenario: Scenario,
+  withDesign: (drawn: Input) => Input,
+  seed: number,
+  nth: number,
+  strategy: StrategyName,
+  mayRun = true,
+): BatchRun => {
+  const prng = new Prng(seed, stream, nth)
+  let isPrepared = false
+  const generated: BatchRun = strategies[strategy]({
+    scenario,
+    prng,
+    random: () => cachedInputOfRun(scenario, seed, nth),
+    draw: (workload) => withinCounts(scenario, withDesign(workload(scenario, prng))),
+    attack: (drawn, nemesis, mode) => {
+      const { input, faultsFrom } = prepareInput(scenario, drawn)
+      isPrepared = true
+      if (!mayRun) return { input }
+      const begun = runWithNemesis(
+        scenario,
+        input,
+        (run) => {
+          run.advance(faultsFrom)
+          return nemesis(run, prng)
+        },
+        mode,
+      )
+      return { input: begun.input, begun }
+    },
+  })
+  if (!isPrepared) return { ...generated, input: prepareInput(scenario, generated.input).input }
+  // The first run of a process that awaits a promise is aborted, before the nemesis can choose any fault.
+  const wasAborted = generated.begun?.ended === true && canRetryWithPromises()
+  return wasAborted ? targetedRun(scenario, withDesign, seed, nth, strategy) : generated
+}

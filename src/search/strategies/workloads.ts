@@ -1,0 +1,274 @@
+/** The workloads of targeted runs. Each is derived from a random input of the scenario, and has no faults at first. */
+
+import type { Prng } from "#simulator/kernel"
+import {
+  applyConstraints,
+  type Input,
+  inPart,
+  minSettleMillis,
+  normaliseInput,
+  type Operation,
+  resolveParts,
+  type Scenario,
+} from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { inputOfRun, variedIn } from "../random-input.ts"
+import { rolesOf } from "./correlated.ts"
+import { byClass, typeNameOf } from "./trace-analysis.ts"
+
+/** The maximum length of a sparse workload, so that a targeted run costs no more than a random one. */
+const maxOperations = 40
+
+const randomInput = (scenario: Scenario, prng: Prng): Input => ({
+  ...inputOfRun(scenario, prng.below(2 ** 32), 1),
+  strategy: "fifo",
+  faults: [],
+})
+
+/** The input with default parameters, except for intervals, which stay as drawn, and those for which `choose` returns a value. */
+const withDefaults = (
+  scenario: Scenario,
+  drawn: Input,
+  choose: (name: string, max: number, min: number) => number | undefined,
+  shortestIntervals = false,
+): Input => {
+  const varied = variedIn(scenario, drawn)
+  const size = Object.entries(scenario.parts).flatMap(([as, { system, parameters }]) =>
+    Object.entries(system.parameters)
+      .filter(([name]) => varied.includes(inPart(as, name)))
+      .map(([name, each]) => [
+        inPart(as, name),
+        (each.isInterval
+          ? shortestIntervals
+            ? each.min
+            : drawn.size[inPart(as, name)]
+          : choose(inPart(as, name), each.max, each.min)) ??
+          parameters[name] ??
+          each.default,
+      ]),
+  )
+  return { ...drawn, size: applyConstraints(scenario, { ...Object.fromEntries(size), ...scenario.fixed }, varied) }
+}
+
+/** The number of nodes or clients of a scenario with these parameters. */
+export const countOf = (scenario: Scenario, which: "nodes" | "clients", size: Input["size"]): number =>
+  resolveParts(scenario, { design: {}, size }).reduce((sum, part) => sum + part[which].length, 0)
+
+/** In 1 of 3 calls, returns the random value of a parameter, unless that value adds nodes, which mostly cost time. */
+const sometimesDrawn = (scenario: Scenario, { size }: Input, name: string, prng: Prng): number | undefined => {
+  const value = size[name] ?? 0
+  return prng.below(3) === 0 && countOf(scenario, "nodes", { [name]: value }) <= countOf(scenario, "nodes", {})
+    ? value
+    : undefined
+}
+
+/** A random workload in which one parameter is at its maximum. */
+export const extremeWorkload = (scenario: Scenario, prng: Prng): Input => {
+  const drawn = randomInput(scenario, prng)
+  const extreme = prng.pick(variedIn(scenario, drawn))
+  return withDefaults(scenario, drawn, (name, max) => (name === extreme ? max : undefined))
+}
+
+/**
+ * A short random workload. Most parameters have their defaults, but sometimes one is at its maximum. If only one parameter varies, it
+ * keeps its random value instead, because the maximum would make every third run very expensive.
+ */
+export const sparseWorkload = (scenario: Scenario, prng: Prng): Input => {
+  const drawn = randomInput(scenario, prng)
+  const names = variedIn(scenario, drawn)
+  const extreme = prng.below(3) === 0 ? prng.pick(names) : undefined
+  const sized = withDefaults(scenario, drawn, (name, max) =>
+    name !== extreme ? sometimesDrawn(scenario, drawn, name, prng) : names.length > 1 ? max : drawn.size[name],
+  )
+  return { ...sized, operations: drawn.operations.slice(0, maxOperations) }
+}
+
+/** Enough calls to continue throughout a long run. It often has 2 more nodes, so that a minority can have several. */
+export const fullWorkload = (scenario: Scenario, prng: Prng): Input => {
+  const drawn = randomInput(scenario, prng)
+  const input = withDefaults(scenario, drawn, (name, max) => {
+    const added = countOf(scenario, "nodes", { [name]: max }) - countOf(scenario, "nodes", {})
+    return added > 0 && added <= 2 && prng.chance(0.5) ? max : sometimesDrawn(scenario, drawn, name, prng)
+  })
+  const all = [...input.operations, ...randomInput(scenario, prng).operations]
+  // Some types of calls are left out, because one type can find the new leader for the others.
+  const types = [...new Set(all.map(({ call }) => typeNameOf(call)))].filter(() => prng.chance(2 / 3))
+  const pool = all.filter(({ call }) => types.length === 0 || types.includes(typeNameOf(call)))
+  const operations = Array.from({ length: pool.length && maxOperations }, (_, nth): Operation => {
+    const { client, ...operation } = pool[nth] ?? prng.pick(pool)
+    // Every system has a first client, whatever its parameters.
+    return { ...operation, id: `o${nth}`, client: client.replace(/\d+$/, "1") }
+  })
+  return { ...input, operations }
+}
+
+/** The calls of the scenario's script, which its author chose to exercise the system. */
+export const scriptWorkload = (scenario: Scenario, prng: Prng): Input => {
+  const script = { ...scenario.script(prng.below(2 ** 32)), faults: [] }
+  const needed = minSettleMillis(scenario) * 1000
+  if (script.until - script.calmAt >= needed) return script
+  // The script's recovery phase suits its own faults. With others, the checks get as much time as in a random run.
+  const { calmAt, until } = inputOfRun(scenario, 0, 1)
+  return { ...script, until: Math.max(script.until, script.calmAt + Math.min(needed, until - calmAt)) }
+}
+
+type Call = Operation["call"]
+
+const fieldOf = (call: Call, name: string): unknown => (call as Readonly<Record<string, unknown>> | null)?.[name]
+
+/**
+ * Returns a function that moves a call to one of one or two hot keys. A key is a field that several types of calls have, such
+ * as the `key` of a put and a get. A call only gets a value from the range that other calls of its type have, so it stays valid.
+ * With `pinChance`, each such field has only one value with that probability, and otherwise stays as drawn.
+ */
+const hotKeys = (
+  types: readonly (readonly Call[])[],
+  prng: Prng,
+  pinChance?: number,
+): ((call: Call, type: readonly Call[]) => Call) => {
+  const fields = types.flatMap(([call]) => Object.keys(call ?? {}).filter((name) => name !== "_tag"))
+  const shared = [...new Set(fields.filter((name, nth) => fields.indexOf(name) !== nth))]
+  const hot = shared.map((name) => {
+    const values = types.flat().flatMap((call) => fieldOf(call, name) ?? [])
+    if (pinChance !== undefined) return { name, values: [prng.chance(pinChance) ? prng.pick(values) : undefined] }
+    return { name, values: [prng.pick(values), prng.pick(values)].slice(prng.below(2)) }
+  })
+  const isInRange = (value: unknown, known: readonly unknown[]): boolean =>
+    typeof value === "number" && !known.some(Array.isArray)
+      ? known.some((each) => (each as number) <= value) && known.some((each) => (each as number) >= value)
+      : known.includes(value)
+  return (call, type) =>
+    hot.reduce((moved, { name, values }) => {
+      const value = prng.pick(values)
+      const known = type.map((each) => fieldOf(each, name))
+      return value !== undefined && isInRange(value, known) ? ({ ...(moved as object), [name]: value } as Call) : moved
+    }, call)
+}
+
+/** The share of a dense workload's calls that stay as they were drawn, so that rare calls such as a resize still occur. */
+const backgroundShare = 0.3
+
+/**
+ * Many concurrent calls of two or three types on one or two keys. Races need operations that overlap on the same data, which
+ * independent random calls rarely do. It has no more calls than a random input may have.
+ */
+export const denseWorkload = (scenario: Scenario, prng: Prng): Input => {
+  const [one, other] = [randomInput(scenario, prng), randomInput(scenario, prng)]
+  const drawn = one.operations.length >= other.operations.length ? one : other
+  // Each client makes one call at a time, so concurrency needs many clients.
+  const input = withDefaults(scenario, drawn, (name, max) =>
+    countOf(scenario, "clients", { [name]: max }) > countOf(scenario, "clients", {})
+      ? max
+      : sometimesDrawn(scenario, drawn, name, prng),
+  )
+  // Calls start in bursts, at multiples of this time.
+  const interval = prng.logUniform(input.calmAt / 40, input.calmAt / 8)
+  // In half of the runs each client keeps to one type, so that calls that block do not hold up the other types.
+  const isSpecialised = prng.chance(0.5)
+  const operations = resolveParts(scenario, input).flatMap(({ clients }) => {
+    const own = drawn.operations.filter(({ client }) => clients.some(({ id }) => id === client))
+    const types = [...byClass(own.map(({ call }) => [typeNameOf(call), call])).values()]
+    // Half of the picks follow the system's weights, and half give a rare type the same chance as a common one.
+    const pickType = () => {
+      const { call } = prng.pick(own)
+      return (prng.chance(0.5) && types.find((type) => type.includes(call))) || prng.pick(types)
+    }
+    if (own.length === 0) return []
+    const chosen = [pickType(), pickType(), pickType()]
+    const toHotKey = hotKeys(types, prng)
+    return own.map((operation, nth): Operation => {
+      if (prng.chance(backgroundShare))
+        return isSpecialised ? { ...operation, client: clients[0]?.id ?? "" } : operation
+      const client = nth % clients.length
+      const type = isSpecialised ? (chosen[client % chosen.length] as readonly Call[]) : prng.pick(chosen)
+      const call = toHotKey(prng.pick(type), type)
+      return { ...operation, call, client: clients[client]?.id ?? "", at: operation.at - (operation.at % interval) }
+    })
+  })
+  return { ...input, operations }
+}
+
+/** A small workload combines up to 4 random inputs, until it has this many calls to choose from. */
+const minPoolSize = 30
+const maxSmallCalls = 60
+
+/**
+ * Three nodes where a parameter allows it, up to four clients, and calls that mostly concern the same data. Its operations have
+ * no times yet, because a nemesis starts them.
+ */
+export const smallWorkload = (scenario: Scenario, prng: Prng): Input => {
+  const drawn = randomInput(scenario, prng)
+  const pool = [...drawn.operations]
+  for (let nth = 1; nth < 4 && pool.length < minPoolSize; nth++) pool.push(...randomInput(scenario, prng).operations)
+  const isSmall = prng.chance(2 / 3)
+  const growth = (which: "nodes" | "clients", name: string, value: number) =>
+    countOf(scenario, which, { [name]: value }) - countOf(scenario, which, {})
+  const input = withDefaults(
+    scenario,
+    drawn,
+    (name, max, min) => {
+      if (growth("clients", name, max) > 0) return Math.max(min, Math.min(max, 4))
+      return isSmall && min <= 3 && max >= 3 && growth("nodes", name, 3) < 0 ? 3 : undefined
+    },
+    // Periodic work, such as a snapshot, then happens within a few calls.
+    prng.chance(0.25),
+  )
+  const typeShare = prng.pick([0.5, 1])
+  const isWeighted = prng.chance(1 / 3)
+  const operations = resolveParts(scenario, input).flatMap(({ as, clients }) => {
+    const own = pool.filter(({ client }) => clients.some(({ id }) => id === client))
+    const all = [...byClass(own.map(({ call }) => [typeNameOf(call), call])).values()]
+    // A shared field may also choose a replica, and that must vary.
+    const toHotKey = hotKeys(all, prng, 0.6)
+    const some = all.filter(() => prng.chance(typeShare))
+    const types = (some.length < 2 ? all : some).flatMap((type) => (isWeighted ? type.map(() => type) : [type]))
+    return Array.from({ length: Math.min(maxSmallCalls, 2 * own.length) }, (_, nth): Operation => {
+      const type = prng.pick(types)
+      return { id: inPart(as, `o${nth}`), at: 0, client: clients[0]?.id ?? "", call: toHotKey(prng.pick(type), type) }
+    })
+  })
+  return { ...(prng.chance(0.5) ? withAllReturning(scenario, input) : input), operations }
+}
+
+/** Lets all nodes return in the recovery phase. Only then may a nemesis damage a disk. */
+export const withAllReturning = (scenario: Scenario, input: Input): Input => ({
+  ...input,
+  core: resolveParts(scenario, input).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
+})
+
+/**
+ * Slows the disks in 2 of 3 workloads, which widens the window between acknowledging and syncing. One node of each role
+ * stays fast, because the window is widest when one node is ahead.
+ */
+export const withSlowDisks = (scenario: Scenario, input: Input, prng: Prng): Input => {
+  if (prng.below(3) === 0) return input
+  const slow = rolesOf(resolveParts(scenario, input)).flatMap((all) => {
+    const fast = prng.pick(all)
+    return all.length === 1 && prng.below(2) === 0 ? all : all.filter((each) => each !== fast)
+  })
+  const faults = slow.map(({ id: target }, nth): Fault => {
+    return { id: `s${nth}`, kind: "slow", target, at: 0, for: input.calmAt, value: 10 }
+  })
+  return normaliseInput(scenario, { ...input, faults })
+}
+
+/** Adds a fault on all links that lasts until the recovery phase. */
+const onAllLinks = (input: Input, fault: Pick<Fault, "kind" | "value" | "mode">): Input => ({
+  ...input,
+  faults: [...input.faults, { id: `l${input.faults.length}`, target: "*->*", at: 0, ...fault }],
+})
+
+/**
+ * Delays the messages on all links by 5 to 80 ms, so that concurrent calls overlap and messages overtake each other. In some runs
+ * the links also duplicate messages, or lose them, which causes retries.
+ */
+export const withSlowLinks = (input: Input, prng: Prng): Input => {
+  const mode = prng.pick(["exponential", "exponential", "pair"])
+  const slow = onAllLinks(input, { kind: "latency", mode, value: prng.logUniform(5, 80) * 1000 })
+  const duplicating = prng.chance(0.5) ? onAllLinks(slow, { kind: "duplicate", value: 300 }) : slow
+  return prng.chance(0.25) ? onAllLinks(duplicating, { kind: "loss", value: 100 }) : duplicating
+}
+
+/** Gives all links a long-tailed latency: most messages take a few milliseconds, and some take up to 100× as long. */
+export const withStragglers = (input: Input, prng: Prng): Input =>
+  onAllLinks(input, { kind: "latency", mode: "tailed", value: prng.logUniform(2, 10) * 1000 })

@@ -1,0 +1,414 @@
+/**
+ * `holds`: an assertion for any test runner. It runs fast-check's `assert` on a scenario's inputs, and turns a failure into a report.
+ * Options such as `seed`, `path`, `examples`, `numRuns` and `verbose` are passed on to fast-check.
+ */
+
+import * as Duration from "effect/Duration"
+import * as Option from "effect/Option"
+import * as Result from "effect/Result"
+import * as fc from "fast-check"
+import {
+  addTallies,
+  type BatchRun,
+  checkOneRun,
+  determinismCheck,
+  type ExhaustiveKind,
+  emptyTally,
+  exhaustiveKinds,
+  filesToReplay,
+  formatNondeterminism,
+  obstaclesIn,
+  portableCommand,
+  prepareScript,
+  readCorpus,
+  runOfBatch,
+  type SweepFinding,
+  type SweepTally,
+  saveToCorpus,
+  shake,
+  shrink,
+  warningsOf,
+  whyInconclusive,
+  whyUndecided,
+  withBatchDesign,
+} from "#search"
+import { type Finding, formatReport, reportOf, withLoadFlagsInReport } from "#search/report"
+import { inBatch, outsidePromises, withStackTraces } from "#simulator/kernel"
+import { type Design, type FaultOptions, Is } from "#simulator/kit"
+import {
+  type AnySystem,
+  applyDesign,
+  type DesignOf,
+  decodeToken,
+  describeVersionChange,
+  escapeMessages,
+  faultLimitsOf,
+  type Input,
+  isInJest,
+  run,
+  type Scenario,
+  scenarioOf,
+  setUpServers,
+  tokenOfRun,
+  validateInput,
+  withFaultLimits,
+} from "#simulator/run"
+import { assertInChild } from "./jest.ts"
+import { optionShapesOf } from "./options.ts"
+import { assertRemote, writePage } from "./subprocess.ts"
+
+/**
+ * The options of `holds`. It also takes those of fast-check, such as `numRuns` (default: 100), `seed` (default: a new
+ * random seed), `path`, `examples` and `verbose`.
+ */
+export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
+  /** Overrides of the scenario's design. */
+  readonly design?: Chosen
+  /** Checks only this invariant, given as `part.name`. */
+  readonly invariant?: string
+  /** Narrows the system's `faults`. `include` and `duration` replace those of the system. */
+  readonly faults?: FaultOptions
+  /** Passes even if an invariant was checked too rarely for a verdict. A check that could not finish still fails. */
+  readonly unknown?: "allow"
+  /** Runs only the input in this token, as printed by a report. */
+  readonly token?: string
+  /**
+   * A folder of past counterexamples. Those that are still valid run first, and a new counterexample is saved there.
+   */
+  readonly corpus?: string
+  /** A folder in which to save an HTML page that replays the counterexample. The report names the file. */
+  readonly save?: string
+  /**
+   * Searches exhaustively: injects each possible single fault of this kind into the script, instead of random faults.
+   * The kinds are `crash`, `pause`, `isolate`, `drop`, `blackout` (all nodes crash) and `burst` (several faults at
+   * once). It cannot be combined with `token`, `corpus`, `path`, `examples` or `numRuns`.
+   */
+  readonly every?: ExhaustiveKind
+  /** Stops shrinking after this much real time, such as `"10 seconds"`, or 0 for none. It cannot be combined with `every` or `queue`. */
+  readonly shrink?: number | `${number} ${Duration.Unit}`
+  /** The URL of a work queue whose workers execute the runs, as with `snowglobe shake --queue`. */
+  readonly queue?: string
+}
+
+const shapeOf = (subject: Scenario | AnySystem) =>
+  Is.struct<HoldsOptions>({
+    ...optionShapesOf("holds", subject),
+    unknown: Is.oneOf("allow"),
+    token: Is.string,
+    corpus: Is.string,
+    save: Is.string,
+    every: Is.oneOf(...exhaustiveKinds),
+    shrink: Is.any,
+    queue: Is.string,
+    path: Is.string,
+    examples: Is.list(Is.list(Is.any)),
+    verbose: Is.either(Is.boolean, Is.count),
+    plugins: Is.list(Is.callback),
+    endOnFailure: Is.boolean,
+    randomType: Is.callback,
+    maxSkipsPerRun: Is.count,
+    noDefaultPlugins: Is.boolean,
+    noGlobalPlugins: Is.boolean,
+  })
+
+/** The script always has the same seed. Only the generated inputs vary. */
+const scriptSeed = 1
+
+const orThrow = <A>(result: Result.Result<A, string>): A => Result.getOrThrowWith(result, (line) => new Error(line))
+
+/** Returns an input from a token or an example, or throws if it is invalid for the scenario. */
+const validated = (scenario: Scenario, input: Input): Input => {
+  const wrong = validateInput(scenario, input)
+  if (wrong !== undefined) throw new Error(`${scenario.name}: ${wrong}`)
+  return input
+}
+
+/** Decodes a token. Warns if another version recorded it, because the run may then pass only because its schedule has changed. */
+const inputOfToken = (scenario: Scenario, token: string): Input => {
+  const { input, versions } = orThrow(decodeToken(token, [scenario]))
+  const change = describeVersionChange(versions)
+  if (change !== undefined) console.warn(`snowglobe: ${scenario.name}: the token was ${change}`)
+  return validated(scenario, input)
+}
+
+/** The state of the fast-check property: it checks inputs, and keeps the tally and the first violation. */
+class PropertyState {
+  readonly #scenario: Scenario
+  readonly #options: HoldsOptions
+  readonly startedAt = performance.now()
+  tally = emptyTally
+  /** The violation or the error that ended the search, and its run. */
+  failure: { readonly finding: SweepFinding; readonly input: Input } | undefined = undefined
+  /** The latest generated run. Its strategy may have executed a part of it already. */
+  generated: BatchRun | undefined = undefined
+  /** Whether the script still gives its original result. If it does not, no verdict can be trusted. */
+  readonly isRepeatable: () => boolean
+
+  constructor(scenario: Scenario, options: HoldsOptions) {
+    this.#scenario = scenario
+    this.#options = options
+    this.isRepeatable = determinismCheck(
+      scenario,
+      prepareScript(scenario, this.withDesign(scenario.script(scriptSeed))),
+    )
+  }
+
+  withDesign(drawn: Input): Input {
+    return withBatchDesign(this.#scenario, drawn, this.#options.design ?? {})
+  }
+
+  /** Runs an input, and throws if it violates an invariant or ends in an error. */
+  check(drawn: Input): void {
+    const one = drawn === this.generated?.input ? this.generated : { input: this.withDesign(drawn) }
+    const { tally, findings } = checkOneRun(this.#scenario, one, this.tally.runs, this.#options.invariant)
+    this.tally = addTallies(this.tally, tally)
+    const [finding] = findings
+    if (finding === undefined) return
+    this.failure = { finding, input: one.input }
+    throw new Error(finding._tag === "defect" ? finding.line : `${this.#scenario.name} violates ${finding.invariant}`)
+  }
+}
+
+/** Throws if a batch without violations is not a pass, and warns if calls stopped succeeding. */
+const expectPass = (scenario: Scenario, options: HoldsOptions, tally: SweepTally, seed: number): void => {
+  const { invariant, unknown, token, path } = options
+  // A single replayed input need not exercise every invariant.
+  const allowsRare = unknown === "allow" || token !== undefined || path !== undefined
+  const why = allowsRare ? whyUndecided(tally) : whyInconclusive(scenario, tally, invariant)
+  if (why !== undefined) {
+    const verdict = `${scenario.name}: unknown after ${tally.runs} runs, because ${why} (seed ${seed})`
+    throw new Error([verdict, ...obstaclesIn(tally)].join("\n"))
+  }
+  const { design } = withBatchDesign(scenario, scenario.script(scriptSeed), options.design ?? {})
+  for (const warning of warningsOf(scenario, tally, design)) console.warn(`snowglobe: ${scenario.name}: ${warning}`)
+}
+
+/** The lines of a finding's report. With `save`, it also writes the replay page. */
+const reported = (finding: Finding, { save }: HoldsOptions): readonly string[] => {
+  const load = filesToReplay(finding.scenario) ?? []
+  const lines = formatReport(withLoadFlagsInReport(reportOf(finding), load))
+  const token = tokenOfRun(finding.result, finding.invariant)
+  // If no command can load the system, only the test itself can repeat the run.
+  const report =
+    token === undefined || portableCommand(finding.result) !== undefined
+      ? lines
+      : [
+          ...lines.filter((line) => !/npx snowglobe |add --tui /.test(line)),
+          `replay  pass holds the option token: ${token}`,
+        ]
+  return save === undefined ? report : [...report, writePage(save, finding, load)]
+}
+
+/** After this many real milliseconds of shrinking, the violation is printed, because the test runner may end the test before the report. */
+const quietShrinkMillis = 30_000
+
+/** Shrinks an input within the time limit. */
+const smallestOf = (scenario: Scenario, input: Input, invariant: string, limit: Duration.Duration) => {
+  const startedAt = performance.now()
+  const isOver = (millis: number) => performance.now() - startedAt >= millis
+  let isAnnounced = false
+  const onTry = (): void => {
+    if (isAnnounced || !isOver(quietShrinkMillis)) return
+    isAnnounced = true
+    const command = portableCommand(run(scenario, input, { keep: "nothing" }), invariant)
+    const now = command && `; to see the run now: ${command}`
+    // A test runner buffers the console until the event loop turns.
+    process.stderr.write(
+      `snowglobe: ${scenario.name} violates ${invariant}; shrinking (the option shrink limits that)${now ?? ""}\n`,
+    )
+  }
+  const shouldStop = () => isOver(Duration.toMillis(limit))
+  return { ...shrink(scenario, input, invariant, { onTry, shouldStop }), isCutShort: shouldStop() }
+}
+
+/** Parses the option `shrink`. */
+const shrinkLimitOf = ({ shrink: given = Number.POSITIVE_INFINITY }: HoldsOptions): Duration.Duration =>
+  Option.getOrThrowWith(
+    Duration.fromInput(given),
+    () => new Error(`shrink: ${JSON.stringify(given)} is not a duration; pass one such as "10 seconds", or 0 for none`),
+  )
+
+/** How `fc.assert` ended: its details, and the error that it rejected with, if any. */
+interface Checked {
+  readonly details: fc.RunDetails<[Input]> | undefined
+  readonly error: unknown
+}
+
+/** Throws the report of a violation, or an error if the runs exercised the invariants too rarely to count as a pass. */
+const report = (scenario: Scenario, options: HoldsOptions, state: PropertyState, { details, error }: Checked): void => {
+  // One of the user's plugins has thrown.
+  if (details === undefined || (!details.failed && error !== undefined)) throw error
+  if (!state.isRepeatable()) throw new Error(`${scenario.name}: ${formatNondeterminism(scenario)}`)
+  if (!details.failed) {
+    expectPass(scenario, options, state.tally, details.seed)
+    return
+  }
+  const again = `fast-check { seed: ${details.seed}, path: "${details.counterexamplePath}", endOnFailure: true }`
+  if (state.failure === undefined) throw error
+  const { finding: first, input: found } = state.failure
+  if (first._tag === "defect") throw new Error(`${scenario.name}: ${first.line}\n${again}`)
+  const { invariant } = first
+  const { input, steps, otherwise, isCutShort } = smallestOf(scenario, found, invariant, shrinkLimitOf(options))
+  const only = options.invariant === undefined ? {} : { only: options.invariant }
+  const result = withStackTraces(() => run(scenario, input, only))
+  if (options.corpus !== undefined) orThrow(saveToCorpus(options.corpus, input, invariant, result.digest))
+  const { tally } = state
+  const finding = {
+    scenario,
+    input,
+    result,
+    invariant,
+    batch: {
+      seed: details.seed,
+      run: tally.runs - 1,
+      runs: tally.runs,
+      millis: performance.now() - state.startedAt,
+      steps,
+      isCutShort,
+      exercised: tally.exercised,
+      faultsFired: tally.faultsFired,
+      drawnFrom: found,
+      ...(otherwise && { otherwise }),
+    },
+  }
+  const lines = [...reported(finding, options), again]
+  if (details.verbose > 0 && error instanceof Error) lines.push("", error.message)
+  throw new Error(lines.join("\n"), { cause: details.errorInstance })
+}
+
+/** Runs the simulations of an assertion from a callback of the event loop, where simulated programs can await promises. */
+export const simulate = <A>(work: () => A): Promise<A> => outsidePromises(() => inBatch(work))
+
+/** Gives the error of a failed assertion the stack of the assertion's caller, so that the test runner shows that line. */
+export const assertedBy = async (
+  assertion: (...given: never[]) => Promise<void>,
+  check: () => Promise<void>,
+): Promise<void> => {
+  const caller = { stack: "" }
+  Error.captureStackTrace(caller, assertion)
+  try {
+    await check()
+  } catch (error) {
+    escapeMessages(error)
+    if (error instanceof Error) error.stack = caller.stack.replace(/^.*/, () => `${error}`)
+    throw error
+  }
+}
+
+/** The scenario that an assertion searches. Throws if its `faults` are invalid. */
+export const searchedScenario = (subject: Scenario | AnySystem, { faults }: Pick<HoldsOptions, "faults">): Scenario =>
+  withFaultLimits(scenarioOf(subject), faults && faultLimitsOf(faults, subject.name))
+
+/** Throws if the scenario does not have a design. */
+export const expectDesign = (scenario: Scenario, design: Design | undefined): void => {
+  const applied = applyDesign(scenario, scenario.script(scriptSeed), design ?? {})
+  if (applied._tag === "bad") throw new Error(`${scenario.name}: ${applied.line}`)
+}
+
+/**
+ * Asserts that a system or a scenario keeps its invariants under random operations and faults. It runs the corpus first, then
+ * the scenario's script, then generated inputs.
+ *
+ * @returns A promise that the test must await or return. It rejects with the report of a minimal counterexample if an invariant
+ * is violated, and with one line if the runs exercised an invariant too rarely or the options are wrong.
+ * @example
+ * test("reads return the last write", () => holds(system, { numRuns: 200 }))
+ */
+export const holds = <Subject extends Scenario | AnySystem>(
+  subject: Subject,
+  options: HoldsOptions<DesignOf<Subject>> = {},
+): Promise<void> =>
+  assertedBy(holds, () => {
+    const valid = Is.argument("holds", shapeOf(subject), options as HoldsOptions)
+    return isInJest(subject)
+      ? assertInChild("holds", subject, valid)
+      : assertHolds(searchedScenario(subject, valid), valid)
+  })
+
+/** The options of a random search, which conflict with `every`. */
+const randomSearchOptions = ["token", "corpus", "path", "examples", "numRuns", "shrink"] as const
+
+/** Runs an exhaustive search, and throws the report of its first violation. */
+const assertExhaustive = (scenario: Scenario, every: ExhaustiveKind, options: HoldsOptions): void => {
+  const { design = {}, invariant, seed = scriptSeed } = options
+  const other = randomSearchOptions.find((name) => options[name] !== undefined)
+  if (other !== undefined) throw new Error(`every: "${every}" and ${other} cannot be combined; pass only one of them`)
+  const isRepeatable = determinismCheck(
+    scenario,
+    prepareScript(scenario, withBatchDesign(scenario, scenario.script(seed), design)),
+  )
+  const startedAt = performance.now()
+  const batch = { seed, design, every, ...(invariant !== undefined && { invariant }) }
+  const outcome = shake(scenario, { ...batch, numRuns: Number.POSITIVE_INFINITY })
+  const { violation, defect, runs } = outcome
+  if (!isRepeatable()) throw new Error(`${scenario.name}: ${formatNondeterminism(scenario)}`)
+  if (defect !== undefined) throw new Error(`${scenario.name}: ${defect.line}`)
+  if (violation !== undefined) {
+    const { result, input, shrinks: steps } = violation
+    const found = { ...outcome, ...violation, steps, seed, runs, millis: performance.now() - startedAt }
+    throw new Error(
+      reported({ scenario, input, result, invariant: violation.invariant, batch: found }, options).join("\n"),
+    )
+  }
+  expectPass(scenario, options, outcome, seed)
+}
+
+/** Runs the scenario's inputs as a fast-check property. */
+const check = async (scenario: Scenario, options: HoldsOptions, state: PropertyState): Promise<Checked> => {
+  const { design, invariant, faults, unknown, token, corpus, save, every, queue, shrink: _, ...parameters } = options
+  for (const [example] of parameters.examples ?? []) validated(scenario, example)
+  const { seed = fc.readConfigureGlobal().seed ?? Math.floor(Math.random() * 0x7fff_ffff) } = options
+  const under = (drawn: Input) => state.withDesign(drawn)
+  const recorded = corpus === undefined ? [] : orThrow(readCorpus(corpus, scenario))
+  const first: Input[] =
+    token === undefined
+      ? [
+          ...recorded.flatMap(({ input, wrong }) => (wrong === undefined ? input : [])),
+          prepareScript(scenario, under(scenario.script(scriptSeed))),
+        ]
+      : [inputOfToken(scenario, token)]
+  const examples = [...first.map((input): [Input] => [input]), ...(parameters.examples ?? [])]
+  // These are the runs of `shake` with the same seed. fast-check does not generate those that a `path` skips.
+  let nth = Math.max(0, Number.parseInt(options.path || "0", 10) - examples.length)
+  const scheduled = fc.constant(undefined).map(() => {
+    state.generated = runOfBatch(scenario, { seed, design: design ?? {} }, ++nth)
+    return state.generated.input
+  })
+  let details: Checked["details"]
+  const keepDetails: fc.Plugin<[Input]> = () => ({
+    onAllRunsComplete: (all) => {
+      details = all
+    },
+  })
+  const error = await fc
+    .assert(
+      fc.property(scheduled, (input) => state.check(input)),
+      {
+        ...parameters,
+        seed,
+        ...(token !== undefined && { numRuns: 1 }),
+        examples,
+        plugins: [...(parameters.plugins ?? []), keepDetails],
+      },
+    )
+    .catch((rejected: unknown) => rejected)
+  return { details, error }
+}
+
+const assertHolds = async (scenario: Scenario, options: HoldsOptions): Promise<void> => {
+  const { design, token, every, queue } = options
+  expectDesign(scenario, design)
+  shrinkLimitOf(options)
+  if (every !== undefined && options.faults?.duration !== undefined)
+    throw new Error(`every: "${every}" and faults.duration cannot be combined; pass only one of them`)
+  if (queue !== undefined && token === undefined) {
+    const local = (["path", "examples", "save", "shrink"] as const).find((name) => options[name] !== undefined)
+    if (local !== undefined) throw new Error(`queue and ${local} cannot be combined; pass only one of them`)
+    return assertRemote(scenario, queue, options)
+  }
+  await setUpServers(scenario)
+  if (every !== undefined) return simulate(() => assertExhaustive(scenario, every, options))
+  const state = await simulate(() => new PropertyState(scenario, options))
+  const checked = await simulate(() => check(scenario, options, state))
+  await simulate(() => report(scenario, options, state, checked))
+}

@@ -1,0 +1,110 @@
+/** The library's `defineScenario`, `run` and `shake`. They validate what a user has written, and then call the functions of the lower layers. */
+
+import { exhaustiveKinds, type ShakeOptions, type ShakeResult, shake as shakeValid } from "#search"
+import { DefinitionError, Is } from "#simulator/kit"
+import {
+  type AnySystem,
+  type CallOf,
+  defineScenario as defineUntyped,
+  Input,
+  type RunResult,
+  run as runValid,
+  type Scenario,
+  type ScenarioSpec,
+  type Script,
+  validateInput,
+} from "#simulator/run"
+import { noteRun } from "./fast-check-plugin.ts"
+import { optionShapesOf } from "./options.ts"
+
+/**
+ * Defines a scenario for one `system` or for several `parts`: a script for the first run, and random inputs for `shake`
+ * and `holds`.
+ *
+ * A scenario with a script has latencies of up to 2 ms, syncs of 1 to 6 ms, and the default `StormOptions`. A scenario without one exists
+ * for its random runs, so it gets slow disks (1 to 20 ms per sync) and up to 200 operations, which make a fault likely
+ * to interrupt work in progress. In both cases, the default recovery phase outlasts the longest `within` of an
+ * invariant, and all retries of the final checks.
+ *
+ * @example
+ * const crashAfterWrite = defineScenario({
+ *   system,
+ *   name: "register/crash-after-write",
+ *   script: {
+ *     calls: [
+ *       { at: 100, client: 1, call: { _tag: "write", value: 7 } },
+ *       { at: 900, client: 2, call: { _tag: "read" } },
+ *     ],
+ *     faults: "crash:server@300+200",
+ *     calmAt: 1000,
+ *     until: 5000,
+ *   },
+ * })
+ */
+export const defineScenario = <S extends AnySystem>(
+  spec: ScenarioSpec<S, NoInfer<Script<CallOf<S>>>>,
+): Scenario & Pick<S, Extract<keyof S, "~of">> => defineUntyped<S>(spec)
+
+/** The options of `run`. */
+export interface RunOptions {
+  /** Checks only this invariant, given as `part.name`. */
+  readonly invariant?: string
+  /** How much of the trace to keep: `"everything"` (the default), `"rows"` without their values, or `"nothing"`. */
+  readonly keep?: "everything" | "rows" | "nothing"
+  /** Ends the run at the first violation. */
+  readonly stopAtViolation?: boolean
+  /** Reports an invariant as unknown if the faults exceed what the design tolerates, unless it was violated before they did. */
+  readonly toleratedOnly?: boolean
+  /** The maximum number of events (tasks and timers). It stops runaway programs. */
+  readonly budget?: number
+}
+
+/**
+ * Runs an input to its end, synchronously. The same input always gives the same trace. A violation is part of the
+ * result. `run` throws if an invariant throws, or if the input names an unknown design, parameter, node or client.
+ * A system of plain Node programs can run only in a callback of the event loop, such as that of `setImmediate`. At the top level of a
+ * module or after an `await`, `run` throws an error that says so.
+ * If a fast-check property calls `run` and fails, its error ends with a command that opens its last run in the terminal UI.
+ *
+ * @example
+ * const scenario = scenarioOf(system)
+ * const { verdict, digest } = run(scenario, scenario.script(1))
+ */
+export const run = (scenario: Scenario, input: Input, options: RunOptions = {}): RunResult => {
+  const shape = Is.struct<RunOptions>({
+    invariant: optionShapesOf("run", scenario).invariant,
+    keep: Is.oneOf("everything", "rows", "nothing"),
+    stopAtViolation: Is.boolean,
+    toleratedOnly: Is.boolean,
+    budget: Is.atLeast(1),
+  })
+  const { invariant: only, ...others } = Is.argument("run", shape, options)
+  Is.argument("run", Is.keyedBy(Object.keys(Input.fields), Is.any), input, "the input")
+  const wrong = validateInput(scenario, input)
+  if (wrong !== undefined) throw new DefinitionError(`${scenario.name}: ${wrong}`)
+  return noteRun(runValid(scenario, input, { ...others, ...(only !== undefined && { only }) }))
+}
+
+/**
+ * Searches many runs of a scenario for a violation, synchronously and in this process, and shrinks what it finds.
+ * Unlike `holds`, it returns a violation as data. For a system of plain Node programs, call it inside `setImmediate`, as for `run`.
+ *
+ * @example
+ * const { verdict, violation } = shake(scenarioOf(system), { seed: 1, numRuns: 200 })
+ */
+export const shake = (scenario: Scenario, options: ShakeOptions): ShakeResult => {
+  const shape = Is.struct<ShakeOptions>(
+    {
+      ...optionShapesOf("shake", scenario),
+      corpus: Is.list(Is.any),
+      every: Is.oneOf(...exhaustiveKinds),
+      after: Is.string,
+      timeMillis: Is.atLeast(0),
+      keepGoing: Is.boolean,
+      onProgress: Is.callback,
+    },
+    "seed",
+    "numRuns",
+  )
+  return shakeValid(scenario, Is.argument("shake", shape, options))
+}

@@ -1,0 +1,81 @@
+/**
+ * The features of `holds` that run the `snowglobe` command in a child process: remote workers, and saving a replay
+ * page.
+ */
+
+import { spawnSync } from "node:child_process"
+import { fileURLToPath } from "node:url"
+import * as Result from "effect/Result"
+import { type ExhaustiveKind, filesToLoad, saveToCorpus } from "#search"
+import type { Finding } from "#search/report"
+import type { Design } from "#simulator/kit"
+import { allKinds, type Scenario, withSetup } from "#simulator/run"
+
+const source = import.meta.url.endsWith(".ts")
+const command = fileURLToPath(new URL(source ? "../../cli/bin.ts" : "../../cli/bin.js", import.meta.url))
+
+/** The options that `holds` and `snowglobe shake` have in common. */
+interface Options {
+  readonly design?: Design
+  readonly invariant?: string
+  readonly corpus?: string
+  readonly every?: ExhaustiveKind
+  readonly seed?: number
+  readonly numRuns?: number
+  readonly unknown?: "allow"
+}
+
+/** Runs `snowglobe shake` on the workers of a queue, and throws its output unless the scenario holds. */
+export const assertRemote = (scenario: Scenario, queue: string, options: Options): void => {
+  const { design = {}, invariant, corpus, every, seed, numRuns, unknown } = options
+  const load = filesToLoad(scenario)
+  if (load.length === 0) {
+    throw new Error(`${scenario.name}: remote workers cannot load a test file; define the system in a separate module`)
+  }
+  const { excluded = [], isExplicit, duration } = scenario.faultLimits ?? {}
+  const flags = {
+    invariant,
+    corpus,
+    every,
+    seed: seed === undefined ? undefined : seed >>> 0,
+    runs: numRuns,
+    include: isExplicit ? allKinds.join() : undefined,
+    exclude: excluded.join() || undefined,
+    "fault-duration": duration && every === undefined ? `${duration.min}us..${duration.max}us` : undefined,
+  }
+  const args = [
+    ...(source ? ["--conditions=snowglobe-source"] : []),
+    command,
+    "shake",
+    scenario.name,
+    ...load.flatMap((file) => ["--load", file]),
+    ...Object.entries(design).flatMap(([choice, value]) => ["--design", `${choice}=${value}`]),
+    ...Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, `${value}`])),
+  ]
+  // The URL contains a password, and other users can read a command line.
+  const env = { ...process.env, SNOWGLOBE_QUEUE: queue }
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", env, maxBuffer: 2 ** 30 })
+  // `unknown: "allow"` excuses a rare check, but not one that could not finish.
+  const isUndecided = /could\s+not\s+decide/.test(stdout)
+  if (status === 0 || (status === 2 && unknown === "allow" && !isUndecided)) return
+  const [last = ""] = stderr.trimEnd().split("\n").slice(-1)
+  throw new Error(status === 1 || status === 2 ? stdout.trimEnd() : last)
+}
+
+/**
+ * Saves a counterexample and its HTML replay page in a folder. Returns the report's line with the page's path, or with
+ * the error. A child process builds the page, because bundling is asynchronous.
+ */
+export const writePage = (folder: string, { result, invariant }: Finding, load: readonly string[]): string => {
+  const kept = saveToCorpus(folder, withSetup(result.scenario, result.input), invariant, result.digest)
+  if (Result.isFailure(kept)) return `no page: ${kept.failure}`
+  const input = kept.success
+  const page = input.replace(/json$/, "html")
+  const executable = fileURLToPath(new URL("../../bin/snowglobe", import.meta.url))
+  const files = load.flatMap((file) => ["--load", file])
+  const { status, stderr } = spawnSync(process.execPath, [executable, "replay", input, "--save", page, ...files], {
+    encoding: "utf8",
+  })
+  // Exit code 1 means a violation, which is expected here.
+  return status === 1 ? `page    ${page}` : `no page: ${stderr.trim().split("\n").at(-1)}`
+}

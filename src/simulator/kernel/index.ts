@@ -1,0 +1,60 @@
+/** The simulation kernel: virtual time, seeded randomness, scheduling and the trace. It knows nothing of nodes or networks. */
+
+export {
+  addProgramFile,
+  addSourceMap,
+  callerOf,
+  callingFile,
+  callSiteHere,
+  callSiteIn,
+  decodeLocation,
+  sampleCallSite,
+  throwSiteIn,
+  withCallSite,
+  withoutStack,
+  withStackTraces,
+} from "./call-site.ts"
+export { Cause, CurrentCause, causeOf, noCause, withCause, withOwnRandom } from "./cause.ts"
+export { NodeClock, NodeRandom } from "./clock-and-random.ts"
+export { type AdvanceResult, Simulation } from "./event-loop.ts"
+export { Timeline, Timer, type TimerCallback } from "./event-queue.ts"
+export { epochMillis, HardwareClock } from "./hardware-clock.ts"
+export type { Deadline, Gap, NodeRuntime } from "./interfaces.ts"
+export {
+  exponential,
+  hashPair,
+  hashText,
+  mixBits,
+  Prng,
+  pareto,
+  RandomStream,
+  randomBits,
+  uniformBelow,
+  uniformBetween,
+  withProbability,
+} from "./prng.ts"
+export { notSimulatedCode } from "./sandbox/node-builtins.ts"
+export {
+  inBatch,
+  makeGlobalPerProcess,
+  makeStacksPortable,
+  notSimulated,
+  outsideSandbox,
+  refuse,
+  wrapPlatform,
+} from "./sandbox/patch-node.ts"
+export { canRetryWithPromises, expectPromises, outsidePromises } from "./sandbox/promises.ts"
+export { formatLogValue, random, runningRuntime } from "./sandbox/virtual-globals.ts"
+export { Process, type SchedulingStrategy, schedulingStrategies, withCausePerFiber } from "./scheduler.ts"
+export {
+  chunkRows,
+  type DropReason,
+  dropReasons,
+  type Entry,
+  Kind,
+  kindName,
+  reasonCode,
+  Trace,
+  type TraceRecovery,
+  type TraceRetention,
+} from "./trace.ts"

@@ -1,0 +1,146 @@
+/**
+ * Checks the values that users pass to the library. Test runners check no types, and a value that is silently ignored can turn a
+ * violation into a pass. So each argument and each result of a callback has a shape, and everything else is refused.
+ *
+ * These are not Schemas, because some are checked for every event of a run, and a mismatch must fit in one line.
+ */
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Predicate from "effect/Predicate"
+import { callSiteHere } from "#simulator/world"
+import { DefinitionError } from "./errors.ts"
+
+export interface Shape {
+  /** The valid values, as in "a number". */
+  readonly name: string
+  readonly test: (value: unknown) => boolean
+  /** Checks the parts of a value that has passed `test`, and copies it. */
+  readonly copy?: (value: never, path: string) => unknown
+}
+
+const describe = (value: unknown): string => {
+  if (Effect.isEffect(value)) return "an Effect"
+  if (typeof value === "function") return "a function"
+  if (typeof value !== "object" || value === null)
+    return typeof value === "string" ? JSON.stringify(value) : String(value)
+  if (Array.isArray(value))
+    return value.length === 0
+      ? "an empty list"
+      : `a list with ${Array.isArray(value[0]) ? "a list" : describe(value[0])}`
+  if (value instanceof Error) return "an error"
+  const type = Object.prototype.toString.call(value).slice("[object ".length, -1).toLowerCase()
+  return `${/^[aeio]/.test(type) ? "an" : "a"} ${type}`
+}
+
+/** Says that a value does not have a shape. `what` names the value. */
+export const mismatch = ({ name }: Shape, value: unknown, what: string): string =>
+  `${what || "the argument"} is ${describe(value)}; expected ${name}`
+
+/** Returns a value that has the shape, or its copy. Use it during a run, which adds the user's file to the error. */
+export const checked = <A>(shape: Shape, value: A, what: string): A => {
+  if (!shape.test(value)) throw new DefinitionError(mismatch(shape, value, what))
+  return shape.copy === undefined ? value : (shape.copy(value as never, what) as A)
+}
+
+/** Like `checked`, for an argument of the function `where`. The error names the line that has passed it. */
+export const argument = <A>(where: string, shape: Shape, value: A, what = ""): A => {
+  try {
+    return checked(shape, value, what)
+  } catch (error) {
+    const site = callSiteHere()
+    throw new DefinitionError(`${where}: ${(error as Error).message}${site && ` (at ${site})`}`)
+  }
+}
+
+export const shape = (name: string, test: Shape["test"]): Shape => ({ name, test })
+
+/** For a field that other code checks. */
+export const any = shape("any value", () => true)
+export const nothing = shape("undefined", Predicate.isUndefined)
+export const string = shape("a string", Predicate.isString)
+export const boolean = shape("true or false", Predicate.isBoolean)
+export const callback = shape("a function", Predicate.isFunction)
+export const number = shape("a number", (value) => typeof value === "number" && !Number.isNaN(value))
+export const integer = shape("a whole number", Number.isInteger)
+export const atLeast = (min: number) =>
+  shape(`a number from ${min}`, (value) => typeof value === "number" && value >= min)
+export const count = shape("a whole number from 0", (value) => Number.isInteger(value) && (value as number) >= 0)
+export const duration = shape('a duration, such as 200 or "2 seconds"', (value) =>
+  typeof value === "number" ? value >= 0 : Option.isSome(Duration.fromInput(value as Duration.Input)),
+)
+export const stream = shape("an event stream", (value) => Predicate.hasProperty(value, "kinds"))
+/** A value that `===` and a `Map` compare by its content. */
+export const scalar = shape(
+  "a string, a number, a boolean or null",
+  (value) => value === null || !(value === undefined || Predicate.isObjectKeyword(value) || Number.isNaN(value)),
+)
+
+/** Whether a value can be called, awaited, run or resumed. */
+const isWork = (value: unknown): boolean =>
+  typeof value === "object"
+    ? value !== null && ("then" in value || Effect.isEffect(value) || typeof Reflect.get(value, "next") === "function")
+    : typeof value === "function"
+
+/** The result of a synchronous callback. Work that it returns would never run. */
+export const finished = shape("a plain value, because nothing runs or awaits it", (value) =>
+  Array.isArray(value) ? !value.some(isWork) : !isWork(value),
+)
+
+export const oneOf = (...values: readonly unknown[]): Shape =>
+  shape(values.map(describe).join(" or ") || "none", (value) => values.includes(value))
+
+export const either = (...all: readonly Shape[]): Shape => ({
+  name: all.map(({ name }) => name).join(" or "),
+  test: (value) => all.some(({ test }) => test(value)),
+  copy: (value, path) => all.find(({ test }) => test(value))?.copy?.(value, path) ?? value,
+})
+
+export const list = (item: Shape): Shape => ({
+  name: "a list",
+  test: Array.isArray,
+  copy: (all: readonly unknown[], path) => all.map((each, nth) => checked(item, each, `${path}[${nth}]`)),
+})
+
+const isObject = (value: unknown) => describe(value) === "an object"
+
+/** Copies an object. A field that is undefined counts as absent. */
+const copyFields = (value: object, path: string, shapeOf: (field: string) => Shape) =>
+  Object.fromEntries(
+    Object.entries(value)
+      .filter(([, each]) => each !== undefined)
+      .map(([field, each]) => [field, checked(shapeOf(field), each, path ? `${path}.${field}` : field)]),
+  )
+
+/** An object with any keys. */
+export const record = (item: Shape): Shape => ({
+  name: "an object",
+  test: isObject,
+  copy: (value: object, path) =>
+    Object.fromEntries(Object.entries(value).map(([key, each]) => [key, checked(item, each, `${path}.${key}`)])),
+})
+
+/** An object with no other fields than these. Given the type `A`, the compiler requires a shape for each of its fields. */
+export const struct = <A = Record<string, unknown>>(
+  fields: NoInfer<Readonly<Record<keyof A, Shape>>>,
+  ...required: readonly NoInfer<keyof A & string>[]
+): Shape => ({
+  name: "an object",
+  test: isObject,
+  copy: (value: object, path) => {
+    const copy = copyFields(value, path, (field) => (Object.hasOwn(fields, field) ? fields[field as keyof A] : any))
+    const missing = required.filter((field) => !Object.hasOwn(copy, field))
+    const unknown = Object.keys(copy).find((field) => !Object.hasOwn(fields, field))
+    if (unknown !== undefined)
+      throw new DefinitionError(
+        `unknown field "${unknown}"${path && ` in ${path}`}; expected ${missing[0] ?? Object.keys(fields).join(", ")}`,
+      )
+    if (missing.length > 0)
+      throw new DefinitionError(`${path || "the definition"} must include ${missing.join(" and ")}`)
+    return copy
+  },
+})
+
+/** An object with some of these keys. */
+export const keyedBy = (keys: Iterable<string>, item: Shape): Shape =>
+  struct(Object.fromEntries([...keys].map((key) => [key, item])))

@@ -1,0 +1,104 @@
+/**
+ * References: calls that use a value from earlier in the run, such as the id of an order that was created.
+ *
+ * An input stores such a call with a number for each reference. When the call starts, that number selects one of the values that the
+ * reference's event stream has emitted. The trace has only the completed call.
+ */
+import { type Entry, hashPair, hashText } from "#simulator/world"
+import { type Events, listen } from "../invariants/event-streams.ts"
+import type { ClientCall, RpcCodecs } from "../rpc/codecs.ts"
+import { DefinitionError } from "./errors.ts"
+import type { CallResolver } from "./system.ts"
+
+/** The fields that replace those of a generated payload, or a function from that payload to the one that is sent. */
+type Replacement<Payload> = (Payload extends object ? Partial<Payload> : Payload) | ((generated: Payload) => Payload)
+
+/** The values that a call can refer to. With several streams, the call takes one value from each. */
+export type CallReference<Payload> = Events<Replacement<Payload>> | readonly Events<Replacement<Payload>>[]
+
+export type CallReferences = ReadonlyMap<string, readonly Events<unknown>[]>
+
+/** The field of a stored call that has the number for each of its references. */
+export const selectorsField = "~earlier"
+export type StoredCall = ClientCall & { readonly [selectorsField]?: readonly number[] }
+
+/** Half of the numbers select the latest value, and shrinking moves towards them. */
+const maxForLatest = 4
+export const maxSelector = 2 * maxForLatest + 1
+
+export const isUnresolved = (call: unknown): call is Required<StoredCall> =>
+  Array.isArray((call as StoredCall | null)?.[selectorsField])
+
+export const withoutSelectors = ({ [selectorsField]: _, ...call }: StoredCall): ClientCall => call
+
+const isRecord = (value: unknown): value is object =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+
+/** Applies a `Replacement` to a generated payload. */
+export const replaceIn = (generated: unknown, replacement: unknown): unknown => {
+  if (typeof replacement === "function") return replacement(generated)
+  return isRecord(generated) && isRecord(replacement) ? { ...generated, ...replacement } : replacement
+}
+
+/** An emitted value. Its key depends only on the operation that caused it. */
+interface Candidate {
+  readonly key: number
+  readonly value: unknown
+}
+
+/**
+ * Selects the latest value, or else one by rendezvous hashing. Either way, the selection stays the same if shrinking removes the
+ * operations behind other values, which an index would not.
+ */
+const select = (candidates: readonly Candidate[], number = 0): Candidate | undefined =>
+  number <= maxForLatest
+    ? candidates.at(-1)
+    : candidates.toSorted((a, b) => hashPair(a.key, number) - hashPair(b.key, number))[0]
+
+/** Creates the resolver of one run. `nameOf` returns the id of a node. */
+export const resolverOf =
+  (system: string, references: CallReferences, wires: ReadonlyMap<string, RpcCodecs>) =>
+  (nameOf: (node: number) => string): CallResolver<ClientCall> => {
+    const listeners: ((entry: Entry) => void)[] = []
+    /** An error is thrown at the next call, because it would otherwise surface in the node that appends the entry. */
+    let failure: DefinitionError | undefined
+    const attempt = <A>(tag: string, body: () => A): A | undefined => {
+      try {
+        return body()
+      } catch (error) {
+        failure ??= new DefinitionError(`${system}: references.${tag} fails: ${error}`)
+        return undefined
+      }
+    }
+    const collect = (tag: string, stream: Events<unknown>): readonly Candidate[] => {
+      const candidates: Candidate[] = []
+      const counts = new Map<string, number>()
+      const see = listen(stream, nameOf, (value, { operation }) => {
+        const nth = counts.get(operation) ?? 0
+        counts.set(operation, nth + 1)
+        candidates.push({ key: hashPair(hashText(operation), nth), value })
+      })
+      listeners.push((entry) => attempt(tag, () => see(entry)))
+      return candidates
+    }
+    const emitted = new Map([...references].map(([tag, all]) => [tag, all.map((stream) => collect(tag, stream))]))
+
+    const complete = (call: Required<StoredCall>): ClientCall | undefined => {
+      const { _tag: tag, ...stored } = withoutSelectors(call)
+      const { payload } = wires.get(tag) as RpcCodecs
+      const selected = (emitted.get(tag) ?? []).map((candidates, nth) => select(candidates, call[selectorsField][nth]))
+      if (selected.includes(undefined)) return undefined
+      const completed = selected.map((each) => each?.value).reduce(replaceIn, payload.in(stored))
+      return { _tag: tag, ...(payload.keep(completed) as object) }
+    }
+    return {
+      see: (entry) => {
+        for (const see of listeners) see(entry)
+      },
+      resolve: (call) => {
+        const resolved = isUnresolved(call) ? attempt(call._tag, () => complete(call)) : call
+        if (failure !== undefined) throw failure
+        return resolved
+      },
+    }
+  }

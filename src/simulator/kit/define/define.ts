@@ -1,0 +1,412 @@
+/** `defineSystem`, which validates a `SystemSpec` and builds a `System` from it. */
+
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Layer from "effect/Layer"
+import type * as Rpc from "effect/rpc/Rpc"
+import * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
+import * as SchemaGetter from "effect/SchemaGetter"
+import * as fc from "fast-check"
+import { callingFile, diskModels, faultKinds, Kind, withCausePerFiber } from "#simulator/world"
+import { combineLabels, formatterOf } from "../display/labels.ts"
+import { collectorOf } from "../display/metrics.ts"
+import { pictureOf } from "../display/view-model.ts"
+import { finalReadLabel } from "../invariants/after-faults.ts"
+import { type Events, listen } from "../invariants/event-streams.ts"
+import type { InvariantSpec } from "../invariants/invariant.ts"
+import { NotLeader } from "../rpc/client.ts"
+import { type ClientCall, callSchemaOf, type RpcCodecs, rpcCodecsOf } from "../rpc/codecs.ts"
+import { serve } from "../rpc/serve.ts"
+import * as Is from "./argument-checks.ts"
+import { arbitraryOf, parametersIn, withSelectors } from "./call-arbitraries.ts"
+import { type CallReferences, isUnresolved, resolverOf } from "./call-references.ts"
+import { type AnyHandlers, type ClientSession, perform, sessionOf } from "./client-session.ts"
+import { designsOf, parametersOf } from "./designs.ts"
+import { type DefinitionCheck, DefinitionError, expectIn, expectKnown } from "./errors.ts"
+import { finalCheckOf } from "./final-check.ts"
+import { type AnyNodes, NodeLayout, valueOrResult } from "./roles.ts"
+import type {
+  ChosenDesign,
+  Designs,
+  DesignValueSpec,
+  NodeGroup,
+  NodeProgram,
+  Parameter,
+  SystemSpec,
+  ValueOrFactory,
+} from "./spec.ts"
+import type { FaultBudget, NodeServices, ParameterConstraint, ParameterValues, System } from "./system.ts"
+
+/** A `System` whose type records its designs and parameters. */
+export type DefinedSystem<
+  D extends Designs,
+  Parameters extends string,
+  Call = { readonly _tag: string; readonly [field: string]: unknown },
+  Invariants extends string = string,
+> = System & {
+  /** A phantom field: it exists only to carry the types. */
+  readonly "~of"?: {
+    readonly design: Partial<ChosenDesign<D>>
+    readonly parameters: Parameters
+    readonly call: Call
+    readonly invariant: Invariants
+  }
+}
+
+/** A call as a script has it: the tag of an RPC, with the fields of its payload. */
+type TaggedPayload<R> = R extends Rpc.Any
+  ? { readonly _tag: R["_tag"] } & (Rpc.Payload<R> extends object ? Rpc.Payload<R> : unknown)
+  : never
+
+/** A codec that deep-copies any value, so that nodes share no objects in check mode. */
+const copied = Schema.Unknown.pipe(
+  Schema.decodeTo(Schema.Unknown, {
+    decode: SchemaGetter.transform((value: unknown) => structuredClone(value)),
+    encode: SchemaGetter.passthrough(),
+  }),
+)
+
+/** Serves an empty group, which marks a node as ready once its program has returned. */
+const ready = serve(RpcGroup.make(), {})
+
+/** A program that lacks a `yield*` succeeds with an Effect, which nothing would run. */
+const becomeReady = (result: unknown) =>
+  Effect.isEffect(result) && !Exit.isExit(result)
+    ? Effect.die(new DefinitionError("the node's program returns an Effect without running it; add yield*"))
+    : ready
+
+/** Runs a node's program and keeps the node alive until it is stopped or fails. */
+const launch = (program: NodeProgram): Effect.Effect<void, unknown, NodeServices> =>
+  Layer.isLayer(program)
+    ? withCausePerFiber(Layer.launch(Layer.fresh(program as Layer.Layer<never, unknown, NodeServices>)))
+    : Effect.scoped(Effect.flatMap(program as Effect.Effect<unknown, unknown, NodeServices>, becomeReady))
+
+/**
+ * Encodes a client call into the form that inputs store. Throws a `DefinitionError` if it could not be decoded again.
+ */
+const callEncoder = (wires: ReadonlyMap<string, RpcCodecs>, expect: DefinitionCheck) => {
+  const isValid = Schema.is(callSchemaOf(wires))
+  return (call: ClientCall): ClientCall => {
+    // Only the generator creates calls with references, and it has encoded them.
+    if (isUnresolved(call)) return call
+    const { _tag: tag, ...payload } = call
+    expectKnown(expect, "a call", tag, [...wires.keys()])
+    try {
+      return { _tag: tag, ...(wires.get(tag)?.payload.keep(payload) as object) }
+    } catch (error) {
+      expect(isValid(call), (error as Error).message)
+      return call
+    }
+  }
+}
+
+type PayloadArbitrary = (parameters: ParameterValues) => fc.Arbitrary<object>
+
+/** Builds the weighted arbitrary of each kind of call. Payloads must be structs, and may refer to parameters. */
+const callArbitraries = (
+  wires: ReadonlyMap<string, RpcCodecs>,
+  own: Readonly<Record<string, PayloadArbitrary | undefined>>,
+  weights: ValueOrFactory<ParameterValues, Readonly<Record<string, number | undefined>>>,
+  references: CallReferences,
+  parameters: readonly string[],
+  expect: DefinitionCheck,
+): ((parameters: ParameterValues) => readonly fc.WeightedArbitrary<ClientCall>[]) => {
+  const keep = callEncoder(wires, expect)
+  const weightsShape = Is.keyedBy(wires.keys(), Is.count)
+  const generators = [...wires].map(([tag, { request, payload }]) => {
+    const { ast } = request.payloadSchema
+    for (const each of parametersIn(ast)) expectKnown(expect, `calls.${tag}`, each, parameters)
+    const fallback: PayloadArbitrary = (size) =>
+      ast._tag === "Void" ? fc.constant({}) : (arbitraryOf(ast, size) as fc.Arbitrary<object>)
+    const drawn = own[tag] ?? fallback
+    const kept = drawn === fallback && payload.isPlain ? (call: ClientCall) => call : keep
+    // The unmapper lets fast-check shrink calls that it did not generate.
+    return (size: ParameterValues, { [tag]: weight = 1 }: Readonly<Record<string, number | undefined>>) => {
+      const arbitrary = drawn(size).map(
+        (given) => kept({ _tag: tag, ...given }),
+        (call) => {
+          const { _tag, ...given } = call as ClientCall
+          if (_tag !== tag) throw new TypeError(`expected a ${tag} call, but got ${_tag}`)
+          return (payload.in(given) ?? {}) as object
+        },
+      )
+      return { weight, arbitrary: withSelectors(arbitrary, references.get(tag)?.length ?? 0) }
+    }
+  })
+  return (size) => {
+    const given = Is.checked(weightsShape, valueOrResult(weights, size), "the result of `weights`")
+    return generators.map((draw) => draw(size, given))
+  }
+}
+
+/** Returns a predicate for the facts that `events` emits a value for. */
+const factMatcher = (events: Events<unknown>): ((fact: unknown) => boolean) => {
+  let matched = false
+  const entry = { index: 0, at: 0, kind: Kind.fact, detail: 0, node: -1, peer: -1, n: 0, cause: -1 }
+  const see = listen(events, String, () => {
+    matched = true
+  })
+  return (value) => {
+    matched = false
+    see({ ...entry, value })
+    return matched
+  }
+}
+
+/** Whether a request can fail with `NotLeader`. */
+const redirects = ({ fails, request }: RpcCodecs): boolean =>
+  fails && Schema.is(request.errorSchema)(new NotLeader({ leader: null }))
+
+const strings = Is.list(Is.string)
+const program = Is.shape(
+  "an Effect, a Layer or a function",
+  (value) => Effect.isEffect(value) || Layer.isLayer(value) || typeof value === "function",
+)
+const invariant = Is.shape(
+  "an invariant with a description",
+  (value) => typeof Object(value).checker === "function" && typeof Object(value).description === "string",
+)
+const designValue = Is.struct<DesignValueSpec>({
+  description: Is.string,
+  breaks: strings,
+  unspecified: Is.any,
+  variant: Is.any,
+})
+const damages = Is.list(Is.oneOf(...Object.keys(faultKinds)))
+
+type AnySpec = SystemSpec<string, Designs, string, Rpc.Any>
+
+/** The shape of a definition, whose fields refer to its own parameters, roles and calls. */
+const shapeOf = ({ parameters, nodes, calls, client }: Partial<AnySpec> = {}): Is.Shape => {
+  const count = Is.either(Is.count, ...Object.keys(parameters ?? {}).map((name) => Is.oneOf(name)))
+  const tags = [...(calls?.requests?.keys() ?? [])]
+  const group = Is.struct<NodeGroup<never, never>>(
+    {
+      count,
+      names: Is.either(strings, Is.callback),
+      region: Is.callback,
+      program,
+      restart: Is.boolean,
+      crashes: Is.boolean,
+      damages: Is.either(damages, Is.callback),
+    },
+    "program",
+  )
+  return Is.struct<AnySpec>(
+    {
+      name: Is.string,
+      description: Is.string,
+      nodes: Is.record(Is.either(program, group)),
+      calls: Is.shape("an RpcGroup", (value) => "requests" in Object(value)),
+      client: Is.any,
+      invariants: Is.record(invariant),
+      parameters: Is.record(
+        Is.struct<Parameter>(
+          { description: Is.string, min: Is.integer, max: Is.integer, default: Is.integer, isInterval: Is.boolean },
+          "min",
+          "max",
+        ),
+      ),
+      constraints: Is.list(Is.any),
+      designs: Is.record(
+        Is.struct(
+          { description: Is.string, default: Is.string, values: Is.record(Is.either(Is.string, designValue)) },
+          "values",
+        ),
+      ),
+      pairs: Is.list(Is.struct({ values: Is.record(Is.string), breaks: strings, unspecified: Is.any }, "values")),
+      counterexamples: Is.record(Is.record(Is.string)),
+      quorum: Is.either(Is.oneOf(...Object.keys(nodes ?? {})), Is.struct({ regions: Is.number }, "regions")),
+      tolerates: Is.struct<FaultBudget>({
+        absent: Is.atLeast(0),
+        damaged: Is.atLeast(0),
+        damages: Is.either(damages, Is.record(damages)),
+        drift: Is.atLeast(0),
+        jump: Is.atLeast(0),
+      }),
+      faults: Is.any,
+      disk: Is.string,
+      clients: count,
+      arbitraries: Is.keyedBy(tags, Is.callback),
+      references: Is.record(Is.any),
+      weights: Is.either(Is.keyedBy(tags, Is.count), Is.callback),
+      recoveryMillis: Is.callback,
+      hasWork: Is.boolean,
+      usesTcp: Is.boolean,
+      board: Is.any,
+      manual: Is.struct({
+        write: Is.any,
+        read: Is.any,
+        through: Is.callback,
+        membership: Is.struct(
+          { candidates: Is.callback, changes: Is.stream, changeTo: Is.callback },
+          "candidates",
+          "changes",
+          "changeTo",
+        ),
+      }),
+      state: Is.any,
+      leads: Is.stream,
+      turningPoints: Is.stream,
+      labels: Is.any,
+      metrics: Is.any,
+    },
+    "name",
+    "description",
+    "nodes",
+    "invariants",
+    ...(calls || client ? (["calls", "client"] as const) : []),
+  )
+}
+
+type AnyDesigns = Parameters<typeof designsOf>[0]
+
+const kebabCase = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/
+
+/**
+ * Defines a system from its nodes, client calls and invariants. Throws a `DefinitionError` for a missing or unknown
+ * field, an unknown name, an invalid parameter range or a flawed default design.
+ *
+ * @example
+ * const echo = defineSystem({
+ *   name: "echo",
+ *   description: "A server returns the text that it receives.",
+ *   nodes: { server: serve(Echo, { echo: ({ text }) => Effect.succeed(text) }) },
+ *   calls: Echo,
+ *   client: client(Echo, "server"),
+ *   invariants: { available: Invariant.available("Without faults, every call succeeds.", Echo) },
+ * })
+ */
+export const defineSystem = <
+  Roles extends string,
+  Calls extends Rpc.Any,
+  Parameters extends string = never,
+  const D extends Designs = Readonly<Record<never, never>>,
+  Invariants extends string = string,
+>(
+  definition: SystemSpec<Parameters, D, Roles, Calls, Invariants>,
+): DefinedSystem<D, Parameters, TaggedPayload<Calls>, Invariants> => {
+  const spec = Is.argument(definition?.name ?? "defineSystem", shapeOf(definition as unknown as AnySpec), definition)
+  const { name, description, clients = spec.calls ? 2 : 0, labels, leads, metrics = {}, tolerates = {} } = spec
+  const { turningPoints = leads } = spec
+  const [quorum, regions] = typeof spec.quorum === "object" ? [undefined, spec.quorum.regions] : [spec.quorum]
+  const expect = expectIn(name)
+  expect(kebabCase.test(name), "the name must be in kebab case, such as my-counter")
+  expect(typeof (spec.board ?? expect) === "function", "board must be a function that returns { draw }")
+  expectKnown(expect, "disk", spec.disk ?? "posix", diskModels)
+  const invariants: Readonly<Record<string, InvariantSpec>> = spec.invariants
+  const names = Object.keys(invariants)
+  const parameters = parametersOf(spec.parameters ?? {}, expect)
+  const { designs, pairs } = designsOf(spec as AnyDesigns, names, expect)
+  const layout = new NodeLayout(spec.nodes as unknown as AnyNodes, parameters, expect)
+  const constraints = (spec.constraints ?? []) as readonly ParameterConstraint[]
+  for (const { rule, on, holds } of constraints) {
+    for (const each of on) expectKnown(expect, "constraints", each, Object.keys(parameters))
+    expect(holds(layout.parameters({})), `the default parameters violate the constraint "${rule}"`)
+  }
+  const wires = rpcCodecsOf((spec.calls ?? RpcGroup.make()) as unknown as RpcGroup.RpcGroup<Rpc.Any>)
+  expect(wires.size > 0 || clients === 0, "calls is empty; add at least one call, or set clients to 0")
+  const references: CallReferences = new Map(
+    Object.entries(spec.references ?? {}).map(([tag, streams]) => [tag, [streams].flat() as Events<unknown>[]]),
+  )
+  for (const [tag, streams] of references) {
+    expectKnown(expect, "references", tag, [...wires.keys()])
+    expect(
+      streams.every((stream) => stream?.kinds),
+      `references.${tag} must be an event stream, such as Events.successes(…).map(…)`,
+    )
+  }
+  const manual = spec.manual as System<ClientCall>["manual"]
+  for (const call of [manual?.write, manual?.read])
+    if (call) expectKnown(expect, "manual", call._tag, [...wires.keys()])
+  const kindsOf = callArbitraries(
+    wires,
+    (spec.arbitraries ?? {}) as Readonly<Record<string, PayloadArbitrary>>,
+    (spec.weights ?? {}) as ValueOrFactory<ParameterValues, Readonly<Record<string, number>>>,
+    references,
+    Object.keys(parameters),
+    expect,
+  )
+  if (typeof spec.quorum === "object") {
+    const { size: count } = new Set(layout.nodes({}).map(({ region }) => region))
+    const isValid = regions !== undefined && Number.isInteger(regions) && regions >= 1 && regions <= count
+    expect(isValid, `quorum.regions is ${regions}; give a number of regions from 1 to ${count}`)
+  }
+  const idsOf = (size: ParameterValues) => layout.nodes(size).map(({ id }) => id)
+  const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : layout.idsOf(quorum, size))
+
+  const ownLabels = combineLabels([labels ?? [], finalReadLabel].flat())
+  const system: System<ClientCall, ClientSession> = {
+    name,
+    description,
+    file: callingFile(),
+    designs,
+    pairs,
+    parameters,
+    constraints,
+    nodes: (size) => layout.nodes(size),
+    disk: spec.disk,
+    clients: (size) => layout.numberOf(clients, size),
+    boot: (boot) =>
+      Effect.suspend(() => {
+        const role = layout.nodes(boot.parameters)[boot.peers.indexOf(boot.id)]?.role as string
+        return launch(valueOrResult(layout.group(role).program, layout.contextOf(boot)))
+      }),
+    message: copied,
+    call: callSchemaOf(wires),
+    calls: (size) => {
+      const kinds = kindsOf(layout.parameters(size))
+      return kinds[0] !== undefined && kinds.length === 1 ? kinds[0].arbitrary : fc.oneof(...kinds)
+    },
+    callKinds: (size) =>
+      kindsOf(layout.parameters(size)).flatMap(({ arbitrary, weight }) => (weight > 0 ? arbitrary : [])),
+    manual,
+    keep: callEncoder(wires, expect),
+    ...(references.size > 0 && { resolver: resolverOf(name, references, wires) }),
+    session: (client) =>
+      sessionOf(wires, () => valueOrResult(spec.client as unknown as AnyHandlers, layout.contextOf(client))),
+    perform,
+    isAwaited: true,
+    ...(spec.recoveryMillis && { recoveryMillis: spec.recoveryMillis as NonNullable<System["recoveryMillis"]> }),
+    hasWork: spec.hasWork === true,
+    usesTcp: spec.usesTcp === true,
+    finalChecks: Object.entries(invariants).flatMap(([invariant, each]) =>
+      each.atEnd === undefined ? [] : finalCheckOf(invariant, each, each.atEnd),
+    ),
+    checksRecovery: Object.values(invariants).some(({ atEnd }) => atEnd?.repeatsCalls === true),
+    invariants: Object.entries(invariants).map(([invariant, each]) => ({ ...each, name: invariant })),
+    tolerates: (size) => {
+      const absent = quorum === undefined ? idsOf(size).length : Math.ceil(voters(size).length / 2) - 1
+      const { damages: fallback = [] } = tolerates
+      const damages = layout.damages(size, Array.isArray(fallback) ? fallback : []) ?? fallback
+      // By default, a system that tolerates disk damage tolerates it on as many nodes as may be down.
+      const damaged = Object.values(damages).length === 0 ? 0 : absent
+      return { absent, damaged, drift: 0, jump: 0, ...tolerates, damages }
+    },
+    faults: spec.faults,
+    quorum: (size) => {
+      if (regions !== undefined) {
+        const byRegion = [...Map.groupBy(layout.nodes(size), ({ region }) => region).values()]
+        return { members: byRegion.map((nodes) => nodes.map(({ id }) => id)), needed: regions }
+      }
+      // The recovery phase shuts down the nodes outside the core.
+      if (quorum === undefined || layout.group(quorum).crashes === false) return undefined
+      const members = voters(size).map((id) => [id])
+      return { members, needed: Math.floor(members.length / 2) + 1 }
+    },
+    collectMetrics: collectorOf(metrics),
+    picture: pictureOf({
+      ownLabels,
+      views: spec.state ?? {},
+      leads,
+    }),
+    board: spec.board,
+    format: formatterOf(ownLabels),
+    spansRegions: regions !== undefined,
+    mayHaveLeader: spec.quorum !== undefined || [...wires.values()].some(redirects),
+    ...(turningPoints && { isTurningPoint: factMatcher(turningPoints) }),
+  }
+  // `System` hides the types of its calls and sessions.
+  return system as unknown as System
+}

@@ -1,0 +1,126 @@
+/** Expands the roles of a `SystemSpec` into nodes with ids and regions. */
+
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import type { FaultKind } from "#simulator/world"
+import type { DefinitionCheck } from "./errors.ts"
+import type { NodeContext, NodeGroup, NodeProgram, ValueOrFactory } from "./spec.ts"
+import type { BootContext, ClientSpec, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
+
+// These aliases erase the type parameters of the definition.
+export type AnyNodeContext = NodeContext<string, Readonly<Record<never, never>>, string>
+type AnyGroup = NodeGroup<AnyNodeContext, number | string>
+export type AnyNodes = Readonly<Record<string, ValueOrFactory<AnyNodeContext, NodeProgram> | AnyGroup>>
+
+const regions = ["east", "west", "north"] as const
+
+const isGroup = (spec: AnyNodes[string]): spec is AnyGroup =>
+  typeof spec === "object" && !Effect.isEffect(spec) && !Layer.isLayer(spec)
+
+/** Returns the value, or calls the factory with the context. */
+export const valueOrResult = <Self, A>(value: ValueOrFactory<Self, A>, self: Self): A =>
+  typeof value === "function" ? (value as (self: Self) => A)(self) : value
+
+export class NodeLayout {
+  readonly roles: readonly string[]
+  readonly #groups: Readonly<Record<string, AnyGroup>>
+  readonly #defaults: ParameterValues
+  /** Caches keyed by the parameter object, which all nodes and clients of a run share. */
+  readonly #parameters = new WeakMap<ParameterValues, ParameterValues>()
+  readonly #nodes = new WeakMap<ParameterValues, readonly NodeSpec[]>()
+
+  constructor(nodes: AnyNodes, parameters: Readonly<Record<string, ParameterRange>>, expect: DefinitionCheck) {
+    this.roles = Object.keys(nodes)
+    this.#groups = Object.fromEntries(
+      Object.entries(nodes).map(([role, spec]) => [role, isGroup(spec) ? spec : { count: 1, program: spec }]),
+    )
+    for (const [role, { count, names }] of Object.entries(this.#groups))
+      expect((count === undefined) !== (names === undefined), `nodes.${role} must have either count or names`)
+    this.#defaults = Object.fromEntries(
+      Object.entries(parameters).map(([parameter, { default: fallback }]) => [parameter, fallback]),
+    )
+    const ids = this.nodes(
+      Object.fromEntries(Object.entries(parameters).map(([parameter, { max }]) => [parameter, max])),
+    ).map(({ id }) => id)
+    expect(ids.length > 0, "nodes is empty; define at least one node")
+    const duplicate = ids.find((id, nth) => ids.indexOf(id) !== nth)
+    expect(duplicate === undefined, `two nodes are named "${duplicate}"; node names must be unique`)
+  }
+
+  /** Resolves a count that is a number or the name of a parameter. */
+  numberOf(count: number | string, size: ParameterValues): number {
+    return typeof count === "number" ? count : (this.parameters(size)[count] ?? 0)
+  }
+
+  parameters(size: ParameterValues): ParameterValues {
+    const known = this.#parameters.get(size) ?? { ...this.#defaults, ...size }
+    this.#parameters.set(size, known)
+    return known
+  }
+
+  group(role: string): AnyGroup {
+    return this.#groups[role] as AnyGroup
+  }
+
+  /** The node ids of a role. A role with a fixed count of 1 gives its name to the node. */
+  idsOf(role: string, size: ParameterValues): readonly string[] {
+    const { count = 0, names } = this.group(role)
+    if (names !== undefined) return valueOrResult(names, this.parameters(size))
+    return count === 1 ? [role] : Array.from({ length: this.numberOf(count, size) }, (_, nth) => `${role}${nth + 1}`)
+  }
+
+  nodes(size: ParameterValues): readonly NodeSpec[] {
+    const known = this.#nodes.get(size) ?? this.#placed(size)
+    this.#nodes.set(size, known)
+    return known
+  }
+
+  #placed(size: ParameterValues): readonly NodeSpec[] {
+    return this.roles
+      .flatMap((role) => {
+        const { region, restart = false, crashes = true } = this.group(role)
+        return this.idsOf(role, size).map((id, nth) => ({
+          id,
+          role,
+          region: region?.(nth),
+          survivesDefects: restart,
+          ...(!crashes && { crashes }),
+        }))
+      })
+      .map((node, nth) => ({ ...node, region: node.region ?? (regions[nth % regions.length] as string) }))
+  }
+
+  /** The kinds of disk damage that each node tolerates, or undefined if no role specifies any. */
+  damages(
+    size: ParameterValues,
+    fallback: readonly FaultKind[],
+  ): Readonly<Record<string, readonly FaultKind[]>> | undefined {
+    if (this.roles.every((role) => this.group(role).damages === undefined)) return undefined
+    return Object.fromEntries(
+      this.roles.flatMap((role) =>
+        this.idsOf(role, size).map((id) => [
+          id,
+          valueOrResult(this.group(role).damages ?? fallback, this.parameters(size)),
+        ]),
+      ),
+    )
+  }
+
+  /** Builds the `NodeContext` of a node or client. */
+  contextOf(spec: ClientSpec & Partial<BootContext>): AnyNodeContext {
+    const { id, peers, parameters: size, design, bootstrap = false, replaced = false } = spec
+    const placed = this.nodes(size).map(({ role }, nth) => ({ role, id: peers[nth] as string }))
+    const ofRole = (role: string) => placed.flatMap((each) => (each.role === role ? [each.id] : []))
+    const own = placed.find((each) => each.id === id)
+    return {
+      id,
+      // Clients are numbered from 1.
+      index: own === undefined ? Number(/\d+$/.exec(id)?.[0] ?? 1) - 1 : ofRole(own.role).indexOf(id),
+      nodes: Object.fromEntries(this.roles.map((role) => [role, ofRole(role)])),
+      parameters: this.parameters(size),
+      design: design as AnyNodeContext["design"],
+      bootstrap: bootstrap,
+      replaced,
+    }
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * The model of a board: the live picture of a system. A board is plain data without positions or sizes, so the same board is drawn
+ * in a terminal and in a page.
+ */
+import type { EventOrigin, Events } from "../invariants/event-streams.ts"
+
+/** A colour by its meaning. `bad` is failing now, `warn` is late or at risk, and a `hue` identifies something in every column. */
+export type Colour =
+  | ("plain" | "strong" | "dim" | "faint" | "border" | "mark")
+  | ("accent" | "leader" | "ok" | "warn" | "bad" | "badFill" | "info")
+  | `hue${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8}`
+
+/** A text, or its alternatives from the longest to the shortest. The layout takes the first that fits. */
+export type BoardText = string | readonly string[]
+/** A part of a line. A `chip` has the colour as its background. */
+export type TextSpan = readonly [text: BoardText, colour?: Colour, look?: "bold" | "chip"]
+/** A fraction from 0 to 1, with its colour. */
+export type ColouredShare = readonly [share: number, colour: Colour]
+
+/** One item, such as a key or a message. */
+export interface BoardCell {
+  /** One character, or a short label such as `●w13`. */
+  readonly glyph: string
+  readonly colour: Colour
+  /** Whether the colour is its background, so that it stands out. */
+  readonly isMarked?: boolean
+  /** The node that the item stands for, which can then be selected and shows its faults. */
+  readonly node?: string
+}
+
+/** A row of a box. It is one of: `cells`, `levels`, a `list`, or a line of text with an optional `meter`. `{}` is a blank line. */
+export interface BoardRow {
+  readonly left?: readonly TextSpan[]
+  readonly right?: readonly TextSpan[]
+  /** A bar between `left` and `right`. */
+  readonly meter?: readonly ColouredShare[]
+  /** The node that the line stands for, in a box of several nodes. */
+  readonly node?: string
+  /** Items that wrap over `lines`. Those that do not fit become a count, such as "+62". */
+  readonly cells?: readonly BoardCell[]
+  /** `right` starts at the right edge, like a queue. `log` scrolls to the end, so that the cells of equally long logs line up. */
+  readonly order?: "right" | "log"
+  /** Upright bars. */
+  readonly levels?: readonly ColouredShare[]
+  /** Any number of rows within `lines`. Those that do not fit become a count. */
+  readonly list?: readonly BoardRow[]
+  /** Whether the `list` omits that count, because it is a window on something longer. */
+  readonly isUncounted?: boolean
+  /** The number of the row of a `list` in a longer sequence. A jump between two shown rows gets a line that counts the gap. */
+  readonly position?: number
+  /** Whether the row of a `list` is shown in preference to the others. */
+  readonly isPinned?: boolean
+  /** The height of `cells`, `levels`, a `list` or a long `right` part, if there is room. Default: 1. */
+  readonly lines?: number
+  /** If a column is too tall, the rows with the highest number (up to 3) go first. Default: 0. */
+  readonly drop?: number
+}
+
+/** A box. It stays in its place as long as the `lines` and `drop` of the rows in its column do not change. */
+export interface Box {
+  /** The id of its node, or a name for a group or a bin. */
+  readonly id: string
+  /** The nodes that it stands for. Default: the node with its id, if there is one. */
+  readonly nodes?: readonly string[]
+  /** Default: the id. */
+  readonly title?: BoardText
+  /** A label in the upper right corner, such as a role or a count. With it, the box of a leader also gets a thick border. A node that is down has none. */
+  readonly note?: BoardText
+  /** Decides about the thick border, in place of the system's `leads`. */
+  readonly isLeader?: boolean
+  readonly colour?: Colour
+  readonly rows: readonly BoardRow[]
+}
+
+/** Items in a circle, clockwise from the top. */
+export interface Dial {
+  /** `glyph` replaces the colour where there is none. `mark` is drawn next to the item, and `label` once for a long arc. */
+  readonly items: readonly (BoardCell & {
+    readonly mark?: BoardCell | undefined
+    readonly label?: string | undefined
+  })[]
+  readonly centre: readonly (readonly TextSpan[])[]
+  readonly legend: readonly TextSpan[]
+}
+
+/** One node of a `LogTable`. */
+export interface LogRow {
+  readonly node: string
+  readonly role: TextSpan
+  readonly epoch: TextSpan
+  /** What is left of its election timer. During an election, its `votes` take that place. */
+  readonly timer?: ColouredShare | undefined
+  readonly votes?: TextSpan | undefined
+  readonly remark?: TextSpan | undefined
+  readonly commit: number
+  /** Its entry at each of the table's `indexes`. Neighbours with the same `note` share it as their label. */
+  readonly entries: readonly ((BoardCell & { readonly note: TextSpan }) | undefined)[]
+}
+
+/** Replicated logs, with a row for each node and a column for each index. */
+export interface LogTable {
+  /** The log indexes, counted from 1, with the most important first. Those that fit are drawn in log order. */
+  readonly indexes: readonly number[]
+  readonly rows: readonly LogRow[]
+  readonly clients: readonly { readonly node: string; readonly status: TextSpan }[]
+}
+
+/** It has one of `boxes`, a `dial` and `logs`. */
+export interface BoardColumn {
+  readonly title: BoardText
+  /** The width, relative to the other columns. Default: 1. */
+  readonly weight?: number
+  readonly boxes?: readonly Box[]
+  readonly dial?: Dial
+  readonly logs?: LogTable
+}
+
+interface Term {
+  readonly count: number
+  readonly label: BoardText
+  readonly colour: Colour
+  /** Whether the term is omitted while its count is 0. */
+  readonly isOptional?: boolean
+  /** The invariants whose violation a count above 0 explains. The caption explains any other violation. */
+  readonly explains?: readonly string[]
+}
+
+/** The promise of a system as an equation, such as "15 acknowledged = 12 safe + 3 lost". The total is the sum of the terms. */
+export interface BoardTally {
+  readonly of: BoardText
+  readonly terms: readonly Term[]
+}
+
+/** The picture of a system at one moment. */
+export interface Board {
+  readonly tally: BoardTally
+  /** What the system cannot do at the moment, such as "no majority". It is shown beside the tally. */
+  readonly warning?: BoardText | undefined
+  /** At most 4 columns fit in 80 characters. */
+  readonly columns: readonly BoardColumn[]
+  /** Makes the board a grid, with a row for each of these regions and one box in each cell. Then 5 columns fit, and ↑↓ selects a region. */
+  readonly regions?: readonly string[]
+  /** The links that are drawn even when they are idle, between the ids of nodes or boxes. */
+  readonly links?: readonly (readonly [from: string, to: string])[]
+  /** `any` also draws messages that skip a column, or stay in the last one. */
+  readonly wires?: "any"
+}
+
+/** How a message is drawn. */
+export interface MessageStyle {
+  readonly colour?: Colour
+  /** A few characters that move in place of a dot. */
+  readonly label?: string
+  /** Whether only the dot has the colour, and not the wire. */
+  readonly isQuiet?: boolean
+}
+
+/** What a board knows about every system, at the latest entry. Times are in milliseconds. */
+export interface ClusterState {
+  readonly now: number
+  /** The ids of the nodes of a role. Clients have the role `client`. */
+  readonly nodes: (role: string) => readonly string[]
+  /** Whether a node is running, which means that it is neither down nor frozen. */
+  readonly isUp: (node: string) => boolean
+  /** Whether the system's `leads` has made the node a leader. */
+  readonly isLeader: (node: string) => boolean
+  /** Whether a fault stops all messages from one node to another. */
+  readonly isCut: (from: string, to: string) => boolean
+  /** How many calls of a client have succeeded, and how it is doing now, such as "waits 1.2 s". */
+  readonly client: (id: string) => { readonly succeeded: number; readonly status: TextSpan }
+}
+
+/** The API with which a board observes a run. */
+export interface BoardWatch {
+  /** Calls `handle` for each event, in trace order. */
+  readonly on: <A>(events: Events<A>, handle: (value: A, at: EventOrigin) => void) => void
+  readonly parameters: Readonly<Record<string, number>>
+  readonly design: Readonly<Record<string, string>>
+  /**
+   * Registers the board's state, and returns it. A rewind calls the board's function again, and `keep` then returns a copy of the
+   * earlier state. So keep all state in such objects, without functions and `#private` fields.
+   */
+  readonly keep: <State extends object>(initial: State) => State
+  /** Makes a sentence the caption. */
+  readonly say: (sentence: string, colour?: Colour) => void
+  /** Adds a request that is not a client's call, such as a simulated user's, to the strip of requests. */
+  readonly countRequest: (isServed: boolean) => void
+  readonly cluster: ClusterState
+}
+
+/** What the function of a board returns. */
+export interface LiveBoard {
+  /** Describes the present moment. It must not change the state. */
+  readonly draw: () => Board
+  /** Chooses the messages that are drawn, by returning a `MessageStyle`. Default: every request. */
+  readonly flow?: (message: { readonly _tag?: string }, from: string, to: string) => MessageStyle | undefined
+  /** How long a message stays visible at its receiver, in simulated milliseconds. Most latencies are too short to see. Default: 100. */
+  readonly crossing?: number
+  /** The age at which a call is shown as overdue, in milliseconds. Default: 150, or 1.5× `crossing` if that is more. */
+  readonly overdue?: number
+  /** More detailed boards of the same run. */
+  readonly zooms?: readonly Zoom[]
+}
+
+/** A board for one column of another board. The digit keys open it, and repeating the key opens the column's next zoom. */
+export interface Zoom {
+  /** The index of the column, from 0. */
+  readonly column: number
+  readonly title: string
+  /** The nodes that it is about, and the other nodes and clients whose events it sees. */
+  readonly nodes: readonly string[]
+  readonly others: readonly string[]
+  readonly board: BoardSpec
+}
+
+/** A board, as a function that subscribes to events. It returns undefined if the default board suits the parameters better. */
+export type BoardSpec = (watch: BoardWatch) => LiveBoard | undefined
+
+/** Subscribes to trace events, for code that an invariant and a board (a view in the UI) share. `keep` lets the UI rewind a board. */
+export type TraceObserver = Pick<BoardWatch, "on"> & Partial<Pick<BoardWatch, "keep">>
+export const keptState = <State extends object>({ keep }: TraceObserver, initial: State): State =>
+  keep?.(initial) ?? initial
+
+/** One of 8 colours that are easy to tell apart, cyclically. */
+export const hueOf = (nth: number): Colour => `hue${([1, 3, 2, 4, 6, 5, 7, 8] as const)[nth % 8] ?? 1}`
+
+export const repeatCell = (count: number, glyph: string, colour: Colour): readonly BoardCell[] =>
+  Array.from({ length: count }, () => ({ glyph, colour }))
+
+/** A count with its noun, as in `1 key` and `2 entries`. */
+export const counted = (count: number, noun: string): string =>
+  `${count} ${count === 1 ? noun : `${noun.replace(/(?<=[^aeiou])y$/, "ie")}s`}`
+
+/** The value of a key, which is set to `initial` first if there is none. */
+export const entryOf = <Key, Value>(map: Map<Key, Value>, key: Key, initial: NoInfer<Value>): Value => {
+  if (!map.has(key)) map.set(key, initial)
+  return map.get(key) as Value
+}
+
+/** One box for all clients, with a line for each that `isListed`. */
+export const clientsBox = (cluster: ClusterState, isListed = (_client: string) => true): Box => {
+  const nodes = cluster.nodes("client")
+  const list = nodes
+    .filter(isListed)
+    .map((node): BoardRow => ({ node, left: [[node]], right: [cluster.client(node).status] }))
+  return { id: "clients", nodes, rows: [{ list, lines: Math.min(8, nodes.length) }] }
+}

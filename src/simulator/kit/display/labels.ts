@@ -1,0 +1,147 @@
+/** Formats messages, calls and facts as short labels for traces and reports. */
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
+import { isUnresolved } from "../define/call-references.ts"
+import type { ParameterValues } from "../define/system.ts"
+import { isCheck } from "../invariants/invariant.ts"
+import { formatLoadFact } from "../load/users.ts"
+import { formatStatement, isSqlStatement } from "../protocol-decoders/postgres-statements.ts"
+import { isDataLoss, isRedisCommand } from "../protocol-decoders/resp.ts"
+import { isFailed, type RequestMessage, rpcCodecsOf } from "../rpc/codecs.ts"
+import { formatHttpOrTcp } from "../rpc/http-messages.ts"
+import { isStateFact, type StateFact } from "./node-state.ts"
+
+/** Formats a state fact, as in `days: 3 = trip1 promised`. */
+const formatStateFact = ({ name, of, things, durable }: StateFact, format: (value: unknown) => string): string => {
+  const parts = things.map(([key, value]) => {
+    if (value === undefined) return `${key} is gone`
+    return of === "value" ? format(value) : `${key} = ${format(value)}`
+  })
+  return `${name}: ${durable === "deleted" ? "deletes " : ""}${parts.length === 0 ? "empty" : parts.join(", ")}`
+}
+
+/** Converts a tag such as `NotLeader` to `not leader`. */
+const formatTag = (tag: string): string =>
+  /^[A-Z][a-z]/.test(tag) ? tag.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase() : tag
+
+const isRecord = (value: unknown): value is object =>
+  typeof value === "object" &&
+  value !== null &&
+  !Array.isArray(value) &&
+  !(value instanceof Error) &&
+  !("_tag" in value)
+
+/** Formats a value inside another. A record without a tag keeps its keys, as in `{ r2: 1 }`. */
+const formatField = (value: unknown): string => {
+  if (!isRecord(value)) return value === "" ? '""' : formatPlainData(value)
+  const fields = Object.entries(value).map(([name, each]) => `${name}: ${formatField(each)}`)
+  return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`
+}
+
+const formatWith = (value: unknown, formatPart: (part: unknown) => string): string => {
+  if (value === undefined) return "ok"
+  if (value === null) return "nothing"
+  if (value instanceof Error) return value.message === "" ? value.name : value.message
+  if (Array.isArray(value)) return value.length === 0 ? "nothing" : value.map(formatPart).join(" ")
+  if (typeof value !== "object") return Object.is(value, -0) ? "-0" : String(value)
+  if (isDataLoss(value)) return value.text
+  if (isRedisCommand(value)) return `${value.connection}: ${value.command} → ${value.result}`
+  if (isSqlStatement(value))
+    return `${value.connection}${value.lag ? ` (${value.lag})` : ""}: ${formatStatement(value.sql, value.result)}${value.isUncommitted ? " (not yet committed)" : ""}`
+  const known = formatLoadFact(value) ?? formatHttpOrTcp(value, formatPlainData)
+  if (known !== undefined) return known
+  const { _tag: tag = "", ...rest } = value as Readonly<Record<string, unknown>> & { readonly _tag?: string }
+  if (tag === "ok") return formatPlainData(rest.value)
+  // The fields of a request are in its payload.
+  const { payload = rest } = tag !== "" && Object.keys(rest).length === 1 ? rest : {}
+  const fields = isRecord(payload) ? Object.entries(payload) : [["payload", payload] as const]
+  // The tag names a single field.
+  const held =
+    fields.length < 2
+      ? fields.map(([, value]) => formatPart(value))
+      : [fields.map(([name, value]) => `${name} ${formatPart(value)}`).join(", ")]
+  return [isFailed(value) ? "error:" : formatTag(tag), ...held].filter((each) => each !== "").join(" ")
+}
+
+/** The default format of a message, call, response or fact: its tag and its fields. */
+export const formatPlainData = (value: unknown): string => {
+  // The reason of an error is a phrase, which would run into the tag.
+  const { _tag: tag, reason, ...rest } = Object(isFailed(value) ? value.error : undefined) as Record<string, unknown>
+  if (typeof tag === "string" && typeof reason === "string" && reason !== "" && Object.keys(rest).length === 0)
+    return `error: ${reason} (${formatTag(tag).replace(/^unknown$/, "outcome unknown")})`
+  return isRecord(value) && Object.keys(value).length < 2 ? formatField(value) : formatWith(value, formatField)
+}
+
+/** Formats an error as the reason of a failed call. That is part of the trace, so a change of this format changes digests. */
+export const formatReason = (error: unknown): string => formatWith(error, formatReason)
+
+/**
+ * Formats a message as a short label. Returns "" if it is not worth showing, and undefined if there is no label for it.
+ * An outcome is passed with its `call`. `size` has the run's parameter values.
+ */
+export type Labels = (message: unknown, call?: unknown, size?: ParameterValues) => string | undefined
+
+/** Combines formatters into one that returns the first non-empty label. */
+export const combineLabels =
+  (labels: readonly Labels[]): Labels =>
+  (item, call, size) => {
+    const value = isFailed(item) ? item.error : item
+    for (const parts of labels) {
+      const label = parts(value, call, size)
+      if (label) return label
+    }
+    return undefined
+  }
+
+/** Builds a system's formatter, which uses its own labels and falls back to the default format. */
+export const formatterOf = (ownLabels: Labels) => {
+  const format = (value: unknown, call?: unknown, size?: ParameterValues): string =>
+    (isUnresolved(value) ? `${value._tag} (never called)` : ownLabels(value, call, size)) ??
+    (isCheck(value)
+      ? "the faults are over"
+      : isStateFact(value)
+        ? formatStateFact(value, format)
+        : formatPlainData(value))
+  return format
+}
+
+type Requests<R extends Rpc.Any> = {
+  readonly [Request in R as Request["_tag"]]: (payload: Rpc.Payload<Request>, size: ParameterValues) => string
+}
+type Answers<R extends Rpc.Any> = {
+  readonly [Request in R as Request["_tag"]]: (answer: Rpc.Success<Request>, size: ParameterValues) => string
+}
+type Formatters = Readonly<Record<string, ((value: unknown, size: ParameterValues) => string) | undefined>>
+
+/**
+ * Defines how a group's requests, and the responses to client calls, appear in traces and reports.
+ *
+ * @example
+ * const labels = View.labels(Register, { write: ({ value }) => `x = ${value}` }, { read: (value) => `x is ${value}` })
+ */
+export const labels = <R extends Rpc.Any>(
+  group: RpcGroup.RpcGroup<R>,
+  requests: NoInfer<Partial<Requests<R>>>,
+  answers: NoInfer<Partial<Answers<R>>> = {},
+): Labels => {
+  const wires = rpcCodecsOf(group)
+  return (message, call, size = {}) => {
+    // A client call has its payload fields next to the tag, not in `payload`.
+    const { _tag: tag = "", payload, ...fields } = (message ?? {}) as Partial<RequestMessage>
+    if (call === undefined)
+      return (requests as Formatters)[tag]?.(wires.get(tag)?.payload.read(payload ?? fields), size)
+    const { _tag: callTag } = call as RequestMessage
+    const { value } = fields as { readonly value?: unknown }
+    return (answers as Formatters)[callTag]?.(wires.get(callTag)?.success.read(value), size)
+  }
+}
+
+/**
+ * Formats values that match `schema`: facts, stored state, and responses between nodes, which do not name their
+ * request.
+ */
+export const labelFor = <A>(schema: Schema.Schema<A>, format: (value: A) => string): Labels => {
+  const fits = Schema.is(schema)
+  return (value, call) => (call === undefined && fits(value) ? format(value) : undefined)
+}

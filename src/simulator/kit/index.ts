@@ -1,0 +1,204 @@
+/** The toolkit for writing a system: definitions, RPC, steps, storage, invariants, load and views. */
+
+export { monotonicClock } from "#simulator/world"
+export { assert } from "./assert.ts"
+export * as Is from "./define/argument-checks.ts"
+export { intBelow } from "./define/call-arbitraries.ts"
+export { type CallReference, isUnresolved, replaceIn, selectorsField } from "./define/call-references.ts"
+export { type DefinedSystem, defineSystem } from "./define/define.ts"
+export { declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "./define/designs.ts"
+export { type DefinitionCheck, DefinitionError, expectIn } from "./define/errors.ts"
+export { combine, extension, type InstanceOf } from "./define/extension.ts"
+export type {
+  ClientHandlers,
+  Counterexamples,
+  Designs,
+  NodeContext,
+  Parameter,
+  SystemSpec,
+} from "./define/spec.ts"
+export type {
+  BootContext,
+  CallResolver,
+  ClusterViewModel,
+  Design,
+  DesignChoice,
+  DesignDeclaration,
+  DesignValue,
+  FaultBudget,
+  FaultOptions,
+  FinalCheck,
+  Metric,
+  MetricsCollector,
+  NodeServices,
+  NodeSpec,
+  ParameterConstraint,
+  ParameterValues,
+  Quorum,
+  RealServer,
+  ShownItem,
+  ShownState,
+  System,
+} from "./define/system.ts"
+export type { Membership } from "./define/ui-options.ts"
+export { type Variant, variant, withVariants } from "./define/variant.ts"
+export {
+  type Board,
+  type BoardCell,
+  type BoardColumn,
+  type BoardRow,
+  type BoardSpec,
+  type BoardTally,
+  type BoardText,
+  type BoardWatch,
+  type Box,
+  type ClusterState,
+  type Colour,
+  type ColouredShare,
+  clientsBox,
+  counted,
+  type Dial,
+  entryOf,
+  hueOf,
+  keptState,
+  type LiveBoard,
+  type LogRow,
+  type LogTable,
+  type MessageStyle,
+  repeatCell,
+  type TextSpan,
+  type TraceObserver,
+  type Zoom,
+} from "./display/board-model.ts"
+export { clone } from "./display/clone.ts"
+export { formatPlainData, type Labels, labelFor, labels } from "./display/labels.ts"
+export {
+  type ComputedMetrics,
+  gauge,
+  hundredths,
+  latencyPercentiles,
+  type MetricsByName,
+  maximum,
+  percentage,
+  toMillis,
+} from "./display/metrics.ts"
+export {
+  bars,
+  cells,
+  isStateFact,
+  itemSet,
+  keyValueList,
+  type StateView,
+  showState,
+  waitsFor,
+} from "./display/node-state.ts"
+export { noLostWrites, type ProgressOptions, progresses } from "./invariants/after-faults.ts"
+export { type AvailableOptions, available } from "./invariants/available.ts"
+export type { DuringFaults, DuringFaultsOf } from "./invariants/available-during-faults.ts"
+export {
+  type ClientOperation,
+  type CompletedOperation,
+  calls,
+  deliveries,
+  type EventOrigin,
+  type Events,
+  exits,
+  facts,
+  faults,
+  isOneOf,
+  listen,
+  merge,
+  record,
+  recorder,
+  requests,
+  responses,
+  returns,
+  sends,
+  sentRequests,
+  starts,
+  successes,
+  tagOf,
+  traceEntries,
+} from "./invariants/event-streams.ts"
+export type { Health } from "./invariants/health.ts"
+export {
+  type AtEndOptions,
+  always,
+  atEnd,
+  type EventuallyOptions,
+  type Explanation,
+  eventually,
+  type InvariantSpec,
+  isCheck,
+  latest,
+  RecentValues,
+  sometimes,
+  timeSinceFault,
+  Undecidable,
+  type ViolationStep,
+  type Watch,
+} from "./invariants/invariant.ts"
+export { agreement, atMostOnce, bounded, conserved, converges, leadsTo, never, recovers } from "./invariants/library.ts"
+export { linearizable, type ModelOperation } from "./invariants/linearizable.ts"
+export {
+  boundedStaleness,
+  type KeyAccess,
+  monotonicReads,
+  readYourWrites,
+  type SessionGuaranteeOptions,
+  staleness,
+} from "./invariants/session-guarantees.ts"
+export { Cohort, CohortResult, Cohorts, hashToUnit, serveCohort } from "./load/cohort.ts"
+export { addSample, Histogram, histogramSince, mergeHistogram, percentile, sampleCount } from "./load/histogram.ts"
+export { loadMetrics, recoversUnderLoad, retriesStayWithinBudget } from "./load/invariants.ts"
+export type { Station, StationOptions } from "./load/station.ts"
+export { acquireWorker, occupyWorker, releaseWorker, stations, stationUsage } from "./load/stations.ts"
+export {
+  Answered,
+  attempts,
+  isAnswered,
+  type RetryPolicy,
+  sliceResults,
+  type UsersOptions,
+  users,
+} from "./load/users.ts"
+export {
+  connectionEnded,
+  formatStatement,
+  isSqlStatement,
+  SqlConversation,
+  SqlLoss,
+  SqlStatement,
+} from "./protocol-decoders/postgres-statements.ts"
+export * as PostgresWire from "./protocol-decoders/postgres-wire.ts"
+export { isDataLoss, isRedisCommand, isStatement, RedisCommand, RedisLoss } from "./protocol-decoders/resp.ts"
+export { ProtocolTracker } from "./protocol-decoders/tracker.ts"
+export {
+  type Client,
+  type ClientOptions,
+  client,
+  majority,
+  type Notifier,
+  NotLeader,
+  notify,
+  Refused,
+  Unknown,
+} from "./rpc/client.ts"
+export { isFailed } from "./rpc/codecs.ts"
+export {
+  type Datagram,
+  type HttpBody,
+  isTcpUpkeep,
+  isUnevenRead,
+  type TcpSegment,
+  type TcpTimeout,
+  type UnevenRead,
+} from "./rpc/http-messages.ts"
+export { type Caller, type Handlers, type ServeOptions, serve, serveOthers } from "./rpc/serve.ts"
+export { makeSteps, type StepLog, type StepSender, type Steps, type StepValue } from "./steps.ts"
+export { type Durable, durable } from "./storage/durable.ts"
+export { GroupCommit, type Journal, journal, openJournal } from "./storage/journal.ts"
+export { frame, LogEntry, parseJson, unframe, unreadable } from "./storage/record-format.ts"
+export { appended, type StoredValue, stored } from "./storage/stored-events.ts"
+export { memory, memoryChanges, type Table, table } from "./storage/table.ts"
+export { makeDirectory, openWal, syncDirectory, type Wal } from "./storage/wal.ts"

@@ -1,0 +1,162 @@
+/** What most services promise once the faults have stopped: no acknowledged write is lost, and work continues. */
+
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import { Kind } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import type { NodeServices } from "../define/system.ts"
+import { formatPlainData, labelFor } from "../display/labels.ts"
+import { type EventOrigin, type Events, facts, merge, record, traceEntries } from "./event-streams.ts"
+import {
+  defaultAttemptMillis,
+  type EventuallyOptions,
+  eventually,
+  type InvariantSpec,
+  RecentValues,
+  Undecidable,
+} from "./invariant.ts"
+
+/** The writes that a client has found for the invariant with this description. */
+const FinalRead = Schema.TaggedStruct("FinalRead", { description: Schema.String, keys: Schema.Array(Schema.String) })
+
+const maxListed = 5
+
+const formatKeys = (keys: readonly string[]): string =>
+  `${keys.slice(0, maxListed).join(", ") || "nothing"}${keys.length > maxListed ? ` and ${keys.length - maxListed} more` : ""}`
+
+export const finalReadLabel = labelFor(FinalRead, ({ keys }) => `finds ${formatKeys(keys)}`)
+
+/** Databases often return a number as a string, so both have the same key. */
+const keyOf = (write: unknown): string =>
+  typeof Is.checked(Is.finished, write, "the key of a write") === "object" ? JSON.stringify(write) : String(write)
+
+const calm = traceEntries(Kind.calm)
+
+/** The events, or none if the first comes after the faults. By then it may be too late for the final check that they need. */
+const ifBegun = (events: Events<unknown>): Events<unknown> =>
+  merge(
+    calm.map(() => "calm" as const),
+    events.map((value) => [value]),
+  ).mapAccum(
+    (): boolean | undefined => undefined,
+    (hasBegun, event) =>
+      event === "calm" ? [hasBegun ?? false, []] : [hasBegun ?? true, hasBegun === false ? [] : event],
+  )
+
+/**
+ * Durability: every acknowledged write is there after the faults. `acknowledged` emits a unique key for each write, and `stored` gives the
+ * list of all keys. That is an Effect that a client runs until nothing is missing, with the retries of `atEnd`, or a stream whose last
+ * list counts. It suits writes that nothing overwrites or deletes, and is unknown if no write is acknowledged.
+ *
+ * @example
+ * const written = Events.successes(Register, "write").map(({ call }) => call.value)
+ * const kept = Invariant.noLostWrites("Every write is stored.", written, facts(Written).map(({ token }) => [token]))
+ */
+export const noLostWrites = (
+  description: string,
+  acknowledged: Events<unknown>,
+  stored: Events<readonly unknown[]> | Effect.Effect<unknown, unknown, NodeServices>,
+  options?: EventuallyOptions,
+): InvariantSpec => {
+  const lists = Effect.isEffect(stored)
+    ? facts(FinalRead).map((read) => (read.description === description ? read.keys : undefined))
+    : stored
+  const counted = lists === stored ? acknowledged : ifBegun(acknowledged)
+  const invariant = eventually(
+    description,
+    counted,
+    ({ on }) => {
+      const writes = new Map<string, EventOrigin>()
+      let last: { readonly keys: ReadonlySet<string>; readonly at: EventOrigin } | undefined
+      // Nodes may keep acknowledging writes after the final read, which cannot contain those.
+      on(counted, (write, at) => void ((last && lists !== stored) || writes.set(keyOf(write), at)))
+      on(lists, (list, at) => {
+        last = { keys: new Set(list.map(keyOf)), at }
+      })
+      return () => {
+        const missing = [...writes.keys()].filter((key) => last?.keys.has(key) !== true)
+        const [first] = missing
+        if (first === undefined) return undefined
+        const found = last ? `${last.at.node} finds ${formatKeys([...last.keys])}` : "no list of writes was read"
+        return {
+          because: `${missing.length === 1 ? "an acknowledged write is" : "acknowledged writes are"} missing (${formatKeys(missing)}): ${found}`,
+          reason: "missing",
+          steps: [
+            [writes.get(first), `${first} is acknowledged`],
+            [last?.at, found],
+          ],
+        }
+      }
+    },
+    options,
+  )
+  if (!Effect.isEffect(stored)) return invariant
+  const read = Effect.flatMap(
+    stored,
+    (list): Effect.Effect<void, Undecidable, NodeServices> =>
+      Array.isArray(list)
+        ? record(FinalRead, { description, keys: list.map(keyOf) })
+        : Effect.fail(
+            new Undecidable({ reason: `its read returned ${formatPlainData(list ?? null)}; return an array of keys` }),
+          ),
+  )
+  return { ...invariant, atEnd: { timeoutMillis: defaultAttemptMillis, plan: () => () => read } }
+}
+
+/** The options of `Invariant.progresses`, in addition to `within` and `assumes`. */
+export interface ProgressOptions extends EventuallyOptions {
+  /** Events before this time after the faults prove nothing, because a broken connection may still be unnoticed. Default: 5 s. */
+  readonly after?: Duration.Input
+  /** Sentences about events that may explain a violation. Its report shows the last 3. */
+  readonly context?: Events<string>
+}
+
+/**
+ * Progress: `events` emits again after the faults have stopped. If the system has clients, one of them makes new calls until then, with
+ * the retries of `atEnd`. It is unknown if there was no event before the faults stopped.
+ *
+ * @example
+ * const writes = Invariant.progresses("Writes succeed again.", Events.successes(Register, "write"))
+ */
+export const progresses = (
+  description: string,
+  events: Events<unknown>,
+  { after = "5 seconds", context, ...options }: ProgressOptions = {},
+): InvariantSpec => ({
+  ...eventually(
+    description,
+    ifBegun(events),
+    ({ on }) => {
+      let dueAt = Number.POSITIVE_INFINITY
+      let last: { readonly value: unknown; readonly at: EventOrigin } | undefined
+      const evidence = new RecentValues<string>((sentence) => sentence)
+      if (context !== undefined) on(context, (sentence, at) => evidence.add(sentence, at))
+      on(calm, (_, { time }) => {
+        dueAt = time + Duration.toMillis(after)
+      })
+      on(ifBegun(events), (value, at) => {
+        last = { value, at }
+      })
+      return () => {
+        if (last === undefined || last.at.time > dueAt) return undefined
+        const { value, at } = last
+        return {
+          because: `${at.node} has made no progress since ${Math.round(at.time)} ms${value === null ? "" : ` (${formatPlainData(value)})`}`,
+          reason: "no progress",
+          steps: [[at, `${at.node} makes progress for the last time`], ...evidence.steps],
+        }
+      }
+    },
+    options,
+  ),
+  atEnd: {
+    timeoutMillis: defaultAttemptMillis,
+    delayMillis: Duration.toMillis(after),
+    repeatsCalls: true,
+    plan:
+      ({ generate }) =>
+      () =>
+        generate,
+  },
+})

@@ -1,0 +1,156 @@
+/** The part of `available` that applies while a fault lasts. */
+
+import * as Duration from "effect/Duration"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import type { Completion } from "#simulator/consistency"
+import { Kind } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import {
+  type ClientOperation,
+  type CompletedOperation,
+  calls,
+  type EventOrigin,
+  type Events,
+  returns,
+  traceEntries,
+} from "./event-streams.ts"
+import { type Health, observeHealth } from "./health.ts"
+import type { Watch } from "./invariant.ts"
+
+/** What a system promises while faults last. `Call` is an operation that has begun. A plain number is a duration in milliseconds. */
+export interface DuringFaults<Call> {
+  /** How long the faults must have been unchanged before the promise applies: the time to detect a failure and to fail over. */
+  readonly settle: Duration.Input
+  /** How long a call may take. */
+  readonly within: Duration.Input
+  /** Whether a call has the nodes and links that it needs. It is checked only if that is true both when it begins and when it ends. */
+  readonly needs: (operation: Call & { readonly client: string }, health: Health) => boolean
+  /** The system's `leads`. With it, `Health.reachesLeader` ignores the faults of a stable leader's followers. */
+  readonly leads?: Events<unknown>
+  /** A node emits this when it has rebuilt its damaged disk. Without it, that node counts as unhealthy for the rest of the run. */
+  readonly repairs?: Events<unknown>
+  /** The work that follows a successful call, such as processing its message. It includes the calls from before the fault. */
+  readonly work?: {
+    /** How long the work may take, from the response or from the end of `settle`, whichever is later. */
+    readonly within: Duration.Input
+    /** Each event adds its milliseconds to the deadlines, for the time that other work takes. */
+    readonly backlog?: Events<number>
+    /** Describes the work of an operation that is not done although it has the nodes that it needs, or returns undefined. */
+    readonly missing: (id: string, health: Health) => string | undefined
+  }
+}
+
+const promiseShape = Is.struct<DuringFaults<never>>(
+  {
+    // `boundsOf` checks the durations.
+    settle: Is.any,
+    within: Is.any,
+    needs: Is.callback,
+    leads: Is.stream,
+    repairs: Is.stream,
+    work: Is.struct({ within: Is.any, backlog: Is.stream, missing: Is.callback }, "within", "missing"),
+  },
+  "settle",
+  "within",
+  "needs",
+)
+
+/** States the promise for the parameters and the design of one run. Keep any state that `on` collects inside this function. */
+export type DuringFaultsOf<Call> = (run: Pick<Watch, "on" | "parameters" | "design">) => DuringFaults<Call>
+
+/** The durations of a promise, in milliseconds. Throws if one is not finite. */
+export const boundsOf = ({ settle, within, work }: DuringFaults<never>) => {
+  const millisOf = (name: string, duration: Duration.Input | undefined): number => {
+    const millis = duration === undefined || Number.isNaN(duration) ? Number.NaN : Duration.toMillis(duration)
+    if (Number.isFinite(millis)) return millis
+    throw new RangeError(`duringFaults.${name} must be a finite duration, such as "2 seconds"`)
+  }
+  return {
+    settle: millisOf("settle", settle),
+    call: millisOf("within", within),
+    work: work === undefined ? 0 : millisOf("work.within", work.within),
+  }
+}
+
+const tagOf = ({ call }: { readonly call: unknown }): string => (call as { readonly _tag: string })._tag
+
+export const checkDuringFaults = <R extends Rpc.Any>(
+  watch: Watch,
+  group: RpcGroup.RpcGroup<R>,
+  promise: DuringFaults<ClientOperation<R>>,
+  startupMillis: number,
+  mayFail: (operation: CompletedOperation<R>) => boolean,
+): void => {
+  const { on, check } = watch
+  const { needs, work } = Is.checked(promiseShape, promise, "duringFaults")
+  const bounds = boundsOf(promise)
+  let changed: EventOrigin | undefined
+  let settledAt = startupMillis + bounds.settle
+  /** The calls in progress that must succeed, and the successful calls whose work is not due yet. The oldest comes first. */
+  const open = new Map<string, { readonly operation: Parameters<typeof needs>[0]; readonly began: EventOrigin }>()
+  const working = new Map<string, { readonly since: EventOrigin; extra: number }>()
+
+  const checkCall = (id: string, at: EventOrigin, failure: string | undefined, reason: string): void => {
+    const { operation, began } = open.get(id) ?? {}
+    open.delete(id)
+    if (operation === undefined || !needs(operation, health)) return
+    const tag = tagOf(operation)
+    check(failure === undefined, () => ({
+      because: `the ${tag} call of ${operation.client} has the nodes that it needs, but ${failure}`,
+      reason: `${tag} ${reason}`,
+      steps: [
+        [changed, "the faults change for the last time"],
+        [began, `${operation.client} calls ${tag}`],
+        [at, `the call ${failure}`],
+      ],
+    }))
+  }
+  const checkDeadlines = (at: EventOrigin): void => {
+    for (const [id, { began }] of open) {
+      if (at.time <= began.time + bounds.call) break
+      checkCall(id, at, `takes more than ${Math.round(bounds.call)} ms`, "is late")
+    }
+    for (const [id, { since, extra }] of working) {
+      if (at.time <= Math.max(since.time, settledAt) + bounds.work + extra) break
+      working.delete(id)
+      const missing = work?.missing(id, health)
+      if (missing === undefined) continue
+      check(false, () => ({
+        because: `${missing} after ${Math.round(at.time - since.time)} ms, although the nodes for that are healthy`,
+        reason: "work is late",
+        steps: [
+          [changed, "the faults change for the last time"],
+          [since, `the call of ${since.node} succeeds`],
+          [at, missing],
+        ],
+      }))
+    }
+  }
+  const health = observeHealth(watch, promise, bounds.settle, (at, lingers) => {
+    checkDeadlines(at)
+    changed = at
+    settledAt = Math.max(settledAt, at.time + lingers + bounds.settle)
+    open.clear()
+  })
+
+  // An invariant has no timers, so these events stand in for the passing of time.
+  const ticks = traceEntries(Kind.call, Kind.return, Kind.calm, ...(work === undefined ? [] : [Kind.send]))
+  on(ticks, (_, at) => void (at.time > settledAt && checkDeadlines(at)))
+  on(calls(group), (called, began) => {
+    const operation = { ...(called as ClientOperation<R>), client: began.node }
+    if (began.time >= settledAt && Is.checked(Is.boolean, needs(operation, health), "the result of `needs`"))
+      open.set(called.id, { operation, began })
+  })
+  on(returns(group), (operation, at) => {
+    const { id, outcome } = operation as Completion
+    if (outcome._tag === "ok" && work !== undefined) working.set(id, { since: at, extra: 0 })
+    if (outcome._tag !== "ok" && open.has(id) && mayFail(operation)) open.delete(id)
+    checkCall(id, at, outcome._tag === "ok" ? undefined : `fails: ${outcome.reason}`, "fails")
+  })
+  if (work?.backlog !== undefined) {
+    on(work.backlog, (millis, { time }) => {
+      for (const each of working.values()) each.extra += Math.max(0, Math.min(millis, time + millis - settledAt))
+    })
+  }
+}

@@ -1,0 +1,186 @@
+/** Availability: the invariant that fails when a system never responds, rejects every call, or stalls during a fault. */
+
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import type { Completion, Invocation } from "#simulator/consistency"
+import { type Fault, faultShape, Kind } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import { boundsOf, checkDuringFaults, type DuringFaultsOf } from "./available-during-faults.ts"
+import {
+  type ClientOperation,
+  type CompletedOperation,
+  calls,
+  type EventOrigin,
+  returns,
+  traceEntries,
+} from "./event-streams.ts"
+import {
+  always,
+  defaultAttemptMillis,
+  type FinalCheckSpec,
+  type InvariantSpec,
+  isCheck,
+  type Watch,
+} from "./invariant.ts"
+
+/** The options of `Invariant.available`. A plain number is a duration in milliseconds. */
+export interface AvailableOptions<R extends Rpc.Any> {
+  /** How long the system may take to recover from a fault and its aftermath. Without it, only the calls before the first fault are checked. */
+  readonly recovery?: Duration.Input
+  /** How long the nodes may take to start. Calls that begin earlier are not checked. The default is 0. */
+  readonly startup?: Duration.Input
+  /** Whether a call may fail although nothing is wrong, for example because it withdraws more than an account has. */
+  readonly mayFail?: (operation: CompletedOperation<R>, context: Pick<Watch, "design" | "parameters">) => boolean
+  /**
+   * Also requires that the system recovers. After the faults, and after `recovery` if that is set, the clients repeat the last 5 calls
+   * that failed or hang, as new operations. Each must succeed within the retries of `atEnd`. Default: false, and true for Node systems.
+   */
+  readonly recovers?: boolean
+  /** Also requires that calls succeed while a fault lasts, if they have the nodes that they need. A search then adds runs with one long fault. */
+  readonly duringFaults?: DuringFaultsOf<ClientOperation<R>>
+}
+
+const optionsShape = Is.struct<AvailableOptions<never>>({
+  recovery: Is.duration,
+  startup: Is.duration,
+  mayFail: Is.callback,
+  recovers: Is.boolean,
+  duringFaults: Is.callback,
+})
+
+const maxRepeatedCalls = 5
+
+/** The final check of `recovers`. Clients start no operations after the faults, so only it can show a system that stays broken. */
+const repeatFailedCalls = <R extends Rpc.Any>(
+  recoveryMillis: number,
+  mayFail: NonNullable<AvailableOptions<R>["mayFail"]>,
+): FinalCheckSpec => ({
+  timeoutMillis: defaultAttemptMillis,
+  delayMillis: Number.isFinite(recoveryMillis) ? recoveryMillis : 0,
+  repeatsCalls: true,
+  plan: ({ history, repeat, design, parameters }) => {
+    const isFailure = (operation: Completion) =>
+      operation.outcome._tag !== "ok" && !mayFail(operation as CompletedOperation<R>, { design, parameters })
+    const failed = history
+      .filter(isFailure)
+      .filter(({ call }, nth, all) => !all.slice(nth + 1).some((later) => Equal.equals(later.call, call)))
+      .slice(-maxRepeatedCalls)
+    if (failed.length === 0) return undefined
+    return Effect.fnUntraced(function* () {
+      for (let next = failed[0]; next !== undefined; next = failed[0]) {
+        const again = yield* repeat(next.id)
+        if (again.outcome._tag !== "ok" && isFailure(again)) {
+          const { _tag: tag } = again.call as { readonly _tag: string }
+          return yield* Effect.fail({ reason: `the repeated ${tag} call fails: ${again.outcome.reason}` })
+        }
+        failed.shift()
+      }
+    })
+  },
+})
+
+/**
+ * Every call succeeds unless a fault interferes. A safety invariant alone holds for a system that does nothing, so most
+ * systems need this one too. Set `recovers` to also detect calls that hang, and a system that stays broken after a fault.
+ * Set `duringFaults` to state which faults must not interfere.
+ *
+ * @example
+ * const available = Invariant.available("A call succeeds while its client reaches 2 replicas.", Register, {
+ *   duringFaults: () => ({
+ *     settle: "1 second",
+ *     within: "500 millis",
+ *     needs: ({ client }, { nodes, connected }) => nodes("replica").filter((node) => connected(client, node)).length >= 2,
+ *   }),
+ * })
+ */
+export const available = <R extends Rpc.Any>(
+  description: string,
+  group: RpcGroup.RpcGroup<R>,
+  options: AvailableOptions<R> = {},
+): InvariantSpec => {
+  const { mayFail = () => false, ...others } = Is.argument("available", optionsShape, options)
+  return availability(description, group, others, (...given) =>
+    Is.checked(Is.boolean, mayFail(...given), "the result of `mayFail`"),
+  )
+}
+
+const availability = <R extends Rpc.Any>(
+  description: string,
+  group: RpcGroup.RpcGroup<R>,
+  { recovery = Duration.infinity, startup = 0, recovers = false, duringFaults }: AvailableOptions<R>,
+  mayFail: NonNullable<AvailableOptions<R>["mayFail"]>,
+): InvariantSpec => ({
+  ...(recovers && { atEnd: repeatFailedCalls(Duration.toMillis(recovery), mayFail) }),
+  ...(duringFaults && {
+    lastingMillis: ({ design, parameters }) => {
+      const { settle, call, work } = boundsOf(duringFaults({ on: () => {}, design, parameters }))
+      return settle + Math.max(call, work)
+    },
+  }),
+  ...always(description, (watch) => {
+    const { on, check, aftermath, design, parameters } = watch
+    const recoveryMillis = Duration.toMillis(recovery)
+    const inForce = new Set<number>()
+    let recoveredAt = Duration.toMillis(startup)
+    /** The calls in progress that began in a healthy system, and that no fault has overlapped since. */
+    const undisturbed = new Map<string, EventOrigin>()
+    on(traceEntries(Kind.fault, Kind.heal), ({ kind, n, value }, { time }) => {
+      if (kind === Kind.heal) inForce.delete(n)
+      else if (!faultShape((value as Fault).kind).instant) inForce.add(n)
+      recoveredAt = Math.max(recoveredAt, time + aftermath(value as Fault) + recoveryMillis)
+      undisturbed.clear()
+    })
+    // When the faults stop, the nodes that are not in the input's `core` go down permanently. The trace has no fault entry
+    // for that.
+    let haveFaultsStopped = false
+    on(traceEntries(Kind.calm, Kind.crash), ({ kind }) => {
+      if (kind === Kind.calm) haveFaultsStopped = true
+      else if (haveFaultsStopped) {
+        recoveredAt = Number.POSITIVE_INFINITY
+        undisturbed.clear()
+      }
+    })
+    on(calls(group), ({ id }, at) => {
+      if (inForce.size === 0 && at.time >= recoveredAt) undisturbed.set(id, at)
+    })
+    // A final check starts only when the calls in progress have had their time.
+    if (recovers) {
+      on(traceEntries(Kind.call), ({ value }, at) => {
+        const { id, call } = value as Invocation
+        const [began] = undisturbed.values()
+        if (!haveFaultsStopped || !isCheck(call) || began === undefined || undisturbed.has(id)) return
+        check(false, () => ({
+          because: `a call of ${began.node} never returns although no fault interferes`,
+          steps: [
+            [began, `${began.node} makes the call`],
+            [at, "the call has still not returned"],
+          ],
+        }))
+      })
+    }
+    on(returns(group), (operation, at) => {
+      const { id, call, outcome } = operation as Completion & { readonly call: { readonly _tag: string } }
+      const began = undisturbed.get(id)
+      undisturbed.delete(id)
+      if (began === undefined || (outcome._tag !== "ok" && mayFail(operation, { design, parameters }))) return
+      check(outcome._tag === "ok", () => {
+        const why = outcome._tag === "ok" ? "" : outcome.reason
+        return {
+          because: `the ${call._tag} call of ${at.node} fails although no fault interferes: ${why}`,
+          reason: `${call._tag} fails`,
+          steps: [
+            [began, `${at.node} calls ${call._tag}`],
+            [at, `the call fails: ${why}`],
+          ],
+        }
+      })
+    })
+    if (duringFaults === undefined) return
+    checkDuringFaults(watch, group, duringFaults(watch), Duration.toMillis(startup), (operation) =>
+      mayFail(operation, { design, parameters }),
+    )
+  }),
+})

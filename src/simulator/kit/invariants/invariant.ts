@@ -1,0 +1,531 @@
+/**
+ * The invariant API: `always`, `sometimes`, `eventually` and `atEnd`. An invariant is a description and a function that
+ * watches the events of a run.
+ */
+
+import * as Data from "effect/Data"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import type {
+  Checker,
+  CheckerContext,
+  Invariant,
+  InvariantKind,
+  SafetyMargin,
+  Violation,
+  ViolationDetails,
+} from "#simulator/consistency"
+import { callSiteHere, type Entry, type Fault, faultKinds, faultShape, Kind } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import { DefinitionError } from "../define/errors.ts"
+import type { FinalCheckContext, NodeServices } from "../define/system.ts"
+import type { Client } from "../rpc/client.ts"
+import {
+  type CompletedOperation,
+  type EventOrigin,
+  type Events,
+  sharedCursor,
+  type TraceCursor,
+  traceEntries,
+} from "./event-streams.ts"
+
+/** An invariant without a name. Its key in the system's `invariants` names it. */
+export interface InvariantSpec extends Omit<Invariant, "name"> {
+  /** The final check that a client runs after the faults have stopped. For `eventually`, it is repeated while the invariant waits. */
+  readonly atEnd?: FinalCheckSpec
+}
+
+/** A step that led to a violation. A step without a location is omitted from the report. */
+export type ViolationStep = readonly [at: EventOrigin | undefined, what: string]
+
+/** The explanation of a violation: a sentence, and the steps that led to it. */
+export interface Explanation {
+  /** One sentence that says what went wrong. */
+  readonly because: string
+  /** The steps that led to the violation, each as `[at, description]`. */
+  readonly steps?: readonly ViolationStep[]
+  /** What the invariant required. The report prints it beside `seen`. */
+  readonly required?: string
+  /** What happened instead. */
+  readonly seen?: string
+  /** When the invariant became false, if the violation is detected later. */
+  readonly since?: EventOrigin | undefined
+  /**
+   * Distinguishes this violation from others of the same invariant, ignoring names and numbers. Default: `because`. Set
+   * it if other parts of `because` vary between runs.
+   */
+  readonly reason?: string
+}
+
+/** The API with which an invariant observes and checks a run. */
+export interface Watch {
+  /** Calls `handle` for each event, in trace order. Call it in the invariant's function, and not in a handler. */
+  readonly on: <A>(events: Events<A>, handle: (value: A, at: EventOrigin) => void) => void
+  /**
+   * Exercises the invariant, in a handler of `on`. An `always` invariant is violated if `holds` is false, and a `sometimes`
+   * invariant is met if it is true. `explain` is a sentence, or a function that is called only for a violation.
+   */
+  readonly check: (
+    holds: boolean,
+    explain?: string | (() => string | Explanation),
+    ...evidence: readonly EventOrigin[]
+  ) => void
+  /**
+   * Records that a check could not finish, for example because a search exhausted its budget. `reason` is one clause. The
+   * verdict of the run, and of any batch that contains it, is then unknown, unless there is a violation.
+   */
+  readonly giveUp: (reason: string) => void
+  /** Records the margin to a violation, in the unit `of`. Reports show the smallest margin. */
+  readonly near: (value: number, of: string, what: () => string) => void
+  /** The system's nodes and clients. */
+  readonly nodes: readonly {
+    readonly id: string
+    readonly role: string
+    readonly region: string
+    readonly client: boolean
+  }[]
+  /** The nodes that are healed when the faults stop. */
+  readonly core: readonly string[]
+  /** The value of each parameter. TypeScript needs a fallback, as in `parameters.seats ?? 0`. */
+  readonly parameters: Readonly<Record<string, number>>
+  /** The chosen value of each design, for an invariant whose bound depends on what the design promises. */
+  readonly design: Readonly<Record<string, string>>
+  /**
+   * How long the effect of a fault can outlast its end, in milliseconds. A delayed message may still be in flight then, and a
+   * slowed sync may still be in progress.
+   */
+  readonly aftermath: (fault: Fault) => number
+  /** Milliseconds since the start of the run. */
+  readonly now: () => number
+}
+
+/** Describes what is still pending, or returns undefined if the condition is met. */
+export type PendingReason = () => string | Explanation | undefined
+
+export interface InvariantOptions {
+  /** The fault classes that must stay within the design's fault budget. Default: disk damage and clock faults. */
+  readonly assumes?: Invariant["assumes"]
+}
+
+/** The options of a liveness invariant. */
+export interface EventuallyOptions extends InvariantOptions {
+  /** The deadline, measured from when the faults stop. Default: the end of the run. */
+  readonly within?: Duration.Input
+}
+
+const violationOf = (explained: string | Explanation, evidence: readonly EventOrigin[]): Violation => {
+  const { because, steps = [], since, ...more } = typeof explained === "string" ? { because: explained } : explained
+  const located = steps.flatMap(([at, what]) => (at === undefined ? [] : [{ entry: at.entry, what }]))
+  const entries = [...located.map(({ entry }) => entry), ...evidence.map(({ entry }) => entry)]
+  return {
+    because,
+    reason: because,
+    evidence: [...new Set(entries)].sort((a, b) => a - b),
+    ...(located.length > 0 && { steps: located.sort((a, b) => a.entry - b.entry) }),
+    ...(since !== undefined && { since: since.entry }),
+    ...more,
+  }
+}
+
+type Handler = (entry: Entry, cursor: TraceCursor) => void
+
+/** Explains a failed `assert` or `expect` of any test library. Rethrows every other error, which is a bug in the invariant. */
+const failedAssertion = (error: unknown): Explanation => {
+  const { name, message, matcherResult } = Object(error) as Error & { readonly matcherResult?: unknown }
+  if (name !== "AssertionError" && matcherResult === undefined) throw error
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: test libraries colour their messages
+  const plain = message.replace(/\u001b\[[\d;]*m/g, "")
+  return { because: plain.replace(/\s+/g, " ").trim(), reason: "an assertion fails" }
+}
+
+const explanation = Is.either(
+  Is.string,
+  Is.shape("{ because }", (value) => typeof Object(value).because === "string"),
+)
+const assumes = Is.list(Is.oneOf(...new Set(Object.values(faultKinds).map((kind) => kind.class))))
+
+/** How many of the events that an invariant has read are remembered for a report. */
+const maxRead = 256
+
+/** The state of one invariant during a run. */
+class Watcher {
+  readonly kinds: Kind[] = []
+  /** The tags of the facts that the invariant reads, or undefined for all facts. */
+  facts: readonly string[] | undefined = []
+  readonly #kind: InvariantKind
+  readonly #cursor: TraceCursor
+  /** The handlers by the kind of entry. Facts are the most frequent kind, so their handlers are also listed by tag. */
+  readonly #handlers: Handler[][] = []
+  readonly #factHandlers = new Map<string, Handler[]>()
+  #violation: Violation | undefined = undefined
+  /** Which code of the invariant may be running: its function, a handler of `on`, or neither. */
+  phase: "setup" | "handler" | "idle" = "setup"
+  /** A ring buffer with the trace indexes of the last events, and the number of all events. */
+  readonly #read: number[] = []
+  #reads = 0
+  tests = 0
+  nearest: SafetyMargin | undefined = undefined
+  undecided: string | undefined = undefined
+
+  constructor(kind: InvariantKind, context: CheckerContext) {
+    this.#kind = kind
+    this.#cursor = sharedCursor(context)
+  }
+
+  get read(): readonly number[] {
+    return [...new Set(this.#read)].sort((a, b) => a - b)
+  }
+
+  get watch(): Watch {
+    const { nodes = [], core, parameters: size, design = {}, longestSync = 0, now } = this.#cursor.context
+    return {
+      on: (events, handle) => this.#on(Is.checked(Is.stream, events, "the first argument of `on`"), handle),
+      check: (holds, explain, ...evidence) => this.#check(holds, explain, evidence),
+      giveUp: (reason) => {
+        this.undecided ??= Is.checked(Is.string, reason, "the reason of `giveUp`")
+      },
+      near: (value, of, what) => {
+        if (this.nearest !== undefined && value >= this.nearest.value) return
+        this.nearest = { value, of, what: what(), at: now() }
+      },
+      nodes,
+      core,
+      parameters: size,
+      design,
+      aftermath: ({ kind, value = 0 }) => {
+        if (kind === "slow") return (value * longestSync) / 1000
+        return kind === "late" || kind === "latency" || kind === "degrade" ? value / 1000 : 0
+      },
+      now: () => now() / 1000,
+    }
+  }
+
+  #on<A>({ facts, kinds, to }: Events<A>, handle: (value: A, at: EventOrigin) => void): void {
+    if (this.phase !== "setup")
+      throw new DefinitionError("`on` was called during the run, and would miss events; call it at the start")
+    if (kinds.includes(Kind.fact)) this.facts = facts && this.facts?.concat(facts)
+    const see = to((value, { at }) => {
+      // Every field of a promise is undefined, which many conditions accept.
+      if (value instanceof Promise) throw new DefinitionError("an event is a promise; remove async from its stream")
+      this.#read[this.#reads++ % maxRead] = at.entry
+      Is.checked(Is.finished, handle(value, at), "the result of a handler of `on`")
+    })
+    for (const tag of facts ?? []) {
+      const handlers = this.#factHandlers.get(tag) ?? []
+      if (!handlers.includes(see)) this.#factHandlers.set(tag, [...handlers, see])
+    }
+    for (const kind of kinds) {
+      this.#handlers[kind] ??= []
+      this.#handlers[kind].push(see)
+      if (!this.kinds.includes(kind)) this.kinds.push(kind)
+    }
+  }
+
+  #check(
+    holds: boolean,
+    explain: Parameters<Watch["check"]>[1] = "it does not hold",
+    evidence: readonly EventOrigin[],
+  ): void {
+    if (this.phase !== "handler")
+      throw new DefinitionError("`check` was called outside a handler, where it sees no event; call it inside `on`")
+    Is.checked(Is.boolean, holds, "the condition of `check`")
+    if (this.#kind === "sometimes" && !holds) return
+    this.tests++
+    if (holds || this.#violation !== undefined) return
+    const explained = Is.checked(explanation, typeof explain === "function" ? explain() : explain, "the explanation")
+    this.#violation = violationOf(explained, [...evidence, this.#cursor.at])
+  }
+
+  see(entry: Entry): Violation | undefined {
+    this.#cursor.moveTo(entry)
+    const handlers =
+      entry.kind === Kind.fact && this.facts !== undefined
+        ? this.#factHandlers.get((entry.value as { readonly _tag: string })._tag)
+        : this.#handlers[entry.kind]
+    this.phase = "handler"
+    for (const see of handlers ?? []) {
+      try {
+        see(entry, this.#cursor)
+      } catch (error) {
+        const explained = failedAssertion(error)
+        this.#check(false, () => explained, [])
+      }
+    }
+    this.phase = "idle"
+    const found = this.#violation
+    this.#violation = undefined
+    return found
+  }
+}
+
+/** Builds a checker from a watch function. For `eventually`, that function returns a `PendingReason`. */
+const makeChecker =
+  (kind: InvariantKind, watch: (watch: Watch) => unknown, about?: Events<unknown>) =>
+  (context: CheckerContext): Checker => {
+    const watcher = new Watcher(kind, context)
+    const { watch: given } = watcher
+    // `eventually` has no `check`, so each event in `about` counts as exercising it.
+    if (about !== undefined) given.on(about, () => void watcher.tests++)
+    const watching = watch(given)
+    watcher.phase = "idle"
+    if (kind !== "eventually") Is.checked(Is.finished, watching, "the result of its function")
+    else if (typeof watching !== "function")
+      throw new TypeError("`eventually` must return a function that describes what is still missing")
+    const missing: PendingReason = () => {
+      try {
+        return (watching as PendingReason)()
+      } catch (error) {
+        return failedAssertion(error)
+      }
+    }
+    return {
+      kinds: watcher.kinds,
+      facts: watcher.facts,
+      see: (entry) => watcher.see(entry),
+      exercised: () => watcher.tests,
+      undecided: () => watcher.undecided,
+      read: () => watcher.read,
+      closest: () => watcher.nearest,
+      ...(kind === "eventually" && {
+        waits: () => {
+          const what = missing()
+          Is.checked(Is.finished, what, "the description of what is missing")
+          const because = typeof what === "object" ? what?.because : what
+          if (what === undefined || what === null || typeof because === "string") return because
+          throw new TypeError(
+            "`eventually` must describe what is missing with a sentence, or with undefined if nothing is",
+          )
+        },
+        pending: (): ViolationDetails => {
+          const { because: _, ...proof } = violationOf(missing() ?? "", [])
+          return proof
+        },
+      }),
+    }
+  }
+
+/**
+ * A safety invariant: every `check` must be true. `watch` is called once per run, so keep the invariant's state inside
+ * it. A failed `assert` or `expect` in a handler is a violation too, but only `check` counts as exercising the invariant.
+ * If it throws anything else, the run fails with a `DefinitionError`.
+ *
+ * @example
+ * const solvent = always("A balance is never negative.", ({ on, check }) =>
+ *   on(facts(Balance), ({ cents }) => check(cents >= 0, () => `the balance is ${cents}`)),
+ * )
+ */
+export const always = (
+  description: string,
+  watch: (watch: Watch) => void,
+  options: InvariantOptions = {},
+): InvariantSpec => ({
+  kind: "always",
+  description,
+  assumes: ["damage", "time"],
+  ...Is.argument("always", Is.struct<InvariantOptions>({ assumes }), options),
+  checker: makeChecker("always", watch),
+})
+
+/**
+ * A coverage condition: a `check` should be true at least once in most runs. It shows that the runs reach the case of
+ * interest.
+ *
+ * @example
+ * const restarts = sometimes("A node restarts.", ({ on, check }) => on(Events.starts, ({ again }) => check(again)))
+ */
+export const sometimes = (description: string, watch: (watch: Watch) => void): InvariantSpec => ({
+  kind: "sometimes",
+  description,
+  assumes: [],
+  checker: makeChecker("sometimes", watch),
+})
+
+/**
+ * A liveness invariant: it must become true after the faults stop. It is checked whenever enough nodes are healthy
+ * then, however many were down before. `about` are the events that exercise it. `watch` returns a function that
+ * describes what is still missing, or returns undefined if nothing is.
+ *
+ * @example
+ * const settles = eventually("No balance stays negative.", facts(Balance), ({ on }) => {
+ *   let last = 0
+ *   on(facts(Balance), ({ cents }) => {
+ *     last = cents
+ *   })
+ *   return () => (last < 0 ? `the balance is ${last}` : undefined)
+ * })
+ */
+export const eventually = (
+  description: string,
+  about: Events<unknown>,
+  watch: (watch: Omit<Watch, "check">) => PendingReason,
+  options: EventuallyOptions = {},
+): InvariantSpec => {
+  const { within, ...given } = Is.argument(
+    "eventually",
+    Is.struct<EventuallyOptions>({ assumes, within: Is.duration }),
+    options,
+  )
+  return {
+    kind: "eventually",
+    description,
+    assumes: ["damage", "time"],
+    ...given,
+    ...(within !== undefined && { within: Duration.toMillis(within) * 1000 }),
+    checker: makeChecker("eventually", watch, about),
+  }
+}
+
+/**
+ * Returns a function that gives the milliseconds since the last fault and its aftermath ended, or 0 until then. It ignores
+ * faults that `matters` rejects.
+ */
+export const timeSinceFault = (
+  { on, now, aftermath }: Omit<Watch, "check">,
+  matters: (fault: Fault) => boolean = () => true,
+): (() => number) => {
+  const inForce = new Map<number, Fault>()
+  let since = 0
+  const end = (fault: Fault, time: number) => {
+    since = Math.max(since, time + aftermath(fault))
+  }
+  on(traceEntries(Kind.fault, Kind.heal, Kind.calm), ({ kind, n, value }, { time }) => {
+    if (kind === Kind.fault) {
+      const fault = value as Fault
+      if (!matters(fault)) return
+      if (faultShape(fault.kind).instant) end(fault, time)
+      else inForce.set(n, fault)
+      return
+    }
+    if (kind === Kind.calm) since = Math.max(since, time)
+    for (const [number, fault] of inForce) {
+      if (kind === Kind.heal && number !== n) continue
+      inForce.delete(number)
+      end(fault, time)
+    }
+  })
+  return () => (inForce.size > 0 ? 0 : Math.max(0, now() - since))
+}
+
+/** Returns a function that gives the latest event of a stream, or undefined before the first one. */
+export const latest = <A>(on: Watch["on"], events: Events<A>): (() => SeenEvent<A> | undefined) => {
+  let last: SeenEvent<A> | undefined
+  on(events, (value, at) => {
+    last = { value, at }
+  })
+  return () => last
+}
+
+// Final checks
+
+/** One attempt of a final check. A failure with a string is a violation, and any other failure is retried. */
+type Attempt = (client: Readonly<Record<string, unknown>>) => Effect.Effect<unknown, unknown, NodeServices>
+
+/** A check that a client runs after the faults have stopped. */
+export interface FinalCheckSpec {
+  /** Called once per run, with decoded operations. Returns undefined if the run needs no check. */
+  readonly plan: (context: FinalCheckContext) => Attempt | undefined
+  /** The time limit of one attempt, and the wait before the first one, in milliseconds. */
+  readonly timeoutMillis: number
+  readonly delayMillis?: number
+  /** Whether it requires that failed calls succeed when they are repeated. */
+  readonly repeatsCalls?: boolean
+}
+
+/** The failure of a final check whose result is neither a pass nor a violation. */
+export class Undecidable extends Data.TaggedError("Undecidable")<{ readonly reason: string }> {}
+
+export const defaultAttemptMillis = 60_000
+const maxAttemptMillis = 3_600_000
+
+/** The options of `atEnd`. */
+export interface AtEndOptions {
+  /** How long one attempt may take, in simulated time. A plain number is in milliseconds. Default: 1 minute. */
+  readonly timeout?: Duration.Input
+}
+
+/**
+ * An invariant that a client checks after the faults have stopped and all operations have returned. It waits at most 30 s for them, and
+ * `history` has the others with an unknown outcome. It is violated if `check` fails with a string. If `check` succeeds with any
+ * value, which could mean either verdict, the verdict is unknown.
+ *
+ * After any other failure, such as a lost connection or the `timeout`, `check` is retried up to 60 times, 1 s apart, for at most 2 minutes.
+ * If it never succeeds, the invariant is violated with the last error. If the scenario's own `until` or `settleMillis` ends the run
+ * earlier, the verdict is unknown.
+ *
+ * @example
+ * const isKept = atEnd(Register, "An acknowledged write leaves a value.", (client, history) =>
+ *   Effect.gen(function* () {
+ *     const wasWritten = history.some(({ call, outcome }) => call._tag === "write" && outcome._tag === "ok")
+ *     if (wasWritten && (yield* client.read()) === null) return yield* Effect.fail("the register is empty")
+ *   }),
+ * )
+ */
+export const atEnd = <R extends Rpc.Any>(
+  _group: RpcGroup.RpcGroup<R>,
+  description: string,
+  check: (
+    client: Client<R>,
+    history: readonly CompletedOperation<R>[],
+    // biome-ignore lint/suspicious/noConfusingVoidType: an Effect of any value would be assignable to one of only `void`
+  ) => Effect.Effect<void | undefined, unknown, NodeServices>,
+  options: AtEndOptions = {},
+): InvariantSpec => {
+  const { timeout = defaultAttemptMillis } = Is.argument(
+    "atEnd",
+    Is.struct<AtEndOptions>({ timeout: Is.duration }),
+    options,
+  )
+  const site = callSiteHere()
+  const expectNothing = (value: unknown) => {
+    if (value === undefined) return Effect.void
+    const problem = Is.mismatch(
+      Is.nothing,
+      value,
+      `the result of its check${site && ` in ${site.replace(/^.*[\\/]|:\d+:\d+$/gs, "")}`}`,
+    )
+    return Effect.fail(new Undecidable({ reason: `${problem}, or yield* Effect.fail with a sentence for a violation` }))
+  }
+  const timeoutMillis = Duration.toMillis(timeout)
+  if (!(timeoutMillis > 0 && timeoutMillis <= maxAttemptMillis))
+    throw new DefinitionError(`atEnd: the timeout of “${description}” must be more than 0 and at most 1 hour`)
+  return {
+    ...always(description, () => {}, { assumes: [] }),
+    atEnd: {
+      timeoutMillis,
+      plan:
+        ({ history }) =>
+        (client) =>
+          Effect.flatMap(check(client as Client<R>, history as readonly CompletedOperation<R>[]), expectNothing),
+    },
+  }
+}
+
+/** Whether a call runs a final check. */
+export const isCheck = (call: unknown): boolean => (call as { readonly _tag?: string } | null)?._tag === "check"
+
+/** The value of an event, and where and when it occurred. */
+export interface SeenEvent<A> {
+  readonly value: A
+  readonly at: EventOrigin
+}
+
+/** Keeps the last 3 values of a quantity, as steps for the explanation of a violation. */
+export class RecentValues<A> {
+  readonly #format: (value: A, node: string) => string
+  #points: readonly SeenEvent<A>[] = []
+
+  constructor(format: (value: A, node: string) => string) {
+    this.#format = format
+  }
+
+  add(value: A, at: EventOrigin): void {
+    const before = this.#points.filter((point) => point.at.entry !== at.entry).slice(-2)
+    this.#points = [...before, { value, at }]
+  }
+
+  get steps(): readonly ViolationStep[] {
+    return this.#points.map(({ value, at }) => [at, this.#format(value, at.node)])
+  }
+}

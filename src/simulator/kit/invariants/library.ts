@@ -1,0 +1,270 @@
+/** A library of common invariants. Each one takes the event streams that it checks. */
+
+import * as Duration from "effect/Duration"
+import { Kind } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import { type EventOrigin, type Events, merge, traceEntries } from "./event-streams.ts"
+import {
+  always,
+  type EventuallyOptions,
+  type Explanation,
+  eventually,
+  type InvariantSpec,
+  latest,
+  RecentValues,
+  type SeenEvent,
+  type Watch,
+} from "./invariant.ts"
+
+/** A callback that lacks its `return` must not mean that nothing is wrong. */
+const problem = Is.shape(
+  "a sentence or false",
+  (value) => value === false || (typeof value === "string" && value !== ""),
+)
+
+/**
+ * A safety invariant over all pairs of events. `conflict` returns an explanation if the later event contradicts the
+ * earlier one, and otherwise false.
+ *
+ * @example
+ * const fenced = Invariant.never("Tokens never decrease.", facts(Written), (earlier, later) =>
+ *   later.token < earlier.token && `token ${later.token} follows token ${earlier.token}`,
+ * )
+ */
+export const never = <A>(
+  description: string,
+  events: Events<A>,
+  conflict: (earlier: A, later: A) => string | false,
+): InvariantSpec =>
+  always(description, ({ on, check }) => {
+    const seen: SeenEvent<A>[] = []
+    on(events, (value, at) => {
+      for (const before of seen) {
+        const because = Is.checked(problem, conflict(before.value, value), "the result of `conflict`")
+        check(!because, () => because || "", before.at)
+      }
+      seen.push({ value, at })
+    })
+  })
+
+/** Agreement: all events for a key have the same value, such as one leader per term or one outcome per transaction. */
+export const agreement = <Key extends string | number, Value extends string | number | boolean | null>(
+  description: string,
+  events: Events<{ readonly key: Key; readonly value: Value }>,
+  format: (key: Key, value: Value, node: string) => string = (key, value, node) => `${node} has ${value} for ${key}`,
+): InvariantSpec =>
+  always(description, ({ on, check }) => {
+    const first = new Map<Key, SeenEvent<Value>>()
+    on(events, ({ key, value }, at) => {
+      Is.checked(Is.scalar, key, "the key of an event")
+      Is.checked(Is.scalar, value, "the value of an event")
+      const known = first.get(key) ?? { value, at }
+      first.set(key, known)
+      check(known.value === value, () => {
+        const [one, other] = [format(key, known.value, known.at.node), format(key, value, at.node)]
+        return {
+          because: `${one}, and ${other}`,
+          reason: "they disagree",
+          steps: [
+            [known.at, one],
+            [at, other],
+          ],
+        }
+      })
+    })
+  })
+
+/** Conservation: every observed sum is the same, such as the total of all accounts. */
+export const conserved = (description: string, sums: Events<number>): InvariantSpec => ({
+  ...agreement(
+    description,
+    sums.map((sum) => ({ key: "sum", value: Is.checked(Is.number, sum, "a sum") })),
+    (_, value, node) => `${node} reads ${value}`,
+  ),
+})
+
+/**
+ * No id is emitted twice. Use it to detect duplicate effects, responses or sequence numbers.
+ *
+ * @example
+ * const unique = Invariant.atMostOnce("No token is used twice.", facts(Written).map(({ token }) => token))
+ */
+export const atMostOnce = (description: string, events: Events<string | number>): InvariantSpec =>
+  always(description, ({ on, check }) => {
+    const first = new Map<string | number, EventOrigin>()
+    on(events, (name, at) => {
+      const before = first.get(Is.checked(Is.scalar, name, "an id"))
+      // A sentence that starts with digits would run into the number of its step.
+      const subject = typeof name === "number" ? `the value ${name}` : name
+      const steps: Explanation["steps"] = [
+        [before, `${subject} occurs for the first time${before?.node ? `, at ${before.node}` : ""}`],
+        [at, `${subject} occurs again${at.node ? `, at ${at.node}` : ""}`],
+      ]
+      check(before === undefined, () => ({ because: `${subject} occurs twice`, reason: "twice", steps }))
+      first.set(name, before ?? at)
+    })
+  })
+
+/** No value exceeds `limit`. Use it for a queue length, a backlog or a lag. Reports call the value `quantity`, such as "the backlog". */
+export const bounded = (
+  description: string,
+  events: Events<number>,
+  limit: (watch: Watch) => number,
+  quantity = "the value",
+): InvariantSpec =>
+  always(description, (watch) => {
+    const max = Is.checked(Is.number, limit(watch), "the limit")
+    const evidence = new RecentValues<number>(
+      (value, node) => `${quantity} at ${node} is ${value}, with a limit of ${max}`,
+    )
+    watch.on(events, (value, at) => {
+      Is.checked(Is.number, value, quantity)
+      const { node } = at
+      evidence.add(value, at)
+      watch.near(max - value, "below the limit", () => `${quantity} at ${node} is ${value}, with a limit of ${max}`)
+      watch.check(value <= max, () => ({
+        because: `${quantity} at ${node} is ${value}, above the limit of ${max}`,
+        steps: evidence.steps,
+      }))
+    })
+  })
+
+/**
+ * Liveness: every id in `begun` appears in `ended`, at the latest after the faults stop. Together with `atMostOnce`, it
+ * checks exactly-once processing.
+ *
+ * @example
+ * const completes = Invariant.leadsTo(
+ *   "Every call returns.",
+ *   Events.calls(Register).map(({ id }) => id),
+ *   Events.returns(Register).map(({ id }) => id),
+ * )
+ */
+export const leadsTo = <Name extends string | number>(
+  description: string,
+  begun: Events<Name>,
+  ended: Events<Name>,
+  options?: EventuallyOptions,
+): InvariantSpec =>
+  eventually(
+    description,
+    begun,
+    ({ on }) => {
+      const open = new Map<Name, EventOrigin>()
+      const done = new Set<Name>()
+      on(ended, (name) => {
+        done.add(Is.checked(Is.scalar, name, "an id"))
+        open.delete(name)
+      })
+      on(begun, (name, at) => void (done.has(Is.checked(Is.scalar, name, "an id")) || open.set(name, at)))
+      return () => {
+        const [first] = open
+        return (
+          first && {
+            because: `${first[0]} has not completed`,
+            reason: "open",
+            steps: [[first[1], `${first[0]} becomes pending`]],
+          }
+        )
+      }
+    },
+    options,
+  )
+
+/** The id of a node is its role, followed by a number if the role has several nodes. */
+const roleOf = (node: string): string => node.replace(/\d+$/, "")
+
+/**
+ * Convergence: after the faults stop, all healed nodes reach the same state. Each event is the current state of its
+ * node. A replica that has emitted no state differs from one that has. The replicas are the nodes with the same role as one that
+ * has emitted a state, or all nodes if that leaves only one.
+ */
+export const converges = (
+  description: string,
+  states: Events<string | number>,
+  options?: EventuallyOptions,
+): InvariantSpec =>
+  eventually(
+    description,
+    states,
+    ({ on, core: planned }) => {
+      let core = planned
+      const shown = new Map<string, SeenEvent<string | number>>()
+      // A primary that a promotion has replaced is not healed.
+      on(traceEntries(Kind.calm), ({ value }) => {
+        core = planned.filter((node) => (value as { readonly core: readonly string[] }).core.includes(node))
+        for (const node of shown.keys()) if (!core.includes(node)) shown.delete(node)
+      })
+      on(states, (value, at) => {
+        Is.checked(Is.scalar, value, "a state")
+        if (core.includes(at.node)) shown.set(at.node, { value, at })
+      })
+      return () => {
+        const all = [...shown]
+        const other = all.find(([, { value }]) => value !== all[0]?.[1].value)
+        const roles = new Set([...shown.keys()].map(roleOf))
+        const replicas = core.filter((node) => roles.has(roleOf(node)))
+        const silent = (replicas.length === 1 ? core : replicas).find((node) => !shown.has(node))
+        if (other === undefined && silent === undefined) return undefined
+        const steps: Explanation["steps"] = all.map(([node, { value, at }]) => [at, `${node} shows ${value}`])
+        const difference =
+          other === undefined ? `has a state, and ${silent} has never shown one` : `and ${other[0]} differ`
+        return { because: `${all[0]?.[0]} ${difference}`, steps }
+      }
+    },
+    options,
+  )
+
+/**
+ * Recovery: after the faults stop, the system runs without a problem for the duration `steady` (default: 2 s). An event
+ * is the description of a problem, or false for a success. Events during the faults are ignored. Clients make no calls
+ * after the faults stop, so use events that nodes produce on their own. If the events stop for good, it is violated.
+ * For events that are all successes, use `progresses`.
+ */
+export const recovers = (
+  description: string,
+  events: Events<string | false>,
+  { steady = "2 seconds", ...options }: EventuallyOptions & { readonly steady?: Duration.Input } = {},
+): InvariantSpec => {
+  const calm = traceEntries(Kind.calm).map(() => "calm" as const)
+  const afterwards = merge(
+    calm,
+    events.map((wrong) => ({ wrong: Is.checked(problem, wrong, "a problem") })),
+  ).mapAccum(
+    () => false,
+    (isRecovering, event) => (event === "calm" ? [true, []] : [isRecovering, isRecovering ? [event.wrong] : []]),
+  )
+  return eventually(
+    description,
+    afterwards,
+    ({ on, now }) => {
+      const millis = Duration.toMillis(steady)
+      let since = 0
+      let over: EventOrigin | undefined
+      let last: EventOrigin | undefined
+      let wrong: SeenEvent<string> | undefined
+      const evidence = new RecentValues<string>((value) => value)
+      const lastEvent = latest(on, events)
+      on(calm, (_, at) => {
+        over = at
+        since = at.time
+      })
+      on(afterwards, (value, at) => {
+        last = at
+        if (value === false) return
+        wrong = { value, at }
+        evidence.add(value, at)
+        since = at.time
+      })
+      return () => {
+        // If there are no events at all, the invariant was not exercised. If they only stop, the system has not recovered.
+        if (now() - since >= millis && (last === undefined ? lastEvent() === undefined : last.time > since))
+          return undefined
+        return wrong === undefined
+          ? "there is too little activity to show a recovery"
+          : { because: wrong.value, steps: [[over, "the faults have stopped"], ...evidence.steps] }
+      }
+    },
+    options,
+  )
+}

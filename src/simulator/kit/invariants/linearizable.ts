@@ -1,0 +1,82 @@
+/**
+ * The linearizability invariant. It is checked online, and fails at the first response that no linearization explains.
+ */
+
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import { LinearizabilityMonitor, type Model, type Outcome, unknown } from "#simulator/consistency"
+import * as Is from "../define/argument-checks.ts"
+import { type CompletedOperation, calls, type EventOrigin, returns } from "./event-streams.ts"
+import { always, type InvariantSpec, type Watch } from "./invariant.ts"
+
+/** An operation as the input and output of a model. */
+export interface ModelOperation<Input, Output> {
+  readonly input: Input
+  readonly outcome: Outcome<Output>
+}
+
+/** Any result of `step` other than `illegal` allows the operation, so it must really be a state. */
+const withCheckedSteps = <State, Input, Output>(model: Model<State, Input, Output>): typeof model => {
+  const result = Is.shape("the next state, or Model.illegal", (next) =>
+    next === undefined ? model.initial === undefined : Is.finished.test(next),
+  )
+  const step: typeof model.step = (state, input, output) =>
+    Is.checked(result, model.step(state, input, output), "the result of `step`")
+  return Object.create(model, { step: { value: step } })
+}
+
+/**
+ * Linearizability: each operation appears to take effect atomically between its call and its return (Herlihy and Wing,
+ * 1990). `read` translates an operation for the model, or returns undefined to skip it. It is called at the invocation,
+ * with an unknown outcome, and again at the return. The verdict is unknown if so many calls overlap or time out that the
+ * search exhausts its budget.
+ *
+ * @example
+ * const linearizable = Invariant.linearizable(Model.register(), Register)
+ */
+export const linearizable = <R extends Rpc.Any, State, Input, Output>(
+  model: Model<State, Input, Output>,
+  group: RpcGroup.RpcGroup<R>,
+  read: (
+    operation: CompletedOperation<R>,
+    parameters: Watch["parameters"],
+  ) => ModelOperation<Input, Output> | undefined = ({ call, outcome }) => ({
+    input: call as Input,
+    outcome: outcome as Outcome<Output>,
+  }),
+): InvariantSpec =>
+  always(
+    `The ${model.name} is linearizable: each operation appears to take effect atomically between its call and its return.`,
+    ({ on, check, giveUp, parameters }) => {
+      const monitor = new LinearizabilityMonitor(withCheckedSteps(model), giveUp)
+      const ended = new Map<string, EventOrigin>()
+      on(calls(group), ({ id, call }, { node, time }) => {
+        const operation = read(
+          { id, call, outcome: unknown("it has not returned") } as unknown as CompletedOperation<R>,
+          parameters,
+        )
+        if (operation === undefined) return
+        // A model would ignore an operation that it does not know, and every history would pass.
+        const { _tag: tag } = Object(operation.input) as { readonly _tag?: string }
+        if (model.calls?.includes(`${tag}`) === false)
+          throw new Error(`the ${model.name} has no operation "${tag}"; translate it to ${model.calls.join(" or ")}`)
+        monitor.called(id, node, time, operation.input)
+      })
+      on(returns(group), (returned, at) => {
+        const operation = read(returned, parameters)
+        if (operation === undefined) return
+        const { id } = returned as { readonly id: string }
+        ended.set(id, at)
+        const violation = monitor.returned(id, at.time, operation.outcome)
+        if (operation.outcome._tag === "ok" || violation !== undefined)
+          check(violation === undefined, () => ({
+            because: `${violation?.anomaly}: no order of the calls explains "${model.format(operation.input, operation.outcome)}" of ${at.node}`,
+            reason: `${violation?.anomaly}`,
+            steps: (violation?.evidence ?? []).map(({ id, process, input, outcome }) => [
+              ended.get(id),
+              `${process}: ${model.format(input, outcome)} (${id})`,
+            ]),
+          }))
+      })
+    },
+  )

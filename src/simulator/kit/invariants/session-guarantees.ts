@@ -1,0 +1,192 @@
+/** Session guarantees (Terry et al., 1994) and bounded staleness, checked on the responses that clients receive. */
+
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import { Kind } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import { calls, type EventOrigin, type Events, merge, traceEntries } from "./event-streams.ts"
+import { always, type InvariantSpec, type ViolationStep, type Watch } from "./invariant.ts"
+
+/** The version of a key: a number, or a tuple that is compared lexicographically, such as `[epoch, lsn]`. */
+export type KeyVersion = number | readonly number[]
+
+/** The versions of a key that one operation wrote and read. If it did both, the write counts as first. */
+export interface KeyAccess<P extends KeyVersion = KeyVersion> {
+  readonly key: string | number
+  readonly wrote?: P | undefined
+  readonly read?: P | undefined
+}
+
+interface VersionAt<P extends KeyVersion = KeyVersion> {
+  readonly version: P
+  readonly at: EventOrigin
+}
+
+const version = Is.either(Is.number, Is.list(Is.number))
+
+const checkedAccess = <P extends KeyVersion>({ key, wrote, read }: KeyAccess<P>): KeyAccess<P> => ({
+  key: Is.checked(Is.scalar, key, "the key of an access"),
+  wrote: wrote === undefined ? undefined : Is.checked(version, wrote, "the written version"),
+  read: read === undefined ? undefined : Is.checked(version, read, "the read version"),
+})
+
+const isOlder = (a: KeyVersion, b: KeyVersion): boolean => {
+  if (typeof a === "number" && typeof b === "number") return a < b
+  const [left, right] = [[a].flat(), [b].flat()] as [number[], number[]]
+  const at = left.findIndex((part, nth) => part !== right[nth])
+  return at >= 0 && (left[at] as number) < (right[at] as number)
+}
+
+const formatVersion = (version: KeyVersion): string => [version].flat().join("/")
+
+/** Options for the explanation of a violated session guarantee. They do not affect the verdict. */
+export interface SessionGuaranteeOptions<P extends KeyVersion> {
+  /** Formats a version. Default: its numbers, as in "2/7". */
+  readonly format?: (version: P) => string
+  /** Watches the run, and returns a function that gives the step in which a client's latest read was served. */
+  readonly servedBy?: (watch: Watch) => (client: string) => ViolationStep | undefined
+}
+
+/**
+ * Checks that a client never reads a version older than the newest one that it has written or read, as selected by
+ * `verb`.
+ */
+const sessionGuarantee = <P extends KeyVersion>(
+  description: string,
+  verb: "writes" | "reads",
+  accesses: Events<KeyAccess<P>>,
+  { format = formatVersion, servedBy }: SessionGuaranteeOptions<P>,
+): InvariantSpec =>
+  always(description, (watch) => {
+    /** The oldest version that each client may still read of each key. */
+    const newest = new Map<string, VersionAt<P>>()
+    const remember = (session: string, version: P, at: EventOrigin) => {
+      const known = newest.get(session)
+      if (known === undefined || isOlder(known.version, version)) newest.set(session, { version, at })
+    }
+    const requested = new Map<string, EventOrigin>()
+    const servedTo = servedBy?.(watch)
+    watch.on(traceEntries(Kind.call), (_, at) => void requested.set(at.node, at))
+    watch.on(accesses.map(checkedAccess), ({ key, wrote, read }, at) => {
+      const session = `${at.node} ${key}`
+      if (wrote !== undefined && verb === "writes") remember(session, wrote, at)
+      if (read === undefined) return
+      const known = newest.get(session)
+      if (known !== undefined) {
+        watch.check(!isOlder(read, known.version), () => {
+          const before = `${at.node} ${verb} ${key} at ${format(known.version)}`
+          return {
+            because: `${before}, and then reads ${format(read)}`,
+            reason: "",
+            required: `${key} at ${format(known.version)} or later, for ${at.node}`,
+            seen: format(read),
+            steps: [
+              [known.at, before],
+              servedTo?.(at.node) ?? [requested.get(at.node), `${at.node} sends another request`],
+              [at, `${at.node} reads ${format(read)}`],
+            ],
+          }
+        })
+      }
+      if (verb === "reads") remember(session, read, at)
+    })
+  })
+
+/** Read-your-writes: a client never reads a version of a key older than its own acknowledged write. */
+export const readYourWrites = <P extends KeyVersion>(
+  accesses: Events<KeyAccess<P>>,
+  options: SessionGuaranteeOptions<P> = {},
+): InvariantSpec =>
+  sessionGuarantee(
+    "A client never reads a version of a key older than its own acknowledged write.",
+    "writes",
+    accesses,
+    options,
+  )
+
+/** Monotonic reads: a client never reads a version of a key older than one that it has already read. */
+export const monotonicReads = <P extends KeyVersion>(
+  accesses: Events<KeyAccess<P>>,
+  options: SessionGuaranteeOptions<P> = {},
+): InvariantSpec =>
+  sessionGuarantee(
+    "A client never reads a version of a key older than one that it has already read.",
+    "reads",
+    accesses,
+    options,
+  )
+
+/** A read and its staleness. */
+export interface Staleness {
+  readonly key: KeyAccess["key"]
+  readonly read: KeyVersion
+  /**
+   * How long before the read began a newer version was acknowledged, in milliseconds. It is 0 if the read was fresh.
+   */
+  readonly age: number
+  readonly requested: EventOrigin
+  /** The earliest acknowledged write that the read missed. */
+  readonly missed: VersionAt | undefined
+}
+
+/** The latest call of each client, and the acknowledged writes of each key. */
+interface Acknowledged {
+  readonly requested: Map<string, EventOrigin>
+  readonly writes: Map<KeyAccess["key"], readonly VersionAt[]>
+}
+
+/** Emits each read with its staleness (`age`), in milliseconds. */
+export const staleness = <R extends Rpc.Any>(
+  group: RpcGroup.RpcGroup<R>,
+  accesses: Events<KeyAccess>,
+): Events<Staleness> =>
+  merge(
+    calls(group).map(() => null),
+    accesses.map(checkedAccess),
+  ).mapAccum<Acknowledged, Staleness>(
+    () => ({ requested: new Map(), writes: new Map() }),
+    (known, access, at) => {
+      if (access === null) {
+        known.requested.set(at.node, at)
+        return [known, []]
+      }
+      const { key, read, wrote } = access
+      const writes = known.writes.get(key) ?? []
+      if (wrote !== undefined) known.writes.set(key, [...writes, { version: wrote, at }])
+      if (read === undefined) return [known, []]
+      const requested = known.requested.get(at.node) ?? at
+      const missed = writes.find((write) => write.at.time < requested.time && isOlder(read, write.version))
+      return [
+        known,
+        [{ key, read, requested, missed, age: missed === undefined ? 0 : requested.time - missed.at.time }],
+      ]
+    },
+  )
+
+/**
+ * Bounded staleness: a read reflects every write that was acknowledged more than `limit` milliseconds before it began.
+ */
+export const boundedStaleness = <R extends Rpc.Any>(
+  group: RpcGroup.RpcGroup<R>,
+  accesses: Events<KeyAccess>,
+  limit: (watch: Watch) => number,
+): InvariantSpec =>
+  always(
+    "A read returns every write that was acknowledged more than the staleness bound before it began, or a later write.",
+    (watch) => {
+      const max = Is.checked(Is.number, limit(watch), "the limit")
+      watch.on(staleness(group, accesses), ({ key, read, age, requested, missed }, at) =>
+        watch.check(age <= max, () => ({
+          because: `${key} was written ${Math.round(age)} ms before ${at.node} requested it, but the read returns version ${formatVersion(read)}`,
+          steps: [
+            [
+              missed?.at,
+              `${missed?.at.node} receives the acknowledgement for version ${formatVersion(missed?.version ?? 0)} of ${key}`,
+            ],
+            [requested, `${at.node} requests ${key}`],
+            [at, `${at.node} reads version ${formatVersion(read)}`],
+          ],
+        })),
+      )
+    },
+  )

@@ -1,0 +1,193 @@
+/**
+ * Codecs for values that go over the network or to disk. Plain data is copied, and other values (dates, classes, maps)
+ * are encoded as JSON by their Schema. The sender may therefore mutate the original.
+ */
+
+import * as Option from "effect/Option"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
+import type * as SchemaAST from "effect/SchemaAST"
+import { refuseCycle } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import { copied, copiedOr, formatMismatch, isPlainData } from "./plain-data.ts"
+import { validatorOf } from "./validate.ts"
+
+/** Encodes (`out`) and decodes (`in`) the values of one Schema. */
+export interface WireCodec {
+  /** Whether values are plain data already. */
+  readonly isPlain: boolean
+  readonly out: (value: unknown) => unknown
+  /** Decodes into a copy that the receiver may mutate. */
+  readonly in: (value: unknown) => unknown
+  /** Decodes without copying, for read-only use. */
+  readonly read: (value: unknown) => unknown
+  /**
+   * Like `out`, but always validates with the full Schema, because generated calls are saved and decoded again on
+   * replay.
+   */
+  readonly keep: (value: unknown) => unknown
+}
+
+/** The encoding of a void value. It is not undefined, because a handler that returns undefined sends no response. */
+const done = "ok"
+const nothing: WireCodec = {
+  isPlain: true,
+  out: () => done,
+  in: () => undefined,
+  read: () => undefined,
+  keep: () => ({}),
+}
+
+/** Whether a number's checks exclude NaN and the infinities, which JSON cannot represent. */
+const isAlwaysFinite = ({ checks }: SchemaAST.AST): boolean =>
+  checks?.some(({ annotations }) => (annotations?.arbitraryConstraint as { number?: string } | undefined)?.number) ===
+  true
+
+/** Whether every value of a Schema is plain data already. */
+const isPlain = (ast: SchemaAST.AST): boolean => {
+  if (ast.encoding !== undefined) return false
+  switch (ast._tag) {
+    case "Null":
+    case "String":
+    case "Boolean":
+      return true
+    case "Number":
+      return isAlwaysFinite(ast)
+    case "Literal":
+      return typeof ast.literal !== "bigint"
+    case "Union":
+      return ast.types.every(isPlain)
+    case "Arrays":
+      return [...ast.elements, ...ast.rest].every(isPlain)
+    case "Objects":
+      return [...ast.propertySignatures, ...ast.indexSignatures].every(({ type }) => isPlain(type))
+    default:
+      return false
+  }
+}
+
+/** The JSON codec of a Schema. It is built lazily, because most values are plain data. */
+const codecOf = (schema: Schema.Top) => {
+  const codec = Schema.toCodecJson(schema) as unknown as Schema.Codec<unknown, unknown>
+  return { encode: Schema.encodeUnknownSync(codec), decode: Schema.decodeUnknownSync(codec) }
+}
+
+const lazily = <A>(make: () => A): (() => A) => {
+  let made: A | undefined
+  return () => (made ??= make())
+}
+
+/** Builds the codec of a Schema. Encoding throws on an invalid or cyclic value, which the message calls `what`. */
+export const wireCodecOf = (schema: Schema.Top, what: string): WireCodec => {
+  // A handler that lacks a `yield*` succeeds with an Effect, which no Schema would notice here.
+  if (schema.ast._tag === "Void")
+    return { ...nothing, out: (value) => nothing.out(Is.checked(Is.finished, value, what)) }
+  const codec = lazily(() => codecOf(schema))
+  const refuse = (value: unknown, error?: Schema.SchemaError): never => {
+    throw new Error(`${what} does not match its Schema: ${formatMismatch(error, value)}`)
+  }
+  const encode = (value: unknown): unknown => {
+    try {
+      return copiedOr(codec().encode(value), refuse)
+    } catch (error) {
+      refuseCycle(what, value)
+      if (Schema.isSchemaError(error)) return refuse(value, error)
+      throw error
+    }
+  }
+  const read = (value: unknown) => codec().decode(value)
+  if (!isPlain(schema.ast)) {
+    return { isPlain: false, out: encode, in: (value) => read(copied(value)), read, keep: encode }
+  }
+  const fits = validatorOf(schema.ast)
+  const copyOf = (value: unknown): unknown => {
+    try {
+      return copiedOr(value, encode)
+    } catch (error) {
+      // If the error was caused by a cyclic value, throw one that gives the value's name and the path of the cycle.
+      refuseCycle(what, value)
+      throw error
+    }
+  }
+  return {
+    isPlain: true,
+    // If the value is not plain data after all, the Schema rejects it or strips the undeclared fields.
+    out: (value) => {
+      const copy = copyOf(value)
+      if (!fits(copy)) encode(value)
+      return copy
+    },
+    in: copied,
+    read: (value) => value,
+    keep: (value) => {
+      encode(value)
+      refuseCycle(what, value)
+      return copied(value)
+    },
+  }
+}
+
+/** A request on the network. */
+export interface RequestMessage {
+  readonly _tag: string
+  readonly payload?: unknown
+}
+
+/** A response with a typed error. Successful responses have no envelope. */
+export interface ErrorMessage {
+  readonly _tag: typeof failure
+  readonly error: unknown
+}
+const failure = "~failure"
+export const failedWith = (error: unknown): ErrorMessage => ({ _tag: failure, error })
+export const isFailed = (response: unknown): response is ErrorMessage =>
+  (response as ErrorMessage | null)?._tag === failure
+
+export interface RpcCodecs {
+  readonly request: Rpc.AnyWithProps
+  readonly payload: WireCodec
+  readonly success: WireCodec
+  readonly error: WireCodec
+  /** Whether the request declares an error type. */
+  readonly fails: boolean
+}
+
+/** A client call as inputs store it: the request's name in `_tag`, next to the fields of the encoded payload. */
+export interface ClientCall {
+  readonly _tag: string
+}
+
+/** The Schema of a group's calls, which validates external input against each payload Schema. */
+export const callSchemaOf = (wires: ReadonlyMap<string, RpcCodecs>): Schema.Codec<ClientCall, unknown> =>
+  Schema.declare((call: unknown): call is ClientCall => {
+    const { _tag: tag = "", ...payload } = (call ?? {}) as Partial<ClientCall>
+    const schema = wires.get(tag)?.request.payloadSchema
+    if (schema === undefined || schema.ast._tag === "Void") return schema !== undefined
+    const codec = Schema.toCodecJson(schema) as unknown as Schema.Codec<unknown, unknown>
+    return isPlainData(payload) && Option.isSome(Schema.decodeOption(codec)(payload))
+  })
+
+const known = new WeakMap<object, ReadonlyMap<string, RpcCodecs>>()
+
+/** The cached codecs of a group's requests, by tag. */
+export const rpcCodecsOf = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>): ReadonlyMap<string, RpcCodecs> => {
+  const before = known.get(group)
+  if (before !== undefined) return before
+  const wires = new Map(
+    [...(group.requests as ReadonlyMap<string, unknown> as ReadonlyMap<string, Rpc.AnyWithProps>)].map(
+      ([tag, request]): readonly [string, RpcCodecs] => [
+        tag,
+        {
+          request,
+          payload: wireCodecOf(request.payloadSchema, `the payload of "${tag}"`),
+          success: wireCodecOf(request.successSchema, `the response to "${tag}"`),
+          error: wireCodecOf(request.errorSchema, `the error of "${tag}"`),
+          fails: request.errorSchema.ast._tag !== "Never",
+        },
+      ],
+    ),
+  )
+  known.set(group, wires)
+  return wires
+}

@@ -1,0 +1,210 @@
+/** The RPC server: routes the requests of an `RpcGroup` to handlers. */
+
+import type * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import { CallTimeout, type MessageHandler, Network } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import { expectEffect, handlerOf, undeclaredError } from "../define/errors.ts"
+import type { NodeServices } from "../define/system.ts"
+import { failedWith, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./codecs.ts"
+
+/** The origin of a request. */
+export interface Caller {
+  /** The id of the node or client that sent the request. */
+  readonly from: string
+  /**
+   * The id of the client operation that caused the request. It is propagated across nodes and stays the same across
+   * retries. It is empty for background work.
+   */
+  readonly id: string
+}
+
+/**
+ * A handler for each request of a group. Duplicate requests are handled twice. If a handler fails with `CallTimeout`,
+ * no response is sent.
+ */
+export type Handlers<R extends Rpc.Any> = {
+  readonly [Request in R as Request["_tag"]]: (
+    payload: Rpc.Payload<Request>,
+    caller: Caller,
+  ) => Effect.Effect<Rpc.Success<Request>, Rpc.Error<Request> | CallTimeout, NodeServices>
+}
+
+type Handler = (payload: unknown, caller: Caller) => Effect.Effect<unknown, unknown, NodeServices>
+
+/** A FIFO semaphore that limits the number of concurrent requests. */
+class Gate {
+  #free: number
+  readonly #waiting: (() => void)[] = []
+
+  constructor(permits: number) {
+    this.#free = permits
+  }
+
+  /** Runs `begin` as soon as a permit is free. */
+  enter(begin: () => Effect.Effect<unknown, unknown, NodeServices>): Effect.Effect<unknown, unknown, NodeServices> {
+    if (this.#free > 0) {
+      this.#free--
+      return begin()
+    }
+    return Effect.callback((resume) => {
+      this.#waiting.push(() => resume(Effect.suspend(begin)))
+    })
+  }
+
+  leave(): void {
+    const next = this.#waiting.shift()
+    if (next === undefined) this.#free++
+    else next()
+  }
+}
+
+interface Route {
+  readonly wires: RpcCodecs
+  readonly handler: Handler
+  readonly gate: Gate | undefined
+  readonly refuses: () => unknown
+}
+
+const errorIn = (cause: Cause.Cause<unknown>) => cause.reasons.find((reason) => reason._tag === "Fail")
+
+/** Encodes a handler's exit as the response. */
+const responseOf = (
+  tag: string,
+  { success, error, fails }: RpcCodecs,
+  ended: Exit.Exit<unknown, unknown>,
+): Exit.Exit<unknown> => {
+  if (Exit.isSuccess(ended)) return Exit.succeed(success.out(ended.value))
+  const failed = errorIn(ended.cause)
+  if (failed === undefined) return ended as Exit.Exit<never>
+  if (failed.error instanceof CallTimeout) return Exit.void
+  if (!fails) return Exit.die(undeclaredError(tag, failed.error))
+  return Exit.succeed(failedWith(error.out(failed.error)))
+}
+
+const others = "*"
+
+/** A node's routing table: the RPC groups that it serves, and its raw handlers. */
+class Routes {
+  readonly #routes = new Map<string, Route>()
+  /** Raw handlers by tag. The key `others` is the fallback. */
+  readonly raw = new Map<string, MessageHandler>()
+
+  #rawHandler(tag: string): MessageHandler | undefined {
+    return this.raw.get(tag) ?? this.raw.get(others)
+  }
+
+  add(
+    wires: ReadonlyMap<string, RpcCodecs>,
+    handlers: Readonly<Record<string, Handler>>,
+    how: Pick<Route, "gate" | "refuses">,
+  ): void {
+    for (const [tag, each] of wires) this.#routes.set(tag, { wires: each, handler: handlerOf(handlers, tag), ...how })
+  }
+
+  readonly handle = (message: unknown, from: string, id: string): Effect.Effect<unknown, unknown, NodeServices> => {
+    const { _tag: tag, payload } = message as RequestMessage
+    const route = this.#routes.get(tag)
+    if (route === undefined) {
+      const raw = this.#rawHandler(tag)
+      if (raw !== undefined) return raw(message, from, id)
+      const served = [...this.#routes.keys()].join(", ")
+      const hint = served === "" ? "this node serves nothing; give it serve(group, handlers)" : `only ${served}`
+      return Effect.logWarning(`this node has no handler for "${tag}": ${hint}`)
+    }
+    const { gate, handler, refuses, wires } = route
+    const begin = () => {
+      const error = refuses()
+      if (error !== undefined) return Exit.fail(error)
+      return expectEffect(handler(wires.payload.in(payload), { from, id }), tag)
+    }
+    return gate === undefined ? begin() : gate.enter(begin)
+  }
+
+  readonly conclude = (ended: Exit.Exit<unknown, unknown>, message: unknown): Exit.Exit<unknown> => {
+    const { _tag: tag } = message as RequestMessage
+    const route = this.#routes.get(tag)
+    if (route === undefined) return this.#rawHandler(tag) === undefined ? Exit.void : (ended as Exit.Exit<unknown>)
+    route.gate?.leave()
+    try {
+      return responseOf(tag, route.wires, ended)
+    } catch (error) {
+      return Exit.die(error)
+    }
+  }
+}
+
+/** Updates a node's routes, and starts serving on the first update. */
+const updateRoutes = (network: Network["Service"], change: (routes: Routes) => void): Effect.Effect<void> => {
+  const before = network.memory.get(Routes) as Routes | undefined
+  const routes = before ?? new Routes()
+  change(routes)
+  if (before !== undefined) return Effect.void
+  network.memory.set(Routes, routes)
+  return network.serve(routes.handle, routes.conclude)
+}
+
+/** Registers a raw handler for messages that no served group defines: those with the given tags, or by default all. */
+export const serveOthers = (
+  handler: MessageHandler,
+  tags: readonly string[] = [others],
+): Effect.Effect<void, never, Network> =>
+  Effect.flatMap(Network, (network) =>
+    updateRoutes(network, (routes) => {
+      for (const tag of tags) routes.raw.set(tag, handler)
+    }),
+  )
+
+/** The options of `serve`. */
+export interface ServeOptions {
+  /** The maximum number of concurrent requests. Others wait in FIFO order. Default: unbounded. */
+  readonly concurrency?: number | "unbounded"
+  /** Called before each request. If it returns an error, such as `NotLeader`, the request fails with that error. */
+  readonly refuses?: () => unknown
+}
+
+const serveOptions = Is.struct<ServeOptions>({
+  concurrency: Is.either(Is.atLeast(1), Is.oneOf("unbounded")),
+  refuses: Is.callback,
+})
+
+interface Serve {
+  // No call matches this signature. Trying it makes TypeScript resolve a first argument such as `Calls.merge(Peer)`, which it would
+  // otherwise put off until it has typed the handlers, because a group has a constructor.
+  (group: never, handlers: never, options?: never): unknown
+  <R extends Rpc.Any, E = never, Services = never>(
+    group: RpcGroup.RpcGroup<R>,
+    handlers: NoInfer<Handlers<R>> | Effect.Effect<NoInfer<Handlers<R>>, E, Services>,
+    options?: ServeOptions,
+  ): Effect.Effect<never, E, Services | NodeServices>
+}
+
+/**
+ * Serves the requests of a group forever, in addition to any groups that the node already serves. If `handlers` is an
+ * Effect, it runs once first, and can recover state from disk or fork background loops with `Effect.forkScoped`.
+ *
+ * A missing handler, an undeclared error or a response that does not match its Schema is a defect of the node.
+ *
+ * @example
+ * const server = serve(Echo, { echo: ({ text }) => Effect.succeed(text) }, { concurrency: 1 })
+ */
+export const serve: Serve = <R extends Rpc.Any, E = never, Services = never>(
+  group: RpcGroup.RpcGroup<R>,
+  handlers: NoInfer<Handlers<R>> | Effect.Effect<NoInfer<Handlers<R>>, E, Services>,
+  options: ServeOptions = {},
+): Effect.Effect<never, E, Services | NodeServices> => {
+  const { concurrency = "unbounded", refuses = () => undefined } = Is.argument("serve", serveOptions, options)
+  return Effect.gen(function* () {
+    const network = yield* Network
+    const made = (Effect.isEffect(handlers) ? yield* handlers : handlers) as Readonly<Record<string, Handler>>
+    // An empty group must not replace a handler that was installed directly with `Network.serve`.
+    if (group.requests.size > 0 || !network.isServing()) {
+      const gate = concurrency === "unbounded" ? undefined : new Gate(concurrency)
+      yield* updateRoutes(network, (routes) => routes.add(rpcCodecsOf(group), made, { gate, refuses }))
+    }
+    return yield* Effect.never
+  })
+}

@@ -1,0 +1,72 @@
+/**
+ * Event streams of stored values. The storage helpers emit them, so invariants see a write even if the node crashes
+ * before it can record a fact.
+ */
+import * as Effect from "effect/Effect"
+import type * as FileSystem from "effect/FileSystem"
+import type * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
+import { Kind } from "#simulator/world"
+import { isStateFact, nameOf } from "../display/node-state.ts"
+import { type Events, events } from "../invariants/event-streams.ts"
+import { type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
+
+/** An Effect that opens a node's file. It also identifies the file to `stored`. */
+export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope> {
+  readonly file: {
+    readonly path: string
+    readonly wire: WireCodec
+    /** Phantom fields: they exist only to carry the types. */
+    readonly key?: Key
+    readonly value?: Value
+  }
+}
+
+export const storage = <Opened, Key, Value>(
+  path: string,
+  schema: Schema.Codec<Value, unknown>,
+  open: (wire: WireCodec) => Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope>,
+): Storage<Opened, Key, Value> => {
+  const wire = wireCodecOf(schema, `what is written to ${path}`)
+  return Object.assign(
+    Effect.suspend(() => open(wire)),
+    { file: { path, wire } },
+  )
+}
+
+/** A value that a node has written or recovered. */
+export interface StoredValue<Key, Value> {
+  /** The key in a table, the position in a journal (from 1), or the name of a single value. */
+  readonly key: Key
+  readonly value: Value
+  /** Whether the value was recovered at startup rather than just written. */
+  readonly restored: boolean
+}
+
+/**
+ * Emits each value of a `Storage.durable`, `Storage.journal` or `Storage.table` when it becomes durable, and again when
+ * it is recovered at startup.
+ *
+ * @example
+ * const Accounts = Storage.table("/accounts", Schema.Int)
+ * const balances = Events.stored(Accounts).map(({ value }) => value)
+ */
+export const stored = <Key, Value>({
+  file: { path, wire },
+}: Storage<unknown, Key, Value>): Events<StoredValue<Key, Value>> => {
+  const name = nameOf(path)
+  return events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
+    if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined || fact.durable === "deleted") return
+    const restored = fact.durable === "found"
+    for (const [key, value] of fact.things)
+      emit({ key: key as Key, value: wire.read(value) as Value, restored }, cursor)
+  })
+}
+
+/** Emits each entry of a journal that is never truncated, once: when it becomes durable, or at recovery if a crash came first. */
+export const appended = <A>(journal: Storage<unknown, number, A>): Events<A> =>
+  stored(journal).mapAccum(
+    () => new Map<string, number>(),
+    (lengths, { key, value, restored }, { node }) =>
+      !restored || key > (lengths.get(node) ?? 0) ? [lengths.set(node, key), [value]] : [lengths, []],
+  )

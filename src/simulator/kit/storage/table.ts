@@ -1,0 +1,132 @@
+/** Key-value tables, on disk or in memory. */
+
+import * as Effect from "effect/Effect"
+import type * as Schema from "effect/Schema"
+import * as Semaphore from "effect/Semaphore"
+import { Kind } from "#simulator/world"
+import * as Is from "../define/argument-checks.ts"
+import { type EmitState, isStateFact, nameOf, stateEmitter } from "../display/node-state.ts"
+import { type Events, events } from "../invariants/event-streams.ts"
+import { snapshotOf } from "../rpc/plain-data.ts"
+import { openJournal } from "./journal.ts"
+import { type Storage, storage } from "./stored-events.ts"
+
+/** A durable key-value table, opened with `table`. */
+export interface Table<Key extends string | number, Row> {
+  /** The row of a key, or undefined if there is none. */
+  readonly get: (key: Key) => Row | undefined
+  /** The rows in insertion order. */
+  readonly entries: () => Iterable<readonly [Key, Row]>
+  /** Writes a row, which is durable on return. */
+  readonly set: (key: Key, row: Row) => Effect.Effect<void>
+  /** Updates a row atomically and returns the new row, which is durable on return. */
+  readonly update: (key: Key, change: (row: Row | undefined) => Row) => Effect.Effect<Row>
+}
+
+/**
+ * A durable key-value table at `path`. The optional key Schema only narrows the key type. Disk errors are retried
+ * forever, and a row that does not match the Schema is a defect.
+ *
+ * @example
+ * const accounts = yield* Storage.table("/accounts", Schema.Int)
+ * yield* accounts.set("ann", 100)
+ */
+export const table = <Row, Key extends string | number = string | number>(
+  path: string,
+  row: Schema.Codec<Row, unknown>,
+  _key?: Schema.Schema<Key>,
+): Storage<Table<Key, Row>, Key, Row> =>
+  storage(path, row, (wire) =>
+    Effect.gen(function* () {
+      const log = yield* openJournal<readonly [Key, unknown]>(path)
+      const emit = yield* stateEmitter
+      const lock = yield* Semaphore.make(1)
+      const [name, of] = [nameOf(path), "rows"] as const
+      const restored = new Map(log.restored)
+      const rows = new Map([...restored].map(([key, plain]) => [key, wire.in(plain) as Row]))
+      emit({ name, of, things: [...restored], durable: "found" })
+      const update = (key: Key, change: (row: Row | undefined) => Row) =>
+        lock.withPermit(
+          Effect.suspend(() => {
+            const next = change(rows.get(Is.checked(Is.scalar, key, "the key of a row")))
+            const written = [key, wire.out(next)] as const
+            return Effect.map(log.append(written), () => {
+              rows.set(key, next)
+              emit({ name, of, things: [written], durable: "written" })
+              return next
+            })
+          }),
+        )
+      return {
+        get: (key) => rows.get(key),
+        entries: () => rows.entries(),
+        update,
+        set: (key, next) => Effect.asVoid(update(key, () => next)),
+      }
+    }),
+  )
+
+/** An Effect that creates an in-memory table on a node. It also identifies the table to `memoryChanges`. */
+export interface MemoryTable<Key extends string | number, Row, Shown> extends Effect.Effect<Map<Key, Row>> {
+  readonly shows: {
+    readonly name: string
+    /** Phantom fields: they exist only to carry the types. */
+    readonly key?: Key
+    readonly thing?: Shown
+  }
+}
+
+/**
+ * An in-memory table: a `Map` that reports its changes to views and is lost in a crash. `shown` selects what to report
+ * of a row. If it returns undefined, the row is reported as deleted.
+ *
+ * @example
+ * const cache = yield* Storage.memory<string, number>("cache")
+ * cache.set("ann", 100)
+ */
+export const memory = <Key extends string | number, Row, Shown = unknown>(
+  name: string,
+  shown: (row: Row) => Shown = (row) => row as unknown as Shown,
+): MemoryTable<Key, Row, Shown> =>
+  Object.assign(
+    Effect.map(stateEmitter, (emit) => new Rows<Key, Row>(emit, name, shown)),
+    { shows: { name } },
+  )
+
+/**
+ * Emits each change to a `Storage.memory` table, with an undefined value for a deleted row. A crash clears the table
+ * without emitting events.
+ */
+export const memoryChanges = <Key extends string | number, Shown>({
+  shows: { name },
+}: Pick<MemoryTable<Key, unknown, Shown>, "shows">): Events<{ readonly key: Key; readonly value: Shown | undefined }> =>
+  events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
+    if (!isStateFact(fact) || fact.name !== name || fact.durable !== undefined) return
+    for (const [key, value] of fact.things) emit({ key: key as Key, value: value as Shown | undefined }, cursor)
+  })
+
+class Rows<Key extends string | number, Row> extends Map<Key, Row> {
+  readonly #emit: (key: Key, value: unknown) => void
+  readonly #shown: (row: Row) => unknown
+
+  constructor(emit: EmitState, name: string, shown: (row: Row) => unknown) {
+    super()
+    this.#shown = shown
+    this.#emit = (key, value) => emit({ name, of: "rows", things: [[key, value]] })
+  }
+
+  override set(key: Key, row: Row): this {
+    this.#emit(key, snapshotOf(this.#shown(row)))
+    return super.set(key, row)
+  }
+
+  override delete(key: Key): boolean {
+    const wasThere = super.delete(key)
+    if (wasThere) this.#emit(key, undefined)
+    return wasThere
+  }
+
+  override clear(): void {
+    for (const key of [...this.keys()]) this.delete(key)
+  }
+}

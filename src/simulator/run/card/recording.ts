@@ -1,0 +1,213 @@
+/** A finished run, as a card reads it: through the kit's event streams, and with all times in seconds. */
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import type { Invocation } from "#simulator/consistency"
+import { Kind, type Trace } from "#simulator/kernel"
+import {
+  type CompletedOperation,
+  calls,
+  type Events,
+  listen,
+  type Metric,
+  type ParameterValues,
+  returns,
+} from "#simulator/kit"
+import { endOf, type Fault } from "#simulator/world"
+import { formatUnknownName } from "../input/fault-syntax.ts"
+import type { Input } from "../input/input.ts"
+import { describeFault } from "../text/format-fault.ts"
+import type { TimeBand } from "./model.ts"
+
+export const toSeconds = (micros: number): number => micros / 1_000_000
+
+/** A value at a time in seconds. */
+export interface Sample<A = number> {
+  readonly at: number
+  readonly value: A
+}
+
+/** A value of an event stream, with where and when it occurred. */
+export interface ObservedValue<A> extends Sample<A> {
+  readonly node: string
+  /** The id of the client operation that caused it, or empty. */
+  readonly operation: string
+  /** The index of its trace entry. */
+  readonly entry: number
+}
+
+/** A completed operation. It was called at `from` and returned at `to`, `millis` milliseconds later. */
+export type TimedOperation<R extends Rpc.Any> = CompletedOperation<R> & {
+  readonly client: string
+  readonly from: number
+  readonly to: number
+  readonly millis: number
+}
+
+/** The fields of a `RunResult` that a card reads. A result refers to its scenario and thus to its card, so this type cannot name it. */
+export interface RecordedRun {
+  readonly scenario: { readonly script: (seed: number) => Input }
+  readonly input: Input
+  readonly trace: Trace
+  readonly metrics: readonly Metric[]
+  readonly virtualMicros: number
+  readonly world: {
+    readonly nodes: readonly {
+      readonly id: string
+      readonly role: string
+      readonly part: string
+      readonly client: boolean
+    }[]
+  }
+}
+
+/** The parts of a run, as `resolve` returns them. */
+type Parts = readonly { readonly as: string; readonly parameters: ParameterValues }[]
+
+/** What one pass over a trace collects, so that a stream visits only the entries that it reads. */
+interface TraceIndex {
+  /** The indexes of entries by their kind, and of facts also by their tag. */
+  readonly entries: ReadonlyMap<Kind | string, readonly number[]>
+  /** For each entry, the id of the client operation that caused it. */
+  readonly operations: readonly string[]
+  /** The sends of the messages that were dropped. */
+  readonly lost: ReadonlySet<number>
+}
+
+const entriesPerStep = 10_000
+
+/** Indexes a run that has kept its whole trace. It yields regularly, so that the caller can stay responsive. */
+export function* recordingInSteps<Result extends RecordedRun>(
+  result: Result,
+  parts: Parts,
+): Generator<void, Recording<Result>> {
+  const entries = new Map<Kind | string, number[]>()
+  const operations: string[] = []
+  const lost = new Set<number>()
+  const add = (key: Kind | string, index: number) => entries.get(key)?.push(index) ?? entries.set(key, [index])
+  for (const { index, kind, cause, value } of result.trace) {
+    add(kind, index)
+    if (kind === Kind.fact) add((value as { readonly _tag?: string })._tag ?? "", index)
+    if (kind === Kind.drop) lost.add(cause)
+    operations.push(operations[cause] || (kind === Kind.call ? (value as Invocation).id : ""))
+    if (index % entriesPerStep === 0) yield
+  }
+  return new Recording(result, parts, { entries, operations, lost })
+}
+
+/** The typed reader of a finished run. Views and sentences take all their data from it. */
+export class Recording<Result extends RecordedRun = RecordedRun> {
+  readonly result: Result
+  readonly #parts: Parts
+  readonly #index: TraceIndex
+  readonly #part: string | undefined
+
+  constructor(result: Result, parts: Parts, index: TraceIndex, part?: string) {
+    this.#parts = parts
+    this.result = result
+    this.#index = index
+    this.#part = part
+  }
+
+  /** One part of a scenario with several systems: only its events, and its metrics and parameters without the prefix. */
+  part(name: string): Recording {
+    const known = this.#parts.map(({ as }) => as)
+    if (!known.includes(name)) throw new Error(formatUnknownName(name, known, "part"))
+    return new Recording(this.result, this.#parts, this.#index, name)
+  }
+
+  /** When the run ended. */
+  get end(): number {
+    return toSeconds(this.result.virtualMicros)
+  }
+
+  /** When the faults stop and the recovery phase begins. */
+  get recoveryAt(): number {
+    return toSeconds(this.result.input.calmAt)
+  }
+
+  /**
+   * The values of a stream, in order. Any of the kit's streams works, such as `facts`, `stored`, `successes` or `responses`.
+   *
+   * @example
+   * const elections = run.events(facts(Elected))
+   */
+  events<A>(stream: Events<A>): readonly ObservedValue<A>[] {
+    const { trace, world } = this.result
+    const observed: ObservedValue<A>[] = []
+    const see = listen(
+      stream,
+      (node) => world.nodes[node]?.id ?? "",
+      (value, { time, node, operation, entry }) => observed.push({ value, at: time / 1000, node, operation, entry }),
+      (entry) => this.operationAt(entry),
+    )
+    const keys = stream.kinds.flatMap<Kind | string>((kind) => (kind === Kind.fact ? (stream.facts ?? kind) : kind))
+    for (const index of Int32Array.from(
+      [...new Set(keys)].flatMap((key) => this.#index.entries.get(key) ?? []),
+    ).sort()) {
+      const entry = trace.entry(index)
+      if (this.#part === undefined || entry.node < 0 || world.nodes[entry.node]?.part === this.#part) see(entry)
+    }
+    return observed
+  }
+
+  /** The first value of a stream at or after a time. It throws if there is none. */
+  first<A>(stream: Events<A>, from = 0): ObservedValue<A> {
+    return this.events(stream).find(({ at }) => at >= from) ?? missing(`no such event at or after ${from} s`)
+  }
+
+  /** The last value of a stream at or before a time. It throws if there is none. */
+  last<A>(stream: Events<A>, until = this.end): ObservedValue<A> {
+    return this.events(stream).findLast(({ at }) => at <= until) ?? missing(`no such event by ${until} s`)
+  }
+
+  /** The completed operations of clients, in the order of their returns: all of a group, or those with the given tags. */
+  operations<R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
+    group: RpcGroup.RpcGroup<R>,
+    ...tags: readonly Tag[]
+  ): readonly TimedOperation<Extract<R, { readonly _tag: Tag }>>[] {
+    const calledAt = new Map(this.events(calls(group, ...tags)).map(({ value, at }) => [value.id, at]))
+    return this.events(returns(group, ...tags)).map(({ value, node: client, at: to }) => {
+      const from = calledAt.get(value.id) ?? to
+      return { ...value, client, from, to, millis: (to - from) * 1000 }
+    })
+  }
+
+  /** A metric, by the name under which `snowglobe run` prints it. It throws if the run has no such metric. */
+  metric(name: string): number {
+    const { metrics } = this.result
+    const found = metrics.find((each) => each.name === (this.#part ? `${this.#part}.${name}` : name))
+    return found?.value ?? missing(`no metric "${name}", only ${metrics.map((each) => `"${each.name}"`).join(", ")}`)
+  }
+
+  /** The value of a parameter. It throws if the system has no such parameter. */
+  parameter(name: string): number {
+    const part = this.#parts.find(({ as }) => as === (this.#part ?? as))
+    return part?.parameters[name] ?? missing(`no parameter "${name}"`)
+  }
+
+  /** When each fault is in force. `label` names the faults of the script. Any other fault has its usual description. */
+  bands(label: string | ((fault: Fault) => string) = describeFault): readonly TimeBand[] {
+    const { faults, calmAt, seed } = this.result.input
+    const scripted = new Set(this.result.scenario.script(seed).faults.map(({ id, at }) => `${id} ${at}`))
+    const own = typeof label === "string" ? () => label : label
+    return faults.map((fault) => ({
+      from: toSeconds(fault.at),
+      to: toSeconds(Math.min(endOf(fault, calmAt), calmAt)),
+      label: (scripted.has(`${fault.id} ${fault.at}`) ? own : describeFault)(fault),
+    }))
+  }
+
+  /** The id of the client operation that caused a trace entry, or empty. */
+  operationAt(entry: number): string {
+    return this.#index.operations[entry] ?? ""
+  }
+
+  /** Whether the message that a trace entry sent was dropped. */
+  isLost(entry: number): boolean {
+    return this.#index.lost.has(entry)
+  }
+}
+
+const missing = (what: string): never => {
+  throw new Error(`The run has ${what}.`)
+}

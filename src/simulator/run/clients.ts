@@ -1,0 +1,320 @@
+/**
+ * The clients of a run. Each client performs its operations in order and records them in the trace. Some also run a
+ * final check.
+ */
+import * as Effect from "effect/Effect"
+import { type Completion, type Outcome, unknown } from "#simulator/consistency"
+import { Cause, hashPair, hashText, Kind } from "#simulator/kernel"
+import type { CallResolver, FinalCheck, NodeServices } from "#simulator/kit"
+import type { World } from "#simulator/world"
+import { CallStatistics } from "./call-statistics.ts"
+import type { Operation } from "./input/input.ts"
+import { inPart, type ResolvedPart } from "./resolve.ts"
+import { drawValues } from "./sample-arbitrary.ts"
+
+/** How long the final checks wait for calls to return after the faults have stopped, in milliseconds. */
+export const maxCallWaitMillis = 30_000
+
+/** Final checks and the calls that they repeat are numbered from here, independently of the number of operations. */
+const firstCheckOrdinal = 0x3f00_0000
+
+/** How long clients wait for nodes to start serving, and how often they poll, in microseconds. */
+export const maxStartupWait = 100_000
+const pollInterval = 1000
+
+/** An operation or a final check. `ordinal` is its number in the run. */
+interface ClientAction {
+  readonly id: string
+  readonly call: unknown
+  readonly ordinal: number
+  readonly program: Effect.Effect<Outcome, never, NodeServices>
+}
+
+/** One client's operations, in order. */
+interface Queue {
+  readonly node: number
+  readonly part: ResolvedPart
+  readonly session: unknown
+  readonly operations: { readonly operation: Operation; readonly ordinal: number }[]
+  next: number
+  /** Whether all its operations have returned. */
+  isIdle: boolean
+}
+
+/** An operation that has started. */
+interface Started {
+  readonly queue: Queue
+  readonly id: string
+  readonly call: unknown
+}
+
+/** The operations and the final checks of a system that has such checks. */
+interface Ending {
+  /** The client that runs the checks. */
+  readonly queue: Queue
+  readonly started: Map<string, Started>
+  readonly history: Completion[]
+  /** The checks that have not finished. The first one is running, once the checks have started. */
+  readonly unfinished: FinalCheck[]
+  /** The error of the running check's last attempt. */
+  lastError: string | undefined
+}
+
+/** The run's invariants, as their final checks need them. */
+interface Invariants {
+  /** Receives the outcome of a final check, which is described at `FinalCheck`, and the index of its entry in the trace. */
+  readonly onChecked: (part: ResolvedPart, invariant: string, outcome: Outcome, entry: number) => void
+  readonly waits: (part: ResolvedPart, invariant: string) => string | undefined
+}
+
+/** The number of calls that are generated for a final check. */
+const generatedCalls = 64
+
+const tagOf = (call: unknown): string => `${(call as { readonly _tag?: string } | null)?._tag}`
+
+export class Clients {
+  readonly #world: World
+  readonly #parts: readonly ResolvedPart[]
+  readonly #resolvers: ReadonlyMap<ResolvedPart, CallResolver<unknown>>
+  readonly #invariants: Invariants
+  readonly #queues = new Map<string, Queue>()
+  readonly #endings = new Map<ResolvedPart, Ending>()
+  #haveChecksStarted = false
+  /** Each final check that passed only when it was retried, as `invariant: error`. */
+  readonly retriedChecks: string[] = []
+  #checkOrdinal = firstCheckOrdinal
+  /** How many calls have not returned. */
+  pendingCalls = 0
+  /** Counts the operations of the input, without the checks at the end of the run. */
+  readonly statistics: CallStatistics
+  /** Set when the recovery phase begins. Clients start no more operations after that. */
+  isRecovering = false
+
+  constructor(
+    world: World,
+    parts: readonly ResolvedPart[],
+    operations: readonly Operation[],
+    resolvers: ReadonlyMap<ResolvedPart, CallResolver<unknown>>,
+    invariants: Invariants,
+  ) {
+    this.statistics = new CallStatistics(world)
+    this.#invariants = invariants
+    this.#resolvers = resolvers
+    this.#world = world
+    this.#parts = parts
+    this.#schedule(operations)
+  }
+
+  #schedule(operations: readonly Operation[]): void {
+    const queues = this.#queues
+    for (const part of this.#parts) {
+      const peers = part.nodes.map(({ id }) => id)
+      for (const { id } of part.clients) {
+        const node = this.#world.directory.node(id)
+        if (node === undefined) continue
+        const session = part.system.session({ id, peers, parameters: part.parameters, design: part.design })
+        queues.set(id, { node: node.index, part, session, operations: [], next: 0, isIdle: true })
+      }
+      const first = queues.get(part.clients[0]?.id ?? "")
+      const unfinished = [...(part.system.finalChecks ?? [])]
+      if (unfinished.length === 0 || first === undefined) continue
+      this.#endings.set(part, { queue: first, started: new Map(), history: [], unfinished, lastError: undefined })
+    }
+    for (const [ordinal, operation] of operations.entries()) {
+      queues.get(operation.client)?.operations.push({ operation, ordinal })
+    }
+    for (const queue of queues.values()) {
+      queue.operations.sort((a, b) => a.operation.at - b.operation.at)
+      this.#next(queue)
+    }
+  }
+
+  /** Whether a client has no operation in progress or scheduled. */
+  isIdle(client: string): boolean {
+    return this.#queues.get(client)?.isIdle === true
+  }
+
+  /** Schedules one more operation. It must not start before the client's other operations. */
+  add(operation: Operation, ordinal: number): void {
+    const queue = this.#queues.get(operation.client)
+    queue?.operations.push({ operation, ordinal })
+    if (queue?.isIdle === true) this.#next(queue)
+  }
+
+  #next(queue: Queue): void {
+    const next = queue.operations[queue.next]
+    queue.isIdle = next === undefined
+    if (next === undefined) return
+    queue.next++
+    const { operation, ordinal } = next
+    this.#world.simulation.at(operation.at, () => this.#call(queue, operation, ordinal))
+  }
+
+  #call(queue: Queue, operation: Operation, ordinal: number): void {
+    const { simulation } = this.#world
+    if (this.isRecovering) return
+    const { part } = queue
+    if (part.system.isAwaited === true && simulation.now < maxStartupWait && !this.#serves(part)) {
+      simulation.at(simulation.now + pollInterval, () => this.#call(queue, operation, ordinal))
+      return
+    }
+    const { id } = operation
+    const call = this.#resolved(part, operation.call)
+    // A call that has nothing to refer to leaves no entry, so it exercises no invariant.
+    if (call === undefined) {
+      this.#next(queue)
+      return
+    }
+    const count = this.statistics.start(inPart(part.as, tagOf(call)))
+    this.#operate({ queue, id, call }, ordinal, ({ outcome }) => {
+      count(outcome)
+      this.#next(queue)
+    })
+  }
+
+  /** Performs an operation, and adds it to the history that the final checks receive. */
+  #operate(operation: Started, ordinal: number, then: (returned: Completion) => void): void {
+    const { queue, id, call } = operation
+    const ending = this.#endings.get(queue.part)
+    ending?.started.set(id, operation)
+    const program = queue.part.system.perform(call, queue.session, id)
+    this.#perform(queue, { id, call, ordinal, program }, (returned) => {
+      ending?.history.push(returned)
+      then(returned)
+    })
+  }
+
+  /** Whether every node of a system has started serving requests. */
+  #serves({ nodes }: ResolvedPart): boolean {
+    return nodes.every(({ id }) => this.#world.directory.node(id)?.incarnation?.handler !== undefined)
+  }
+
+  /** Runs an action on a client, and records its call and return in the trace. */
+  #perform(
+    queue: Queue,
+    { id, call, ordinal, program }: ClientAction,
+    then: (returned: Completion, entry: number) => void,
+  ): void {
+    const { simulation } = this.#world
+    const { trace } = simulation
+    const node = this.#world.nodes[queue.node]
+    if (node === undefined) return
+    this.pendingCalls++
+    const entry = trace.append(simulation.now, Kind.call, 0, queue.node, -1, ordinal, -1, { id, call })
+    const cause = new Cause(hashPair(hashText("operation"), hashText(id)), entry, id)
+    this.#world.run(node, program, cause)?.addObserver((exit) => {
+      this.pendingCalls--
+      if (exit._tag === "Failure") {
+        this.#world.failed(node, exit.cause)
+        return
+      }
+      const returned: Completion = { id, call, outcome: exit.value }
+      then(returned, trace.append(simulation.now, Kind.return, 0, queue.node, -1, ordinal, entry, returned))
+    })
+  }
+
+  /**
+   * Starts the final checks once every operation has returned, or at once if `isOverdue`. Otherwise one call that hangs would prevent
+   * them. Returns whether it started them.
+   */
+  startChecks(isOverdue: boolean, isHealed: (part: ResolvedPart) => boolean): boolean {
+    if (!this.isRecovering || this.#haveChecksStarted || this.#endings.size === 0) return false
+    if (this.pendingCalls > 0 && !isOverdue) return false
+    this.#haveChecksStarted = true
+    for (const [part, ending] of this.#endings) {
+      if (isHealed(part)) this.#check(ending, 1)
+      else this.#endings.delete(part)
+    }
+    return true
+  }
+
+  /** Runs a system's next final check. Each has its own entries in the trace, so a slow check cannot hide an earlier violation. */
+  #check(ending: Ending, nth: number): void {
+    const { queue, started, history, unfinished } = ending
+    const { part, session } = queue
+    const [check] = unfinished
+    if (check === undefined) return
+    const returned = new Set(history.map(({ id }) => id))
+    const pending = [...started.values()].filter(({ id }) => !returned.has(id))
+    ending.lastError = undefined
+    const program = check.start(session, {
+      history: [...history, ...pending.map(({ id, call }) => ({ id, call, outcome: unknown("it has not returned") }))],
+      design: part.design,
+      parameters: part.parameters,
+      repeat: (id) => this.#repeat(started.get(id) as Started),
+      generate: this.#generator(queue),
+      waits: () => this.#invariants.waits(part, check.invariant),
+      onError: (error) => {
+        ending.lastError = error
+      },
+    })
+    if (program === undefined) {
+      unfinished.shift()
+      this.#check(ending, nth)
+      return
+    }
+    const { simulation } = this.#world
+    const id = inPart(part.as, nth === 1 ? "check" : `check-${nth}`)
+    this.#perform(queue, { id, call: { _tag: "check" }, ordinal: this.#checkOrdinal++, program }, (result, entry) => {
+      unfinished.shift()
+      if (ending.lastError !== undefined && result.outcome._tag === "ok" && !check.expectsRetries)
+        this.retriedChecks.push(`${inPart(part.as, check.invariant)}: ${ending.lastError}`)
+      this.#invariants.onChecked(part, check.invariant, result.outcome, entry)
+      if (unfinished.length > 0) simulation.at(simulation.now, () => this.#check(ending, nth + 1))
+    })
+  }
+
+  /** Each execution makes a new call. Repeating an earlier one could fail for a good reason, such as a name that is taken. */
+  #generator(queue: Queue): Effect.Effect<void> {
+    const { part } = queue
+    let kinds: unknown[][] | undefined
+    let turn = 0
+    return Effect.suspend(() => {
+      const sample = { seed: this.#world.simulation.seed, numRuns: generatedCalls }
+      kinds ??= [...Map.groupBy(drawValues(part.system.calls(part.parameters), sample), tagOf).values()]
+      const calls = kinds[turn % kinds.length] as unknown[]
+      const drawn = calls[Math.floor(turn++ / kinds.length) % calls.length]
+      const call = this.#resolved(part, drawn)
+      return call === undefined ? Effect.void : Effect.asVoid(this.#repeat({ queue, id: "", call }, "probe"))
+    })
+  }
+
+  /** A call with its references resolved, or undefined if one of them has no value yet. */
+  #resolved(part: ResolvedPart, call: unknown): unknown {
+    const resolver = this.#resolvers.get(part)
+    return resolver === undefined ? call : resolver.resolve(call)
+  }
+
+  #repeat(operation: Started, name = "repeat"): Effect.Effect<Completion> {
+    const { simulation } = this.#world
+    return Effect.callback((resume) => {
+      const ordinal = this.#checkOrdinal++
+      const again = { ...operation, id: `${name}-${ordinal - firstCheckOrdinal}` }
+      simulation.at(simulation.now, () => this.#operate(again, ordinal, (returned) => resume(Effect.succeed(returned))))
+    })
+  }
+
+  /** Whether the run has to wait for a call or a final check. Calls that outlast the final checks are abandoned. */
+  get isBusy(): boolean {
+    if (!this.#haveChecksStarted) return this.pendingCalls > 0
+    return [...this.#endings.values()].some(({ unfinished }) => unfinished.length > 0)
+  }
+
+  /** Why the final check of an invariant has no result so far, and its last error. Undefined if it has a result, or needs none. */
+  unfinishedCheck(
+    part: ResolvedPart,
+    invariant: string,
+  ): { readonly reason: string; readonly lastError?: string | undefined } | undefined {
+    const ending = this.#endings.get(part)
+    const nth = (ending?.unfinished ?? part.system.finalChecks ?? []).findIndex((each) => each.invariant === invariant)
+    if (nth < 0) return undefined
+    if (part.clients.length === 0) return { reason: "a final check needs a client, and the system has none" }
+    const advice = "raise the limit (--until, or until or settleMillis in the scenario)"
+    return this.#haveChecksStarted && nth === 0
+      ? {
+          reason: `the run ended before the final check had used up its retries; ${advice}`,
+          lastError: ending?.lastError,
+        }
+      : { reason: `the run ended before the final check could start; ${advice}` }
+  }
+}

@@ -1,0 +1,24 @@
+/** How a test reads a finished run. */
+import type { Events } from "#simulator/kit"
+import { recordingInSteps } from "./card/recording.ts"
+import { endedInError, type RunResult } from "./result.ts"
+
+/**
+ * The values of an event stream in a finished run, in the order of the trace. To get the time or the node of each
+ * value, `map` the stream. It throws if the run did not keep its whole trace, which `run` does by default.
+ * It throws the error that ended a run, such as a node's unhandled exception, so that no property passes on the missing events.
+ *
+ * @example
+ * const reads = Events.collect(Events.successes(Register, "read"), run(scenario, input))
+ */
+export const collect = <A>(stream: Events<A>, result: RunResult): A[] => {
+  if (endedInError(result)) {
+    // The violation of a built-in invariant comes last.
+    const defect = result.defect ?? result.invariants.at(-1)?.violation?.because
+    throw new Error(`${result.scenario.name}: the run ended in an error: ${defect}`)
+  }
+  if (!result.trace.keepsValues) throw new Error('Events.collect needs the whole trace; run with keep: "everything"')
+  const steps = recordingInSteps(result, [])
+  for (let step = steps.next(); ; step = steps.next())
+    if (step.done) return step.value.events(stream).map(({ value }) => value)
+}

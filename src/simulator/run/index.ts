@@ -1,0 +1,164 @@
+/** One run: its input, its scenario, its execution and its result. This layer knows the shape of a system, but no particular system. */
+
+export type {
+  Card,
+  CardLine,
+  CardSide,
+  CardView,
+  ChartLayer,
+  ChartView,
+  LanesView,
+  LogRow,
+  LogsView,
+  RingView,
+  SequenceRow,
+  SequenceView,
+  TimeBand,
+  Tone,
+} from "./card/model.ts"
+export { type Recording, recordingInSteps, type Sample, toSeconds } from "./card/recording.ts"
+export { type CardSpec, formatNumber, prose, type ViewContext } from "./card/spec.ts"
+export {
+  chart,
+  type Label,
+  type LayerSpec,
+  lanes,
+  logs,
+  mark,
+  requestLayers,
+  ring,
+  sequence,
+  spansOf,
+  statesDuration,
+} from "./card/view-builders.ts"
+export { maxStartupWait } from "./clients.ts"
+export { collect } from "./collect.ts"
+export { type DeadlineCounts, formatUnmetDeadlines, jitterFactor, type SetDeadline } from "./deadlines.ts"
+export { ifBudgetAllows, isOverBudget, withinEvents } from "./event-budget.ts"
+export { endsExemptNode, faultsOverBudget, type StormMode, withinBudget } from "./input/fault-budget.ts"
+export {
+  allKinds,
+  closestName,
+  formatFault,
+  formatFaults,
+  formatInstant,
+  formatTime,
+  formatUnknownName,
+  nextOrdinal,
+  nodesAllowing,
+  parseFaults,
+  parseTime,
+  quote,
+} from "./input/fault-syntax.ts"
+export {
+  describeVersionChange,
+  Input,
+  inputFormat,
+  maxRunMicros,
+  nodeRelease,
+  Operation,
+  versions,
+} from "./input/input.ts"
+export { isManual, isTrafficOn, mergeWorkload, nextManualId, type Traffic } from "./input/interactive-workload.ts"
+export { checkOutput, formatFileError, writeOutput } from "./input/output-files.ts"
+export {
+  canonicalJson,
+  decodeToken,
+  encodeToken,
+  readSaved,
+  replayCommand,
+  replayLine,
+  saveInput,
+  shellQuote,
+  tokenOfRun,
+  violatedIn,
+  withLoadFlags,
+} from "./input/token.ts"
+export { addFaults, calmAfter, validateInput, withFaults } from "./input/validate.ts"
+export { observingInputs } from "./input-observer.ts"
+export { isInJest } from "./jest.ts"
+export { postponeInput, readyAt, rolesWithoutFiles, whenReady } from "./readiness.ts"
+export {
+  applyDesign,
+  inPart,
+  type ResolvedPart,
+  realServersOf,
+  resolveParts,
+  setUpServers,
+  targetsOf,
+  usesTcp,
+  validateDesignAndSize,
+} from "./resolve.ts"
+export {
+  endedInError,
+  endedWithoutVerdict,
+  firstViolated,
+  type InvariantResult,
+  type NodeInfo,
+  obstaclesOf,
+  type RunResult,
+  withoutVerdict,
+} from "./result.ts"
+export { builtInInvariants, neverSucceeds, Run, type RunOptions, run, runInSteps } from "./run.ts"
+export { drawValues } from "./sample-arbitrary.ts"
+export { applyConstraints, unmetConstraints } from "./scenario/constraints.ts"
+export {
+  type AnySystem,
+  type CallOf,
+  type DesignOf,
+  defineScenario,
+  type InvariantOf,
+  minSettleMillis,
+  type ScenarioSpec,
+  scenarioOf,
+  scenariosIn,
+} from "./scenario/define.ts"
+export { anyFault, type FaultConstraints, faultSchedule } from "./scenario/fault-arbitraries.ts"
+export {
+  exceedsLimits,
+  FaultLimits,
+  faultLimitsOf,
+  limitFault,
+  noLimits,
+  stretchFaultPhase,
+} from "./scenario/fault-limits.ts"
+export {
+  changedParametersOf,
+  describeRanges,
+  parametersOf,
+  resizeInput,
+  withFaultLimits,
+  withParameters,
+} from "./scenario/parameters.ts"
+export { findByName, type Scenario, type ScenarioOpening, type ScenarioPart } from "./scenario/scenario.ts"
+export { every, type Script, type ScriptCall, type ScriptFault } from "./scenario/script.ts"
+export { markKnownByName, scenarioOfSetup, withSetup } from "./scenario/setup.ts"
+export { defaultStormOptions, normaliseInput, type StormOptions, storm } from "./scenario/storm-arbitrary.ts"
+export {
+  asciiOnly,
+  entryFormatter,
+  escapeMessages,
+  type FormattableRun,
+  fileOperationOf,
+  formatDropReason,
+  isNotable,
+  textSanitizer,
+  turningPointsOf,
+} from "./text/format-entry.ts"
+export {
+  describeFault,
+  describeFaultWithTime,
+  formatDuration,
+  formatFaultTarget,
+  formatFaultValue,
+  formatUntolerated,
+  nameOfFault,
+} from "./text/format-fault.ts"
+export { type OperationNames, operationNamesOf, withNamesOf, withOperationNames } from "./text/operation-names.ts"
+export {
+  callOf,
+  mentionsOperation,
+  type OperationTrace,
+  type TracedStep,
+  traceOperation,
+} from "./text/trace-operation.ts"

@@ -1,0 +1,202 @@
+/**
+ * The fault budget: how many nodes may be down or damaged, and how wrong clocks may be, according to a system's
+ * `tolerates`. A violation under faults that exceed the budget is still reported, but searches do not count it against
+ * the design.
+ */
+import type { FaultAssumption } from "#simulator/consistency"
+import type { FaultBudget } from "#simulator/kit"
+import {
+  endOf,
+  type Fault,
+  type FaultKind,
+  faultShape,
+  groupsOf,
+  linkEnds,
+  messageDelayOf,
+  nodesOf,
+  plannedLength,
+} from "#simulator/world"
+import type { ResolvedPart } from "../resolve.ts"
+import { hasQuorum } from "./healed-core.ts"
+import type { Input } from "./input.ts"
+
+interface Absence {
+  readonly fault: Fault
+  readonly nodes: readonly string[]
+  readonly from: number
+  readonly until: number
+}
+
+/** A link that loses at least this share of its messages counts as cut, in thousandths. */
+const outageLossRate = 500
+/** A link with at least this delay counts as cut, in microseconds. */
+const outageDelay = 200_000
+
+const linkAbsence = (fault: Fault, ids: readonly string[]): readonly string[] => {
+  const [from, to] = linkEnds(fault.target.replace(/#.*/, "")) ?? ["*", "*"]
+  if (from === "*" && to === "*") return ids
+  // A faulty link between a client and a node makes no node unavailable. A faulty link between two nodes counts as
+  // losing one of them.
+  const ends = [from, to].filter((end) => ids.includes(end))
+  const wild = from === "*" || to === "*"
+  return wild || ends.length === 2 ? ends.slice(-1) : []
+}
+
+/** The nodes of one system that a fault makes unavailable to a quorum. */
+const unavailableNodes = (fault: Fault, part: ResolvedPart): readonly string[] => {
+  const ids = part.nodes.map(({ id }) => id)
+  const inRegion = part.nodes.filter(({ region }) => region === fault.target).map(({ id }) => id)
+  switch (fault.kind) {
+    case "partition": {
+      const [left, right] = (groupsOf(fault.target) ?? [[], []]).map((side) => side.filter((id) => ids.includes(id)))
+      return (left?.length ?? 0) <= (right?.length ?? 0) ? (left ?? []) : (right ?? [])
+    }
+    case "loss":
+    case "corrupt":
+      return (fault.value ?? 0) >= outageLossRate ? linkAbsence(fault, ids) : []
+    case "latency":
+    case "late":
+      return (fault.value ?? 0) >= outageDelay ? linkAbsence(fault, ids) : []
+    case "cut":
+    case "clog":
+      return linkAbsence(fault, ids)
+    case "swizzle":
+      return fault.target === "*" ? ids : fault.target.split("+").filter((id) => ids.includes(id))
+    case "power":
+    case "sever":
+      return inRegion
+    case "degrade":
+      return (fault.value ?? 0) >= outageDelay ? inRegion : []
+    case "isolate":
+    case "crash":
+    case "bounce":
+    case "kill":
+    case "pause":
+    case "stop":
+    case "full":
+    case "stall":
+    case "wipe":
+    case "rot":
+    case "misdirect":
+    case "lie":
+      return ids.includes(fault.target) ? [fault.target] : []
+    default:
+      return []
+  }
+}
+
+const isDamage = (fault: Fault): boolean => faultShape(fault.kind).class === "damage"
+
+const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number): readonly Absence[] =>
+  faults.flatMap((fault): readonly Absence[] => {
+    const ids = part.nodes.map(({ id }) => id)
+    if (fault.kind === "upgrade") {
+      const nodes = fault.target === "*" ? ids : fault.target.split("+").filter((id) => ids.includes(id))
+      const slice = plannedLength(fault, calmAt) / Math.max(1, nodes.length)
+      return nodes.map((id, i) => ({
+        fault,
+        nodes: [id],
+        from: fault.at + i * slice,
+        until: fault.at + (i + 1) * slice,
+      }))
+    }
+    const nodes = unavailableNodes(fault, part)
+    // A damaged node counts as unavailable until it is rebuilt, and that time is not known in advance.
+    const until = isDamage(fault) ? Number.POSITIVE_INFINITY : endOf(fault, calmAt) + messageDelayOf(fault)
+    return nodes.length === 0 ? [] : [{ fault, nodes, from: fault.at, until }]
+  })
+
+/**
+ * The active faults at the first time at which more than `max` nodes are unavailable; empty if there is no such time.
+ */
+const tooManyAbsent = (all: readonly Absence[], max: number): readonly Fault[] => {
+  let current: Absence[] = []
+  for (const absence of all.toSorted((one, other) => one.from - other.from)) {
+    current = [...current.filter(({ until }) => until >= absence.from), absence]
+    if (new Set(current.flatMap(({ nodes }) => nodes)).size > max)
+      return [...new Set(current.map(({ fault }) => fault))]
+  }
+  return []
+}
+
+/** The kinds of disk damage that a node tolerates. */
+const toleratedDamage = ({ damages }: FaultBudget, as: string, node: string): readonly FaultKind[] =>
+  isEverywhere(damages) ? damages : (damages[as === "" ? node : node.slice(as.length + 1)] ?? [])
+
+const isEverywhere = (damages: FaultBudget["damages"]): damages is readonly FaultKind[] => Array.isArray(damages)
+
+const damagesIn = ({ nodes }: ResolvedPart, faults: readonly Fault[]): readonly Fault[] =>
+  faults.filter((fault) => isDamage(fault) && nodes.some(({ id }) => id === fault.target))
+
+/** The kinds of faults that end a node's process. */
+const endingKinds = new Set<FaultKind>(["crash", "bounce", "kill", "stop", "upgrade", "wipe", "power"])
+
+/** Whether a fault ends the process of a node that is declared with `crashes: false`. */
+export const endsExemptNode = ({ nodes }: ResolvedPart, { kind, target }: Fault): boolean =>
+  endingKinds.has(kind) &&
+  nodes.some(
+    ({ id, region, crashes }) =>
+      crashes === false && (kind === "power" ? region === target : nodesOf(target, [id]).includes(id)),
+  )
+
+/** For each class of faults in which a part's budget is exceeded, the faults that exceed it. */
+export const faultsOverBudget = (
+  part: ResolvedPart,
+  faults: readonly Fault[],
+  calmAt: number,
+): ReadonlyMap<FaultAssumption, readonly Fault[]> => {
+  const budget = part.system.tolerates(part.parameters, part.design)
+  const damages = damagesIn(part, faults)
+  const isWrongTime = ({ kind, value = 0, target }: Fault): boolean =>
+    (kind === "drift"
+      ? Math.abs(value) > budget.drift
+      : (kind === "skew" || kind === "jump") && Math.abs(value) > budget.jump * 1000) &&
+    part.nodes.some(({ id }) => id === target)
+  const byClass: readonly (readonly [FaultAssumption, readonly Fault[]])[] = [
+    [
+      "damage",
+      new Set(damages.map(({ target }) => target)).size > budget.damaged
+        ? damages
+        : damages.filter(({ kind, target }) => !toleratedDamage(budget, part.as, target).includes(kind)),
+    ],
+    ["amnesia", faults.filter((fault) => endsExemptNode(part, fault))],
+    ["time", faults.filter(isWrongTime)],
+    ["absence", tooManyAbsent(absences(faults, part, calmAt), budget.absent)],
+  ]
+  return new Map(byClass.filter(([, excess]) => excess.length > 0))
+}
+
+/**
+ * Whether a part has enough healthy nodes to make progress after the faults end. Nodes outside the input's `core` never return.
+ * A node with a damaged disk does not count as a substitute for them, because it needs the others to rebuild it.
+ */
+export const canRecover = (part: ResolvedPart, { faults, core }: Pick<Input, "faults" | "core">): boolean => {
+  const gone = part.nodes.map(({ id }) => id).filter((id) => !core.includes(id))
+  if (gone.length === 0) return true
+  // The promoted replica may be one of them.
+  if (faults.some(({ kind, target }) => kind === "promote" && gone.includes(target))) return false
+  const unhealthy = new Set([...gone, ...damagesIn(part, faults).map(({ target }) => target)])
+  if (unhealthy.size > part.system.tolerates(part.parameters, part.design).absent) return false
+  // The budget counts all nodes together, but a replica group needs its own quorum.
+  return hasQuorum(part, unhealthy)
+}
+
+/** Whether random faults may take down more nodes at a time than the budget allows. All other faults always stay within it. */
+export type StormMode = "survivable" | "any-outage"
+
+/**
+ * Drops the faults that exceed the budget of any part. Earlier faults take precedence. A disk may be damaged only if all nodes
+ * of its part return in the recovery phase, because the damaged node needs them to rebuild it.
+ */
+export const withinBudget = (parts: readonly ResolvedPart[], input: Input, mode: StormMode): readonly Fault[] => {
+  const kept: Fault[] = []
+  for (const fault of [...input.faults].sort((a, b) => a.at - b.at)) {
+    const fits = parts.every((part) => {
+      if (damagesIn(part, [fault]).length > 0 && part.nodes.some(({ id }) => !input.core.includes(id))) return false
+      const excess = faultsOverBudget(part, [...kept, fault], input.calmAt)
+      return [...excess.keys()].every((exceeded) => exceeded === "absence" && mode === "any-outage")
+    })
+    if (fits) kept.push(fault)
+  }
+  return input.faults.filter((fault) => kept.includes(fault))
+}

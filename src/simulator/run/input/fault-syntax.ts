@@ -1,0 +1,404 @@
+/**
+ * The syntax of faults in commands, reports and tokens: `kind:target[=value]@start[+duration]`, separated by commas.
+ *
+ * Formatting never rounds, so parsing formatted faults gives the same faults, except for their ids. Nothing here
+ * throws: invalid input yields a one-line error that names the problem and shows a valid example.
+ */
+import * as Result from "effect/Result"
+import {
+  type Fault,
+  type FaultKind,
+  type FaultUnit,
+  faultKinds,
+  faultShape,
+  groupsOf,
+  linkEnds,
+  nodesOf,
+  parseMessageTarget,
+  type TargetKind,
+} from "#simulator/world"
+
+/** The valid fault targets of a scenario. */
+export interface FaultTargets {
+  /** Servers only. */
+  readonly nodes: readonly string[]
+  readonly clients: readonly string[]
+  readonly regions: readonly string[]
+  /** The nodes with simulated CPU work. Only these are valid targets of `slow-cpu`. */
+  readonly workers: readonly string[]
+  /** Whether any system has TCP connections, which `reset` needs. */
+  readonly usesTcp: boolean
+  /** The nodes whose data is not on the simulated disk, because they are real servers. */
+  readonly diskless: readonly string[]
+  /** The nodes that run plain Node programs. Only these are valid targets of `kill`. */
+  readonly programs: readonly string[]
+  /** The nodes whose options allow `evict`, and `promote`. */
+  readonly evicting: readonly string[]
+  readonly promotable: readonly string[]
+}
+
+/** The nodes to which a kind of fault applies, or undefined if that kind needs no special node. */
+export const nodesAllowing = (
+  kind: FaultKind,
+  { programs, evicting, promotable }: FaultTargets,
+): readonly string[] | undefined =>
+  kind === "kill" ? programs : kind === "evict" ? evicting : kind === "promote" ? promotable : undefined
+
+const units = [
+  ["m", 60_000_000],
+  ["s", 1_000_000],
+  ["ms", 1000],
+  ["us", 1],
+] as const
+
+export const allKinds = Object.keys(faultKinds) as FaultKind[]
+const isKind = (word: string): word is FaultKind => Object.hasOwn(faultKinds, word)
+
+const hour = 3_600_000_000
+
+/** The valid range of a fault's value, by unit. */
+const ranges: Readonly<Record<Exclude<FaultUnit, "none">, readonly [min: number, max: number]>> = {
+  micros: [0, hour],
+  "signed micros": [-24 * hour, 24 * hour],
+  permille: [0, 1000],
+  factor: [1, 1000],
+  ppm: [-500_000, 500_000],
+}
+
+/** Example targets and values for error messages. */
+const exampleTarget: Readonly<Record<TargetKind, string>> = {
+  link: "n1->n2",
+  node: "n1",
+  nodes: "n1+n2",
+  groups: "n1|n2+n3",
+  message: "n1->n2#w1",
+  region: "east",
+}
+const exampleValue: Readonly<Record<FaultUnit, string>> = {
+  none: "",
+  micros: "=40ms",
+  "signed micros": "=+300ms",
+  permille: "=30%",
+  factor: "=20x",
+  ppm: "=+5%",
+}
+const example = (kind: FaultKind): string => {
+  const { targetKind, unit, instant, optional } = faultShape(kind)
+  return `${kind}:${exampleTarget[targetKind]}${optional ? "" : exampleValue[unit]}@2s${instant ? "" : "+1s"}`
+}
+
+/** Quotes untrusted text for a one-line message: replaces control characters, and truncates it to 80 characters. */
+export const quote = (text: string): string => {
+  const flat = text.replace(/[\p{C}\p{Z}]+/gu, " ")
+  return `'${flat.length > 80 ? `${flat.slice(0, 79)}…` : flat}'`
+}
+
+/**
+ * The number of insertions, deletions, substitutions and transpositions that turn one word into another
+ * (Damerau-Levenshtein).
+ */
+const editDistance = (from: string, to: string): number => {
+  let before: number[] = []
+  let above = Array.from({ length: to.length + 1 }, (_, column) => column)
+  for (let row = 1; row <= from.length; row++) {
+    const here = [row]
+    for (let column = 1; column <= to.length; column++) {
+      const same = from[row - 1] === to[column - 1]
+      let min = Math.min(
+        (above[column] as number) + 1,
+        (here[column - 1] as number) + 1,
+        (above[column - 1] as number) + (same ? 0 : 1),
+      )
+      if (row > 1 && column > 1 && from[row - 1] === to[column - 2] && from[row - 2] === to[column - 1]) {
+        min = Math.min(min, (before[column - 2] as number) + 1)
+      }
+      here.push(min)
+    }
+    before = above
+    above = here
+  }
+  return above[to.length] as number
+}
+
+/** The name that a misspelled word probably means; undefined if no name is similar. */
+export const closestName = (word: string, names: readonly string[]): string | undefined => {
+  if (word.length === 0 || word.length > 100) return undefined
+  const lower = word.toLowerCase()
+  const far = (name: string) => editDistance(lower, name.toLowerCase())
+  const begun = names.find((name) => name.toLowerCase().startsWith(lower))
+  if (begun !== undefined) return begun
+  const near = names
+    .map((name) => [far(name), name] as const)
+    .filter(([edits, name]) => edits <= Math.max(1, Math.floor(Math.max(word.length, name.length) / 3)))
+    .sort(([left], [right]) => left - right)[0]
+  return near?.[1] ?? matchBySegment(lower, names)
+}
+
+/** Matches one segment of a name: `storm` may mean `replication/storm`. */
+const matchBySegment = (word: string, names: readonly string[]): string | undefined =>
+  names.find((name) =>
+    name
+      .toLowerCase()
+      .split(/[/.]/)
+      .some((half) => half.length > 1 && editDistance(word, half) <= Math.floor(half.length / 4)),
+  )
+
+/**
+ * The error for an unknown name, such as `unknown fault kind 'crsh'; did you mean crash? valid values: latency, loss,
+ * …`.
+ */
+export const formatUnknownName = (word: string, names: readonly string[], noun: string, where = ""): string => {
+  const suggestion = closestName(word, names)
+  const hint = suggestion === undefined ? "" : `did you mean ${suggestion}? `
+  return `unknown ${noun} ${quote(word)}${where}; ${hint}${names.length === 0 ? "none is defined" : `valid values: ${names.join(", ")}`}`
+}
+
+/** Formats microseconds exactly, in the largest unit that divides them: `2s`, `1500ms`, `250us`. */
+export const formatTime = (micros: number): string => {
+  if (micros === 0) return "0"
+  const [unit, size] = units.find(([, each]) => micros % each === 0) ?? ["us", 1]
+  return `${micros / size}${unit}`
+}
+
+/** Formats a time of the trace in milliseconds, with 2 decimals unless it is a whole number. */
+export const formatInstant = (micros: number): string => (micros / 1000).toFixed(micros % 1000 === 0 ? 0 : 2)
+
+/** Formats `abs(value) / 10^places` exactly. */
+const formatDecimal = (value: number, places: number): string => {
+  const digits = String(Math.abs(value)).padStart(places + 1, "0")
+  const fraction = digits.slice(-places).replace(/0+$/, "")
+  return `${digits.slice(0, -places)}${fraction === "" ? "" : `.${fraction}`}`
+}
+
+/** Parses a decimal and multiplies it by `parts`; undefined unless the result is a safe integer. */
+const parseDecimal = (text: string, parts: number): number | undefined => {
+  const match = /^(\d{1,16})(?:\.(\d{1,16}))?$/.exec(text)
+  if (match === null) return undefined
+  const fraction = match[2] ?? ""
+  const scaled = BigInt(`${match[1]}${fraction}`) * BigInt(parts)
+  const scale = 10n ** BigInt(fraction.length)
+  const whole = Number(scaled / scale)
+  return scaled % scale === 0n && Number.isSafeInteger(whole) ? whole : undefined
+}
+
+/**
+ * Parses `2s`, `1.5s`, `40ms`, `250us`, `1m` or plain milliseconds into microseconds; undefined if the text is invalid.
+ */
+export const parseTime = (text: string): number | undefined => {
+  const match = /^([\d.]+)(us|ms|s|m)?$/.exec(text)
+  if (match === null) return undefined
+  const size = units.find(([unit]) => unit === (match[2] ?? "ms"))?.[1] ?? 1000
+  return parseDecimal(match[1] as string, size)
+}
+
+const sign = (value: number): string => (value < 0 ? "-" : "+")
+
+const formatValue = (value: number, unit: FaultUnit): string => {
+  switch (unit) {
+    case "none":
+      return String(value)
+    case "micros":
+      return formatTime(value)
+    case "signed micros":
+      return `${sign(value)}${formatTime(Math.abs(value))}`
+    case "permille":
+      return `${formatDecimal(value, 1)}%`
+    case "factor":
+      return `${value}x`
+    case "ppm":
+      return `${sign(value)}${formatDecimal(value, 4)}%`
+  }
+}
+
+const parseValue = (text: string, unit: FaultUnit): number | undefined => {
+  const signed = unit === "signed micros" || unit === "ppm"
+  const negative = signed && text.startsWith("-")
+  const size = signed && /^[+-]/.test(text) ? text.slice(1) : text
+  const number = (): number | undefined => {
+    switch (unit) {
+      case "none":
+        return undefined
+      case "micros":
+      case "signed micros":
+        return parseTime(size)
+      case "permille":
+        return size.endsWith("%") ? parseDecimal(size.slice(0, -1), 10) : undefined
+      case "factor":
+        return size.endsWith("x") ? parseDecimal(size.slice(0, -1), 1) : undefined
+      case "ppm":
+        return size.endsWith("%") ? parseDecimal(size.slice(0, -1), 10_000) : undefined
+    }
+  }
+  const value = number()
+  return value !== undefined && negative && value !== 0 ? -value : value
+}
+
+/** Formats a fault in the syntax of `--faults`, such as `crash:n1@2s+1s`. */
+export const formatFault = (fault: Fault): string => {
+  const value = fault.value === undefined ? undefined : formatValue(fault.value, faultShape(fault.kind).unit)
+  const setting = [fault.mode, value].filter((word) => word !== undefined).join("/")
+  const duration = fault.for === undefined ? "" : `+${formatTime(fault.for)}`
+  return `${fault.kind}:${fault.target}${setting === "" ? "" : `=${setting}`}@${formatTime(fault.at)}${duration}`
+}
+
+/** Formats faults as the value of `--faults`. An empty list is `none`. */
+export const formatFaults = (faults: readonly Fault[]): string =>
+  faults.length === 0 ? "none" : faults.map(formatFault).join(",")
+
+const isName = (text: string): boolean => /^[\w.-]+$/.test(text)
+
+/** The nodes, clients, regions and wildcards in a target; undefined if the target has the wrong form for its kind. */
+const namesIn = (target: string, kind: TargetKind): readonly string[] | undefined => {
+  const named = (names: readonly string[] | undefined) => (names?.every(isName) ? names : undefined)
+  switch (kind) {
+    case "link": {
+      const ends = linkEnds(target)
+      return ends?.every((end) => end === "*" || isName(end)) ? ends : undefined
+    }
+    case "message": {
+      const message = parseMessageTarget(target)
+      return message && !/[\s,=@]/.test(message.key) ? named([message.from, message.to]) : undefined
+    }
+    case "groups":
+      return named(groupsOf(target)?.flat())
+    case "nodes":
+      return target === "*" ? ["*"] : named(nodesOf(target, []))
+    case "node":
+    case "region":
+      return named([target])
+  }
+}
+
+/** Checks a fault's target, mode, value and duration independently of any scenario. Returns the error, or undefined. */
+const shapeError = (fault: Fault): string | undefined => {
+  const { targetKind, unit, modes, instant, optional } = faultShape(fault.kind)
+  const error = (what: string) => `${what} in ${quote(formatFault(fault))}; write it like ${example(fault.kind)}`
+  if (namesIn(fault.target, targetKind) === undefined)
+    return error(`${quote(fault.target)} is not a valid target for ${fault.kind}`)
+  if (fault.mode !== undefined && !modes.includes(fault.mode)) {
+    const may = modes.length === 0 ? `${fault.kind} has no modes` : `${fault.kind} has the modes ${modes.join(", ")}`
+    return `unknown mode ${quote(fault.mode)} in ${quote(formatFault(fault))}; ${may}`
+  }
+  if (unit === "none") {
+    if (fault.value !== undefined) return error(`${fault.kind} takes no value`)
+  } else {
+    const [min, max] = ranges[unit]
+    if (fault.value === undefined && !optional) return error(`${fault.kind} needs a value`)
+    if (fault.value !== undefined && (fault.value < min || fault.value > max)) {
+      const bounds = `it must be from ${formatValue(min, unit)} to ${formatValue(max, unit)}`
+      return `${quote(formatValue(fault.value, unit))} is out of range in ${quote(formatFault(fault))}; ${bounds}`
+    }
+  }
+  if (instant && fault.for !== undefined) return error(`${fault.kind} is instantaneous and takes no duration`)
+  return undefined
+}
+
+/** Checks a fault against the nodes, clients and regions of a scenario. Returns a one-line error, or undefined. */
+export const checkFault = (fault: Fault, world: FaultTargets): string | undefined => {
+  const error = shapeError(fault)
+  if (error !== undefined) return error
+  const { targetKind, family } = faultShape(fault.kind)
+  const where = `in ${quote(formatFault(fault))}`
+  // A client has no disk or clock of its own, and is never restarted.
+  const onNodes = family !== "network" && targetKind !== "region"
+  const known = targetKind === "region" ? world.regions : onNodes ? world.nodes : [...world.nodes, ...world.clients]
+  for (const name of namesIn(fault.target, targetKind) ?? []) {
+    if (name === "*" || known.includes(name)) continue
+    if (onNodes && world.clients.includes(name)) {
+      return `${name} is a client, but ${fault.kind} applies only to nodes, ${where}; valid nodes: ${world.nodes.join(", ")}`
+    }
+    const noun = targetKind === "region" ? "region" : "node"
+    return formatUnknownName(name, known, noun, ` ${where}`)
+  }
+  if (fault.kind === "slow-cpu" && !world.workers.includes(fault.target)) {
+    return `${fault.target} has no simulated CPU work to slow down, ${where}; use slow for its disk or latency for its links`
+  }
+  if ((family === "disk" || fault.kind === "wipe") && world.diskless.includes(fault.target)) {
+    return `${fault.target} is a real server without a simulated disk, ${where}; use crash or pause instead`
+  }
+  if (fault.kind === "kill" && !world.programs.includes(fault.target)) {
+    return `${fault.target} is not a plain Node program, ${where}; use crash:${fault.target}=kept, which also keeps its files`
+  }
+  if (fault.kind === "evict" && !world.evicting.includes(fault.target)) {
+    return `${fault.target} does not evict keys, ${where}; define it as redis({ evicts: "allkeys" }) or redis({ evicts: "volatile" })`
+  }
+  if (fault.kind === "promote" && !world.promotable.includes(fault.target)) {
+    return `${fault.target} cannot be promoted, ${where}; name a node that is defined as postgres({ replicaOf, promotable: true })`
+  }
+  if (fault.kind === "reset" && !world.usesTcp) {
+    return `this system has no TCP connections to reset, ${where}; use cut to lose messages, or declare usesTcp in the system`
+  }
+  if (targetKind === "groups") {
+    const [left, right] = groupsOf(fault.target) ?? [[], []]
+    const both = left.find((name) => right.includes(name))
+    if (both !== undefined) return `${both} is on both sides ${where}; the two groups of a partition must not overlap`
+  }
+  return undefined
+}
+
+const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
+  const where = `in ${quote(text)}`
+  const word = /^[^:=@]*/.exec(text)?.[0] ?? ""
+  if (!isKind(word)) {
+    return Result.fail(formatUnknownName(word, allKinds, "fault kind", ` ${where}`))
+  }
+  const like = `write it like ${example(word)}`
+  if (text[word.length] !== ":") return Result.fail(`missing target ${where}; ${like}`)
+  const rest = text.slice(word.length + 1)
+  const when = rest.lastIndexOf("@")
+  if (when < 0) return Result.fail(`missing start time ${where}; ${like}`)
+
+  const targetAndValue = rest.slice(0, when)
+  const equals = targetAndValue.indexOf("=")
+  const target = equals < 0 ? targetAndValue : targetAndValue.slice(0, equals)
+  if (target === "") return Result.fail(`missing target ${where}; ${like}`)
+
+  const { unit, modes } = faultShape(word)
+  const setting = equals < 0 ? undefined : targetAndValue.slice(equals + 1)
+  const slash = setting?.indexOf("/") ?? -1
+  const bare = setting !== undefined && slash < 0
+  const onlyMode = bare && (unit === "none" || modes.includes(setting))
+  const mode = onlyMode ? setting : slash < 0 ? undefined : setting?.slice(0, slash)
+  const valueText = onlyMode ? undefined : setting?.slice(slash + 1)
+  const value = valueText === undefined ? undefined : parseValue(valueText, unit)
+  if (setting === "") return Result.fail(`missing value after = ${where}; ${like}`)
+  if (valueText !== undefined && value === undefined) {
+    return Result.fail(`${quote(valueText)} is not a valid value for ${word} ${where}; ${like}`)
+  }
+
+  const [start = "", length, ...more] = rest.slice(when + 1).split("+")
+  const at = parseTime(start)
+  const duration = length === undefined ? undefined : parseTime(length)
+  const noTime = at === undefined ? start : length !== undefined && duration === undefined ? length : more[0]
+  if (at === undefined || noTime !== undefined) {
+    return Result.fail(`${quote(noTime ?? "")} is not a valid time ${where}; write it like 2s, 1500ms or 250us`)
+  }
+  const fault: Fault = {
+    id,
+    kind: word,
+    target,
+    at,
+    ...(duration === undefined ? {} : { for: duration }),
+    ...(value === undefined ? {} : { value }),
+    ...(mode === undefined ? {} : { mode }),
+  }
+  const error = shapeError(fault)
+  return error === undefined ? Result.succeed(fault) : Result.fail(error)
+}
+
+/** The number for the next fault id: one more than the highest `fN` among these faults. */
+export const nextOrdinal = (faults: readonly Fault[]): number =>
+  Math.max(0, ...faults.map(({ id }) => Number(/^f(\d{1,9})$/.exec(id)?.[1] ?? 0))) + 1
+
+/** Parses a list of faults, with the ids `f1`, `f2`, … counted from `firstOrdinal`. Fails with a one-line error. */
+export const parseFaults = (text: string, firstOrdinal = 1): Result.Result<readonly Fault[], string> => {
+  if (text.trim() === "none") return Result.succeed([])
+  if (text.trim() === "") return Result.fail("the list of faults is empty; write it like crash:n1@2s+1s, or none")
+  const faults: Fault[] = []
+  for (const piece of text.split(",")) {
+    const fault = parseFault(piece.trim(), `f${firstOrdinal + faults.length}`)
+    if (Result.isFailure(fault)) return Result.fail(fault.failure)
+    faults.push(fault.success)
+  }
+  return Result.succeed(faults)
+}

@@ -1,0 +1,110 @@
+/** The input of a run: plain data that fully determines the trace, given the same versions of Snowglobe and Effect. */
+import * as Schema from "effect/Schema"
+import { getCurrentVersion } from "effect/Version"
+import { schedulingStrategies } from "#simulator/kernel"
+import { Fault, Id, Micros } from "#simulator/world"
+
+/** The input format that this version reads and writes. */
+export const inputFormat = 1
+
+/** The maximum length of a run (24 hours), in microseconds. */
+export const maxRunMicros = 24 * 60 * 60 * 1_000_000
+
+/** The major version of Node in this process. */
+export const nodeRelease = Number.parseInt(process.versions.node, 10)
+
+export const Operation = Schema.Struct({
+  /** The id seeds the operation's random draws. Shrinking preserves it. */
+  id: Id,
+  /** The client's id. */
+  client: Schema.String,
+  /**
+   * The earliest start, in microseconds. A client is sequential, so it may still be waiting for an earlier operation.
+   */
+  at: Micros,
+  /** The call, encoded by the `call` Schema of the client's system. */
+  call: Schema.Json,
+})
+export type Operation = typeof Operation.Type
+
+const Range = Schema.Tuple([Micros, Micros])
+const Place = Schema.Struct({ latitude: Schema.Finite, longitude: Schema.Finite })
+
+/** A `ScenarioPart` as plain data. */
+const PartSetup = Schema.Struct({
+  system: Schema.String,
+  design: Schema.Record(Schema.String, Schema.String),
+  parameters: Schema.Record(Schema.String, Schema.Int),
+  topology: Schema.Struct({
+    local: Range,
+    remote: Range,
+    sync: Range,
+    clients: Schema.NonEmptyArray(Schema.String),
+    earth: Schema.optionalKey(
+      Schema.Struct({
+        places: Schema.Record(Schema.String, Place),
+        microsPerKilometre: Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0)),
+      }),
+    ),
+  }),
+})
+
+/**
+ * Everything that determines a run, as plain data: the `scenario`, `seed`, `design`, parameters (`size`), `operations`
+ * and `faults`. All faults stop at `calmAt`, even those with a longer duration, and the run ends by `until`. All times are in microseconds. The value `Input`
+ * is its Schema.
+ */
+export const Input = Schema.Struct({
+  format: Schema.Literal(inputFormat),
+  scenario: Schema.String,
+  /** The seed of all random draws: an unsigned 32-bit integer that is never shrunk. */
+  seed: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff })),
+  /** Overrides of the scenario's design. Keys are `part.choice` if there are several parts. */
+  design: Schema.Record(Schema.String, Schema.String),
+  /** Overrides of the scenario's parameters. Keys are `part.parameter` if there are several parts. */
+  size: Schema.Record(Schema.String, Schema.Int),
+  strategy: Schema.Literals(schedulingStrategies),
+  operations: Schema.Array(Operation),
+  faults: Schema.Array(Fault),
+  /** When faults stop and the recovery phase begins, in microseconds. */
+  calmAt: Micros,
+  /** The nodes that are healed at `calmAt`. The other nodes never recover. */
+  core: Schema.Array(Schema.String),
+  /** The latest end of the run, in microseconds. */
+  until: Micros,
+  /** The earliest end of the run, in microseconds. Without it, the run ends as soon as the system has settled. */
+  minEnd: Schema.optionalKey(Micros),
+  /**
+   * The major version of Node, recorded only if programs awaited promises, whose order may depend on it. It does not
+   * affect the run.
+   */
+  node: Schema.optionalKey(Schema.Int),
+  /** The parts of the scenario. A saved input has them if another process cannot look up the scenario by its name. */
+  setup: Schema.optionalKey(Schema.Record(Schema.String, PartSetup)),
+})
+export type Input = typeof Input.Type
+
+/** The versions that a run depends on: the same input may give another trace under other versions. */
+
+export interface Versions {
+  readonly snowglobe: string
+  readonly effect: string
+}
+
+/**
+ * The versions in this process. Snowglobe's is hard-coded because a saved HTML page cannot read package.json. A test keeps the two
+ * equal.
+ */
+export const versions: Versions = { snowglobe: "0.1.0", effect: getCurrentVersion() }
+
+/**
+ * Describes a version mismatch, such as "recorded with Effect 4.1.2, replayed with Effect 4.2.1". Returns undefined if the versions are
+ * the same or were not recorded.
+ */
+export const describeVersionChange = (recorded: Versions | undefined): string | undefined => {
+  if (recorded === undefined) return undefined
+  const names = { snowglobe: "Snowglobe", effect: "Effect" }
+  const changed = (["snowglobe", "effect"] as const).filter((key) => recorded[key] !== versions[key])
+  const list = (of: Versions) => changed.map((key) => `${names[key]} ${of[key]}`).join(" and ")
+  return changed.length === 0 ? undefined : `recorded with ${list(recorded)}, replayed with ${list(versions)}`
+}

@@ -1,0 +1,78 @@
+/**
+ * Writing the files that a user names. An output replaces only a file that Snowglobe wrote, and recognizes one by its content: JSON by
+ * its first fields, and a page, an image or a diagram by a last line with a checksum, so that one that was edited is kept too.
+ */
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs"
+import * as Result from "effect/Result"
+import { hashText } from "#simulator/kernel"
+import { quote } from "./fault-syntax.ts"
+
+const fileErrors: Readonly<Record<string, string>> = {
+  EACCES: "permission denied",
+  EISDIR: "it is a directory",
+  ELOOP: "its symbolic links form a loop",
+  ENOENT: "there is no such file",
+  ENOSPC: "the disk is full",
+  ENOTDIR: "part of its path is not a directory",
+  EROFS: "the file system is read-only",
+}
+/** A short description of a file system error. */
+export const formatFileError = (error: unknown): string => {
+  const code = (error as NodeJS.ErrnoException | undefined)?.code ?? "unknown error"
+  return fileErrors[code] ?? code
+}
+
+/** Matches the start of a saved input and of a shard. */
+const ownJson = /^\{\s*"format": ?\d+,\s*(?:"digest": ?"[0-9a-f]{8}"|"code": ?"[0-9a-f]{12}"),/
+
+/** A larger file is not read, and counts as the user's. */
+const maxOwnBytes = 256 * 1024 * 1024
+
+/** Appends a comment with a checksum to HTML, SVG or Mermaid text that ends in a line break. */
+const signed = (text: string): string => {
+  const note = `Written by Snowglobe, checksum ${(hashText(text) >>> 0).toString(16)}`
+  return `${text}${text.startsWith("<") ? `<!-- ${note} -->` : `%% ${note}`}\n`
+}
+
+const isOwn = (text: string): boolean =>
+  ownJson.test(text) || text === signed(text.slice(0, text.lastIndexOf("\n", text.length - 2) + 1))
+
+/** Whether two paths lead to one existing file, by any spelling and through symbolic or hard links. */
+const isSameFile = (one: string, other: string): boolean => {
+  if (!existsSync(one) || !existsSync(other)) return false
+  const [a, b] = [statSync(one, { bigint: true }), statSync(other, { bigint: true })]
+  return a.dev === b.dev && a.ino === b.ino
+}
+
+const cannotWrite = (path: string, why: string) => Result.fail(`cannot write ${quote(path)}: ${why}`)
+
+/** Checks that writing to `path` would destroy neither one of the `inputs` nor a file of the user. Fails with a one-line error. */
+export const checkOutput = (path: string, inputs: readonly string[] = []): Result.Result<void, string> => {
+  try {
+    const stat = statSync(path, { throwIfNoEntry: false })
+    // A terminal, a pipe and /dev/null have no content to lose.
+    if (stat === undefined || stat.isCharacterDevice() || stat.isFIFO()) return Result.void
+    if (stat.isDirectory()) return cannotWrite(path, "it is a directory; name a file")
+    if (inputs.some((input) => isSameFile(path, input)))
+      return cannotWrite(path, "it is an input of this command; choose another name")
+    return stat.isFile() && stat.size <= maxOwnBytes && isOwn(readFileSync(path, "utf8"))
+      ? Result.void
+      : cannotWrite(
+          path,
+          "it exists, and Snowglobe did not write it or it was edited; choose another name, or delete it",
+        )
+  } catch (error) {
+    return cannotWrite(path, formatFileError(error))
+  }
+}
+
+/** Writes a saved input, a shard, HTML, SVG or Mermaid, if `checkOutput` allows it. Fails with a one-line error. */
+export const writeOutput = (path: string, text: string): Result.Result<void, string> =>
+  Result.flatMap(checkOutput(path), () => {
+    try {
+      writeFileSync(path, ownJson.test(text) ? text : signed(text))
+      return Result.void
+    } catch (error) {
+      return cannotWrite(path, formatFileError(error))
+    }
+  })

@@ -1,0 +1,179 @@
+/**
+ * Finds out when the nodes of plain Node programs are ready, and which of them use files. Trial runs without faults measure that. They
+ * are deterministic, so every process gets the same result, and the inputs that are built from it have ordinary absolute times.
+ */
+
+import { canRetryWithPromises, type Entry, Kind, withoutStack } from "#simulator/kernel"
+import { DefinitionError } from "#simulator/kit"
+import type { Fault } from "#simulator/world"
+import type { Input } from "./input/input.ts"
+import { realServersOf, targetsOf } from "./resolve.ts"
+import { endedInError } from "./result.ts"
+import { maxStartup, Run } from "./run.ts"
+import { drawValues } from "./sample-arbitrary.ts"
+import type { Scenario } from "./scenario/scenario.ts"
+import type { SupervisedNode } from "./supervisor.ts"
+import { formatDuration } from "./text/format-fault.ts"
+
+/** A busy system gets less time to start, because waiting for a worker that never listens would take long. */
+const isLongEnough = ({ now, world }: Run): boolean => now >= 10_000_000 && world.simulation.events > 30_000
+/** Start times are rounded up to this, in microseconds. */
+const grain = 100_000
+
+/** Runs a trial. Returns undefined if it ends in an error, which the runs of the search will report. */
+const trial = <A>(scenario: Scenario, input: Input, watch: (run: Run) => A): A | undefined => {
+  const whole = { ...input, core: targetsOf(scenario, input).nodes }
+  const run = new Run(scenario, whole, { keep: "nothing", digest: false, metrics: false, only: "" })
+  const value = watch(run)
+  const { outcome } = run.result()
+  run.stop()
+  if (outcome === "escape" && canRetryWithPromises()) return trial(scenario, input, watch)
+  // A run that has no events left is idle.
+  return outcome !== "quiescent" && endedInError({ outcome, verdict: "unknown" }) ? undefined : value
+}
+
+/** When all nodes were ready, in microseconds, and the roles that went idle without listening. */
+interface Startup {
+  readonly at: number
+  readonly workers: readonly string[]
+}
+
+const neverReady = (
+  { scenario, now, world }: Run,
+  { spec: { id, ready }, failure }: SupervisedNode,
+): DefinitionError => {
+  const why =
+    failure === undefined
+      ? `it has not met its option ready${ready instanceof RegExp ? `, because no line of its output matches ${ready}` : ""}`
+      : `it fails at every start: ${withoutStack(world.directory.withIds(failure.text)).replace(/\s+/g, " ")}`
+  const line = `${scenario.name}: ${id} is not ready after ${formatDuration(now)} without faults; ${why}`
+  const warnings = [...world.simulation.sandbox.warnings.values()]
+  return new DefinitionError(warnings.length === 0 ? line : `${line}. ${warnings.join(" ")}`)
+}
+
+/**
+ * Measures a start, or returns the error for a node that does not get ready. Only time distinguishes a worker from a slow server,
+ * so known `workers` make it much shorter.
+ */
+const measure = (
+  scenario: Scenario,
+  input: Input,
+  workers: readonly string[] = [],
+): Startup | DefinitionError | undefined =>
+  trial(scenario, { ...input, operations: [], faults: [], calmAt: maxStartup + 1, until: maxStartup + 1 }, (run) => {
+    for (let next = 1; ; next += Math.max(10_000, Math.floor(next / 20))) {
+      run.advance(Math.min(next, maxStartup))
+      const nodes = run.supervisor?.nodes ?? []
+      const isLast = run.ended || next >= maxStartup
+      const mayBeIdle = ({ spec }: SupervisedNode) =>
+        spec.ready === undefined && (isLast || isLongEnough(run) || workers.includes(spec.role))
+      const timeOf = (node: SupervisedNode) => {
+        const { spec, start, failure, idleAt } = node
+        if (failure !== undefined) return undefined
+        if (typeof spec.ready === "number") return start.at + spec.ready
+        return start.readyAt ?? (mayBeIdle(node) ? (idleAt ?? (isLast ? start.quietSince : undefined)) : undefined)
+      }
+      const late = nodes.find((node) => timeOf(node) === undefined)
+      if (late === undefined) {
+        const idle = nodes.filter(({ start }) => start.readyAt === undefined).map(({ spec }) => spec.role)
+        return { at: Math.max(0, ...nodes.map((node) => timeOf(node) ?? 0)), workers: idle }
+      }
+      if (!isLast) continue
+      // A failure that is a defect gets a report from the first run.
+      const isReported = run.world.defects.length > 0 || (late.failure !== undefined && !late.spec.survivesDefects)
+      if (isReported || run.world.simulation.sandbox.firstEscape !== undefined) return undefined
+      return neverReady(run, late)
+    }
+  })
+
+const cache = new WeakMap<Scenario["parts"], Map<string, unknown>>()
+
+/** Remembers a measurement for a design, unless it has failed. */
+const cached = <A>({ parts }: Scenario, key: readonly unknown[], measured: () => A | undefined): A | undefined => {
+  const known = cache.get(parts) ?? new Map<string, unknown>()
+  const name = JSON.stringify(key)
+  cache.set(parts, known.set(name, known.get(name) ?? measured()))
+  return known.get(name) as A | undefined
+}
+
+const isSupervised = ({ parts }: Scenario): boolean => Object.values(parts).some(({ system }) => system.needsPromises)
+
+/**
+ * The time by which the nodes of an input are ready without faults, in microseconds. It is 0 for systems that are not plain Node programs.
+ * Throws a `DefinitionError` if no trial gets ready. Call it only where `run` may be called.
+ */
+export const readyAt = (scenario: Scenario, input: Input): number => {
+  if (!isSupervised(scenario)) return 0
+  const { design, size } = input
+  const samples = cached(scenario, ["start", design], () => {
+    const started: Startup[] = []
+    let error: DefinitionError | undefined
+    for (const seed of [1, 2, 3]) {
+      const sample = measure(scenario, { ...input, seed, size: {}, strategy: "fifo" }, started[0]?.workers)
+      if (sample === undefined && seed === 1) return undefined
+      // A start that fails only with some seeds has a race, which is for the search to find and report.
+      if (sample instanceof DefinitionError) error ??= sample
+      else if (sample !== undefined) started.push(sample)
+    }
+    if (started.length === 0) throw error
+    return started
+  })
+  if (samples === undefined) return 0
+  const times = samples.map(({ at }) => at)
+  const spread = Math.max(...times) - Math.min(...times)
+  // The samples stand for all runs, unless the start depends on chance or may depend on a parameter.
+  // A step of a real server takes up to 20 ms, and a trial for each input would nearly double the cost of its run.
+  const noise = realServersOf(scenario).length > 0 ? 60_000 : 10_000
+  const isTypical = spread <= noise + Math.max(...times) / 10 && Object.keys(size).length === 0
+  const own = isTypical ? undefined : measure(scenario, input, samples[0]?.workers)
+  const at = isTypical || own instanceof DefinitionError ? Math.max(...times) + 2 * spread : (own?.at ?? 0)
+  return at <= 1 ? 0 : Math.ceil((1.05 * at + 10_000) / grain) * grain
+}
+
+/** Moves all times of an input later, by `micros` microseconds. The recovery phase grows as much, because a restart takes that long too. */
+export const postponeInput = (input: Input, micros: number): Input => {
+  const later = <A extends { readonly at: number }>(each: A): A => ({ ...each, at: each.at + micros })
+  const { operations, faults, calmAt, until } = input
+  return {
+    ...input,
+    operations: operations.map(later),
+    faults: faults.map(later),
+    calmAt: calmAt + micros,
+    until: until + 2 * micros,
+  }
+}
+
+/** Starts the default script when the nodes are ready. A script that the user has written keeps its times. */
+export const whenReady = (scenario: Scenario, script: Input): Input =>
+  scenario.hasDefaultScript ? postponeInput(script, readyAt(scenario, script)) : script
+
+const callsPerKind = 5
+
+/** The roles that neither write files nor read them once they are ready, in a run with every kind of call and a graceful stop. */
+export const rolesWithoutFiles = (scenario: Scenario, { design }: Input): readonly string[] => {
+  const measured = () => {
+    const drawn = drawValues(scenario.inputs, { seed: 1, numRuns: 8 }).reduce((most, each) =>
+      each.operations.length > most.operations.length ? each : most,
+    )
+    const kinds = Map.groupBy(drawn.operations, ({ call }) => (call as { readonly _tag?: string })._tag)
+    const operations = [...kinds.values()].flatMap((all) => all.slice(0, callsPerKind))
+    const stopsAt = drawn.calmAt - 1
+    const faults = targetsOf(scenario, drawn).nodes.map((id): Fault => ({ id, kind: "stop", target: id, at: stopsAt }))
+    const input = { ...drawn, design, operations, faults }
+    const start = readyAt(scenario, input)
+    return trial(scenario, postponeInput(input, start), (run) => {
+      const roles = new Set(run.nodeInfos.map(({ role }) => role))
+      run.breakpoint = ({ kind, node, at }: Entry) => {
+        if (kind === Kind.write || (kind === Kind.read && at > start && at < start + stopsAt))
+          roles.delete(run.nodeInfos[node]?.role ?? "")
+        return false
+      }
+      run.advance(run.input.calmAt + 1_000_000)
+      return [...roles]
+    })
+  }
+  return (
+    (isSupervised(scenario) && cached(scenario, ["files", design, scenario.fixed, scenario.faultLimits], measured)) ||
+    []
+  )
+}

@@ -1,0 +1,145 @@
+/** The result of a run, and of each of its invariants. */
+import type { Invariant, SafetyMargin, Verdict, Violation } from "#simulator/consistency"
+import type { Trace } from "#simulator/kernel"
+import type { Metric } from "#simulator/kit"
+import type { Fault } from "#simulator/world"
+import type { DeadlineCounts } from "./deadlines.ts"
+import type { Input } from "./input/input.ts"
+import type { Scenario } from "./scenario/scenario.ts"
+
+export interface InvariantResult {
+  readonly name: string
+  readonly part: string
+  readonly kind: Invariant["kind"]
+  readonly description: string
+  readonly verdict: Verdict
+  /** How often the invariant was checked. */
+  readonly exercised: number
+  readonly violation?: Violation & { readonly at: number; readonly entry: number }
+  /** For a violation: the indexes of the last trace entries that the invariant has read, in order. */
+  readonly read?: readonly number[]
+  /** Set for a violation under faults that the design does not tolerate: the faults that exceed its budget. */
+  readonly untolerated?: readonly Fault[]
+  /** When the invariant was first checked. */
+  readonly tested?: { readonly at: number; readonly entry: number }
+  /** Why the verdict is unknown, or what an `eventually` invariant was still waiting for. */
+  readonly waits?: string
+  /** Why the check could not finish, if so. The run may then contain a violation that was not seen, so no batch with it passes. */
+  readonly undecided?: string
+  /** Why the check did not apply to the run, if so, as a clause that is the same for all such runs. */
+  readonly skipped?: string
+  /** How close the run came to a violation, if the checker measures that. */
+  readonly closest?: SafetyMargin
+}
+
+/** Whether a run ended by a sandbox escape, the event limit, a deadlock or a defect, and not with a verdict. */
+export const endedWithoutVerdict = ({ outcome, verdict }: Pick<RunResult, "outcome" | "verdict">): boolean =>
+  outcome === "escape" ||
+  outcome === "budget" ||
+  ((outcome === "quiescent" || outcome === "defect") && verdict !== "violated")
+
+/**
+ * Whether an error ended a run. Unlike `endedWithoutVerdict`, this includes a defect that is reported as a violation.
+ */
+export const endedInError = (result: Pick<RunResult, "outcome" | "verdict">): boolean =>
+  result.outcome === "defect" || endedWithoutVerdict(result)
+
+/** Marks a result as untrustworthy: every `holds` becomes `unknown`, with the reason `why`. Violations stay. */
+export const withoutVerdict = (result: RunResult, why: string): RunResult => ({
+  ...result,
+  verdict: result.verdict === "holds" ? "unknown" : result.verdict,
+  invariants: result.invariants.map((each) =>
+    each.verdict === "holds" ? { ...each, verdict: "unknown", waits: `not checked: ${why}` } : each,
+  ),
+})
+
+/** The obstacles that programs have met, each as a paragraph: host names that were not found, and their other warnings. */
+export const obstaclesOf = ({
+  unknownHosts: hosts,
+  warnings,
+}: Pick<RunResult, "unknownHosts" | "warnings">): readonly string[] => {
+  const names = hosts.toSorted().slice(0, maxUnknownHosts)
+  const stub = `stub: { program: "./stub.js", hosts: ["${names.join('", "')}"] }`
+  const codes = new Set(names.map((name) => (/^[\d.]+$|:/.test(name) ? "EHOSTUNREACH" : "ENOTFOUND")))
+  const advice = `No node has the host name ${names.join(" or ")} (${[...codes].join(", ")}). Add one to nodes, such as ${stub}.`
+  return [...(hosts.length === 0 ? [] : [advice]), ...warnings.toSorted()]
+}
+
+const maxUnknownHosts = 3
+
+/** The invariant that was violated first. */
+export const firstViolated = ({ invariants }: RunResult): InvariantResult | undefined =>
+  invariants
+    .filter(({ verdict }) => verdict === "violated")
+    .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))[0]
+
+/**
+ * How a run ended.
+ *
+ * - `done`: all calls returned or the final checks finished, and no liveness invariant is waiting, or `stopAtViolation` ended it.
+ * - `horizon`: it reached the input's `until`.
+ * - `quiescent`: it deadlocked, with no events left.
+ * - `budget`: it exceeded the event limit.
+ * - `escape`: a program tried to leave the sandbox.
+ * - `defect`: a program threw or looped forever.
+ * - `stopped`: `Run.stop` was called.
+ */
+export type RunOutcome = "done" | "horizon" | "quiescent" | "budget" | "escape" | "defect" | "stopped"
+
+/** The verdicts, the trace and the metrics of one run. */
+export interface RunResult {
+  readonly scenario: Scenario
+  readonly input: Input
+  /**
+   * Why the run ended: `done` if it settled, `horizon` if it reached `until`, `quiescent` if it deadlocked, and
+   * otherwise an error, a limit or a stop.
+   */
+  readonly outcome: RunOutcome
+  /** The error that ended the run, in one line. For a deadlock, it lists the waiting fibers. */
+  readonly defect?: string
+  /** A hash of the trace, in hexadecimal. */
+  readonly digest: string
+  readonly events: number
+  /** The simulated duration, in microseconds. */
+  readonly virtualMicros: number
+  /** The real duration, in milliseconds. */
+  readonly wallMillis: number
+  readonly verdict: Verdict
+  readonly invariants: readonly InvariantResult[]
+  /** How many faults of each kind took effect. */
+  readonly faultsFired: Readonly<Record<string, number>>
+  /** How many of the input's operations the clients started, and how many of those succeeded. */
+  readonly calls: { readonly started: number; readonly succeeded: number }
+  /** How many of those operations never returned. */
+  readonly unreturned: number
+  /** Whether calls stopped succeeding after a fault, and did not succeed again. This is a heuristic, and affects no verdict. */
+  readonly hasStalled: boolean
+  /** The reason of the last operation that failed. */
+  readonly lastFailure: string | undefined
+  /** Each final check that passed only when it was retried, as `invariant: error`. */
+  readonly retriedChecks: readonly string[]
+  /** The names of the facts that the invariants of plain Node programs read, and that no program recorded. */
+  readonly unrecordedFacts: readonly string[]
+  /** The host names that programs looked up, and that no node has. */
+  readonly unknownHosts: readonly string[]
+  /** A paragraph for each other obstacle that a plain Node program has met, such as a function that is not simulated. */
+  readonly warnings: readonly string[]
+  /** How often plain Node programs exited by themselves before the first fault, by role and reason. */
+  readonly exits: Readonly<Record<string, number>>
+  /** The timers and TTLs that they set, by owner and length in seconds: 1 if a call ended after one had passed, and otherwise 0. */
+  readonly deadlines: DeadlineCounts
+  readonly metrics: readonly Metric[]
+  readonly trace: Trace
+  /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). */
+  readonly keyOf: (message: number) => string | undefined
+  readonly world: { readonly nodes: readonly NodeInfo[] }
+}
+
+/** A node or client of a run. */
+export interface NodeInfo {
+  readonly id: string
+  readonly region: string
+  readonly role: string
+  readonly client: boolean
+  readonly part: string
+}

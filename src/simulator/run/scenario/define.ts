@@ -1,0 +1,296 @@
+/**
+ * `defineScenario` defines a scenario from one or more systems, with defaults for everything else. `scenariosIn` finds those that a
+ * module defines.
+ */
+
+import { map as mapValues } from "effect/Record"
+import { callingFile, hashText, randomBits } from "#simulator/kernel"
+import { type Design, Is, type ParameterValues, type System } from "#simulator/kit"
+import { defaultTopology, type Topology } from "#simulator/world"
+import { maxCallWaitMillis } from "../clients.ts"
+import { inPart, realServersOf } from "../resolve.ts"
+import { drawValues } from "../sample-arbitrary.ts"
+import { combineLimits, faultLimitsOf } from "./fault-limits.ts"
+import type { Scenario, ScenarioPart } from "./scenario.ts"
+import { type AnyCall, inputOfScript, type Script, scriptShape } from "./script.ts"
+import { markKnownByName } from "./setup.ts"
+import { defaultStormOptions, type StormOptions, storm } from "./storm-arbitrary.ts"
+
+// biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session
+export type AnySystem = System<any, any>
+
+/** The type-level information that a defined system or its scenario carries. */
+interface Known {
+  readonly design: object
+  readonly parameters: string
+}
+type KnownOf<Subject> = "~of" extends keyof Subject
+  ? NonNullable<Subject["~of"]> extends infer Of extends Known
+    ? Of
+    : never
+  : { readonly design: Design; readonly parameters: string }
+
+/** The type of the designs of a system or a scenario. It is any `Design` if the subject carries no type information. */
+export type DesignOf<Subject> = KnownOf<Subject>["design"]
+
+/** The type of the calls of a system, such as `{ _tag: "write", value: number } | { _tag: "read" }`. */
+export type CallOf<Subject> = KnownOf<Subject> extends { readonly call: infer Call } ? Call : AnyCall
+
+/** The names of the invariants of a system, including those that apply to every system. */
+export type InvariantOf<Subject> =
+  KnownOf<Subject> extends { readonly invariant: infer Name } ? Name | "no-defects" | "no-busy-loops" : string
+
+/** A system and its configuration. */
+interface PartSpec<S extends AnySystem = AnySystem> {
+  readonly system: S
+  /** Overrides of the system's default design. */
+  readonly design?: DesignOf<S>
+  /** Overrides of the system's default parameters. */
+  readonly parameters?: { readonly [Name in KnownOf<S>["parameters"]]?: number }
+  /** Overrides of the latencies of the network and the disks, in milliseconds, as in `{ sync: [1, 20] }`. */
+  readonly topology?: Partial<Topology>
+}
+
+interface PartsSpec {
+  /** Several systems in one simulation, by name. The script's calls go to the first, and to all others of the same system. */
+  readonly parts: Readonly<Record<string, PartSpec>>
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: each system has its own type of calls
+type AnyScript = Script<any>
+
+interface ScenarioOptions<Scripted = AnyScript> extends Pick<Scenario, "isListed" | "needsFault" | "opening" | "card"> {
+  /** The name, as `system/scenario`. The default is `system/storm`. */
+  readonly name?: string
+  /** The default is the system's description. */
+  readonly summary?: string
+  /** The expected verdict of `shake`. The default is `holds`. */
+  readonly expects?: Scenario["expects"]
+  /** The invariants that the scenario tests. The default is all invariants. */
+  readonly about?: Scenario["about"]
+  /** The calls and faults of the first run, or a function of the seed that returns them. The default is 12 calls without faults. */
+  readonly script?: Scripted | ((seed: number) => Scripted)
+  /** Overrides of the default options for random runs. */
+  readonly storm?: Partial<StormOptions>
+}
+
+/** The argument of `defineScenario`. It has either one `system` with its configuration, or several `parts`. */
+export type ScenarioSpec<S extends AnySystem = AnySystem, Scripted = AnyScript> = ScenarioOptions<Scripted> &
+  (PartSpec<S> | PartsSpec)
+
+const scriptedDefaults = { topology: defaultTopology, storm: defaultStormOptions }
+const unscriptedDefaults: typeof scriptedDefaults = {
+  topology: { ...defaultTopology, sync: [1000, 20_000] },
+  storm: { ...defaultStormOptions, operations: 200 },
+}
+
+/** The default limit for the operations of a random run with a real server, where each statement takes real time. */
+const realServerOperations = 30
+
+const defaultScriptCalls = 12
+const defaultScriptMillis = 2000
+/** How long the recovery phase continues after the longest deadline, in milliseconds. */
+const afterDeadline = 1000
+
+/** The recovery phase that outlasts every `within` and all retries of the final checks, in milliseconds. It is 0 if there are none. */
+export const minSettleMillis = ({ parts }: Pick<Scenario, "parts">): number => {
+  const deadlines = Object.values(parts).flatMap(({ system: { invariants, finalChecks = [] } }) => [
+    ...invariants.flatMap(({ within }) => (within === undefined ? [] : within / 1000)),
+    ...(finalChecks.length === 0
+      ? []
+      : [finalChecks.reduce((sum, { maxMillis }) => sum + maxMillis, maxCallWaitMillis)]),
+  ])
+  return Math.max(0, ...deadlines.map((millis) => Math.ceil(millis) + afterDeadline))
+}
+
+/** The default script: up to 12 evenly spaced calls, with the same recovery phase as a random run. */
+const defaultScript = (
+  { system, parameters }: ScenarioPart,
+  { settleMillis, operations }: StormOptions,
+  seed: number,
+): AnyScript => {
+  const size: ParameterValues = {
+    ...Object.fromEntries(Object.entries(system.parameters).map(([name, parameter]) => [name, parameter.default])),
+    ...parameters,
+  }
+  const sample = { seed: randomBits(seed, hashText("story"), 0) | 0, numRuns: defaultScriptCalls }
+  const calls = system.clients(size) === 0 ? [] : drawValues(system.calls(size), sample)
+  return {
+    calls: calls.slice(0, operations).map((call, nth) => ({
+      at: Math.floor((nth * defaultScriptMillis) / defaultScriptCalls),
+      client: 1 + (nth % system.clients(size)),
+      call,
+    })),
+    calmAt: defaultScriptMillis,
+    until: defaultScriptMillis + settleMillis,
+  }
+}
+
+const inMicros = (topology: Partial<Topology>): Partial<Topology> => ({
+  ...topology,
+  ...Object.fromEntries(
+    (["local", "remote", "sync"] as const).flatMap((name) =>
+      topology[name] ? [[name, topology[name].map((millis) => Math.round(millis * 1000))]] : [],
+    ),
+  ),
+})
+
+const range = Is.shape(
+  "[min, max] in milliseconds",
+  (value) => Array.isArray(value) && value.length === 2 && 0 <= value[0] && value[0] <= value[1],
+)
+
+/** The shapes of a part's fields, which depend on its system. */
+const partShapesOf = ({ system }: Partial<PartSpec>): Record<keyof PartSpec, Is.Shape> => ({
+  system: Is.shape("a system", isSystem),
+  design: Is.struct(mapValues(system?.designs ?? {}, ({ values }) => Is.oneOf(...Object.keys(values)))),
+  parameters: Is.keyedBy(Object.keys(system?.parameters ?? {}), Is.number),
+  topology: Is.struct<Topology>({
+    local: range,
+    remote: range,
+    sync: range,
+    earth: Is.any,
+    clients: Is.list(Is.string),
+  }),
+})
+
+const shapeOf = (spec: ScenarioSpec): Is.Shape => {
+  const parts = "parts" in spec ? spec.parts : { "": spec }
+  const parameters = Object.values(parts).flatMap(({ system }) => Object.keys(system?.parameters ?? {}))
+  const invariants = Object.entries(parts).flatMap(
+    ([as, { system }]) => system?.invariants?.map(({ name }) => inPart(as, name)) ?? [],
+  )
+  const options: Record<keyof ScenarioOptions, Is.Shape> = {
+    name: Is.string,
+    summary: Is.string,
+    expects: Is.oneOf("holds", "violated"),
+    about: Is.list(Is.oneOf(...invariants, "no-defects", "no-busy-loops")),
+    isListed: Is.boolean,
+    needsFault: Is.boolean,
+    opening: Is.any,
+    card: Is.any,
+    script: Is.either(scriptShape, Is.callback),
+    storm: Is.struct<StormOptions>({
+      millis: Is.count,
+      operations: Is.count,
+      faults: Is.count,
+      randomFaults: Is.count,
+      settleMillis: Is.count,
+      parameters: Is.either(Is.oneOf("all"), Is.list(Is.oneOf(...parameters))),
+    }),
+  }
+  return "parts" in spec
+    ? Is.struct({
+        ...options,
+        parts: Is.struct(mapValues(spec.parts, (part) => Is.struct(partShapesOf(part), "system"))),
+      })
+    : Is.struct({ ...options, ...partShapesOf(spec) }, "system")
+}
+
+const resolvePart = ({ system, design = {}, parameters = {}, topology }: PartSpec, base: Topology): ScenarioPart => ({
+  system,
+  design,
+  parameters: parameters as ParameterValues,
+  topology: { ...base, ...inMicros(topology ?? {}) },
+})
+
+const buildScenario = (spec: ScenarioSpec): Scenario => {
+  const defaults = spec.script === undefined ? unscriptedDefaults : scriptedDefaults
+  const named = Object.entries("parts" in spec ? spec.parts : { "": spec }).map(
+    ([name, part]) => [name, resolvePart(part, defaults.topology)] as const,
+  )
+  const first = named[0]?.[1]
+  if (first === undefined) throw new Error("A scenario needs at least one part.")
+  const parts = Object.fromEntries(named)
+  const invariants = named.flatMap(([part, { system }]) => system.invariants.map(({ name }) => inPart(part, name)))
+  const graces = named.flatMap(([, { system }]) => system.nodes({}).map(({ gracePeriod = 0 }) => gracePeriod / 1000))
+  const options = {
+    ...defaults.storm,
+    ...(realServersOf({ parts }).length > 0 && { operations: realServerOperations }),
+    settleMillis: Math.max(
+      defaults.storm.settleMillis,
+      minSettleMillis({ parts }),
+      ...graces.map((millis) => Math.ceil(2 * millis)),
+    ),
+    ...spec.storm,
+  }
+  const { name = `${first.system.name}/storm`, script = (seed: number) => defaultScript(first, options, seed) } = spec
+  const all = named.flatMap(([, { system }]) => (system.faults ? faultLimitsOf(system.faults, system.name) : []))
+  const limited = all.length > 0 && { faultLimits: all.reduce(combineLimits) }
+  return {
+    name,
+    summary: spec.summary ?? first.system.description,
+    ...(spec.isListed === false && { isListed: false }),
+    parts,
+    expects: spec.expects ?? "holds",
+    ...(spec.needsFault && { needsFault: true }),
+    about: spec.about ?? invariants,
+    ...(spec.opening !== undefined && { opening: spec.opening }),
+    ...(spec.card !== undefined && { card: spec.card }),
+    script: (seed, heldUntil) =>
+      inputOfScript(
+        { name, parts },
+        typeof script === "function" ? Is.argument(name, scriptShape, script(seed), "script") : script,
+        seed,
+        heldUntil,
+      ),
+    ...(spec.script === undefined && { hasDefaultScript: true }),
+    ...limited,
+    storm: { operations: options.operations, faults: options.faults },
+    inputs: storm({ name, parts, ...limited }, options),
+  }
+}
+
+/** The systems whose own file defines a scenario that replaces their default one. */
+const withOwnStorm = new WeakSet<AnySystem>()
+
+/** Defines a scenario. The library's `defineScenario` has the documentation, and also checks the types of the script's calls. */
+export const defineScenario = <S extends AnySystem>(
+  spec: ScenarioSpec<S>,
+): Scenario & Pick<S, Extract<keyof S, "~of">> => {
+  const file = callingFile()
+  const scenario = {
+    ...buildScenario(Is.argument("defineScenario", shapeOf(spec as ScenarioSpec), spec as ScenarioSpec)),
+    file,
+  }
+  if (file === undefined) markKnownByName(scenario)
+  for (const { system } of Object.values(scenario.parts))
+    if (file === system.file && scenario.name === `${system.name}/storm`) withOwnStorm.add(system)
+  return scenario as Scenario & Pick<S, Extract<keyof S, "~of">>
+}
+
+const storms = new WeakMap<AnySystem, Scenario>()
+
+/** Returns a scenario unchanged. For a system, returns its default scenario with random faults (`system/storm`). */
+export const scenarioOf = (subject: Scenario | AnySystem): Scenario => {
+  if (!("boot" in subject)) return subject
+  const scenario = storms.get(subject) ?? { ...buildScenario({ system: subject }), file: subject.file }
+  storms.set(subject, scenario)
+  if (subject.file !== undefined && !withOwnStorm.has(subject)) markKnownByName(scenario)
+  return scenario
+}
+
+const isScenario = (value: unknown): value is Scenario => {
+  const each = value as Partial<Scenario> | null
+  return (
+    typeof each === "object" &&
+    typeof each?.name === "string" &&
+    typeof each.script === "function" &&
+    typeof each.parts === "object" &&
+    each.inputs !== undefined
+  )
+}
+
+const isSystem = (value: unknown): value is System => {
+  const each = value as Partial<System> | null
+  return typeof each === "object" && typeof each?.name === "string" && typeof each.boot === "function"
+}
+
+/** Finds the scenarios that a user's module exports, singly or in arrays. An exported system contributes its storm scenario. */
+export const scenariosIn = (module: object): readonly Scenario[] => {
+  const exported = Object.values(module).flat()
+  const found = exported.filter(isScenario)
+  // An exported scenario takes precedence over a system's default scenario of the same name.
+  const storms = exported.filter(isSystem).map(scenarioOf)
+  return [...found, ...storms.filter(({ name }) => found.every((each) => each.name !== name))]
+}

@@ -1,0 +1,98 @@
+/** The `faults` option of a system or a search: which kinds of faults are generated, and how long they last. */
+import * as Duration from "effect/Duration"
+import * as Option from "effect/Option"
+import * as Schema from "effect/Schema"
+import { expectIn, type FaultOptions } from "#simulator/kit"
+import { endOf, Fault, type FaultKind, faultGroups, faultShape, Micros } from "#simulator/world"
+import { allKinds, formatUnknownName } from "../input/fault-syntax.ts"
+import type { Input } from "../input/input.ts"
+
+/** `FaultOptions` as validated plain data. */
+export const FaultLimits = Schema.Struct({
+  excluded: Schema.Array(Fault.fields.kind),
+  /** Whether the other kinds were requested by name, with `include`. */
+  isExplicit: Schema.Boolean,
+  duration: Schema.optionalKey(Schema.Struct({ min: Micros, max: Micros })),
+})
+export type FaultLimits = typeof FaultLimits.Type
+
+export const noLimits: FaultLimits = { excluded: [], isExplicit: false }
+
+const groups: Readonly<Record<string, readonly FaultKind[]>> = faultGroups
+const names = [...Object.keys(groups), ...allKinds]
+const [millisecond, hour] = [1000, 3_600_000_000]
+
+/** Validates options. Throws a `DefinitionError` whose message begins with `where`. */
+export const faultLimitsOf = (options: FaultOptions, where: string): FaultLimits => {
+  const expect = expectIn(where)
+  const { include, exclude = [], duration, ...others } = options
+  const isValid = !Array.isArray(options) && typeof options === "object" && Object.keys(others).length === 0
+  expect(isValid, 'faults must have only include, exclude and duration, such as { exclude: ["power-loss"] }')
+  const kindsIn = (list: readonly string[], field: string) => {
+    expect(Array.isArray(list), `faults.${field} must be a list, such as ["network", "pause"]`)
+    for (const name of list) expect(names.includes(name), formatUnknownName(`${name}`, names, `fault to ${field}`))
+    return list.flatMap((name) => groups[name] ?? name)
+  }
+  const [wanted, unwanted] = [kindsIn(include ?? allKinds, "include"), kindsIn(exclude, "exclude")]
+  const excluded = allKinds.filter((kind) => !wanted.includes(kind) || unwanted.includes(kind))
+  const limits = { excluded, isExplicit: include !== undefined }
+  if (duration === undefined) return limits
+  const range = "max" in Object(duration) ? duration : { min: duration, max: duration }
+  const { min: shortest = 1, max: longest } = range as { readonly min?: Duration.Input; readonly max: Duration.Input }
+  const [min = 0, max = 0] = [shortest, longest].map((each) =>
+    Math.round(Duration.toMillis(Option.getOrElse(Duration.fromInput(each), () => 0)) * 1000),
+  )
+  expect(min > 0 && max > 0, 'faults.duration must be a duration such as "40 seconds", or { min, max }')
+  expect(
+    min >= millisecond && max <= hour && min <= max,
+    "faults must last from 1 ms to 1 hour, and min comes before max",
+  )
+  return { ...limits, duration: { min, max } }
+}
+
+/** Adds the exclusions of `more`. Its `include` and its duration replace those of `base`. */
+export const combineLimits = (base: FaultLimits, more: FaultLimits): FaultLimits => ({
+  ...base,
+  ...more,
+  excluded: allKinds.filter(
+    (kind) => more.excluded.includes(kind) || (!more.isExplicit && base.excluded.includes(kind)),
+  ),
+  isExplicit: base.isExplicit || more.isExplicit,
+})
+
+/** The field that says how long a fault lasts. A late message has a delay instead of a duration. */
+const lengthField = ({ kind }: Fault) => (kind === "late" ? "value" : faultShape(kind).instant ? undefined : "for")
+
+/** A generated fault with its length moved into the allowed range. Returns undefined if its kind is excluded. */
+export const limitFault = ({ excluded, duration }: FaultLimits, fault: Fault, calmAt: number): Fault | undefined => {
+  if (excluded.includes(fault.kind)) return undefined
+  const field = lengthField(fault)
+  if (duration === undefined || field === undefined) return fault
+  const length = Math.min(fault[field] ?? endOf(fault, calmAt) - fault.at, calmAt - fault.at)
+  return { ...fault, [field]: Math.max(duration.min, Math.min(length, duration.max)) }
+}
+
+/** Whether a fault is of an excluded kind, or may last too long. */
+export const exceedsLimits = ({ excluded, duration }: FaultLimits, fault: Fault): boolean => {
+  const field = lengthField(fault)
+  const length = field === undefined ? 0 : (fault[field] ?? Number.POSITIVE_INFINITY)
+  return excluded.includes(fault.kind) || (duration !== undefined && length > duration.max)
+}
+
+/**
+ * Stretches the phase with faults to twice the longest fault, so that calls come before and after it. The recovery phase grows by that
+ * fault's length, because a client with exponential backoff waits about as long again.
+ */
+export const stretchFaultPhase = ({ duration }: FaultLimits, input: Input): Input => {
+  if (duration === undefined || input.calmAt >= 2 * duration.max) return input
+  const calmAt = 2 * duration.max
+  const scale = (micros: number) =>
+    Math.floor((micros * calmAt) / Math.max(1, input.calmAt) / millisecond) * millisecond
+  return {
+    ...input,
+    operations: input.operations.map((each) => ({ ...each, at: scale(each.at) })),
+    faults: input.faults.map((each) => ({ ...each, at: scale(each.at), ...(each.for && { for: scale(each.for) }) })),
+    calmAt,
+    until: calmAt + duration.max + input.until - input.calmAt,
+  }
+}

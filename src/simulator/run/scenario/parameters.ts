@@ -1,0 +1,166 @@
+/** Variations of a scenario for one search: fixed parameters, and limits on faults. */
+import * as Result from "effect/Result"
+import type { ParameterValues } from "#simulator/kit"
+import { checkFault, closestName, formatFault, quote } from "../input/fault-syntax.ts"
+import { type Input, maxRunMicros } from "../input/input.ts"
+import { inPart, resolveParts, targetsOf, validateDesignAndSize } from "../resolve.ts"
+import { drawValues } from "../sample-arbitrary.ts"
+import { applyConstraints, unmetConstraints } from "./constraints.ts"
+import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
+import type { Scenario } from "./scenario.ts"
+import { defaultStormOptions, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
+
+/** A parameter that can be set for a scenario. */
+export interface SettableParameter {
+  /** `part.parameter` if there are several parts. */
+  readonly name: string
+  /** The scenario's own value. */
+  readonly value: number
+  /** The range, including both ends. */
+  readonly min: number
+  readonly max: number
+}
+
+/**
+ * Applies the scenario's fixed parameters to an input. Added nodes join `core` (the nodes that are healed), and removed nodes leave it.
+ * If a node becomes a group, such as s2a to s2c instead of s2, its faults hit the first member. The input's other parameters follow if
+ * a constraint requires that.
+ */
+export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.fixed): Input => {
+  if (fixed === undefined) return input
+  const free = Object.keys(input.size).filter((name) => !Object.hasOwn(fixed, name))
+  const next = { ...input, size: applyConstraints(scenario, { ...input.size, ...fixed }, free) }
+  const before = targetsOf(scenario, input).nodes
+  const after = targetsOf(scenario, next).nodes
+  const core = after.filter((id) => input.core.includes(id) || !before.includes(id))
+  const renamed = (id: string) => (!after.includes(id) && after.includes(`${id}a`) ? `${id}a` : id)
+  const faults = input.faults.map((fault) => ({ ...fault, target: fault.target.replace(/[\w.]+/g, renamed) }))
+  return { ...next, core, faults }
+}
+
+/** The parameters of an input that differ from the scenario's own values, each as `name=value`. */
+export const changedParametersOf = (scenario: Scenario, size: ParameterValues = {}): readonly string[] =>
+  parametersOf(scenario).flatMap(({ name, value }) => ((size[name] ?? value) === value ? [] : `${name}=${size[name]}`))
+
+/**
+ * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones, the recovery
+ * phase lasts at least the default time plus the `recoveryMillis` of its systems. After a long run, a backlog gets that time too, but
+ * no longer than it took to build up.
+ */
+export const horizonOf = (scenario: Scenario, { size, operations, calmAt, until }: Input): number => {
+  const calls = operations.map(({ call }) => call as { readonly _tag: string })
+  const millisWith = (size: ParameterValues) =>
+    resolveParts(scenario, { design: {}, size }).reduce(
+      (sum, { system, parameters }) => sum + (system.recoveryMillis?.(parameters, calls) ?? 0),
+      0,
+    )
+  const millis = millisWith(size)
+  const needed = calmAt + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
+  const isLong = calmAt > 1000 * defaultStormOptions.settleMillis
+  const forBacklog = isLong ? calmAt + Math.min(calmAt, 1000 * Math.ceil(millis)) : 0
+  return Math.max(until, Math.min(millis > millisWith({}) ? needed : forBacklog, maxRunMicros))
+}
+
+/** Describes anything that the script refers to but that does not exist with these parameter values. */
+const missingAt = (scenario: Scenario, script: Input, size: ParameterValues): string | undefined => {
+  const targets = targetsOf(scenario, { ...script, size: { ...script.size, ...size } })
+  const client = script.operations.find(({ client }) => !targets.clients.includes(client))?.client
+  if (client !== undefined) return `client ${client}`
+  const fault = resizeInput(scenario, script, size).faults.find((each) => checkFault(each, targets) !== undefined)
+  return fault && `the fault ${formatFault(fault)}`
+}
+
+/** Names a fixed value with which the script lacks a client or a node, and the nearest value that works. */
+const whyMissing = (scenario: Scenario, script: Input, fixed: ParameterValues): string | undefined => {
+  if (missingAt(scenario, script, fixed) === undefined) return undefined
+  const accepted: Record<string, number> = {}
+  for (const { name, value: own } of parametersOf(scenario)) {
+    const given = fixed[name] ?? own
+    accepted[name] = given
+    const missing = missingAt(scenario, script, accepted)
+    if (missing === undefined) continue
+    let nearest = given
+    while (nearest !== own && missingAt(scenario, script, { ...accepted, [name]: nearest }))
+      nearest += Math.sign(own - given)
+    const [how, beyond] = given < own ? ["small", "more"] : ["large", "less"]
+    return `${name}=${given} is too ${how} for ${scenario.name}, whose script has ${missing}; use ${name}=${nearest} or ${beyond}`
+  }
+  return undefined
+}
+
+/** The values for a script: the fixed ones, and those that a constraint then requires of the parameters that random runs vary. */
+const withRequiredValues = (scenario: Scenario, fixed: ParameterValues): ParameterValues => {
+  if (unmetConstraints(scenario, fixed).length === 0) return fixed
+  const varied = drawValues(scenario.inputs, { seed: 1, numRuns: 1 }).flatMap(({ size }) => Object.keys(size))
+  const free = varied.filter((name) => !Object.hasOwn(fixed, name))
+  return applyConstraints(scenario, fixed, free)
+}
+
+/** The parameters of a scenario, with the ranges that its systems declare. */
+export const parametersOf = (scenario: Scenario): readonly SettableParameter[] =>
+  resolveParts(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters }) =>
+    Object.entries(system.parameters).map(([name, { min, max }]) => ({
+      name: inPart(as, name),
+      value: parameters[name] ?? min,
+      min,
+      max,
+    })),
+  )
+
+/** The valid names and ranges, for an error message. */
+export const describeRanges = (scenario: Scenario): string => {
+  const ranges = parametersOf(scenario).map(({ name, min, max }) => `${name} (${min} to ${max})`)
+  return `${scenario.name} has ${ranges.length === 0 ? "no parameters" : ranges.join(", ")}`
+}
+
+/**
+ * The scenario with some parameters fixed, or one line that says why a name or a value is refused. Its inputs carry the values in `size`,
+ * so their tokens replay on the original scenario.
+ *
+ * @example withParameters(failover, { nodes: 5 })
+ */
+export const withParameters = (scenario: Scenario, fixed: ParameterValues = {}): Result.Result<Scenario, string> => {
+  if (Object.keys(fixed).length === 0) return Result.succeed(scenario)
+  const known = parametersOf(scenario)
+  const valid = describeRanges(scenario)
+  for (const [name, value] of Object.entries(fixed)) {
+    const parameter = known.find((each) => each.name === name)
+    if (parameter === undefined) {
+      const suggestion = closestName(
+        name,
+        known.map((each) => each.name),
+      )
+      return Result.fail(
+        `unknown parameter ${quote(name)}; ${suggestion ? `did you mean ${suggestion}? ` : ""}${valid}`,
+      )
+    }
+    if (value < parameter.min || value > parameter.max) return Result.fail(`${name}=${value} is out of range; ${valid}`)
+  }
+  const script = scenario.script(1)
+  const scripted = withRequiredValues(scenario, fixed)
+  const invalid = validateDesignAndSize(scenario, { ...script, size: { ...script.size, ...scripted } })
+  if (invalid !== undefined) return Result.fail(invalid)
+  const missing = whyMissing(scenario, script, fixed)
+  if (missing !== undefined) return Result.fail(missing)
+  const { inputs } = scenario
+  return Result.succeed({
+    ...scenario,
+    fixed,
+    script: (seed, heldUntil) => resizeInput(scenario, scenario.script(seed, heldUntil), scripted),
+    inputs: (inputs instanceof StormArbitrary ? inputs.with({ fixed }) : inputs).map((input: Input) =>
+      normaliseInput(scenario, resizeInput(scenario, input, fixed)),
+    ),
+  })
+}
+
+/** The scenario for a search with its own limits on faults. */
+export const withFaultLimits = (scenario: Scenario, limits: FaultLimits | undefined): Scenario => {
+  if (limits === undefined) return scenario
+  const { inputs } = scenario
+  const faultLimits = combineLimits(scenario.faultLimits ?? noLimits, limits)
+  return {
+    ...scenario,
+    faultLimits,
+    inputs: inputs instanceof StormArbitrary ? inputs.with({ faultLimits }) : inputs,
+  }
+}

@@ -1,0 +1,78 @@
+/** The `Scenario` type: one or more systems with their designs, a scripted run, and an arbitrary for random runs. */
+import type { Arbitrary } from "fast-check"
+import type { Design, ParameterValues, System } from "#simulator/kit"
+import type { Topology } from "#simulator/world"
+import type { CardSpec } from "../card/spec.ts"
+import type { Input } from "../input/input.ts"
+import type { FaultLimits } from "./fault-limits.ts"
+
+/** One system in a scenario. */
+export interface ScenarioPart {
+  // A scenario holds systems of any vocabulary; each call passes its own system's Schema before it is performed.
+  // biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session
+  readonly system: System<any, any>
+  /** Overrides of the system's default parameters. */
+  readonly parameters: ParameterValues
+  readonly design: Design
+  readonly topology: Topology
+}
+
+/** Where the terminal UI starts: paused just before a key event, with a question for the viewer. */
+export interface ScenarioOpening {
+  /** In microseconds. */
+  readonly at: number
+  /** The question that the next seconds of the run answer. */
+  readonly question: string
+  /** The selected node, or a region if the board is a grid. The default is the leader. */
+  readonly selects?: string
+  /** Whether the scenario plays with its card's view instead of the board. By default, it does so if its system has no board of its own. */
+  readonly showsView?: boolean
+  /** With this caption, the terminal UI plays the card's preferred fix for the length of the script, and then shows it. */
+  readonly afterFix?: string
+  /** The terminal UI pauses with this caption if the user's first fault has violated nothing after 2 s. */
+  readonly afterMiss?: string
+}
+
+/**
+ * One or more systems with their designs, a scripted run, and a generator of random runs. Create one with
+ * `defineScenario`.
+ */
+export interface Scenario {
+  /** The name, as `system/scenario`. */
+  readonly name: string
+  readonly summary: string
+  /** Hides the scenario from `list`. It is used for variations of another scenario. */
+  readonly isListed?: false
+  /** The file that defines it, if it is a user's scenario. */
+  readonly file?: string | undefined
+  /** The parts by name. A single part has the empty name, so its nodes need no prefix. */
+  readonly parts: Readonly<Record<string, ScenarioPart>>
+  /** The expected verdict of `shake` under the scenario's own design. */
+  readonly expects: "holds" | "violated"
+  /** Set if the scripted run violates nothing by itself: the violation needs a fault that the user or `shake` injects. */
+  readonly needsFault?: true
+  /** The parameters that `withParameters` has fixed. Random runs and shrinking keep these values. */
+  readonly fixed?: ParameterValues
+  /** The faults that searches may generate, if a system or `withFaultLimits` restricts them. */
+  readonly faultLimits?: FaultLimits
+  /** The invariants that the scenario tests; `part.name` if there are several parts. */
+  readonly about: readonly string[]
+  /**
+   * The input of the scripted run. With `heldUntil` (microseconds), the script is extended or truncated to that time.
+   * Operations before that time do not depend on it.
+   */
+  readonly script: (seed: number, heldUntil?: number) => Input
+  /** Set if the script is the generated one, which commands and searches postpone until the nodes are ready. */
+  readonly hasDefaultScript?: true
+  /** By default, the terminal UI opens at the first fault. */
+  readonly opening?: ScenarioOpening
+  /** The views and sentences that explain the scripted run. */
+  readonly card?: CardSpec
+  /** The maximum numbers of operations and faults in a generated run. */
+  readonly storm?: { readonly operations: number; readonly faults: number }
+  /** The arbitrary for random runs. */
+  readonly inputs: Arbitrary<Input>
+}
+
+export const findByName = <A extends { readonly name: string }>(all: readonly A[], name: string): A | undefined =>
+  all.find((each) => each.name === name)

@@ -1,0 +1,229 @@
+/** Scripts: a compact notation for a workload and its faults, and its conversion to the input of a run. */
+import * as Result from "effect/Result"
+import { DefinitionError, Is } from "#simulator/kit"
+import { type Fault, type FaultKind, faultShape, isCutShort, toId } from "#simulator/world"
+import { allKinds, checkFault, formatFault, formatFaults, parseFaults } from "../input/fault-syntax.ts"
+import { type Input, inputFormat, type Operation } from "../input/input.ts"
+import { inPart, resolveParts, targetsOf } from "../resolve.ts"
+import type { Scenario } from "./scenario.ts"
+
+const microsPerMilli = 1000
+
+export type AnyCall = { readonly _tag: string; readonly [field: string]: unknown }
+
+/** One call of a script. `at` is in milliseconds, and clients are numbered from 1. */
+export interface ScriptCall<Call = AnyCall> {
+  readonly at: number
+  readonly client: number
+  readonly call: Call
+}
+
+/** A periodic call: `times` calls, `millis` apart, starting at `from` milliseconds. */
+export interface PeriodicCall<Call> {
+  readonly from: number
+  readonly millis: number
+  readonly times: number
+  readonly call: (at: number, nth: number) => ScriptCall<Call>
+}
+
+export const every = <Call>(
+  millis: number,
+  times: number,
+  call: PeriodicCall<Call>["call"],
+  from = 0,
+): PeriodicCall<Call> => ({ from, millis, times, call })
+
+/** One fault of a script, such as `{ kind: "crash", target: "n1", at: 300, for: 200 }`. Times are in milliseconds. */
+export interface ScriptFault {
+  /** A kind of `--faults`, such as `crash`, `partition` or `latency`. */
+  readonly kind: FaultKind
+  /** A node `n1`, a link `n1->n2`, two groups `n1|n2+n3` or a region, depending on the kind. */
+  readonly target: string
+  readonly at: number
+  /** The duration. By default, the fault lasts until `calmAt`. */
+  readonly for?: number
+  /** The magnitude, if the kind has one: milliseconds, thousandths of the messages, a factor, or a drift in parts per million. */
+  readonly value?: number
+  /** One of the kind's modes, such as `torn` for a crash. */
+  readonly mode?: string
+}
+
+const faultsShape = Is.list(
+  Is.struct<ScriptFault>(
+    {
+      kind: Is.oneOf(...allKinds),
+      target: Is.string,
+      at: Is.atLeast(0),
+      for: Is.atLeast(0),
+      value: Is.number,
+      mode: Is.string,
+    },
+    "kind",
+    "target",
+    "at",
+  ),
+)
+
+/** The factor from the `value` of a `ScriptFault` to that of a `Fault`. */
+export const valueScaleOf = (kind: FaultKind): number => (faultShape(kind).unit.endsWith("micros") ? microsPerMilli : 1)
+
+export const faultOf = ({ at, for: length, value, ...rest }: ScriptFault, nth: number): Fault => ({
+  ...rest,
+  id: `f${nth + 1}`,
+  at: Math.round(at * microsPerMilli),
+  ...(length !== undefined && { for: Math.round(length * microsPerMilli) }),
+  ...(value !== undefined && { value: Math.round(value * valueScaleOf(rest.kind)) }),
+})
+
+/** The calls and faults of a scripted run. All times are in milliseconds. */
+export interface Script<Call = AnyCall> {
+  /**
+   * Single calls as `{ at, client, call }`, with clients numbered from 1, and periodic calls as `{ from, millis, times,
+   * call }`.
+   */
+  readonly calls: readonly (ScriptCall<Call> | PeriodicCall<Call>)[]
+  /** The faults, as a list or in the syntax of `--faults`. They must end by `calmAt`. An empty string means no faults. */
+  readonly faults?: string | readonly ScriptFault[]
+  /** When the faults stop and the recovery phase begins. Clients start no call after that. */
+  readonly calmAt: number
+  /** The latest end of the run. */
+  readonly until: number
+  /** Numbers the operations by time and then by client. By default, they are numbered in the order of `calls`. */
+  readonly sorted?: boolean
+  /**
+   * Returns the calls to add when the terminal UI extends the run to `until` milliseconds. By default, periodic calls
+   * keep their period, and single calls repeat every `calmAt`.
+   */
+  readonly extend?: (script: Script<Call>, until: number) => readonly ScriptCall<Call>[]
+}
+
+const periodicShape = Is.struct<PeriodicCall<unknown>>(
+  { from: Is.atLeast(0), millis: Is.atLeast(0), times: Is.atLeast(0), call: Is.callback },
+  "from",
+  "millis",
+  "times",
+  "call",
+)
+const singleShape = Is.struct<ScriptCall>({ at: Is.any, client: Is.any, call: Is.any }, "at", "client", "call")
+const callShape: Is.Shape = {
+  ...singleShape,
+  copy: (call: object, path) => Is.checked("times" in call ? periodicShape : singleShape, call, path),
+}
+
+/** `checkedFaults` checks the times and the faults. */
+export const scriptShape = Is.struct<Script>(
+  {
+    calls: Is.list(callShape),
+    faults: Is.any,
+    calmAt: Is.any,
+    until: Is.any,
+    sorted: Is.boolean,
+    extend: Is.callback,
+  },
+  "calls",
+)
+
+/** The calls of a script, with periodic calls expanded. */
+const expand = <Call>({ calls }: Script<Call>): readonly ScriptCall<Call>[] =>
+  calls.flatMap((each) =>
+    "times" in each
+      ? Array.from({ length: each.times }, (_, nth) => each.call(each.from + nth * each.millis, nth))
+      : each,
+  )
+
+/** The default of `Script.extend`. */
+const repeatCalls = <Call>({ calls, calmAt }: Script<Call>, until: number): readonly ScriptCall<Call>[] => {
+  const added: ScriptCall<Call>[] = []
+  for (const each of calls) {
+    if ("times" in each) {
+      for (let nth = each.times; each.from + nth * each.millis < until; nth++) {
+        const call = each.call(each.from + nth * each.millis, nth)
+        if (call.at < until) added.push(call)
+      }
+    } else {
+      for (let at = each.at + calmAt; at < until; at += calmAt) added.push({ ...each, at })
+    }
+  }
+  return added
+}
+
+const byTime = (a: ScriptCall<unknown>, b: ScriptCall<unknown>): number => a.at - b.at
+const byTimeAndClient = (a: ScriptCall<unknown>, b: ScriptCall<unknown>): number => byTime(a, b) || a.client - b.client
+
+/** All calls of a script in the order in which they are numbered, extended to `heldUntil` microseconds if given. */
+const callsOf = <Call>(script: Script<Call>, heldUntil: number | undefined): readonly ScriptCall<Call>[] => {
+  const { sorted = false, extend = repeatCalls } = script
+  const scripted = sorted ? expand(script).toSorted(byTimeAndClient) : expand(script)
+  if (heldUntil === undefined) return scripted
+  // Added calls are always sorted, so that extending the script further does not renumber them.
+  return [...scripted, ...extend(script, heldUntil / microsPerMilli).toSorted(sorted ? byTimeAndClient : byTime)]
+}
+
+/** The faults of a script. Throws a `DefinitionError` if a run would ignore or change a part of the script. */
+const checkedFaults = <Call>(scenario: Pick<Scenario, "name" | "parts">, script: Script<Call>): Input["faults"] => {
+  const invalid = (problem: string) => new DefinitionError(`${scenario.name}: the script is invalid: ${problem}`)
+  const { calmAt, until } = script
+  // Plain JavaScript can omit a time, and a run would then never end.
+  for (const [field, millis] of Object.entries({ calmAt, until }))
+    if (typeof millis !== "number" || Number.isNaN(millis))
+      throw invalid(`${field} is ${millis}; give a time in milliseconds`)
+  if (until < calmAt) throw invalid(`until is ${until} ms, which is before calmAt at ${calmAt} ms; raise until`)
+  const targets = targetsOf(scenario, { design: {}, size: {} })
+  const [first = ""] = Object.keys(scenario.parts)
+  for (const { at, client } of expand(script)) {
+    if (!(at >= 0)) throw invalid(`a call is at ${at}; give \`at\` a time in milliseconds`)
+    if (at > calmAt)
+      throw invalid(`the call at ${at} ms comes after calmAt at ${calmAt} ms, when clients stop; raise calmAt`)
+    if (!targets.clients.includes(inPart(first, `c${client}`)))
+      throw invalid(`the call at ${at} ms has the unknown client ${client}; clients are numbered from 1`)
+  }
+  if (script.faults === undefined || script.faults.length === 0) return []
+  // A list goes through the parser too, which knows the values and modes of each kind.
+  const text =
+    typeof script.faults === "string"
+      ? script.faults
+      : formatFaults(Is.argument(scenario.name, faultsShape, script.faults, "script.faults").map(faultOf))
+  const faults = Result.getOrThrowWith(parseFaults(text), invalid)
+  for (const fault of faults) {
+    const error = checkFault(fault, targets)
+    if (error !== undefined) throw invalid(error)
+    if (isCutShort(fault, calmAt * microsPerMilli))
+      throw invalid(`${formatFault(fault)} outlasts calmAt at ${calmAt} ms, when all faults stop; raise calmAt`)
+  }
+  return faults
+}
+
+/** The input of a scripted run. With several parts, the calls go to every part that has the same system as the first. */
+export const inputOfScript = <Call extends { readonly _tag: string }>(
+  { name, parts }: Pick<Scenario, "name" | "parts">,
+  script: Script<Call>,
+  seed: number,
+  heldUntil?: number,
+): Input => {
+  const [first] = Object.values(parts)
+  const receivers = Object.keys(parts).filter((part) => parts[part]?.system === first?.system)
+  const keep = first?.system.keep ?? ((call: Call) => call)
+  const calmAt = heldUntil ?? script.calmAt * microsPerMilli
+  return {
+    format: inputFormat,
+    scenario: name,
+    seed,
+    design: {},
+    size: {},
+    strategy: "fifo",
+    operations: callsOf(script, heldUntil).flatMap(({ at, client, call }, nth) =>
+      receivers.map(
+        (part): Operation => ({
+          id: toId(`${part === "" ? "" : `${part}-`}${call._tag[0]}${nth + 1}`),
+          client: inPart(part, `c${client}`),
+          at: at * microsPerMilli,
+          call: keep(call),
+        }),
+      ),
+    ),
+    faults: checkedFaults({ name, parts }, script).filter(({ at }) => at < calmAt),
+    calmAt,
+    core: resolveParts({ parts }, { design: {}, size: {} }).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
+    until: calmAt + (script.until - script.calmAt) * microsPerMilli,
+  }
+}

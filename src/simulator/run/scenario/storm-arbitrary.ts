@@ -1,0 +1,369 @@
+/**
+ * Storms: the fast-check arbitrary for random inputs, using swarm testing (Groce et al., 2012). Each input has a
+ * workload, parameters, faults from a random subset of the fault families, and a seed.
+ *
+ * Ids and the seed key random draws, so they never shrink. Lists have no minimum length and no value is chained to
+ * another, so fast-check can shrink them independently.
+ */
+import * as fc from "fast-check"
+import { hashPair, hashText, type SchedulingStrategy, uniformBelow } from "#simulator/kernel"
+import { type Fault, type FaultFamily, type FaultKind, faultShape, targetsOneMessage } from "#simulator/world"
+import { type StormMode, withinBudget } from "../input/fault-budget.ts"
+import { allKinds, checkFault, type FaultTargets, nodesAllowing } from "../input/fault-syntax.ts"
+import { drawCore, isCore } from "../input/healed-core.ts"
+import { type Input, inputFormat } from "../input/input.ts"
+import { inPart, resolveParts, targetsOf } from "../resolve.ts"
+import { allowedValues } from "./constraints.ts"
+import type { Scenario } from "./scenario.ts"
+
+/** The limits of a scenario's generated runs. Only a `script` that you write may exceed them. */
+export interface StormOptions {
+  /** The length of the phase with faults, in milliseconds. Default: 4000. */
+  readonly millis: number
+  /** The maximum number of operations. Default: 100, or 30 with a Postgres node. */
+  readonly operations: number
+  /** The maximum number of faults, under every strategy. Each delayed or dropped message counts as one. Default: 300. */
+  readonly faults: number
+  /** How many of those faults may be drawn independently at random, as in `scenario.inputs`. Default: 24. */
+  readonly randomFaults: number
+  /** The maximum length of the recovery phase, in milliseconds. Default: 26,000, or more if a `within` or a final check needs it. */
+  readonly settleMillis: number
+  /** The parameters that vary. The others keep the scenario's values. Default: `"all"`. */
+  readonly parameters: "all" | readonly string[]
+}
+
+export const defaultStormOptions: StormOptions = {
+  millis: 4000,
+  operations: 100,
+  faults: 300,
+  randomFaults: 24,
+  settleMillis: 26_000,
+  parameters: "all",
+}
+
+const thousand = 1000
+
+/**
+ * Forced yields are expensive, so half of the runs use `fifo`. It comes first, because shrinking moves towards the
+ * first element.
+ */
+const mostlyFifo: readonly SchedulingStrategy[] = [
+  "fifo",
+  "fifo",
+  "fifo",
+  "fifo",
+  "yield/32",
+  "yield/32",
+  "yield/8",
+  "yield/2",
+]
+
+/** An arbitrary for ids. They never shrink, because random draws depend on them. */
+const id = (prefix: string) => fc.noShrink(fc.nat({ max: 0xff_ffff })).map((n) => `${prefix}${n.toString(36)}`)
+
+/** A value in a parameter's range. If the default is the minimum, about half of the values are the default. */
+const parameterArbitrary = ({ min, max, default: defaultValue }: { min: number; max: number; default: number }) => {
+  if (defaultValue !== min) return fc.integer({ min, max })
+  return fc.nat({ max: (max - min) * 2 }).map((n) => (n > max - min ? min : min + n))
+}
+
+const pick = <A>(all: readonly A[], ordinal: number): A => all[ordinal % all.length] as A
+
+/**
+ * Picks the target of a node fault. Half of them hit the same node (`victim`), because overlapping faults find the most
+ * bugs.
+ */
+const targetNode = (nodes: readonly string[], a: number, victim: number): string =>
+  pick(nodes, (a & 1) === 0 ? victim : a >> 1)
+
+/** A target for a kind of fault, selected by the random numbers `a` and `b`. */
+export const target = (kind: FaultKind, targets: FaultTargets, a: number, b: number, victim: number): string => {
+  const { nodes, clients, regions } = targets
+  switch (faultShape(kind).targetKind) {
+    case "node":
+      return targetNode(nodesAllowing(kind, targets) ?? nodes, a, victim)
+    case "region":
+      return pick(regions, a)
+    case "nodes":
+      return "*"
+    case "groups": {
+      // A random split in two. If it covers only the nodes, clients can reach both sides.
+      const all = (b & 1) === 0 ? nodes : [...nodes, ...clients]
+      const left = all.filter((_, i) => ((a >> (i % 16)) & 1) === 1)
+      const right = all.filter((_, i) => ((a >> (i % 16)) & 1) === 0)
+      return left.length === 0 || right.length === 0
+        ? `${all[0]}|${all.slice(1).join("+")}`
+        : `${left.join("+")}|${right.join("+")}`
+    }
+    default: {
+      const all = [...nodes, ...clients, "*"]
+      const from = pick(all, a)
+      const to = pick(
+        all.filter((each) => each !== from || each === "*"),
+        b,
+      )
+      return `${from}->${to}`
+    }
+  }
+}
+
+/** A value in the kind's unit, from a draw in [0, 1000). */
+export const amountOf = (kind: FaultKind, draw: number): number | undefined => {
+  const { unit, optional } = faultShape(kind)
+  if (optional) return undefined
+  switch (unit) {
+    case "micros":
+      return (1 + Math.floor((draw * draw) / 2500)) * thousand
+    case "permille":
+      return 50 + Math.floor(draw * 0.6)
+    case "factor":
+      return 2 + Math.floor(draw / 10)
+    case "ppm":
+      return (draw - 500) * 200
+    case "signed micros":
+      return (draw - 500) * 10 * thousand
+    default:
+      return undefined
+  }
+}
+
+/** Random runs omit faults on single messages, because a message's key is known only from a trace. */
+const stormKinds = allKinds.filter((kind) => !targetsOneMessage(kind))
+
+/** Faults that can cause a failover without the old leader's knowledge have a higher weight, and so do resets. */
+const kindWeights: Partial<Record<FaultKind, number>> = {
+  partition: 6,
+  crash: 4,
+  kill: 4,
+  pause: 2,
+  isolate: 2,
+  reset: 6,
+  evict: 6,
+  promote: 2,
+}
+export const weightedKinds = (targets: FaultTargets): readonly FaultKind[] =>
+  stormKinds
+    .filter((kind) => (kind !== "slow-cpu" || targets.workers.length > 0) && (kind !== "reset" || targets.usesTcp))
+    .filter((kind) => nodesAllowing(kind, targets)?.length !== 0)
+    .flatMap((kind) => Array.from({ length: kindWeights[kind] ?? 1 }, () => kind))
+
+const families: readonly FaultFamily[] = [...new Set(stormKinds.map((kind) => faultShape(kind).family))]
+
+const bits = fc.integer({ min: 1, max: (1 << families.length) - 1 })
+
+/** An arbitrary for one fault. It yields a function of the victim, the node that half of the run's node faults hit. */
+const faultArbitrary = (
+  kinds: readonly FaultKind[],
+  targets: FaultTargets,
+  options: StormOptions,
+): fc.Arbitrary<(victim: number) => Fault> => {
+  return fc
+    .record({
+      id: id("f"),
+      kind: fc.noShrink(fc.nat({ max: Math.max(0, kinds.length - 1) })),
+      a: fc.noShrink(fc.nat({ max: 0xffff })),
+      b: fc.noShrink(fc.nat({ max: 0xffff })),
+      mode: fc.nat({ max: 11 }),
+      at: fc.integer({ min: 50, max: options.millis - 1 }),
+      // A mix of short faults and faults that outlast any timeout.
+      lasts: fc.oneof(
+        { weight: 1, arbitrary: fc.integer({ min: 10, max: Math.max(10, Math.floor(options.millis / 16)) }) },
+        { weight: 2, arbitrary: fc.integer({ min: 10, max: Math.max(10, Math.floor(options.millis / 2)) }) },
+      ),
+      value: fc.nat({ max: 999 }),
+    })
+    .map(({ id, kind: ordinal, a, b, mode, at, lasts, value }) => (victim: number) => {
+      const kind = pick(kinds, ordinal)
+      const shape = faultShape(kind)
+      const amount = amountOf(kind, value)
+      const variant = shape.modes.length > 0 ? pick(shape.modes, mode) : undefined
+      return {
+        id,
+        kind,
+        target: target(kind, targets, a, b, victim),
+        at: at * thousand,
+        ...(!shape.instant && { for: lasts * thousand }),
+        ...(amount !== undefined && { value: amount }),
+        ...(variant !== undefined && variant !== shape.modes[0] && { mode: variant }),
+      }
+    })
+}
+
+/** Swarm testing for the workload: drops all calls of each kind with a probability of 20 %. */
+const withoutSomeCalls = (operations: Input["operations"], draw: number): Input["operations"] =>
+  operations.filter(({ call }) => {
+    const kind = (call as { readonly _tag?: string })._tag ?? ""
+    return uniformBelow(hashPair(draw, hashText(kind)), 5) !== 0
+  })
+
+const largest = (scenario: Scenario, options: StormOptions): Record<string, number> =>
+  Object.fromEntries(
+    Object.entries(scenario.parts).flatMap(([as, { system }]) =>
+      Object.entries(system.parameters)
+        .filter(([name]) => options.parameters === "all" || options.parameters.includes(name))
+        .map(([name, { max }]) => [inPart(as, name), max]),
+    ),
+  )
+
+/**
+ * Makes an input valid: drops operations and faults with unknown targets, after `calmAt`, or with a repeated id. If
+ * `core` (the nodes that are healed) has too few of a system's nodes to make progress, or a disk is damaged, all nodes
+ * of that system are added to it.
+ */
+export const normaliseInput = (scenario: Scenario, input: Input): Input => {
+  const parts = resolveParts(scenario, input)
+  const targets = targetsOf(scenario, input)
+  const once = <A extends { readonly id: string }>(all: readonly A[]) => {
+    const seen = new Set<string>()
+    return all.filter((each) => !seen.has(each.id) && seen.add(each.id))
+  }
+  const operations = once(input.operations).filter(
+    ({ client, at }) => targets.clients.includes(client) && at <= input.calmAt,
+  )
+  const faults = once(input.faults).filter(
+    (fault) => checkFault(fault, targets) === undefined && fault.at < input.calmAt,
+  )
+  const core = parts.flatMap((part) => {
+    const ids = part.nodes.map(({ id }) => id)
+    const chosen = ids.filter((each) => input.core.includes(each))
+    const damaged = faults.some((fault) => faultShape(fault.kind).class === "damage" && ids.includes(fault.target))
+    return isCore(part, chosen) && !damaged ? chosen : ids
+  })
+  return { ...input, operations, faults, core }
+}
+
+type Subject = Pick<Scenario, "name" | "parts" | "faultLimits">
+
+/** What a search changes about a scenario's random inputs: the parameters that it fixes, and the limits on faults. */
+type Variation = Pick<Scenario, "fixed" | "faultLimits">
+
+/** The arbitrary for a scenario's random inputs. It is built lazily, because most commands generate none. */
+export const storm = (scenario: Subject, options: StormOptions = defaultStormOptions): fc.Arbitrary<Input> =>
+  new StormArbitrary((variation) => stormsOf(scenario, options, variation))
+
+export class StormArbitrary<A = Input> extends fc.Arbitrary<A> {
+  readonly #make: (variation: Variation) => fc.Arbitrary<A>
+  #made: fc.Arbitrary<A> | undefined = undefined
+
+  constructor(make: (variation: Variation) => fc.Arbitrary<A>) {
+    super()
+    this.#make = make
+  }
+
+  get #all(): fc.Arbitrary<A> {
+    this.#made ??= this.#make({})
+    return this.#made
+  }
+
+  /** An arbitrary whose operations and faults are generated for a variation, instead of being filtered afterwards. */
+  with(variation: Variation): fc.Arbitrary<A> {
+    return new StormArbitrary((more) =>
+      this.#make({ ...variation, ...more, fixed: { ...variation.fixed, ...more.fixed } }),
+    )
+  }
+
+  /** Keeps `with` available for a scenario that adapts its inputs. */
+  override map<B>(mapper: (value: A) => B, unmapper?: (value: unknown) => A): fc.Arbitrary<B> {
+    return new StormArbitrary((variation) => this.#make(variation).map(mapper, unmapper))
+  }
+
+  generate(random: fc.Random, bias: number | undefined): fc.Value<A> {
+    return this.#all.generate(random, bias)
+  }
+
+  canShrinkWithoutContext(value: unknown): value is A {
+    return this.#all.canShrinkWithoutContext(value)
+  }
+
+  shrink(value: A, context: unknown): IteratorObject<fc.Value<A>> {
+    return this.#all.shrink(value, context)
+  }
+}
+
+const stormsOf = (
+  scenario: Subject,
+  options: StormOptions,
+  { fixed = {}, faultLimits = scenario.faultLimits }: Variation,
+): fc.Arbitrary<Input> => {
+  const whole = scenario as Scenario
+  const biggest = { ...largest(whole, options), ...fixed }
+  const parts = resolveParts(whole, { design: {}, size: biggest })
+  const targets = targetsOf(whole, { design: {}, size: biggest } as unknown as Input)
+  const calmAt = options.millis * thousand
+  const kinds = weightedKinds(targets).filter((kind) => faultLimits?.excluded.includes(kind) !== true)
+
+  const operations = parts
+    .filter(({ clients }) => clients.length > 0)
+    .map((part) =>
+      fc.record({
+        call: part.system.calls(part.parameters),
+        client: fc.nat({ max: part.clients.length - 1 }).map((i) => part.clients[i]?.id ?? ""),
+        at: fc.nat({ max: options.millis - 1 }).map((ms) => ms * thousand),
+        id: id("o"),
+      }),
+    )
+  const drawnSize = fc.record(
+    Object.fromEntries(
+      Object.entries(whole.parts).flatMap(([as, { system }]) =>
+        Object.entries(system.parameters)
+          .filter(([name]) => inPart(as, name) in biggest && !(inPart(as, name) in fixed))
+          .map(([name, parameter]) => [inPart(as, name), parameterArbitrary(parameter)]),
+      ),
+    ),
+  )
+  const varied = Object.keys(biggest).filter((name) => !(name in fixed))
+  const [nearest = {}, ...others] = allowedValues(whole, fixed, varied)
+  // Parameters with a constraint are drawn together. Half of the runs keep the values that are nearest to the scenario's.
+  const size =
+    others.length === 0
+      ? drawnSize.map((drawn) => ({ ...drawn, ...nearest, ...fixed }))
+      : fc
+          .tuple(drawnSize, fc.oneof(fc.constant(nearest), fc.constantFrom(...others)))
+          .map(([drawn, related]) => ({ ...drawn, ...related, ...fixed }))
+  // Disable fast-check's bias towards small values, which would make most runs too mild.
+  return fc
+    .noBias(
+      fc.record({
+        operations:
+          operations.length === 0
+            ? fc.constant([])
+            : fc.array(fc.oneof(...operations), { maxLength: options.operations, size: "max" }),
+        size,
+        faults: fc.array(faultArbitrary(kinds, targets, options), {
+          maxLength: kinds.length === 0 ? 0 : Math.min(options.faults, options.randomFaults),
+          size: "max",
+        }),
+        victim: fc.noShrink(fc.nat({ max: 0xffff })),
+        // Selects the kinds of calls that are dropped.
+        silent: fc.noShrink(fc.nat({ max: 0xffff })),
+        // The enabled fault families: one bit each, set with a probability of about 75 %.
+        families: fc.noShrink(fc.tuple(bits, bits)).map(([left, right]) => left | right),
+        mode: fc.noShrink(fc.constantFrom<StormMode>("survivable", "any-outage")),
+        strategy: fc.constantFrom(...mostlyFifo),
+        core: fc.noShrink(fc.nat({ max: 0xffff })),
+        seed: fc.noShrink(fc.nat({ max: 0xffff_ffff })),
+      }),
+    )
+    .map((drawn): Input => {
+      const enabled = drawn.faults
+        .map((withVictim) => withVictim(drawn.victim))
+        .filter(({ kind }) => ((drawn.families >> families.indexOf(faultShape(kind).family)) & 1) === 1)
+      const core = resolveParts(whole, { design: {}, size: drawn.size }).flatMap((part) =>
+        drawCore(part, drawn.core, drawn.seed),
+      )
+      const input = normaliseInput(whole, {
+        format: inputFormat,
+        scenario: scenario.name,
+        seed: drawn.seed,
+        design: {},
+        size: drawn.size,
+        strategy: drawn.strategy,
+        operations: withoutSomeCalls(drawn.operations as Input["operations"], drawn.silent),
+        faults: enabled,
+        calmAt,
+        core,
+        until: calmAt + options.settleMillis * thousand,
+      })
+      return { ...input, faults: withinBudget(resolveParts(whole, input), input, drawn.mode) }
+    })
+}

@@ -1,0 +1,237 @@
+/** Formats trace entries with their system's labels, selects the notable ones, and makes text safe for a terminal. */
+
+import { type Completion, type Invocation, operationName } from "#simulator/consistency"
+import { type DropReason, dropReasons, type Entry, epochMillis, Kind } from "#simulator/kernel"
+import { isCheck } from "#simulator/kit"
+import { cellsOf, escapeControls, firstFew, plural, printable } from "#simulator/text"
+import { DefectKind, type Fault, faultShape, MessageKind } from "#simulator/world"
+import type { Input } from "../input/input.ts"
+import { resolveParts } from "../resolve.ts"
+import type { RunResult } from "../result.ts"
+import { describeFault, nameOfFault } from "./format-fault.ts"
+
+const reasonLabels: Readonly<Record<string, string>> = {
+  "answer too late": "response too late",
+  clogged: "link stalled",
+  "region cut": "region partitioned",
+} satisfies Partial<Record<DropReason, string>>
+
+/** Formats the reason why a message was dropped or held: `"clogged"` becomes `"link stalled"`. */
+export const formatDropReason = (reason = "none"): string => reasonLabels[reason] ?? reason
+
+/** Why a message is delayed: it is held, or its connection retransmits it. */
+const formatHoldReason = (reason: DropReason | undefined): string =>
+  reason === "clogged" || reason === "receiver paused"
+    ? `held, ${formatDropReason(reason)}`
+    : `${formatDropReason(reason)}, will be retransmitted`
+
+/** The fields of a run that formatting needs. They are read on each use, because a run in progress changes. */
+export type FormattableRun = Pick<RunResult, "scenario" | "input" | "world" | "trace">
+
+/** The value of a disk entry in the trace. */
+interface DiskAction {
+  readonly path: string
+  readonly bytes?: number
+  readonly how?: string
+  /** The system call of a plain Node program, such as `mkdir /x.lock → EEXIST`. */
+  readonly text?: string
+}
+
+/** The description of an entry for a file operation of a plain Node program, or undefined for any other entry. */
+export const fileOperationOf = ({ kind, value }: Entry): string | undefined =>
+  kind === Kind.read || kind === Kind.write || kind === Kind.sync ? (value as DiskAction | undefined)?.text : undefined
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: a colour code starts with ESC
+const colourCodes = /\u001b\[[\d;]*m/g
+
+/** A Unix timestamp in milliseconds: 13 digits that are not part of a word, a decimal or the id of a Redis stream's entry. */
+const timeOfDay = /(?<![\w.])\d{13}(?!\w|[.-]\d)/g
+
+/**
+ * Makes a system's text fit for display: one line, without control characters. Unix timestamps within `until` of the
+ * run's start become milliseconds since the start, like all other times.
+ */
+export const textSanitizer =
+  ({ until }: Pick<Input, "until">) =>
+  (text: string): string =>
+    printable(text).replace(timeOfDay, (digits) => {
+      const millis = Number(digits) - epochMillis
+      return Math.abs(millis) * 1000 <= until ? `${millis} ms` : digits
+    })
+
+/** Returns a function that formats the trace entries of one run. */
+export const entryFormatter = (result: FormattableRun): ((entry: Entry) => string) => {
+  const parts = new Map(resolveParts(result.scenario, result.input).map((part) => [part.as, part]))
+  const sanitize = textSanitizer(result.input)
+  const label = (node: number, value: unknown, call?: unknown): string => {
+    const part = parts.get(result.world.nodes[node]?.part ?? "")
+    return part === undefined ? "" : sanitize(part.system.format(value, call, part.parameters))
+  }
+  /** Formats a message with the labels of the system that is called. */
+  const formatMessage = (from: number, to: number, { detail, value }: Entry): string =>
+    label(detail === MessageKind.answer || to < 0 ? from : to, value)
+  const format = (entry: Entry): string => {
+    const { kind, node, value } = entry
+    const fileOperation = fileOperationOf(entry)
+    if (fileOperation !== undefined || kind === Kind.read) return sanitize(fileOperation ?? "")
+    switch (kind) {
+      case Kind.send:
+        return formatMessage(node, entry.peer, entry)
+      case Kind.deliver:
+        return formatMessage(entry.peer, node, entry)
+      case Kind.fact:
+        return label(node, value)
+      case Kind.call: {
+        const { id, call } = value as Invocation
+        return `${operationName(id)}: ${label(node, call)}`
+      }
+      case Kind.return: {
+        const { id, call, outcome } = value as Completion
+        // A final check that keeps failing has this outcome, although no node need have refused anything.
+        if (isCheck(call) && outcome._tag === "refused") return `${operationName(id)}: ${outcome.reason}`
+        return outcome._tag === "ok"
+          ? `${operationName(id)}: ${label(node, outcome, call)}`
+          : `${operationName(id)}: ${outcome._tag}, ${outcome.reason}`
+      }
+      case Kind.fault:
+        return faultShape((value as Fault).kind).instant
+          ? describeFault(value as Fault)
+          : `${describeFault(value as Fault)} begins`
+      case Kind.heal:
+        return `${describeFault(value as Fault)} ends`
+      case Kind.crash: {
+        const { lost, torn } = value as { readonly lost: number; readonly torn: number }
+        const tail = [
+          lost > 0 ? `${plural(lost, "unsynced write")} lost` : "",
+          torn > 0 ? `${plural(torn, "write")} torn` : "",
+        ].filter((each) => each !== "")
+        return `down${tail.length > 0 ? `, ${tail.join(", ")}` : ""}`
+      }
+      case Kind.reset:
+        return `loses ${entry.n === 1 ? "its connection" : `${entry.n} connections`} to ${result.world.nodes[entry.peer]?.id}`
+      case Kind.boot:
+        return entry.n === 0 ? "starts" : "restarts"
+      case Kind.calm: {
+        const { core } = value as { readonly core: readonly string[] }
+        return `faults have stopped${core.length === 0 ? "" : ` (healthy: ${firstFew(core)})`}`
+      }
+      case Kind.pause:
+        return "is paused"
+      case Kind.resume:
+        return "resumes"
+      case Kind.stop:
+        return "shuts down"
+      case Kind.stopped:
+        return "has stopped"
+      case Kind.damage:
+        return `disk damaged: ${nameOfFault((value as { readonly how?: string }).how ?? "rot")}`
+      case Kind.drop:
+        return `${format(result.trace.entry(entry.cause))}: ${formatDropReason(dropReasons[entry.detail])}`
+      case Kind.hold:
+        return `${format(result.trace.entry(entry.cause))}: ${formatHoldReason(dropReasons[entry.detail])}`
+      case Kind.duplicate:
+        return `${format(result.trace.entry(entry.cause))}: duplicated`
+      case Kind.write: {
+        const { path, bytes = 0, how } = value as DiskAction
+        return how === undefined ? `writes ${bytes} bytes to ${path}` : `${how} ${path}`
+      }
+      case Kind.sync: {
+        const { path, bytes = 0, how } = value as DiskAction
+        return how === undefined ? `syncs ${bytes} bytes of ${path}` : `reports ${path} as durable`
+      }
+      case Kind.refuse: {
+        const { path, how } = value as DiskAction
+        return `disk error on ${path}: ${how}`
+      }
+      case Kind.log:
+        return sanitize((value as { readonly words: readonly string[] }).words.join(" ").replace(colourCodes, ""))
+      case Kind.defect:
+        return entry.detail === DefectKind.busy ? "is in an endless loop" : "crashes with an error"
+    }
+  }
+  return format
+}
+
+const toAscii: Readonly<Record<string, string>> = {
+  "✗": "x",
+  "✔": "+",
+  "✝": "#",
+  "●": "o",
+  "◆": "*",
+  "■": "=",
+  "╳": "X",
+  "▶": ">",
+  "◀": "<",
+  "│": "|",
+  "─": "-",
+  "·": ".",
+  "…": "~",
+  "↑": "^",
+  "→": ">",
+  "“": '"',
+  "”": '"',
+  "╌": "-",
+  "├": "+",
+  "┤": "+",
+  "⋮": ":",
+  "⏎": "|",
+  "≠": "!",
+  "×": "x",
+  "±": "~",
+  "§": "S",
+  ...Object.fromEntries([..."①②③④⑤⑥⑦⑧⑨"].map((circled, nth) => [circled, String(nth + 1)])),
+  ...Object.fromEntries([..."⑩⑪⑫⑬⑭⑮⑯⑰⑱⑲⑳"].map((circled, nth) => [circled, String.fromCharCode(0x61 + nth)])),
+}
+
+/** Replaces non-ASCII characters, and preserves the width of each. */
+export const asciiOnly = (lines: readonly string[]): readonly string[] =>
+  lines.map((line) =>
+    line.replace(/[ -~]?\P{ASCII}+/gu, (text) =>
+      cellsOf(text)
+        .map((cell) => toAscii[cell] ?? (/^[ -~]/.test(cell) ? cell[0] : "?"))
+        .join(""),
+    ),
+  )
+
+/** Escapes the control characters in the message and stack of an error and of its causes. */
+export const escapeMessages = (error: unknown): void => {
+  const seen = new Set<Error>()
+  for (let each = error; each instanceof Error && !seen.has(each); each = each.cause) {
+    seen.add(each)
+    // `Reflect.set` does not throw if an error class has made these properties read-only.
+    Reflect.set(each, "message", escapeControls(String(each.message)))
+    if (each.stack !== undefined) Reflect.set(each, "stack", escapeControls(each.stack))
+  }
+}
+
+type RunContext = Pick<RunResult, "scenario" | "input" | "world">
+
+/** Returns a predicate for the facts that a system marks as key events, such as an election. */
+export const turningPointsOf = ({ scenario, input, world }: RunContext): ((entry: Entry) => boolean) => {
+  const systems = new Map(resolveParts(scenario, input).map(({ as, system }) => [as, system]))
+  return ({ kind, node, value }) =>
+    kind === Kind.fact && systems.get(world.nodes[node]?.part ?? "")?.isTurningPoint?.(value) === true
+}
+
+/** Returns a predicate for the entries that get their own line in a timeline. */
+export const isNotable = (result: RunContext): ((entry: Entry) => boolean) => {
+  const isTurningPoint = turningPointsOf(result)
+  const notable = new Set<number>([
+    Kind.crash,
+    Kind.pause,
+    Kind.resume,
+    Kind.stop,
+    Kind.stopped,
+    Kind.damage,
+    Kind.reset,
+    Kind.fault,
+    Kind.heal,
+    Kind.calm,
+    Kind.log,
+  ])
+  return (entry) => {
+    if (notable.has(entry.kind)) return true
+    if (entry.kind === Kind.boot) return entry.n > 0
+    return isTurningPoint(entry)
+  }
+}

@@ -1,0 +1,85 @@
+/** The simulated hardware: nodes, disks and the network, and the faults that can be injected into them. */
+// The parts of the kernel that systems and invariants use.
+export {
+  addProgramFile,
+  addSourceMap,
+  type Cause,
+  CurrentCause,
+  callerOf,
+  callingFile,
+  callSiteHere,
+  type Entry,
+  epochMillis,
+  type Gap,
+  hashPair,
+  hashText,
+  Kind,
+  makeGlobalPerProcess,
+  makeStacksPortable,
+  type NodeRuntime,
+  notSimulated,
+  notSimulatedCode,
+  outsideSandbox,
+  type Process,
+  random,
+  refuse,
+  runningRuntime,
+  Timeline,
+  type TimerCallback,
+  uniformBelow,
+  withCause,
+  withCausePerFiber,
+  withOwnRandom,
+} from "#simulator/kernel"
+export { cycleIn, refuseCycle, suspiciousDepth } from "./cyclic-values.ts"
+export { Directory, type DiskNode } from "./disk/directory-tree.ts"
+export { Disk, type DiskModel, diskModels } from "./disk/disk.ts"
+export { IoError } from "./disk/errors.ts"
+export { operationsOf } from "./disk/file-system.ts"
+export { accessOf, FileOperations, type OpenMode } from "./disk/operations.ts"
+export { Inode } from "./disk/page-cache.ts"
+export { directoryAt, existingNode, fileAt, namesOf, type PathTarget } from "./disk/paths.ts"
+export {
+  endOf,
+  explicitEndOf,
+  Fault,
+  type FaultFamily,
+  type FaultKind,
+  type FaultUnit,
+  faultGroups,
+  faultKinds,
+  faultShape,
+  groupsOf,
+  Id,
+  isCutShort,
+  linkEnds,
+  Micros,
+  messageDelayOf,
+  nodesOf,
+  parseMessageTarget,
+  plannedLength,
+  type TargetKind,
+  targetsOneMessage,
+  toId,
+} from "./fault-kinds.ts"
+export { linksOf } from "./network/message-faults.ts"
+export {
+  CallTimeout,
+  type ExitToResponse,
+  type MessageHandler,
+  Network,
+  type NodeConnection,
+  type TcpStack,
+} from "./network/service.ts"
+export {
+  type Coordinates,
+  defaultTopology,
+  fibreMicrosPerKilometre,
+  type Geography,
+  kilometresBetween,
+  type Topology,
+} from "./network/topology.ts"
+export { MessageKind, type OutgoingMessage, type Transport } from "./network/transport.ts"
+export type { Program } from "./node/node.ts"
+export { Facts, monotonicClock, Processor, type Tracer } from "./node/services.ts"
+export { DefectKind, World, type WorldOptions } from "./world.ts"

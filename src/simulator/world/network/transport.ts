@@ -1,0 +1,401 @@
+/**
+ * The transport, which carries all messages between nodes. It draws each message's latency, applies the network faults, retransmits
+ * on connections, and delivers the message.
+ */
+
+import {
+  Cause,
+  type DropReason,
+  hashPair,
+  Kind,
+  RandomStream,
+  reasonCode,
+  type Simulation,
+  type TimerCallback,
+  type TraceRetention,
+  uniformBetween,
+} from "#simulator/kernel"
+import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
+import { type Fault, parseMessageTarget } from "../fault-kinds.ts"
+import type { Node, NodeDirectory } from "../node/directory.ts"
+import type { Incarnation } from "../node/incarnation.ts"
+import { type Channel, type Connection, retransmitDelay } from "./connection.ts"
+import { MessageDetails } from "./message-details.ts"
+import { type ActiveFault, formatMessageKey, linksOf, NetworkFaults } from "./message-faults.ts"
+import type { Geography, Range } from "./topology.ts"
+import { kilometresBetween } from "./topology.ts"
+
+/** The kinds of messages. The number is the `detail` of a `send` entry. */
+export const MessageKind = { datagram: 0, request: 1, answer: 2 } as const
+type MessageKindName = keyof typeof MessageKind
+
+/** A message's connection, sequence number and number of retransmissions. */
+interface Segment {
+  readonly connection: Connection<Envelope>
+  readonly channel: Channel<Envelope>
+  readonly sequence: number
+  readonly retries: number
+}
+
+/** A message in flight. */
+class Envelope {
+  readonly from: Node
+  readonly to: Node
+  readonly message: unknown
+  readonly kind: MessageKindName
+  /** The message's number in the run. For a request or a response, `request` is the number of the request. */
+  readonly number: number
+  readonly request: number
+  /** The key of the message's random draws. */
+  readonly key: number
+  /** The index of its `send` entry. */
+  readonly entry: number
+  /** The id of the client operation that caused the message, or empty. */
+  readonly operation: string
+  /** The header that the sender's tracer attached. */
+  readonly header: unknown
+  readonly segment: Segment | undefined
+
+  constructor(
+    from: Node,
+    to: Node,
+    message: unknown,
+    kind: MessageKindName,
+    number: number,
+    request: number,
+    key: number,
+    entry: number,
+    operation: string,
+    header: unknown,
+    segment: Segment | undefined,
+  ) {
+    this.from = from
+    this.to = to
+    this.message = message
+    this.kind = kind
+    this.number = number
+    this.request = request
+    this.key = key
+    this.entry = entry
+    this.operation = operation
+    this.header = header
+    this.segment = segment
+  }
+
+  /** A copy with a new key, for a duplicate or a retransmission. */
+  copy(key: number, segment: Segment | undefined): Envelope {
+    const { from, to, message, kind, number, request, entry, operation, header } = this
+    return new Envelope(from, to, message, kind, number, request, key, entry, operation, header, segment)
+  }
+}
+
+/** A message that a node has sent, before any fault applies to it. */
+export interface OutgoingMessage {
+  /** The ids of the sender and the receiver. */
+  readonly from: string
+  readonly to: string
+  /** The key with which a fault targets the message, as in `a->b#key`. */
+  readonly key: string
+}
+
+export interface TransportOptions {
+  readonly keep?: TraceRetention
+  /** Copies each message through the Schema of the part that serves it, so that nodes never share an object. */
+  readonly copy?: (part: string, message: unknown) => unknown
+}
+
+export class Transport {
+  readonly #simulation: Simulation
+  readonly #directory: NodeDirectory
+  readonly #options: TransportOptions
+  readonly faults: NetworkFaults
+  /** The messages that each active fault is holding. */
+  readonly #held = new Map<ActiveFault, Envelope[]>()
+  /** The messages that wait for a paused incarnation. */
+  readonly #arrivedWhilePaused = new Map<Incarnation, Set<Envelope>>()
+  readonly #arrival: TimerCallback
+  readonly #arrivalCorrupt: TimerCallback
+  readonly #retransmission: TimerCallback
+  /** The key, the client operation and the arrival time of each message. */
+  readonly details = new MessageDetails()
+  /** A cache of the geographic latency range for each pair of nodes. */
+  readonly #geographicRanges: Range[] = []
+  #messages = 0
+  /** The message whose `deliver` entry is being appended. */
+  #arriving: Envelope | undefined = undefined
+  /** Called for each message, after its `send` entry. A fault that begins during the call applies to that message. */
+  onSend: ((message: OutgoingMessage) => void) | undefined = undefined
+
+  constructor(simulation: Simulation, directory: NodeDirectory, options: TransportOptions) {
+    this.#simulation = simulation
+    this.#directory = directory
+    this.#options = options
+    this.faults = new NetworkFaults(simulation.seed)
+    this.#arrival = { run: (envelope) => this.#arrive(envelope as Envelope, false) }
+    this.#retransmission = { run: (envelope) => this.#dispatch(envelope as Envelope) }
+    this.#arrivalCorrupt = { run: (envelope) => this.#arrive(envelope as Envelope, true) }
+  }
+
+  /** The id of the client operation that caused the current event, or empty. */
+  get operation(): string {
+    return this.#arriving?.operation ?? this.#simulation.runningCause().operation
+  }
+
+  /** Sends a message, over `connection` if given. Returns its number, from 1, or 0 if there is no such node. Throws if it is cyclic. */
+  send(
+    from: Node,
+    to: string,
+    message: unknown,
+    cause: Cause,
+    kind: MessageKindName,
+    request: number,
+    connection?: Connection<Envelope>,
+  ): number {
+    if (mayBeCyclic(message))
+      refuseCycle(`${tagged(kind === "answer" ? "response" : "message", message)} to ${to}`, message)
+    const simulation = this.#simulation
+    const target = this.#directory.reached(from, to)
+    const number = ++this.#messages
+    const { part } = kind === "answer" || target === undefined ? from : target
+    const payload = this.#options.copy === undefined ? message : this.#options.copy(part, message)
+    const { trace, now } = simulation
+    const detail = MessageKind[kind]
+    // Store this first, because a trace watcher may read it during `append`.
+    if (this.#options.keep === "everything") this.details.setOperation(number, cause.operation)
+    const entry = trace.append(now, Kind.send, detail, from.index, target?.index ?? -1, number, cause.parent, payload)
+    if (target === undefined) {
+      trace.append(now, Kind.drop, reasonCode("unknown node"), from.index, -1, number, entry, undefined)
+      return 0
+    }
+    const key = cause.nextMessageKey(hashPair(from.name, target.name))
+    const channel = kind === "answer" ? connection?.responses : connection?.requests
+    if (this.#options.keep === "everything") this.details.setKey(number, key)
+    this.onSend?.({ from: from.id, to: target.id, key: formatMessageKey(hashPair(simulation.seed, key)) })
+    this.#dispatch(
+      new Envelope(
+        from,
+        target,
+        payload,
+        kind,
+        number,
+        kind === "request" ? number : request,
+        key,
+        entry,
+        cause.operation,
+        from.incarnation?.tracer?.onSend(cause.root, kind === "request"),
+        connection && channel && { connection, channel, sequence: channel.next(), retries: 0 },
+      ),
+    )
+    return number
+  }
+
+  /** The key with which a `drop` fault targets a message, by the `n` of its trace entries. It requires `keep: "everything"`. */
+  keyOf(number: number): string | undefined {
+    const key = this.details.key(number)
+    return key === undefined ? undefined : formatMessageKey(hashPair(this.#simulation.seed, key))
+  }
+
+  /** The id of the client operation that caused a message, by message number. It is empty if there is none. */
+  operationOf(number: number): string {
+    return this.details.operation(number) ?? ""
+  }
+
+  /** The scheduled arrival time of a message in microseconds, or undefined if none is scheduled yet. */
+  arrivalOf(number: number): number | undefined {
+    return this.details.arrival(number)
+  }
+
+  #range(from: Node, to: Node): Range {
+    const { local, remote, earth } = from.topology
+    if (from.region === to.region) return local
+    return earth === undefined ? remote : this.#geographicRange(from, to, earth)
+  }
+
+  #geographicRange(from: Node, to: Node, { places, microsPerKilometre }: Geography): Range {
+    const pair = from.index * this.#directory.nodes.length + to.index
+    const known = this.#geographicRanges[pair]
+    if (known !== undefined) return known
+    const { remote } = from.topology
+    const [here, there] = [places[from.region], places[to.region]]
+    const far = here && there ? Math.round(kilometresBetween(here, there) * microsPerKilometre) : 0
+    const range: Range = [remote[0] + far, remote[1] + far]
+    this.#geographicRanges[pair] = range
+    return range
+  }
+
+  #dispatch(envelope: Envelope): void {
+    const { from, to, key } = envelope
+    const simulation = this.#simulation
+    const range = this.#range(from, to)
+    const bits = hashPair(simulation.seed ^ RandomStream.latency, key)
+    const latency = uniformBetween(bits, range[0], range[1])
+    if (this.faults.isEmpty) {
+      this.#scheduleArrival(envelope, latency, this.#arrival)
+      return
+    }
+    const delivery = this.faults.deliveryOf(from, to, hashPair(simulation.seed, key), range[1])
+    if (delivery.lostTo !== "none") {
+      this.#lose(envelope, delivery.lostTo, from)
+      return
+    }
+    if (delivery.heldBy !== undefined) {
+      const waiting = this.#held.get(delivery.heldBy)
+      if (waiting === undefined) this.#held.set(delivery.heldBy, [envelope])
+      else waiting.push(envelope)
+      this.#record(Kind.hold, envelope, "clogged", from)
+      return
+    }
+    this.#scheduleArrival(envelope, latency + delivery.delay, delivery.corrupt ? this.#arrivalCorrupt : this.#arrival)
+    if (delivery.twice && envelope.segment === undefined) {
+      const retries = envelope.copy(hashPair(key, RandomStream.duplicate), undefined)
+      this.#record(Kind.duplicate, envelope, "none", from)
+      const lag = uniformBetween(hashPair(bits, RandomStream.duplicate), range[0], range[1] * 4)
+      simulation.timeline.set(simulation.now + latency + lag, undefined, this.#arrival, retries)
+    }
+  }
+
+  /** Schedules a message to arrive after `micros` microseconds. */
+  #scheduleArrival(envelope: Envelope, micros: number, target: TimerCallback): void {
+    const simulation = this.#simulation
+    const at = simulation.now + micros
+    simulation.timeline.set(at, undefined, target, envelope)
+    if (this.#options.keep === "everything") this.details.setArrival(envelope.number, at)
+  }
+
+  /** Handles a lost message: retransmits it if it was sent over a connection, and otherwise drops it. */
+  #lose(envelope: Envelope, reason: DropReason, where: Node): void {
+    const { key, segment } = envelope
+    const sender = segment?.channel.from
+    if (segment === undefined || sender?.alive !== true) {
+      this.#drop(envelope, reason, where)
+      return
+    }
+    this.#record(Kind.hold, envelope, reason, where)
+    const retries = segment.retries + 1
+    sender.process.after(
+      retransmitDelay(segment.retries),
+      this.#retransmission,
+      envelope.copy(hashPair(key, retries), { ...segment, retries }),
+    )
+  }
+
+  #arrive(envelope: Envelope, corrupt: boolean): void {
+    const { from, to, segment } = envelope
+    const intercepted = this.faults.isEmpty ? "none" : this.faults.intercepts(from, to)
+    if (intercepted !== "none" || corrupt) {
+      this.#lose(envelope, intercepted !== "none" ? intercepted : "corrupt", to)
+      return
+    }
+    const { incarnation } = to
+    const response = envelope.kind === "request" ? to.respondAfterExit?.(envelope.message) : undefined
+    if (response !== undefined) {
+      const cause = new Cause(envelope.key, this.#recordDelivery(envelope), envelope.operation)
+      this.send(to, from.id, response, cause, "answer", envelope.request)
+      return
+    }
+    if (incarnation === undefined || (segment !== undefined && segment.channel.to !== incarnation)) {
+      this.#drop(envelope, "receiver down", to)
+      return
+    }
+    if (segment === undefined) this.#deliverOrHold(envelope, incarnation)
+    else for (const next of segment.channel.take(segment.sequence, envelope)) this.#deliverOrHold(next, incarnation)
+  }
+
+  #deliverOrHold(envelope: Envelope, incarnation: Incarnation): void {
+    const { to } = envelope
+    const { process } = incarnation
+    if (process.paused && incarnation.tcp?.respondsTo(envelope.message) !== true) {
+      this.#record(Kind.hold, envelope, "receiver paused", to)
+      const waiting = this.#arrivedWhilePaused.get(incarnation) ?? new Set()
+      this.#arrivedWhilePaused.set(incarnation, waiting.add(envelope))
+      process.hold(() => {
+        waiting.delete(envelope)
+        this.#deliver(envelope, incarnation)
+      })
+      return
+    }
+    this.#simulation.runAs(process, () => this.#deliver(envelope, incarnation))
+  }
+
+  #deliver(envelope: Envelope, incarnation: Incarnation): void {
+    const { from, to, message, kind, request, operation, header, segment } = envelope
+    if (kind === "answer" ? !incarnation.waitsFor(request) : incarnation.handler === undefined) {
+      this.#drop(envelope, kind === "answer" ? "answer too late" : "no handler", to)
+      return
+    }
+    const entry = this.#recordDelivery(envelope)
+    if (kind === "answer") incarnation.receiveResponse(request, message, header)
+    else
+      incarnation.receive(
+        message,
+        from,
+        envelope.key,
+        entry,
+        kind === "request" ? request : 0,
+        operation,
+        header,
+        segment?.connection,
+      )
+  }
+
+  #recordDelivery(envelope: Envelope): number {
+    const { from, to, message, kind, number, entry: sent } = envelope
+    const { trace, now } = this.#simulation
+    this.#arriving = envelope
+    const entry = trace.append(now, Kind.deliver, MessageKind[kind], to.index, from.index, number, sent, message)
+    this.#arriving = undefined
+    return entry
+  }
+
+  /** Drops the messages that were waiting for a paused incarnation that has now ended. */
+  dropQueuedFor(incarnation: Incarnation): void {
+    for (const envelope of this.#arrivedWhilePaused.get(incarnation) ?? [])
+      this.#drop(envelope, "receiver down", incarnation.node)
+    this.#arrivedWhilePaused.delete(incarnation)
+  }
+
+  #drop(envelope: Envelope, reason: DropReason, where: Node): void {
+    this.#record(Kind.drop, envelope, reason, where)
+  }
+
+  #record(kind: Kind, envelope: Envelope, reason: DropReason, where: Node): void {
+    const other = where === envelope.from ? envelope.to : envelope.from
+    const { trace, now } = this.#simulation
+    trace.append(now, kind, reasonCode(reason), where.index, other.index, envelope.number, envelope.entry, undefined)
+  }
+
+  /** The sender and the receiver, if a timer's payload is a message. */
+  static endsOf(payload: unknown): readonly Node[] {
+    return payload instanceof Envelope ? [payload.from, payload.to] : []
+  }
+
+  /** Activates a fault. For a `swizzle` fault, `clogged` is the node whose links are stalled. */
+  addFault(fault: Fault, clogged?: string): ActiveFault {
+    return this.faults.add(fault, clogged)
+  }
+
+  /** Ends a fault, and dispatches the messages that it was holding. */
+  removeFault(active: ActiveFault): void {
+    this.faults.remove(active)
+    const waiting = this.#held.get(active) ?? []
+    this.#held.delete(active)
+    for (const envelope of waiting) this.#dispatch(envelope)
+  }
+
+  /** Dispatches the message that a fault targets, if it is being held. Returns whether it was. */
+  release(fault: Fault): boolean {
+    const touches = linksOf(fault, undefined)
+    const key = parseMessageTarget(fault.target)?.key
+    const { seed } = this.#simulation
+    for (const waiting of this.#held.values()) {
+      const nth = waiting.findIndex(
+        (each) => touches(each.from, each.to) && formatMessageKey(hashPair(seed, each.key)) === key,
+      )
+      const [envelope] = nth < 0 ? [] : waiting.splice(nth, 1)
+      if (envelope === undefined) continue
+      this.#dispatch(envelope)
+      return true
+    }
+    return false
+  }
+}

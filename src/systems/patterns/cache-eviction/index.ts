@@ -1,0 +1,51 @@
+/** The definition of the `cache-eviction` system: its designs, parameters, nodes and metrics. */
+import { bars, counted, defineSystem, facts, labels, percentage, successes } from "#simulator/kit"
+import { invariants } from "./invariants.ts"
+import { Cache, cacheNode, type Hits, Occupancy, Site, workloads } from "./nodes.ts"
+
+const designs = {
+  evict: {
+    description: "Which entry does a full cache evict?",
+    values: {
+      tinylfu:
+        "A new key replaces the least recently used entry only if the new key is requested more often (TinyLFU).",
+      lfu: "The cache evicts the least frequently used entry (LFU).",
+      lru: {
+        description: "The cache evicts the least recently used entry (LRU).",
+        breaks: ["scans-do-not-flush-the-cache"],
+      },
+      fifo: { description: "The cache evicts the oldest entry (FIFO).", breaks: ["scans-do-not-flush-the-cache"] },
+      random: { description: "The cache evicts a random entry.", breaks: ["scans-do-not-flush-the-cache"] },
+    },
+  },
+} as const
+
+const formatHits = ({ hits, requests }: typeof Hits.Type): string =>
+  `${counted(hits, "hit")} in ${counted(requests, "request")}`
+
+export const cacheEviction = defineSystem({
+  name: "cache-eviction",
+  description: "Popular keys and a full scan compete for a cache of limited capacity.",
+  parameters: {
+    keys: { description: "Number of distinct keys", min: 100, max: 10_000, default: 5000 },
+    room: { description: "Capacity of the cache, in entries", min: 100, max: 10_000, default: 1000 },
+  },
+  designs,
+  nodes: { cache: cacheNode },
+  calls: Site,
+  client: workloads,
+  invariants,
+  metrics: {
+    "hit rate of popular keys": percentage(
+      successes(Site, "browse").map(({ response }) => [response.hits, response.requests]),
+    ),
+    "hit rate of scans": percentage(successes(Site, "scan").map(({ response }) => [response.hits, response.requests])),
+  },
+  labels: labels(
+    Cache.merge(Site),
+    { get: ({ keys }) => `get ${counted(keys.length, "key")}` },
+    { get: ({ hits }) => counted(hits, "hit"), browse: formatHits, scan: formatHits },
+  ),
+  state: { occupancy: bars(facts(Occupancy).map(({ entries, capacity }) => ({ entries: entries / capacity }))) },
+  tolerates: { drift: 200_000, jump: 3_600_000 },
+})

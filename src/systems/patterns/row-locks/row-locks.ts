@@ -1,0 +1,251 @@
+/**
+ * Strict two-phase locking on counters (Gray and Reuter 1993, "Transaction Processing"). A transaction locks each row that it
+ * increments, and holds the locks until its commit is on disk. One row therefore allows one increment per lock hold time.
+ */
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Random from "effect/Random"
+import * as Rpc from "effect/rpc/Rpc"
+import * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schedule from "effect/Schedule"
+import * as Schema from "effect/Schema"
+import { client, GroupCommit, monotonicClock, openJournal, recorder, serve, Unknown } from "#simulator/kit"
+
+export interface Config {
+  readonly design: {
+    readonly count: "slots" | "one-row" | "append" | "buffered" | "unlocked"
+    readonly locks: "ordered" | "detect" | "wait"
+  }
+  readonly parameters: Readonly<Record<"counters" | "hold" | "slots", number>>
+  readonly nodes: { readonly store: readonly string[] }
+}
+
+/** Times are in milliseconds. `flushDelay` is how long `count=buffered` keeps an increment in memory. */
+const timing = { request: 400, deadline: 2500, retryDelay: 20, flushDelay: 200 } as const
+
+// Messages and facts
+
+export const Calls = RpcGroup.make(
+  /** Several users act at the same time, and each action increments counters. It returns the number of actions. */
+  Rpc.make("act", {
+    payload: { users: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 1000 })) },
+    success: Schema.Int,
+  }),
+)
+
+export const Store = RpcGroup.make(
+  /** Adds 1 to each counter in one transaction. A retry with the same id has no further effect. */
+  Rpc.make("increment", { payload: { id: Schema.String, counters: Schema.Array(Schema.String) } }),
+)
+
+const transaction = { id: Schema.String }
+const commit = { ...transaction, rows: Schema.Int, sums: Schema.Record(Schema.String, Schema.Int) }
+/** A transaction has committed. It wrote `rows` rows, and `sums` has the new values of its counters. */
+export const Counted = Schema.TaggedStruct("Counted", commit)
+/** The store has started, and has replayed these commits from its journal. */
+export const Recovered = Schema.TaggedStruct("Recovered", { commits: Schema.Array(Schema.Struct(commit)) })
+export const Blocked = Schema.TaggedStruct("Blocked", { ...transaction, row: Schema.String, holder: Schema.String })
+/** A blocked transaction has received its lock. */
+export const Granted = Schema.TaggedStruct("Granted", { ...transaction, row: Schema.String })
+/** Deadlock detection has aborted a transaction, which will retry. */
+export const Aborted = Schema.TaggedStruct("Aborted", transaction)
+
+type Recorder = Effect.Success<typeof recorder>
+
+// The lock manager
+
+/** Exclusive row locks with FIFO queues. A cycle in the waits-for graph is a deadlock. */
+export class LockManager {
+  readonly #holders = new Map<string, string>()
+  readonly #queues = new Map<string, { readonly id: string; readonly resume: () => void }[]>()
+  /** The row that each blocked transaction waits for. */
+  readonly #waitsFor = new Map<string, string>()
+  readonly #detectsDeadlocks: boolean
+  readonly #record: Recorder
+
+  constructor(detectsDeadlocks: boolean, record: Recorder) {
+    this.#detectsDeadlocks = detectsDeadlocks
+    this.#record = record
+  }
+
+  /** Waits for the lock on a row. With deadlock detection, it returns false if waiting would close a cycle. */
+  acquire(id: string, row: string): Effect.Effect<boolean> {
+    return Effect.callback<boolean>((resume) => {
+      const holder = this.#holders.get(row)
+      if (holder === undefined) {
+        this.#holders.set(row, id)
+        return resume(Effect.succeed(true))
+      }
+      if (this.#detectsDeadlocks && this.#reaches(holder, id)) return resume(Effect.succeed(false))
+      this.#record(Blocked, { id, row, holder })
+      this.#waitsFor.set(id, row)
+      const queue = this.#queues.get(row) ?? []
+      queue.push({ id, resume: () => resume(Effect.succeed(true)) })
+      this.#queues.set(row, queue)
+    })
+  }
+
+  /** Whether the waits-for graph has a path between two transactions. Detection keeps the graph acyclic, so the walk ends. */
+  #reaches(from: string | undefined, to: string): boolean {
+    if (from === undefined || from === to) return from === to
+    const row = this.#waitsFor.get(from)
+    return row !== undefined && this.#reaches(this.#holders.get(row), to)
+  }
+
+  /** Passes each lock of a transaction to the first waiter in its queue. */
+  releaseAll(id: string): void {
+    const granted = []
+    for (const [row, holder] of this.#holders) {
+      if (holder !== id) continue
+      const next = this.#queues.get(row)?.shift()
+      if (next === undefined) {
+        this.#holders.delete(row)
+        continue
+      }
+      this.#holders.set(row, next.id)
+      this.#waitsFor.delete(next.id)
+      this.#record(Granted, { id: next.id, row })
+      granted.push(next)
+    }
+    // A resumed transaction can acquire and release locks at once, so the table must be consistent first.
+    for (const { resume } of granted) resume()
+  }
+}
+
+// The counters
+
+/** One row of a counter. The counter's value is the sum of its rows. */
+interface Slot {
+  readonly counter: string
+  readonly slot: string
+  readonly value: number
+}
+
+/** A committed transaction in the journal. If it has no `rows`, the record itself is the row. */
+export interface Commit {
+  readonly id: string
+  readonly counters: readonly string[]
+  readonly rows: readonly Slot[]
+}
+
+export class Counters {
+  readonly #rows = new Map<string, Map<string, number>>()
+  /** The ids of the committed transactions. */
+  readonly committed = new Set<string>()
+
+  /** Reads one row of each counter, and returns the rows with their values plus 1. */
+  incremented(counters: readonly string[], slot: string): readonly Slot[] {
+    return counters.map((counter) => ({ counter, slot, value: (this.#rows.get(counter)?.get(slot) ?? 0) + 1 }))
+  }
+
+  apply({ id, counters, rows }: Commit) {
+    this.committed.add(id)
+    const written = rows.length > 0 ? rows : counters.map((counter) => ({ counter, slot: id, value: 1 }))
+    for (const { counter, slot, value } of written) {
+      this.#rows.set(counter, (this.#rows.get(counter) ?? new Map()).set(slot, value))
+    }
+    const sums = Object.fromEntries(counters.map((counter) => [counter, this.sum(counter)]))
+    return { id, rows: Math.max(1, rows.length), sums }
+  }
+
+  sum(counter: string): number {
+    let sum = 0
+    for (const value of this.#rows.get(counter)?.values() ?? []) sum += value
+    return sum
+  }
+}
+
+// The store
+
+export const store = Effect.fnUntraced(function* ({ design, parameters }: Config) {
+  const record = yield* recorder
+  const journal = yield* openJournal<Commit>("/journal")
+  const disk = new GroupCommit(journal)
+  const table = new Counters()
+  const locks = new LockManager(design.locks === "detect", record)
+  record(Recovered, { commits: journal.restored.map((each) => table.apply(each)) })
+
+  const commit = (entry: Commit) => {
+    const apply = () => record(Counted, table.apply(entry))
+    return design.count === "buffered" ? disk.commitAsync(entry, apply, timing.flushDelay) : disk.commit(entry, apply)
+  }
+  const work = (millis: number) => (millis > 0 ? Effect.sleep(millis) : Effect.void)
+
+  /** The growing phase: locks the rows one by one, and works on each. A deadlock victim backs off and starts again. */
+  const lockAll = Effect.fnUntraced(function* (id: string, rows: readonly string[]): Effect.fn.Return<void> {
+    // If all transactions lock in the same order, the waits-for graph cannot have a cycle.
+    for (const row of design.locks === "ordered" ? rows.toSorted() : rows) {
+      if (!(yield* locks.acquire(id, row))) {
+        record(Aborted, { id })
+        locks.releaseAll(id)
+        yield* Effect.sleep(yield* Random.nextIntBetween(1, timing.retryDelay))
+        return yield* lockAll(id, rows)
+      }
+      yield* work(parameters.hold / rows.length)
+    }
+  })
+
+  const transact = Effect.fnUntraced(function* (id: string, counters: readonly string[]) {
+    // An insert conflicts with no other transaction.
+    if (design.count === "append" || design.count === "buffered") return yield* commit({ id, counters, rows: [] })
+    if (design.count === "unlocked") {
+      // Another transaction can read the same values before this one commits, and one of the two updates is then lost.
+      const rows = table.incremented(counters, "0")
+      yield* work(parameters.hold)
+      return yield* commit({ id, counters, rows })
+    }
+    // A sharded counter spreads its transactions over several rows.
+    const slot = String(design.count === "slots" ? yield* Random.nextIntBetween(0, parameters.slots - 1) : 0)
+    yield* lockAll(
+      id,
+      counters.map((counter) => `${counter}/${slot}`),
+    )
+    yield* commit({ id, counters, rows: table.incremented(counters, slot) })
+    locks.releaseAll(id)
+  })
+
+  /** The transactions that have started since the last restart. A retry waits for the first attempt. */
+  const started = new Map<string, Deferred.Deferred<void>>()
+  return yield* serve(Store, {
+    increment: ({ id, counters }) => {
+      if (table.committed.has(id)) return Effect.void
+      const first = started.get(id)
+      if (first !== undefined) return Deferred.await(first)
+      const done = Deferred.makeUnsafe<void>()
+      started.set(id, done)
+      return Effect.tap(transact(id, counters), () => Deferred.succeed(done, undefined))
+    },
+  })
+})
+
+// The client
+
+/**
+ * The counters that the nth concurrent action increments: one for the day, the feature and the user, and then further metrics. The
+ * application has two code paths, which update them in opposite orders.
+ */
+export const countersOf = (nth: number, id: string, count: number): readonly string[] => {
+  const basic = ["day", `feature/${(nth >> 1) % 2}`, `user/${id}`]
+  const counters = Array.from({ length: count }, (_, index) => basic[index] ?? `metric/${index - basic.length + 1}`)
+  return nth % 2 === 0 ? counters : counters.reverse()
+}
+
+export const application = ({ nodes, parameters }: Config) => {
+  const { increment } = client(Store, nodes.store[0], { timeout: timing.request })
+  return {
+    act: Effect.fnUntraced(function* ({ users }: { readonly users: number }, request: string) {
+      const now = yield* monotonicClock
+      const deadline = now() + timing.deadline
+      const retry = { while: () => now() < deadline, schedule: Schedule.spaced(timing.retryDelay) }
+      const actions = Array.from({ length: users }, (_, nth) => {
+        const id = `${request}.${nth + 1}`
+        return Effect.isSuccess(
+          Effect.retry(increment({ id, counters: countersOf(nth, id, parameters.counters) }), retry),
+        )
+      })
+      const counted = (yield* Effect.all(actions, { concurrency: "unbounded" })).filter(Boolean).length
+      if (counted < users) return yield* new Unknown({ reason: `${users - counted} of ${users} actions timed out` })
+      return counted
+    }),
+  }
+}

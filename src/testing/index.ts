@@ -1,6 +1,0 @@
-/** Assertions for any test runner: `holds`, `breaks` and `matrix`. */
-export { type BreaksOptions, breaks, type MatrixOptions, matrix } from "./designs.ts"
-export { type HoldsOptions, holds } from "./holds.ts"
-export type { AssertionRequest } from "./jest.ts"
-export { defineScenario, type RunOptions, run, shake } from "./run.ts"
-export { watchFailures } from "./watch.ts"

@@ -1,0 +1,301 @@
+/** The layout of a column: its boxes with their rows. */
+import type { BoardCell, BoardRow, BoardText, Box, Colour, TextSpan } from "#simulator/kit"
+import { wrap } from "#simulator/text"
+import type { Cluster } from "./cluster.ts"
+import { formFor, type Rect, type Sheet, shortened, widthOfSpans } from "./marks.ts"
+
+/** What the boxes of a board are drawn with. `selected` is the name of a member or a region. */
+export interface BoxContext {
+  readonly sheet: Sheet
+  readonly cluster: Cluster
+  readonly selected: string | undefined
+}
+
+const nodesOf = ({ id, nodes }: Box, { members }: Cluster): readonly string[] => nodes ?? (members.has(id) ? [id] : [])
+
+const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
+const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "PAUSED" ? "‖" : "!")
+const shortFormOf = (trouble: string): string => (trouble === "PARTITIONED" ? "SPLIT" : trouble)
+export const badgeOf = (trouble: string, count = ""): TextSpan => [
+  [` ${count}${trouble} `, `${count}${shortFormOf(trouble)}`, `${count}${signOf(trouble)}`],
+  colourOf(trouble),
+  "chip",
+]
+
+/** The forms of a label on a border: the longest and the shortest between spaces, and the shortest without them. */
+const formsOf = (text: BoardText = ""): BoardText => {
+  const [long = "", short = long] = [text].flat()
+  return long === "" ? "" : [` ${long} `, ` ${short} `, short]
+}
+
+export const target = ({ sheet, cluster }: BoxContext, name: string | undefined, rect: Rect): void => {
+  const node = cluster.members.get(name ?? "")?.id
+  if (node !== undefined) sheet.targets.push({ ...rect, node })
+}
+
+const drawCells = (scene: BoxContext, { cells: given = [], order }: BoardRow, { x, y, width, height }: Rect): void => {
+  const { sheet, cluster, selected } = scene
+  const cells = given.map((cell): BoardCell => {
+    const trouble = cell.node === undefined ? undefined : cluster.troubleOf(cell.node)
+    if (cell.node === undefined) return cell
+    return {
+      ...cell,
+      glyph: `${cell.glyph}${trouble ? signOf(trouble) : " "}`,
+      ...(trouble && { colour: colourOf(trouble) }),
+    }
+  })
+  const size = (order === "log" ? cells.slice(-60) : cells).reduce((most, { glyph }) => Math.max(most, glyph.length), 1)
+  const isSpaced =
+    (size > 1 && cells[0]?.node === undefined) || cells.length <= Math.floor((width + 1) / (size + 1)) * height
+  const step = isSpaced ? size + 1 : size
+  const across = Math.floor((width + step - size) / step)
+  const room = across * height
+  // A log scrolls by whole lines, so that its cells stay in place until a line is full.
+  const stride = height > 1 ? across : 1
+  const first = order === "log" && room > 0 ? Math.max(0, Math.ceil((cells.length - room) / stride) * stride) : 0
+  const isOver = cells.length - first > room
+  const fit = isOver ? Math.max(0, room - Math.ceil((String(cells.length).length + 2) / step)) : room
+  for (const [nth, { glyph, colour, node, isMarked }] of cells.slice(first, first + fit).entries()) {
+    const offset = (nth % across) * step
+    const at = { x: order === "right" ? x + width - size - offset : x + offset, y: y + Math.floor(nth / across) }
+    const isSelected = node !== undefined && node === selected
+    const span: TextSpan =
+      isSelected || isMarked ? [glyph.trimEnd(), isSelected ? "mark" : colour, "chip"] : [glyph, colour]
+    sheet.write(at.x, at.y, [span], 0, size)
+    target(scene, node, { ...at, width: size, height: 1 })
+  }
+  const more: TextSpan[] = [[[`+${cells.length - fit}`, "+"], "dim"]]
+  if (isOver) sheet.line(x, y + height - 1, width, order === "right" ? more : [], order === "right" ? [] : more)
+}
+
+/** The right part of a line of text, wrapped beside the left part. */
+const linesOf = ({ left = [], right = [] }: BoardRow, width: number): readonly string[] => {
+  const [text] = right[0] ?? []
+  const room = width - widthOfSpans(left, 0) - 2
+  return typeof text === "string" && right.length === 1 && room > 4 ? wrap(text, room) : [""]
+}
+
+const drawList = (scene: BoxContext, { list: all = [], isUncounted }: BoardRow, rect: Rect): void => {
+  const { x, width, height } = rect
+  const rows = all.filter(({ drop = 0 }, nth) => drop === 0 || nth < height)
+  const fit = rows.length > height && height > 2 && !isUncounted ? height - 1 : height
+  const isFirst = ({ isPinned, node }: BoardRow) => isPinned === true || (node !== undefined && node === scene.selected)
+  const ranked = [...rows.filter(isFirst), ...rows.filter((row) => !isFirst(row))].slice(0, fit)
+  /** The first rows by rank, in the order of the list, with a line for each jump in their positions. */
+  const linesFor = (count: number): readonly BoardRow[] => {
+    const chosen = new Set(ranked.slice(0, count))
+    const shown = rows.filter((row) => chosen.has(row))
+    const lines = shown.flatMap((row, nth): BoardRow[] => {
+      const gap = Math.abs((row.position ?? Number.NaN) - (shown[nth - 1]?.position ?? Number.NaN)) - 1
+      return gap > 0 ? [{ left: [[[`… ${gap} not shown`, `… ${gap} more`, "…"], "dim"]] }, row] : [row]
+    })
+    return lines.length > fit && count > 1 ? linesFor(count - 1) : lines
+  }
+  let [y, spare] = [rect.y, Math.max(0, height - rows.length)]
+  for (const row of linesFor(fit)) {
+    const extra = Math.min(spare, (row.lines ?? 1) - 1, row.cells ? spare : linesOf(row, width).length - 1)
+    drawRow(scene, row, { x, y, width, height: 1 + extra })
+    spare -= extra
+    y += 1 + extra
+  }
+  if (fit < height) scene.sheet.line(x, y, width, [[[`+${rows.length - fit} more`, `+${rows.length - fit}`], "dim"]])
+}
+
+const drawRow = (scene: BoxContext, row: BoardRow, rect: Rect): void => {
+  const { sheet, cluster, selected } = scene
+  const { x, y, width, height } = rect
+  const { node, meter, levels, list } = row
+  const trouble = node === undefined ? undefined : cluster.troubleOf(node)
+  const left: readonly TextSpan[] =
+    node !== undefined && node === selected
+      ? [[node, "mark", "chip"], ...(row.left?.[0]?.[0] === node ? row.left.slice(1) : [])]
+      : (row.left ?? [])
+  const right = trouble === undefined ? (row.right ?? []) : [badgeOf(trouble)]
+  const form = formFor([...left, ...right], width - 5) ?? formFor([...left, ...right], width - 2)
+  target(scene, node, rect)
+  if (row.cells !== undefined) drawCells(scene, row, rect)
+  else if (list !== undefined) drawList(scene, row, rect)
+  else if (levels !== undefined) {
+    const stride = Math.ceil(levels.length / width)
+    for (const [nth, share] of levels.filter((_, index) => index % stride === 0).entries())
+      sheet.marks.push({ kind: "level", x: x + nth, y, width: 1, height, share })
+  } else if (meter !== undefined && form !== undefined && trouble === undefined) {
+    const [before, after] = [widthOfSpans(left, form), widthOfSpans(right, form)]
+    sheet.write(x, y, left, form)
+    sheet.marks.push({ kind: "meter", x: x + before, y, width: width - before - after, height: 1, shares: meter })
+    sheet.write(x + width - after, y, right, form)
+  } else if (height > 1 && linesOf(row, width).length > 1) {
+    const [lines, indent] = [linesOf(row, width), widthOfSpans(left, 0) + 2]
+    sheet.write(x, y, left)
+    for (const [nth, text] of [...lines.slice(0, height - 1), lines.slice(height - 1).join(" ")].entries())
+      sheet.line(x + indent, y + nth, width - indent, [
+        [shortened(text, width - indent, false), right[0]?.[1] ?? "plain"],
+      ])
+  } else sheet.line(x, y, width, left, right)
+}
+
+/** Draws a box with those of its rows that fit, each with its height. It has a border if `rect` leaves room for one. */
+const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readonly [BoardRow, number])[]): void => {
+  const { sheet, cluster, selected = "" } = scene
+  const { x, y, width, height } = rect
+  const nodes = nodesOf(box, cluster)
+  const troubles = nodes.flatMap((node) => cluster.troubleOf(node) ?? [])
+  const worst = troubles.includes("DOWN") ? "DOWN" : troubles[0]
+  const affected = troubles.filter((each) => each === worst).length
+  /** The trouble of all its nodes. */
+  const trouble = affected === nodes.length ? worst : undefined
+  const isLeader = box.isLeader ?? (box.note !== undefined && nodes.length === 1 && nodes.every(cluster.isLeader))
+  const isSelected = nodes.includes(selected)
+  const items = rows.flatMap(([{ list = [], cells = [] }]) => [...list, ...cells])
+  // The title names the selected node of a group only if no row does.
+  const isUnnamed = isSelected && nodes.length > 1 && !items.some(({ node }) => node === selected)
+  const names = [isUnnamed ? selected : (box.title ?? box.id)].flat()
+  const ink = trouble === "DOWN" ? "bad" : (box.colour ?? (isLeader ? "leader" : "strong"))
+  const hasBorder = height >= rows.reduce((sum, [, lines]) => sum + lines, 2)
+  const title: TextSpan[] = [
+    [isSelected ? (hasBorder ? [" ▸", "▸"] : "▸") : "", "mark", hasBorder ? "bold" : "chip"],
+    hasBorder ? [formsOf(names), ink, "bold"] : isSelected ? [names, "mark", "chip"] : [names, ink, "bold"],
+  ]
+  // A note such as "idle" or "replica" describes a running process.
+  const noted = formsOf(trouble === "DOWN" ? "" : box.note)
+  const note: TextSpan = isLeader ? [noted, "leader", "bold"] : [noted, "dim"]
+  /** Whether each node has a line, which has its own badge. */
+  const isListed = rows.some(
+    ([{ list = [] }, lines]) => list.length <= lines && nodes.every((id) => list.some(({ node }) => node === id)),
+  )
+  const badge = worst === undefined || isListed ? [] : [badgeOf(worst, trouble === undefined ? `${affected} ` : "")]
+  // Only the shortest form of a badge is not a word.
+  const fits = (spans: readonly TextSpan[]) =>
+    widthOfSpans([...title, ...spans], spans.some((each) => each !== note) ? 1 : 2) < width - 2
+  target(scene, nodes[0], rect)
+  const drawRows = (left: number, columns: number) => {
+    let top = y + 1
+    sheet.isDimmed = trouble === "DOWN"
+    for (const [row, lines] of rows) {
+      drawRow(scene, row, { x: left, y: top, width: columns, height: lines })
+      top += lines
+    }
+    sheet.isDimmed = false
+  }
+  if (!hasBorder) {
+    const right = badge.length > 0 ? badge : widthOfSpans([...title, note]) < width ? [note] : []
+    const shares = box.rows.find(({ meter }) => meter !== undefined)?.meter
+    const indent = Math.max(5, widthOfSpans(title, 0) + 1)
+    const spare = width - indent - Math.max(6, widthOfSpans(right, 0))
+    sheet.line(x, y, width, title, right)
+    drawRows(x + 1, width - 1)
+    if (shares && spare > 2 && height === 1)
+      sheet.marks.push({ kind: "meter", x: x + indent, y, width: spare, height, shares })
+    return
+  }
+  const colour = trouble !== undefined ? colourOf(trouble) : isLeader ? "leader" : "border"
+  const isCutOff = trouble === "ISOLATED" || trouble === "PARTITIONED"
+  const line = isCutOff ? "wall" : isLeader || trouble === "DOWN" ? "thick" : "thin"
+  sheet.marks.push({ kind: "frame", ...rect, colour, line })
+  // A badge that does not fit beside the title moves to the lower border, so that it stays a word.
+  const corner = [[note, ...badge], badge, [note]].find(fits) ?? []
+  sheet.line(x + 1, y, width - 2, title, corner)
+  if (badge.some((each) => !corner.includes(each))) sheet.line(x + 1, y + height - 1, width - 2, [], badge)
+  const pad = width >= 24 ? 2 : 1
+  drawRows(x + pad, width - 2 * pad)
+}
+
+/** The ways to shrink a column, in order: the highest `drop` that is still shown, and the most lines that a row gets. */
+const shrinking = [
+  ...[3, 2].map((drop) => [drop, 99] as const),
+  ...Array.from({ length: 24 }, (_, nth) => [1, 24 - nth] as const),
+  [0, 1] as const,
+]
+
+/** Draws boxes from top to bottom, and returns the rectangle of each box and of each of its nodes. */
+export const drawBoxes = (scene: BoxContext, boxes: readonly Box[], area: Rect): ReadonlyMap<string, Rect> => {
+  const { sheet, cluster, selected = "" } = scene
+  const rowsAt = ([most, maxLines]: readonly [number, number]) =>
+    boxes.map(({ rows }) =>
+      rows.filter(({ drop = 0 }) => drop <= most).map((row) => [row, Math.min(row.lines ?? 1, maxLines)] as const),
+    )
+  const heightOf = (rows: readonly (readonly [BoardRow, number])[], border: number) =>
+    rows.reduce((sum, [, lines]) => sum + lines, rows.length === 0 ? 1 : border)
+  const needs = (all: ReturnType<typeof rowsAt>, border: number) =>
+    all.reduce((sum, rows) => sum + heightOf(rows, border), 0)
+  const level = shrinking.find((each) => needs(rowsAt(each), 2) <= area.height)
+  // The content is the subject, so the borders go before it does. Only the line of the title is left of them.
+  const border = level === undefined ? 1 : 2
+  const bare = (level ? [] : [4, 3, 2, 1]).map((most) => rowsAt([0, 1]).map((each) => each.slice(0, most)))
+  const rows = level ? rowsAt(level) : (bare.find((each) => needs(each, 1) <= area.height) ?? boxes.map(() => []))
+  const free = Math.max(0, area.height - needs(rows, border))
+  const gap = Math.min(2, Math.floor(free / Math.max(1, boxes.length - 1)))
+  const shown = boxes.length > area.height ? boxes.slice(0, area.height - 1) : [...boxes]
+  // The last place goes to a hidden box that is selected or in trouble.
+  const hidden = boxes.slice(shown.length)
+  const isTroubled = (box: Box) => nodesOf(box, cluster).some((node) => cluster.troubleOf(node) !== undefined)
+  const urgent = hidden.find((box) => nodesOf(box, cluster).includes(selected)) ?? hidden.find(isTroubled)
+  if (urgent !== undefined) shown.splice(-1, 1, urgent)
+  const places = new Map<string, Rect>()
+  let y = area.y + Math.floor((free - gap * (boxes.length - 1)) / 2)
+  for (const [nth, box] of shown.entries()) {
+    const rect = { ...area, y, height: heightOf(rows[nth] ?? [], border) }
+    for (const id of [...nodesOf(box, cluster), box.id]) places.set(id, rect)
+    drawBox(scene, box, rect, rows[nth] ?? [])
+    y += rect.height + gap
+  }
+  if (hidden.length > 0) sheet.line(area.x, y, area.width, [[`+${hidden.length} more`, "dim"]])
+  return places
+}
+
+/** A cell of a grid needs this many rows for a heading and a box with a border. */
+const minFramedHeight = 7
+
+/**
+ * Draws one column of a grid, with a box for each region. The heading of a region has its name above the first column, and its trouble
+ * above the second. Where borders would touch, the boxes have none, and a rule in the heading separates the regions.
+ */
+export const drawGridColumn = (
+  scene: BoxContext,
+  boxes: readonly Box[],
+  regions: readonly string[],
+  column: number,
+  area: Rect,
+): ReadonlyMap<string, Rect> => {
+  const { sheet, cluster, selected } = scene
+  const { x, width } = area
+  const step = Math.floor(area.height / regions.length)
+  const places = new Map<string, Rect>()
+  for (const [nth, box] of step < 2 ? [] : boxes.entries()) {
+    const [region = "", y] = [regions[nth], area.y + nth * step]
+    const trouble = cluster.troubleOfRegion(region)
+    const title = step >= minFramedHeight ? `region ${region}` : region
+    const name: TextSpan =
+      region === selected
+        ? [[`▸ ${title}`, `▸${region}`], "mark", "chip"]
+        : [[title, region], trouble ? colourOf(trouble) : "strong", "bold"]
+    const heading: TextSpan[] =
+      column === 0
+        ? [name]
+        : column === 1 && trouble
+          ? [[[`is ${trouble}`, shortFormOf(trouble), signOf(trouble)], colourOf(trouble), "bold"]]
+          : []
+    sheet.line(x, y, width, heading)
+    if (column === 0) sheet.targets.push({ x, y, width, height: 1, node: region })
+    const rect = {
+      x,
+      y: y + 1,
+      width,
+      height: Math.min(
+        step - 1,
+        box.rows.reduce((sum, { lines = 1 }) => sum + lines, 2),
+      ),
+    }
+    if (step >= minFramedHeight) {
+      for (const [id, each] of drawBoxes(scene, [box], rect)) places.set(id, each)
+      continue
+    }
+    const used = heading.length === 0 ? 0 : Math.min(width, widthOfSpans(heading, formFor(heading, width)) + 1)
+    sheet.write(x + used, y, [["─".repeat(width - used), trouble ? colourOf(trouble) : "border"]])
+    sheet.isDimmed = nodesOf(box, cluster).every((node) => cluster.troubleOf(node) === "DOWN")
+    drawRow(scene, box.rows[0] ?? {}, rect)
+    sheet.isDimmed = false
+    for (const id of [...nodesOf(box, cluster), box.id]) places.set(id, rect)
+  }
+  return places
+}

@@ -1,0 +1,337 @@
+/** What the boards of all systems share: the health of nodes, faults, leaders, calls, recent messages and captions. */
+import type { Completion } from "#simulator/consistency"
+import { dropReasons, type Entry, Kind } from "#simulator/kernel"
+import {
+  type BoardTally,
+  type ClusterState,
+  type ClusterViewModel,
+  type Colour,
+  isAnswered,
+  type MessageStyle,
+  type TextSpan,
+} from "#simulator/kit"
+import { describeFault, type NodeInfo, nameOfFault } from "#simulator/run"
+import { listed } from "#simulator/text"
+import { type Fault, type FaultKind, faultShape, groupsOf, linkEnds } from "#simulator/world"
+import { RequestHistory } from "./success-strip.ts"
+
+/** A sentence about a notable event, at a time in microseconds. */
+export interface Caption {
+  readonly at: number
+  readonly text: string
+  readonly colour: Colour
+}
+
+/** A recent message, sent at a time in microseconds. */
+export interface SentMessage extends MessageStyle {
+  readonly from: string
+  readonly to: string
+  readonly at: number
+  /** The latency of the previous message on its link, which sets its speed. */
+  latency?: number | undefined
+  fate?: "delivered" | "dropped"
+  arrivedAt?: number
+}
+
+/** A node of a part. `name` is its id without the part. */
+export interface Member extends NodeInfo {
+  readonly name: string
+  readonly index: number
+}
+
+/** A wire stays drawn for this many crossings after its last message. */
+export const crossingsRemembered = 4
+
+const maxCaptions = 8
+/** A caption names at most this many nodes. */
+const maxNamed = 3
+const maxMessages = 300
+
+const subjectOf = (ids: readonly string[]): string => (ids.length > maxNamed ? `${ids.length} nodes` : listed(ids))
+/** The part of a recovery's caption about the other nodes. */
+const stillUnavailable = /\. (?:(?!\. ).)* (?:is|are) still \w+\..*$/
+
+/** The faults that the entries of their nodes describe better. */
+const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
+const cutsOff = ["partition", "isolate", "sever"]
+
+/** What the keys and clicks for a node do to a whole region. */
+export const regionalFaults: Readonly<Record<string, FaultKind>> = { crash: "power", isolate: "sever" }
+
+export const initialState = () => ({
+  health: new Map<string, "up" | "down" | "paused">(),
+  /** The active faults, by the index of their entry. */
+  faults: new Map<number, Fault>(),
+  /** By client: the start of the pending call, and whether the last call succeeded. */
+  clients: new Map<string, { succeeded: number; since?: number | undefined; isOk?: boolean }>(),
+  calls: { started: 0, succeeded: 0, failed: 0, areRequests: false },
+  requests: new RequestHistory(),
+  /** By link: the latency of its latest drawn message. */
+  latencies: new Map<string, number>(),
+  /** By message number, oldest first. */
+  sent: new Map<number, SentMessage>(),
+  captions: [] as Caption[],
+  /** The last entry that shuts nodes down for good: a promotion, or the start of the recovery phase. */
+  shutdownEntry: Number.NaN,
+  /** When a region last lost or regained its power. One caption then stands for those of its nodes. */
+  powerChanges: new Map<string, number>(),
+  micros: 0,
+})
+
+export class Cluster implements ClusterState {
+  readonly members: ReadonlyMap<string, Member>
+  readonly state: ReturnType<typeof initialState>
+  readonly picture: ClusterViewModel | undefined
+  /** The ids of the nodes that a zoom leaves out. No caption names them. */
+  readonly #hidden: ReadonlySet<string>
+
+  constructor(
+    members: ReadonlyMap<string, Member>,
+    state: Cluster["state"],
+    picture: ClusterViewModel | undefined,
+    hidden: ReadonlySet<string> = new Set(),
+  ) {
+    this.#hidden = hidden
+    this.members = members
+    this.state = state
+    this.picture = picture
+  }
+
+  get now(): number {
+    return this.state.micros / 1000
+  }
+
+  readonly nodes = (role: string): readonly string[] =>
+    [...this.members.values()].flatMap((each) => ((each.client ? "client" : each.role) === role ? each.name : []))
+
+  readonly isUp = (node: string): boolean =>
+    this.state.health.get(node) === "up" || this.members.get(node)?.client === true
+
+  readonly isLeader = (node: string): boolean => this.picture?.termOf(this.members.get(node)?.index ?? -1) !== undefined
+
+  readonly isCut = (from: string, to: string): boolean => {
+    const [a, b] = [this.members.get(from), this.members.get(to)]
+    if (a === undefined || b === undefined || a === b) return false
+    return [...this.state.faults.values()].some(({ kind, target }) => {
+      if (kind === "isolate") return target === a.id || target === b.id
+      if (kind === "sever") return (a.region === target) !== (b.region === target)
+      if (kind === "cut") return linkEnds(target)?.every((end, nth) => end === "*" || end === [a, b][nth]?.id)
+      const sides = [a, b].map(({ id }) => groupsOf(target)?.findIndex((group) => group.includes(id)) ?? -1)
+      return kind === "partition" && !sides.includes(-1) && sides[0] !== sides[1]
+    })
+  }
+
+  readonly client = (id: string): { readonly succeeded: number; readonly status: TextSpan } => {
+    const { succeeded = 0, since, isOk } = this.state.clients.get(id) ?? {}
+    const waited = this.state.micros - (since ?? this.state.micros)
+    if (waited > this.state.requests.timing.overdue)
+      return { succeeded, status: [[`waits ${(waited / 1e6).toFixed(1)} s`, "waits"], "warn"] }
+    if (isOk === undefined) return { succeeded, status: [since === undefined ? "idle" : "waits", "dim"] }
+    return { succeeded, status: isOk ? ["✔ ok", "ok"] : [["✗ failed", "✗"], "bad"] }
+  }
+
+  /** The nodes that a fault isolates, or that are on the side of its partition with fewer servers. */
+  #cutOffBy({ kind, target }: Fault): readonly string[] {
+    if (kind === "partition") {
+      const clients = new Set([...this.members.values()].flatMap(({ id, client }) => (client ? id : [])))
+      const sizeOf = (side: readonly string[]) => side.filter((id) => !clients.has(id)).length
+      return groupsOf(target)?.toSorted((a, b) => sizeOf(a) - sizeOf(b) || a.length - b.length)[0] ?? []
+    }
+    if (kind === "sever") return [...this.members.values()].flatMap(({ id, region }) => (region === target ? id : []))
+    return kind === "isolate" ? [target] : []
+  }
+
+  /**
+   * What is wrong with a node, in capitals: DOWN, PAUSED, ISOLATED, PARTITIONED or the name of another fault. An isolated node reaches
+   * nothing, or only its own isolated region. A partitioned one still reaches some nodes or clients.
+   */
+  troubleOf(node: string): string | undefined {
+    const health = this.state.health.get(node)
+    if (health === "down" || health === "paused") return health.toUpperCase()
+    const { id = "", region } = this.members.get(node) ?? {}
+    const faults = [...this.state.faults.values()]
+    const cuts = faults.filter((fault) => this.#cutOffBy(fault).includes(id))
+    if (cuts.length > 0) {
+      const isAlone = [...this.members.keys()].every((other) => other === node || this.isCut(node, other))
+      return isAlone || cuts.some(({ kind }) => kind === "sever") ? "ISOLATED" : "PARTITIONED"
+    }
+    const other = faults.find(({ kind, target }) =>
+      kind === "degrade" ? target === region : (linkEnds(target)?.find((end) => end !== "*") ?? target) === id,
+    )
+    return (
+      other &&
+      nameOfFault(other.kind)
+        .replace(/^slow region$/, "slow")
+        .toUpperCase()
+    )
+  }
+
+  /** Names the members that a fault cuts off, if there are any. Not every board draws clients, so servers come first. */
+  #subjectOfCut(fault: Fault): string | undefined {
+    const ids = this.#cutOffBy(fault)
+    const own = [...this.members.values()].filter(({ id }) => ids.includes(id))
+    const named = (own.every(({ client }) => client) ? own : own.filter(({ client }) => !client)).map(({ id }) => id)
+    if (named.length === 0) return undefined
+    return fault.kind === "sever" && named.length > maxNamed ? fault.target : subjectOf(named)
+  }
+
+  #serversIn(region: string): readonly string[] {
+    return [...this.members.values()].flatMap((each) => (each.region === region && !each.client ? each.name : []))
+  }
+
+  /** What is wrong with all servers of a region, if it is the same. */
+  troubleOfRegion(region: string): string | undefined {
+    const [first, ...others] = new Set(this.#serversIn(region).map((node) => this.troubleOf(node)))
+    return others.length === 0 ? first : undefined
+  }
+
+  /** The tallies that any system has. A board falls back on them while its own counts nothing. */
+  get tallies(): readonly [calls: BoardTally, servers: BoardTally] {
+    const { started, succeeded, failed, areRequests } = this.state.calls
+    const servers = [...this.members.values()].filter(({ client }) => !client)
+    const down = servers.filter(({ name }) => this.state.health.get(name) === "down").length
+    const calls: BoardTally["terms"] = [
+      { count: succeeded, label: "succeeded", colour: "ok" },
+      { count: started - succeeded - failed, label: "waiting", colour: "accent" },
+      { count: failed, label: "failed", colour: "bad" },
+    ]
+    const health: BoardTally["terms"] = [
+      { count: servers.length - down, label: "up", colour: "ok" },
+      { count: down, label: "down", colour: "bad" },
+    ]
+    return [
+      { of: areRequests ? "requests" : started === 1 ? "call" : "calls", terms: calls },
+      { of: servers.length === 1 ? "server" : "servers", terms: health },
+    ]
+  }
+
+  readonly say = (text: string, colour: Colour = "plain"): void => {
+    const { captions, micros: at } = this.state
+    if (captions.at(-1)?.text === text || text.split(/\W+/).some((word) => this.#hidden.has(word))) return
+    captions.push(Object.freeze({ at, text, colour }))
+    if (captions.length > maxCaptions) captions.shift()
+  }
+
+  readonly countRequest = (isServed: boolean): void => this.#count(Number(isServed), Number(!isServed))
+
+  /** Counts requests of simulated users, which have ended just now. */
+  #count(succeeded: number, failed: number): void {
+    const { calls, requests, micros } = this.state
+    calls.areRequests = true
+    requests.end(micros, succeeded, failed)
+    calls.started += succeeded + failed
+    calls.succeeded += succeeded
+    calls.failed += failed
+  }
+
+  /** Reports a recovery, and names the nodes that are still unavailable. It is green only if there are none. */
+  #sayRecovery(text: string): void {
+    const { captions, micros } = this.state
+    // Several nodes can recover at one instant. Only the last caption knows which of them remain.
+    for (const [nth, { at, text: earlier }] of captions.entries())
+      if (at === micros && stillUnavailable.test(earlier))
+        captions[nth] = Object.freeze({ at, text: earlier.replace(stillUnavailable, "."), colour: "plain" })
+    const remaining = ["DOWN", "PAUSED", "ISOLATED", "PARTITIONED"].flatMap((trouble) => {
+      const ids = [...this.members.values()].flatMap(({ id, name }) => (this.troubleOf(name) === trouble ? id : []))
+      return ids.length === 0
+        ? []
+        : `${subjectOf(ids)} ${ids.length === 1 ? "is" : "are"} still ${trouble.toLowerCase()}.`
+    })
+    this.say([text, ...remaining].join(" "), remaining.length > 0 ? "warn" : "ok")
+  }
+
+  /** Remembers a message until it is older than `memory` microseconds. */
+  send(number: number, message: SentMessage, memory: number): void {
+    const { sent, latencies } = this.state
+    sent.set(number, { ...message, latency: latencies.get(`${message.from} ${message.to}`) })
+    for (const [old, { at }] of sent) {
+      if (at >= message.at - memory && sent.size <= maxMessages) break
+      sent.delete(old)
+    }
+  }
+
+  /** Applies an entry. `member` is undefined if the entry belongs to no node of this part. */
+  see(entry: Entry, member: Member | undefined): void {
+    const { kind, n, index, cause, detail, value } = entry
+    const { faults, sent } = this.state
+    if (kind === Kind.deliver || kind === Kind.drop) {
+      const message = sent.get(n)
+      if (message)
+        message.fate = kind === Kind.drop && dropReasons[detail] !== "answer too late" ? "dropped" : "delivered"
+      if (message?.fate === "delivered") {
+        message.arrivedAt ??= entry.at
+        this.state.latencies.set(`${message.from} ${message.to}`, Math.max(1, message.arrivedAt - message.at))
+      }
+    } else if (kind === Kind.fault) {
+      const fault = value as Fault
+      if (!faultShape(fault.kind).instant) faults.set(index, fault)
+      if (fault.kind === "promote") this.state.shutdownEntry = index
+      if (cutsOff.includes(fault.kind)) {
+        const subject = this.#subjectOfCut(fault)
+        if (subject !== undefined) this.say(`A partition cuts off ${subject}.`, "warn")
+      } else if (!describedByNodes.includes(fault.kind)) this.say(`Fault: ${describeFault(fault)}.`, "warn")
+    } else if (kind === Kind.heal) {
+      const fault = value as Fault
+      faults.delete(cause)
+      // The caption of a partition that replaces this one stays.
+      if (
+        fault.kind === "partition" &&
+        [...faults.values()].some(({ kind, at }) => kind === "partition" && at === entry.at)
+      )
+        return
+      if (cutsOff.includes(fault.kind)) {
+        if (this.#subjectOfCut(fault) !== undefined) this.#sayRecovery("The partition heals.")
+      } else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
+        this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)
+    } else if (kind === Kind.calm) this.state.shutdownEntry = index
+    if ((kind === Kind.fault || kind === Kind.heal) && (value as Fault).kind === "power") this.#seePower(entry)
+    if (member === undefined) return
+    this.#seeCall(entry, member.name)
+    if (!member.client) this.#seeHealth(entry, member)
+    this.picture?.see(entry)
+  }
+
+  #seePower({ kind, at, value }: Entry): void {
+    const { target } = value as Fault
+    const { length } = this.#serversIn(target)
+    if (length <= maxNamed) return
+    this.state.powerChanges.set(target, at)
+    if (kind === Kind.fault) this.say(`The region ${target} goes down, with all its nodes.`, "bad")
+    else this.say(`The outage of the region ${target} ends.`)
+  }
+
+  #seeHealth({ kind, cause, at }: Entry, { id, name, region }: Member): void {
+    const { health, shutdownEntry, powerChanges } = this.state
+    const isNews = powerChanges.get(region) !== at || cause === shutdownEntry
+    if (kind === Kind.boot || kind === Kind.resume) {
+      const isBack = health.has(name)
+      health.set(name, "up")
+      if (isBack && isNews) this.#sayRecovery(kind === Kind.boot ? `${id} restarts.` : `${id} runs again.`)
+    } else if (kind === Kind.crash || kind === Kind.stopped) {
+      const what =
+        cause === shutdownEntry ? "is shut down for the rest of the run" : kind === Kind.crash ? "crashes" : "stops"
+      if (isNews) this.say(`${id} ${what}.`, "bad")
+      health.set(name, "down")
+    } else if (kind === Kind.pause) {
+      this.say(`${id} pauses.`, "warn")
+      health.set(name, "paused")
+    }
+  }
+
+  #seeCall({ kind, at, n, value }: Entry, name: string): void {
+    const { calls, clients, requests } = this.state
+    if (kind === Kind.call) {
+      calls.started++
+      requests.pending.set(n, at)
+      clients.set(name, { succeeded: 0, ...clients.get(name), since: at })
+    } else if (kind === Kind.return) {
+      const isOk = (value as Completion).outcome._tag === "ok"
+      calls[isOk ? "succeeded" : "failed"]++
+      requests.end(at, Number(isOk), Number(!isOk), n)
+      clients.set(name, { succeeded: (clients.get(name)?.succeeded ?? 0) + Number(isOk), isOk })
+    } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {
+      // A group of simulated users records its results as facts.
+      this.#count(value.inTime, value.first + value.again - value.inTime)
+    }
+  }
+}

@@ -1,0 +1,87 @@
+/** The one drawing of a hash ring, which boards and cards share. */
+import { type Colour, type Dial, hueOf } from "#simulator/kit"
+import type { RingView } from "#simulator/run"
+import { type Mark, type Rect, Sheet } from "./marks.ts"
+
+/** The index of the middle item of each long arc with one label. */
+const middlesOf = (items: Dial["items"]): ReadonlySet<number> => {
+  const starts = items.flatMap(({ label }, nth) => (label === items.at(nth - 1)?.label ? [] : nth))
+  return new Set(
+    starts.flatMap((start, nth) => {
+      const length = (starts[nth + 1] ?? (starts[0] ?? 0) + items.length) - start
+      return length < items.length / 16 ? [] : Math.floor(start + length / 2) % items.length
+    }),
+  )
+}
+
+/** In fewer rows, the ring takes all of them, and has its marks inside. */
+export const minRoomyDialHeight = 13
+
+export const drawDial = (sheet: Sheet, { items, centre, legend }: Dial, area: Rect): void => {
+  const isTight = area.height < minRoomyDialHeight
+  const hasLegend = area.height > 20
+  if (hasLegend) sheet.centre(area.x, area.y + area.height - 1, area.width, legend)
+  // Lengths are in cell widths. The marks need 2 cells on each side of the ring, and 1 above and below it.
+  const height = Math.min(area.height - Number(hasLegend) - (isTight ? 0 : 2), Math.floor((area.width - 4) / 2))
+  if (height < 4) return
+  const [radius, thickness] = [height, height > 18 ? 3 : 2]
+  const x = area.x + Math.floor(area.width / 2) - radius
+  const y = area.y + Math.floor((area.height - Number(hasLegend) - height) / 2)
+  sheet.marks.push({ kind: "ring", x, y, width: 2 * radius, height, thickness, segments: items })
+  const hole = radius - thickness
+  const middles = middlesOf(items)
+  const hasLabelsInside = hole > 11 && middles.size > 0
+  const taken = new Set<string>()
+  const put = (left: number, top: number, text: string, ...look: [Colour, "bold"?]) => {
+    const cells = Array.from(text, (_, offset) => `${left + offset} ${top}`)
+    if (cells.some((cell) => taken.has(cell)) || left < area.x || left + text.length > area.x + area.width) return false
+    for (const cell of cells) taken.add(cell)
+    sheet.write(left, top, [[text, ...look]])
+    return true
+  }
+  const angleOf = (nth: number) => ((nth + 0.5) / items.length) * 2 * Math.PI
+  /** Where a text is centred on an item, at a distance from the centre. */
+  const around = (nth: number, distance: number, width: number) =>
+    [
+      Math.floor(x + radius + distance * Math.sin(angleOf(nth)) - (width - 1) / 2),
+      Math.floor(y + (radius - distance * Math.cos(angleOf(nth))) / 2),
+    ] as const
+  /** Where a text is left or right of the ring and its marks, in the row of an item. */
+  const beside = (nth: number, width: number) => {
+    const [, top] = around(nth, radius - 1, width)
+    const fromMiddle = Math.max(0, Math.abs(2 * (top - y) + 1 - radius) - 1)
+    const half = Math.ceil(Math.sqrt((radius + (isTight ? 0.5 : 2.2)) ** 2 - fromMiddle ** 2))
+    return [x + radius + (Math.sin(angleOf(nth)) < 0 ? -half - width : half), top] as const
+  }
+  const lines = centre.slice(0, Math.max(1, Math.floor(hole * (isTight ? 0.4 : 0.6))))
+  for (const [nth, spans] of lines.entries()) {
+    const row = y + Math.round((height - lines.length) / 2) + nth
+    const fromMiddle = Math.abs(2 * (row - y) + 1 - radius) + 1
+    const half = Math.floor(Math.sqrt(Math.max(0, (hole - (hasLabelsInside ? 5.5 : 0)) ** 2 - fromMiddle ** 2)))
+    const first = sheet.marks.length
+    sheet.centre(x + radius - half, row, 2 * half, spans)
+    for (const mark of sheet.marks.slice(first))
+      if (mark.kind === "text")
+        for (let offset = -1; offset <= mark.width; offset++) taken.add(`${mark.x + offset} ${row}`)
+  }
+  for (const [nth, { mark, label, colour }] of items.entries()) {
+    if (mark !== undefined) put(...around(nth, isTight ? hole - 1.7 : radius + 1.7, 1), mark.glyph, mark.colour)
+    if (!label || !middles.has(nth)) continue
+    const inside = hole > 7 ? [around(nth, hole - 3, label.length)] : []
+    const places = hasLabelsInside ? inside : [beside(nth, label.length), ...inside]
+    places.some((place) => put(...place, label, colour === "badFill" ? "bad" : colour, "bold"))
+  }
+}
+
+/** Lays out the ring of a card. A dot marks a key that has moved. */
+export const layOutRing = ({ owners, keys }: RingView, area: Rect): readonly Mark[] => {
+  const items = keys.map(({ owner, hasMoved }) => {
+    const [label = "", colour] = [owners[owner]?.name, hueOf(owner)]
+    return { glyph: label.slice(-1), colour, label, mark: hasMoved ? { glyph: "●", colour } : undefined }
+  })
+  const moved = keys.filter(({ hasMoved }) => hasMoved).length
+  const text = [`● ${moved} of ${keys.length} keys moved`, `● ${moved} moved`, `${moved} moved`]
+  const sheet = new Sheet()
+  drawDial(sheet, { items, centre: moved > 0 ? [[[text]]] : [], legend: [] }, area)
+  return sheet.marks
+}

@@ -1,0 +1,15 @@
+/** Boards: the fold of a trace into the live picture of each system, and its layout as marks that any painter can draw. */
+export { regionalFaults } from "./cluster.ts"
+export { Boards, type PartBoard } from "./fold.ts"
+export { layOutRing } from "./hash-ring.ts"
+export {
+  formatBoardTime,
+  type Layout,
+  type LayoutOptions,
+  layOut,
+  layOutCaptions,
+  layOutPage,
+  nodeAt,
+  type PageLayout,
+} from "./layout.ts"
+export type { Mark, Point, Rect } from "./marks.ts"

@@ -1,0 +1,346 @@
+/** Lays out boards in a rectangle: the tally at the top, then the columns, and the caption at the bottom. It knows no system. */
+import type { BoardTally, Colour, TextSpan } from "#simulator/kit"
+import { inPart } from "#simulator/run"
+import { wrap } from "#simulator/text"
+import { drawBoxes, drawGridColumn } from "./boxes.ts"
+import { type Boards, type PartBoard, totalOf } from "./fold.ts"
+import { drawDial, minRoomyDialHeight } from "./hash-ring.ts"
+import { withNamedMarked } from "./highlights.ts"
+import { drawLogs, stackedHeightOf } from "./logs.ts"
+import { type ClickTarget, formFor, type Mark, type Rect, Sheet, widthOfSpans } from "./marks.ts"
+import { drawRequests } from "./success-strip.ts"
+import { drawWires, type Place } from "./wires.ts"
+
+export interface LayoutOptions {
+  /** False while a menu has the place of the captions. */
+  readonly hasCaptions?: boolean
+  /** The selected node or region. In a scenario of several parts, it also chooses the part whose columns are drawn. */
+  readonly selected?: string | undefined
+  /** The zoom that is drawn in place of the board. */
+  readonly zoom?: PartBoard | undefined
+  /** The violation that the header reports, once it has occurred. `name` is qualified by its part, and `at` is in microseconds. */
+  readonly violation?: { readonly name: string; readonly because: string; readonly at: number } | undefined
+  /** The caption until the first notable event. It stays above a `caption` if there is room. */
+  readonly question?: string | undefined
+  /** A line for each request that the user has sent. The last ones stay below the captions. */
+  readonly requests?: readonly (readonly TextSpan[])[]
+  /** A sentence that replaces the captions, such as a step of a card with its number as the `label`. The items that a `step` names are marked. */
+  readonly caption?:
+    | { readonly label?: string | undefined; readonly text: string; readonly colour?: Colour; readonly step?: number }
+    | undefined
+}
+
+export interface Layout {
+  readonly marks: readonly Mark[]
+  /** The areas in which a click selects a node. A later one takes precedence. */
+  readonly targets: readonly ClickTarget[]
+}
+
+/** The id of the node at a cell. */
+export const nodeAt = ({ targets }: Layout, x: number, y: number): string | undefined =>
+  targets.findLast((each) => x >= each.x && x < each.x + each.width && y >= each.y && y < each.y + each.height)?.node
+
+const isAlarming = ({ terms }: BoardTally): boolean => terms.some(({ count, colour }) => count > 0 && colour === "bad")
+
+/** The tally as spans. If they are too wide, the terms of 0 go first. */
+const equationOf = (tally: BoardTally, room: number): readonly TextSpan[] => {
+  const spansOf = (terms: BoardTally["terms"]): TextSpan[] => [
+    [`${totalOf(tally)} `, "strong", "bold"],
+    [tally.of, "strong", "bold"],
+    ...terms.flatMap(({ count, label, colour }, nth): TextSpan[] => {
+      const forms = [label].flat().map((form) => `${count} ${form}`)
+      return [[nth === 0 ? " = " : " + ", "dim"], count === 0 ? [forms, "dim"] : [forms, colour, "bold"]]
+    }),
+  ]
+  const whole = spansOf(tally.terms.filter(({ count, isOptional }) => count > 0 || isOptional !== true))
+  return formFor(whole, room) === undefined ? spansOf(tally.terms.filter(({ count }) => count > 0)) : whole
+}
+
+/**
+ * Draws the tally of the shown part with its bar, after a line about the other parts. Returns the next free row. With `wraps`, the terms
+ * have a line of their own.
+ */
+const drawTallies = (
+  sheet: Sheet,
+  { parts }: Boards,
+  shown: PartBoard,
+  isViolated: boolean,
+  area: Rect,
+  wraps = false,
+): number => {
+  const { x, width } = area
+  let { y } = area
+  const tab = (part: PartBoard, left: number, columns = 0): number => {
+    const text = ` ${part.title ?? (part.name || "main")}${isAlarming(part.board.tally) ? " ✗" : ""} `
+    if (left + text.length > x + width) return left
+    sheet.write(left, y, [part === shown ? [text, "accent", "chip"] : [text, "dim"]])
+    const [first] = part.cluster.members.values()
+    if (first !== undefined)
+      sheet.targets.push({ x: left, y, width: text.length, height: 1, node: first.id, part: part.name || "main" })
+    return left + Math.max(text.length, columns) + 1
+  }
+  // Two clusters are there to be compared, so each has its tally. More parts only have their names.
+  const compared = parts.length === 2 ? parts : [shown]
+  if (parts.length > 2) {
+    parts.reduce((left, part) => tab(part, left), x)
+    y++
+  }
+  const isHidden = isViolated && !isAlarming(shown.board.tally)
+  for (const part of compared) {
+    const left =
+      compared.length === 2 || part.title ? tab(part, x, Math.max(...parts.map(({ name }) => name.length + 2))) : x
+    const { tally } = part.board
+    const room = x + width - left
+    const equation = wraps ? equationOf(tally, room).slice(0, 2) : equationOf(tally, room)
+    const warnings = [part.board.warning ?? []].flat().map((text): TextSpan => [text, "warn", "bold"])
+    const fitsBeside = (form?: number) => warnings.find((each) => widthOfSpans([...equation, each], form) < room)
+    const remark = fitsBeside(0) ?? fitsBeside()
+    sheet.line(left, y++, room, equation, remark ? [remark] : [])
+    if (wraps) sheet.line(x, y++, width, [["= ", "dim"], ...equationOf(tally, width).slice(3)])
+  }
+  const { tally } = shown.board
+  const shares = tally.terms.map(({ count, colour }) => [count / Math.max(1, totalOf(tally)), colour] as const)
+  sheet.marks.push({ kind: "tally", x, y, width, height: 1, shares: isHidden ? [[1, "bad"]] : shares })
+  return y + 1
+}
+
+/** Formats a time in microseconds with about 3 digits: `0.78 s`, `42.5 s`, `211 s`. */
+export const formatBoardTime = (micros: number): string =>
+  `${(micros / 1e6).toFixed(micros < 20e6 ? 2 : micros < 100e6 ? 1 : 0)} s`
+
+const rowsOf = (caption: LayoutOptions["caption"], width: number): number =>
+  caption === undefined ? 0 : wrap(caption.text, width - 5 - (caption.label?.length ?? 0)).length
+
+const drawCaptions = (sheet: Sheet, boards: Boards, options: LayoutOptions, area: Rect): void => {
+  const { violation, question, caption, requests = [] } = options
+  const { x, y, width } = area
+  const height = Math.min(area.height, Math.max(1, rowsOf(caption, width + 2), area.height - requests.length))
+  for (let row = height; row < area.height; row++) sheet.line(x, y + row, width, requests.at(row - area.height) ?? [])
+  /** The lines of a sentence after a label. The last of `most` lines gets the remaining words, and is shortened later. */
+  const linesOf = (
+    label: TextSpan & readonly [string, ...unknown[]],
+    [text, ...look]: TextSpan,
+    most = height,
+  ): TextSpan[][] => {
+    const indent = label[0] === "" ? 0 : label[0].length + 1
+    const all = wrap(String(text), width - indent)
+    return [...all.slice(0, most - 1), all.slice(most - 1).join(" ")]
+      .filter((line) => line !== "")
+      .map((line, nth) => [
+        nth === 0 ? label : [""],
+        [" ".repeat(nth === 0 ? Math.sign(indent) : indent)],
+        [line, ...look],
+      ])
+  }
+  const timeOf = (at: number) => [`${formatBoardTime(at).padStart(6)} `, "dim"] as const
+  const isExplained = (options.zoom ? [options.zoom] : boards.parts).some(({ name, board }) =>
+    board.tally.terms.some(
+      ({ count, explains = [] }) => count > 0 && explains.some((each) => inPart(name, each) === violation?.name),
+    ),
+  )
+  const captions = options.zoom?.cluster.state.captions ?? boards.captions
+  const latest = captions.at(-1)
+  let lines: TextSpan[][] = []
+  if (caption !== undefined) {
+    const { label, text, colour = "strong" } = caption
+    lines = linesOf([label ? ` ${label} ` : "", colour, "chip"], [text, colour, "bold"])
+    if (question !== undefined && lines.length < height) lines.unshift(...linesOf([""], [question, "accent"], 1))
+  } else if (violation !== undefined && !isExplained) {
+    // No term shows this violation, so its reason stays, above the events that follow it.
+    const next = latest !== undefined && latest.at > violation.at && height > 1 ? latest : undefined
+    const reason: TextSpan = [`✗ ${violation.because.replace(/\.?$/, ".")}`, "bad", "bold"]
+    lines = linesOf(timeOf(violation.at), reason, height - Number(next !== undefined))
+    if (next !== undefined) lines.push(...linesOf(timeOf(next.at), [next.text, next.colour], 1))
+  } else if (latest !== undefined) {
+    lines = linesOf(timeOf(latest.at), [latest.text, latest.colour, "bold"])
+    for (const { at, text } of captions.slice(0, -1).reverse())
+      if (lines.length < height) lines.unshift(...linesOf(timeOf(at), [text, "dim"], 1))
+  } else if (question !== undefined) lines = linesOf([""], [question, "accent", "bold"])
+  for (const [nth, spans] of lines.entries()) sheet.line(x, y + height - lines.length + nth, width, spans)
+}
+
+const isRoomySize = (width: number, height: number): boolean => width >= 110 && height >= 30
+
+/** The rows of the captions. Only a long `caption` gets more than usual, so that boxes do not move while a run plays. */
+const captionRows = (width: number, height: number, { caption, requests = [] }: LayoutOptions): number => {
+  const needed = rowsOf(caption, width) + Math.min(1, requests.length)
+  return Math.max(isRoomySize(width, height) ? 3 : 2, Math.min(needed, 5))
+}
+
+/** Lays out only the captions, for another picture in place of the board. That picture ends before the row `top`. */
+export const layOutCaptions = (boards: Boards, width: number, height: number, options: LayoutOptions) => {
+  const [sheet, rows] = [new Sheet(), captionRows(width, height, options)]
+  drawCaptions(sheet, boards, options, { x: 1, y: height - rows, width: width - 2, height: rows })
+  return { marks: sheet.marks, top: height - rows }
+}
+
+/** A board is not drawn in columns that are narrower than this on average, or in fewer rows. */
+const [minColumnWidth, minColumnHeight] = [8, 4]
+
+const columnsOf = ({ board }: PartBoard) =>
+  board.columns.filter(({ boxes = [], dial, logs }) => (dial ?? logs) !== undefined || boxes.length > 0)
+
+const drawColumns = (
+  sheet: Sheet,
+  part: PartBoard,
+  selected: string | undefined,
+  area: Rect,
+  isRoomy: boolean,
+  titleRow = area.y,
+): void => {
+  const { board, cluster } = part
+  const columns = columnsOf(part)
+  const { regions } = board
+  const gutter = (isRoomy ? 9 : 5) - (regions === undefined ? 0 : 2)
+  const hasChannel = board.wires === "any" && columns.length > 2
+  const hasRail = board.wires === "any" && (columns.at(-1)?.boxes?.length ?? 0) > 1
+  const free = area.width - gutter * (columns.length - 1) - (hasRail ? (isRoomy ? 5 : 3) : 0)
+  const top = area.y + (isRoomy ? 2 : 1)
+  const height = area.y + area.height - top - Number(hasChannel)
+  if (free < minColumnWidth * columns.length || height < minColumnHeight) return
+  const scene = {
+    sheet,
+    cluster,
+    selected:
+      [...cluster.members.values()].find(({ id }) => id === selected)?.name ??
+      regions?.find((each) => each === selected),
+  }
+  const places = new Map<string, Place>()
+  let [x, spare] = [area.x, free]
+  for (const [column, { title, weight = 1, boxes = [], dial, logs }] of columns.entries()) {
+    const rest = columns.slice(column)
+    const share = Math.round((spare * weight) / rest.reduce((sum, each) => sum + (each.weight ?? 1), 0))
+    const width = Math.max(minColumnWidth, Math.min(share, spare - minColumnWidth * (rest.length - 1)))
+    if (dial === undefined) {
+      sheet.line(x, titleRow, rest.length > 1 ? width + gutter - 1 : width, [
+        regions ? [title, "accent", "bold"] : [title, "dim"],
+      ])
+      const own = { x, y: top, width, height }
+      if (logs !== undefined) drawLogs(scene, logs, own, cluster.state.micros - part.crossing)
+      for (const [id, rect] of regions
+        ? drawGridColumn(scene, boxes, regions, column, own)
+        : drawBoxes(scene, boxes, own))
+        places.set(id, { rect, column })
+    } else if (area.height < minRoomyDialHeight) drawDial(sheet, dial, { ...area, x, width })
+    else {
+      sheet.centre(x, titleRow, width, [[title, "dim"]])
+      drawDial(sheet, dial, { x, y: area.y + 1, width, height: area.height - 1 })
+    }
+    x += width + gutter
+    spare -= width
+  }
+  const count = columns.length - Number(!hasRail)
+  drawWires(sheet, part, places, { width: gutter, count, channel: hasChannel ? top + height : undefined })
+}
+
+/** On a page, a box reaches the top of its first row, so the title above it is raised by this part of a row. */
+const titleLift = 0.2
+
+/** Draws the columns below each other, with all wires on their right. They exceed the area if they must. Returns the next free row. */
+const drawStack = (sheet: Sheet, part: PartBoard, area: Rect): number => {
+  const columns = columnsOf(part)
+  const gutter = 3
+  const { regions } = part.board
+  // The rows depend only on the number of boxes, so that a column does not move while another one fills.
+  const needs = columns.map(({ dial, logs, boxes: { length } = [] }) =>
+    logs ? stackedHeightOf(logs) : dial ? 16 : Math.min(25, Math.max(6, 1 + (regions ? 6 : 4) * length)),
+  )
+  const scene = { sheet, cluster: part.cluster, selected: undefined }
+  const stretch = Math.max(1, area.height / needs.reduce((sum, rows) => sum + rows, 0))
+  const places = new Map<string, Place>()
+  let { y } = area
+  for (const [nth, { title, boxes = [], dial, logs }] of columns.entries()) {
+    const rect = { ...area, y: y + 1, height: Math.floor((needs[nth] ?? 0) * stretch) - 1 }
+    sheet.line(area.x, y - titleLift, area.width, [[title, "dim"]])
+    if (dial !== undefined) drawDial(sheet, dial, rect)
+    if (logs !== undefined) drawLogs(scene, logs, rect, part.cluster.state.micros - part.crossing)
+    const titled = boxes.map((box, row) => ({ ...box, title: regions?.[row] ?? box.title ?? box.id }))
+    const drawn = drawBoxes(scene, titled, {
+      ...rect,
+      width: area.width - gutter,
+    })
+    for (const [id, each] of drawn) places.set(id, { rect: each, column: 0 })
+    y = rect.y + rect.height
+  }
+  drawWires(sheet, part, places, { width: gutter, count: 1, channel: undefined })
+  return y
+}
+
+/** The part with the selected node, or else the main one. */
+const shownOf = ({ parts }: Boards, selected: string | undefined): PartBoard | undefined =>
+  parts.find(({ cluster }) => [...cluster.members.values()].some(({ id }) => id === selected)) ??
+  parts.find(({ name }) => name === "") ??
+  parts.at(-1)
+
+/** With fewer rows, the columns need the row of the strip. */
+const minRowsAboveStrip = { columns: 13, grid: 16 }
+
+/** A system without requests has no strip. */
+const drawStrip = (sheet: Sheet, { cluster }: PartBoard, area: Rect): void => {
+  const { requests, micros, calls } = cluster.state
+  if (calls.started > 0 || cluster.nodes("client").length > 0) drawRequests(sheet, requests, micros, calls.failed, area)
+}
+
+/** Marks what a step names, in all that is drawn so far. */
+const markStep = ({ marks }: Sheet, part: PartBoard, caption: LayoutOptions["caption"]): void => {
+  if (caption?.step !== undefined) marks.push(...withNamedMarked(marks.splice(0), caption.text, part))
+}
+
+/** Lays out the boards in `width` by `height` cells. A size of 80 by 21 is enough for every built-in system. */
+export const layOut = (boards: Boards, width: number, height: number, options: LayoutOptions = {}): Layout => {
+  const { selected, violation } = options
+  const sheet = new Sheet()
+  const shown = options.zoom ?? shownOf(boards, selected)
+  if (shown === undefined || width < 12 || height < 4) return sheet
+  const isRoomy = isRoomySize(width, height)
+  const margin = Number(isRoomy)
+  const area = { x: 1, y: margin, width: width - 2, height }
+  const top = drawTallies(sheet, boards, shown, violation !== undefined, area) + margin
+  const lines = options.hasCaptions === false ? 0 : Math.min(captionRows(width, height, options), height - top)
+  const hasStrip = lines > 0 && height - top - lines > minRowsAboveStrip[shown.board.regions ? "grid" : "columns"]
+  const bottom = height - lines - Number(hasStrip)
+  drawColumns(sheet, shown, selected, { ...area, y: top, height: bottom - top - margin }, isRoomy)
+  markStep(sheet, shown, options.caption)
+  // A zoom does not see the clients of the whole system.
+  if (hasStrip) drawStrip(sheet, shownOf(boards, selected) ?? shown, { ...area, y: bottom })
+  if (lines > 0) drawCaptions(sheet, boards, options, { ...area, y: height - lines, height: lines })
+  return sheet
+}
+
+/** A layout with its size in cells. */
+export interface PageLayout extends Layout {
+  readonly width: number
+  readonly height: number
+}
+
+/** The columns of a page that is narrower than this are stacked. */
+const minPageWidth = 64
+
+/**
+ * Lays out the boards for a web page, which writes the caption itself. `part` is the id of a node whose part is drawn. Stacked columns
+ * may need more than `height` rows.
+ */
+export const layOutPage = (
+  boards: Boards,
+  width: number,
+  height: number,
+  {
+    part,
+    violation,
+    caption,
+  }: Pick<LayoutOptions, "violation" | "caption"> & { readonly part?: string | undefined } = {},
+): PageLayout => {
+  const sheet = new Sheet()
+  const { marks, targets } = sheet
+  const shown = shownOf(boards, part)
+  if (shown === undefined) return { marks, targets, width, height }
+  const isStacked = width < minPageWidth
+  const top = drawTallies(sheet, boards, shown, violation !== undefined, { x: 0, y: 0, width, height }, isStacked)
+  const area = { x: 0, y: top, width, height: height - top - 1 }
+  const bottom = Math.max(height - 1, isStacked ? drawStack(sheet, shown, area) : 0)
+  // A page needs no rows for captions and margins.
+  if (!isStacked) drawColumns(sheet, shown, undefined, area, isRoomySize(width, height + 6), top - titleLift)
+  markStep(sheet, shown, caption)
+  drawStrip(sheet, shown, { ...area, y: bottom })
+  return { marks, targets, width, height: bottom + 1 }
+}

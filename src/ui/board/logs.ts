@@ -1,0 +1,209 @@
+/** The layout of replicated logs: a row for each node, and a column for each index. A partition is a line between its sides. */
+import type { LogRow, LogTable, TextSpan } from "#simulator/kit"
+import { type BoxContext, badgeOf, target } from "./boxes.ts"
+import type { Cluster } from "./cluster.ts"
+import { cellsAlong, formFor, type Rect } from "./marks.ts"
+
+/** The offsets of a row's fields from its left edge, and their total width. */
+const fields = { role: 5, epoch: 15, timer: 21, width: 28 } as const
+/** Below this width, the entries go under the fields. */
+const minWidthBeside = 56
+const gapWidth = 2
+
+/** The rows, grouped into sides that exchange no messages. */
+export const sidesOf = ({ rows }: LogTable, { isCut }: Cluster): readonly (readonly LogRow[])[] => {
+  const sides: LogRow[][] = []
+  for (const first of rows) {
+    if (sides.some((side) => side.includes(first))) continue
+    const reached = new Set([first.node])
+    for (const from of reached)
+      for (const { node } of rows) if (!isCut(from, node) || !isCut(node, from)) reached.add(node)
+    sides.push(rows.filter(({ node }) => reached.has(node)))
+  }
+  return sides
+}
+
+/** A column: its position in `LogTable.indexes`, its log index, and its offset in cells. */
+interface Column {
+  readonly nth: number
+  readonly index: number
+  readonly offset: number
+  readonly followsGap: boolean
+}
+
+/** The most important columns that fit, in log order, and the width of one. */
+const columnsOf = ({ indexes, rows }: LogTable, room: number): readonly [readonly Column[], number] => {
+  const labels = [...indexes.map(String), ...rows.flatMap(({ entries }) => entries.map((each) => each?.glyph ?? ""))]
+  // A short log gets wide columns, so that their notes are whole words.
+  const least = indexes.length * 9 <= room ? 8 : room > 80 ? 4 : 3
+  const step = 1 + Math.max(least, ...labels.map(({ length }) => length))
+  for (let count = Math.min(indexes.length, Math.floor(room / step)); count > 0; count--) {
+    const chosen = indexes.slice(0, count).toSorted((a, b) => a - b)
+    let end = 0
+    const columns = chosen.map((index, position): Column => {
+      const followsGap = index > (chosen[position - 1] ?? 0) + 1
+      end += step + (followsGap ? gapWidth : 0)
+      return { nth: indexes.indexOf(index), index, offset: end - step, followsGap }
+    })
+    if (end <= room) return [columns, step]
+  }
+  return [[], step]
+}
+
+const nameOf = ({ selected }: BoxContext, node: string): TextSpan =>
+  node === selected ? [`▸${node}`, "mark", "chip"] : [` ${node}`, "strong", "bold"]
+
+/** The links of a node that are cut although no line of a partition shows that. */
+const brokenLinks = ({ isCut }: Cluster, node: string, peers: readonly string[]): string =>
+  peers
+    .flatMap((peer) => {
+      const arrow = `${isCut(peer, node) ? "←" : ""}${isCut(node, peer) ? "→" : ""}`
+      return arrow === "" ? [] : `✗${arrow}${peer}`
+    })
+    .join(" ")
+
+const drawFields = (scene: BoxContext, row: LogRow, side: readonly LogRow[], { x, y, height }: Rect): void => {
+  const { sheet, cluster } = scene
+  const { node, role, epoch, timer, votes, remark } = row
+  const trouble = cluster.troubleOf(node)
+  sheet.write(x, y, [nameOf(scene, node)])
+  sheet.line(x + fields.role, y, fields.epoch - fields.role, [trouble === "DOWN" ? badgeOf(trouble) : role])
+  sheet.line(x + fields.epoch, y, 4, [], [epoch])
+  if (votes !== undefined) sheet.line(x + fields.timer, y, 5, [votes])
+  else if (timer !== undefined)
+    sheet.marks.push({ kind: "meter", x: x + fields.timer, y, width: 5, height: 1, shares: [timer] })
+  const links = brokenLinks(
+    cluster,
+    node,
+    side.map((each) => each.node),
+  )
+  const remarks: readonly TextSpan[] = [
+    ...(links === "" ? [] : [[links, "bad", "bold"] as const]),
+    ...(trouble === undefined || trouble === "DOWN" || (links !== "" && trouble !== "PAUSED")
+      ? []
+      : [badgeOf(trouble)]),
+    ...(remark === undefined ? [] : [remark]),
+  ]
+  for (const [nth, span] of remarks.slice(0, height - 1).entries())
+    sheet.line(x + fields.role, y + 1 + nth, fields.width - fields.role - 1, [span])
+}
+
+/** Draws a node's entries, the mark of its commit index, and below them a label for each run of entries with the same note. */
+const drawEntries = (
+  { sheet }: BoxContext,
+  row: LogRow,
+  columns: readonly Column[],
+  step: number,
+  { x, y, height }: Rect,
+): void => {
+  const runs: { readonly note: TextSpan; readonly from: number; to: number }[] = []
+  if (row.commit === 0) sheet.write(x - 1, y, [["┃", "strong", "bold"]])
+  for (const { nth, index, offset, followsGap } of columns) {
+    const entry = row.entries[nth]
+    if (followsGap && entry !== undefined) sheet.write(x + offset - gapWidth, y, [["…", "dim"]])
+    if (entry === undefined) continue
+    const { glyph, colour, isMarked, note } = entry
+    sheet.write(x + offset, y, [[glyph.padEnd(step - 1), colour, isMarked ? "chip" : "bold"]])
+    if (index === row.commit) sheet.write(x + offset + step - 1, y, [["┃", "strong", "bold"]])
+    const last = runs.at(-1)
+    if (last !== undefined && String(last.note) === String(note)) last.to = offset + step - 1
+    else runs.push({ note, from: offset, to: offset + step - 1 })
+  }
+  for (const { note, from, to } of height > 1 ? runs : []) {
+    const label = [note[0]].flat().find(({ length }) => length <= to - from) ?? ""
+    sheet.write(x + from, y + 1, [[`${label} `.padEnd(to - from, "─").slice(0, to - from), note[1] ?? "dim"]])
+  }
+}
+
+/** Draws the latest message to each node as an arrow from its sender's row. Each sender has its own lane, left of `x`. */
+const drawArrows = (
+  { sheet, cluster }: BoxContext,
+  tops: ReadonlyMap<string, number>,
+  x: number,
+  since: number,
+): void => {
+  const recent = [...cluster.state.sent.values()].filter(
+    ({ from, arrivedAt = -Infinity }) => tops.has(from) && arrivedAt >= since,
+  )
+  const arrows = [...tops].flatMap(([node, y]) => {
+    const message = recent.findLast(({ from, to }) => to === node && !cluster.isCut(from, to))
+    return message === undefined ? [] : { ...message, y }
+  })
+  const senders = [...tops.keys()].filter((node) => arrows.some(({ from }) => from === node))
+  for (const { from, y, colour = "dim" } of arrows) {
+    const [start = y, lane] = [tops.get(from), x - 2 - (senders.indexOf(from) % 2)]
+    sheet.marks.push({
+      kind: "wire",
+      colour,
+      path: cellsAlong([
+        [x - 1, start],
+        [lane, start],
+        [lane, y],
+        [x - 1, y],
+      ]),
+    })
+  }
+  for (const { y, colour = "dim" } of arrows) sheet.write(x - 1, y, [["→", colour, "bold"]])
+}
+
+/** Draws the clients side by side. Each has its status, or the nodes that it cannot reach. */
+const drawClients = (scene: BoxContext, { clients, rows }: LogTable, { x, y, width }: Rect): void => {
+  const step = Math.min(30, Math.floor(width / clients.length))
+  for (const [nth, { node, status }] of clients.entries()) {
+    const trouble = scene.cluster.troubleOf(node)
+    const links = brokenLinks(
+      scene.cluster,
+      node,
+      rows.map((row) => row.node),
+    )
+    const spans: TextSpan[] = [nameOf(scene, node), [" "], trouble === "DOWN" ? badgeOf(trouble) : status]
+    const whole = [...spans, [[` ${links}`, ` ${links.replace(/ ✗←?→?/g, ",")}`, " ✗"], "bad"] as const]
+    scene.sheet.line(
+      x + nth * step,
+      y,
+      step - 1,
+      links !== "" && formFor(whole, step - 1) !== undefined ? whole : spans,
+    )
+    target(scene, node, { x: x + nth * step, y, width: step - 1, height: 1 })
+  }
+}
+
+/** The number of lines that a table needs where its entries go under its fields. */
+export const stackedHeightOf = ({ rows }: LogTable): number => 5 * rows.length + 3
+
+/** Draws a table. Messages that have arrived since the time `since`, in microseconds, get an arrow. */
+export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, since: number): void => {
+  const { sheet, cluster } = scene
+  const [x, width] = [area.x + 3, area.width - 3]
+  const isBeside = width >= minWidthBeside
+  const [left, headings] = isBeside ? [x + fields.width, 1] : [x + 2, 2]
+  const sides = sidesOf(table, cluster)
+  const free = area.height - headings - 1
+  // A row keeps its last line for a partition if there is room, so that rows do not move when one begins.
+  const pitch = Math.min(6, Math.floor((free + 1) / table.rows.length))
+  const isTight = pitch < 3
+  const height = isTight ? Math.floor((free - sides.length + 1) / table.rows.length) : pitch - 1
+  if (height < (isBeside ? 1 : 4) || width < fields.width) return
+  const [columns, step] = columnsOf(table, x + width - left)
+  sheet.write(x + fields.role, area.y, [["role      epoch timer", "dim"]])
+  for (const { index, offset } of columns) sheet.write(left + offset, area.y + headings - 1, [[`${index}`, "dim"]])
+  const tops = new Map<string, number>()
+  let y = area.y + headings
+  for (const [nth, side] of sides.entries()) {
+    if (nth > 0) {
+      y += Number(isTight)
+      sheet.write(x, y - (isBeside && pitch > 4 ? 2 : 1), [["╌╌╌╌ partition ".padEnd(width, "╌"), "bad"]])
+    }
+    for (const row of side) {
+      tops.set(row.node, y)
+      target(scene, row.node, { x, y, width, height })
+      drawFields(scene, row, side, { x, y, width, height: isBeside ? height : 2 })
+      sheet.isDimmed = cluster.troubleOf(row.node) === "DOWN"
+      drawEntries(scene, row, columns, step, { x: left, y: isBeside ? y : y + 2, width, height })
+      sheet.isDimmed = false
+      y += isTight ? height : pitch
+    }
+  }
+  drawArrows(scene, tops, x, since)
+  drawClients(scene, table, { x, y: Math.min(y, area.y + area.height - 1), width, height: 1 })
+}

@@ -1,0 +1,61 @@
+/** The scenario's views, as far as the run has got. The servers are in one row above them, so that one can still be crashed. */
+import { Box } from "ink"
+import { memo } from "react"
+import { deepEqual } from "../deep-equal.ts"
+import { type Moment, momentOf, paintViews } from "../diagrams/moment.ts"
+import { sum } from "../diagrams/sheet.ts"
+import type { SceneProps } from "../scene.ts"
+import { columnsOf, type Size } from "../terminal/canvas.ts"
+import { glyphs } from "../terminal/glyphs.ts"
+import { Picture } from "./picture.tsx"
+import { Cell, Row, Span } from "./text.tsx"
+
+const states = {
+  up: [glyphs.alive, "", "ok"],
+  paused: [glyphs.paused, " paused", "warn"],
+  stopping: [glyphs.paused, " stopping", "warn"],
+  down: [glyphs.down, " down", "bad"],
+} as const
+
+/** If the servers do not fit, it shows those around the selected one. */
+const Servers = ({ scene: { view, board }, width }: Omit<SceneProps, "height">) => {
+  const all = view.cast.flatMap(({ id, client }, node) => {
+    const [glyph, word, tone] = states[view.healthOf(node)]
+    return client ? [] : { isSelected: id === board.selected, glyph, tone, name: ` ${id}${word}` }
+  })
+  const chosen = all.findIndex(({ isSelected }) => isSelected)
+  let [from, to] = [0, all.length]
+  while (to - from > 1 && sum(all.slice(from, to).map(({ name }) => columnsOf(name) + 3)) > width - 6) {
+    if (chosen < to - 1) to--
+    else from++
+  }
+  return (
+    <Row gap={1}>
+      {all.slice(from, to).map(({ isSelected, glyph, tone, name }) => (
+        <Span key={name}>
+          <Span tone="mark">{isSelected ? glyphs.cursor : " "}</Span>
+          <Span tone={tone}>{glyph}</Span>
+          <Span tone={isSelected ? "mark" : tone === "ok" ? "dim" : tone}>{name}</Span>
+        </Span>
+      ))}
+      {to - from < all.length && <Cell tone="dim">{` +${all.length - to + from}`}</Cell>}
+    </Row>
+  )
+}
+
+const Diagrams = memo(
+  ({ moment, ...size }: Size & { readonly moment: Moment }) => (
+    <Picture {...size} paint={(canvas) => paintViews(canvas, moment)} />
+  ),
+  deepEqual,
+)
+
+export const Views = ({ scene, width, height }: SceneProps) => {
+  const gap = Number(height > 24)
+  return (
+    <Box flexDirection="column" height={height} paddingX={1} gap={gap}>
+      <Servers scene={scene} width={width} />
+      <Diagrams moment={momentOf(scene)} width={width - 2} height={height - 1 - gap} />
+    </Box>
+  )
+}

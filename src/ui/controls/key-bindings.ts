@@ -1,0 +1,248 @@
+/** The table of commands. Key dispatch, the footer, the help and the command menu are all generated from it, so they cannot disagree. */
+
+import type { FaultKind } from "#simulator/world"
+import { formsOf } from "./call-forms.ts"
+import { callMenu, memberMenu, partitionMenu, sizeParameters } from "./cluster-menus.ts"
+import type { Commands } from "./commands.ts"
+import { commandMenu, designMenu, faultKeys, faultMenu, scenarioMenu } from "./menus.ts"
+import { partOf, sendDefault, switchTraffic } from "./request-actions.ts"
+
+export interface Binding {
+  readonly group: "time" | "requests" | "faults" | "look" | "session"
+  readonly keys: readonly string[]
+  /** The keys as shown in the footer and the help. */
+  readonly shown: string
+  /** The label in the footer. Bindings without one appear only in the help. */
+  readonly hint?: string
+  /** The description in the help. A binding without one shares the line of the previous binding. */
+  readonly description?: string | undefined
+  /** Whether the footer has it only in a quiet session, or once the user has sent a request. */
+  readonly isByHand?: true
+  /** Whether the card stays open. */
+  readonly keepsCard?: true
+  /** Returns why the binding is currently disabled, or undefined if it is enabled. */
+  readonly disabledReason?: (controller: Commands) => string | undefined
+  readonly act: (controller: Commands, key: string) => void
+}
+
+const afterFaultsStop = ({ session }: Commands): string | undefined =>
+  session.view.faultsStopped ? "Faults have stopped. Press ← to go back, or r to restart." : undefined
+
+/** Creates a binding that toggles a fault on the selected node. */
+const faultBinding = (kind: FaultKind, hint: string, description?: string): Binding => ({
+  group: "faults",
+  keys: [faultKeys[kind]],
+  shown: faultKeys[kind],
+  hint,
+  description,
+  disabledReason: afterFaultsStop,
+  act: ({ faultActions }) => faultActions.toggle(kind),
+})
+
+/** Creates a binding for using the cluster by hand. A lesson has none of them, because it grades only its own kinds of faults. */
+const byHand = (key: string, hint: string, more: Pick<Binding, "act" | "description" | "disabledReason">): Binding => ({
+  ...more,
+  group: "requests",
+  keys: [key],
+  shown: key,
+  hint,
+  isByHand: true,
+  disabledReason: (controller) => {
+    const { options, session } = controller
+    if (options.isLesson === true) return "This key is not available in a lesson."
+    if (session.view.faultsStopped || (session.run.ended && session.at === session.head))
+      return "The run accepts no more actions. Press ← to go back, or r to restart."
+    return more.disabledReason?.(controller)
+  },
+})
+
+const withoutCall =
+  (kind: "write" | "read" | "all") =>
+  (controller: Commands): string | undefined => {
+    const part = partOf(controller)
+    if (part.clients.length === 0) return `${part.system.name} has no clients. Its nodes work on their own.`
+    return formsOf(part)[kind] ? undefined : `${part.system.name} has no call to ${kind} with. Press e for its calls.`
+  }
+
+/** All bindings, in the order of the help. */
+export const bindings: readonly Binding[] = [
+  {
+    group: "time",
+    keys: ["space"],
+    shown: "space",
+    hint: "pause",
+    description: "play, pause, or go to the next step",
+    act: (controller) => controller.toggle(),
+  },
+  {
+    group: "time",
+    keys: ["left", "right"],
+    shown: "←→",
+    hint: "time",
+    description: "go to the previous or next caption",
+    act: (controller, key) => controller.jump(key === "left" ? -1 : 1),
+  },
+  {
+    group: "time",
+    keys: [",", "."],
+    shown: ", .",
+    description: "go one event back or forward",
+    act: ({ session }, key) => session.step(key === "," ? -1 : 1),
+  },
+  {
+    group: "time",
+    keys: ["-", "+", "="],
+    shown: "- +",
+    description: "halve or double the speed",
+    act: (controller, key) => controller.changeSpeed(key === "-" ? 1 / 2 : 2),
+  },
+  {
+    group: "time",
+    keys: ["r"],
+    shown: "r",
+    description: "restart, without your actions and designs",
+    act: (controller) => controller.restart(),
+  },
+  {
+    group: "look",
+    keys: ["up", "down"],
+    shown: "↑↓",
+    hint: "select",
+    description: "select a node or a region (or click it)",
+    act: (controller, key) => controller.move(key === "up" ? -1 : 1),
+  },
+  {
+    group: "look",
+    keys: ["1", "2", "3", "4", "5"],
+    shown: "1-5",
+    hint: "zoom",
+    description: "open a tier of the cluster; again: its next shard or view",
+    disabledReason: ({ session }) =>
+      session.view.boards.parts[0]?.zooms.length ? undefined : "Only the board of the cluster has tiers to open.",
+    act: (controller, key) => controller.zoomIn(Number(key) - 1),
+  },
+  byHand("w", "write", {
+    description: "write or read (get), from the client or through the node",
+    disabledReason: withoutCall("write"),
+    act: (controller) => sendDefault(controller, "write"),
+  }),
+  byHand("g", "read", { disabledReason: withoutCall("read"), act: (controller) => sendDefault(controller, "read") }),
+  byHand("e", "requests", {
+    description: "edit and send any request; turn background traffic on or off",
+    disabledReason: withoutCall("all"),
+    act: (controller) => controller.overlays.open(callMenu(controller)),
+  }),
+  byHand("t", "traffic", { disabledReason: withoutCall("all"), act: switchTraffic }),
+  byHand("m", "members", {
+    description: "add or remove a member; choose the sides of a partition",
+    disabledReason: (controller) => {
+      const { name, manual } = partOf(controller).system
+      return manual?.membership || sizeParameters(controller).length > 0
+        ? undefined
+        : `${name} has a fixed set of nodes.`
+    },
+    act: (controller) => controller.overlays.open(memberMenu(controller)),
+  }),
+  byHand("|", "split", { act: (controller) => controller.overlays.open(partitionMenu(controller)) }),
+  faultBinding("crash", "crash", "crash, isolate or pause the node; again: end that fault"),
+  faultBinding("isolate", "isolate"),
+  faultBinding("pause", "pause node"),
+  {
+    group: "faults",
+    keys: ["h"],
+    shown: "h",
+    hint: "heal",
+    description: "heal all faults; choose another fault, or intercept a link",
+    disabledReason: (controller) =>
+      afterFaultsStop(controller) ??
+      (controller.session.view.activeFaults.length === 0 ? "No fault is active." : undefined),
+    act: ({ faultActions }) => faultActions.healAll(),
+  },
+  {
+    group: "faults",
+    keys: ["f"],
+    shown: "f",
+    hint: "faults",
+    disabledReason: afterFaultsStop,
+    act: (controller) => controller.overlays.open(faultMenu(controller)),
+  },
+  {
+    group: "session",
+    keys: ["d"],
+    shown: "d",
+    hint: "designs",
+    description: "replay your actions with another design or other parameters",
+    keepsCard: true,
+    act: (controller) => controller.overlays.open(designMenu(controller)),
+  },
+  {
+    group: "look",
+    keys: ["enter"],
+    shown: "enter",
+    description: "show the card, and then play its fix",
+    act: (controller) => controller.showCard(),
+  },
+  {
+    group: "look",
+    keys: ["tab"],
+    shown: "tab",
+    hint: "next page",
+    description: "show the board, the card's view, the trace or the invariants",
+    act: (controller) => controller.turnPage(),
+  },
+  {
+    group: "session",
+    keys: ["s"],
+    shown: "s",
+    description: "search this system and design for a violation",
+    act: (controller) => controller.search(),
+  },
+  {
+    group: "session",
+    keys: ["p"],
+    shown: "p",
+    hint: "scenarios",
+    description: "open another scenario",
+    keepsCard: true,
+    act: (controller) => controller.overlays.open(scenarioMenu(controller)),
+  },
+  {
+    group: "session",
+    keys: [":"],
+    shown: ":",
+    description: "find any other command, such as the failure report",
+    keepsCard: true,
+    act: (controller) => controller.overlays.open(commandMenu(controller)),
+  },
+  {
+    group: "look",
+    keys: ["?"],
+    shown: "?",
+    hint: "help",
+    description: "show this help (esc closes any menu)",
+    keepsCard: true,
+    act: ({ overlays }) => overlays.open({ title: "keys", lines: helpLines() }),
+  },
+  {
+    group: "session",
+    keys: ["q", "ctrl+c"],
+    shown: "q",
+    hint: "quit",
+    description: "quit, and print the verdict and the replay command",
+    keepsCard: true,
+    act: (controller) => controller.quit(),
+  },
+]
+
+const byKey = new Map(bindings.flatMap((binding) => binding.keys.map((key) => [key, binding] as const)))
+
+export const bindingOf = (key: string): Binding | undefined => byKey.get(key)
+
+/** Returns the lines of the help page, which fits the smallest terminal without the key that has opened it. */
+export const helpLines = (): readonly string[] =>
+  bindings.flatMap(({ shown, description }, nth) => {
+    if (description === undefined || shown === "?") return []
+    const next = bindings.findIndex((each, index) => index > nth && each.description !== undefined)
+    const keys = bindings.slice(nth, next < 0 ? undefined : next).map((each) => each.shown)
+    return `${keys.join(" ").padEnd(8)}${description}`
+  })

@@ -1,0 +1,92 @@
+/** Menu rows that edit a value, and those of a scenario's parameters. */
+import { inPart } from "#simulator/run"
+import { clamp } from "../diagrams/sheet.ts"
+import type { Commands } from "./commands.ts"
+import type { MenuRow } from "./overlays.ts"
+
+/** A value that ← and → move through a list, and that the user may also type. */
+export class Editable<A> {
+  value: A
+  readonly #values: readonly A[]
+  readonly #parse: ((text: string) => A | undefined) | undefined
+  #typed = ""
+
+  /** `parse` returns undefined for text that is no value. */
+  constructor(value: A, values: readonly A[], parse?: (text: string) => A | undefined) {
+    this.value = value
+    this.#values = values
+    this.#parse = parse
+  }
+
+  /** Returns whether the key has edited the value. */
+  readonly edit = (key: string): boolean => {
+    if (key === "left" || key === "right") {
+      this.#typed = ""
+      this.value = this.#neighbour(key === "left" ? -1 : 1)
+      return true
+    }
+    const letter = key === "space" ? " " : key
+    if (key !== "backspace" && [...letter].length > 1) return false
+    const typed = key === "backspace" ? [...this.#typed].slice(0, -1).join("") : this.#typed + letter
+    const value = this.#parse?.(typed)
+    if (value === undefined) return false
+    this.#typed = typed
+    this.value = value
+    return true
+  }
+
+  #neighbour(direction: 1 | -1): A {
+    const [values, { value }] = [this.#values, this]
+    const index = values.findIndex((each) => JSON.stringify(each) === JSON.stringify(value))
+    if (index >= 0) return values[clamp(index + direction, 0, values.length - 1)] as A
+    return (direction > 0 ? values.find((each) => each > value) : values.findLast((each) => each < value)) ?? value
+  }
+}
+
+export const parseInteger = (text: string): number | undefined =>
+  /^-?\d{0,12}$/.test(text) ? Number(text) || 0 : undefined
+
+/** The numbers that ← and → offer: both ends of a range, each number up to 10, and then 20, 50, 100 and so on. */
+export const stepsIn = (
+  { min, max }: { readonly min: number; readonly max: number },
+  current = min,
+): readonly number[] => {
+  const round = [10, 100, 1000, 10_000, 100_000].flatMap((power) => [power, 2 * power, 5 * power])
+  return [...new Set([min, max, current, ...Array(10).keys(), ...round])]
+    .filter((each) => each >= min && each <= max)
+    .sort((a, b) => a - b)
+}
+
+/** Returns a function that lists a row for each parameter. Choosing any of them replays the run with all edited values. */
+export const parameterRows = (controller: Commands, isWanted = (_name: string) => true): (() => readonly MenuRow[]) => {
+  const { session } = controller
+  const all = session.run.parts
+    .flatMap(({ as, system, parameters }) =>
+      Object.entries(system.parameters).map(([key, range]) => ({
+        ...range,
+        name: inPart(as, key),
+        current: parameters[key] ?? range.default,
+      })),
+    )
+    .filter(({ name }) => isWanted(name))
+    .map((each) => ({ ...each, input: new Editable(each.current, stepsIn(each, each.current), parseInteger) }))
+  const act = () => {
+    const edited = all.flatMap(({ name, current, input }) =>
+      input.value === current ? [] : [[name, input.value] as const],
+    )
+    const reason =
+      edited.length === 0
+        ? "Change the value with ← and → before you press enter."
+        : session.whyNot(Object.fromEntries(edited))
+    if (reason === undefined) controller.redesign(Object.fromEntries(edited.map(([name, value]) => [name, `${value}`])))
+    else controller.notify(reason)
+  }
+  return () =>
+    all.map(({ name, description, current, input }) => ({
+      label: `${name}=${input.value}`,
+      description,
+      note: input.value === current ? "←→" : `was ${current}`,
+      edit: input.edit,
+      act,
+    }))
+}

@@ -1,0 +1,81 @@
+/** Divides the rows of a screen between the sentences of a card and its views, which are pictures of a given size. */
+import type { Card, CardLine, CardSide } from "#simulator/run"
+import { fillLines } from "#simulator/text"
+import { columnsOf, type Size } from "../terminal/canvas.ts"
+import { shareRows, viewHeight } from "./paint.ts"
+import { type HeightRange, range, signOf, sum } from "./sheet.ts"
+
+export type SideName = "problem" | "fix"
+
+/** Whether a screen has room for both sides. */
+export const showsBothSides = ({ width, height }: Size): boolean => width >= 110 && height >= 34
+
+/** The column at which the sentences start. */
+const indent = 8
+/** The columns between the sides. */
+export const sideGap = 4
+
+/** Wraps text, and keeps each number with its unit. */
+const wrapped = (text: string, width: number): readonly string[] =>
+  text === "" ? [] : fillLines(text.split(/(?<!\d) | (?!(?:s|ms|min|h|%)(?!\w))/), " ", width)
+
+const textColumn = ({ mark }: CardLine): number => indent + (mark === undefined ? 0 : 2)
+
+export const linesOf = (line: CardLine, width: number): readonly string[] =>
+  wrapped(line.text, width - textColumn(line) - 1)
+
+const textHeight = ({ lines }: CardSide, width: number): number => sum(lines.map((line) => linesOf(line, width).length))
+
+/** Returns the rows of a side's heading and setting: 1 if they fit beside each other. */
+export const headingHeight = ({ tone, heading, setting }: CardSide, width: number): number =>
+  setting === "" || columnsOf(`${signOf(tone)}${heading}  ${setting}`) <= width ? 1 : 2
+
+/** `size` excludes the row of keys. A screen that shows only `side` may also drop the question and the second view. */
+export const layOutCard = (size: Size, card: Card, side: SideName) => {
+  const isLarge = showsBothSides({ ...size, height: size.height + 1 })
+  const sides = card.fix === undefined ? [card.problem] : [card.problem, card.fix]
+  const shown = isLarge ? sides : [card[side] ?? card.problem]
+  const width = Math.floor((size.width - 2 - sideGap * (shown.length - 1)) / shown.length)
+  const peers = sides.flatMap(({ views }) => views)
+  const question = wrapped(`${card.question} ${card.answer}`.trim(), size.width - 2)
+
+  /** Measures a layout that suits all of these sides. `padding` is the number of blank rows around each part. */
+  const measure = (some: readonly CardSide[], padding: number, questionRows: number) => {
+    const heights = range(0, Math.max(...some.map(({ views }) => views.length))).map((nth): HeightRange => {
+      const each = some.flatMap(({ views }) => views.slice(nth, nth + 1)).map((view) => viewHeight(view, peers, width))
+      return { min: Math.max(...each.map(({ min }) => min)), max: Math.max(...each.map(({ max }) => max)) }
+    })
+    const headingTop = 1 + padding + (questionRows > 0 ? questionRows + padding : 0)
+    // On a large screen, a setting that does not fit beside its heading goes on the rule below it.
+    const viewTop = headingTop + (isLarge ? 2 : Math.max(...some.map((each) => headingHeight(each, width))))
+    const textRows = Math.max(...some.map((each) => textHeight(each, width)))
+    const textTop = Math.max(viewTop, size.height - padding - textRows)
+    const room = Math.max(0, textTop - padding - viewTop)
+    const rows = shareRows(heights, room)
+    const needed = heights.slice(0, isLarge ? undefined : 1)
+    const fits = sum(needed.map(({ min }) => min + 1)) - 1 <= room
+    // The text follows the views directly, also if they do not use all of the room.
+    const unused = room - (sum(rows) + Math.max(0, rows.length - 1))
+    return { padding, questionRows, headingTop, viewTop, textTop: textTop - unused, fits, rows }
+  }
+  const layouts = isLarge
+    ? [measure(sides, 1, question.length), measure(sides, 0, question.length)]
+    : [measure(sides, 0, question.length), measure(sides, 0, 0), measure(shown, 0, 0)]
+  const layout = layouts.reduce((best, next) => (best.fits ? best : next))
+  // The answer is about the left side, so it would be false above the right side alone.
+  const asked = shown.includes(card.problem) ? question : wrapped(card.question, size.width - 2)
+  return { ...layout, isLarge, shown, width, peers, asked }
+}
+
+/** Lays out only the problem's views, above its steps and its mechanism. */
+export const layOutProblem = ({ width, height }: Size, problem: CardSide) => {
+  const end = problem.lines.findIndex(({ label }) => label === "Rerun" || label === "Tried")
+  const all = { ...problem, lines: problem.lines.slice(0, end < 0 ? undefined : end) }
+  const heights = problem.views.map((view) => viewHeight(view, problem.views, width))
+  // The picture is more important than the mechanism.
+  const isTight = (heights[0]?.min ?? 0) + textHeight(all, width) > height
+  const side = isTight ? { ...all, lines: all.lines.filter(({ label }) => label !== "Why") } : all
+  const room = Math.max(0, height - textHeight(side, width))
+  const rows = shareRows(heights, room - Number(room > (heights[0]?.min ?? 0)))
+  return { lines: side.lines, rows, textTop: Math.min(sum(rows) + rows.length, room) }
+}

@@ -1,0 +1,197 @@
+/** Paints a sequence diagram: a lifeline for each actor, and a row for each message, change of state or fault. */
+import type { SequenceRow, SequenceView } from "#simulator/run"
+import { wrapHard } from "#simulator/text"
+import { deepEqual } from "../deep-equal.ts"
+import { columnsOf } from "../terminal/canvas.ts"
+import { glyphs } from "../terminal/glyphs.ts"
+import { style } from "../terminal/theme.ts"
+import { clamp, type HeightRange, inkOf, pinWidth, range, type Sheet, signOf, sum, widest } from "./sheet.ts"
+
+/** Lifelines are spread no further than this, in columns, unless a label needs it. */
+const maxGap = 26
+
+/** Returns the rows, with one for the start of each band that has none. */
+export const rowsOf = ({ rows, bands }: SequenceView): readonly SequenceRow[] => {
+  const faults = rows.filter(({ from }) => from === undefined)
+  const all = [...rows]
+  for (const { from, to, label } of bands) {
+    const next = all.findIndex(({ at }) => at >= from && at <= to)
+    if (next < 0 || faults.some((row) => row.label === label || row.at === from)) continue
+    all.splice(next, 0, { at: Math.max(from, rows[0]?.at ?? from), label, tone: "warn" })
+  }
+  return all
+}
+
+/** Returns the unit of the time column, and a function that formats the time since the first row. */
+export const clockOf = (
+  { rows, origin }: SequenceView,
+  peers: readonly SequenceView[],
+): readonly [unit: string, format: (at: number) => string] => {
+  const start = origin ?? rows[0]?.at ?? 0
+  const length = Math.max(...peers.map((peer) => (peer.rows.at(-1)?.at ?? 0) - (peer.rows[0]?.at ?? 0)))
+  if (length >= 10) return ["s", (at) => (at - start).toFixed(length < 100 ? 2 : 0)]
+  return ["ms", (at) => ((at - start) * 1000).toFixed(length < 0.005 ? 1 : 0)]
+}
+
+export const isMessage = (row: SequenceRow): row is SequenceRow & { readonly from: number; readonly to: number } =>
+  row.from !== undefined && row.to !== undefined && row.from !== row.to
+
+interface Layout {
+  /** The end of the time column, and the start of the diagram. The steps are between them. */
+  readonly timeEnd: number
+  readonly left: number
+  readonly width: number
+  readonly lifelines: readonly number[]
+  /** Whether the actors' headings alternate between two rows, because they do not fit in one. */
+  readonly isStaggered: boolean
+}
+
+/** Spaces the lifelines: first for the headings, then for as many labels as possible, and then evenly. */
+const layoutOf = (sequence: SequenceView, peers: readonly SequenceView[], width: number): Layout => {
+  const timeEnd = Math.max(2, ...peers.map((peer) => widest(peer.rows.map(({ at }) => clockOf(peer, peers)[1](at)))))
+  const left = timeEnd + 1 + (peers.some(({ rows }) => rows.some(({ step }) => step !== undefined)) ? pinWidth + 1 : 0)
+  const headings = sequence.actors.map(({ name, role }) => widest([name, role]))
+  const margins = [Math.max(2, (headings[0] ?? 0) >> 1), Math.max(2, ((headings.at(-1) ?? 0) + 1) >> 1)] as const
+  const room = width - left - sum(margins)
+  const apart = headings
+    .slice(1)
+    .map((heading, nth) => Math.max(4, (((headings[nth] ?? 0) + 1) >> 1) + (heading >> 1) + 1))
+  const isStaggered = sum(apart) > room
+  const gaps = isStaggered ? apart.map(() => 1) : apart
+  const widen = (from: number, to: number) => {
+    const narrowest = gaps.indexOf(Math.min(...gaps.slice(from, to)), from)
+    gaps[narrowest] = (gaps[narrowest] ?? 0) + 1
+  }
+  const alike = peers.filter(({ actors }) => deepEqual(actors, sequence.actors))
+  const messages = isStaggered ? [] : alike.flatMap(({ rows }) => rows.filter(isMessage))
+  for (const { from, to, label, isLost } of messages.toSorted((a, b) => a.label.length - b.label.length)) {
+    const between = [Math.min(from, to), Math.max(from, to)] as const
+    const lacking = columnsOf(label) + (isLost === true ? 5 : 4) - sum(gaps.slice(...between))
+    if (sum(gaps) + lacking <= room) for (const _ of range(0, lacking)) widen(...between)
+  }
+  // Some of the remaining room stays at the edges, for the notes on the outer lifelines.
+  const edges = isStaggered ? 0 : clamp(room - sum(gaps), 0, 4)
+  while (sum(gaps) < room - edges && Math.min(...gaps) < maxGap) widen(0, gaps.length)
+  const first = left + margins[0] + Math.max(0, (room - sum(gaps)) >> 1)
+  return { timeEnd, left, width, isStaggered, lifelines: headings.map((_, nth) => first + sum(gaps.slice(0, nth))) }
+}
+
+/** Returns the column of a message's label on the row of its arrow: on the arrow if it fits, or else beside it. */
+const labelColumn = (row: SequenceRow, { lifelines, left, width }: Layout): number | undefined => {
+  if (!isMessage(row)) return undefined
+  const way = Math.sign(row.to - row.from)
+  const [start = 0, next = 0, target = 0] = [row.from, row.from + way, row.to].map((actor) => lifelines[actor])
+  const length = columnsOf(row.label) + 2
+  const head = target - way * (row.isLost === true ? 2 : 1)
+  const end = [next === target ? head : next, head].find((x) => Math.abs(x - start) > length)
+  if (end !== undefined) return (start + end + 1 - length) >> 1
+  if (Math.max(start, target) + length < width) return Math.max(start, target) + 1
+  return Math.min(start, target) - length >= left ? Math.min(start, target) - length : undefined
+}
+
+/** Returns the lines of a row's text. Those of a message go above its arrow, and are needed only if the label fits nowhere else. */
+const linesOf = (row: SequenceRow, layout: Layout): readonly string[] => {
+  if (labelColumn(row, layout) !== undefined) return []
+  const sign = row.from === undefined ? `${glyphs.fault} ` : isMessage(row) ? "" : signOf(row.tone)
+  return wrapHard(`${sign}${row.label}`, layout.width - layout.left - 2)
+}
+
+const heightOf = (row: SequenceRow, layout: Layout): number =>
+  Math.max(1, linesOf(row, layout).length + Number(isMessage(row)))
+
+export const sequenceHeight = (sequence: SequenceView, peers: readonly SequenceView[], width: number): HeightRange => {
+  const layout = layoutOf(sequence, peers, width)
+  const rows = rowsOf(sequence)
+  const body = sum(rows.map((row) => heightOf(row, layout)))
+  return { min: body + (layout.isStaggered ? 2 : 1), max: body + rows.length + 3 }
+}
+
+/** Drops rows until the others fit: the earliest first, and steps, faults and failures last. */
+const fitRows = (rows: readonly SequenceRow[], layout: Layout, room: number): readonly SequenceRow[] => {
+  let excess = sum(rows.map((row) => heightOf(row, layout))) - room
+  if (excess <= 0) return rows
+  const rank = ({ step, from, tone, isLost }: SequenceRow) =>
+    step !== undefined ? 2 : Number(from === undefined || tone === "bad" || isLost === true)
+  const dropped = new Set<SequenceRow>()
+  for (const row of rows.toSorted((a, b) => rank(a) - rank(b))) {
+    // One more row is freed, for the line that counts the dropped ones.
+    if (excess < 0) break
+    dropped.add(row)
+    excess -= heightOf(row, layout)
+  }
+  return rows.filter((row) => !dropped.has(row))
+}
+
+const paintRow = (sheet: Sheet, row: SequenceRow, top: number, layout: Layout): void => {
+  const { lifelines, left, width } = layout
+  const ink = inkOf(row.tone)
+  const [start = left, target = start] = [row.from, row.to].map((actor) => lifelines[actor ?? -1])
+  const lines = linesOf(row, layout)
+  for (const [nth, line] of lines.entries()) {
+    const text = ` ${line} `
+    const x = clamp(sheet.centred((start + target) >> 1, text), left, width)
+    sheet.write(x, top + nth, text, row.from === undefined ? "warn" : isMessage(row) ? ink : sheet.chip(row.tone))
+  }
+  if (!isMessage(row)) return
+  const [y, way, isLost] = [top + lines.length, Math.sign(target - start), row.isLost === true]
+  const head = target - way * (isLost ? 2 : 1)
+  sheet.rule(Math.min(start, head), y, Math.abs(head - start) + 1, isLost ? "╌" : "─", ink)
+  sheet.canvas.put(start, y, way > 0 ? "├" : "┤", ink)
+  sheet.canvas.put(head, y, isLost ? glyphs.violated : way > 0 ? "▸" : "◂", style(ink, "bold"))
+  const x = labelColumn(row, layout)
+  if (x !== undefined && row.label !== "") sheet.write(x, y, ` ${row.label} `, ink)
+}
+
+/** `peers` are the diagrams that are painted with the same columns, including this one. Rows after `until` stay blank. */
+export const paintSequence = (
+  sheet: Sheet,
+  sequence: SequenceView,
+  peers: readonly SequenceView[],
+  until = Number.POSITIVE_INFINITY,
+): void => {
+  const layout = layoutOf(sequence, peers, sheet.width)
+  const { timeEnd, left, lifelines, isStaggered } = layout
+  const spare = sheet.height - Math.max(...peers.map((peer) => sequenceHeight(peer, peers, sheet.width).min))
+  const hasNames = !isStaggered && spare > 0 && sequence.actors.some(({ name, role }) => role !== "" && role !== name)
+  const header = isStaggered || hasNames ? 2 : 1
+  for (const [nth, { name, role }] of sequence.actors.entries()) {
+    const [x, heading] = [lifelines[nth] ?? 0, role || name]
+    sheet.canvas.fill({ x, y: header, width: 1, height: sheet.height }, "│", "border")
+    sheet.write(sheet.centred(x, heading), isStaggered ? nth % 2 : 0, heading, "strong")
+    if (hasNames && heading !== name) sheet.write(sheet.centred(x, name), 1, name, "dim")
+  }
+  const [unit, format] = clockOf(sequence, peers)
+  sheet.write(timeEnd - unit.length, header - 1, unit, "dim")
+
+  const all = rowsOf(sequence)
+  const rows = fitRows(all, layout, sheet.height - header)
+  const dropped = all.filter((row) => !rows.includes(row))
+  for (const { label } of dropped) sheet.omit(label)
+  if (dropped.length > 0)
+    sheet.write(left, header, ` ${dropped.length} ${dropped.length === 1 ? "row is" : "rows are"} not shown `, "dim")
+  // Spare rows go where the most time passes, so that waiting is visible.
+  const wait = (nth: number) => (rows[nth]?.at ?? 0) - (rows[nth - 1]?.at ?? Number.NEGATIVE_INFINITY)
+  const first = header + Number(dropped.length > 0)
+  const blanks = Math.max(0, sheet.height - first - sum(rows.map((row) => heightOf(row, layout))))
+  const spaced = new Set([...rows.keys()].toSorted((a, b) => wait(b) - wait(a)).slice(0, blanks))
+  let end = first
+  const placed = rows
+    .map((row, nth) => {
+      const top = end + Number(spaced.has(nth))
+      end = top + heightOf(row, layout)
+      return { row, top, end }
+    })
+    .filter(({ row }) => row.at <= until)
+  for (const [nth, { row, top }] of placed.entries()) {
+    const time = format(row.at)
+    if (nth === 0 || time !== format(rows[nth - 1]?.at ?? 0)) sheet.write(timeEnd - time.length, top, time, "dim")
+    if (row.step !== undefined) sheet.pin([[timeEnd + 1, top]], row.step)
+    paintRow(sheet, row, top, layout)
+  }
+  for (const { from, to } of sequence.bands) {
+    const inside = placed.filter(({ row }) => row.at >= from && row.at <= to)
+    const [y, height] = [inside[0]?.top ?? 0, (inside.at(-1)?.end ?? 0) - (inside[0]?.top ?? 0)]
+    if (sheet.canvas.hasBackgrounds) sheet.tint({ x: left, y, width: sheet.width, height }, "band")
+    else sheet.canvas.fill({ x: left - 1, y, width: 1, height }, "┃", "warn")
+  }
+}

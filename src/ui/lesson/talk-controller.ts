@@ -1,0 +1,196 @@
+/**
+ * The controller of a talk, which is a list of beats (slides). Each beat is a heading, a lesson step, a run or a search. Space and page down
+ * advance to the next step or slide, as presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
+ */
+import { type Lesson, type LessonRunner, type LessonStep, noProgress, type RunnableInput } from "#lessons"
+import type { Scenario } from "#simulator/run"
+import { Controller } from "../controls/controller.ts"
+import { deepEqual } from "../deep-equal.ts"
+import type { Scene } from "../scene.ts"
+import { Playback } from "../search/playback.ts"
+import { Session } from "../session/session.ts"
+import type { Size } from "../terminal/canvas.ts"
+import { Guide, type LessonScene } from "./lesson-controller.ts"
+
+/** A title slide or a section slide. */
+interface Heading {
+  readonly _tag: "title" | "section"
+  readonly title: string
+  readonly subtitle: string
+}
+
+/** What one frame of a talk shows. */
+export type Slide =
+  | { readonly _tag: "black" }
+  | { readonly _tag: "heading"; readonly heading: Heading; readonly sections: readonly Heading[] }
+  | { readonly _tag: "step"; readonly scene: LessonScene }
+  | { readonly _tag: "run"; readonly scene: Scene }
+  | { readonly _tag: "search"; readonly scene: Playback }
+
+export type TalkStep = {
+  /** The slide's line in the talk file. */
+  readonly line: string
+  /** The speaker note. */
+  readonly note: string
+} & (
+  | Heading
+  | { readonly _tag: "step"; readonly lesson: Lesson; readonly number: number; readonly step: LessonStep }
+  | ({ readonly _tag: "run" } & RunnableInput)
+  | ({ readonly _tag: "search"; readonly search: (playback: Playback) => Iterator<void> } & RunnableInput)
+)
+
+export interface PresenterOptions {
+  /** The clock and the repaint of a real terminal. A rehearsal has neither. */
+  readonly live?: { readonly now: () => number; readonly wake: () => void }
+  readonly beats: readonly TalkStep[]
+  readonly runner: LessonRunner
+  readonly scenarios: readonly Scenario[]
+  /** Called when a slide starts. */
+  readonly begins: (nth: number) => void
+}
+
+const nextKeys = new Set(["space", "pagedown"])
+
+export class Presenter {
+  readonly #options: PresenterOptions
+  #nth = 0
+  /** The controller of the current slide. A heading has none. */
+  #shown: Guide | Controller | Playback | undefined
+  /** The remaining runs of a search slide. */
+  #search: Iterator<void> | undefined
+  #size: Size = { width: 80, height: 24 }
+  #isBlack = false
+  hasQuit = false
+
+  constructor(options: PresenterOptions) {
+    this.#options = options
+    this.#shown = this.#begin(0)
+  }
+
+  #begin(nth: number): Guide | Controller | Playback | undefined {
+    const { beats, runner, scenarios, begins, live } = this.#options
+    const beat = beats[nth]
+    if (beat === undefined) throw new Error("A talk has a beat.")
+    this.#nth = nth
+    begins(nth)
+    if (beat._tag === "step") {
+      const notes = { ...noProgress, next: beat.step }
+      return new Guide({
+        lesson: beat.lesson,
+        number: beat.number,
+        runner,
+        scenarios,
+        notes,
+        keep: () => {},
+        ...live,
+        size: this.#size,
+      })
+    }
+    if (beat._tag === "search") {
+      const { seed, design } = beat.input
+      const playback = new Playback({ scenario: beat.scenario, seed, design, first: 0 })
+      this.#search = beat.search(playback)
+      return playback
+    }
+    if (beat._tag !== "run") return undefined
+    const { scenario, input } = beat
+    const controller = new Controller({
+      hasAudience: true,
+      // Only a session of the script pauses at the steps of its card.
+      session: new Session(scenario, deepEqual(input, scenario.script(input.seed)) ? {} : { input }),
+      scenarios,
+      size: this.#size,
+      ...live,
+    })
+    controller.session.playing = true
+    return controller
+  }
+
+  /** The index of the next slide. A "watch" slide is skipped if its run was already shown after the audience's prediction. */
+  get #next(): number {
+    const { beats } = this.#options
+    const [beat, next] = [beats[this.#nth], beats[this.#nth + 1]]
+    const isShown =
+      this.#shown instanceof Guide &&
+      this.#shown.scene().step === "watch" &&
+      beat?._tag === "step" &&
+      beat.step === "predict" &&
+      next?._tag === "step" &&
+      next.step === "watch" &&
+      next.lesson === beat.lesson
+    return this.#nth + (isShown ? 2 : 1)
+  }
+
+  /** Whether the slide is a run that has paused at one of its steps. */
+  get isAtStep(): boolean {
+    return this.#shown instanceof Controller && this.#shown.isAtStop
+  }
+
+  press(key: string): void {
+    if (nextKeys.has(key) && this.isAtStep) {
+      this.#shown?.press("space")
+      return
+    }
+    const to = nextKeys.has(key) ? this.#next : this.#nth - (key === "pageup" ? 1 : 0)
+    if (to !== this.#nth) {
+      if (this.#options.beats[to] !== undefined) this.#shown = this.#begin(to)
+    } else if (key === ".") this.#isBlack = !this.#isBlack
+    else if (key === "q" || key === "ctrl+c") this.hasQuit = true
+    else if (!nextKeys.has(key)) this.#shown?.press(key)
+  }
+
+  /** Advances by `millis` of wall time. Returns whether more frames are needed. */
+  frame(millis: number): boolean {
+    if (this.#shown instanceof Playback) this.#search?.next()
+    return this.#shown?.frame(millis) ?? false
+  }
+
+  /** Precomputes a slice of the runs that later steps need. Returns whether work remains. */
+  work(): boolean {
+    return !(this.#shown instanceof Playback) && this.#shown?.work() === true
+  }
+
+  resize(width: number, height: number): void {
+    this.#size = { width, height }
+    if (!(this.#shown instanceof Playback)) this.#shown?.resize(width, height)
+  }
+
+  scene(): Slide {
+    const { beats } = this.#options
+    const [beat, shown] = [beats[this.#nth], this.#shown]
+    if (!this.#isBlack && (beat?._tag === "title" || beat?._tag === "section"))
+      return {
+        _tag: "heading",
+        heading: beat,
+        sections: beats.flatMap((each) => (each._tag === "section" ? each : [])),
+      }
+    if (this.#isBlack || shown === undefined) return { _tag: "black" }
+    if (shown instanceof Playback) return { _tag: "search", scene: shown }
+    return shown instanceof Guide ? { _tag: "step", scene: shown.scene() } : { _tag: "run", scene: shown.scene() }
+  }
+
+  /** The names of the invariants violated so far on this slide. */
+  get broken(): readonly string[] {
+    if (this.#shown === undefined) return []
+    if (this.#shown instanceof Playback) return [this.#shown.moment?.found?.invariant ?? []].flat()
+    const { violations } = this.#shown instanceof Guide ? this.#shown.scene().scene : this.#shown.session
+    return violations.map(({ name }) => name)
+  }
+}
+
+/** The time limit for a slide whose animation never stops, in milliseconds. */
+const maxBeatMillis = 60_000
+
+/** Runs a talk without a terminal. Yields each slide with its animation time in milliseconds and its violated invariants. */
+export function* rehearseTalk(options: PresenterOptions) {
+  const presenter = new Presenter(options)
+  for (const beat of options.beats) {
+    let millis = 0
+    do {
+      if (presenter.isAtStep) presenter.press("space")
+      while ((presenter.frame(100) || presenter.work()) && millis < maxBeatMillis) millis += 100
+    } while (presenter.isAtStep)
+    yield { beat, millis, broken: presenter.broken }
+    presenter.press("space")
+  }
+}

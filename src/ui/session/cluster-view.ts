@@ -1,0 +1,139 @@
+/**
+ * The `ClusterView`: the cluster's visible state, computed as a fold over the trace. It does not read the live state of nodes, so any past
+ * time can be rebuilt. Copies of it serve as snapshots.
+ */
+
+import { type Entry, Kind } from "#simulator/kernel"
+import type { NodeInfo } from "#simulator/run"
+import { type Fault, faultShape, parseMessageTarget, type Transport, targetsOneMessage } from "#simulator/world"
+import type { Boards } from "#ui/board"
+import { noRequests, requestsAfter } from "./requests.ts"
+
+export type Health = "up" | "paused" | "stopping" | "down"
+
+/** The health of a node after an entry of each kind. */
+const healthAfter: Partial<Record<Kind, Health>> = {
+  [Kind.boot]: "up",
+  [Kind.resume]: "up",
+  [Kind.pause]: "paused",
+  [Kind.stop]: "stopping",
+  [Kind.stopped]: "down",
+  [Kind.crash]: "down",
+}
+
+/** A message in flight. */
+interface Flight {
+  readonly number: number
+  readonly from: number
+  readonly to: number
+  /** The index of its `send` entry. */
+  readonly entry: number
+  readonly isHeld: boolean
+}
+
+/** An active fault, with the index of its entry. */
+interface ActiveFault {
+  readonly fault: Fault
+  readonly entry: number
+}
+
+/** The lookup from a message's number to its key and its operation. */
+type Messages = Pick<Transport, "keyOf" | "operationOf">
+
+export class ClusterView {
+  /** The number of entries applied, and the current time in microseconds. */
+  index = 0
+  at = 0
+  /** All nodes and clients. */
+  readonly cast: readonly NodeInfo[]
+  readonly boards: Boards
+  /** The active faults, oldest first. */
+  activeFaults: readonly ActiveFault[] = []
+  faultsStopped = false
+  requests = noRequests
+  readonly #messages: Messages
+  #health: Health[] = []
+  #flights = new Map<number, Flight>()
+  #lastMessage = 0
+
+  constructor(cast: readonly NodeInfo[], boards: Boards, messages: Messages) {
+    this.cast = cast
+    this.boards = boards
+    this.#messages = messages
+  }
+
+  copy(size?: { values: number }): ClusterView {
+    const { index, at, activeFaults, faultsStopped, requests } = this
+    const copy = new ClusterView(this.cast, this.boards.copy(size), this.#messages)
+    copy.#health = this.#health.slice()
+    copy.#flights = new Map(this.#flights)
+    copy.#lastMessage = this.#lastMessage
+    return Object.assign(copy, { index, at, activeFaults, faultsStopped, requests })
+  }
+
+  healthOf(node: number): Health {
+    return this.#health[node] ?? "down"
+  }
+
+  /** The index of the node that users most often want to crash: the leader of the first part, or else its first server that is up. */
+  get leader(): number {
+    const { cluster } = this.boards.parts[0] ?? {}
+    const servers = [...(cluster?.members.values() ?? [])].filter(({ client, name }) => !client && cluster?.isUp(name))
+    return (servers.find(({ name }) => cluster?.isLeader(name)) ?? servers[0])?.index ?? 0
+  }
+
+  /** The messages in flight, in sending order. */
+  get flights(): Iterable<Flight> {
+    return this.#flights.values()
+  }
+
+  /** The number of the oldest message that this view or a later one has in flight. */
+  get oldestMessage(): number {
+    return this.#flights.keys().next().value ?? this.#lastMessage + 1
+  }
+
+  /** The trace entries that this view refers to. */
+  get entries(): readonly number[] {
+    return [...this.#flights.values(), ...this.activeFaults].map(({ entry }) => entry)
+  }
+
+  /** Advances the time without applying an entry. */
+  reach(at: number): void {
+    this.at = at
+    this.boards.reach(at)
+  }
+
+  see(entry: Entry): void {
+    const { at, index, kind, node, peer, n, cause, value } = entry
+    this.at = at
+    this.index = index + 1
+    this.boards.see(entry)
+    this.requests = requestsAfter(this.requests, entry, this.#messages)
+    const health = healthAfter[kind]
+    if (health !== undefined) this.#health[node] = health
+    else if (kind === Kind.send) {
+      this.#lastMessage = n
+      this.#flights.set(n, { number: n, from: node, to: peer, entry: index, isHeld: false })
+    } else if (kind === Kind.deliver || kind === Kind.drop) this.#flights.delete(n)
+    else if (kind === Kind.hold) this.#hold(this.#flights.get(n), true)
+    else if (kind === Kind.fault) this.#start(value as Fault, index)
+    else if (kind === Kind.heal) this.activeFaults = this.activeFaults.filter((active) => active.entry !== cause)
+    else if (kind === Kind.calm) {
+      this.faultsStopped = true
+      this.activeFaults = []
+    }
+  }
+
+  #hold(flight: Flight | undefined, isHeld: boolean): void {
+    if (flight !== undefined) this.#flights.set(flight.number, { ...flight, isHeld })
+  }
+
+  #start(fault: Fault, entry: number): void {
+    if (!faultShape(fault.kind).instant) this.activeFaults = [...this.activeFaults, { fault, entry }]
+    if (!targetsOneMessage(fault.kind)) return
+    // A single-message fault releases its message.
+    const key = parseMessageTarget(fault.target)?.key
+    for (const flight of this.flights)
+      if (flight.isHeld && this.#messages.keyOf(flight.number) === key) this.#hold(flight, false)
+  }
+}

@@ -1,0 +1,114 @@
+/** Draws a sequence diagram as SVG: a lifeline for each actor, and a row for each message, change of state or fault. */
+import type { SequenceRow, SequenceView } from "#simulator/run"
+import { clamp, clockOf, inkOf, isMessage, rowsOf, signOf } from "#ui/diagrams"
+import { chipOf, type Drawing, labelOf, markup, pinOf, pinSize, textWidth } from "./drawing.ts"
+
+/** The height of a row with one line of text, and the maximum space between two rows. */
+const rowHeight = 21
+const maxSpace = 14
+
+interface Layout {
+  /** The end of the time column, and the start of the diagram. The steps are between them. */
+  readonly timeEnd: number
+  readonly left: number
+  /** The width of an actor's column. */
+  readonly column: number
+  readonly xOf: (actor: number) => number
+}
+
+const layoutOf = ({ actors }: SequenceView, peers: readonly SequenceView[], width: number): Layout => {
+  const times = peers.flatMap((peer) => peer.rows.map(({ at }) => clockOf(peer, peers)[1](at)))
+  const timeEnd = Math.max(...["ms", ...times].map((text) => textWidth(text)))
+  const hasSteps = peers.some(({ rows }) => rows.some(({ step }) => step !== undefined))
+  const left = timeEnd + 5 + (hasSteps ? pinSize + 3 : 0)
+  const column = (width - left) / Math.max(1, actors.length)
+  return { timeEnd, left, column, xOf: (actor) => left + (actor + 0.5) * column }
+}
+
+/** Writes each actor's role above its name. Headings that are too wide for their columns are staggered. */
+const paintHeadings = (drawing: Drawing, { actors }: SequenceView, { column, left, xOf }: Layout): void => {
+  const style = { isBold: true, align: "middle" } as const
+  const headings = actors.map(({ name, role }) => role || name)
+  for (const [nth, heading] of headings.entries()) {
+    const longestWord = Math.max(...heading.split(" ").map((word) => textWidth(word, style)))
+    const label = labelOf(heading, style, clamp(longestWord, column - 3, drawing.width - left))
+    drawing.drop(label, drawing.centred(xOf(nth), label, left), 0)
+  }
+  const y = drawing.bottom
+  for (const [nth, { name }] of actors.entries()) {
+    const label = labelOf(name, { ink: "dim", align: "middle" }, drawing.width - left)
+    if (name !== headings[nth]) drawing.drop(label, drawing.centred(xOf(nth), label, left), y)
+  }
+}
+
+/** Draws a row from `top` downwards, and returns its bottom and the `y` at which its time belongs. */
+const paintRow = (drawing: Drawing, row: SequenceRow, top: number, { left, xOf }: Layout, isInBand: boolean) => {
+  const room = drawing.width - left - 12
+  const halo = isInBand ? "band" : "ground"
+  if (row.from === undefined) {
+    const label = labelOf(`▲ ${row.label}`, { ink: "warn", halo }, room)
+    drawing.write(label, left + 6, top + 2)
+    return { middle: top + 10, bottom: top + label.height + 5 }
+  }
+  if (!isMessage(row)) {
+    const { fill, ink } = chipOf(row.tone)
+    const label = labelOf(`${signOf(row.tone)}${row.label}`, { ink, align: "middle" }, room)
+    const box = { y: top + 2, width: label.width + 10, height: label.height + 2 }
+    const x = drawing.centred(xOf(row.from), box, left)
+    drawing.rect({ ...box, x }, `${fill} fill`, 4)
+    drawing.write(label, x + 5, top + 3)
+    return { middle: top + 11, bottom: top + label.height + 5 }
+  }
+  const ink = inkOf(row.tone)
+  const [start, target] = [xOf(row.from), xOf(row.to)]
+  const way = Math.sign(target - start)
+  const label = labelOf(row.label, { ink, halo, align: "middle" }, room)
+  const y = top + Math.max(16, label.height) + 2
+  drawing.write(label, drawing.centred((start + target) / 2, label, left), top)
+  if (row.isLost === true) {
+    const end = target - 14 * way
+    drawing.path(markup`M${start} ${y}H${end}`, `${ink} sign dashed`)
+    drawing.path(markup`M${end - 4} ${y - 4}l8 8m0-8l-8 8`, `${ink} heavy`)
+  } else {
+    drawing.path(markup`M${start} ${y}H${target - 6 * way}`, `${ink} sign`)
+    drawing.path(markup`M${target} ${y}l${-8 * way} -4v8z`, `${ink} fill`)
+  }
+  return { middle: y - 6, bottom: y + 3 }
+}
+
+/** `peers` are the diagrams that get the same columns and spacing, including this one or its whole. */
+export const drawSequence = (
+  drawing: Drawing,
+  sequence: SequenceView,
+  peers: readonly SequenceView[],
+  height: number,
+): void => {
+  const layout = layoutOf(sequence, peers, drawing.width)
+  const { timeEnd, left, xOf } = layout
+  paintHeadings(drawing, sequence, layout)
+  const [unit, format] = clockOf(sequence, peers)
+  const writeTime = (text: string, y: number) => {
+    const label = labelOf(text, { ink: "dim", align: "end" })
+    drawing.write(label, timeEnd - label.width, y)
+  }
+  writeTime(unit, Math.max(0, drawing.bottom - 16))
+  const top = drawing.bottom + 2
+  const count = Math.max(1, ...peers.map((peer) => rowsOf(peer).length))
+  const space = clamp((height - top) / count - rowHeight, 0, maxSpace)
+  const rows = rowsOf(sequence)
+  const bandsAt = (at: number) => sequence.bands.filter(({ from, to }) => at >= from && at <= to)
+  let y = top
+  for (const [nth, row] of rows.entries()) {
+    const isInBand = bandsAt(row.at).length > 0
+    const { middle, bottom } = paintRow(drawing, row, y + space / 2, layout, isInBand)
+    if (nth === 0 || format(row.at) !== format(rows[nth - 1]?.at ?? 0)) writeTime(format(row.at), middle - 8)
+    if (row.step !== undefined) drawing.write(pinOf(row.step), timeEnd + 5, middle - pinSize / 2)
+    const end = Math.round(bottom + space / 2)
+    if (isInBand) drawing.rect({ x: left, y, width: drawing.width - left, height: end - y }, "band fill", 0, "back")
+    y = end
+  }
+  const end = Math.max(y, top + count * (rowHeight + space))
+  const lifelines = sequence.actors.map((_, nth) => markup`M${xOf(nth)} ${top}V${end}`)
+  drawing.add(`<path class="border" d="${lifelines.join("")}"/>`, "back")
+  drawing.reserve({ x: 0, y: end, width: 0, height: 0 })
+}

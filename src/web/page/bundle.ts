@@ -1,0 +1,124 @@
+/** Bundles the script of a page: the simulator, the viewer and the page's scenarios. The runs of a built-in system share one script. */
+import { readFileSync } from "node:fs"
+import { dirname, resolve } from "node:path"
+import { fileURLToPath } from "node:url"
+import * as Result from "effect/Result"
+import type { BuildFailure, Plugin } from "esbuild"
+import type { Lesson } from "#lessons"
+import * as course from "#lessons/course"
+import type { Scenario } from "#simulator/run"
+import { folderOf } from "#systems"
+
+/** Resolves a `#…` import to its file, in the sources or in the build. */
+const resolveImport = (specifier: string): string => fileURLToPath(import.meta.resolve(specifier))
+
+const needsNode = "a browser cannot run plain Node programs; share the replay command instead"
+
+/** Bundles the source text `program` and its imports as one browser script. `page` is the path of the browser entry point. */
+const bundle = async (program: string, page: string): Promise<string> => {
+  const { build } = await import("esbuild")
+  const shims = page.replace(/index(\.\w+)$/, "node-shims$1")
+  const resolveDir = dirname(page)
+  const browser: Plugin = {
+    name: "browser",
+    setup: ({ onResolve, onLoad }) => {
+      onResolve({ filter: /^node:/ }, () => ({ path: shims }))
+      onResolve({ filter: /^snowglobe\/(node|postgres)$/ }, () => ({ errors: [{ text: needsNode }] }))
+      onResolve({ filter: /^node-globals$/ }, ({ path }) => ({ path, namespace: "globals" }))
+      onLoad({ filter: /^/, namespace: "globals" }, () => ({
+        contents: `export { Buffer, process, setImmediate } from ${quoted(shims)}`,
+        resolveDir,
+      }))
+      // A page needs to know which invariants a design can violate, but not the stored tokens, which do not compress.
+      onLoad({ filter: /[\\/]systems[\\/](patterns[\\/])?[\w-]+[\\/]counterexamples\.[jt]s$/ }, ({ path }) => ({
+        contents: readFileSync(path, "utf8").replaceAll(/"sg1\.[^"]+"/g, '""'),
+        loader: "ts",
+      }))
+    },
+  }
+  const { outputFiles } = await build({
+    stdin: { contents: program, resolveDir },
+    bundle: true,
+    write: false,
+    logLevel: "silent",
+    conditions: page.endsWith(".ts") ? ["snowglobe-source"] : [],
+    define: { "import.meta.url": '"file:///page/page/page"' },
+    inject: ["node-globals"],
+    plugins: [browser],
+    format: "iife",
+    charset: "utf8",
+    minify: true,
+  })
+  return outputFiles.map(({ text }) => text).join("")
+}
+
+const quoted = (file: string): string => JSON.stringify(file)
+
+/** The scripts that this process has already bundled. */
+const scripts = new Map<string, Promise<string>>()
+
+/** The script for the built-in scenarios of one system, and for a `lesson` about one of them. */
+const builtInScript = (folder: string, lesson: Lesson | undefined, page: string): Promise<string> => {
+  // Import the lesson by name, so that the bundler can drop the others.
+  const [name] = Object.entries(course).find(([, each]) => each === lesson) ?? []
+  const program = [
+    `import { open, teach } from ${quoted(page)}`,
+    `import { scenarios } from ${quoted(resolveImport(`#systems/${folder}/scenarios`))}`,
+    ...(name === undefined
+      ? ["open(scenarios)"]
+      : [`import { ${name} } from ${quoted(resolveImport("#lessons/course"))}`, `teach(scenarios, [${name}])`]),
+  ].join("\n")
+  const script = scripts.get(program) ?? bundle(program, page)
+  scripts.set(program, script)
+  return script
+}
+
+/** Matches test files, which only a test runner can load. */
+const testFile = /\.(?:test|spec)\.\w+$/
+
+/** Formats a bundler error as one line. */
+const formatBundlerError = (error: unknown): string => {
+  const { errors: [first] = [], message } = error as Partial<BuildFailure> & Error
+  if (first === undefined) return message.split("\n")[0] ?? ""
+  const { text, location } = first
+  return location === null || text === needsNode ? text : `${location.file}:${location.line}: ${text}`
+}
+
+/** The script for the user's files, plus the built-in scenarios of `folder` if it is given. */
+const userScript = async (
+  files: readonly string[],
+  folder: string | undefined,
+  page: string,
+): Promise<Result.Result<string, string>> => {
+  if (files.some((file) => testFile.test(file)))
+    return Result.fail("the system is defined in a test file; move it to its own file")
+  const program = [
+    `import { teach } from ${quoted(page)}`,
+    `import { scenariosIn } from ${quoted(resolveImport("#simulator/run"))}`,
+    `import { lessonsIn } from ${quoted(resolveImport("#lessons"))}`,
+    folder === undefined
+      ? "const scenarios = []"
+      : `import { scenarios } from ${quoted(resolveImport(`#systems/${folder}/scenarios`))}`,
+    ...files.map((file, nth) => `import * as brought${nth} from ${quoted(resolve(file))}`),
+    `const brought = [${files.map((_, nth) => `brought${nth}`)}]`,
+    "teach([...scenarios, ...brought.flatMap(scenariosIn)], brought.flatMap(lessonsIn))",
+  ]
+  try {
+    return Result.succeed(await bundle(program.join("\n"), page))
+  } catch (error) {
+    return Result.fail(formatBundlerError(error))
+  }
+}
+
+/** The script for a scenario's page, or a one-line reason why it cannot be bundled. `lessonFiles` define a user's own lesson. */
+export const scriptFor = async (
+  scenario: Scenario,
+  lesson?: Lesson,
+  lessonFiles: readonly string[] = [],
+): Promise<Result.Result<string, string>> => {
+  const page = resolveImport("#web/page")
+  const folder = folderOf(scenario.name)
+  return folder === undefined || lessonFiles.length > 0
+    ? userScript(lessonFiles.length > 0 ? lessonFiles : [scenario.file ?? ""], folder, page)
+    : Result.succeed(await builtInScript(folder, lesson, page))
+}

@@ -1,0 +1,54 @@
+/** The data that a page embeds about a run. It holds only the input, because the browser simulates the run again. */
+import type { Input, Scenario } from "#simulator/run"
+import type { CardPlayback } from "#ui/film"
+import type { Headline } from "../diagrams/card.ts"
+
+export interface EmbeddedRun {
+  /** The input. Its operations are omitted if the seed generates the same ones. */
+  readonly input: Omit<Input, "operations"> & Partial<Pick<Input, "operations">>
+  /** The time at which the animation begins, in microseconds. */
+  readonly from: number
+  /** The names of the invariants that the page is about. */
+  readonly about: readonly string[]
+  /** The files that the command line needs as `--load` to replay the run. */
+  readonly load: readonly string[]
+  /** The steps and the fix of the card that the page shows. */
+  readonly story?: CardPlayback | undefined
+  /** The headline that replaces the question when the run is over. */
+  readonly outcome?: Headline | undefined
+  /** Makes the page a live demonstration, which plays at once. */
+  readonly demo?: Demo | undefined
+  /** The lesson about this run, if any. */
+  readonly lesson?: EmbeddedLesson
+}
+
+export interface Demo {
+  /** The sentence below the board, and the label of the button that crashes the leader. */
+  readonly caption: string
+  readonly action: string
+  /** Without a crash, playback starts over at this time, in microseconds. */
+  readonly loopsAt: number
+}
+
+export interface EmbeddedLesson {
+  readonly title: string
+  readonly number: number
+  /** The URLs of the next lesson and of the lesson's source file. */
+  readonly next?: string | undefined
+  readonly code?: string | undefined
+}
+
+/** Omits an input's operations if its seed generates the same ones, compared as JSON. */
+export const compactInput = (scenario: Scenario, input: Input): EmbeddedRun["input"] => {
+  const { operations, ...rest } = input
+  const generated = scenario.script(input.seed).operations
+  return input.setup === undefined && JSON.stringify(generated) === JSON.stringify(operations) ? rest : input
+}
+
+export const expandInput = (scenario: Scenario, { input }: EmbeddedRun): Input => ({
+  ...input,
+  operations: input.operations ?? scenario.script(input.seed).operations,
+})
+
+/** JSON that is safe inside a `<script>` element. */
+export const toScriptJson = (value: unknown): string => JSON.stringify(value).replaceAll("<", "\\u003c")

@@ -1,0 +1,232 @@
+/// <reference lib="dom" />
+/** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
+import {
+  formatStepName,
+  type KeyHint,
+  type Lesson,
+  type LessonProgress,
+  type LessonRunner,
+  type LessonStep,
+  legSeconds,
+  noProgress,
+  type RunDisplay,
+  type RunnableInput,
+  submissionCommand,
+  type TrialResult,
+  Tutor,
+  type TutorLine,
+} from "#lessons"
+import { withLoadFlags } from "#simulator/run"
+import type { FaultFamily } from "#simulator/world"
+import { leadMicros } from "#ui/film"
+import { escapeXml } from "../svg/xml.ts"
+import { element, elementOf, onButton, render } from "./dom.ts"
+import type { EmbeddedLesson } from "./embedded-run.ts"
+import { shortestFault, type Viewer } from "./viewer.ts"
+
+interface LessonOptions {
+  readonly lesson: Lesson
+  readonly taught: EmbeddedLesson
+  readonly load: readonly string[]
+  readonly runner: LessonRunner
+}
+
+/** The tutor is updated every `tickMillis`, and may then simulate ahead for `workMillis`. */
+const tickMillis = 50
+const workMillis = 15
+
+/** Maps the browser's key names to the tutor's. */
+const names: Readonly<Record<string, string>> = { " ": "space", Enter: "enter" }
+
+export class LessonPanel {
+  readonly #tutor: Tutor
+  readonly #viewer: Viewer
+  readonly #options: LessonOptions
+  #wasAnswered = false
+
+  constructor(viewer: Viewer, options: LessonOptions) {
+    const { lesson, load, runner } = options
+    this.#viewer = viewer
+    this.#options = options
+    const share = (notes: LessonProgress) => withLoadFlags(submissionCommand(lesson, notes), load)
+    const display = new PageDisplay(viewer, lesson.invariant, share(noProgress))
+    this.#tutor = new Tutor({ lesson, runner, display, share, notes: noProgress, keep: () => {} })
+    element("lesson").innerHTML = panel
+    this.#listen()
+    this.#draw()
+    let last = performance.now()
+    setInterval(() => {
+      const now = performance.now()
+      this.#tutor.frame(now - last)
+      last = now
+      while (performance.now() < now + workMillis && this.#tutor.work());
+      this.#draw()
+    }, tickMillis)
+  }
+
+  #draw(): void {
+    const { step, lines, hints, isOpen } = this.#tutor
+    const isLast = step === "summary"
+    const { activeElement } = document
+    const key = activeElement instanceof HTMLElement ? activeElement.dataset.key : undefined
+    const {
+      lesson: { file },
+      taught: { next, code },
+    } = this.#options
+    const linkOf = (text: string) => (text === file ? code : undefined)
+    const now = panelOf(step, lines, isLast && next === undefined ? [] : hints, linkOf)
+    for (const [id, html] of Object.entries(now)) render(id, html)
+    // During the challenge, a card would hide the nodes that the student is injecting faults into.
+    this.#viewer.allows = { faults: isOpen || isLast, designs: isLast, opensCard: step !== "break it" }
+    this.#follow(step, hints)
+    // Redrawing may have removed the focused button. Focus its replacement, or else the panel.
+    const lesson = element("lesson")
+    if (key !== undefined && document.activeElement !== activeElement)
+      (lesson.querySelector<HTMLElement>(`[data-key="${key}"]`) ?? lesson).focus()
+  }
+
+  /** Ends the watched run as soon as its answer is shown, and ends the lesson with the whole card. */
+  #follow(step: LessonStep, hints: readonly KeyHint[]): void {
+    const { lesson, runner } = this.#options
+    const isAnswered = step === "watch" && hints.some(({ keys }) => keys === "r")
+    // The end of the run could give away the answer to a later question.
+    if (isAnswered && !this.#wasAnswered && lesson.questions.length === 1) this.#viewer.skipToEnd()
+    this.#wasAnswered = isAnswered
+    if (step === document.body.dataset.step) return
+    document.body.dataset.step = step
+    const isNetwork = step === "break it" && "family" in lesson.challenge && lesson.challenge.family === "network"
+    elementOf(HTMLSelectElement, "tool").value = isNetwork ? "isolate" : "crash"
+    if (step !== "summary") return
+    const explain = () => runner.summaryInSteps(lesson)
+    this.#viewer.show({ ...runner.input(lesson, {}), from: 0, about: [lesson.invariant], explain }, Infinity, false)
+  }
+
+  /** Passes a key to the lesson, and returns whether it was handled. */
+  #press(key: string): boolean {
+    const next = this.#tutor.step === "summary" && key === "space" ? this.#options.taught.next : undefined
+    if (next !== undefined) location.href = next
+    const isHandled = this.#tutor.press(key)
+    this.#draw()
+    return isHandled || next !== undefined
+  }
+
+  #listen(): void {
+    onButton("lesson", ({ key = "" }) => {
+      if (!this.#press(key) && key === "r") this.#viewer.replay()
+    })
+    // Listen in the capture phase, so that the lesson receives a key before the viewer does.
+    addEventListener(
+      "keydown",
+      (event) => {
+        const { target, key } = event
+        const name = names[key] ?? key
+        const isOwn = target instanceof Element && target.matches("select,button,summary,a,[data-node]")
+        const isInMenu = target instanceof HTMLElement && target.closest("dialog[open],#written") !== null
+        if (event.ctrlKey || event.metaKey || event.altKey || isInMenu || (isOwn && name !== key)) return
+        if (!this.#press(name)) return
+        event.preventDefault()
+        event.stopImmediatePropagation()
+      },
+      { capture: true },
+    )
+  }
+}
+
+/** The instructions for injecting a fault of this family with the page's controls. */
+const faultInstructions = (family: FaultFamily | undefined): string => {
+  if (family === "network") return "Click a node to isolate it, and again to reconnect it."
+  return "Click a node to crash it, and again to restart it. To isolate or pause it instead, use the menu below the cluster."
+}
+
+/** Adapts the viewer to the display interface that the tutor drives. */
+class PageDisplay implements RunDisplay {
+  readonly #viewer: Viewer
+  readonly #invariant: string
+  readonly #line: string
+
+  /** `invariant` is the lesson's invariant. `line` is the terminal command that the page shows while a run is paused. */
+  constructor(viewer: Viewer, invariant: string, line: string) {
+    this.#viewer = viewer
+    this.#invariant = invariant
+    this.#line = line
+  }
+
+  show(playable: RunnableInput, at: number, plays = false, pauses?: readonly number[]): void {
+    const from = pauses === undefined ? Math.max(0, at - leadMicros) : at
+    const stops = pauses?.map((pause) => ({ at: pause, text: "", seconds: legSeconds }))
+    const held = plays || pauses !== undefined ? {} : { until: at, line: this.#line }
+    const shown = { ...playable, from, about: [this.#invariant], isSecret: true, pauses: stops, ...held }
+    this.#viewer.show(shown, from, plays || pauses === undefined)
+  }
+
+  showBreak(playable: RunnableInput, { invariant, at }: NonNullable<TrialResult["violation"]>): void {
+    const from = Math.max(0, at - leadMicros)
+    this.#viewer.show({ ...playable, from, about: [invariant], isSecret: true }, from, true)
+  }
+
+  turn(isPlaying: boolean): void {
+    this.#viewer.setPlaying(isPlaying)
+  }
+
+  get isBroken(): boolean {
+    return this.#viewer.displayed.broken !== undefined
+  }
+
+  get isOver(): boolean {
+    return this.#viewer.displayed.isOver
+  }
+
+  get head(): number {
+    return this.#viewer.displayed.at
+  }
+
+  get isPlaying(): boolean {
+    return this.#viewer.displayed.isPlaying
+  }
+
+  /** The faults as of the displayed time. Future faults and future end times are hidden, although the page knows them. */
+  get faults() {
+    const { faults, at: now } = this.#viewer.displayed
+    return faults.flatMap(({ for: lasting, ...fault }) => {
+      if (fault.at > now) return []
+      return lasting === undefined || fault.at + lasting > now + shortestFault ? fault : { ...fault, for: lasting }
+    })
+  }
+
+  faultHelp(family: FaultFamily | undefined) {
+    return { text: faultInstructions(family), hints: [] }
+  }
+}
+
+const button = (key: string, text: string, isChosen = false): string =>
+  `<button data-key="${key}" aria-keyshortcuts="${key}"${isChosen ? ' aria-pressed="true"' : ""}><kbd aria-hidden="true">${key}</kbd>${escapeXml(text)}</button>`
+
+const isKey = (lead: string): boolean => /^[a-z]$/.test(lead)
+
+const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`
+
+const paragraph = ({ lead, text, look = "plain" }: TutorLine, href: string | undefined): string =>
+  `<p class="${look}">${lead === undefined ? "" : `<b${/^[\w ]+$/.test(lead) ? ' class="dim"' : ""}>${escapeXml(lead)}</b> `}${href === undefined ? escapeXml(text) : `<a href="${escapeXml(href)}">${escapeXml(text)}</a>`}</p>`
+
+/** The panel's containers. They are never replaced, because a screen reader only announces changes to an existing live region. */
+const panel = `<h2 id="step"></h2><div id="text" role="status"></div><div id="options" class="bar"></div><div id="keys" class="bar"></div>`
+
+/** The HTML of each container, by id. A line that starts with a letter becomes an answer button, and `linkOf` may give a text a URL. */
+const panelOf = (
+  step: LessonStep,
+  lines: readonly TutorLine[],
+  hints: readonly KeyHint[],
+  linkOf: (text: string) => string | undefined,
+) => {
+  const options = lines.filter(({ lead = "" }) => isKey(lead))
+  const keys = hints.filter(({ keys }) => /^(\w|\?|space|enter)$/.test(keys))
+  return {
+    step: formatStepName(step),
+    text: lines
+      .filter((line) => line.text !== "" && !options.includes(line))
+      .map((line) => paragraph(line, linkOf(line.text)))
+      .join(""),
+    options: options.map(({ lead = "", text, look }) => button(lead, text, look === "ok")).join(""),
+    keys: keys.map(({ keys, label }) => button(keys, sentence(label))).join(""),
+  }
+}

@@ -1,0 +1,92 @@
+/// <reference lib="dom" />
+/** The middle of a page: the board, the scenario's views as they grow, and the card. Each is laid out for the room it has. */
+
+import { pinsOf } from "#search/report"
+import type { CardView } from "#simulator/run"
+import { type Boards, type LayoutOptions, layOutPage } from "#ui/board"
+import { clamp, isTimed, lastChange, secondsOf, viewAt } from "#ui/diagrams"
+import { drawColumns, renderColumn } from "../diagrams/draw.ts"
+import { renderBoard, renderTargets, viewBoxOf } from "../svg/board.ts"
+import { element, render } from "./dom.ts"
+import type { Pane } from "./layout.ts"
+
+/** The limits on the width of a cell of the board, in pixels. Within them, the board gets about `roomy` cells. */
+const cellPixels = { min: 8, max: 11 }
+const roomy = { width: 112, height: 26 }
+const [maxColumns, minRows, maxRows] = [136, 19, 36]
+
+export class Pictures {
+  /** The chosen pane. The board stands in for it while it has nothing to show. */
+  pane: Pane = "cluster"
+  /** The greatest height of the controls at this width of the window, so that the board keeps its size from one caption to the next. */
+  #controlsHeight = 0
+  #windowWidth = 0
+  #drawnViews: { readonly views: readonly CardView[]; readonly key: string } | undefined
+
+  /** Updates the buttons that select a pane. */
+  drawButtons(available: Readonly<Record<Pane, boolean>>): void {
+    const shown = available[this.pane] ? this.pane : "cluster"
+    element("screen").dataset.pane = shown
+    for (const button of element("panes").querySelectorAll("button")) {
+      const pane = button.dataset.pane as Pane
+      button.disabled = !available[pane]
+      button.ariaPressed = String(pane === shown)
+    }
+  }
+
+  /** Draws the board of the part that has the node `part`. Each layer is replaced only if it has changed, so a click finds its node. */
+  drawBoard(boards: Boards, part: string | undefined, shown: Pick<LayoutOptions, "violation" | "caption">): void {
+    const cluster = element("cluster")
+    if (cluster.clientWidth === 0) return
+    // The board gets what the window leaves. The page scrolls if that is too little.
+    const above = cluster.getBoundingClientRect().top + scrollY
+    const whole = Number.parseFloat(getComputedStyle(element("screen")).minHeight)
+    this.#controlsHeight =
+      innerWidth === this.#windowWidth
+        ? Math.max(this.#controlsHeight, element("controls").offsetHeight)
+        : element("controls").offsetHeight
+    this.#windowWidth = innerWidth
+    const room = { width: cluster.clientWidth, height: whole - above - this.#controlsHeight - 8 }
+    const cell = clamp(
+      Math.min(room.width / roomy.width, room.height / roomy.height / 2),
+      cellPixels.min,
+      cellPixels.max,
+    )
+    const width = Math.min(maxColumns, Math.floor(room.width / cell))
+    const rows = clamp(Math.floor((room.height * width) / room.width / 2 - 0.5), minRows, maxRows)
+    const layout = layOutPage(boards, width, rows, { part, ...shown })
+    const { still = [], moving = [] } = Object.groupBy(layout.marks, ({ kind }) =>
+      kind === "message" ? "moving" : "still",
+    )
+    const focused = cluster.querySelector<SVGElement>(":focus")
+    cluster.querySelector("svg")?.setAttribute("viewBox", viewBoxOf(layout))
+    render("still", renderBoard(still))
+    render("moving", renderBoard(moving))
+    render("nodes", renderTargets(layout))
+    if (focused?.isConnected === false)
+      cluster
+        .querySelector<SVGElement>(`[data-node="${CSS.escape(focused.dataset.node ?? "")}"]`)
+        ?.focus({ preventScroll: true })
+  }
+
+  /** Draws views as they are at a time in microseconds. If only one fits, it is the one that pins the caption's `step`. */
+  drawViews(views: readonly CardView[], at: number, step = 0): void {
+    const container = element("views")
+    if (views.length === 0) render("views", "")
+    // A wide screen shows this pane as soon as it is not empty, and only then does it have a size.
+    else if (container.childElementCount === 0) render("views", "<svg></svg>")
+    const room = { width: container.clientWidth, height: container.clientHeight }
+    const now = secondsOf(at)
+    const key = [room.width, room.height, step, ...views.filter(isTimed).map((view) => lastChange(view, now))].join()
+    const isDrawn = this.#drawnViews?.views === views && this.#drawnViews.key === key
+    this.#drawnViews = { views, key }
+    if (isDrawn || views.length === 0 || room.width === 0) return
+    const soFar = (view: CardView): CardView => (isTimed(view) ? viewAt(view, now) : view)
+    // Scaling would make the text too small, so a second view that does not fit is left out.
+    const fitting = drawColumns([views], room, soFar).every(({ height }) => height <= 1.1 * room.height)
+    const pinned = views.filter((view) => pinsOf(view).includes(step))
+    const shown = fitting ? views : [...pinned, ...views].slice(0, 1)
+    const [column] = drawColumns([shown], room, soFar)
+    if (column !== undefined) render("views", renderColumn(shown.map(soFar), column, room.width))
+  }
+}

@@ -1,0 +1,63 @@
+/** A run to export, and its summary in text: its verdict, its design and its replay command. */
+import {
+  type Card,
+  type Input,
+  inPart,
+  type RunResult,
+  replayCommand,
+  type Scenario,
+  withLoadFlags,
+} from "#simulator/run"
+import type { Film } from "#ui/film"
+import type { SiteLinks } from "./page/layout.ts"
+
+export const formatSeconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
+
+/** The verdict as one sentence, or undefined while the run has no verdict yet. */
+export const formatVerdict = ({ violation, result }: Pick<Film, "violation" | "result">): string | undefined => {
+  if (violation !== undefined) {
+    const note = violation.untolerated === undefined ? "" : ` The invariant is ${violation.untolerated}.`
+    return `Violated: ${violation.because}.${note}`
+  }
+  if (result === undefined) return undefined
+  const { verdict, invariants } = result
+  const held = invariants.filter((each) => each.verdict === "holds").length
+  return verdict === "unknown"
+    ? `No verdict: ${invariants.find((each) => each.verdict === "unknown")?.waits ?? "no invariant was checked"}.`
+    : `No violation: ${held} of ${invariants.length} invariants were checked and hold.`
+}
+
+/** The CSS class of a verdict. A run that is unfinished, or that an error ended, is never "ok". */
+export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "result">): "bad" | "ok" | "dim" =>
+  violation !== undefined || result?.verdict === "violated" ? "bad" : result?.verdict === "holds" ? "ok" : "dim"
+
+/** The design choices of a run that differ from the defaults, as `choice=value` pairs. */
+export const formatDesign = (scenario: Scenario, input: Pick<Input, "design">): string => {
+  const chosen = Object.entries(scenario.parts).flatMap(([as, { design, system }]) =>
+    Object.entries(system.designs).flatMap(([name, { default: defaultValue }]) => {
+      const choice = inPart(as, name)
+      const value = input.design[choice] ?? design[name] ?? defaultValue
+      return value === defaultValue ? [] : `${choice}=${value}`
+    }),
+  )
+  return chosen.length === 0 ? "the default design" : chosen.join(" ")
+}
+
+/** The command that replays a run, or a sentence that says why there is none. */
+export const formatReplay = (result: RunResult, load: readonly string[]): string => {
+  const command = replayCommand(result)
+  return command === undefined ? "This run is too long for a replay command." : withLoadFlags(command, load)
+}
+
+/** A run to export. */
+export interface RunExport {
+  readonly result: RunResult
+  /** The card of the violation, or of a script that holds. */
+  readonly card: Card | undefined
+  /** The violated invariant and its report, if there is a violation. */
+  readonly broken?: { readonly invariant: string; readonly report: readonly string[] }
+  /** The files that the command line needs as `--load` to replay the run. */
+  readonly load: readonly string[]
+  /** The links to other pages, if the page is part of a site. */
+  readonly site?: SiteLinks
+}
