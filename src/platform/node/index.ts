@@ -1,8 +1,3 @@
-/** Plain Node programs as nodes and clients. It is separate from the rest of the layer, because it loads a compiler. */
-export {
-  defineNodeSystem,
-  type NodeOperation,
-  type NodeSystemEvents,
-  type NodeSystemSpec,
-  type ProgramContext,
-} from "./define.ts"
+export { defineNodeSystem, type NodeSystemSpec } from "./define.ts"
+export type { NodeOperation, NodeSystemEvents } from "./event-streams.ts"
+export type { ProgramContext } from "./programs.ts"

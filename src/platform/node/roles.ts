@@ -1,0 +1,111 @@
+/** Validates the `nodes` of `defineNodeSystem`: the options of each role, and its host names. */
+import { isRegExp } from "node:util/types"
+import * as Duration from "effect/Duration"
+import * as Option from "effect/Option"
+import * as Record from "effect/Record"
+import type { DefinitionCheck, Designs, NodeContext, NodeSpec } from "#simulator/kit"
+import { loopback } from "./os.ts"
+import { mainOf, type ProcessSettings, type Program, type ProgramContext, runServer } from "./programs.ts"
+import type { Deployment } from "./project-files.ts"
+import { ServerNode } from "./server-node.ts"
+
+export type Programs<Context> = Program<Context> | readonly Program<Context>[]
+
+/** A program with its options. */
+export interface Role<Context, Count> extends ProcessSettings<Context> {
+  /** The program, or a list of programs that run as separate processes and share the node's disk and ports. */
+  readonly program: Programs<Context>
+  /** The number of nodes, or the parameter that sets it. Default: 1. */
+  readonly count?: Count
+  /** The node's host names besides its id, such as `api.stripe.com`. If the role has several nodes, each lookup returns a random one. */
+  readonly hosts?: readonly string[]
+  /**
+   * When the node is ready for generated calls and faults: once a line of its output matches this pattern, or this long after its start
+   * (up to 1 minute). By default, it is ready when it listens, or when it has gone idle without listening.
+   */
+  readonly ready?: RegExp | Duration.Input
+  /** The time between SIGTERM and SIGKILL in a graceful stop, up to 1 minute. A plain number is in milliseconds. Default: 10 s, as in Docker. */
+  readonly gracePeriod?: Duration.Input
+  /**
+   * Whether the node restarts after any uncaught exception. By default, the exception violates `no-defects`, also if a listener logs it
+   * before the process exits, unless the node was starting and could not reach another.
+   */
+  readonly restart?: boolean
+  /** Set it to `false` if the node is assumed never to fail: generated faults then do not crash, stop or wipe it. */
+  readonly crashes?: boolean
+}
+
+const defaultGraceMillis = 10_000
+/** The world's grace period is this much longer, which leaves time to close the connections of a killed process. */
+const closeMillis = 10
+
+/** Translates a role that runs programs: `role` is for `defineSystem`, and `lifecycle` completes each node. Paths are relative to `folder`. */
+export const programRole = (
+  name: string,
+  given: unknown,
+  folder: string,
+  deployment: Deployment,
+  expect: DefinitionCheck,
+) => {
+  const millisOf = (duration: Duration.Input, where: string): number => {
+    const millis = Duration.toMillis(Option.getOrElse(Duration.fromInput(duration), () => Duration.infinity))
+    expect(millis >= 0 && millis <= 60_000, `${where} must be a duration of up to 1 minute, such as "30 seconds"`)
+    return millis
+  }
+  const {
+    program,
+    env = {},
+    args = [],
+    hosts: _,
+    count = 1,
+    ready,
+    gracePeriod = defaultGraceMillis,
+    ...options
+  } = ("program" in Object(given) ? given : { program: given }) as Role<ProgramContext, number | string>
+  const mains = [program].flat().map((each) => mainOf(each, folder, `nodes.${name}`, expect))
+  expect(mains.length > 0, `nodes.${name} is an empty list; add a program`)
+  expect(
+    Array.isArray(args) || typeof args === "function",
+    `nodes.${name}.args must be a list, such as ["--port", "3000"]`,
+  )
+  const graceMillis = millisOf(gracePeriod, `nodes.${name}.gracePeriod`)
+  const isPattern = ready === undefined || isRegExp(ready)
+  const lifecycle: Pick<NodeSpec, "ready" | "gracePeriod"> = {
+    ready: isPattern
+      ? ready && new RegExp(ready)
+      : Math.round(1000 * millisOf(ready, `nodes.${name}.ready, if it is not a RegExp,`)),
+    gracePeriod: Math.round(1000 * (graceMillis + closeMillis)),
+  }
+  const role = {
+    ...options,
+    count,
+    program: (node: NodeContext<string, Designs, string>) =>
+      runServer(deployment, mains, { env, args }, graceMillis, node),
+  }
+  return { role, lifecycle }
+}
+
+/** The host names of each role, in lower case. */
+export const hostsOf = (
+  nodes: Readonly<Record<string, unknown>>,
+  expect: DefinitionCheck,
+): Record<string, readonly string[]> => {
+  const owners = new Map(Object.keys(nodes).map((role) => [role.toLowerCase(), role]))
+  return Record.map(nodes, (definition, role) => {
+    const { hosts = [] } = Object(definition instanceof ServerNode ? definition.definition : definition)
+    const where = `nodes.${role}.hosts`
+    expect(Array.isArray(hosts), `${where} must be a list, such as ["api.stripe.com"]`)
+    return (hosts as unknown[]).map((given) => {
+      const host = String(given).toLowerCase()
+      const isName = typeof given === "string" && /^[\w-]+(\.[\w-]+)*$/.test(host)
+      expect(
+        isName,
+        `${where} has "${given}"; give a host name without a scheme, port or path, such as "api.stripe.com"`,
+      )
+      expect(!loopback.includes(host), `${where} has "${given}", which each node uses for itself; choose another name`)
+      expect((owners.get(host) ?? role) === role, `${where} has "${given}", which already names ${owners.get(host)}`)
+      owners.set(host, role)
+      return host
+    })
+  })
+}
