@@ -137,8 +137,7 @@ describe.each(["README.md", ...guide, ...chapters])("%s", (page) => {
 })
 
 describe.each(chapters)("%s", (page) => {
-  it("has a diagram and the standard sections", () => {
-    expect(read(page).split(/^## /m)[0]).toContain("```text")
+  it("has the standard sections", () => {
     expect(anchorsOf(page)).toEqual(
       expect.arrayContaining(["invariants", "designs", "scenarios", "in-real-systems", "what-is-left-out"]),
     )

@@ -2,7 +2,7 @@
 import { exampleOf, loadSource } from "#lessons/explain"
 import { type Design, type DesignDeclaration, type System, spellDesign, violatedBy } from "#simulator/kit"
 import type { Scenario } from "#simulator/run"
-import { folderOf, scenarios, systems } from "#systems"
+import { folderOf, scenarios, systems, topics } from "#systems"
 import { targetedFaults } from "../../systems/scenarios/targeted-faults.ts"
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ")
@@ -105,13 +105,15 @@ export const systemPages = Object.fromEntries(
   ]),
 )
 
-/** One row for each system, with a link to its README. */
+/** A table for each topic, with a link to the README of each of its systems. */
 export const systemIndex = (): string =>
-  table(
-    ["System", "Description", "Scenarios"],
-    systems.map((system) => [
-      `[${system.name}](${system.name}/README.md)`,
-      system.description,
-      String(scenariosOf(system).length),
-    ]),
-  )
+  topics
+    .map(({ title, entries }) => {
+      const rows = entries.map(({ system: { name, description }, scenarios }) => [
+        `[${name}](${folderOf(name)}/README.md)`,
+        description,
+        String(scenarios.length),
+      ])
+      return `## ${title}\n\n${table(["System", "Description", "Scenarios"], rows)}`
+    })
+    .join("\n\n")

@@ -2,7 +2,7 @@
  * Reads the mutants of a system from properties/systems/SYSTEM/mutants.txt. Each mutant is a paragraph:
  *
  *     blatant: the database never responds to a query
- *     @ systems/list/reliable-queue.ts violates:available
+ *     @ systems/patterns/list/reliable-queue.ts violates:available
  *     - Effect.succeed([...all])
  *     + Effect.never
  *
