@@ -120,6 +120,11 @@ describe("explain", () => {
     expect(out).not.toMatch(/\]\(|```|[^\n -~]/)
   })
 
+  it("indents the later lines of a step", async () => {
+    const lines = formatOverview(await subjectOf(replication), 60).map(textOf)
+    expect(lines.join("\n")).toMatch(/^1\. The primary .*\n {3}\w/m)
+  })
+
   it("explains a loaded system without its source", async () => {
     const { code, out } = await runCli(
       "explain",

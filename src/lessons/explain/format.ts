@@ -1,7 +1,7 @@
 /** The text of `snowglobe explain`: the overview of a system, and the explanation of one design value. */
 import { type System, violatedBy } from "#simulator/kit"
 import { type Scenario, withLoadFlags } from "#simulator/run"
-import { fillLines, printable, wrap } from "#simulator/text"
+import { beside, fillLines, printable, wrap } from "#simulator/text"
 import { folderOf } from "#systems"
 import { exampleOf } from "./example.ts"
 import type { Excerpt, SystemSource } from "./extract.ts"
@@ -31,6 +31,13 @@ const withoutMarkup = (markdown: string): string =>
     .replace(/(?<!\w)(\*\*?)(\S[^*]*)\1/g, "$2")
     .replace(/\s*\n\s*/g, " ")
 
+/** A paragraph, or an item of a list, whose later lines are indented past its marker. */
+const formatItem = (markdown: string, width: number): readonly StyledLine[] => {
+  const [marker = ""] = /^(- |\d+\. )/.exec(markdown) ?? []
+  const text = withoutMarkup(markdown.slice(marker.length))
+  return beside(marker, text, Math.min(width, maxProseWidth), marker.length).map((line) => [["plain", line]])
+}
+
 /** Formats a title, paragraphs, lists and code blocks. Code blocks hold diagrams, so they are not wrapped. */
 const formatMarkdown = (markdown: string, width: number): readonly StyledLine[] =>
   markdown
@@ -47,7 +54,7 @@ const formatMarkdown = (markdown: string, width: number): readonly StyledLine[] 
       return blocks.map((block) =>
         block.startsWith("# ")
           ? paragraph(block.slice(2), width, 0, "heading")
-          : block.split(/\n(?=- |\d+\. )/).flatMap((item) => paragraph(withoutMarkup(item.trim()), width)),
+          : block.split(/\n(?=- |\d+\. )/).flatMap((item) => formatItem(item.trim(), width)),
       )
     })
     .flatMap((block, nth) => (nth === 0 ? block : [[], ...block]))
