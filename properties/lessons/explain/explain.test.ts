@@ -151,6 +151,6 @@ describe("explain", () => {
     const args = ["explain", "replication", "ack=local"]
     const built = execFileSync(process.execPath, [pathOf("../../../src/bin/snowglobe"), ...args], { encoding: "utf8" })
     expect(built.trimEnd()).toBe((await runCli(...args)).out)
-    expect(readFileSync(pathOf("../../../dist/explain/sources.js"), "utf8")).not.toContain("extract.js")
+    expect(readFileSync(pathOf("../../../dist/lessons/explain/sources.js"), "utf8")).not.toContain("extract.js")
   })
 })
