@@ -33,7 +33,7 @@ export interface ProgramContext<
 }
 
 /** The path of a module, relative to the file that defines the system, or a function. A module's default export is that function. */
-export type Program<Context, Result = unknown> = string | ((context: Context) => Result | Promise<Result>)
+export type UserProgram<Context, Result = unknown> = string | ((context: Context) => Result | Promise<Result>)
 
 type Environment = Readonly<Record<string, string>>
 
@@ -59,7 +59,7 @@ type Main = (runtime: Runtime, context: ProgramContext) => Promise<unknown>
 
 /** Compiles a program whose path is relative to `folder`. `where` is its place in the definition, for error messages. */
 export const mainOf = (
-  program: Program<ProgramContext>,
+  program: UserProgram<ProgramContext>,
   folder: string,
   where: string,
   expect: DefinitionCheck,

@@ -5,16 +5,16 @@ import * as Option from "effect/Option"
 import * as Record from "effect/Record"
 import type { DefinitionCheck, Designs, NodeContext, NodeSpec } from "#simulator/kit"
 import { loopback } from "./os.ts"
-import { mainOf, type ProcessSettings, type Program, type ProgramContext, runServer } from "./programs.ts"
+import { mainOf, type ProcessSettings, type ProgramContext, runServer, type UserProgram } from "./programs.ts"
 import type { Deployment } from "./project-files.ts"
 import { ServerNode } from "./server-node.ts"
 
-export type Programs<Context> = Program<Context> | readonly Program<Context>[]
+export type UserPrograms<Context> = UserProgram<Context> | readonly UserProgram<Context>[]
 
 /** A program with its options. */
-export interface Role<Context, Count> extends ProcessSettings<Context> {
+export interface NodeRole<Context, Count> extends ProcessSettings<Context> {
   /** The program, or a list of programs that run as separate processes and share the node's disk and ports. */
-  readonly program: Programs<Context>
+  readonly program: UserPrograms<Context>
   /** The number of nodes, or the parameter that sets it. Default: 1. */
   readonly count?: Count
   /** The node's host names besides its id, such as `api.stripe.com`. If the role has several nodes, each lookup returns a random one. */
@@ -61,7 +61,7 @@ export const programRole = (
     ready,
     gracePeriod = defaultGraceMillis,
     ...options
-  } = ("program" in Object(given) ? given : { program: given }) as Role<ProgramContext, number | string>
+  } = ("program" in Object(given) ? given : { program: given }) as NodeRole<ProgramContext, number | string>
   const mains = [program].flat().map((each) => mainOf(each, folder, `nodes.${name}`, expect))
   expect(mains.length > 0, `nodes.${name} is an empty list; add a program`)
   expect(
