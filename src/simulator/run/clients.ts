@@ -8,6 +8,7 @@ import { Cause, hashPair, hashText, Kind } from "#simulator/kernel"
 import type { CallResolver, FinalCheck, NodeServices } from "#simulator/kit"
 import type { World } from "#simulator/world"
 import { CallStatistics } from "./call-statistics.ts"
+import type { Checkers } from "./checkers.ts"
 import type { Operation } from "./input/input.ts"
 import { inPart, type ResolvedPart } from "./resolve.ts"
 import { drawValues } from "./sample-arbitrary.ts"
@@ -60,12 +61,7 @@ interface Ending {
   lastError: string | undefined
 }
 
-/** The run's invariants, as their final checks need them. */
-interface Invariants {
-  /** Receives the outcome of a final check, which is described at `FinalCheck`, and the index of its entry in the trace. */
-  readonly onChecked: (part: ResolvedPart, invariant: string, outcome: Outcome, entry: number) => void
-  readonly waits: (part: ResolvedPart, invariant: string) => string | undefined
-}
+type Invariants = Pick<Checkers, "onChecked" | "waits">
 
 /** The number of calls that are generated for a final check. */
 const generatedCalls = 64

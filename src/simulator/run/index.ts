@@ -31,9 +31,11 @@ export {
   spansOf,
   statesDuration,
 } from "./card/view-builders.ts"
+export { neverSucceeds } from "./checkers.ts"
 export { maxStartupWait } from "./clients.ts"
 export { collect } from "./collect.ts"
 export { type DeadlineCounts, formatUnmetDeadlines, jitterFactor, type SetDeadline } from "./deadlines.ts"
+export { builtInInvariants } from "./defects.ts"
 export { ifBudgetAllows, isOverBudget, withinEvents } from "./event-budget.ts"
 export { endsExemptNode, faultsOverBudget, type StormMode, withinBudget } from "./input/fault-budget.ts"
 export {
@@ -77,6 +79,7 @@ export {
 export { addFaults, calmAfter, validateInput, withFaults } from "./input/validate.ts"
 export { observingInputs } from "./input-observer.ts"
 export { isInJest } from "./jest.ts"
+export type { RunOptions } from "./options.ts"
 export { postponeInput, readyAt, rolesWithoutFiles, whenReady } from "./readiness.ts"
 export {
   applyDesign,
@@ -99,7 +102,7 @@ export {
   type RunResult,
   withoutVerdict,
 } from "./result.ts"
-export { builtInInvariants, neverSucceeds, Run, type RunOptions, run, runInSteps } from "./run.ts"
+export { Run, run, runInSteps } from "./run.ts"
 export { drawValues } from "./sample-arbitrary.ts"
 export { applyConstraints, unmetConstraints } from "./scenario/constraints.ts"
 export {

@@ -1,0 +1,57 @@
+/** Describes the errors that end a run: a crash or a busy loop of a program, an escape from the sandbox, and a deadlock. */
+import { throwSiteIn, withoutStack } from "#simulator/kernel"
+import type { World } from "#simulator/world"
+import type { InvariantResult } from "./result.ts"
+import type { Supervisor } from "./supervisor.ts"
+
+/** The invariants that apply to every system. A result lists them only if they are violated. */
+export const builtInInvariants = {
+  defect: { name: "no-defects", kind: "always", description: "No node or client crashes with an unhandled error." },
+  busy: {
+    name: "no-busy-loops",
+    kind: "always",
+    description: "No node or client loops forever without letting simulated time advance.",
+  },
+} as const
+
+/** The defect that ended the run, as the violation of a built-in invariant. */
+export const builtInViolation = ({ defects, simulation, directory }: World): InvariantResult | undefined => {
+  const [defect] = defects
+  // A program that fails because the sandbox refused a call is an escape, not a defect.
+  if (defect === undefined || simulation.sandbox.firstEscape !== undefined) return undefined
+  const { kind, node, text, at, entry } = defect
+  const invariant = builtInInvariants[kind]
+  const part = directory.node(node)?.part ?? ""
+  const place = throwSiteIn(text)
+  const remedy = text.includes("Service not found") ? "; provide it to the node's program" : ""
+  const what = `${node}: ${withoutStack(text).replace(/\s+/g, " ")}${remedy}`
+  const because = place === "" ? what : `${what} at ${place}`
+  // A loop can be interrupted at any of its lines, so its reason omits the location.
+  const violation = { because, reason: kind === "busy" ? what : because, evidence: [entry], at, entry }
+  return { ...invariant, part, verdict: "violated", exercised: 1, tested: { at, entry }, violation }
+}
+
+/** Describes the first escape from the sandbox, if there was one. `formatEntry` is undefined if the trace is not kept. */
+export const describeEscape = (
+  world: World,
+  supervisor: Supervisor | undefined,
+  formatEntry: ((entry: number) => string) | undefined,
+): string | undefined => {
+  const escaped = world.simulation.sandbox.firstEscape
+  if (escaped === undefined) return undefined
+  const { entry, global, instead, node, site, failure } = escaped
+  const where = site !== "" ? ` at ${site}` : formatEntry && entry >= 0 ? `, after “${formatEntry(entry)}”` : ""
+  const [who, used] = [world.nodes[node]?.id ?? "the simulation", `used ${global}${where}: ${instead}`]
+  if (failure === undefined) return `${who} ${used}`
+  const { error, isCertain } = failure
+  const failed =
+    typeof error === "string"
+      ? `failed with “${error}”`
+      : `exited with code ${error}${supervisor?.afterOutput(node) ?? ""}`
+  return `${who} ${failed}, ${isCertain ? "" : "possibly "}because it ${used}`
+}
+
+export const describeDeadlock = (world: World): string => {
+  const waiting = world.waiting()
+  return `the run is stuck with no events left${waiting.length > 0 ? `: ${waiting.join(", ")}` : ""}`
+}

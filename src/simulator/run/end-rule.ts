@@ -1,0 +1,156 @@
+/**
+ * The rule for when a run ends. The run advances from one completion check to the next, and `decide` says what follows each step.
+ * The checks are at fixed times, so the end does not depend on how the caller slices the run.
+ */
+import type { World } from "#simulator/world"
+import { type Checkers, waitsOf } from "./checkers.ts"
+import { type Clients, maxCallWaitMillis } from "./clients.ts"
+import { canRecover } from "./input/fault-budget.ts"
+import type { Input } from "./input/input.ts"
+import type { RunOptions } from "./options.ts"
+import type { ResolvedPart } from "./resolve.ts"
+import type { RunOutcome } from "./result.ts"
+import { horizonOf } from "./scenario/parameters.ts"
+import type { Scenario } from "./scenario/scenario.ts"
+import type { Supervisor } from "./supervisor.ts"
+
+/** More events than a correct run of a few simulated minutes needs. */
+const defaultEventBudget = 20_000_000
+
+/** How often the recovery phase checks whether the run is done, in microseconds. */
+const livenessCheckInterval = 100_000
+
+/** A node that has never served requests counts as send-only once it has been up for this long, in microseconds. */
+const startupGrace = 1_000_000
+
+/** How long a run waits for plain Node programs to start, in microseconds. */
+export const maxStartup = 60_000_000
+
+/** What follows a step of the run. */
+export type Decision =
+  | { readonly _tag: "continue" }
+  /** Control returns to the caller, which can advance the run again. */
+  | { readonly _tag: "pause" }
+  /** The run continues to a later horizon, in microseconds. */
+  | { readonly _tag: "extend"; readonly until: number }
+  | { readonly _tag: "end"; readonly outcome: RunOutcome }
+
+const [proceed, pause] = [{ _tag: "continue" }, { _tag: "pause" }] as const
+const end = (outcome: RunOutcome): Decision => ({ _tag: "end", outcome })
+
+/** What the rule reads. It also starts the final checks of the clients. */
+interface Subject {
+  readonly scenario: Scenario
+  readonly parts: readonly ResolvedPart[]
+  readonly world: World
+  readonly clients: Pick<Clients, "isRecovering" | "isBusy" | "pendingCalls" | "startChecks">
+  readonly checkers: Pick<Checkers, "all">
+  readonly supervisor: Pick<Supervisor, "isWaiting" | "conclude"> | undefined
+}
+
+export class EndRule {
+  /** The maximum number of events of the whole run. */
+  readonly budget: number
+  readonly #subject: Subject
+  readonly #options: RunOptions
+  /** Whether a step has ended among the events at the time of a completion check. The next step must still make that check. */
+  #isCheckPending = false
+
+  constructor(subject: Subject, options: RunOptions) {
+    this.budget = options.budget ?? defaultEventBudget
+    this.#subject = subject
+    this.#options = options
+  }
+
+  get #now(): number {
+    return this.#subject.world.simulation.now
+  }
+
+  /** The time of the next completion check: `calmAt`, fixed intervals after it, and the horizon. */
+  nextCheck({ calmAt, until }: Input): number {
+    if (this.#isCheckPending) return this.#now
+    const intervals = Math.max(0, Math.floor((this.#now - calmAt) / livenessCheckInterval) + 1)
+    return Math.min(calmAt + intervals * livenessCheckInterval, until)
+  }
+
+  /** Decides what follows a step toward the check at `checkAt`, given why the step has stopped. */
+  decide(stop: ReturnType<World["advance"]>, checkAt: number, input: Input): Decision {
+    const isAtCheck = this.#now === checkAt
+    this.#isCheckPending = isAtCheck && (stop === "budget" || stop === "halted")
+    switch (stop) {
+      case "escape":
+      case "defect":
+        return end(stop)
+      case "budget":
+        return this.#subject.world.simulation.events < this.budget ? pause : end("budget")
+      case "halted":
+        return this.#options.stopAtViolation === true ? end("done") : pause
+      case "quiescent":
+        if (this.#startFinalChecks(input, true)) return proceed
+        // With no events left, a liveness invariant that is still waiting can never become true.
+        return this.#isStuck ? end("quiescent") : this.#conclude("done", input)
+      case "horizon":
+        return isAtCheck ? this.#check(input) : proceed
+    }
+  }
+
+  /** A completion check. */
+  #check(input: Input): Decision {
+    if (this.#startFinalChecks(input, this.#now >= input.calmAt + maxCallWaitMillis * 1000)) return proceed
+    if (this.#hasSettled(input)) return this.#conclude("done", input)
+    if (this.#now < input.until) return proceed
+    const until = this.#horizonOf(input)
+    return until === input.until ? this.#conclude("horizon", input) : { _tag: "extend", until }
+  }
+
+  /** Ends a complete run. A plain Node program that keeps failing is a defect by now. */
+  #conclude(outcome: "done" | "horizon", { calmAt }: Input): Decision {
+    return end(this.#subject.supervisor?.conclude(calmAt) === true ? "defect" : outcome)
+  }
+
+  /** The horizon that the run's parameters need. It stays if the user has set the end, or an invariant is violated. */
+  #horizonOf(input: Input): number {
+    const { scenario, checkers } = this.#subject
+    const isFixed = input.minEnd !== undefined || input.until === input.calmAt
+    const isViolated = checkers.all.some(({ violation }) => violation !== undefined)
+    return isFixed || isViolated ? input.until : horizonOf(scenario, input)
+  }
+
+  /** Starts the final checks if they are due. Returns whether it started them. */
+  #startFinalChecks(input: Input, isOverdue: boolean): boolean {
+    const { clients, supervisor } = this.#subject
+    if (!isOverdue && supervisor?.isWaiting === true) return false
+    return clients.startChecks(isOverdue, (part) => canRecover(part, input))
+  }
+
+  /** Whether a lack of events is an error. A database driver has no timeout by default, so its calls may never return after a crash. */
+  get #isStuck(): boolean {
+    const { clients, parts } = this.#subject
+    const hasRealServer = parts.some(({ nodes }) => nodes.some(({ server }) => server !== undefined))
+    return !clients.isRecovering || (clients.pendingCalls > 0 && !hasRealServer)
+  }
+
+  /** Whether faults have stopped, every call has returned, no liveness invariant is waiting, and every server is back. */
+  #hasSettled({ minEnd = 0, calmAt, core }: Input): boolean {
+    const { clients, checkers, world, supervisor, parts } = this.#subject
+    if (!clients.isRecovering || this.#now < Math.max(this.#options.minEnd ?? 0, minEnd)) return false
+    if (clients.isBusy || world.unobserved.hasAny) return false
+    const waiting = checkers.all.filter((each) => each.invariant.kind === "eventually" && waitsOf(each) !== undefined)
+    if (waiting.length > 0) return false
+    // A node that is still restarting may yet violate an invariant.
+    if (supervisor?.isWaiting === true && this.#now < calmAt + maxStartup) return false
+    return parts.every((part) => part.system.isAwaited !== true || this.#hasStarted(part, core))
+  }
+
+  /**
+   * Whether every core node of a part has finished starting. A server has finished when it serves requests. A send-only node, such as
+   * a load generator or a scheduler, never serves any, so it only has to be up for `startupGrace`.
+   */
+  #hasStarted({ nodes }: ResolvedPart, core: readonly string[]): boolean {
+    return nodes.every(({ id }) => {
+      const node = this.#subject.world.directory.node(id)
+      if (!core.includes(id) || node?.gone === true || node?.incarnation?.handler !== undefined) return true
+      return node?.up === true && !node.hasServed && this.#now - node.bootedAt >= startupGrace
+    })
+  }
+}

@@ -1,0 +1,31 @@
+/** The options of one run. */
+import type { TraceRetention } from "#simulator/kernel"
+
+/** The options of `run`. */
+export interface RunOptions {
+  /** How much of the trace to keep: `"everything"`, `"rows"` without their values, or `"nothing"`. */
+  readonly keep?: TraceRetention
+  /** Ends the run at the first violation of a selected invariant. */
+  readonly stopAtViolation?: boolean
+  /** Interrupts `advance` at each violation of a selected invariant. The run can continue. */
+  readonly haltAtViolation?: boolean
+  /** Checks only this invariant, given as `part.name`. */
+  readonly only?: string
+  /**
+   * Reports an invariant as unknown if the faults exceed what the design tolerates, unless it was violated before they did.
+   * Searches set this, because such a run is no evidence for or against the design.
+   */
+  readonly toleratedOnly?: boolean
+  /** Sends every message through its Schema, so that no two nodes share an object. */
+  readonly check?: boolean
+  /** Tracks where fibers wait, for the report of a deadlock. */
+  readonly diagnose?: boolean
+  /** The maximum number of events (tasks and timers). It stops runaway programs. */
+  readonly budget?: number
+  /** The run does not end before this time (microseconds) even if it has settled, so that it can be drawn beside a longer one. */
+  readonly minEnd?: number
+  /** `false` skips the digest, which searches do not need. */
+  readonly digest?: boolean
+  /** `false` skips the metrics, which searches do not need. */
+  readonly metrics?: boolean
+}

@@ -1,0 +1,105 @@
+/** Derives the verdict of each invariant, and of the run, from what the checkers have recorded and from how the run has ended. */
+import type { Verdict } from "#simulator/consistency"
+import type { CheckedInvariant, Checkers } from "./checkers.ts"
+import type { Clients } from "./clients.ts"
+import { canRecover } from "./input/fault-budget.ts"
+import type { Input } from "./input/input.ts"
+import { inPart } from "./resolve.ts"
+import { endedWithoutVerdict, type InvariantResult, type RunOutcome } from "./result.ts"
+
+const tooFewHealthy = "too few nodes are healthy after the faults"
+
+/** The state of a run at the time `now`, as far as verdicts depend on it. */
+export interface RunState {
+  readonly input: Input
+  readonly now: number
+  /** It is undefined while the run is in progress. */
+  readonly outcome: RunOutcome | undefined
+  readonly toleratedOnly: boolean
+  readonly clients: Pick<Clients, "isRecovering" | "unfinishedCheck">
+  readonly checkers: Pick<Checkers, "stopsRun" | "untolerated" | "livenessViolation">
+}
+
+/** Whether the run was stopped or ended without a verdict. */
+const isAborted = (outcome: RunOutcome | undefined): boolean =>
+  outcome === "stopped" || (outcome !== undefined && endedWithoutVerdict({ outcome, verdict: "unknown" }))
+
+/** Whether the run is unfinished, or ended before the liveness invariants could be decided. */
+const isCutShort = ({ outcome, clients, checkers }: RunState): boolean =>
+  !clients.isRecovering ||
+  checkers.stopsRun ||
+  !(outcome === "done" || outcome === "horizon" || outcome === "quiescent")
+
+/** The result of one invariant. `waits` is what it is still waiting for. */
+export const invariantResult = (
+  checked: CheckedInvariant,
+  waits: string | undefined,
+  run: RunState,
+): InvariantResult => {
+  const { input, outcome, clients, checkers } = run
+  const { part, invariant, checker, violation, tested, final } = checked
+  const exercised = checker.exercised() + (final === undefined || final._tag === "unknown" ? 0 : 1)
+  const closest = checker.closest?.()
+  const undecided = checker.undecided?.() ?? (final?._tag === "unknown" ? final.reason : undefined)
+  const base = {
+    name: invariant.name,
+    part: part.as,
+    kind: invariant.kind,
+    description: invariant.description,
+    exercised,
+    // The terminal UI shows an invariant as holding from the time of its first check.
+    ...(tested !== undefined && (violation !== undefined || !(isAborted(outcome) || undecided)) && { tested }),
+    ...(closest !== undefined && { closest }),
+  }
+  const untolerated = violation === undefined ? checkers.untolerated(checked) : checked.untolerated
+  const skipped = (why: string): InvariantResult => ({
+    ...base,
+    verdict: "unknown",
+    waits: `not checked: ${why}`,
+    skipped: why,
+  })
+  const unfinished = (why: string, detail = why): InvariantResult => ({
+    ...base,
+    verdict: "unknown",
+    waits: detail,
+    undecided: why,
+  })
+  const finished: InvariantResult = { ...base, verdict: exercised > 0 ? "holds" : "unknown" }
+  if (untolerated.length > 0 && run.toleratedOnly) return skipped("the faults exceed what the design tolerates")
+  const violated = { ...base, verdict: "violated", ...(untolerated.length > 0 && { untolerated }) } as const
+  if (violation !== undefined) return { ...violated, violation, read: checker.read?.() ?? [] }
+  if (undecided !== undefined) return unfinished(undecided, `not decided: ${undecided}`)
+  const open = clients.unfinishedCheck(part, invariant.name)
+  if (invariant.kind === "eventually") {
+    // A run that ended early gives no verdict on liveness.
+    if (isCutShort(run)) return { ...skipped("the run stopped early"), ...(waits !== undefined && { waits }) }
+    if (!canRecover(part, input)) return skipped(tooFewHealthy)
+    if (waits === undefined) return finished
+    if (open !== undefined && part.clients.length > 0) return unfinished(open.reason, `${waits}; ${open.reason}`)
+    if (outcome === "horizon" && run.now < input.calmAt + (invariant.within ?? 0)) {
+      const why = "the run ended before the invariant's deadline"
+      return unfinished(why, `${waits}; ${why}`)
+    }
+    return { ...violated, violation: checkers.livenessViolation(checked, waits), waits, read: checker.read?.() ?? [] }
+  }
+  if (isAborted(outcome)) return skipped("the run did not finish")
+  if (open === undefined || outcome === undefined) return finished
+  if (isCutShort(run)) return skipped("the run stopped early")
+  if (!canRecover(part, input)) return skipped(tooFewHealthy)
+  const lastError = open.lastError === undefined ? "" : `. Its last error: ${open.lastError}`
+  return unfinished(open.reason, `not decided: ${open.reason}${lastError}`)
+}
+
+/** The verdict of a run. An unknown invariant makes it unknown only if the scenario is `about` that invariant. */
+export const runVerdict = (
+  invariants: readonly InvariantResult[],
+  outcome: RunOutcome | undefined,
+  about: readonly string[],
+): Verdict => {
+  if (invariants.some(({ verdict }) => verdict === "violated")) return "violated"
+  if (isAborted(outcome) || invariants.some(({ undecided }) => undecided !== undefined)) return "unknown"
+  const unknown = invariants.some(
+    ({ verdict, part, name }) => verdict === "unknown" && about.includes(inPart(part, name)),
+  )
+  return unknown ? "unknown" : "holds"
+}
