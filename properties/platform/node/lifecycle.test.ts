@@ -286,6 +286,19 @@ describe("a graceful stop", () => {
     expect(Math.floor(stopped / 100) * 100 - 1000).toBe(millis)
   })
 
+  it.each<[string, () => unknown]>([
+    ["in a timer", () => setTimeout(() => process.exit(0), 500)],
+    ["in a promise", () => sleep(500).finally(() => process.exit(0))],
+    ["in a tick", () => setTimeout(() => process.nextTick(() => process.exit(0)), 500)],
+    ["with an empty event loop", () => sleep(500)],
+  ])("starts a program again that exits %s, after the fault has ended", async (_, stop) => {
+    const app = () => {
+      process.on("SIGTERM", stop)
+      setTimeout(() => console.log("started"), 10)
+    }
+    expect(await timesOf({ app }, "stop:app@1s+100", Kind.log)).toEqual([10, 1510])
+  })
+
   it("reaches the next node of a rolling restart only when the last one listens again", async () => {
     const [first = 0, second = 0] = await timesOf(
       { app: { count: 2, program: sleeping(() => 900) } },

@@ -88,10 +88,15 @@ export class NodeLifecycle {
     if (incarnation === undefined || main === undefined) return
     const { simulation } = this.#world
     this.#record(Kind.stop, node, node.incarnations - 1, cause)
+    const restart = () => {
+      if (node.downs === 0) this.boot(node)
+    }
     const finish = () => {
       if (node.incarnation !== incarnation) return
       this.#exit(node, incarnation, cause)
-      if (node.downs === 0) this.boot(node)
+      // All processes share Node's microtask queue. In this event, the new process's promises would continue as part of the old one.
+      if (simulation.awaitsPromises) simulation.at(simulation.now, restart)
+      else restart()
     }
     simulation.runAs(incarnation.process, () => {
       main.addObserver(finish)
