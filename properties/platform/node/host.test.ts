@@ -74,6 +74,8 @@ describe.skipIf(!isUsualHost)("what servers commonly use", { tags: "slow" }, () 
   it("has the results of real Node", () => {
     const others = (results: Results = {}) => Object.entries(results).filter(([name]) => !(name in named))
     expect(others(real).filter(([, value]) => /^throws/.test(String(value)))).toEqual([
+      ["dns.setServers with a name", "throws ERR_INVALID_IP_ADDRESS"],
+      ["dns.setDefaultResultOrder with another word", "throws ERR_INVALID_ARG_VALUE"],
       ["require of a removed file", "throws MODULE_NOT_FOUND"],
     ])
     expect(others(real).length).toBeGreaterThan(30)

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net"
 import { promisify } from "node:util"
 import * as Effect from "effect/Effect"
 import { type Datagram, serveOthers } from "#simulator/kit"
-import { notSimulated, refuse } from "#simulator/world"
+import { notSimulated, outsideSandbox, refuse } from "#simulator/world"
 import { addressField, destinationOf, Ports } from "../addresses.ts"
 import { packed, received } from "../body.ts"
 import { networkError } from "../tcp.ts"
@@ -231,24 +231,48 @@ const lookup = (host: string, given?: unknown) => {
   return all ? found : found[0]
 }
 
-/** A name has only IPv4 addresses, so their order does not matter. No query reaches a name server. */
+/** A list of name servers. As in Node, `lookup` does not use it, and the queries that would are refused. */
+class NameServers {
+  #servers = ["127.0.0.11"]
+
+  /** A real resolver validates the addresses. It sends nothing. */
+  setServers(servers: readonly string[]): void {
+    this.#servers = outsideSandbox(() => {
+      const real = new dns.Resolver()
+      real.setServers(servers)
+      return real.getServers()
+    })
+  }
+
+  getServers(): string[] {
+    return [...this.#servers]
+  }
+}
+
+const defaults = () => ({ servers: new NameServers(), order: "verbatim" })
+
 const settings = {
-  setDefaultResultOrder: () => {},
-  getDefaultResultOrder: () => "verbatim",
-  setServers: () => {},
-  getServers: () => ["127.0.0.11"],
+  // A name has only IPv4 addresses, so their order has no effect.
+  setDefaultResultOrder: (order: string) => {
+    if (!["verbatim", "ipv4first", "ipv6first"].includes(order))
+      throw nodeError("ERR_INVALID_ARG_VALUE", `The argument 'dnsOrder' is invalid. Received '${order}'`, TypeError)
+    currentOs().state(defaults).order = order
+  },
+  getDefaultResultOrder: () => currentOs().state(defaults).order,
+  setServers: (servers: readonly string[]) => currentOs().state(defaults).servers.setServers(servers),
+  getServers: () => currentOs().state(defaults).servers.getServers(),
 }
 
 /** A resolver has the queries of its module, which the sandbox refuses. */
 const resolverOf = (module: object) => {
-  class Resolver {
+  class Resolver extends NameServers {
     cancel(): void {}
 
     setLocalAddress(): void {}
   }
   const queries = Object.entries(module).filter(([name]) => /^(?:resolve|reverse)/.test(name))
   const methods = queries.map(([name]) => [name, (...args: unknown[]) => Reflect.get(module, name)(...args)])
-  Object.assign(Resolver.prototype, settings, Object.fromEntries(methods))
+  Object.assign(Resolver.prototype, Object.fromEntries(methods))
   return Resolver
 }
 
