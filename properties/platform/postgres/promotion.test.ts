@@ -180,6 +180,12 @@ describe.skipIf(findPostgres() === undefined)("a promotion", () => {
   it("happens only where the options allow it, and not through SQL", async () => {
     expect(() => scripted({}, "promote:replica@1s").script(1)).toThrow(/replica cannot be promoted.*promotable: true/)
     expect(() => postgres({ promotable: true })).toThrow("only a replica can be promoted")
-    await expect(simulate(scripted({ 100: "replica SELECT pg_promote()" }))).rejects.toThrow("use the fault promote")
+    const { warnings } = await expectResults({
+      100: ["replica SELECT pg_promote()", "0A000"],
+      200: ["replica DO 'BEGIN PERFORM pg_promote(wait => false); END'", "0A000"],
+      300: ["replica SELECT pg_is_in_recovery()", true],
+      400: ["db SELECT pg_promote()", "55000"],
+    })
+    expect(warnings).toEqual([expect.stringMatching(/not simulated: pg_promote\(\).*use the fault promote/)])
   })
 })

@@ -8,7 +8,6 @@ import { promisify } from "node:util"
 import pg from "pg"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { holds } from "#search/testing"
-import { DefinitionError } from "#simulator/kit"
 import { run, tokenOfRun } from "#simulator/run"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { constantUuid, scenario as migrated } from "../../support/fixtures/postgres/migrated.ts"
@@ -108,9 +107,10 @@ describe.skipIf(findPostgres() === undefined)("a client", () => {
   it.each([
     "postgres://app@db/shop?replication=database IDENTIFY_SYSTEM",
     "sql: SELECT pg_create_logical_replication_slot('slot', 'pgoutput')",
-  ])("is refused logical replication in one line: %s", async (call) => {
-    const line =
-      "postgres: logical replication (change data capture) is not supported; let the program poll a table or use LISTEN instead"
-    await expect(simulate(probing([call]))).rejects.toEqual(new DefinitionError(line))
+  ])("is refused logical replication, which ends the run if a call fails with that error: %s", async (call) => {
+    const { defect, warnings } = await simulate(probing([call]))
+    const gap = "logical replication (change data capture)"
+    expect(defect).toContain(`c1 used ${gap}`)
+    expect(warnings).toEqual([expect.stringContaining(`not simulated: ${gap}. If that matters: let the program poll`)])
   })
 })

@@ -1,9 +1,22 @@
 // @module-tag slow
 /** Nothing of the real machine gets into a run through a Redis command, whether a client, a script or a transaction sends it. */
+import assert from "node:assert"
+import { connect } from "node:net"
 import { describe, expect, it } from "vitest"
+import { outsidePromises } from "#simulator/kernel"
+import { firstViolated, run } from "#simulator/run"
 import { treatmentOf } from "../../../src/platform/redis/commands.ts"
 import { Server } from "../../../src/platform/redis/server.ts"
-import { converse, hasRedis, open, repliesTo, type Words } from "../../support/fixtures/redis/conversation.ts"
+import { encode } from "../../../src/platform/redis/wire.ts"
+import {
+  converse,
+  hasRedis,
+  open,
+  repliesTo,
+  scenarioOf,
+  sleep,
+  type Words,
+} from "../../support/fixtures/redis/conversation.ts"
 
 /** The commands of Redis 7 and 8 and of Valkey that are refused on purpose. A name also stands for its remaining subcommands. */
 const refused = new Set(
@@ -40,6 +53,9 @@ const allCommands = () =>
 
 const inScript = (words: Words): Words => ["EVAL", "return redis.pcall(unpack(ARGV))", 0, ...words]
 
+const errorFor = (what: string) => `-ERR ${what} cannot be used in a simulation`
+const warningFor = (what: string) => expect.stringContaining(`not simulated: ${what} in Redis.`)
+
 const members = Array.from({ length: 200 }, (_, nth) => `m${nth}`)
 const setup = [
   ["SADD", "set", ...members],
@@ -69,19 +85,66 @@ describe.skipIf(!hasRedis)("the commands of a Redis node", () => {
     expect(treatmentOf("a-future-command")).toBe("refused")
   })
 
-  it("end the run in one line if they are refused: alone, in a transaction, and in a script that catches errors", async () => {
+  it("fail if they are refused, and the run names them: alone, in a transaction, and in a script that catches errors", async () => {
     const all = allCommands().filter(({ isRefused }) => isRefused)
-    const line = (who: string, name: string) =>
-      `redis: ${who} uses ${name.toUpperCase().replace("|", " ")}, which Snowglobe`
-    for (const { name, words } of all) {
-      await expect(repliesTo([words])).rejects.toThrow(line("app#1", name))
-      await expect(repliesTo([["MULTI"], words, ["EXEC"]])).rejects.toThrow(line("app#1", name))
-    }
-    for (const { name, words, isNoScript } of all) {
-      const replies = repliesTo([["EVAL", "return {pcall(redis.call, unpack(ARGV))}", 0, ...words]])
-      if (isNoScript) expect(String(await replies)).toMatch(/not allowed from script/)
-      else await expect(replies).rejects.toThrow(line("a Lua script", name))
-    }
+    const nameOf = (name: string) => name.toUpperCase().replace("|", " ")
+    const alone = await converse(async (send) => {
+      for (const { name, words } of all) {
+        expect(await send(...words)).toBe(errorFor(nameOf(name)))
+        const replies = [await send("MULTI"), await send("SET", "a", 1), await send(...words), await send("EXEC")]
+        expect(replies).toEqual(["OK", "QUEUED", errorFor(nameOf(name)), expect.stringMatching(/^-EXECABORT/)])
+      }
+      return send("EXISTS", "a")
+    })
+    expect(Number(alone.returned)).toBe(0)
+    expect(alone.result.warnings).toEqual(all.map(({ name }) => warningFor(nameOf(name))))
+
+    const scripted = await converse(async (send) => {
+      for (const { name, words, isNoScript } of all)
+        expect(String(await send("EVAL", "return {pcall(redis.call, unpack(ARGV))}", 0, ...words))).toContain(
+          isNoScript ? "not allowed from script" : errorFor(nameOf(name)),
+        )
+      return true
+    })
+    expect(scripted.result.warnings).toEqual(
+      all.flatMap((each) => (each.isNoScript ? [] : warningFor(nameOf(each.name)))),
+    )
+  })
+
+  it.each<[Words, string]>([
+    [["CONFIG", "SET", "notify-keyspace-events", "KA", "dir", "/"], "CONFIG SET DIR"],
+    [["CLIENT", "LIST", "ID", 1], "CLIENT LIST ID"],
+    [["XINFO", "STREAM", "stream", "FULL"], "XINFO STREAM FULL"],
+    [["XREADGROUP", "GROUP", "g", "c", "CLAIM", 1, "STREAMS", "stream", ">"], "XREADGROUP CLAIM"],
+    [["SORT", "set", "BY", "nosort"], "SORT BY on a set"],
+    [["BLPOP", "empty", "0x10"], "a timeout in an unusual notation"],
+  ])("fail with a refused option, and the connection stays usable: %j", async (words, what) => {
+    const { returned, result } = await converse(async (send) => [await send(...words), await send("PING")], { setup })
+    expect(returned).toEqual([expect.stringContaining(errorFor(what)), "PONG"])
+    expect(result.warnings).toEqual([warningFor(what)])
+  })
+
+  it.each<[string, (reply: unknown) => unknown, string]>([
+    [
+      "throws",
+      (reply) => sleep(50).then(() => assert.fail(`${reply}`)),
+      "failed with “-ERR SAVE cannot be .*”, because",
+    ],
+    ["exits", () => process.exit(1), "exited with code 1, possibly because"],
+  ])("are no defect of a program that %s because one is refused", async (_, react, failure) => {
+    const scenario = scenarioOf(async () => {
+      let reply = ""
+      // The small buffer splits the reply.
+      const callback = (size: number, buffer: Uint8Array) => {
+        reply += Buffer.from(buffer).toString("latin1", 0, size)
+        if (reply.endsWith("\n")) react(reply.trim())
+        return true
+      }
+      connect({ host: "db", port: 6379, onread: { buffer: Buffer.alloc(8), callback } }).write(encode(["SAVE"]))
+    })
+    const result = await outsidePromises(() => run(scenario, scenario.script(1)))
+    expect(firstViolated(result)).toBeUndefined()
+    expect(result.defect).toMatch(new RegExp(`^app ${failure} it used SAVE in Redis`))
   })
 
   it.each([
@@ -92,11 +155,13 @@ describe.skipIf(!hasRedis)("the commands of a Redis node", () => {
     ["loadstring('return redis.call([[time]])')()", "loadstring"],
     ["getfenv(0).redis.call('time')", "getfenv"],
     ["collectgarbage('count')", "collectgarbage"],
-    ["os.clock()", "clock"],
+    ["os.clock()", "os.clock"],
     ["redis.call('sadd', 's', 1) and redis.call('sort', 's', 'by', 'nosort')", "SORT BY on a set"],
-  ])("refuse the script %s", (code, what) =>
-    expect(repliesTo([["EVAL", `return pcall(function() return ${code} end)`, 0]])).rejects.toThrow(what),
-  )
+  ])("refuse the script %s", async (code, what) => {
+    const catchers = ["pcall(f)", "xpcall(f, tostring)", "coroutine.resume(coroutine.create(f))", "_G.pcall(pcall, f)"]
+    const scripts = catchers.map((each) => ["EVAL", `local function f() return ${code} end ${each} return 1`, 0])
+    expect(await repliesTo(scripts)).toEqual(catchers.map(() => expect.stringContaining(errorFor(what))))
+  })
 
   it("get the server's own error if it does not know them", async () => {
     const replies = await repliesTo([

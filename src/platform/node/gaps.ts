@@ -3,6 +3,7 @@
  * error instead, the run ends without a verdict, because that is a gap of the simulation and no defect of the program.
  */
 import { type Gap, type Process, refuse } from "#simulator/world"
+import type { OperatingSystem } from "./os.ts"
 import type { FileCode } from "./project.ts"
 import { isInPackage } from "./source-files.ts"
 
@@ -14,6 +15,21 @@ export const loadAddon = (file: string): never => {
     : "use a package that is written in JavaScript or WebAssembly"
   const error = Object.assign(new Error(`${name} cannot be used in a simulation`), { code: "ERR_DLOPEN_DISABLED" })
   return refuse(name, hint, { error })
+}
+
+/** The last characters that each socket has read, because a message can arrive in pieces. */
+const tails = new WeakMap<object, string>()
+const maxTailLength = 200
+
+/** A process meets the gap of a real server, such as a Redis command, when one of its sockets reads the error. */
+export const findServerGaps = ({ incarnation, runtime }: OperatingSystem, socket: object, bytes: Uint8Array): void => {
+  const { serverGaps } = incarnation.simulation.sandbox
+  if (serverGaps.size === 0) return
+  const tail = tails.get(socket) ?? ""
+  const text = tail + Buffer.from(bytes).toString("latin1")
+  tails.set(socket, text.slice(-maxTailLength))
+  for (const [message, gap] of serverGaps)
+    if (text.includes(message, tail.length - message.length + 1)) runtime?.onGap(gap, message)
 }
 
 /** The messages of an error and of those that it wraps. */

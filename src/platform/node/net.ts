@@ -9,6 +9,7 @@ import type * as Fiber from "effect/Fiber"
 import { notSimulated, outsideSandbox, random } from "#simulator/world"
 import { anyAddress } from "../addresses.ts"
 import { type Connection, networkError } from "../tcp.ts"
+import { findServerGaps } from "./gaps.ts"
 import { callable, callbackIn, currentOs, familyOf, inheritable, type OperatingSystem } from "./os.ts"
 import type { FileCode } from "./project.ts"
 
@@ -282,6 +283,7 @@ export class Socket extends inheritable(Duplex) {
     this.#touch()
     if (taken instanceof Uint8Array) {
       this.bytesRead += taken.length
+      findServerGaps(this.#os, this, taken)
       this.#isReading = false
       buffer?.set(taken)
       if (buffer && onread?.callback(taken.length, buffer) === false) this.pause()

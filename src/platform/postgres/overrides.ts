@@ -46,6 +46,9 @@ export const requestCode = "SG001"
 /** `pg_sleep` waits for an advisory lock of this class, its gate, which the node holds until the simulated time has passed. */
 export const gateClass = 0x73_6e_6f_77
 
+/** The error of `pg_promote` on a standby. */
+export const noPromotion = "pg_promote() cannot be used in a simulation"
+
 const uuidOf = (hex: string, version: number) =>
   `overlay(overlay(${hex} placing '${version}' from 13) placing 'a' from 17)::uuid`
 const randomHex = "md5(random() || ' ' || random())"
@@ -187,6 +190,11 @@ export const overrides = `
     if $1 <= 0 then return; end if;
     raise info using errcode = '${requestCode}', message = 'sleep', detail = $1;
     perform pg_advisory_lock_shared(${gateClass}, gate), pg_advisory_unlock_shared(${gateClass}, gate);
+  end $$;
+  alter function pg_promote rename to real_pg_promote;
+  create function pg_promote(wait bool default true, wait_seconds int default 60) returns bool language plpgsql as $$ begin
+    if pg_is_in_recovery() then raise feature_not_supported using message = '${noPromotion}'; end if;
+    return real_pg_promote();
   end $$;
   ${Object.entries(functions).map(replaceFunction).join("\n")}
   ${Object.entries(timeKeywords).map(keywordFunction).join("\n")}

@@ -218,7 +218,8 @@ const maxErrorLength = 400
 export const setupError = (what: string, error: unknown): Error => {
   const { message, cause } = Object(error) as Partial<Error>
   const text = [message || String(error), (cause as Error | undefined)?.message ?? []].flat().join(": ")
-  if (needsLogicalReplication(text)) return postgresError(`${what}: ${logicalReplication}`)
+  if (needsLogicalReplication(text))
+    return postgresError(`${what}: ${logicalReplication.name} is not supported; ${logicalReplication.instead} instead`)
   const line = text.replace(/\s+/g, " ").trim()
   const half = maxErrorLength / 2
   return postgresError(

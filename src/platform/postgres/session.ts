@@ -11,9 +11,9 @@ import type { Backend } from "./backend.ts"
 import { SplitRequest } from "./commit.ts"
 import type { Lockstep, Participant } from "./lockstep.ts"
 import { parametersOf, rewriteMessage } from "./messages.ts"
-import { databasesIn, millisOf, requestCode, rewrite, type Timeout, timeouts } from "./overrides.ts"
+import { databasesIn, millisOf, noPromotion, requestCode, rewrite, type Timeout, timeouts } from "./overrides.ts"
 import { Requests } from "./requests.ts"
-import { logicalReplication, needsLogicalReplication, postgresError } from "./supervisor.ts"
+import { logicalReplication, needsLogicalReplication } from "./supervisor.ts"
 
 const { encode, fieldsOf, Frames, openingOf, typeOf, walParameter } = PostgresWire
 
@@ -28,11 +28,21 @@ const errors = {
   cancel: ["57014", "canceling statement due to user request"],
   terminate: ["57P01", "terminating connection due to administrator command"],
   conflict: ["40001", "terminating connection due to conflict with recovery"],
+  replication: ["0A000", "a replication connection cannot be used in a simulation"],
 } as const
 type Reason = keyof typeof errors
 
 const errorMessage = (severity: string, reason: Reason): Buffer =>
   encode("E", `S${severity}`, `V${severity}`, `C${errors[reason][0]}`, `M${errors[reason][1]}`, "")
+
+/** Names what is not simulated in the verdict, if that is the cause of an error. */
+const addGapOf = (node: Lockstep, error: Buffer): void => {
+  const { M: text = "" } = fieldsOf(error)
+  if (text === noPromotion)
+    node.addGap("pg_promote()", "set promotable on the replica, and use the fault promote", text)
+  if (text === errors.replication[1] || needsLogicalReplication(text))
+    node.addGap(logicalReplication.name, logicalReplication.instead, text)
+}
 
 /** What a replaced function requests of the node with a notice: to sleep for some seconds, or to cancel or terminate a session. */
 const functionRequestIn = (message: Buffer): { readonly action?: string | undefined; readonly argument?: number } => {
@@ -61,9 +71,14 @@ export const accept = (node: Lockstep, connection: Connection): void => {
   let session: Session | undefined
   const open = (message: Buffer, cause: Cause) => {
     const opening = openingOf(message)
-    const replayed = opening === "startup" ? parametersOf(message)[walParameter] : undefined
+    const { [walParameter]: replayed, replication = "" } = opening === "startup" ? parametersOf(message) : {}
     if (replayed !== undefined) node.replication?.serve?.(connection, Number(replayed))
-    else if (opening === "startup") session = new Session(node, connection, message, cause)
+    else if (/^(?:database|true|on|yes|1)$/i.test(replication)) {
+      const error = errorMessage("FATAL", "replication")
+      addGapOf(node, error)
+      node.fork(connection.write(error), cause)
+      connection.close("closed")
+    } else if (opening === "startup") session = new Session(node, connection, message, cause)
     else if (opening === "tls" || opening === "gss")
       node.fork(connection.write(Buffer.from(opening === "tls" ? "S" : "N")), cause)
     else {
@@ -126,7 +141,6 @@ class Session implements Participant {
     this.#connection = connection
     this.#cause = cause
     const parameters = parametersOf(startup)
-    if (/^(?:database|true|on|yes|1)$/i.test(parameters.replication ?? "")) throw postgresError(logicalReplication)
     const { backend, number } = outsideSandbox(() => node.server.connect(parameters))
     this.backend = backend
     this.#number = number
@@ -188,8 +202,6 @@ class Session implements Participant {
 
   #onStatement(sql: string): void {
     if (sql !== "") this.#transaction.push(sql)
-    if (this.#node.database.role === "standby" && /^select [^']*\bpg_promote\s*\(/i.test(sql))
-      throw postgresError("pg_promote() is not simulated; set promotable on the replica, and use the fault promote")
     this.#setsTimeouts ||= /_timeout/i.test(sql)
     this.#listens ||= /listen/i.test(sql)
     for (const name of databasesIn(sql)) outsideSandbox(() => this.#node.server.addDatabase(name))
@@ -306,7 +318,7 @@ class Session implements Participant {
     if (action === "cancel" || action === "terminate")
       this.#node.after(0, this.#cause, () => this.#node.sessions.get(argument)?.[action]())
     if (action !== undefined) return
-    if (typeOf(message) === "E" && needsLogicalReplication(fieldsOf(message).M)) throw postgresError(logicalReplication)
+    if (typeOf(message) === "E") addGapOf(this.#node, message)
     this.#responses.push(this.#outgoing(message))
     const completed = this.#conversation.onResponse(message)
     if (completed === undefined) return

@@ -8,8 +8,10 @@ import { timeouts } from "./overrides.ts"
 /** An error of the real server or of its installation. The command prints it as one line. */
 export const postgresError = (problem: string): Error => new DefinitionError(`postgres: ${problem}`)
 
-export const logicalReplication =
-  "logical replication (change data capture) is not supported; let the program poll a table or use LISTEN instead"
+export const logicalReplication = {
+  name: "logical replication (change data capture)",
+  instead: "let the program poll a table or use LISTEN",
+}
 
 /** Whether the server has sent this error because it cannot decode its WAL. */
 export const needsLogicalReplication = (text = ""): boolean =>

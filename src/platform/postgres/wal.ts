@@ -142,7 +142,7 @@ export class Standby {
   /** Ends the recovery of a standby that has replayed all its shipments, and returns the WAL that it writes from now on. */
   promote(): Wal {
     const server = this.#server
-    server.query("select pg_promote(false)")
+    server.query("select real_pg_promote(false)")
     poll("the promotion", (waited) => {
       if (waited > 5) signal(this.#pid, "SIGHUP")
       return numberOf(server, `count(*) from real_pg_stat_activity where pid = ${this.#pid}`) === 0 || undefined

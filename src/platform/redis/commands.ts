@@ -2,7 +2,7 @@
  * The commands that the node accepts. It refuses every other command that the server has, so a new version of the server cannot let the
  * real machine in. A subcommand is written as in `COMMAND LIST`: `client|id`.
  */
-import type { Command } from "./wire.ts"
+import { type Command, format } from "./wire.ts"
 
 const names = (list: string): ReadonlySet<string> => new Set(list.trim().split(/\s+/))
 
@@ -67,6 +67,23 @@ export const streamOptionsOf = (command: Command) => {
     at += word === "group" ? 3 : word === "noack" || word === "streams" ? 1 : 2
   }
   return { options, keys: command.slice(at, (at + command.length) / 2) }
+}
+
+/** The end of the error for a command that is not simulated. It follows the command's name. */
+export const refusalEnding = " cannot be used in a simulation"
+
+/** The command or option that is not simulated, such as `CONFIG SET SAVE`, if a command has one. */
+export const refusedIn = (name: string, command: Command): string | undefined => {
+  const rest = command.slice(2).map((word) => word.toLowerCase())
+  const refused = (option = "") => `${name.replace("|", " ")} ${option}`.trim().toUpperCase()
+  if (treatmentOf(name) === "refused") return refused()
+  if (name === "xreadgroup" && streamOptionsOf(command).options.has("claim")) return refused("claim")
+  if (name === "xinfo|stream" && rest.length > 1) return refused("full")
+  if (name === "client|list" && rest.length > 0 && !(rest.length === 2 && rest[0] === "type"))
+    return refused(format(rest[0]))
+  const setting =
+    name === "config|set" ? rest.find((word, nth) => nth % 2 === 0 && word !== "notify-keyspace-events") : undefined
+  return setting === undefined ? undefined : refused(format(setting))
 }
 
 /** Where a blocking command has its timeout, and that timeout in milliseconds. It is NaN unless it is written in the usual way. */

@@ -5,7 +5,7 @@ import { hashPair, hashText, Network } from "#simulator/world"
 import { anyAddress } from "../addresses.ts"
 import { RecordedValue, ServerNode } from "../node/server-node.ts"
 import { Connections } from "../tcp.ts"
-import { isStateless } from "./commands.ts"
+import { isStateless, refusalEnding, refusedIn } from "./commands.ts"
 import { Keyspace, persistences } from "./keyspace.ts"
 import { redisError, Server } from "./server.ts"
 import { Session } from "./session.ts"
@@ -58,7 +58,9 @@ const query = (keyspace: Keyspace, where: string, command: Command): RespValue =
     throw redisError(
       `${where} cannot use ${format(command[0])}; use a command that reads or writes keys, and does not block`,
     )
-  const step = translate(keyspace, { name: where, number: 0, realId: "", address: "", protocol: 2 }, [], command)
+  const refused = name && refusedIn(name, command)
+  if (refused) throw redisError(`${where} fails: ${refused}${refusalEnding}`)
+  const step = translate(keyspace, { number: 0, realId: "", address: "", protocol: 2 }, [], command)
   const [reply = null] = parse(patched(keyspace.server.control.send(encode(step.command)) ?? "", step)) ?? []
   if (reply instanceof Error) throw redisError(`${where} fails: ${format(reply)}`)
   return reply
@@ -89,7 +91,7 @@ const start = (keyspace: Keyspace, { setup = [], watch = {} }: RedisOptions): vo
 /**
  * Defines a node of `defineNodeSystem` that is a real Redis or Valkey server. Drivers connect to the node's name, with any user and
  * password. The first run starts a temporary `redis-server` or `valkey-server` of this machine. It throws a `DefinitionError` if Redis 7
- * or newer is not installed, if `setup` or a command of `watch` fails, or if a client uses a command that is not simulated.
+ * or newer is not installed, or if `setup` or a command of `watch` fails. A command that is not simulated gets an error reply.
  *
  * @example
  * const cache = redis({

@@ -6,14 +6,11 @@ import { DefinitionError } from "#simulator/kit"
 import { outsideSandbox } from "#simulator/world"
 import { Socket } from "../server/socket.ts"
 import { asWhom, findPrograms, poller, Shell, signal } from "../server/supervisor.ts"
-import { type CommandInfo, refusalMark, shimFor } from "./shim.ts"
+import { type CommandInfo, shimFor } from "./shim.ts"
 import { bulk, type Command, encode, parse, type RespValue } from "./wire.ts"
 
 /** An error of the real server, of its installation or of its use. The command prints it as one line. */
 export const redisError = (problem: string): Error => new DefinitionError(`redis: ${problem}`)
-
-export const refusal = (who: string, what: string): Error =>
-  redisError(`${who} uses ${what}, which Snowglobe does not simulate; its guide to Redis lists what it does`)
 
 const poll = poller(redisError)
 const oldestVersion = 7
@@ -53,7 +50,7 @@ while read -r name; do
       printf '%s\\n' "$line"
       case $line in
         *[Rr]"eady to accept"*) : >$name/ready ;;
-        *"${slowScriptMark}"* | *"${refusalMark}"*) quit $name ;;
+        *"${slowScriptMark}"*) quit $name ;;
       esac
     done >$name.log
     mv $name.log $name.ended; rm -rf $name
@@ -193,8 +190,6 @@ export class Server {
 
   #whyClosed(): Error {
     const log = this.#lastWords()
-    const refused = log.find((line) => line.includes(refusalMark))?.split(refusalMark)[1]
-    if (refused !== undefined) return refusal("a Lua script", refused)
     return log.some((line) => line.includes(slowScriptMark))
       ? redisError("a Lua script has run for more than 5 s of real time; look for an endless loop in it")
       : redisError(`the server has ended unexpectedly, after it logged "${log.at(-1)}"`)

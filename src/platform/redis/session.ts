@@ -6,9 +6,9 @@ import * as Effect from "effect/Effect"
 import { RedisCommand } from "#simulator/kit"
 import type { Cause } from "#simulator/world"
 import type { Connection } from "../tcp.ts"
-import { evaluating, streamOptionsOf, timeoutOf } from "./commands.ts"
+import { evaluating, refusalEnding, refusedIn, streamOptionsOf, timeoutOf } from "./commands.ts"
 import type { Keyspace } from "./keyspace.ts"
-import { refusal, type ServerConnection } from "./server.ts"
+import type { ServerConnection } from "./server.ts"
 import { type Client, digestOf, patched, translate } from "./translate.ts"
 import { type Command, encode, format, framesOf, mapElements, parseRequest, sortPushes } from "./wire.ts"
 
@@ -21,6 +21,8 @@ interface Request {
 
 /** Drivers send these commands by themselves. They get no fact, because they would fill the diagrams. */
 const handshake = /^(hello|auth|client|info|ping|select)$/i
+
+const refusals = new RegExp(`^-ERR (.+?)${refusalEnding}`, "gm")
 
 const isCommand = (value: unknown): value is Command =>
   Array.isArray(value) && value.every((word) => typeof word === "string")
@@ -115,7 +117,12 @@ export class Session implements Client {
     // Even a malformed EXEC ends the transaction.
     const name = server.nameOf(command) ?? (/^exec$/i.test(command[0] ?? "") ? "exec" : "")
     const queued = this.#transaction
-    if (queued === undefined ? name === "multi" : !/^(exec|discard|reset)$/.test(name)) {
+    const refused = name && refusedIn(name, command)
+    if (refused) {
+      // The server does not know this command, so it will discard the transaction.
+      queued?.push([`(${refused})`])
+      this.#refuse(command, refused)
+    } else if (queued === undefined ? name === "multi" : !/^(exec|discard|reset)$/.test(name)) {
       // The node's own connection finds out whether the server would queue the command.
       const trial = queued && server.control.send([["MULTI"], command, ["DISCARD"]].map(encode).join(""))
       const reply = trial === undefined ? "+OK\r\n" : (framesOf(trial)[1]?.bytes ?? "")
@@ -164,12 +171,21 @@ export class Session implements Client {
     this.#complete([...queued, command], replies.join(""), keyspace.takeWrites())
   }
 
+  #refuse(command: Command, what: string): void {
+    this.#complete([command], `-ERR ${what}${refusalEnding}\r\n`, [])
+  }
+
   #block(command: Command, millis: number): void {
     const keyspace = this.#keyspace
-    if (Number.isNaN(millis)) throw refusal(this.name, `the timeout in ${format(command)}`)
+    keyspace.takeWrites()
+    if (Number.isNaN(millis)) {
+      keyspace.server.control.query("CLIENT", "UNBLOCK", this.realId, "TIMEOUT")
+      this.#link.read()
+      this.#refuse(command, "a timeout in an unusual notation")
+      return
+    }
     const blocked = { command, isInServer: true }
     this.#blocked = blocked
-    keyspace.takeWrites()
     this.#seeConsumers(command)
     this.#record([command], "waits", [])
     if (millis === 0) return
@@ -221,6 +237,8 @@ export class Session implements Client {
 
   /** `writes` is undefined for a command that was unblocked, because its writes are part of another step. */
   #complete(commands: readonly Command[], reply: string, writes: readonly Command[] | undefined): void {
+    for (const [error, what] of reply.matchAll(refusals))
+      this.#keyspace.addGap(`${what} in Redis`, "see the guide to Redis for the commands that work", error.slice(1))
     // An error names a script by its digest, which the shim has changed.
     const script = this.#scriptOf(commands[0] ?? [])
     const isError = script !== undefined && reply.startsWith("-")

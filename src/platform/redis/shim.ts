@@ -3,13 +3,10 @@
  * every script of a client, and a client's own use of such a command becomes a script too, so there is one implementation. Each
  * function gets the words of a command, and leaves invalid ones to the server, so that the errors are the real ones.
  */
-import { inLua, isAllowedInScripts } from "./commands.ts"
+import { inLua, isAllowedInScripts, refusalEnding } from "./commands.ts"
 
 /** A key that expires at the simulated time t has the real deadline t + 950 years, so the server itself never expires anything. */
 export const deadlineShift = 3e13
-
-/** A script logs this text when it reaches something that is not simulated. It cannot catch that, because the server is then killed. */
-export const refusalMark = "Snowglobe refuses "
 
 const basics = `
 local own = {}
@@ -18,7 +15,10 @@ local function int(word) return (word == '0' or string.find(word or '', '^%-?[1-
 local function whole(n) return string.format('%.0f', n) end
 local function fields(list) local map = {} for i = 1, #list, 2 do map[list[i]] = list[i + 1] end return map end
 local function position(words, from, option) for i = from, #words do if string.lower(words[i]) == option then return i end end end
-local function refuse(what) real.log(real.LOG_WARNING, '${refusalMark}' .. what) while true do end end`
+-- A script cannot catch a refusal, because the node learns of it only from the reply.
+local refusal
+local function unlessRefused(...) if refusal then error({err = refusal}) end return ... end
+local function refuse(what) refusal = 'ERR ' .. what .. '${refusalEnding}' unlessRefused() end`
 
 const clock = `
 local units = {ex = {1000, now}, px = {1, now}, exat = {1000, 0}, pxat = {1, 0}}
@@ -226,12 +226,15 @@ function own.xpending(words)
 end
 own['xinfo|stream'] = function(words) return words[4] and refuse('XINFO STREAM FULL') or raw(words) end`
 
-/** The names that the shim shadows. Those after `tostring` read the real machine, or would lead to the real `redis`. */
+/** The names that the shim shadows. Those after `coroutine` read the real machine, or would lead to the real `redis`. */
 const shadowed = [
   "redis",
   "server",
   "_G",
   "tostring",
+  "pcall",
+  "xpcall",
+  "coroutine",
   "os",
   "collectgarbage",
   "gcinfo",
@@ -263,6 +266,7 @@ local function invoke(direct, isProtected, ...)
   real.setresp(2)
   local ok, reply = pcall(replacement, words)
   real.setresp(scriptProtocol)
+  unlessRefused()
   if ok and not reply and scriptProtocol == 3 then return nil end
   if ok then return reply end
   reply = type(reply) == 'table' and reply or {err = reply}
@@ -279,6 +283,10 @@ function redis.set_repl() end
 redis.stamp_deliveries = stampDeliveries
 for _, name in ipairs({${shadowed.map((name) => `'${name}'`)}}) do globals[name] = function() refuse(name) end end
 globals.os = {clock = function() refuse('os.clock') end}
+function globals.pcall(...) return unlessRefused(pcall(...)) end
+function globals.xpcall(...) return unlessRefused(xpcall(...)) end
+globals.coroutine = {}
+for name, value in pairs(coroutine) do globals.coroutine[name] = function(...) return unlessRefused(value(...)) end end
 globals.redis, globals.server, globals._G = redis, redis, globals
 function globals.tostring(value)
   return type(value) == 'string' and value or (string.gsub(tostring(value), ': 0x%x+$', ': 0x0'))

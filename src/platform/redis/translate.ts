@@ -1,14 +1,11 @@
 /** Translates a client's command into one whose reply is deterministic. The result is always one real command, so it fits into MULTI. */
 import { createHash } from "node:crypto"
-import { evaluating, inLua, streamOptionsOf, treatmentOf } from "./commands.ts"
+import { evaluating, inLua } from "./commands.ts"
 import type { Keyspace } from "./keyspace.ts"
-import { refusal } from "./server.ts"
 import { bulk, type Command, encode, mapElements, parse } from "./wire.ts"
 
 /** A connection, as its client and the real server know it. */
 export interface Client {
-  /** Its name in reports, such as `app#2`. */
-  readonly name: string
   readonly number: number
   readonly realId: string
   readonly address: string
@@ -86,24 +83,19 @@ const withIdleTimes = (keyspace: Keyspace, [, , key = "", group = ""]: Command, 
     })
   })
 
-/** Throws a `DefinitionError` if the command is not simulated. `clients` are all open connections. */
+/** The command must have passed `refusedIn`. `clients` are all open connections. */
 export const translate = (keyspace: Keyspace, client: Client, clients: Iterable<Client>, command: Command): Step => {
   const { server, scripts } = keyspace
   const rest = command.slice(2)
   const name = server.nameOf(command)
-  const refuse = (what: string): never => {
-    throw refusal(client.name, what.toUpperCase().replace("|", " "))
-  }
   if (name === undefined) return { command }
-  if (treatmentOf(name) === "refused") refuse(name)
   if (evaluating.has(name)) return evaluate(keyspace, name, command)
   const has = (option: string) => rest.findIndex((word) => word.toLowerCase() === option)
 
   switch (name) {
     case "xreadgroup":
-      return streamOptionsOf(command).options.has("claim") ? refuse("xreadgroup claim") : { command }
     case "xinfo|stream":
-      return rest.length > 1 ? refuse("xinfo stream full") : { command }
+      return { command }
     case "xinfo|consumers":
       return { command, patch: (reply) => withIdleTimes(keyspace, command, reply) }
     case "script|load": {
@@ -138,7 +130,6 @@ export const translate = (keyspace: Keyspace, client: Client, clients: Iterable<
       return constant(`:${client.number}\r\n`)
     case "client|info":
     case "client|list":
-      if (rest.length > 0 && !(rest.length === 2 && has("type") === 0)) refuse(`${name} ${rest[0]}`)
       return withLines(command, (line) => {
         const { number, address } = [...clients].find(({ realId }) => line.startsWith(`id=${realId} `)) ?? {}
         return address && `id=${number} addr=${address}${line.match(/ (name|flags|db|[ps]?sub|resp)=\S*/g)?.join("")}\n`
@@ -159,10 +150,6 @@ export const translate = (keyspace: Keyspace, client: Client, clients: Iterable<
         return `${reply.startsWith("%") ? `%${pairs.length}` : `*${2 * pairs.length}`}\r\n${pairs.sort().join("")}`
       }
       return { command, patch }
-    }
-    case "config|set": {
-      const other = rest.find((word, nth) => nth % 2 === 0 && word.toLowerCase() !== "notify-keyspace-events")
-      return other === undefined ? { command } : refuse(`config set ${other}`)
     }
     default:
       // A SET without options is the most common command, and needs no clock.

@@ -59,6 +59,11 @@ export class Stepper {
     })
   }
 
+  /** Names something that is not simulated in the verdict. The client gets an error with `message`, and `instead` is a hint. */
+  addGap(name: string, instead: string, message: string): void {
+    this.#process.simulation.sandbox.addServerGap({ name, instead, site: "" }, message)
+  }
+
   /** Runs a task under `cause` now. */
   under(cause: Cause, task: () => void): void {
     const { simulation } = this.#process

@@ -9,7 +9,7 @@
  */
 
 import { callSiteHere, callSiteIn, countProgramFiles, onHost, packageHere } from "../call-site.ts"
-import type { Kernel } from "../interfaces.ts"
+import type { Gap, Kernel } from "../interfaces.ts"
 import { type GapOptions, notSimulatedCode, packageHints, plainNodeHint, type SandboxState } from "./node-builtins.ts"
 import { outsideSandbox, setActiveSandbox } from "./patch-node.ts"
 import { mayWait, PromiseTracker, watchPromises } from "./promises.ts"
@@ -84,6 +84,8 @@ export class Sandbox {
   readonly escapes: SandboxEscape[] = []
   /** A sentence for each obstacle that a plain Node program has met, by its name. */
   readonly warnings = new Map<string, string>()
+  /** What real servers have refused because it is not simulated, by the message of the error that they have sent. */
+  readonly serverGaps = new Map<string, Gap>()
   readonly #simulation: Kernel
   readonly #state: SandboxState
   readonly #promises: PromiseTracker
@@ -115,12 +117,22 @@ export class Sandbox {
     const runtime = this.#simulation.runningProcess()?.runtime
     if (runtime === undefined) this.escaped(name, instead, site)
     else {
-      const where = site === "" ? "" : ` at ${onHost(site)}`
-      const advice = instead === plainNodeHint ? "" : ` If that matters: ${instead}.`
-      this.warn(used, `A program got an error for something that is not simulated: ${name}${where}.${advice}`)
+      this.#warnOf(used, { name, instead, site })
       runtime.onGap({ name, instead, site }, thrown.message)
     }
     return thrown
+  }
+
+  /** Records that a real server sends its client an error with this message, because of something that is not simulated. */
+  addServerGap(gap: Gap, message: string): void {
+    this.serverGaps.set(message, gap)
+    this.#warnOf(gap.name, gap)
+  }
+
+  #warnOf(used: string, { name, instead, site }: Gap): void {
+    const where = site === "" ? "" : ` at ${onHost(site)}`
+    const advice = instead === plainNodeHint ? "" : ` If that matters: ${instead}.`
+    this.warn(used, `A program got an error for something that is not simulated: ${name}${where}.${advice}`)
   }
 
   /** Adds a warning to the result of the run, unless there is one with this name. */
