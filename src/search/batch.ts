@@ -21,6 +21,7 @@ import { scheduleOf } from "./schedule.ts"
 import { type ExhaustiveKind, exhaustiveFaults, exhaustiveKinds } from "./strategies/exhaustive.ts"
 import { type BatchRun, targetedRun } from "./strategies/targeted.ts"
 
+/** The options that determine the runs of a search. */
 export const BatchOptions = Schema.Struct({
   seed: Schema.Int,
   design: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),

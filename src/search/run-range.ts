@@ -27,7 +27,7 @@ import type { BatchRun } from "./strategies/targeted.ts"
 
 const Counts = Schema.Record(Schema.String, Schema.Int)
 
-/** The verdicts and coverage of a set of runs. */
+/** The verdicts and coverage of a set of runs. It counts the `runs`, their `verdicts` and their `calls`. @internal */
 export const SweepTally = Schema.Struct({
   runs: Schema.Int,
   verdicts: Schema.Struct({ holds: Schema.Int, violated: Schema.Int, unknown: Schema.Int }),

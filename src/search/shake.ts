@@ -83,7 +83,7 @@ export interface ShakeResult extends SweepTally {
   })[]
   /** Why the verdict is unknown, as a clause. */
   readonly inconclusive?: string
-  /** The number of distinct violations that were not shrunk, because of the limit per invariant. */
+  /** The number of distinct violations that were not shrunk, because of the limit per invariant. @internal */
   readonly untold: number
   /** A run that ended in an error instead of a verdict. */
   readonly defect?: { readonly run: number; readonly input: Input; readonly line: string; readonly hung: boolean }

@@ -1,8 +1,11 @@
-/** Generates the API reference from the docstrings of the package's entry points. It parses the sources, and does not infer types. */
+/**
+ * Generates the API reference from the docstrings of the package's entry points. It parses the sources, and does not infer types.
+ * The tag `@internal` hides a field. On a type, it hides the definition, and leaves the description.
+ */
 
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { type ESTree, parseSync } from "rolldown/utils"
+import { type ESTree, parseSync, Visitor } from "rolldown/utils"
 import { wrap } from "#simulator/text"
 
 const root = new URL("../../../", import.meta.url)
@@ -13,12 +16,13 @@ interface ApiExport {
   readonly name: string
   /** The file and the name of the declaration. */
   readonly origin: string
+  readonly source: Source
   readonly isType: boolean
   /** The docstring without its example. It is empty if the declaration has none. */
   readonly description: string
   readonly example: string | undefined
   readonly signature: string | undefined
-  /** The fields of an interface. */
+  /** The fields of an interface, or the names of the fields of a `Schema.Struct`. */
   readonly fields: readonly { readonly signature: string; readonly description: string }[]
 }
 
@@ -76,6 +80,21 @@ class Source {
       .replace(/(?<=[(<]) |,? (?=[)]|>(?!=))/g, "")
   }
 
+  /** The declaration that a name in this file refers to, or undefined if it is a global or comes from a package. */
+  lookUp(name: string): Declared | undefined {
+    for (const statement of this.statements) {
+      if (statement.type === "ImportDeclaration" && /^[.#]/.test(statement.source.value)) {
+        const specifier = statement.specifiers.find(({ local }) => local.name === name)
+        if (specifier?.type === "ImportSpecifier")
+          return findDeclaration(this.resolve(statement.source.value), nameOf(specifier.imported))
+      }
+      const declaration = statement.type === "ExportNamedDeclaration" ? statement.declaration : statement
+      if (isDeclaration(declaration) && declaredName(declaration) === name)
+        return { source: this, statement, declaration }
+    }
+    return undefined
+  }
+
   /** The source of a module that this file imports. */
   resolve(specifier: string): Source {
     return Source.at(
@@ -85,6 +104,9 @@ class Source {
 }
 
 const nameOf = (name: ESTree.ModuleExportName): string => (name.type === "Literal" ? name.value : name.name)
+
+const isDeclaration = (node: ESTree.Node | null): node is ESTree.Declaration =>
+  /^(Variable|Class|TSInterface|TSTypeAlias)Declaration$/.test(node?.type ?? "")
 
 const declaredName = (declaration: ESTree.Declaration): string | undefined => {
   const { id } = declaration.type === "VariableDeclaration" ? (declaration.declarations[0] ?? {}) : declaration
@@ -140,8 +162,10 @@ const maxCodeWidth = 120
 const signatureOf = (name: string, { source, declaration }: Declared): string | undefined => {
   if (declaration.type === "TSInterfaceDeclaration")
     return `interface ${name}${source.code({ start: declaration.id.end, end: declaration.body.start }).trimEnd()}`
-  if (declaration.type === "TSTypeAliasDeclaration")
-    return `type ${name}${source.code({ start: declaration.id.end, end: declaration.end })}`
+  if (declaration.type === "TSTypeAliasDeclaration") {
+    const definition = source.code({ start: declaration.id.end, end: declaration.end })
+    return definition.includes("typeof ") ? undefined : `type ${name}${definition}`
+  }
   if (declaration.type !== "VariableDeclaration") return undefined
   const { id, init } = declaration.declarations[0] ?? {}
   const type = id?.typeAnnotation?.typeAnnotation
@@ -161,37 +185,91 @@ const signatureOf = (name: string, { source, declaration }: Declared): string | 
   return oneLine.length <= maxCodeWidth ? oneLine : withList(`\n${parameters.map((each) => `  ${each},\n`).join("")}`)
 }
 
-/** The members of an interface. For an intersection, they are the members of the interfaces that it names in its own file. */
-const membersOf = ({ source, declaration }: Declared): readonly ESTree.Span[] => {
-  if (declaration.type === "TSInterfaceDeclaration") return declaration.body.body
-  if (declaration.type !== "TSTypeAliasDeclaration" || declaration.typeAnnotation.type !== "TSIntersectionType")
-    return []
-  const named: readonly string[] = source.code(declaration.typeAnnotation).match(/\w+/g) ?? []
-  return source.statements.flatMap((statement) => {
-    const other = statement.type === "ExportNamedDeclaration" ? statement.declaration : statement
-    return other?.type === "TSInterfaceDeclaration" && named.includes(other.id.name) ? other.body.body : []
-  })
+/** The members of an interface or of a `Schema.Struct`, each with its code. */
+const membersOf = ({ source, declaration }: Declared): readonly (readonly [ESTree.Span, string])[] => {
+  if (declaration.type === "TSInterfaceDeclaration")
+    return declaration.body.body.map((member) => [member, source.code(member)])
+  const value = declaration.type === "VariableDeclaration" ? declaration.declarations[0]?.init : undefined
+  const [fields] =
+    value?.type === "CallExpression" && source.code(value.callee) === "Schema.Struct" ? value.arguments : []
+  return (fields?.type === "ObjectExpression" ? fields.properties : []).map((field) => [
+    field,
+    source.code(field).replace(/: (Schema\.optional)?.*/, (_, optional) => (optional ? "?" : "")),
+  ])
 }
 
-const exportOf = (module: Source, name: string, prefix: string, isType: boolean): ApiExport => {
-  const declared = findDeclaration(module, name)
-  const { source, statement, declaration } = declared
-  const [description = "", example] = source
-    .docstringOf(statement)
+const internalTag = /\s*@internal\b/
+
+const entryOf = (declared: Declared, name: string, prefix: string, isType: boolean): ApiExport => {
+  const { source, statement } = declared
+  const docstring = source.docstringOf(statement)
+  const isOpaque = internalTag.test(docstring)
+  const [description = "", example] = docstring
+    .replace(internalTag, " Its details are internal.")
     .replace(/^@(returns|throws) (.)/gm, (_, tag, first) => `It ${tag} ${first.toLowerCase()}`)
     .split(/\s*^@example\n/m)
   return {
     name: prefix + name,
-    origin: `${source.url.href.slice(root.href.length)} ${declaredName(declaration)}`,
+    origin: originOf(declared),
+    source,
     isType,
     description,
     example,
-    signature: signatureOf(name, declared),
-    fields: membersOf(declared).map((member) => ({
-      signature: source.code(member),
-      description: source.docstringOf(member).split("@example")[0] ?? "",
-    })),
+    signature: isOpaque ? undefined : signatureOf(name, declared),
+    fields: (isOpaque ? [] : membersOf(declared))
+      .filter(([member]) => !internalTag.test(source.docstringOf(member)))
+      .map(([member, signature]) => ({
+        signature,
+        description: source.docstringOf(member).split("@example")[0] ?? "",
+      })),
   }
+}
+
+const originOf = ({ source, declaration }: Declared): string =>
+  `${source.url.href.slice(root.href.length)} ${declaredName(declaration)}`
+
+/**
+ * The names of the types that an entry shows, without its own type parameters. `Effect.Effect` counts as `Effect`.
+ * Throws if what it shows is not valid TypeScript.
+ */
+export const typesIn = ({
+  name,
+  signature = "",
+  fields,
+}: Pick<ApiExport, "name" | "signature" | "fields">): readonly string[] => {
+  const code = signature.startsWith("interface ")
+    ? `${signature} {\n${fields.map((field) => field.signature).join("\n")}\n}`
+    : signature
+  const { program, errors } = parseSync("entry.d.ts", code)
+  if (errors.length > 0) throw new Error(`The signature of ${name} is not valid: ${errors[0]?.message}\n${code}`)
+  const [used, parameters] = [new Set<string>(), new Set<string>()]
+  const use = ({ start, end }: ESTree.Span) => used.add(code.slice(start, end).split(".")[0] ?? "")
+  new Visitor({
+    TSTypeReference: (node) => use(node.typeName),
+    TSTypeQuery: (node) => use(node.exprName),
+    TSInterfaceHeritage: (node) => use(node.expression),
+    TSTypeParameter: (node) => parameters.add(node.name.name),
+    TSMappedType: (node) => parameters.add(node.key.name),
+  }).visit(program)
+  return [...used].filter((each) => !parameters.has(each))
+}
+
+/** The declarations of this project that an entry shows or its description names, by the name that it uses for them. */
+const declarationsIn = (entry: ApiExport): readonly (readonly [string, Declared])[] =>
+  [...typesIn(entry), ...(entry.description.match(/(?<=`)[A-Z]\w+(?=`)/g) ?? [])].flatMap((name) => {
+    const declared = entry.source.lookUp(name)
+    return declared === undefined ? [] : [[name, declared]]
+  })
+
+/** The types that the exports use, directly or through other types, and that no entry point exports. */
+export const supportingTypes = (modules: readonly ApiModule[]): readonly ApiExport[] => {
+  const exported = modules.flatMap(({ exports }) => exports)
+  const entries = new Map(exported.map((entry) => [entry.origin, entry]))
+  // The loop also visits the entries that it adds.
+  for (const entry of entries.values())
+    for (const [name, declared] of declarationsIn(entry))
+      if (!entries.has(originOf(declared))) entries.set(originOf(declared), entryOf(declared, name, "", true))
+  return [...entries.values()].filter((entry) => !exported.includes(entry))
 }
 
 /** A module, followed by the namespaces that it exports. */
@@ -199,7 +277,12 @@ const modulesIn = (source: Source, name: string, prefix = ""): readonly ApiModul
   const exports = source.statements.flatMap((statement) =>
     statement.type === "ExportNamedDeclaration"
       ? statement.specifiers.map(({ exported, exportKind }) =>
-          exportOf(source, nameOf(exported), prefix, exportKind === "type" || statement.exportKind === "type"),
+          entryOf(
+            findDeclaration(source, nameOf(exported)),
+            nameOf(exported),
+            prefix,
+            exportKind === "type" || statement.exportKind === "type",
+          ),
         )
       : [],
   )
@@ -223,37 +306,42 @@ export const publicModules = (): readonly ApiModule[] => {
 const fenced = (code: string): string => `\`\`\`ts\n${code}\n\`\`\``
 const oneLine = (text: string): string => text.replace(/\s+/g, " ")
 
-const formatExport = ({ name, signature, description, fields, example }: ApiExport): string =>
-  [
+const anchorOf = (heading: string): string => heading.toLowerCase().replace(/[^\w-]/g, "")
+
+const formatExport = (entry: ApiExport, supporting: readonly ApiExport[]): string => {
+  const { name, signature, description, fields, example } = entry
+  const used = typesIn(entry).filter((type) => type !== name && supporting.some((each) => each.name === type))
+  return [
     `### ${name}`,
     description,
     signature && fenced(signature),
     fields.map((field) => `- \`${field.signature}\` ${oneLine(field.description)}`.trimEnd()).join("\n"),
+    used.length > 0 && wrap(`See ${used.map((type) => `[${type}](#${anchorOf(type)})`).join(", ")}.`, 150).join("\n"),
     example && `Example:\n\n${fenced(example)}`,
   ]
     .filter(Boolean)
     .join("\n\n")
-
-const anchorOf = (heading: string): string => heading.toLowerCase().replace(/[^\w-]/g, "")
-
-const formatModule = ({ name, description, exports }: ApiModule): string => {
-  const valuesFirst = exports.toSorted(
-    (a, b) => Number(a.isType) - Number(b.isType) || a.name.localeCompare(b.name, "en"),
-  )
-  const names = valuesFirst.map((each) => `\`${each.name.replace(`${name}.`, "")}\``)
-  return [
-    `## ${name}`,
-    description,
-    wrap(`It exports ${names.join(", ")}.`, 150).join("\n"),
-    ...valuesFirst.map(formatExport),
-  ].join("\n\n")
 }
 
-/** The reference in Markdown: a table of the modules, then a section for each. */
+const valuesFirst = (entries: readonly ApiExport[]): readonly ApiExport[] =>
+  entries.toSorted((a, b) => Number(a.isType) - Number(b.isType) || a.name.localeCompare(b.name, "en"))
+
+/** The reference in Markdown: a table of the modules, a section for each, and then the types that are not exported. */
 export const apiReference = (): string => {
   const modules = publicModules()
+  const supporting = supportingTypes(modules)
+  const entries = (all: readonly ApiExport[]) => valuesFirst(all).map((each) => formatExport(each, supporting))
   const rows = modules.map(
     ({ name, description }) => `| [\`${name}\`](#${anchorOf(name)}) | ${oneLine(description.split("\n\n")[0] ?? "")} |`,
   )
-  return [["| Module | Contents |", "|---|---|", ...rows].join("\n"), ...modules.map(formatModule)].join("\n\n")
+  return [
+    ["| Module | Contents |", "|---|---|", ...rows].join("\n"),
+    ...modules.flatMap(({ name, description, exports }) => {
+      const names = valuesFirst(exports).map((each) => `\`${each.name.replace(`${name}.`, "")}\``)
+      return [`## ${name}`, description, wrap(`It exports ${names.join(", ")}.`, 150).join("\n"), ...entries(exports)]
+    }),
+    "## Supporting types",
+    "The entries above use these types, but the package does not export them.",
+    ...entries(supporting),
+  ].join("\n\n")
 }

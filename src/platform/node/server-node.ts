@@ -19,6 +19,7 @@ interface Definition extends RealServer {
   }
 }
 
+/** A real server as a node of `defineNodeSystem`. Create one with `postgres` or `redis`. */
 export class ServerNode {
   readonly definition: Definition
 

@@ -80,11 +80,13 @@ export interface ShrinkStep {
 export interface ShrinkBudget {
   /** The maximum number of candidates to run. */
   readonly maxCandidates: number
+  /** @internal */
   readonly onTry: () => void
   /** Once it returns true, no more candidates run, so the result may not be minimal. */
   readonly shouldStop?: (() => boolean) | undefined
   /** Called with the original input, and then with each step. The last step is the result, unless the reason may change. */
   readonly onStep?: ((step: ShrinkStep) => void) | undefined
+  /** @internal */
   readonly shared?: SharedOutcomes | undefined
 }
 

@@ -21,7 +21,7 @@ import { type Step, stepsOf } from "./trace-analysis.ts"
 
 export const exhaustiveKinds = ["crash", "pause", "isolate", "drop", "blackout", "burst"] as const
 
-/** A kind of fault that can be searched exhaustively. */
+/** A kind of fault that can be searched exhaustively: `crash`, `pause`, `isolate`, `drop`, `blackout` or `burst`. */
 export type ExhaustiveKind = (typeof exhaustiveKinds)[number]
 
 /** How long each fault lasts, in microseconds. */

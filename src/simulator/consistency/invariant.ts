@@ -124,7 +124,8 @@ export interface Invariant {
   readonly assumes: readonly FaultAssumption[]
   /** For `eventually`: the time limit after faults stop, in microseconds. Default: until the run ends. */
   readonly within?: number
-  /** For an invariant that applies while a fault lasts: how long a fault must last to test it, in milliseconds. */
+  /** For an invariant that applies while a fault lasts: how long a fault must last to test it, in milliseconds. @internal */
   readonly lastingMillis?: (run: Required<Pick<CheckerContext, "parameters" | "design">>) => number
+  /** @internal */
   readonly checker: (context: CheckerContext) => Checker
 }

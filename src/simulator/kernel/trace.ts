@@ -158,6 +158,7 @@ const Mark = {
 const scratch = new Float64Array(1)
 const scratchWords = new Int32Array(scratch.buffer)
 
+/** The entries of a run, and their digest. Read them with `Events.collect` or `formatRun`. @internal */
 export class Trace {
   readonly #keep: TraceRetention
   readonly #chunks: Chunk[] = []

@@ -7,6 +7,7 @@ import type { DeadlineCounts } from "./deadlines.ts"
 import type { Input } from "./input/input.ts"
 import type { Scenario } from "./scenario/scenario.ts"
 
+/** The verdict of one invariant in one run. */
 export interface InvariantResult {
   readonly name: string
   readonly part: string
@@ -16,11 +17,11 @@ export interface InvariantResult {
   /** How often the invariant was checked. */
   readonly exercised: number
   readonly violation?: Violation & { readonly at: number; readonly entry: number }
-  /** For a violation: the indexes of the last trace entries that the invariant has read, in order. */
+  /** For a violation: the indexes of the last trace entries that the invariant has read, in order. @internal */
   readonly read?: readonly number[]
   /** Set for a violation under faults that the design does not tolerate: the faults that exceed its budget. */
   readonly untolerated?: readonly Fault[]
-  /** When the invariant was first checked. */
+  /** When the invariant was first checked. @internal */
   readonly tested?: { readonly at: number; readonly entry: number }
   /** Why the verdict is unknown, or what an `eventually` invariant was still waiting for. */
   readonly waits?: string
@@ -82,7 +83,7 @@ export const firstViolated = ({ invariants }: RunResult): InvariantResult | unde
  * - `budget`: it exceeded the event limit.
  * - `escape`: a program tried to leave the sandbox.
  * - `defect`: a program threw or looped forever.
- * - `stopped`: `Run.stop` was called.
+ * - `stopped`: it was abandoned before its end.
  */
 export type RunOutcome = "done" | "horizon" | "quiescent" | "budget" | "escape" | "defect" | "stopped"
 
@@ -126,11 +127,11 @@ export interface RunResult {
   readonly warnings: readonly string[]
   /** How often plain Node programs exited by themselves before the first fault, by role and reason. */
   readonly exits: Readonly<Record<string, number>>
-  /** The timers and TTLs that they set, by owner and length in seconds: 1 if a call ended after one had passed, and otherwise 0. */
+  /** The timers and TTLs that they set, by owner and length in seconds: 1 if a call ended after one had passed, and otherwise 0. @internal */
   readonly deadlines: DeadlineCounts
   readonly metrics: readonly Metric[]
   readonly trace: Trace
-  /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). */
+  /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). @internal */
   readonly keyOf: (message: number) => string | undefined
   readonly world: { readonly nodes: readonly NodeInfo[] }
 }

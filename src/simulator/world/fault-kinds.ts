@@ -111,6 +111,7 @@ export const faultKinds = {
   degrade: shape("region", "absence", "region", "cross-region messages are delayed", { unit: "micros" }),
 } as const satisfies Record<string, Shape>
 
+/** The name of a kind of fault, such as `crash` or `partition`. The guide's page on faults lists them all. */
 export type FaultKind = keyof typeof faultKinds
 
 export const faultShape = (kind: FaultKind): Shape => faultKinds[kind]
@@ -131,6 +132,9 @@ export const faultGroups = {
   deploy: ["stop", "upgrade"],
 } as const satisfies Record<string, readonly FaultKind[]>
 
+/** A group of kinds of fault: `network`, `node`, `disk`, `clock`, `region`, `power-loss` or `deploy`. */
+export type FaultGroup = keyof typeof faultGroups
+
 /** Whether a kind targets one message, by a key from a trace. Such a fault can only be chosen during or after a run. */
 export const targetsOneMessage = (kind: FaultKind): boolean => faultShape(kind).targetKind === "message"
 
@@ -145,17 +149,18 @@ export const Id = Schema.String.check(
 /** Converts non-empty text to an `Id` by replacing each invalid character with `_`. */
 export const toId = (text: string): string => text.replace(/[^\p{L}\p{M}\p{N}_.:/-]/gu, "_")
 
+/** One fault of an input, as plain data. */
 export const Fault = Schema.Struct({
   /** The id seeds the fault's random draws. Shrinking preserves it. */
   id: Id,
   kind: Schema.Literals(Object.keys(faultKinds) as FaultKind[]),
-  /** The target, in the syntax of the kind's `TargetKind`. */
+  /** The target, such as a node `n1`, a link `n1->n2` or two groups `n1|n2+n3`, depending on the kind. */
   target: Schema.String,
   /** When it begins, in microseconds. */
   at: Micros,
   /** The duration in microseconds. The recovery phase ends every fault, and a fault without a duration lasts until then. */
   for: Schema.optionalKey(Micros),
-  /** The magnitude of the fault, in the `FaultUnit` of its kind. */
+  /** The magnitude of the fault, in the unit of its kind. */
   value: Schema.optionalKey(Schema.Int),
   /** One of the kind's modes. The default is the first. */
   mode: Schema.optionalKey(Schema.String),

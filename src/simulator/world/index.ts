@@ -44,6 +44,7 @@ export {
   explicitEndOf,
   Fault,
   type FaultFamily,
+  type FaultGroup,
   type FaultKind,
   type FaultUnit,
   faultGroups,

@@ -12,7 +12,7 @@ import type { History, HistoryEntry, Outcome } from "../history.ts"
 /** The result of a model's `step` for an operation that the model does not allow. */
 export const illegal: unique symbol = Symbol("illegal")
 
-/** The result of a step that the model does not allow. */
+/** The result of a step that the model does not allow: `Model.illegal`. */
 export type IllegalStep = typeof illegal
 
 /** A value that registers, lists and queues can hold. */

@@ -6,7 +6,7 @@
 // biome-ignore lint/suspicious/noExplicitAny: TypeScript requires this signature for a class that a mixin extends
 export type Class = abstract new (...args: any[]) => object
 
-/** The members that a feature adds to a class, or overrides in it. Create one with `extension`. */
+/** The members that a feature adds to a class, or overrides in it. Create one with `extension`. @internal */
 export interface Extension<C extends Class = Class> {
   /** The class or the other extension that it builds on. */
   readonly of: Class | Extension

@@ -67,7 +67,7 @@ type WithDefaults<D extends Designs> = {
   readonly [Name in keyof D]: { readonly default?: keyof D[Name]["values"] }
 }
 
-/** The invariant names that the designs refer to, which the system must define. */
+/** The invariant names that the designs refer to, which the system must define. @internal */
 type ReferencedInvariants<D extends Designs> = {
   readonly [Name in keyof D]: {
     readonly [Each in keyof D[Name]["values"]]:

@@ -11,7 +11,7 @@ import type * as FileSystem from "effect/FileSystem"
 import type * as Schema from "effect/Schema"
 import type { Arbitrary } from "fast-check"
 import type { Completion, Invariant, Outcome } from "#simulator/consistency"
-import type { DiskModel, Entry, Facts, FaultKind, faultGroups, Network, Processor } from "#simulator/world"
+import type { DiskModel, Entry, Facts, FaultGroup, FaultKind, Network, Processor } from "#simulator/world"
 import type { BoardSpec } from "../display/board-model.ts"
 import type { StateLayout } from "../display/node-state.ts"
 import type { ManualUse } from "./ui-options.ts"
@@ -159,9 +159,9 @@ export interface FaultBudget {
  */
 export interface FaultOptions {
   /** The only faults to generate. Default: all that the system tolerates. */
-  readonly include?: readonly (FaultKind | keyof typeof faultGroups)[]
+  readonly include?: readonly (FaultKind | FaultGroup)[]
   /** The faults to leave out, even if `include` has them. */
-  readonly exclude?: readonly (FaultKind | keyof typeof faultGroups)[]
+  readonly exclude?: readonly (FaultKind | FaultGroup)[]
   /**
    * How long each fault lasts, from 1 ms to 1 hour: exactly, or as a range. A plain number is in milliseconds. The run grows to fit the
    * longest fault. By default, most faults last less than 4 s.
@@ -295,7 +295,7 @@ export interface FinalCheck<Session = unknown> {
   ) => Effect.Effect<Outcome, never, NodeServices> | undefined
 }
 
-/** A runnable system. Create one with `defineSystem`. */
+/** A runnable system. Create one with `defineSystem`. You can read its `name`, `description`, `designs` and `parameters`. @internal */
 export interface System<Call = unknown, Session = unknown> {
   readonly name: string
   readonly description: string

@@ -5,7 +5,7 @@
 import { type Class, type Extension, isMadeOf } from "./extension.ts"
 import type { Design } from "./system.ts"
 
-/** The overrides that a design makes in one class. Create one with `variant`. */
+/** The overrides that a design makes in one class. Create one with `variant`. @internal */
 export interface Variant {
   /** The class or extension that it overrides. It applies to every class that includes this one. */
   readonly of: Class | Extension

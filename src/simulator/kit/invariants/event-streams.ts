@@ -109,13 +109,13 @@ type EntryHandler = (entry: Entry, cursor: TraceCursor) => void
  * const tokens = facts(Written).map(({ token }) => token)
  */
 export interface Events<out A> {
-  /** The kinds of trace entries that the stream reads. */
+  /** The kinds of trace entries that the stream reads. @internal */
   readonly kinds: readonly Kind[]
-  /** The tags of the facts that the stream reads. If undefined, it may read any fact. */
+  /** The tags of the facts that the stream reads. If undefined, it may read any fact. @internal */
   readonly facts?: readonly string[] | undefined
   /**
    * Subscribes a callback. Returns the handler that must be called with each entry of these `kinds`. A stream with state passes
-   * that state to `keep`, so that a view can copy it.
+   * that state to `keep`, so that a view can copy it. @internal
    */
   readonly to: (emit: Emit<A>, keep?: Keep) => EntryHandler
   /** Transforms each value, and drops those that map to undefined. */

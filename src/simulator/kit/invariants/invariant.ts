@@ -31,7 +31,7 @@ import {
   traceEntries,
 } from "./event-streams.ts"
 
-/** An invariant without a name. Its key in the system's `invariants` names it. */
+/** An invariant without a name. Its key in the system's `invariants` names it. @internal */
 export interface InvariantSpec extends Omit<Invariant, "name"> {
   /** The final check that a client runs after the faults have stopped. For `eventually`, it is repeated while the invariant waits. */
   readonly atEnd?: FinalCheckSpec

@@ -13,6 +13,7 @@ import { type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
 
 /** An Effect that opens a node's file. It also identifies the file to `stored`. */
 export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope> {
+  /** @internal */
   readonly file: {
     readonly path: string
     readonly wire: WireCodec

@@ -36,6 +36,7 @@ interface CardText {
  *
  * The left side shows the scripted run. The right side shows the same input with the fix, and its run lasts at least as long. The
  * terminal UI also draws the views of runs with other designs and faults. If a function throws, the default card is shown instead.
+ * @internal
  */
 export interface CardSpec {
   /** The standard name of the concept, such as "Retry storm". */

@@ -64,7 +64,9 @@ export const Input = Schema.Struct({
   /** Overrides of the scenario's parameters. Keys are `part.parameter` if there are several parts. */
   size: Schema.Record(Schema.String, Schema.Int),
   strategy: Schema.Literals(schedulingStrategies),
+  /** The calls of the clients, each as `{ id, client, at, call }`. */
   operations: Schema.Array(Operation),
+  /** Each is a `Fault`. */
   faults: Schema.Array(Fault),
   /** When faults stop and the recovery phase begins, in microseconds. */
   calmAt: Micros,
@@ -72,14 +74,14 @@ export const Input = Schema.Struct({
   core: Schema.Array(Schema.String),
   /** The latest end of the run, in microseconds. */
   until: Micros,
-  /** The earliest end of the run, in microseconds. Without it, the run ends as soon as the system has settled. */
+  /** The earliest end of the run, in microseconds. Without it, the run ends as soon as the system has settled. @internal */
   minEnd: Schema.optionalKey(Micros),
   /**
    * The major version of Node, recorded only if programs awaited promises, whose order may depend on it. It does not
    * affect the run.
    */
   node: Schema.optionalKey(Schema.Int),
-  /** The parts of the scenario. A saved input has them if another process cannot look up the scenario by its name. */
+  /** The parts of the scenario. A saved input has them if another process cannot look up the scenario by its name. @internal */
   setup: Schema.optionalKey(Schema.Record(Schema.String, PartSetup)),
 })
 export type Input = typeof Input.Type

@@ -16,6 +16,7 @@ import { type AnyCall, inputOfScript, type Script, scriptShape } from "./script.
 import { markKnownByName } from "./setup.ts"
 import { defaultStormOptions, type StormOptions, storm } from "./storm-arbitrary.ts"
 
+/** A system with any calls. */
 // biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session
 export type AnySystem = System<any, any>
 
@@ -24,6 +25,7 @@ interface Known {
   readonly design: object
   readonly parameters: string
 }
+/** The designs, parameters, calls and invariants in the type of a system or a scenario. @internal */
 type KnownOf<Subject> = "~of" extends keyof Subject
   ? NonNullable<Subject["~of"]> extends infer Of extends Known
     ? Of
@@ -59,7 +61,9 @@ interface PartsSpec {
 // biome-ignore lint/suspicious/noExplicitAny: each system has its own type of calls
 type AnyScript = Script<any>
 
-interface ScenarioOptions<Scripted = AnyScript> extends Pick<Scenario, "isListed" | "needsFault" | "opening" | "card"> {
+interface ScenarioOptions<Scripted = AnyScript> extends Pick<Scenario, "needsFault" | "opening" | "card"> {
+  /** As in `Scenario`. @internal */
+  readonly isListed?: false
   /** The name, as `system/scenario`. The default is `system/storm`. */
   readonly name?: string
   /** The default is the system's description. */

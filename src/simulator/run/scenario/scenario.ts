@@ -41,7 +41,7 @@ export interface Scenario {
   /** The name, as `system/scenario`. */
   readonly name: string
   readonly summary: string
-  /** Hides the scenario from `list`. It is used for variations of another scenario. */
+  /** Hides the scenario from `list`. It is used for variations of another scenario. @internal */
   readonly isListed?: false
   /** The file that defines it, if it is a user's scenario. */
   readonly file?: string | undefined
@@ -51,9 +51,9 @@ export interface Scenario {
   readonly expects: "holds" | "violated"
   /** Set if the scripted run violates nothing by itself: the violation needs a fault that the user or `shake` injects. */
   readonly needsFault?: true
-  /** The parameters that `withParameters` has fixed. Random runs and shrinking keep these values. */
+  /** The parameters that `withParameters` has fixed. Random runs and shrinking keep these values. @internal */
   readonly fixed?: ParameterValues
-  /** The faults that searches may generate, if a system or `withFaultLimits` restricts them. */
+  /** The faults that searches may generate, if a system or `withFaultLimits` restricts them. @internal */
   readonly faultLimits?: FaultLimits
   /** The invariants that the scenario tests; `part.name` if there are several parts. */
   readonly about: readonly string[]
@@ -62,7 +62,7 @@ export interface Scenario {
    * Operations before that time do not depend on it.
    */
   readonly script: (seed: number, heldUntil?: number) => Input
-  /** Set if the script is the generated one, which commands and searches postpone until the nodes are ready. */
+  /** Set if the script is the generated one, which commands and searches postpone until the nodes are ready. @internal */
   readonly hasDefaultScript?: true
   /** By default, the terminal UI opens at the first fault. */
   readonly opening?: ScenarioOpening

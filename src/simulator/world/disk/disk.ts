@@ -17,8 +17,8 @@ import type { PowerLoss } from "./page-cache.ts"
 
 export type { PowerLoss } from "./page-cache.ts"
 
-/** The rules for what is durable without a sync: nothing (`posix`), or what ext4 guarantees with its default options. */
 export const diskModels = ["posix", "ext4"] as const
+/** The rules for what is durable without a sync: nothing (`posix`), or what ext4 guarantees with its default options (`ext4`). */
 export type DiskModel = (typeof diskModels)[number]
 
 /** The numbers of unsynced changes that a power loss lost, tore and kept, and the paths of the lost and torn ones. */
