@@ -6,13 +6,16 @@ import { afterEach, describe, expect, it, vi } from "vitest"
 import { runApp } from "../../src/ui/app.tsx"
 import { Span } from "../../src/ui/components/text.tsx"
 import type { SceneProps } from "../../src/ui/scene.ts"
-import { type Model, Store } from "../../src/ui/store.ts"
+import { type ScreenModel, Store } from "../../src/ui/store.ts"
 import { FrameClock } from "../../src/ui/terminal/frame-clock.ts"
 import { withoutReports } from "../../src/ui/terminal/input.ts"
 import { eventually, fakeTerminal, settled } from "./terminal/fake.ts"
 
 /** Opens a screen that displays its size and the keys pressed. `q` quits. */
-const openFake = async (given: Partial<Model<string>> & { paint?: () => void } = {}, terminal = fakeTerminal()) => {
+const openFake = async (
+  given: Partial<ScreenModel<string>> & { paint?: () => void } = {},
+  terminal = fakeTerminal(),
+) => {
   const keys: string[] = []
   const paint = vi.fn(({ scene, width, height }: SceneProps<string>) => {
     given.paint?.()

@@ -17,7 +17,7 @@ import { RunScreen } from "../../src/ui/screens/run.tsx"
 import { SearchScreen } from "../../src/ui/screens/search.tsx"
 import { TalkScreen } from "../../src/ui/screens/talk.tsx"
 import { show } from "../../src/ui/show.tsx"
-import { type Model, Store } from "../../src/ui/store.ts"
+import { type ScreenModel, Store } from "../../src/ui/store.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { playbackOf } from "../tools/headless.ts"
 import { canvasOf } from "../tools/ink-frame.ts"
@@ -36,7 +36,7 @@ const describeScreen = <Scene>(
   name: string,
   Screen: FunctionComponent<SceneProps<Scene>>,
   [firstKeys, ending]: readonly [readonly string[], RegExp],
-  create: () => Omit<Model<Scene>, "hasQuit">,
+  create: () => Omit<ScreenModel<Scene>, "hasQuit">,
 ) => {
   /** Opens the screen on a model that never quits, and whose time passes as `frame` decides. */
   const open = (model: ReturnType<typeof create>, frame: () => boolean) => {

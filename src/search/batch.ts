@@ -10,8 +10,8 @@ import {
   Input,
   nameOfFault,
   normaliseInput,
-  type RunOptions,
   type RunResult,
+  type RunSettings,
   resizeInput,
   run,
   type Scenario,
@@ -102,7 +102,7 @@ export const unrecorded = {
   digest: false,
   metrics: false,
   toleratedOnly: true,
-} as const satisfies RunOptions
+} as const satisfies RunSettings
 
 /**
  * Executes a run of a batch. If choosing its faults already executed part of the run, it continues from there, which
@@ -111,7 +111,7 @@ export const unrecorded = {
 export const executeBatchRun = (
   scenario: Scenario,
   { input, begun }: Pick<BatchRun, "input" | "begun">,
-  options: Pick<RunOptions, "stopAtViolation" | "only"> = {},
+  options: Pick<RunSettings, "stopAtViolation" | "only"> = {},
 ): RunResult => {
   const result = options.only === undefined ? begun?.runToEnd() : undefined
   begun?.stop()

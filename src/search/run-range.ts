@@ -15,8 +15,8 @@ import {
   type InvariantResult,
   inPart,
   obstaclesOf,
-  type RunOptions,
   type RunResult,
+  type RunSettings,
   resolveParts,
   run,
   type Scenario,
@@ -388,7 +388,7 @@ export const checkOneRun = (
   invariant: string | undefined,
 ): SweepResult => {
   const { input } = one
-  const options: RunOptions = {
+  const options: RunSettings = {
     ...unrecorded,
     stopAtViolation: true,
     ...(invariant !== undefined && { only: invariant }),

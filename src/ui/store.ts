@@ -6,7 +6,7 @@
 import { FrameClock } from "./terminal/frame-clock.ts"
 
 /** The state behind a screen. It imports neither Ink nor React, so tests and recordings can drive it at any speed. */
-export interface Model<Scene> {
+export interface ScreenModel<Scene> {
   /** Everything that the next frame shows. */
   scene(): Scene
   /** Handles a key such as "a", "space" or "shift+left". */
@@ -25,7 +25,7 @@ const fps = 12
 const maxFrameMillis = 250
 
 export class Store<Scene> {
-  readonly model: Model<Scene>
+  readonly model: ScreenModel<Scene>
   /** Resolves when the model has quit, and rejects when it has thrown. */
   readonly finished: Promise<void>
   readonly #end = Promise.withResolvers<void>()
@@ -36,7 +36,7 @@ export class Store<Scene> {
   #listener: (() => void) | undefined
   #worker: NodeJS.Immediate | undefined
 
-  constructor(model: Model<Scene>) {
+  constructor(model: ScreenModel<Scene>) {
     this.model = model
     this.finished = this.#end.promise
   }

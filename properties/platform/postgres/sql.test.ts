@@ -4,8 +4,8 @@ import { postgres } from "#platform/postgres"
 import { PostgresWire, SqlConversation } from "#simulator/kit"
 import { withoutRealTimes } from "../../../src/platform/postgres/dump.ts"
 import { millisOf, nondeterminismIn, renameTimeouts, rewrite } from "../../../src/platform/postgres/overrides.ts"
-import { Requests } from "../../../src/platform/postgres/requests.ts"
-import { Supervisor } from "../../../src/platform/postgres/supervisor.ts"
+import { RequestTracker } from "../../../src/platform/postgres/requests.ts"
+import { PostgresSupervisor } from "../../../src/platform/postgres/supervisor.ts"
 
 describe("rewriting SQL", () => {
   it.each([
@@ -64,7 +64,7 @@ describe("the requests of a client", () => {
     ["COPY in a query", "QdHdcQ", ["Q:G", "dHdc:CZ", "Q:CZ"]],
     ["COPY in a prepared statement", "BESdcS", ["BES:2G", "dcS:CZ"]],
   ])("end with the last response to %s", (_, sent, exchanges) => {
-    const requests = new Requests()
+    const requests = new RequestTracker()
     for (const type of sent) requests.add({ message: PostgresWire.encode(type) })
     for (const [request, responses = ""] of exchanges.map((each) => each.split(":"))) {
       const messages = requests.take()?.map(({ message }) => message) ?? []
@@ -111,7 +111,7 @@ describe("the definition", () => {
   it("says in one line how to install Postgres", () => {
     vi.stubEnv("SNOWGLOBE_POSTGRES", "/nowhere")
     onTestFinished(() => void vi.unstubAllEnvs())
-    expect(() => Reflect.construct(Supervisor, [])).toThrow(
+    expect(() => Reflect.construct(PostgresSupervisor, [])).toThrow(
       /^postgres: initdb was not found in \/nowhere; install Postgres \(apt install postgresql.*$/,
     )
   })

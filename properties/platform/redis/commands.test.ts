@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 import { outsidePromises } from "#simulator/kernel"
 import { firstViolated, run } from "#simulator/run"
 import { treatmentOf } from "../../../src/platform/redis/commands.ts"
-import { Server } from "../../../src/platform/redis/server.ts"
+import { RedisServer } from "../../../src/platform/redis/server.ts"
 import { encode } from "../../../src/platform/redis/wire.ts"
 import {
   converse,
@@ -30,8 +30,8 @@ const refused = new Set(
   ),
 )
 
-const borrowing = <A>(use: (server: Server) => A): A => {
-  const server = Server.borrow()
+const borrowing = <A>(use: (server: RedisServer) => A): A => {
+  const server = RedisServer.borrow()
   try {
     return use(server)
   } finally {
@@ -202,7 +202,7 @@ describe.skipIf(!hasRedis)("the commands of a Redis node", () => {
     const options = { setup, calmAt: 100_000 }
     const first = await converse(program, options)
     // The next run gets another process, because this one is taken.
-    const taken = Server.borrow()
+    const taken = RedisServer.borrow()
     const second = await converse(program, options).finally(() => taken.release())
     expect(first.returned.errors).toEqual([])
     expect(second.returned).toEqual(first.returned)

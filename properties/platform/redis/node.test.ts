@@ -12,7 +12,7 @@ import { targetedRun } from "#search"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { formatPlainData, isRedisCommand } from "#simulator/kit"
 import { entryFormatter, Run, type RunResult } from "#simulator/run"
-import { findRedis, Server } from "../../../src/platform/redis/server.ts"
+import { findRedis, RedisServer } from "../../../src/platform/redis/server.ts"
 import { scheduleOf } from "../../../src/search/schedule.ts"
 import { runCliInline } from "../../cli/run-cli.ts"
 import {
@@ -216,7 +216,7 @@ describe.skipIf(!hasRedis)("a Redis node", () => {
 
   it("ends the run at an endless script, and the next run works", async () => {
     // A run that fails is repeated for its stack trace, so two servers get a shorter limit.
-    for (const server of [Server.borrow(), Server.borrow()]) {
+    for (const server of [RedisServer.borrow(), RedisServer.borrow()]) {
       server.control.query("CONFIG", "SET", "busy-reply-threshold", "100")
       server.release()
     }

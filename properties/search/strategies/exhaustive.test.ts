@@ -11,7 +11,7 @@ import { type Input, type RunResult, run, type Scenario } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { scenarios } from "#systems"
 import { exhaustiveFaults, serverSteps } from "../../../src/search/strategies/exhaustive.ts"
-import { type Step, stepsOf } from "../../../src/search/strategies/trace-analysis.ts"
+import { stepsOf, type TraceStep } from "../../../src/search/strategies/trace-analysis.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
@@ -44,7 +44,7 @@ interface Gap {
   readonly until: number
 }
 
-const gapsOf = (steps: readonly Step[], calmAt: number): readonly Gap[] => {
+const gapsOf = (steps: readonly TraceStep[], calmAt: number): readonly Gap[] => {
   const own = serverSteps(steps).filter(({ onlyReceives }) => !onlyReceives)
   const gaps = own.map(({ node, at }, nth) => {
     const next = own.slice(nth + 1).find((each) => each.node === node)?.at ?? calmAt - 1

@@ -6,7 +6,7 @@ import { sweep } from "#search"
 import { outsidePromises } from "#simulator/kernel"
 import type { Scenario } from "#simulator/run"
 import { loadScenarios } from "../../../src/cli/load/catalogue.ts"
-import { findRedis, Server } from "../../../src/platform/redis/server.ts"
+import { findRedis, RedisServer } from "../../../src/platform/redis/server.ts"
 import { assertCount, type Effort, median } from "./measure.ts"
 import type { Table } from "./table.ts"
 
@@ -14,7 +14,7 @@ const folder = join(import.meta.dirname, "../../../demos/real-packages")
 
 /** The CPU seconds so far of this process, and of the one server that its runs use in turn. */
 const cpuSeconds = (): readonly [own: number, server: number] => {
-  const server = Server.borrow()
+  const server = RedisServer.borrow()
   const [, system, user] =
     /used_cpu_sys:(\S+)\s+used_cpu_user:(\S+)/.exec(String(server.control.query("INFO", "cpu"))) ?? []
   server.release()

@@ -4,7 +4,7 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import { formatDesign, formatOverview, type ListingStyle, loadSource, type StyledLine, textOf } from "#lessons/explain"
+import { formatDesign, formatOverview, type ListingLine, type ListingStyle, loadSource, textOf } from "#lessons/explain"
 import type { System } from "#simulator/kit"
 import { asciiOnly, formatUnknownName, quote } from "#simulator/run"
 import { systems } from "#systems"
@@ -25,7 +25,7 @@ const colours: Readonly<Record<ListingStyle, Parameters<typeof styleText>[0]>> =
   removed: "red",
 }
 
-const paint = (line: StyledLine): Styled =>
+const paint = (line: ListingLine): Styled =>
   new Styled(line.map(([style, text]) => styleText(colours[style], text, { validateStream: false })).join(""))
 
 /** Parses `CHOICE=VALUE`. */
@@ -76,7 +76,7 @@ export const explain = Command.make(
             ...formatDesign(subject, choice, value, width),
           ])
     const lines = ascii
-      ? all.map((line): StyledLine => line.map(([style, text]) => [style, asciiOnly([text]).join("")]))
+      ? all.map((line): ListingLine => line.map(([style, text]) => [style, asciiOnly([text]).join("")]))
       : all
     yield* printLines(lines.map((line) => (wantsColour() ? paint(line) : textOf(line).trimEnd())))
   }),

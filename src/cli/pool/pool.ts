@@ -24,7 +24,7 @@ import type { Input, Scenario } from "#simulator/run"
 import { awaitSignal } from "../process/events.ts"
 import { openOutcomeLog } from "./outcome-log.ts"
 import {
-  type Batch,
+  type BatchRequest,
   type FromWorker,
   type Listener,
   type SearchEvent,
@@ -146,7 +146,7 @@ export const searchDefaults = { runs: 1000, jobs: Math.min(availableParallelism(
 export type EarlyViolation = ViolationFinding & ShrinkStep & { readonly replay: string | undefined }
 
 export interface PoolShakeOptions {
-  readonly batch: Batch
+  readonly batch: BatchRequest
   /** The files of `--load`. */
   readonly load: readonly string[]
   /** The range of runs, with the results that are already known. The pool adds its results to it. */
@@ -352,9 +352,9 @@ export const shakeInPool = Effect.fnUntraced(function* (
 export type RowTask = Task & { readonly _tag: "checkRow" }
 
 /** A row of the matrix, or the reason why its worker was lost. */
-export type MatrixRow = MatrixRowResult | { readonly lost: string }
+export type MatrixRowOutcome = MatrixRowResult | { readonly lost: string }
 
-export interface MatrixOptions {
+export interface MatrixPoolOptions {
   readonly setup: WorkerSetup
   /** The longest tasks come first, so that the workers finish at about the same time. */
   readonly tasks: readonly RowTask[]
@@ -370,9 +370,9 @@ export const checkRowsInPool = Effect.fnUntraced(function* ({
   jobs,
   watchdogMillis,
   onProgress,
-}: MatrixOptions) {
+}: MatrixPoolOptions) {
   const pending = [...tasks]
-  const rows = new Map<Task, MatrixRow>()
+  const rows = new Map<Task, MatrixRowOutcome>()
   const scheduler: Scheduler = {
     next: () => pending.shift(),
     onMessage: (task, message) => {

@@ -12,7 +12,7 @@ import { exitCodes } from "../output/json.ts"
 import { exitWith } from "../process/invocation.ts"
 import { accept, note } from "../usage.ts"
 import { type PoolShakeOptions, shakeInPool } from "./pool.ts"
-import { Batch } from "./worker-process.ts"
+import { BatchRequest } from "./worker-process.ts"
 
 /** The format that this version reads and writes. */
 const shardFormat = 1
@@ -22,7 +22,7 @@ const Shard = Schema.Struct({
   format: Schema.Literal(shardFormat),
   /** The code hash of the machine that ran the shard. */
   code: Schema.String,
-  batch: Batch,
+  batch: BatchRequest,
   /** How many runs the whole batch has. */
   runs: Schema.Int,
   /** This is shard `nth` of `of`, counted from 1. */

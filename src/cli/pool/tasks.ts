@@ -22,13 +22,13 @@ import {
 } from "#simulator/run"
 import { loadScenarios } from "../load/catalogue.ts"
 import { OutcomeLog } from "./outcome-log.ts"
-import type { Batch, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"
+import type { BatchRequest, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"
 
 /** The minimum time between throttled heartbeats, in milliseconds. A heartbeat for each shrink candidate would cost more than running it. */
 const heartbeatMillis = 20
 
 /** For each batch, checks that the scripted run gives the same trace as it did before the worker ran anything else. */
-const repeats = new WeakMap<Batch, () => boolean>()
+const repeats = new WeakMap<BatchRequest, () => boolean>()
 
 type Heartbeat = (run: number, event?: SearchEvent) => boolean
 
@@ -73,13 +73,13 @@ const execute = (
     return { _tag: "replayed", isBroken, digest: result.digest }
   }
   const scenario = named(batch?.scenario)
-  if (task._tag === "repeat") return { _tag: "repeated", isSame: repeats.get(batch as Batch)?.() ?? true }
+  if (task._tag === "repeat") return { _tag: "repeated", isSame: repeats.get(batch as BatchRequest)?.() ?? true }
   if (task._tag === "sweep") {
     alive(task.from)
-    if (load.length > 0 && !repeats.has(batch as Batch))
-      repeats.set(batch as Batch, determinismCheck(scenario, inputOfBatch(scenario, batch as Batch, 0)))
+    if (load.length > 0 && !repeats.has(batch as BatchRequest))
+      repeats.set(batch as BatchRequest, determinismCheck(scenario, inputOfBatch(scenario, batch as BatchRequest, 0)))
     const onChecked = isWatched ? (checked: CheckedRun) => alive(checked.run, { checked }) : undefined
-    const options = { ...(batch as Batch), onRun: (run: number) => alive(run), onChecked }
+    const options = { ...(batch as BatchRequest), onRun: (run: number) => alive(run), onChecked }
     return { _tag: "swept", swept: sweep(scenario, options, task.from, task.to) }
   }
   const { found } = task
@@ -93,7 +93,7 @@ const execute = (
   }
   const shared = outcomeLog === undefined ? undefined : new OutcomeLog(outcomeLog)
   const options = { onTry, shared, onStep: task._tag === "shrink" ? onStep : undefined }
-  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, options) }
+  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as BatchRequest, found, options) }
 }
 
 /** Loads a worker's files, and returns the function that executes its tasks. That function calls `alive` for each heartbeat. */

@@ -9,14 +9,14 @@ import { printable } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import { formatProgress, type SearchGoal, statusLine } from "../output/progress.ts"
 import {
-  type MatrixOptions,
-  type MatrixRow,
+  type MatrixPoolOptions,
+  type MatrixRowOutcome,
   type PoolShakeOptions,
   type RowTask,
   type ShakeOutcome,
   shakeInPool,
 } from "../pool/pool.ts"
-import type { Batch } from "../pool/worker-process.ts"
+import type { BatchRequest } from "../pool/worker-process.ts"
 import { awaitSignal } from "../process/events.ts"
 import { withQueue, withRetry } from "./database.ts"
 import {
@@ -132,7 +132,7 @@ const submitBatch = (
 }
 
 interface SweepOptions extends QueueOptions {
-  readonly batch: Batch
+  readonly batch: BatchRequest
   readonly runs: number
   /** Accumulates the results. */
   readonly sum: SweepAggregator
@@ -190,7 +190,7 @@ interface RowsOptions extends QueueOptions {
 /** Checks the rows of a matrix on remote workers. */
 const submitRows = (options: RowsOptions) => {
   const { name, tasks, onProgress } = options
-  const rows = new Map<RowTask, MatrixRow>()
+  const rows = new Map<RowTask, MatrixRowOutcome>()
   let enqueued = 0
   return submitBatch(options, name, {}, tasks, {
     isOver: () => rows.size === tasks.length,
@@ -211,7 +211,7 @@ const submitRows = (options: RowsOptions) => {
 }
 
 /** Handles `matrix --queue`: remote workers check the rows. */
-export const checkRowsOnQueue = (url: string, { setup: { load }, tasks, watchdogMillis }: MatrixOptions) => {
+export const checkRowsOnQueue = (url: string, { setup: { load }, tasks, watchdogMillis }: MatrixPoolOptions) => {
   const screen = progressDisplay()
   const name = `the matrix of ${new Set(tasks.map(({ scenario }) => scenario)).size === 1 ? tasks[0]?.scenario : "all systems"}`
   const checked = submitRows({

@@ -72,7 +72,7 @@ export const withRetry = <A, E, R>(
     )
   })
 
-export interface Connection {
+export interface DatabaseOptions {
   /** postgres://user:password@host:port/database */
   readonly url: string
   /** The connection's `application_name`, which other clients can see. */
@@ -83,7 +83,7 @@ export interface Connection {
 
 /** Connects, creates the tables if necessary, and runs `use`. Fails with a `UsageError` for an invalid URL or a missing driver. */
 export const withQueue = <A, E>(
-  { url, name, lease }: Connection,
+  { url, name, lease }: DatabaseOptions,
   use: Effect.Effect<A, E, SqlClient | PersistedQueue.PersistedQueueFactory>,
 ): Effect.Effect<A, E | UsageError> =>
   Effect.gen(function* () {

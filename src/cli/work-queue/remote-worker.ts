@@ -15,9 +15,9 @@ import { note, UsageError } from "../usage.ts"
 import { withQueue, withRetry } from "./database.ts"
 import {
   incompatibleBatches,
+  type JobSettings,
   pendingTask,
   queueOf,
-  type RunSettings,
   saveResult,
   type TaskResult,
   workerName,
@@ -48,7 +48,7 @@ class TaskRunner {
     this.#worker = undefined
   }
 
-  #spawn({ batch }: RunSettings): WorkerProcess {
+  #spawn({ batch }: JobSettings): WorkerProcess {
     const setting = JSON.stringify(batch)
     if (this.#worker !== undefined && this.#setting === setting) return this.#worker
     this.end()
@@ -72,7 +72,7 @@ class TaskRunner {
     return this.#worker
   }
 
-  #request(setting: RunSettings, task: Task): Effect.Effect<FromWorker | Lost, UsageError> {
+  #request(setting: JobSettings, task: Task): Effect.Effect<FromWorker | Lost, UsageError> {
     return Effect.callback((resume) => {
       const watchdog = setInterval(() => this.#worker?.checkTimeout(setting.watchdogMillis), 1000)
       this.#resume = (response) => {
@@ -87,11 +87,11 @@ class TaskRunner {
     })
   }
 
-  execute(setting: RunSettings, task: Task): Effect.Effect<TaskResult, UsageError> {
+  execute(setting: JobSettings, task: Task): Effect.Effect<TaskResult, UsageError> {
     return task._tag === "sweep" ? this.#sweep(setting, task) : this.#checkRow(setting, task)
   }
 
-  readonly #checkRow = Effect.fnUntraced(function* (this: TaskRunner, setting: RunSettings, task: Task) {
+  readonly #checkRow = Effect.fnUntraced(function* (this: TaskRunner, setting: JobSettings, task: Task) {
     const response = yield* this.#request(setting, task)
     if (response._tag === "checkedRow") return { row: response.result }
     return {
@@ -110,7 +110,7 @@ class TaskRunner {
    */
   readonly #sweep = Effect.fnUntraced(function* (
     this: TaskRunner,
-    setting: RunSettings,
+    setting: JobSettings,
     { from, to }: Task & { readonly _tag: "sweep" },
   ) {
     const sum = new SweepAggregator(setting.batch ?? {}, from, to)

@@ -9,8 +9,8 @@ import * as Schema from "effect/Schema"
 import { SqlClient } from "effect/sql/SqlClient"
 import { SweepResult } from "#search"
 import { canonicalJson } from "#simulator/run"
-import type { MatrixRow } from "../pool/pool.ts"
-import type { Batch, Task } from "../pool/worker-process.ts"
+import type { MatrixRowOutcome } from "../pool/pool.ts"
+import type { BatchRequest, Task } from "../pool/worker-process.ts"
 
 /**
  * A batch that is not renewed for this long is abandoned, and its coordinator requeues the tasks when it reconnects. Workers drop the tasks only
@@ -28,11 +28,11 @@ export interface QueuedBatch {
   /** The name of the batch in the workers' logs. */
   readonly name: string
   readonly load: readonly string[]
-  readonly setting: RunSettings
+  readonly setting: JobSettings
 }
 
-export interface RunSettings {
-  readonly batch?: Batch
+export interface JobSettings {
+  readonly batch?: BatchRequest
   /** How long a run may take before its process is killed, in real milliseconds. */
   readonly watchdogMillis: number
 }
@@ -45,7 +45,7 @@ export interface QueuedTask {
 
 export type TaskResult =
   /** The result of a range of runs or of a matrix row. `isRepeatable` is whether the script gave the same trace after those runs. */
-  { readonly swept: SweepResult; readonly isRepeatable: boolean } | { readonly row: MatrixRow }
+  { readonly swept: SweepResult; readonly isRepeatable: boolean } | { readonly row: MatrixRowOutcome }
 
 export interface CompletedTask extends QueuedTask {
   readonly answer: TaskResult
@@ -162,7 +162,7 @@ export const hasDifferences = Effect.fnUntraced(function* (id: string) {
 /** Looks up a delivered task. Returns undefined if its result is no longer needed. */
 export const pendingTask = Effect.fnUntraced(function* (id: string, nth: number) {
   const sql = yield* SqlClient
-  const [row] = yield* sql<QueuedTask & { readonly name: string; readonly setting: RunSettings }>`
+  const [row] = yield* sql<QueuedTask & { readonly name: string; readonly setting: JobSettings }>`
     SELECT nth, task, name, setting FROM snowglobe_task JOIN snowglobe_batch ON id = batch
     WHERE batch = ${id} AND nth = ${nth} AND answer IS NULL
       AND NOT is_over AND awaited > now() - ${droppedAfter}::interval AND (last IS NULL OR nth <= last)`

@@ -5,7 +5,7 @@ import { beside, fillLines, printable, wrap } from "#simulator/text"
 import { folderOf } from "#systems"
 import { exampleOf } from "./example.ts"
 import type { Excerpt, SystemSource } from "./extract.ts"
-import { type ListingStyle, listings, type StyledLine, variantListing } from "./listing.ts"
+import { type ListingLine, type ListingStyle, listings, variantListing } from "./listing.ts"
 
 /** A system with its scenarios. Only a built-in system has a `source`. */
 export interface ExplainedSystem {
@@ -19,10 +19,10 @@ export interface ExplainedSystem {
 /** Prose is hard to read in longer lines, whatever the width of the terminal. */
 const maxProseWidth = 120
 
-const paragraph = (text: string, width: number, indent = 0, style: ListingStyle = "plain"): readonly StyledLine[] =>
+const paragraph = (text: string, width: number, indent = 0, style: ListingStyle = "plain"): readonly ListingLine[] =>
   wrap(printable(text), Math.min(width, maxProseWidth) - indent).map((line) => [[style, " ".repeat(indent) + line]])
 
-const section = (heading: string, lines: readonly StyledLine[]): readonly StyledLine[] =>
+const section = (heading: string, lines: readonly ListingLine[]): readonly ListingLine[] =>
   lines.length === 0 ? [] : [[], [["heading", heading]], ...lines]
 
 const withoutMarkup = (markdown: string): string =>
@@ -32,17 +32,17 @@ const withoutMarkup = (markdown: string): string =>
     .replace(/\s*\n\s*/g, " ")
 
 /** A paragraph, or an item of a list, whose later lines are indented past its marker. */
-const formatItem = (markdown: string, width: number): readonly StyledLine[] => {
+const formatItem = (markdown: string, width: number): readonly ListingLine[] => {
   const [marker = ""] = /^(- |\d+\. )/.exec(markdown) ?? []
   const text = withoutMarkup(markdown.slice(marker.length))
   return beside(marker, text, Math.min(width, maxProseWidth), marker.length).map((line) => [["plain", line]])
 }
 
 /** Formats a title, paragraphs, lists and code blocks. Code blocks hold diagrams, so they are not wrapped. */
-const formatMarkdown = (markdown: string, width: number): readonly StyledLine[] =>
+const formatMarkdown = (markdown: string, width: number): readonly ListingLine[] =>
   markdown
     .split(/^```.*\n?/m)
-    .flatMap((part, nth): readonly (readonly StyledLine[])[] => {
+    .flatMap((part, nth): readonly (readonly ListingLine[])[] => {
       if (nth % 2 === 1)
         return [
           part
@@ -60,14 +60,14 @@ const formatMarkdown = (markdown: string, width: number): readonly StyledLine[] 
     .flatMap((block, nth) => (nth === 0 ? block : [[], ...block]))
 
 /** The overview of a system and the names of its designs, in lines of at most `width` columns, except for the diagram. */
-export const formatOverview = ({ system, source, load }: ExplainedSystem, width: number): readonly StyledLine[] => {
+export const formatOverview = ({ system, source, load }: ExplainedSystem, width: number): readonly ListingLine[] => {
   const choices = Object.entries(system.designs).flatMap(([choice, { description, default: defaultValue, values }]) => {
     const names = Object.entries(values).map(
       ([value, declared]) =>
         `${violatedBy(declared).length > 0 ? "✗" : "✔"} ${choice}=${value}${value === defaultValue ? " (default)" : ""}`,
     )
     const rows = fillLines(names.map(printable), "  ", Math.min(width, maxProseWidth) - 4)
-    return [...paragraph(description, width, 2), ...rows.map((row): StyledLine => [["plain", `    ${row}`]])]
+    return [...paragraph(description, width, 2), ...rows.map((row): ListingLine => [["plain", `    ${row}`]])]
   })
   const next = [
     ...(choices.length === 0
@@ -95,7 +95,7 @@ const formatCode = (
   choice: string,
   value: string,
   width: number,
-): readonly StyledLine[] => {
+): readonly ListingLine[] => {
   const sourcesOf = (value: string) => source?.designs[`${choice}=${value}`] ?? []
   const own = sourcesOf(value)
   const { values = {}, default: defaultValue } = system.designs[choice] ?? {}
@@ -125,7 +125,7 @@ export const formatDesign = (
   choice: string,
   value: string,
   width: number,
-): readonly StyledLine[] => {
+): readonly ListingLine[] => {
   const { system, scenarios, load } = subject
   const question = system.designs[choice]
   const declared = question?.values[value]

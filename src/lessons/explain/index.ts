@@ -3,7 +3,7 @@ import type { SystemSource } from "./extract.ts"
 
 export { exampleOf } from "./example.ts"
 export { type ExplainedSystem, formatDesign, formatOverview } from "./format.ts"
-export { type ListingStyle, type StyledLine, textOf } from "./listing.ts"
+export { type ListingLine, type ListingStyle, textOf } from "./listing.ts"
 
 /** The overview and the design sources of a built-in system. They are loaded on demand, because most commands do not need them. */
 export const loadSource = async (system: string): Promise<SystemSource> =>

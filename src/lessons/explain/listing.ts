@@ -6,9 +6,9 @@ import type { DesignSource, Excerpt } from "./extract.ts"
 export type ListingStyle = "plain" | "heading" | "faint" | "comment" | "keyword" | "literal" | "added" | "removed"
 
 /** A line of output, as pieces of styled text. */
-export type StyledLine = readonly (readonly [style: ListingStyle, text: string])[]
+export type ListingLine = readonly (readonly [style: ListingStyle, text: string])[]
 
-export const textOf = (line: StyledLine): string => line.map(([, text]) => text).join("")
+export const textOf = (line: ListingLine): string => line.map(([, text]) => text).join("")
 
 const keywords = new Set(
   (
@@ -24,8 +24,8 @@ const styleOf = ({ type, value }: { type: string; value: string }, previous: str
 }
 
 /** Highlights TypeScript. The result has one line for each line of the input. */
-const highlight = (lines: readonly string[]): readonly StyledLine[] => {
-  const result: StyledLine[number][][] = [[]]
+const highlight = (lines: readonly string[]): readonly ListingLine[] => {
+  const result: ListingLine[number][][] = [[]]
   let previous = ""
   for (const token of jsTokens(lines.join("\n"))) {
     for (const [nth, text] of token.value.split("\n").entries()) {
@@ -38,7 +38,7 @@ const highlight = (lines: readonly string[]): readonly StyledLine[] => {
 }
 
 /** Breaks a line at spaces. The following lines are indented further, or continue the comment. */
-const wrapCode = (line: StyledLine, width: number): readonly StyledLine[] => {
+const wrapCode = (line: ListingLine, width: number): readonly ListingLine[] => {
   const text = textOf(line)
   if (widthOf(text) <= width) return [line]
   const [, indent = "", opening] = /^( *)(\/\/|\/\*\*|\*)?/.exec(text) ?? []
@@ -67,7 +67,7 @@ const numbered = (
   { line, lines }: Excerpt,
   width: number,
   signOf: (row: number) => Sign,
-): readonly (readonly StyledLine[])[] =>
+): readonly (readonly ListingLine[])[] =>
   highlight(lines).map((code, row) =>
     wrapCode(code, width - gutter).map((part, nth) => [
       ["faint", (nth === 0 ? String(line + row) : "").padStart(gutter - 3)],
@@ -76,7 +76,7 @@ const numbered = (
     ]),
   )
 
-const title = (role: string, file: string): StyledLine => [
+const title = (role: string, file: string): ListingLine => [
   ["heading", role],
   ["faint", ` ${file}`],
 ]
@@ -85,11 +85,11 @@ const title = (role: string, file: string): StyledLine => [
 const minColumnWidth = 78
 const divider = " │ "
 
-const sideBySide = ({ overrides, ...variant }: DesignSource, width: number): readonly StyledLine[] => {
+const sideBySide = ({ overrides, ...variant }: DesignSource, width: number): readonly ListingLine[] => {
   const column = Math.floor((width - divider.length) / 2)
   const right = numbered(variant, column, () => "+")
-  const join = (left: readonly StyledLine[], right: readonly StyledLine[]) =>
-    Array.from({ length: Math.max(left.length, right.length) }, (_, nth): StyledLine => {
+  const join = (left: readonly ListingLine[], right: readonly ListingLine[]) =>
+    Array.from({ length: Math.max(left.length, right.length) }, (_, nth): ListingLine => {
       const [one = [], other = []] = [left[nth], right[nth]]
       return [...one, ["faint", " ".repeat(Math.max(0, column - widthOf(textOf(one)))) + divider], ...other]
     })
@@ -109,7 +109,7 @@ export const listings = (
   excerpts: readonly (Excerpt & Partial<DesignSource>)[],
   width: number,
   sign: Sign = " ",
-): readonly StyledLine[] =>
+): readonly ListingLine[] =>
   excerpts.flatMap((each, nth) => [
     ...(nth === 0 ? [] : [[]]),
     ...(each.file === excerpts[nth - 1]?.file ? [] : [title(role, each.file)]),
@@ -117,7 +117,7 @@ export const listings = (
   ])
 
 /** A design's code and the methods that it overrides: side by side in a wide terminal, and otherwise one below the other. */
-export const variantListing = (source: DesignSource, width: number): readonly StyledLine[] => {
+export const variantListing = (source: DesignSource, width: number): readonly ListingLine[] => {
   if (source.overrides.length === 0) return listings("THE VARIANT", [source], width, "+")
   if (width >= 2 * minColumnWidth) return sideBySide(source, width)
   return [

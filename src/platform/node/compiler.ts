@@ -7,13 +7,17 @@ import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_thread
 import type { CompileError, Methods } from "./compiler-thread.ts"
 
 /** Evaluates a module with values for its variables. */
-export type Script<Name extends string> = (scope: Readonly<Record<Name, unknown>>) => unknown
+export type ModuleWrapper<Name extends string> = (scope: Readonly<Record<Name, unknown>>) => unknown
 
 /** The wrapper shares the first line with the code, because debuggers disagree on how a line offset applies to a source map. */
 const wrapper = "return function () {"
 
 /** Compiles a function body that has the variables `names`. The body may declare the same names again. */
-export const compile = <Name extends string>(code: string, filename: string, names: readonly Name[]): Script<Name> => {
+export const compile = <Name extends string>(
+  code: string,
+  filename: string,
+  names: readonly Name[],
+): ModuleWrapper<Name> => {
   const options = { filename, columnOffset: -wrapper.length }
   const outer = compileFunction(`${wrapper}${code.replace(/^#!/, "//")}\n}`, [...names], options)
   return (scope) => outer(...names.map((name) => scope[name])).call(Reflect.get(scope, "exports"))

@@ -21,9 +21,9 @@ import {
   rangeOf,
   throwIfAborted,
 } from "./file-arguments.ts"
-import { fail, type Steps, type SystemCalls } from "./system-calls.ts"
+import { type FileOperation, fail, type SystemCalls } from "./system-calls.ts"
 
-export type FileCall = (...args: unknown[]) => Steps<unknown>
+export type FileCall = (...args: unknown[]) => FileOperation<unknown>
 
 const { constants } = fs
 const absent = ["ENOENT", "ENOTDIR"]
@@ -82,7 +82,7 @@ const usageError = (code: string, message: string, syscall: string, path: string
   Object.assign(new Error(`${message}: ${syscall} ${path}`), { code, syscall, path })
 
 /** Returns undefined instead of throwing an error with one of these codes. */
-function* ignoring<A>(codes: readonly string[], steps: Steps<A>): Steps<A | undefined> {
+function* ignoring<A>(codes: readonly string[], steps: FileOperation<A>): FileOperation<A | undefined> {
   try {
     return yield* steps
   } catch (error) {
@@ -99,7 +99,11 @@ export const fileCalls = (system: SystemCalls, isSync: boolean) => {
   const checkSignal = isSync ? () => {} : throwIfAborted
 
   /** Runs steps on a descriptor or a `FileHandle`, or opens and closes a path for them. */
-  function* withFile<A>(target: unknown, { flag, mode, signal }: Options, use: (fd: number) => Steps<A>): Steps<A> {
+  function* withFile<A>(
+    target: unknown,
+    { flag, mode, signal }: Options,
+    use: (fd: number) => FileOperation<A>,
+  ): FileOperation<A> {
     const fd: unknown = Object(target).fd ?? target
     const opening = typeof fd === "number" ? undefined : open(target, flag, mode)
     checkSignal(signal)
@@ -116,7 +120,7 @@ export const fileCalls = (system: SystemCalls, isSync: boolean) => {
   const open = (path: unknown, flags: unknown, mode: unknown) =>
     system.open(pathOf(path), flagsOf(flags ?? "r"), modeOf(mode ?? 0o666))
 
-  function* readInto(fd: unknown, buffers: readonly Buffer[], position: number | undefined): Steps<number> {
+  function* readInto(fd: unknown, buffers: readonly Buffer[], position: number | undefined): FileOperation<number> {
     const length = buffers.reduce((sum, buffer) => sum + buffer.length, 0)
     const bytes = bufferOf(yield* system.read(descriptorOf(fd), length, position))
     return buffers.reduce((count, buffer) => count + bytes.copy(buffer, 0, count), 0)
@@ -148,7 +152,7 @@ export const fileCalls = (system: SystemCalls, isSync: boolean) => {
 
   const lengthOf = (length: unknown = 0) => Math.max(0, integerOf(length, "len", Number.MIN_SAFE_INTEGER))
 
-  function* readdir(syscall: string, root: string, options: Options): Steps<unknown[]> {
+  function* readdir(syscall: string, root: string, options: Options): FileOperation<unknown[]> {
     const results: unknown[] = []
     const directories = [""]
     for (const directory of directories) {
@@ -163,13 +167,13 @@ export const fileCalls = (system: SystemCalls, isSync: boolean) => {
     return results
   }
 
-  function* removeAll(path: string, isDirectory: boolean): Steps<void> {
+  function* removeAll(path: string, isDirectory: boolean): FileOperation<void> {
     for (const { name, node } of isDirectory ? yield* system.list("scandir", path) : [])
       yield* ignoring(["ENOENT"], removeAll(`${path}/${name}`, node instanceof Directory))
     yield* isDirectory ? system.rmdir(path) : system.unlink(path)
   }
 
-  function* copy(from: string, to: string, options: Options): Steps<void> {
+  function* copy(from: string, to: string, options: Options): FileOperation<void> {
     const reject = (code: string, message: string): never => {
       throw usageError(`ERR_FS_${code}`, message, "cp", to)
     }

@@ -13,7 +13,7 @@ import { notSimulatedCode, random, refuse } from "#simulator/world"
 import { invalid, optionsOf, pathOf, throwIfAborted } from "./file-arguments.ts"
 import { type FileCall, fileCalls } from "./file-calls.ts"
 import { callbackIn, type OperatingSystem } from "./os.ts"
-import { type Steps, SystemCalls } from "./system-calls.ts"
+import { type FileOperation, SystemCalls } from "./system-calls.ts"
 
 type Callback = (error: unknown, result?: unknown) => void
 type Promised = (...args: unknown[]) => Promise<unknown>
@@ -44,7 +44,7 @@ const normalizing = (native: (...args: unknown[]) => unknown) =>
   Object.assign((path: unknown, ...rest: unknown[]) => native(posix.resolve(pathOf(path)), ...rest), { native })
 
 /** Runs all steps now. No simulated time can pass during a synchronous call, so a sync is instant. */
-const runNow = ({ disk }: SystemCalls, steps: Steps<unknown>): unknown => {
+const runNow = ({ disk }: SystemCalls, steps: FileOperation<unknown>): unknown => {
   for (;;) {
     const { done, value } = steps.next()
     if (done) return value
@@ -53,7 +53,12 @@ const runNow = ({ disk }: SystemCalls, steps: Steps<unknown>): unknown => {
 }
 
 /** Runs the steps one by one. Each takes some time, and waits while the disk is stalled. Throws if an argument is invalid. */
-const runLater = (os: OperatingSystem, { disk }: SystemCalls, steps: Steps<unknown>, callback: Callback): void => {
+const runLater = (
+  os: OperatingSystem,
+  { disk }: SystemCalls,
+  steps: FileOperation<unknown>,
+  callback: Callback,
+): void => {
   const step = (isFirst: boolean): void => {
     try {
       const { done, value } = steps.next()

@@ -1,6 +1,6 @@
 /** The undocumented parts of Node that plain Node programs need, and the check that this version of Node has them. */
 import http from "node:http"
-import { compile, processScope, type Script } from "./compiler.ts"
+import { compile, type ModuleWrapper, processScope } from "./compiler.ts"
 import { connectionTracker } from "./http.ts"
 
 interface Internals {
@@ -25,7 +25,7 @@ export const missingInternal = (host = process as Internals): string | undefined
 }
 
 const undiciScope = [...processScope, "require", "module", "exports"] as const
-let undici: Script<(typeof undiciScope)[number]> | undefined
+let undici: ModuleWrapper<(typeof undiciScope)[number]> | undefined
 
 /** Node's own copy of undici, which implements `fetch`. It keeps connection pools in its modules, so each process evaluates it again. */
 export const undiciScript = (): NonNullable<typeof undici> => {

@@ -8,7 +8,7 @@ import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import { notSimulated, outsideSandbox, random } from "#simulator/world"
 import { anyAddress } from "../addresses.ts"
-import { type Connection, networkError } from "../tcp.ts"
+import { networkError, type TcpEndpoint } from "../tcp.ts"
 import { findServerGaps } from "./gaps.ts"
 import { callable, callbackIn, currentOs, familyOf, inheritable, type OperatingSystem } from "./os.ts"
 import type { FileCode } from "./project.ts"
@@ -104,7 +104,7 @@ export type SocketOptions = Pick<
 export const openSockets = (): Set<Socket> => new Set()
 
 /** The addresses of a connection. `listener` is the address of the server that accepted it. On `::`, it shows IPv4 in the form of IPv6. */
-const endsOf = (os: OperatingSystem, { peer, address, localPort, remotePort }: Connection, listener?: string) => {
+const endsOf = (os: OperatingSystem, { peer, address, localPort, remotePort }: TcpEndpoint, listener?: string) => {
   const prefix = listener === anyAddress && familyOf(address) === 4 ? "::ffff:" : ""
   const [local, remote] = os.endsOf(peer, address, listener === undefined)
   const family = `IPv${familyOf(prefix + address)}`
@@ -134,7 +134,7 @@ export class Socket extends inheritable(Duplex) {
   /** As in Node, events run in the asynchronous context in which the socket was created or connected. */
   #scope = new AsyncResource("TCPWRAP")
   #attempt: Fiber.Fiber<unknown> | undefined
-  #connection: Connection | undefined
+  #connection: TcpEndpoint | undefined
   #ends: SocketEnds | undefined
   #bytesFlushed = 0
   #idleTimer: NodeJS.Timeout | undefined
@@ -196,7 +196,7 @@ export class Socket extends inheritable(Duplex) {
     return this
   }
 
-  #dial(host: string, port: number): Effect.Effect<Connection, Error> {
+  #dial(host: string, port: number): Effect.Effect<TcpEndpoint, Error> {
     const [found] = this.#os.resolve(host)
     if (found === undefined) return Effect.fail(networkError("getaddrinfo", "ENOTFOUND", host))
     if (found !== host) process.nextTick(() => this.emit("lookup", null, found, 4, host))
@@ -219,7 +219,7 @@ export class Socket extends inheritable(Duplex) {
   }
 
   /** Starts to use an established connection. */
-  attach(connection: Connection, ends: SocketEnds, onDestroy?: () => void): void {
+  attach(connection: TcpEndpoint, ends: SocketEnds, onDestroy?: () => void): void {
     Object.assign(this, ends)
     this.#ends = ends
     this.connecting = false
@@ -238,7 +238,7 @@ export class Socket extends inheritable(Duplex) {
     plain.on("error", (error) => this.destroy(error)).once("close", () => this.destroy())
     const start = () => {
       this.#keepAliveMillis ??= plain.#keepAliveMillis
-      this.attach(plain.#connection as Connection, plain.#ends as SocketEnds)
+      this.attach(plain.#connection as TcpEndpoint, plain.#ends as SocketEnds)
       if (plain.readableLength > 0) this.push(plain.read())
       if (!this.isPaused()) this._read()
     }
@@ -270,7 +270,7 @@ export class Socket extends inheritable(Duplex) {
     this.#os.call(connection.readable, () => (random() < busyProbability ? setTimeout(read, 1) : read()))
   }
 
-  #readFrom(connection: Connection): void {
+  #readFrom(connection: TcpEndpoint): void {
     const onread = this.#onread
     if (onread && this.isPaused()) {
       this.#isReading = false
@@ -328,7 +328,7 @@ export class Socket extends inheritable(Duplex) {
     }
   }
 
-  #send(connection: Connection, bytes: Uint8Array, done: Done): void {
+  #send(connection: TcpEndpoint, bytes: Uint8Array, done: Done): void {
     this.#touch()
     const finish = (error?: Error) => {
       this.#bytesFlushed += bytes.length
@@ -515,7 +515,7 @@ export const listening = (
       return this
     }
 
-    #admit(connection: Connection): void {
+    #admit(connection: TcpEndpoint): void {
       const ends = endsOf(this.#os, connection, this.#address?.address)
       if (!this.listening) connection.abort()
       else if (this.#connections < (this.maxConnections ?? Number.POSITIVE_INFINITY)) this.#accept(connection, ends)
@@ -529,7 +529,7 @@ export const listening = (
       return new Socket(options)
     }
 
-    #accept(connection: Connection, ends: SocketEnds): void {
+    #accept(connection: TcpEndpoint, ends: SocketEnds): void {
       // The server keeps its keep-alive delay in seconds.
       const { allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay: seconds = 0 } = this
       const socket = this.createSocket({

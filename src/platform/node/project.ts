@@ -4,7 +4,7 @@ import { createRequire, SourceMap } from "node:module"
 import { dirname, posix, resolve } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { addProgramFile, addSourceMap, outsideSandbox } from "#simulator/world"
-import { compile, compiler, processScope, type Script } from "./compiler.ts"
+import { compile, compiler, type ModuleWrapper, processScope } from "./compiler.ts"
 import type { ModuleInterface } from "./compiler-thread.ts"
 import {
   assignmentsIn,
@@ -36,12 +36,12 @@ export interface FileCode {
 
 interface CommonJs extends FileCode {
   readonly outline?: undefined
-  readonly script: Script<(typeof commonJsScope)[number]>
+  readonly script: ModuleWrapper<(typeof commonJsScope)[number]>
 }
 
 export interface EsModule extends FileCode {
   readonly outline: ModuleInterface
-  readonly script: Script<(typeof esScope)[number]>
+  readonly script: ModuleWrapper<(typeof esScope)[number]>
   /** Whether its package declares `sideEffects: false`. */
   readonly isPure: boolean
   /** Whether it is meant to run as CommonJS, where `__esModule` marks the modules that have a default export. */

@@ -29,7 +29,7 @@ export interface OpenFile extends PathTarget {
 }
 
 /** The system calls of an operation. It yields a file to wait until that file is synced. */
-export type Steps<A> = Generator<OpenFile | undefined, A, undefined>
+export type FileOperation<A> = Generator<OpenFile | undefined, A, undefined>
 
 /** What a system call acts on: a path, a source and a destination, or a descriptor. */
 type Subject = string | readonly [string, string] | number
@@ -111,7 +111,7 @@ export class SystemCalls {
     subject: Subject,
     body: () => A,
     formatResult?: (result: A) => string | undefined,
-  ): Steps<A> {
+  ): FileOperation<A> {
     yield
     if (!this.disk.device.alive()) throw new Error("The process has exited.")
     const paths = typeof subject === "number" ? [this.#files.get(subject)?.path ?? `fd ${subject}`] : [subject].flat()
@@ -168,7 +168,7 @@ export class SystemCalls {
   }
 
   /** Returns the lowest free descriptor, so a program that closes one twice can close another file. */
-  open(path: string, flags: OpenFlags, mode: number): Steps<number> {
+  open(path: string, flags: OpenFlags, mode: number): FileOperation<number> {
     return this.call("open", path, () => {
       let fd = 3
       while (this.#files.has(fd)) fd++
@@ -177,7 +177,7 @@ export class SystemCalls {
     })
   }
 
-  close(fd: number): Steps<void> {
+  close(fd: number): FileOperation<void> {
     return this.call("close", fd, () => {
       if (fd > 2) this.disk.close(this.#file(fd).node)
       this.#files.delete(fd)
@@ -185,7 +185,7 @@ export class SystemCalls {
   }
 
   /** Reads up to `length` bytes. Without a position, it reads at the descriptor's position and advances that. */
-  read(fd: number, length: number, position?: number): Steps<Uint8Array> {
+  read(fd: number, length: number, position?: number): FileOperation<Uint8Array> {
     // The standard input is empty.
     if (fd === 0) return this.call("read", fd, () => new Uint8Array())
     const read = () => {
@@ -204,7 +204,7 @@ export class SystemCalls {
     })
   }
 
-  *write(fd: number, bytes: Uint8Array, position?: number): Steps<number> {
+  *write(fd: number, bytes: Uint8Array, position?: number): FileOperation<number> {
     const file = yield* this.call("write", fd, () => {
       // Loggers write to the descriptors of stdout and stderr.
       if (fd === 1 || fd === 2) return void process[fd === 1 ? "stdout" : "stderr"].write(bytes)
@@ -220,11 +220,11 @@ export class SystemCalls {
     return bytes.length
   }
 
-  *sync(syscall: "fsync" | "fdatasync", fd: number): Steps<void> {
+  *sync(syscall: "fsync" | "fdatasync", fd: number): FileOperation<void> {
     yield yield* this.call(syscall, fd, () => (fd > 2 ? this.#file(fd) : fail("EINVAL")))
   }
 
-  truncate(fd: number, length: number): Steps<void> {
+  truncate(fd: number, length: number): FileOperation<void> {
     return this.call("ftruncate", fd, () => {
       const file = this.#file(fd)
       this.#describe = (path) => `truncate ${path} to ${length} bytes`
@@ -233,7 +233,7 @@ export class SystemCalls {
   }
 
   /** Changes the permissions or the timestamps of a file or directory. */
-  setAttributes(syscall: string, subject: string | number, attributes: Partial<DiskNode>): Steps<void> {
+  setAttributes(syscall: string, subject: string | number, attributes: Partial<DiskNode>): FileOperation<void> {
     return this.call(syscall, subject, () => {
       const { node, path } = this.lookUp(subject)
       Object.assign(node, attributes)
@@ -241,7 +241,7 @@ export class SystemCalls {
     })
   }
 
-  mkdir(path: string, mode: number): Steps<void> {
+  mkdir(path: string, mode: number): FileOperation<void> {
     return this.call("mkdir", path, () => this.#mkdir(path, mode))
   }
 
@@ -252,7 +252,7 @@ export class SystemCalls {
   }
 
   /** Creates the missing directories of a path. Returns the first that it created. */
-  mkdirAll(path: string, mode: number): Steps<string | undefined> {
+  mkdirAll(path: string, mode: number): FileOperation<string | undefined> {
     return this.call("mkdir", path, () => {
       let first: string | undefined
       for (const { index, 0: name } of path.matchAll(/[^/]+/g)) {
@@ -265,7 +265,7 @@ export class SystemCalls {
     })
   }
 
-  mkdtemp(prefix: string): Steps<string> {
+  mkdtemp(prefix: string): FileOperation<string> {
     return this.call("mkdtemp", `${prefix}XXXXXX`, () => {
       for (;;) {
         const path = prefix + (this.disk.host.random() >>> 1).toString(36).padStart(6, "0")
@@ -277,16 +277,16 @@ export class SystemCalls {
   }
 
   /** The entries of a directory, sorted by name. */
-  list(syscall: string, path: string): Steps<readonly PathTarget[]> {
+  list(syscall: string, path: string): FileOperation<readonly PathTarget[]> {
     const list = () => this.disk.list(path, directoryAt(this.lookUp(path)))
     return this.call(syscall, path, list, (entries) => quote(Buffer.from(`[${entries.map(({ name }) => name)}]`)))
   }
 
-  unlink(path: string): Steps<void> {
+  unlink(path: string): FileOperation<void> {
     return this.call("unlink", path, () => this.disk.remove(this.lookUp(path), false))
   }
 
-  rmdir(path: string): Steps<void> {
+  rmdir(path: string): FileOperation<void> {
     return this.call("rmdir", path, () => {
       const target = this.lookUp(path)
       if (endsInDots(path) === ".") fail("EINVAL")
@@ -295,7 +295,7 @@ export class SystemCalls {
     })
   }
 
-  rename(from: string, to: string): Steps<void> {
+  rename(from: string, to: string): FileOperation<void> {
     return this.call("rename", [from, to], () => {
       const [source, target] = [this.locate(from), this.locate(to)]
       if (endsInDots(from) || endsInDots(to)) fail("EBUSY")
@@ -306,7 +306,7 @@ export class SystemCalls {
   }
 
   /** Copies a file with its permissions. Like libuv, it removes the destination if the copy fails. */
-  *copyFile(from: string, to: string, isExclusive: boolean): Steps<void> {
+  *copyFile(from: string, to: string, isExclusive: boolean): FileOperation<void> {
     const [source, target] = yield* this.call("copyfile", [from, to], () => {
       const source = this.lookUp(from)
       const isSame = !isExclusive && source.node === this.locate(to).node && !(source.node instanceof Directory)

@@ -1,11 +1,11 @@
 /** A connection to the real server, and the backend process behind it. It is read and written without the event loop. */
 import { PostgresWire } from "#simulator/kit"
-import { Socket } from "../server/socket.ts"
+import { SyncSocket } from "../server/socket.ts"
 import { signal } from "../server/supervisor.ts"
 import { type StartupParameters, startupMessage } from "./messages.ts"
 import { poll, postgresError } from "./supervisor.ts"
 
-const { encode, fieldsOf, Frames, Reader, typeOf } = PostgresWire
+const { encode, fieldsOf, Frames, MessageReader, typeOf } = PostgresWire
 
 /** An error that the server returned for `query`. */
 export class SqlError extends Error {
@@ -24,11 +24,11 @@ export class Backend {
   /** The server's response to the startup message. It ends with an error if the server refused the connection. */
   readonly greeting: Buffer[] = []
   pid = 0
-  readonly #socket: Socket
+  readonly #socket: SyncSocket
   readonly #frames = new Frames()
 
   constructor(socket: string, parameters: StartupParameters) {
-    this.#socket = new Socket(socket)
+    this.#socket = new SyncSocket(socket)
     this.write(startupMessage(parameters))
     for (const message of this.untilReady()) {
       this.greeting.push(message)
@@ -95,7 +95,7 @@ export class Backend {
     let error: Error | undefined
     for (const message of this.untilReady()) {
       const type = typeOf(message)
-      if (type === "D") rows.push(String(new Reader(message, 7).value() ?? ""))
+      if (type === "D") rows.push(String(new MessageReader(message, 7).value() ?? ""))
       if (type === "E") error ??= new SqlError(message)
       if (type !== "G") continue
       const data = copies.shift()

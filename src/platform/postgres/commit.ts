@@ -4,7 +4,7 @@
  */
 import { PostgresWire } from "#simulator/kit"
 
-const { encode, Reader, typeOf } = PostgresWire
+const { encode, MessageReader, typeOf } = PostgresWire
 
 const quotedOrComment =
   /--.*|\/\*[\s\S]*?\*\/|\be'(?:[^'\\]|\\[\s\S]|'')*'|'[^']*'|"[^"]*"|(?<![\w$])(\$(?:[a-z_]\w*)?\$)[\s\S]*?\1/gi
@@ -62,7 +62,7 @@ export class SplitRequest {
   static of(request: readonly Buffer[], executed: readonly string[], isIdle: boolean): SplitRequest | undefined {
     const types = request.map(typeOf).join("")
     if (types !== "Q" && !/^[PBDEC]+S$/.test(types)) return undefined
-    const sql = types === "Q" ? new Reader(request[0] as Buffer).string() : ""
+    const sql = types === "Q" ? new MessageReader(request[0] as Buffer).string() : ""
     const text = (types === "Q" ? [sql] : executed).map(withoutLiterals).join(";")
     const all = text.split(";").flatMap((each) => each.trim() || [])
     // The body of a function in standard SQL has semicolons and an END of its own.

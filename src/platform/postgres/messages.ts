@@ -2,7 +2,7 @@
 import { PostgresWire } from "#simulator/kit"
 import { renameTimeouts } from "./overrides.ts"
 
-const { encode, Reader, typeOf } = PostgresWire
+const { encode, MessageReader, typeOf } = PostgresWire
 
 export type StartupParameters = Readonly<Record<string, string>>
 
@@ -19,7 +19,7 @@ export const parametersOf = (startup: Buffer): StartupParameters => {
 
 /** Applies `change` to the SQL in a Query or Parse message. */
 export const rewriteMessage = (message: Buffer, change: (sql: string) => string): Buffer => {
-  const [type, reader] = [typeOf(message), new Reader(message)]
+  const [type, reader] = [typeOf(message), new MessageReader(message)]
   if (type !== "Q" && type !== "P") return message
   const [name, text] = [type === "P" ? [reader.string()] : [], reader.string()]
   const changed = change(text)

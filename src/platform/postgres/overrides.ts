@@ -23,10 +23,10 @@ export const millisOf = (value: string): number =>
 
 /** The file `step` has these numbers, with 20 characters each. Reading a file needs no snapshot and no lock. */
 const stepFields = ["transactionStart", "statementStart", "now", "gate", "written", "replayed", "replayedAt"] as const
-export type Step = Readonly<Record<(typeof stepFields)[number], number>>
-export const encodeStep = (step: Step): string => stepFields.map((name) => `${step[name]}`.padStart(20)).join("")
+export type StepFile = Readonly<Record<(typeof stepFields)[number], number>>
+export const encodeStep = (step: StepFile): string => stepFields.map((name) => `${step[name]}`.padStart(20)).join("")
 
-const field = (name: keyof Step) => `snowglobe_step(${stepFields.indexOf(name)})`
+const field = (name: keyof StepFile) => `snowglobe_step(${stepFields.indexOf(name)})`
 const time = (micros: string) => `timestamptz 'epoch' + ${micros} * interval '1 microsecond'`
 
 /** The LSN that clients see is the number of transactions that have ended, times this. A real one depends on the real clock. */

@@ -7,30 +7,34 @@ import type * as Fiber from "effect/Fiber"
 import { PostgresWire } from "#simulator/kit"
 import { type Cause, outsideSandbox } from "#simulator/world"
 import { RecordedValue } from "../node/server-node.ts"
-import type { Connection, Connections } from "../tcp.ts"
+import type { Connections, TcpEndpoint } from "../tcp.ts"
 import type { Lockstep, Replication } from "./lockstep.ts"
 import { startupMessage } from "./messages.ts"
 import { formatLsn } from "./overrides.ts"
-import type { Server } from "./server.ts"
-import { type Shipment, Standby, Wal } from "./wal.ts"
+import type { PostgresServer } from "./server.ts"
+import { PrimaryWal, type Shipment, Standby } from "./wal.ts"
 
 const { encode, Frames, walParameter } = PostgresWire
 
 /** The state of replication survives the crashes of a node, as its server does. */
-const wals = new WeakMap<Server, Wal>()
-const standbys = new WeakMap<Server, Standby>()
+const wals = new WeakMap<PostgresServer, PrimaryWal>()
+const standbys = new WeakMap<PostgresServer, Standby>()
 
-const ofServer = <A>(known: WeakMap<Server, A>, server: Server, State: new (server: Server) => A): A => {
+const ofServer = <A>(
+  known: WeakMap<PostgresServer, A>,
+  server: PostgresServer,
+  State: new (server: PostgresServer) => A,
+): A => {
   const state = known.get(server) ?? outsideSandbox(() => new State(server))
   known.set(server, state)
   return state
 }
 
 /** The history of a primary, even if it is down. */
-export const shipmentsOf = (server: Server | undefined): readonly Shipment[] =>
+export const shipmentsOf = (server: PostgresServer | undefined): readonly Shipment[] =>
   (server && wals.get(server)?.shipments) ?? []
 
-export const standbyOf = (server: Server): Standby => ofServer(standbys, server, Standby)
+export const standbyOf = (server: PostgresServer): Standby => ofServer(standbys, server, Standby)
 
 /** How soon a replica notices that its connection is gone, and how often it tries to connect, in milliseconds. */
 const retryMillis = 1000
@@ -41,18 +45,18 @@ const formatMicros = (micros: number): string => `${Number((micros / 1000).toFix
 
 export class Sender implements Replication {
   readonly #node: Lockstep
-  readonly #wal: Wal
+  readonly #wal: PrimaryWal
   /** The number of shipments that each replica has been sent. */
-  readonly #sent = new Map<Connection, number>()
+  readonly #sent = new Map<TcpEndpoint, number>()
 
   constructor(node: Lockstep) {
     this.#node = node
-    this.#wal = ofServer(wals, node.server, Wal)
+    this.#wal = ofServer(wals, node.server, PrimaryWal)
     // The recovery from a crash has ended transactions.
     node.after(0, node.cause, () => this.afterStep())
   }
 
-  serve(connection: Connection, replayed: number): void {
+  serve(connection: TcpEndpoint, replayed: number): void {
     this.#sent.set(connection, replayed)
     this.afterStep()
   }
@@ -76,7 +80,7 @@ export class Receiver implements Replication {
   /** The cause of each shipment that has arrived, and has not been replayed. */
   readonly #arrived: Cause[] = []
   readonly #following: Fiber.Fiber<void>
-  #connection: Connection | undefined
+  #connection: TcpEndpoint | undefined
   #state: "idle" | "queued" | "blocked" | "stopped" = "idle"
 
   constructor(node: Lockstep, connections: Connections, primary: string, port: number) {
@@ -121,7 +125,7 @@ export class Receiver implements Replication {
   }
 
   /** Requests the shipments that are missing, and receives them until the connection ends. */
-  #receive(connection: Connection): Effect.Effect<unknown, unknown> {
+  #receive(connection: TcpEndpoint): Effect.Effect<unknown, unknown> {
     const frames = new Frames()
     const request = startupMessage({ [walParameter]: `${this.#standby.replayed + this.#arrived.length}` })
     const add = (bytes: Uint8Array) => {

@@ -4,7 +4,7 @@ import { PostgresWire } from "#simulator/kit"
 const { typeOf } = PostgresWire
 
 /** A request is all messages up to one that makes the server respond: Query, Sync, Flush, FunctionCall or Terminate. */
-export class Requests<Item extends { readonly message: Buffer }> {
+export class RequestTracker<Item extends { readonly message: Buffer }> {
   readonly #queue: Item[] = []
   /** The type of the last message of the latest request. */
   #last = "S"

@@ -9,23 +9,23 @@ import { signal } from "../server/supervisor.ts"
 import { Backend, SqlError } from "./backend.ts"
 import { scriptOf } from "./dump.ts"
 import type { StartupParameters } from "./messages.ts"
-import { encodeStep, gateClass, nondeterminismIn, overrides, rewrite, type Step } from "./overrides.ts"
+import { encodeStep, gateClass, nondeterminismIn, overrides, rewrite, type StepFile } from "./overrides.ts"
 import {
   logicalReplication,
   needsLogicalReplication,
+  PostgresSupervisor,
   poll,
   postgresError,
   type Role,
-  Supervisor,
 } from "./supervisor.ts"
 
 const superuser = "postgres"
 const lockNotAvailable = "55P03"
 
-export class Server {
+export class PostgresServer {
   /** What the LSN functions return: how many transactions it has written and replayed, and when the last replayed one ended. */
   readonly positions = { written: 0, replayed: 0, replayedAt: 0 }
-  readonly #supervisor = Supervisor.shared
+  readonly #supervisor = PostgresSupervisor.shared
   readonly #name: string
   /** The node's own connection. */
   readonly #control: Backend
@@ -134,7 +134,7 @@ export class Server {
   }
 
   /** Sets the times that SQL functions return, in microseconds since 1970. */
-  setTime(times: Pick<Step, "transactionStart" | "statementStart" | "now">): void {
+  setTime(times: Pick<StepFile, "transactionStart" | "statementStart" | "now">): void {
     this.#use()
     fs.writeSync(this.#stepFile, encodeStep({ ...times, ...this.positions, gate: this.#gate }), 0)
   }
@@ -207,7 +207,7 @@ export class Server {
 }
 
 /** The servers of unfinished runs, with the most recently used last. A caller may abandon a run, so their number is limited. */
-const open = new Set<Server>()
+const open = new Set<PostgresServer>()
 const maxOpen = 24
 
 export const openTransaction = "setup leaves a transaction open; end it with COMMIT"
@@ -259,9 +259,9 @@ const restore = (backend: Backend, sql: string, copies: readonly string[]): void
 const replicationSettings = ["wal_level = replica", "max_wal_senders = 1", "max_standby_archive_delay = -1"]
 
 /** Restarts a server with the settings for replication, and returns the name of its template. */
-const keepForReplication = (first: Server): string => {
+const keepForReplication = (first: PostgresServer): string => {
   for (const setting of replicationSettings) first.query(`alter system set ${setting}`)
-  const server = new Server(Supervisor.shared.start(first.keep()))
+  const server = new PostgresServer(PostgresSupervisor.shared.start(first.keep()))
   try {
     server.holdForStandbys()
     return server.keep()
@@ -283,7 +283,7 @@ export class Template {
     watch: readonly (readonly [name: string, sql: string])[],
     hasReplicas: boolean,
   ) {
-    const server = new Server(Supervisor.shared.start("empty"))
+    const server = new PostgresServer(PostgresSupervisor.shared.start("empty"))
     try {
       server.query(overrides)
       const { backend } = server.connect({})
@@ -309,9 +309,9 @@ export class Template {
     this.suspect = nondeterminismIn(rewritten) ?? this.suspect
   }
 
-  start(role: Role): Server {
-    const supervisor = Supervisor.shared
-    const server = new Server(this.#spares[role].shift() ?? supervisor.start(this.#folder, role))
+  start(role: Role): PostgresServer {
+    const supervisor = PostgresSupervisor.shared
+    const server = new PostgresServer(this.#spares[role].shift() ?? supervisor.start(this.#folder, role))
     this.#spares[role].push(supervisor.start(this.#folder, role))
     server.query("select setseed(0)")
     server.nextGate()

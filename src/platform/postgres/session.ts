@@ -6,13 +6,13 @@
 import * as Effect from "effect/Effect"
 import { connectionEnded, PostgresWire, SqlConversation, SqlStatement } from "#simulator/kit"
 import { type Cause, outsideSandbox } from "#simulator/world"
-import type { Connection } from "../tcp.ts"
+import type { TcpEndpoint } from "../tcp.ts"
 import type { Backend } from "./backend.ts"
 import { SplitRequest } from "./commit.ts"
 import type { Lockstep, Participant } from "./lockstep.ts"
 import { parametersOf, rewriteMessage } from "./messages.ts"
 import { databasesIn, millisOf, noPromotion, requestCode, rewrite, type Timeout, timeouts } from "./overrides.ts"
-import { Requests } from "./requests.ts"
+import { RequestTracker } from "./requests.ts"
 import { logicalReplication, needsLogicalReplication } from "./supervisor.ts"
 
 const { encode, fieldsOf, Frames, openingOf, typeOf, walParameter } = PostgresWire
@@ -66,7 +66,7 @@ const cancelMillis = 5000
 const commitShare = 0.75
 
 /** Accepts a connection. It accepts TLS, which the simulation treats as plain TCP, and requests no password. */
-export const accept = (node: Lockstep, connection: Connection): void => {
+export const accept = (node: Lockstep, connection: TcpEndpoint): void => {
   const frames = new Frames()
   let session: Session | undefined
   const open = (message: Buffer, cause: Cause) => {
@@ -113,8 +113,8 @@ class Session implements Participant {
   readonly backend: Backend
   readonly #number: number
   readonly #node: Lockstep
-  readonly #connection: Connection
-  readonly #requests = new Requests<{ readonly message: Buffer; readonly cause: Cause }>()
+  readonly #connection: TcpEndpoint
+  readonly #requests = new RequestTracker<{ readonly message: Buffer; readonly cause: Cause }>()
   readonly #conversation = new SqlConversation()
   #state: State = "responding"
   /** The number of changes of state. A timer is void after the next one. */
@@ -136,7 +136,7 @@ class Session implements Participant {
   #setsTimeouts = false
   #listens = false
 
-  constructor(node: Lockstep, connection: Connection, startup: Buffer, cause: Cause) {
+  constructor(node: Lockstep, connection: TcpEndpoint, startup: Buffer, cause: Cause) {
     this.#node = node
     this.#connection = connection
     this.#cause = cause

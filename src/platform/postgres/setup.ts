@@ -10,9 +10,9 @@ import { Worker } from "node:worker_threads"
 import { generatedUuids, withNumberedUuids, withoutRealTimes } from "./dump.ts"
 import { withFixedGlobals } from "./fixed-globals.ts"
 import { overrides } from "./overrides.ts"
-import { openTransaction, Server, setupError } from "./server.ts"
+import { openTransaction, PostgresServer, setupError } from "./server.ts"
 import type { ProxyOptions } from "./setup-thread.ts"
-import { postgresError, Supervisor } from "./supervisor.ts"
+import { PostgresSupervisor, postgresError } from "./supervisor.ts"
 
 type SetupFunction = (url: string) => unknown
 
@@ -47,7 +47,7 @@ const cleanUp = `
   end $$`
 
 /** Calls the function with the URL of a proxy, and returns the UUIDs that it has sent. */
-const callThroughProxy = async (setup: SetupFunction, server: Server): Promise<readonly string[]> => {
+const callThroughProxy = async (setup: SetupFunction, server: PostgresServer): Promise<readonly string[]> => {
   const isSource = import.meta.url.endsWith(".ts")
   const workerData: ProxyOptions = {
     socket: server.socket,
@@ -82,9 +82,9 @@ const callThroughProxy = async (setup: SetupFunction, server: Server): Promise<r
   return uuids
 }
 
-const dumpOf = (server: Server): string => {
+const dumpOf = (server: PostgresServer): string => {
   const output = (name: string, ...args: readonly string[]): string => {
-    const program = join(Supervisor.shared.bin, name)
+    const program = join(PostgresSupervisor.shared.bin, name)
     const env = { PGHOST: join(server.socket, ".."), PGUSER: "postgres", LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH }
     const { status, stdout, stderr, error } = spawnSync(program, args, { env, encoding: "utf8", maxBuffer: 2 ** 29 })
     if (status !== 0) throw setupError(`${program} cannot copy the result of setup`, error ?? stderr)
@@ -103,7 +103,7 @@ const notIn = (project: string, uuids: readonly string[]): readonly string[] => 
 }
 
 const runAlone = async (setup: SetupFunction, project: string): Promise<string> => {
-  const server = new Server(Supervisor.shared.start("empty"))
+  const server = new PostgresServer(PostgresSupervisor.shared.start("empty"))
   const now = () => performance.timeOrigin + performance.now()
   try {
     server.query(`${overrides}; ${sharedRandomness}`)

@@ -62,15 +62,15 @@ const oldestVersion = 14
 
 export type Role = "primary" | "standby"
 
-export class Supervisor extends Shell {
-  static #shared: Supervisor | undefined
+export class PostgresSupervisor extends Shell {
+  static #shared: PostgresSupervisor | undefined
   /** The folder of Postgres's programs. */
   readonly bin: string
 
   /** The supervisor of this process. The first use runs `initdb`. */
-  static get shared(): Supervisor {
-    Supervisor.#shared ??= new Supervisor()
-    return Supervisor.#shared
+  static get shared(): PostgresSupervisor {
+    PostgresSupervisor.#shared ??= new PostgresSupervisor()
+    return PostgresSupervisor.#shared
   }
 
   private constructor() {

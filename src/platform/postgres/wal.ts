@@ -4,13 +4,13 @@
  */
 import fs from "node:fs"
 import { signal } from "../server/supervisor.ts"
-import type { Server } from "./server.ts"
+import type { PostgresServer } from "./server.ts"
 import { poll } from "./supervisor.ts"
 
 /** The WAL up to the end of a transaction. */
 export interface Shipment {
   /** The primary that has written it. After a promotion, the shipments of one history come from several. */
-  readonly source: Wal
+  readonly source: PrimaryWal
   /** The statements of the transaction if it has committed, and otherwise none. */
   readonly statements: readonly string[]
   /** The position that clients see, as a number of ended transactions. Real positions depend on real time. */
@@ -30,9 +30,9 @@ const walFile = (...parts: readonly number[]): string =>
 const segmentAt = (timeline: number, offset: number): string =>
   walFile(timeline, Math.floor(offset / 2 ** 32), Math.floor((offset % 2 ** 32) / segmentBytes))
 
-const numberOf = (server: Server, expression: string): number => Number(server.query(`select ${expression}`)[0])
+const numberOf = (server: PostgresServer, expression: string): number => Number(server.query(`select ${expression}`)[0])
 
-const snapshotOf = (server: Server): string => server.query("select pg_current_snapshot()")[0] as string
+const snapshotOf = (server: PostgresServer): string => server.query("select pg_current_snapshot()")[0] as string
 
 /** Counts the transactions that have committed since a snapshot. */
 const committedSince = (snapshot: string): string => `count(*)
@@ -40,8 +40,8 @@ const committedSince = (snapshot: string): string => `count(*)
   where not pg_visible_in_snapshot(id::text::xid8, '${snapshot}') and pg_xact_status(id::text::xid8) = 'committed'`
 
 /** The WAL that a primary has written in a run. */
-export class Wal {
-  readonly server: Server
+export class PrimaryWal {
+  readonly server: PostgresServer
   readonly shipments: Shipment[]
   /** Each promotion starts a new timeline, which is part of the names of the files. */
   readonly timeline: number
@@ -49,7 +49,7 @@ export class Wal {
   #snapshot: string
 
   /** A promoted server continues the shipments that it has `replayed`. Its first cut always adds one, which starts its timeline. */
-  constructor(server: Server, replayed?: readonly Shipment[]) {
+  constructor(server: PostgresServer, replayed?: readonly Shipment[]) {
     this.server = server
     this.shipments = [...(replayed ?? [])]
     this.timeline = numberOf(server, "timeline_id from pg_control_checkpoint()")
@@ -81,12 +81,12 @@ export class Standby {
   readonly shipments: Shipment[] = []
   /** The number of shipments that it has replayed. */
   replayed = 0
-  readonly #server: Server
+  readonly #server: PostgresServer
   /** The process that replays the WAL. */
   readonly #pid: number
   #copied: number
 
-  constructor(server: Server) {
+  constructor(server: PostgresServer) {
     this.#server = server
     this.#pid = numberOf(server, "pid from real_pg_stat_activity where backend_type = 'startup'")
     this.#copied = numberOf(server, replayedBytes)
@@ -140,7 +140,7 @@ export class Standby {
   }
 
   /** Ends the recovery of a standby that has replayed all its shipments, and returns the WAL that it writes from now on. */
-  promote(): Wal {
+  promote(): PrimaryWal {
     const server = this.#server
     server.query("select real_pg_promote(false)")
     poll("the promotion", (waited) => {
@@ -149,7 +149,7 @@ export class Standby {
     })
     // The promotion has requested a checkpoint, whose real time would otherwise decide when sequences are logged.
     server.query("checkpoint")
-    return new Wal(server, this.shipments)
+    return new PrimaryWal(server, this.shipments)
   }
 
   /** The numbers of the sessions that the replay waits for. Postgres does not say who has pinned a page, so that is any open query. */

@@ -5,7 +5,7 @@ import * as Scheduler from "effect/Scheduler"
 import { type NodeServices, RedisLoss, recorder } from "#simulator/kit"
 import type { Process } from "#simulator/world"
 import { listWrites, Stepper } from "../server/stepper.ts"
-import { Server } from "./server.ts"
+import { RedisServer } from "./server.ts"
 import { contextOf, deadlineShift } from "./shim.ts"
 import { type Command, encode, format, framesOf, type RespValue } from "./wire.ts"
 
@@ -28,7 +28,7 @@ export interface Settings {
 
 /** The state of a node that survives its crashes. */
 interface Store {
-  readonly server: Server
+  readonly server: RedisServer
   /** The effects of each command that has written, and how many of these commands a crash would keep. */
   readonly log: string[]
   durable: number
@@ -73,7 +73,7 @@ const deadlineIn = (write: Command): number =>
       : 0
 
 export class Keyspace extends Stepper {
-  readonly server: Server
+  readonly server: RedisServer
   readonly settings: Settings
   readonly store: Store
   /** The scripts that clients have loaded since the start, by their digests. */
@@ -103,7 +103,13 @@ export class Keyspace extends Stepper {
   static readonly of = Effect.fnUntraced(function* (id: string, settings: Settings) {
     const { simulation } = (yield* Scheduler.Scheduler) as Process
     const all = stores.get(simulation) ?? new Map<string, Store>()
-    const store = all.get(id) ?? { server: Server.borrow(), log: [], durable: 0, watched: new Map(), connections: 0 }
+    const store = all.get(id) ?? {
+      server: RedisServer.borrow(),
+      log: [],
+      durable: 0,
+      watched: new Map(),
+      connections: 0,
+    }
     if (!all.has(id)) simulation.disposers.push(() => store.server.release())
     stores.set(simulation, all.set(id, store))
     return new Keyspace(store, settings, yield* Effect.context<NodeServices>(), yield* recorder)

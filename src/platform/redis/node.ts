@@ -7,8 +7,8 @@ import { RecordedValue, ServerNode } from "../node/server-node.ts"
 import { Connections } from "../tcp.ts"
 import { isStateless, refusalEnding, refusedIn } from "./commands.ts"
 import { Keyspace, persistences } from "./keyspace.ts"
-import { redisError, Server } from "./server.ts"
-import { Session } from "./session.ts"
+import { RedisServer, redisError } from "./server.ts"
+import { RedisSession } from "./session.ts"
 import { patched, translate } from "./translate.ts"
 import { type Command, encode, format, parse, type RespValue, toBytes, toText } from "./wire.ts"
 
@@ -134,12 +134,12 @@ export const redis = (options: RedisOptions = {}): ServerNode => {
     hosts,
     protocol: "redis",
     evicts: evicts !== undefined,
-    prepare: Server.prepare,
+    prepare: RedisServer.prepare,
     role: {
       crashes,
       program: Effect.fnUntraced(function* ({ id }) {
         const keyspace = yield* Keyspace.of(id, { persistence, evicts })
-        const sessions = new Set<Session>()
+        const sessions = new Set<RedisSession>()
         const [{ ports }, network] = [yield* Connections.own, yield* Network]
         keyspace.after(0, keyspace.cause, () => {
           start(keyspace, options)
@@ -152,7 +152,7 @@ export const redis = (options: RedisOptions = {}): ServerNode => {
         })
         ports.bind(port, anyAddress, (connection) => {
           connection.keepAlive(keepAliveMillis)
-          keyspace.after(0, connection.cause, () => new Session(keyspace, sessions, connection))
+          keyspace.after(0, connection.cause, () => new RedisSession(keyspace, sessions, connection))
         })
         const shutDown = Effect.sync(() => {
           for (const session of sessions) session.end()

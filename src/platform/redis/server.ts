@@ -4,7 +4,7 @@ import fs from "node:fs"
 import { basename, dirname } from "node:path"
 import { DefinitionError } from "#simulator/kit"
 import { outsideSandbox } from "#simulator/world"
-import { Socket } from "../server/socket.ts"
+import { SyncSocket } from "../server/socket.ts"
 import { asWhom, findPrograms, poller, Shell, signal } from "../server/supervisor.ts"
 import { type CommandInfo, shimFor } from "./shim.ts"
 import { bulk, type Command, encode, parse, type RespValue } from "./wire.ts"
@@ -67,12 +67,12 @@ const pong = `*2\r\n${bulk("pong")}`
 export class ServerConnection {
   /** The id by which the server knows it. */
   readonly id: string
-  readonly #socket: Socket
+  readonly #socket: SyncSocket
   readonly #whyClosed: () => Error
   #received = ""
 
   constructor(path: string, whyClosed: () => Error) {
-    this.#socket = outsideSandbox(() => new Socket(path))
+    this.#socket = outsideSandbox(() => new SyncSocket(path))
     this.#whyClosed = whyClosed
     this.id = String(this.query("CLIENT", "ID"))
   }
@@ -121,13 +121,13 @@ const infosOf = (reply: RespValue): (readonly [string, CommandInfo])[] =>
   })
 
 let supervisor: Shell | undefined
-const idle: Server[] = []
+const idle: RedisServer[] = []
 /** The servers of unfinished runs, with the most recently used last. A caller may abandon a run, so their number is limited. */
-const lent = new Set<Server>()
+const lent = new Set<RedisServer>()
 const maxLent = 12
 const chunk = Buffer.alloc(2 ** 16)
 
-export class Server {
+export class RedisServer {
   /** The node's own connection. */
   readonly control: ServerConnection
   /** All commands and subcommands of this version. */
@@ -159,17 +159,17 @@ export class Server {
 
   /** Throws unless a server can start. */
   static prepare(): void {
-    if (idle.length + lent.size === 0) Server.borrow().release()
+    if (idle.length + lent.size === 0) RedisServer.borrow().release()
   }
 
-  static borrow(): Server {
+  static borrow(): RedisServer {
     return outsideSandbox(() => {
       if (supervisor === undefined) {
         const bin = findRedis()
         if (bin instanceof Error) throw bin
         supervisor = new Shell({ name: "redis", bin, script, error: redisError })
       }
-      const server = idle.pop() ?? new Server(supervisor)
+      const server = idle.pop() ?? new RedisServer(supervisor)
       for (const abandoned of [...lent.add(server)].slice(0, -maxLent)) {
         signal(Number(supervisor.firstLineOf(`${abandoned.#name}/pid`)), "SIGKILL")
         abandoned.#fail(redisError(`more than ${maxLent} runs are unfinished; finish or stop some`))

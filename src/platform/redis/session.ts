@@ -5,11 +5,11 @@
 import * as Effect from "effect/Effect"
 import { RedisCommand } from "#simulator/kit"
 import type { Cause } from "#simulator/world"
-import type { Connection } from "../tcp.ts"
+import type { TcpEndpoint } from "../tcp.ts"
 import { evaluating, refusalEnding, refusedIn, streamOptionsOf, timeoutOf } from "./commands.ts"
 import type { Keyspace } from "./keyspace.ts"
 import type { ServerConnection } from "./server.ts"
-import { type Client, digestOf, patched, translate } from "./translate.ts"
+import { type ClientInfo, digestOf, patched, translate } from "./translate.ts"
 import { type Command, encode, format, framesOf, mapElements, parseRequest, sortPushes } from "./wire.ts"
 
 /** A command that has arrived. Without one, the client has closed the connection, and `farewell` is the last reply. */
@@ -27,15 +27,15 @@ const refusals = new RegExp(`^-ERR (.+?)${refusalEnding}`, "gm")
 const isCommand = (value: unknown): value is Command =>
   Array.isArray(value) && value.every((word) => typeof word === "string")
 
-export class Session implements Client {
+export class RedisSession implements ClientInfo {
   readonly name: string
   readonly number: number
   readonly realId: string
   readonly address: string
   protocol = 2
   readonly #keyspace: Keyspace
-  readonly #sessions: Set<Session>
-  readonly #connection: Connection
+  readonly #sessions: Set<RedisSession>
+  readonly #connection: TcpEndpoint
   readonly #link: ServerConnection
   readonly #requests: Request[] = []
   #received = ""
@@ -48,7 +48,7 @@ export class Session implements Client {
   #getsPushes = false
 
   /** The session adds itself to `sessions` for as long as it is open. */
-  constructor(keyspace: Keyspace, sessions: Set<Session>, connection: Connection) {
+  constructor(keyspace: Keyspace, sessions: Set<RedisSession>, connection: TcpEndpoint) {
     this.number = ++keyspace.store.connections
     this.name = `${connection.peer}#${this.number}`
     this.address = `${connection.peer}:${connection.remotePort}`

@@ -5,7 +5,7 @@ import type { Keyspace } from "./keyspace.ts"
 import { bulk, type Command, encode, mapElements, parse } from "./wire.ts"
 
 /** A connection, as its client and the real server know it. */
-export interface Client {
+export interface ClientInfo {
   readonly number: number
   readonly realId: string
   readonly address: string
@@ -84,7 +84,12 @@ const withIdleTimes = (keyspace: Keyspace, [, , key = "", group = ""]: Command, 
   })
 
 /** The command must have passed `refusedIn`. `clients` are all open connections. */
-export const translate = (keyspace: Keyspace, client: Client, clients: Iterable<Client>, command: Command): Step => {
+export const translate = (
+  keyspace: Keyspace,
+  client: ClientInfo,
+  clients: Iterable<ClientInfo>,
+  command: Command,
+): Step => {
   const { server, scripts } = keyspace
   const rest = command.slice(2)
   const name = server.nameOf(command)

@@ -40,7 +40,7 @@ const unlessBusy = (transfer: () => number): number | undefined => {
   }
 }
 
-export class Socket {
+export class SyncSocket {
   isOpen = true
   readonly #pipe: Pipe
   #isBlocking = false

@@ -4,7 +4,7 @@ import type { Counterexample } from "#search"
 import type { Input, RunResult, Scenario } from "#simulator/run"
 
 /** The batch in which a violation was found. */
-export interface Batch {
+export interface BatchSummary {
   readonly seed: number
   /** The run that found it; 0 is the script. */
   readonly run: number
@@ -38,5 +38,5 @@ export interface Finding {
   readonly result: RunResult
   /** The violated invariant, as `part.name`. */
   readonly invariant: string
-  readonly batch?: Batch
+  readonly batch?: BatchSummary
 }

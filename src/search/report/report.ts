@@ -38,7 +38,7 @@ import { explainViolation } from "./card/card.ts"
 import { formatCall } from "./card/cause.ts"
 import { defaultCard } from "./card/default-card.ts"
 import { finish, Rerunner } from "./card/rerunner.ts"
-import type { Batch, Finding } from "./finding.ts"
+import type { BatchSummary, Finding } from "./finding.ts"
 import { kindsNeverFired } from "./pass-report.ts"
 
 /** A design choice that differs from the correct default. */
@@ -102,7 +102,7 @@ export interface Report {
   readonly size: Readonly<Record<string, number>>
   /** Those of them that differ from the scenario's values, each as `name=value`. */
   readonly changedParameters: readonly string[]
-  readonly found?: Omit<Batch, "exercised" | "faultsFired" | "drawnFrom" | "otherwise" | "seed"> & {
+  readonly found?: Omit<BatchSummary, "exercised" | "faultsFired" | "drawnFrom" | "otherwise" | "seed"> & {
     /** What shrinking removed. */
     readonly shrunkAway?: { readonly operations: number; readonly faults: number; readonly families: readonly string[] }
   }
@@ -261,7 +261,7 @@ const shrunkAway = (from: Input, to: Input) => ({
   ),
 })
 
-const coverageOf = ({ runs, exercised, faultsFired }: Batch, scenario: Scenario): Coverage => ({
+const coverageOf = ({ runs, exercised, faultsFired }: BatchSummary, scenario: Scenario): Coverage => ({
   runs,
   exercised: Object.entries(exercised).sort(([, a], [, b]) => b - a),
   fired: Object.entries(faultsFired)

@@ -7,7 +7,7 @@ import { dropReasons, Kind } from "#simulator/kernel"
 import type { RunResult } from "#simulator/run"
 import { endOf, type Fault, type FaultKind, faultShape, linkEnds } from "#simulator/world"
 import { removeUnneeded } from "./delta-debugging.ts"
-import { affectedNodes, type Cluster, clusterOf, complexity, fullRate, isRate, simpleKinds } from "./measures.ts"
+import { affectedNodes, type ClusterShape, clusterOf, complexity, fullRate, isRate, simpleKinds } from "./measures.ts"
 import type { Reduction } from "./reduction.ts"
 
 /** A fault with the same id and timing, but another kind and target. */
@@ -20,7 +20,7 @@ const withKind = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string
 })
 
 /** Candidates to replace a fault, simplest first. */
-const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] => {
+const simplerThan = (fault: Fault, cluster: ClusterShape): readonly Fault[] => {
   // No fault is simpler than a reset or a kill, so only their targets and modes are simplified.
   const rank = fault.kind === "reset" || fault.kind === "kill" ? 0 : complexity(fault.kind)
   const nodes = affectedNodes(fault, cluster)

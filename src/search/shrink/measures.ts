@@ -20,14 +20,14 @@ export const complexity = (kind: FaultKind): number => {
   return rank < 0 ? simpleKinds.length : rank
 }
 
-export interface Cluster {
+export interface ClusterShape {
   readonly nodes: readonly string[]
   readonly clients: readonly string[]
   readonly regionOf: (node: string) => string | undefined
 }
 
 /** The nodes that a fault affects. */
-export const affectedNodes = (fault: Fault, { nodes, regionOf }: Cluster): readonly string[] => {
+export const affectedNodes = (fault: Fault, { nodes, regionOf }: ClusterShape): readonly string[] => {
   switch (faultShape(fault.kind).targetKind) {
     case "node":
       return [fault.target]
@@ -46,7 +46,7 @@ export const affectedNodes = (fault: Fault, { nodes, regionOf }: Cluster): reado
   }
 }
 
-export const clusterOf = ({ scenario, smallest }: ShrinkContext, input = smallest): Cluster => {
+export const clusterOf = ({ scenario, smallest }: ShrinkContext, input = smallest): ClusterShape => {
   const parts = resolveParts(scenario, input)
   const nodes = parts.flatMap((part) => part.nodes)
   const clients = parts.flatMap((part) => part.clients.map(({ id }) => id))

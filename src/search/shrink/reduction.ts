@@ -15,8 +15,8 @@ import {
   neverSucceeds,
   noLimits,
   normaliseInput,
-  type RunOptions,
   type RunResult,
+  type RunSettings,
   readyAt,
   run,
   type Scenario,
@@ -295,7 +295,7 @@ export class Reduction {
     return step
   }
 
-  #run(input: Input, options: RunOptions): RunResult {
+  #run(input: Input, options: RunSettings): RunResult {
     const execute = () =>
       run(this.scenario, input, {
         keep: "nothing",

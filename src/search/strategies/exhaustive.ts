@@ -17,7 +17,7 @@ import {
 } from "#simulator/run"
 import { plural } from "#simulator/text"
 import type { Fault } from "#simulator/world"
-import { type Step, stepsOf } from "./trace-analysis.ts"
+import { stepsOf, type TraceStep } from "./trace-analysis.ts"
 
 export const exhaustiveKinds = ["crash", "pause", "isolate", "drop", "blackout", "burst"] as const
 
@@ -40,7 +40,7 @@ interface InjectionPoint {
  * The steps of the servers. During the start-up, a client makes a call only while all servers are up, so each such call counts as a step
  * of every server.
  */
-export const serverSteps = (steps: readonly Step[]): readonly Step[] => {
+export const serverSteps = (steps: readonly TraceStep[]): readonly TraceStep[] => {
   const started = new Set<string>()
   return steps.flatMap((step) => {
     if (!step.isClient) started.add(step.node)
@@ -54,7 +54,7 @@ export const serverSteps = (steps: readonly Step[]): readonly Step[] => {
  * One crash in each gap between two steps of a node, because crashes in the same gap give the same run if they end
  * together. Steps that only receive a message are ignored. A long idle period gets several crashes.
  */
-const crashes = (steps: readonly Step[], calmAt: number): readonly InjectionPoint[] => {
+const crashes = (steps: readonly TraceStep[], calmAt: number): readonly InjectionPoint[] => {
   const next = new Map<string, number>()
   return steps
     .filter(({ onlyReceives }) => !onlyReceives)
@@ -124,7 +124,7 @@ const injectionPointsOf = (
   scenario: Scenario,
   faultFree: Input,
   kind: ExhaustiveKind,
-  steps: readonly Step[],
+  steps: readonly TraceStep[],
 ): readonly InjectionPoint[] => {
   if (kind === "drop") {
     return steps.flatMap(({ at, sent }) =>

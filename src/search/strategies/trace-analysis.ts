@@ -29,7 +29,7 @@ interface SentMessage {
   readonly name: string
 }
 
-export interface Step {
+export interface TraceStep {
   readonly node: string
   readonly isClient: boolean
   /** In microseconds. */
@@ -64,7 +64,7 @@ const verbs: Partial<Record<Kind, string>> = {
 }
 
 /** A step whose entries are still being read. */
-interface PartialStep extends Omit<Step, "what"> {
+interface PartialStep extends Omit<TraceStep, "what"> {
   readonly words: Set<string>
   readonly sent: SentMessage[]
   onlyReceives: boolean
@@ -73,7 +73,7 @@ interface PartialStep extends Omit<Step, "what"> {
 const joinWords = (words: ReadonlySet<string>): string => [...words].join(", ")
 
 /** The steps of all nodes and clients before the recovery phase, in order of time. */
-export const stepsOf = (result: RunResult): readonly Step[] => {
+export const stepsOf = (result: RunResult): readonly TraceStep[] => {
   const { trace, world, keyOf, input } = result
   const latest: (PartialStep | undefined)[] = []
   const steps: PartialStep[] = []

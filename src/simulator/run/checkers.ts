@@ -5,7 +5,7 @@ import { DefinitionError, declarationOf } from "#simulator/kit"
 import type { Fault, World } from "#simulator/world"
 import { canRecover, faultsOverBudget } from "./input/fault-budget.ts"
 import type { Input } from "./input/input.ts"
-import type { RunOptions } from "./options.ts"
+import type { RunSettings } from "./options.ts"
 import { inPart, type ResolvedPart } from "./resolve.ts"
 import type { InvariantResult } from "./result.ts"
 
@@ -59,7 +59,7 @@ export class Checkers {
   readonly #world: World
   /** The run's current input, which grows with the faults that are injected while it runs. */
   readonly #input: () => Input
-  readonly #options: RunOptions
+  readonly #options: RunSettings
   readonly #checked: CheckedInvariant[] = []
   /** Caches the faults over the budget for each part, because all invariants of a part need the same result. */
   readonly #excess = new Map<ResolvedPart, Excess>()
@@ -67,7 +67,7 @@ export class Checkers {
   /** An error that an invariant threw. It is a bug in the invariant, so it stays out of the trace. */
   error: DefinitionError | undefined = undefined
 
-  constructor(world: World, input: () => Input, options: RunOptions) {
+  constructor(world: World, input: () => Input, options: RunSettings) {
     this.#world = world
     this.#input = input
     this.#options = options

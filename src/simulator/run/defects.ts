@@ -2,7 +2,7 @@
 import { throwSiteIn, withoutStack } from "#simulator/kernel"
 import type { World } from "#simulator/world"
 import type { InvariantResult } from "./result.ts"
-import type { Supervisor } from "./supervisor.ts"
+import type { StartupSupervisor } from "./supervisor.ts"
 
 /** The invariants that apply to every system. A result lists them only if they are violated. */
 export const builtInInvariants = {
@@ -34,7 +34,7 @@ export const builtInViolation = ({ defects, simulation, directory }: World): Inv
 /** Describes the first escape from the sandbox, if there was one. `formatEntry` is undefined if the trace is not kept. */
 export const describeEscape = (
   world: World,
-  supervisor: Supervisor | undefined,
+  supervisor: StartupSupervisor | undefined,
   formatEntry: ((entry: number) => string) | undefined,
 ): string | undefined => {
   const escaped = world.simulation.sandbox.firstEscape

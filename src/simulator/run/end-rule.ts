@@ -7,12 +7,12 @@ import { type Checkers, waitsOf } from "./checkers.ts"
 import { type Clients, maxCallWaitMillis } from "./clients.ts"
 import { canRecover } from "./input/fault-budget.ts"
 import type { Input } from "./input/input.ts"
-import type { RunOptions } from "./options.ts"
+import type { RunSettings } from "./options.ts"
 import type { ResolvedPart } from "./resolve.ts"
 import type { RunOutcome } from "./result.ts"
 import { horizonOf } from "./scenario/parameters.ts"
 import type { Scenario } from "./scenario/scenario.ts"
-import type { Supervisor } from "./supervisor.ts"
+import type { StartupSupervisor } from "./supervisor.ts"
 
 /** More events than a correct run of a few simulated minutes needs. */
 const defaultEventBudget = 20_000_000
@@ -45,18 +45,18 @@ interface Subject {
   readonly world: World
   readonly clients: Pick<Clients, "isRecovering" | "isBusy" | "pendingCalls" | "startChecks">
   readonly checkers: Pick<Checkers, "all">
-  readonly supervisor: Pick<Supervisor, "isWaiting" | "conclude"> | undefined
+  readonly supervisor: Pick<StartupSupervisor, "isWaiting" | "conclude"> | undefined
 }
 
 export class EndRule {
   /** The maximum number of events of the whole run. */
   readonly budget: number
   readonly #subject: Subject
-  readonly #options: RunOptions
+  readonly #options: RunSettings
   /** Whether a step has ended among the events at the time of a completion check. The next step must still make that check. */
   #isCheckPending = false
 
-  constructor(subject: Subject, options: RunOptions) {
+  constructor(subject: Subject, options: RunSettings) {
     this.budget = options.budget ?? defaultEventBudget
     this.#subject = subject
     this.#options = options

@@ -79,7 +79,7 @@ export {
 export { addFaults, calmAfter, validateInput, withFaults } from "./input/validate.ts"
 export { observingInputs } from "./input-observer.ts"
 export { isInJest } from "./jest.ts"
-export type { RunOptions } from "./options.ts"
+export type { RunSettings } from "./options.ts"
 export { postponeInput, readyAt, rolesWithoutFiles, whenReady } from "./readiness.ts"
 export {
   applyDesign,

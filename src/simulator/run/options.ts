@@ -2,7 +2,7 @@
 import type { TraceRetention } from "#simulator/kernel"
 
 /** The options of `run`. */
-export interface RunOptions {
+export interface RunSettings {
   /** How much of the trace to keep: `"everything"`, `"rows"` without their values, or `"nothing"`. */
   readonly keep?: TraceRetention
   /** Ends the run at the first violation of a selected invariant. */

@@ -20,11 +20,11 @@ import { announceInput } from "./input-observer.ts"
 import { isInJest } from "./jest.ts"
 import { messageCopier, nodesOf } from "./nodes.ts"
 import { Observers } from "./observers.ts"
-import type { RunOptions } from "./options.ts"
+import type { RunSettings } from "./options.ts"
 import { inPart, type ResolvedPart, resolveParts } from "./resolve.ts"
 import type { InvariantResult, NodeInfo, RunOutcome, RunResult } from "./result.ts"
 import type { Scenario } from "./scenario/scenario.ts"
-import { Supervisor } from "./supervisor.ts"
+import { StartupSupervisor } from "./supervisor.ts"
 import { entryFormatter } from "./text/format-entry.ts"
 import { invariantResult, type RunState, runVerdict } from "./verdicts.ts"
 
@@ -34,12 +34,12 @@ export class Run {
   readonly world: World
   readonly parts: readonly ResolvedPart[]
   /** It is set if there are plain Node programs. */
-  readonly supervisor: Supervisor | undefined
+  readonly supervisor: StartupSupervisor | undefined
   /** Every node and client, in the order of their indexes. */
   readonly nodeInfos: readonly NodeInfo[]
   /** Interrupts `advance` at each entry for which it returns true. The run can continue. */
   breakpoint: ((entry: Entry) => boolean) | undefined = undefined
-  readonly #options: RunOptions
+  readonly #options: RunSettings
   readonly #checkers: Checkers
   readonly #observers: Observers
   readonly #clients: Clients
@@ -48,7 +48,7 @@ export class Run {
   #input: Input
   #outcome: RunOutcome | undefined = undefined
 
-  constructor(scenario: Scenario, input: Input, options: RunOptions = {}) {
+  constructor(scenario: Scenario, input: Input, options: RunSettings = {}) {
     if (isInJest(scenario))
       throw new Error(`${scenario.name}: run, shake and shrink do not work under Jest; use holds, breaks or matrix`)
     this.scenario = scenario
@@ -66,7 +66,7 @@ export class Run {
       nodes: this.parts.flatMap(nodesOf),
     })
     const supervised = this.parts.flatMap(({ system, nodes }) => (system.needsPromises ? nodes : []))
-    this.supervisor = supervised.length === 0 ? undefined : new Supervisor(this.world, supervised)
+    this.supervisor = supervised.length === 0 ? undefined : new StartupSupervisor(this.world, supervised)
     this.world.supervisor = this.supervisor
     if (this.supervisor !== undefined) announceInput(input)
     this.world.simulation.trace.digesting = options.digest !== false
@@ -334,7 +334,7 @@ export class Run {
 export function* runInSteps(
   scenario: Scenario,
   input: Input,
-  options: RunOptions,
+  options: RunSettings,
   events: number,
 ): Generator<Run, RunResult> {
   let result: RunResult
@@ -376,7 +376,7 @@ const eventsPerBudgetCheck = 250
  * const scenario = scenarioOf(system)
  * const { verdict, digest } = run(scenario, scenario.script(1))
  */
-export const run = (scenario: Scenario, input: Input, options: RunOptions = {}): RunResult => {
+export const run = (scenario: Scenario, input: Input, options: RunSettings = {}): RunResult => {
   for (
     const steps = runInSteps(scenario, input, options, hasBudget() ? eventsPerBudgetCheck : Number.POSITIVE_INFINITY);
     ;

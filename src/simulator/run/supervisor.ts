@@ -56,7 +56,7 @@ export interface SupervisedNode {
   failure?: Failure | undefined
 }
 
-export class Supervisor {
+export class StartupSupervisor {
   readonly deadlines: Deadlines
   /** How often each role has exited by itself before the first fault, by a text such as `app: the process exited with code 1`. */
   readonly exits: Record<string, number> = {}

@@ -18,7 +18,7 @@ import { Transport, type TransportOptions } from "./network/transport.ts"
 import { type Node, NodeDirectory } from "./node/directory.ts"
 import type { Incarnation, IncarnationHost } from "./node/incarnation.ts"
 import { NodeLifecycle } from "./node/lifecycle.ts"
-import { Node as Machine, type NodeOptions } from "./node/node.ts"
+import { Machine, type NodeOptions } from "./node/node.ts"
 import { UnobservedFailures } from "./node/unobserved-failures.ts"
 
 /** The kinds of program bugs: an unhandled defect, or a livelock (`busy`). The number is the `detail` of the trace entry. */

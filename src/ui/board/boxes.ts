@@ -1,17 +1,18 @@
 /** The layout of a column: its boxes with their rows. */
 import type { BoardCell, BoardRow, BoardText, Box, Colour, TextSpan } from "#simulator/kit"
 import { wrap } from "#simulator/text"
-import type { Cluster } from "./cluster.ts"
-import { formFor, type Rect, type Sheet, shortened, widthOfSpans } from "./marks.ts"
+import type { LiveCluster } from "./cluster.ts"
+import { formFor, type MarkSheet, type Rect, shortened, widthOfSpans } from "./marks.ts"
 
 /** What the boxes of a board are drawn with. `selected` is the name of a member or a region. */
 export interface BoxContext {
-  readonly sheet: Sheet
-  readonly cluster: Cluster
+  readonly sheet: MarkSheet
+  readonly cluster: LiveCluster
   readonly selected: string | undefined
 }
 
-const nodesOf = ({ id, nodes }: Box, { members }: Cluster): readonly string[] => nodes ?? (members.has(id) ? [id] : [])
+const nodesOf = ({ id, nodes }: Box, { members }: LiveCluster): readonly string[] =>
+  nodes ?? (members.has(id) ? [id] : [])
 
 const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
 const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "PAUSED" ? "‖" : "!")

@@ -78,7 +78,7 @@ export const initialState = () => ({
   micros: 0,
 })
 
-export class Cluster implements ClusterState {
+export class LiveCluster implements ClusterState {
   readonly members: ReadonlyMap<string, Member>
   readonly state: ReturnType<typeof initialState>
   readonly picture: ClusterViewModel | undefined
@@ -87,7 +87,7 @@ export class Cluster implements ClusterState {
 
   constructor(
     members: ReadonlyMap<string, Member>,
-    state: Cluster["state"],
+    state: LiveCluster["state"],
     picture: ClusterViewModel | undefined,
     hidden: ReadonlySet<string> = new Set(),
   ) {

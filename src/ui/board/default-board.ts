@@ -14,7 +14,7 @@ import {
 } from "#simulator/kit"
 import { type Input, inPart, isManual, Run, type Scenario } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
-import type { Cluster, Member } from "./cluster.ts"
+import type { LiveCluster, Member } from "./cluster.ts"
 
 /** What the start of a run without faults shows about a scenario. It fixes the columns in advance, so that boxes never move. */
 export interface BaselineSurvey {
@@ -137,7 +137,7 @@ const dutiesOf = (role: string, { callees, stateful }: BaselineSurvey): readonly
   return texts.map((text, nth) => ({ left: [[text, "dim"]], drop: nth }))
 }
 
-export const defaultBoard = (cluster: Cluster, survey: BaselineSurvey): LiveBoard => {
+export const defaultBoard = (cluster: LiveCluster, survey: BaselineSurvey): LiveBoard => {
   const { depths, stateful, callers, duration } = survey
   const servers = [...cluster.members.values()].filter(({ client }) => !client)
   const hasClients = cluster.nodes("client").length > 0

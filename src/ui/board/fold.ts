@@ -16,7 +16,7 @@ import {
 } from "#simulator/kit"
 import { type NodeInfo, type ResolvedPart, type Run, withNamesOf } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
-import { type Caption, Cluster, crossingsRemembered, initialState, type Member } from "./cluster.ts"
+import { type Caption, crossingsRemembered, initialState, LiveCluster, type Member } from "./cluster.ts"
 import { type BaselineSurvey, defaultBoard, surveyOf } from "./default-board.ts"
 import { sidesOf } from "./logs.ts"
 
@@ -42,7 +42,7 @@ interface Saved {
 
 /** The board of one part of a scenario. */
 export class PartBoard {
-  readonly cluster: Cluster
+  readonly cluster: LiveCluster
   /** Whether the system has no board of its own for these parameters. */
   readonly isDefault: boolean
   readonly #setting: Setting
@@ -67,7 +67,7 @@ export class PartBoard {
     const isClient = (node: number) => members.get(name(node))?.client === true
     const picture = saved?.picture ?? system.picture?.({ name, isClient, parameters })
     const hidden = new Set(setting.zoom && names.filter((each) => !members.has(each)))
-    const cluster = new Cluster(members, keep(initialState()), picture, hidden)
+    const cluster = new LiveCluster(members, keep(initialState()), picture, hidden)
     const watch = { on, keep, say: cluster.say, countRequest: cluster.countRequest, cluster, parameters, design }
     const own = (setting.zoom ?? system).board?.(watch)
     this.#setting = setting

@@ -1,7 +1,7 @@
 /** The one drawing of a hash ring, which boards and cards share. */
 import { type Colour, type Dial, hueOf } from "#simulator/kit"
 import type { RingView } from "#simulator/run"
-import { type Mark, type Rect, Sheet } from "./marks.ts"
+import { type Mark, MarkSheet, type Rect } from "./marks.ts"
 
 /** The index of the middle item of each long arc with one label. */
 const middlesOf = (items: Dial["items"]): ReadonlySet<number> => {
@@ -17,7 +17,7 @@ const middlesOf = (items: Dial["items"]): ReadonlySet<number> => {
 /** In fewer rows, the ring takes all of them, and has its marks inside. */
 export const minRoomyDialHeight = 13
 
-export const drawDial = (sheet: Sheet, { items, centre, legend }: Dial, area: Rect): void => {
+export const drawDial = (sheet: MarkSheet, { items, centre, legend }: Dial, area: Rect): void => {
   const isTight = area.height < minRoomyDialHeight
   const hasLegend = area.height > 20
   if (hasLegend) sheet.centre(area.x, area.y + area.height - 1, area.width, legend)
@@ -81,7 +81,7 @@ export const layOutRing = ({ owners, keys }: RingView, area: Rect): readonly Mar
   })
   const moved = keys.filter(({ hasMoved }) => hasMoved).length
   const text = [`● ${moved} of ${keys.length} keys moved`, `● ${moved} moved`, `${moved} moved`]
-  const sheet = new Sheet()
+  const sheet = new MarkSheet()
   drawDial(sheet, { items, centre: moved > 0 ? [[[text]]] : [], legend: [] }, area)
   return sheet.marks
 }

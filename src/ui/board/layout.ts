@@ -7,7 +7,7 @@ import { type Boards, type PartBoard, totalOf } from "./fold.ts"
 import { drawDial, minRoomyDialHeight } from "./hash-ring.ts"
 import { withNamedMarked } from "./highlights.ts"
 import { drawLogs, stackedHeightOf } from "./logs.ts"
-import { type ClickTarget, formFor, type Mark, type Rect, Sheet, widthOfSpans } from "./marks.ts"
+import { type ClickTarget, formFor, type Mark, MarkSheet, type Rect, widthOfSpans } from "./marks.ts"
 import { drawRequests } from "./success-strip.ts"
 import { drawWires, type Place } from "./wires.ts"
 
@@ -61,7 +61,7 @@ const equationOf = (tally: BoardTally, room: number): readonly TextSpan[] => {
  * have a line of their own.
  */
 const drawTallies = (
-  sheet: Sheet,
+  sheet: MarkSheet,
   { parts }: Boards,
   shown: PartBoard,
   isViolated: boolean,
@@ -111,7 +111,7 @@ export const formatBoardTime = (micros: number): string =>
 const rowsOf = (caption: LayoutOptions["caption"], width: number): number =>
   caption === undefined ? 0 : wrap(caption.text, width - 5 - (caption.label?.length ?? 0)).length
 
-const drawCaptions = (sheet: Sheet, boards: Boards, options: LayoutOptions, area: Rect): void => {
+const drawCaptions = (sheet: MarkSheet, boards: Boards, options: LayoutOptions, area: Rect): void => {
   const { violation, question, caption, requests = [] } = options
   const { x, y, width } = area
   const height = Math.min(area.height, Math.max(1, rowsOf(caption, width + 2), area.height - requests.length))
@@ -169,7 +169,7 @@ const captionRows = (width: number, height: number, { caption, requests = [] }: 
 
 /** Lays out only the captions, for another picture in place of the board. That picture ends before the row `top`. */
 export const layOutCaptions = (boards: Boards, width: number, height: number, options: LayoutOptions) => {
-  const [sheet, rows] = [new Sheet(), captionRows(width, height, options)]
+  const [sheet, rows] = [new MarkSheet(), captionRows(width, height, options)]
   drawCaptions(sheet, boards, options, { x: 1, y: height - rows, width: width - 2, height: rows })
   return { marks: sheet.marks, top: height - rows }
 }
@@ -181,7 +181,7 @@ const columnsOf = ({ board }: PartBoard) =>
   board.columns.filter(({ boxes = [], dial, logs }) => (dial ?? logs) !== undefined || boxes.length > 0)
 
 const drawColumns = (
-  sheet: Sheet,
+  sheet: MarkSheet,
   part: PartBoard,
   selected: string | undefined,
   area: Rect,
@@ -237,7 +237,7 @@ const drawColumns = (
 const titleLift = 0.2
 
 /** Draws the columns below each other, with all wires on their right. They exceed the area if they must. Returns the next free row. */
-const drawStack = (sheet: Sheet, part: PartBoard, area: Rect): number => {
+const drawStack = (sheet: MarkSheet, part: PartBoard, area: Rect): number => {
   const columns = columnsOf(part)
   const gutter = 3
   const { regions } = part.board
@@ -276,20 +276,20 @@ const shownOf = ({ parts }: Boards, selected: string | undefined): PartBoard | u
 const minRowsAboveStrip = { columns: 13, grid: 16 }
 
 /** A system without requests has no strip. */
-const drawStrip = (sheet: Sheet, { cluster }: PartBoard, area: Rect): void => {
+const drawStrip = (sheet: MarkSheet, { cluster }: PartBoard, area: Rect): void => {
   const { requests, micros, calls } = cluster.state
   if (calls.started > 0 || cluster.nodes("client").length > 0) drawRequests(sheet, requests, micros, calls.failed, area)
 }
 
 /** Marks what a step names, in all that is drawn so far. */
-const markStep = ({ marks }: Sheet, part: PartBoard, caption: LayoutOptions["caption"]): void => {
+const markStep = ({ marks }: MarkSheet, part: PartBoard, caption: LayoutOptions["caption"]): void => {
   if (caption?.step !== undefined) marks.push(...withNamedMarked(marks.splice(0), caption.text, part))
 }
 
 /** Lays out the boards in `width` by `height` cells. A size of 80 by 21 is enough for every built-in system. */
 export const layOut = (boards: Boards, width: number, height: number, options: LayoutOptions = {}): Layout => {
   const { selected, violation } = options
-  const sheet = new Sheet()
+  const sheet = new MarkSheet()
   const shown = options.zoom ?? shownOf(boards, selected)
   if (shown === undefined || width < 12 || height < 4) return sheet
   const isRoomy = isRoomySize(width, height)
@@ -330,7 +330,7 @@ export const layOutPage = (
     caption,
   }: Pick<LayoutOptions, "violation" | "caption"> & { readonly part?: string | undefined } = {},
 ): PageLayout => {
-  const sheet = new Sheet()
+  const sheet = new MarkSheet()
   const { marks, targets } = sheet
   const shown = shownOf(boards, part)
   if (shown === undefined) return { marks, targets, width, height }

@@ -1,7 +1,7 @@
 /** The layout of replicated logs: a row for each node, and a column for each index. A partition is a line between its sides. */
-import type { LogRow, LogTable, TextSpan } from "#simulator/kit"
+import type { LogTable, LogTableRow, TextSpan } from "#simulator/kit"
 import { type BoxContext, badgeOf, target } from "./boxes.ts"
-import type { Cluster } from "./cluster.ts"
+import type { LiveCluster } from "./cluster.ts"
 import { cellsAlong, formFor, type Rect } from "./marks.ts"
 
 /** The offsets of a row's fields from its left edge, and their total width. */
@@ -11,8 +11,8 @@ const minWidthBeside = 56
 const gapWidth = 2
 
 /** The rows, grouped into sides that exchange no messages. */
-export const sidesOf = ({ rows }: LogTable, { isCut }: Cluster): readonly (readonly LogRow[])[] => {
-  const sides: LogRow[][] = []
+export const sidesOf = ({ rows }: LogTable, { isCut }: LiveCluster): readonly (readonly LogTableRow[])[] => {
+  const sides: LogTableRow[][] = []
   for (const first of rows) {
     if (sides.some((side) => side.includes(first))) continue
     const reached = new Set([first.node])
@@ -54,7 +54,7 @@ const nameOf = ({ selected }: BoxContext, node: string): TextSpan =>
   node === selected ? [`▸${node}`, "mark", "chip"] : [` ${node}`, "strong", "bold"]
 
 /** The links of a node that are cut although no line of a partition shows that. */
-const brokenLinks = ({ isCut }: Cluster, node: string, peers: readonly string[]): string =>
+const brokenLinks = ({ isCut }: LiveCluster, node: string, peers: readonly string[]): string =>
   peers
     .flatMap((peer) => {
       const arrow = `${isCut(peer, node) ? "←" : ""}${isCut(node, peer) ? "→" : ""}`
@@ -62,7 +62,12 @@ const brokenLinks = ({ isCut }: Cluster, node: string, peers: readonly string[])
     })
     .join(" ")
 
-const drawFields = (scene: BoxContext, row: LogRow, side: readonly LogRow[], { x, y, height }: Rect): void => {
+const drawFields = (
+  scene: BoxContext,
+  row: LogTableRow,
+  side: readonly LogTableRow[],
+  { x, y, height }: Rect,
+): void => {
   const { sheet, cluster } = scene
   const { node, role, epoch, timer, votes, remark } = row
   const trouble = cluster.troubleOf(node)
@@ -91,7 +96,7 @@ const drawFields = (scene: BoxContext, row: LogRow, side: readonly LogRow[], { x
 /** Draws a node's entries, the mark of its commit index, and below them a label for each run of entries with the same note. */
 const drawEntries = (
   { sheet }: BoxContext,
-  row: LogRow,
+  row: LogTableRow,
   columns: readonly Column[],
   step: number,
   { x, y, height }: Rect,

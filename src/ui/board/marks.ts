@@ -75,7 +75,7 @@ export interface ClickTarget extends Rect {
 }
 
 /** Collects marks, and the areas in which a click selects a node. */
-export class Sheet {
+export class MarkSheet {
   readonly marks: Mark[] = []
   readonly targets: ClickTarget[] = []
   /** While it is set, only trouble keeps its colour. */

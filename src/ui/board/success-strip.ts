@@ -1,6 +1,6 @@
 /** The strip under every board: the share of requests that succeed, over time. A failover is a dip in it. */
 import type { ColouredShare, TextSpan } from "#simulator/kit"
-import { type Rect, type Sheet, widthOfSpans } from "./marks.ts"
+import { type MarkSheet, type Rect, widthOfSpans } from "./marks.ts"
 
 /** The requests of one interval. `waiting` counts those that were overdue during it. */
 interface Interval {
@@ -76,7 +76,7 @@ const levelOf = ({ succeeded, failed, waiting }: Interval): ColouredShare | unde
 
 /** Draws the strip in one line. `failed` is the total of the run. */
 export const drawRequests = (
-  sheet: Sheet,
+  sheet: MarkSheet,
   history: RequestHistory,
   now: number,
   failed: number,

@@ -2,7 +2,7 @@
 import type { Colour } from "#simulator/kit"
 import { crossingsRemembered, type SentMessage } from "./cluster.ts"
 import type { PartBoard } from "./fold.ts"
-import { cellsAlong, type Point, type Rect, type Sheet } from "./marks.ts"
+import { cellsAlong, type MarkSheet, type Point, type Rect } from "./marks.ts"
 
 /** The rectangle of a box, and the index of its column. */
 export interface Place {
@@ -93,7 +93,7 @@ const cornersOf = ({ from, to }: Wire, { width, channel = 0 }: Gutters): readonl
 }
 
 export const drawWires = (
-  sheet: Sheet,
+  sheet: MarkSheet,
   part: PartBoard,
   places: ReadonlyMap<string, Place>,
   gutters: Gutters,

@@ -3,7 +3,7 @@ import { Box, type BoxProps } from "ink"
 import { memo } from "react"
 import { type Boards, type LayoutOptions, layOut, type Mark, nodeAt, type Rect } from "#ui/board"
 import { deepEqual } from "../deep-equal.ts"
-import { type Drawing, isDrawing, paintDrawings } from "../diagrams/board-marks.ts"
+import { isDrawing, paintDrawings, type ShapeMark } from "../diagrams/board-marks.ts"
 import { useMouse } from "../hooks/use-mouse.ts"
 import { useBorder } from "../hooks/use-theme.ts"
 import type { Size } from "../terminal/canvas.ts"
@@ -12,7 +12,7 @@ import { Picture } from "./picture.tsx"
 import { Span } from "./text.tsx"
 
 type Frame = Extract<Mark, { readonly kind: "frame" }>
-type Item = Exclude<Mark, Drawing | Frame>
+type Item = Exclude<Mark, ShapeMark | Frame>
 
 const placed = ({ x, y, width, height }: Rect): BoxProps => ({ position: "absolute", left: x, top: y, width, height })
 
@@ -67,7 +67,7 @@ const NodeBox = memo(
 )
 
 /** The wires, rings and levels, as one picture that is just large enough for them. */
-const Drawings = ({ drawings }: { readonly drawings: readonly Drawing[] }) => {
+const Drawings = ({ drawings }: { readonly drawings: readonly ShapeMark[] }) => {
   const rects = drawings.flatMap((each): readonly Rect[] =>
     each.kind === "wire" ? each.path.map(([x, y]) => ({ x, y, width: 1, height: 1 })) : [each],
   )

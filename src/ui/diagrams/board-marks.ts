@@ -6,9 +6,9 @@ import { on } from "../terminal/theme.ts"
 
 type Of<Kind> = Mark & { readonly kind: Kind }
 
-export type Drawing = Extract<Mark, { readonly kind: "wire" | "level" | "ring" }>
+export type ShapeMark = Extract<Mark, { readonly kind: "wire" | "level" | "ring" }>
 
-export const isDrawing = (mark: Mark): mark is Drawing => ["wire", "level", "ring"].includes(mark.kind)
+export const isDrawing = (mark: Mark): mark is ShapeMark => ["wire", "level", "ring"].includes(mark.kind)
 
 /** The glyph of a wire, by the directions that meet in its cell: left 1, right 2, up 4, down 8. */
 const joints = " ───│╯╰┴│╮╭┬│┤├┼"
@@ -50,7 +50,7 @@ const paintWire = (canvas: Canvas, { path, colour }: Of<"wire">, crossed: Map<nu
   }
 }
 
-export const paintDrawings = (canvas: Canvas, drawings: readonly Drawing[]): void => {
+export const paintDrawings = (canvas: Canvas, drawings: readonly ShapeMark[]): void => {
   const crossed = new Map<number, number>()
   for (const mark of drawings) {
     if (mark.kind === "wire") paintWire(canvas, mark, crossed)

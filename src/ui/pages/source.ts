@@ -1,5 +1,5 @@
 /** The page that shows the source code of the design values that a card compares, as `snowglobe explain` prints it. */
-import { formatDesign, type ListingStyle, loadSource, type StyledLine } from "#lessons/explain"
+import { formatDesign, type ListingLine, type ListingStyle, loadSource } from "#lessons/explain"
 import { parseDesign } from "#simulator/kit"
 import { type Card, inPart, type Scenario } from "#simulator/run"
 import { systems } from "#systems"
@@ -36,7 +36,7 @@ export const sourcePage = async (
   scenarios: readonly Scenario[],
   width: number,
 ): Promise<DetailPage> => {
-  const lines: StyledLine[] = []
+  const lines: ListingLine[] = []
   for (const { system, choice, value } of variantsOf(scenario, card)) {
     const source = systems.includes(system) ? await loadSource(system.name) : undefined
     const listing = formatDesign({ system, scenarios, source, load: [] }, choice, value, width)
@@ -44,7 +44,7 @@ export const sourcePage = async (
     lines.push(...listing)
   }
   if (lines.length === 0) return { title: "source", lines: ["Both sides of the card run the default design."] }
-  const has = (wanted: ListingStyle) => (line: StyledLine) => line.some(([style]) => style === wanted)
+  const has = (wanted: ListingStyle) => (line: ListingLine) => line.some(([style]) => style === wanted)
   const code = Math.max(0, lines.findIndex(has("keyword")))
   return {
     title: "source",

@@ -9,10 +9,10 @@ import { type Fault, faultShape, parseMessageTarget, type Transport, targetsOneM
 import type { Boards } from "#ui/board"
 import { noRequests, requestsAfter } from "./requests.ts"
 
-export type Health = "up" | "paused" | "stopping" | "down"
+export type NodeStatus = "up" | "paused" | "stopping" | "down"
 
 /** The health of a node after an entry of each kind. */
-const healthAfter: Partial<Record<Kind, Health>> = {
+const healthAfter: Partial<Record<Kind, NodeStatus>> = {
   [Kind.boot]: "up",
   [Kind.resume]: "up",
   [Kind.pause]: "paused",
@@ -52,7 +52,7 @@ export class ClusterView {
   faultsStopped = false
   requests = noRequests
   readonly #messages: Messages
-  #health: Health[] = []
+  #health: NodeStatus[] = []
   #flights = new Map<number, Flight>()
   #lastMessage = 0
 
@@ -71,7 +71,7 @@ export class ClusterView {
     return Object.assign(copy, { index, at, activeFaults, faultsStopped, requests })
   }
 
-  healthOf(node: number): Health {
+  healthOf(node: number): NodeStatus {
     return this.#health[node] ?? "down"
   }
 

@@ -4,7 +4,7 @@ import type { ChartLayer, ChartView } from "#simulator/run"
 import type { Point } from "#ui/board"
 import { clamp, formatTick, maxOf, range, roundStep, sum } from "#ui/diagrams"
 import { type Drawing, labelOf, lineHeight, markup, pinOf, pinSize, textWidth } from "./drawing.ts"
-import { TimeAxis } from "./time-axis.ts"
+import { SvgTimeAxis } from "./time-axis.ts"
 
 const plotHeight = { min: 72, max: 300 }
 /** The height of the times below the plot. */
@@ -19,7 +19,7 @@ export const chartGutter = (chart: ChartView): number =>
 class Plot {
   readonly #drawing: Drawing
   readonly #chart: ChartView
-  readonly #axis: TimeAxis
+  readonly #axis: SvgTimeAxis
   readonly #max: number
   /** The `y` at which the bands start, and those of the values `max` and 0. */
   readonly #bandTop: number
@@ -31,7 +31,7 @@ class Plot {
   constructor(drawing: Drawing, chart: ChartView, gutter: number, height: number) {
     this.#drawing = drawing
     this.#chart = chart
-    this.#axis = new TimeAxis(drawing, chart, gutter)
+    this.#axis = new SvgTimeAxis(drawing, chart, gutter)
     this.#max = maxOf(chart)
     this.#bandTop = drawing.title(chart.title)
     this.#axis.labelBands(this.#bandTop + 1)

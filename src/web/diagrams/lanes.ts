@@ -4,7 +4,7 @@ import type { LanesView } from "#simulator/run"
 import type { Rect } from "#ui/board"
 import { clamp, inkOf, isPoint, type LaneSpan, tracksOf } from "#ui/diagrams"
 import { chipOf, type Drawing, labelOf, markup, widestOf } from "./drawing.ts"
-import { TimeAxis } from "./time-axis.ts"
+import { SvgTimeAxis } from "./time-axis.ts"
 
 const barHeight = 20
 const gap = { min: 3, max: 20 }
@@ -39,7 +39,7 @@ const labelInside = (drawing: Drawing, { x, y, width, label: text, tone, step }:
 }
 
 /** Writes a bar's step and label beside it, or else below it with a line that points at it. */
-const labelOutside = (drawing: Drawing, axis: TimeAxis, bar: Bar, others: readonly Bar[]): void => {
+const labelOutside = (drawing: Drawing, axis: SvgTimeAxis, bar: Bar, others: readonly Bar[]): void => {
   const { x, y, width, tone, step } = bar
   const label = labelOf(bar.label, { ink: inkOf(tone), step, halo: "ground" }, axis.width)
   const top = y + (barHeight - label.height) / 2
@@ -62,7 +62,7 @@ const labelOutside = (drawing: Drawing, axis: TimeAxis, bar: Bar, others: readon
   drawing.path(markup`M${pointer} ${y + barHeight - (isPoint(bar) ? 4 : 0)}V${below + 1}`, inkOf(tone))
 }
 
-const paintTrack = (drawing: Drawing, axis: TimeAxis, spans: readonly LaneSpan[], y: number): void => {
+const paintTrack = (drawing: Drawing, axis: SvgTimeAxis, spans: readonly LaneSpan[], y: number): void => {
   const bars = spans
     .toSorted((a, b) => a.from - b.from)
     .map((span): Bar => {
@@ -96,7 +96,7 @@ const paintTrack = (drawing: Drawing, axis: TimeAxis, spans: readonly LaneSpan[]
 }
 
 export const drawLanes = (drawing: Drawing, lanes: LanesView, gutter: number, height: number): void => {
-  const axis = new TimeAxis(drawing, lanes, gutter)
+  const axis = new SvgTimeAxis(drawing, lanes, gutter)
   const tracks = tracksOf(lanes)
   const top = drawing.title(lanes.title)
   axis.labelBands(top + 1)

@@ -6,7 +6,7 @@ import { type Drawing, labelOf, markup } from "./drawing.ts"
 /** The minimum distance between two times on the axis. */
 const tickDistance = 62
 
-export class TimeAxis {
+export class SvgTimeAxis {
   readonly #drawing: Drawing
   readonly #view: ChartView | LanesView
   readonly #bands: readonly TimeBand[]

@@ -10,7 +10,7 @@ import { firstFew, listed, plural } from "#simulator/text"
 import { changesData, halfOpen, quoteOf, silentAmong, unansweredIn } from "./connections.ts"
 import { longTransit } from "./fault-attribution.ts"
 import type { ViolatedInvariant } from "./happened-before.ts"
-import { isWrite, pathOf, type Steps } from "./steps.ts"
+import { isWrite, pathOf, type RunSteps } from "./steps.ts"
 
 export interface Clue {
   readonly entry: Entry
@@ -39,7 +39,7 @@ const isData = (entry: Entry): boolean => entry.kind === Kind.deliver && segment
 export const cluesOf = (
   result: RunResult,
   { violation }: ViolatedInvariant,
-  { steps, stuck }: { readonly steps: Steps; readonly stuck: readonly number[] },
+  { steps, stuck }: { readonly steps: RunSteps; readonly stuck: readonly number[] },
   chain: ReadonlySet<number>,
 ): readonly Clue[] => {
   const { trace, world, input } = result

@@ -19,7 +19,7 @@ import { MessageKind } from "#simulator/world"
 import { longTransit } from "./fault-attribution.ts"
 
 /** Each array has the client's side first. */
-export interface Connection {
+export interface TracedConnection {
   readonly nodes: readonly [number, number]
   /** The entry with which each side closed or lost the connection, and the last data that it sent and received. */
   readonly ends: (Entry | undefined)[]
@@ -52,14 +52,14 @@ export const changesData = (value: unknown): boolean =>
           /^[^A-Z].*=/.test(value.result)))
 
 /** Whether data starts a request of HTTP, Redis or Postgres. Other protocols do not respond to every message. */
-const isRequest = ({ value }: Entry, connection: Connection): boolean => {
+const isRequest = ({ value }: Entry, connection: TracedConnection): boolean => {
   const { body, messages: [{ head = "" } = {}] = [] } = value as TcpSegment & { readonly _tag: "~bytes" }
   if (head === "opens a session") connection.name = ""
   if (connection.name !== undefined) return head !== "ends the session"
   return /^[A-Z-]+ \/\S*$/.test(head) || /^\*\d+\r\n/.test(`${body}`)
 }
 
-const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: TcpSegment): void => {
+const onSegment = (connection: TracedConnection, entry: Entry, { _tag: tag, id }: TcpSegment): void => {
   const { ends, sent, received, pending } = connection
   const isSent = entry.kind === Kind.send
   // A segment has the receiver's id, and the server's id ends with a prime.
@@ -78,7 +78,7 @@ const onSegment = (connection: Connection, entry: Entry, { _tag: tag, id }: TcpS
   else if (side === 1 && !isSent && pending !== undefined) pending.arrival = entry
 }
 
-const onStatement = (connection: Connection, entry: Entry): void => {
+const onStatement = (connection: TracedConnection, entry: Entry): void => {
   if (!isStatement(entry.value)) return
   if (isRedisCommand(entry.value)) {
     connection.name = entry.value.connection
@@ -110,8 +110,8 @@ const isAction = ({ kind, value }: Entry): boolean =>
   kind === Kind.write || kind === Kind.send || (kind === Kind.fact && !isUnevenRead(value))
 
 /** All connections that were opened up to the entry `last`, in their state at that entry. */
-export const connectionsAt = (trace: Trace, last: number): readonly Connection[] => {
-  const all = new Map<string, Connection>()
+export const connectionsAt = (trace: Trace, last: number): readonly TracedConnection[] => {
+  const all = new Map<string, TracedConnection>()
   const segmentAt = (index: number) => (index < 0 ? {} : Object(trace.entry(index).value)) as TcpSegment
   const keyOf = ({ id }: TcpSegment) => (typeof id === "string" ? id.replace("'", "") : "")
   for (let index = 0; index <= last; index++) {
@@ -131,7 +131,7 @@ export const connectionsAt = (trace: Trace, last: number): readonly Connection[]
     const woken =
       (isRedisCommand(value) || (isSqlStatement(value) && value.result === connectionEnded)) &&
       [...all.values()].find((each) => each.name === value.connection && each.nodes[1] === node)
-    if (isStatement(value) && (woken || causing)) onStatement((woken || causing) as Connection, entry)
+    if (isStatement(value) && (woken || causing)) onStatement((woken || causing) as TracedConnection, entry)
     else if (causing?.pending?.arrival?.index === cause && causing.name === undefined && isAction(entry)) {
       // In other protocols, a send alone may be a pong or an acknowledgement.
       if (kind !== Kind.send || causing.pending.isAwaited) causing.pending.effect = causing.pending.arrival
@@ -161,7 +161,11 @@ const requestBehind = (trace: Trace, { kind, cause }: Entry): Entry | undefined 
 }
 
 /** The requests up to the entry `last` that took effect, and whose response never arrived: their deliveries, or their SQL statements. */
-export const unansweredIn = (result: RunResult, connections: readonly Connection[], last: number): readonly Entry[] => {
+export const unansweredIn = (
+  result: RunResult,
+  connections: readonly TracedConnection[],
+  last: number,
+): readonly Entry[] => {
   const { trace } = result
   const [format, now] = [entryFormatter(result), trace.entry(last).at]
   const ofTcp = connections.flatMap(({ pending, sent, ends: [client, server] }) => {
@@ -181,7 +185,7 @@ export const quoteOf = (format: (entry: Entry) => string, entry: Entry): string 
 }
 
 /** If only one side of a connection has ended, and not just now: the other side, and a clause that says so. */
-export const halfOpen = ({ world }: RunResult, { nodes, ends }: Connection, now: number) => {
+export const halfOpen = ({ world }: RunResult, { nodes, ends }: TracedConnection, now: number) => {
   const [end, other] = ends.filter((each) => each !== undefined)
   if (end === undefined || other !== undefined || now - end.at <= longTransit) return undefined
   const side = 1 - ends.indexOf(end)
@@ -198,15 +202,15 @@ export const halfOpen = ({ world }: RunResult, { nodes, ends }: Connection, now:
 const longSilence = 2_000_000
 
 /** Whether a Redis connection works, and its last command waits for data. */
-const isListening = ({ ends, command }: Connection): boolean =>
+const isListening = ({ ends, command }: TracedConnection): boolean =>
   ends.length === 0 && isRedisCommand(command?.value) && command.value.result === "waits"
 
 /**
  * The Redis connections of the `stuck` nodes that have gone silent, each with its last command that matters. Such a connection still
  * awaits a reply after the server has lost it, or its node no longer repeats its blocking command on any connection.
  */
-export const silentAmong = (connections: readonly Connection[], now: number, stuck: readonly number[]) => {
-  const shapeOf = ({ nodes, blocking }: Connection) =>
+export const silentAmong = (connections: readonly TracedConnection[], now: number, stuck: readonly number[]) => {
+  const shapeOf = ({ nodes, blocking }: TracedConnection) =>
     isRedisCommand(blocking?.value) && `${nodes} ${blocking.value.command.replace(/[\d$.-]+/g, "")}`
   const silent = connections.flatMap((connection) => {
     const { nodes, ends, pending, blocking, command } = connection
@@ -214,7 +218,7 @@ export const silentAmong = (connections: readonly Connection[], now: number, stu
     const last = isAbandoned ? command : blocking
     if (last === undefined || !stuck.includes(nodes[0]) || now - last.at < longSilence || isListening(connection))
       return []
-    const isRepeated = (other: Connection) =>
+    const isRepeated = (other: TracedConnection) =>
       shapeOf(other) === shapeOf(connection) && (other.blocking?.index ?? 0) > last.index
     return isAbandoned || !connections.some(isRepeated) ? [[connection, last] as const] : []
   })
@@ -227,7 +231,7 @@ export const silentAmong = (connections: readonly Connection[], now: number, stu
  */
 export const describeConnections = (
   result: RunResult,
-  connections: readonly Connection[],
+  connections: readonly TracedConnection[],
   now: number,
   stuck: readonly number[],
 ): readonly string[] => {

@@ -12,7 +12,7 @@ import { type Fault, MessageKind } from "#simulator/world"
 import { type Clue, cluesOf } from "./clues.ts"
 import { longTransit } from "./fault-attribution.ts"
 import { causalChainOf, proofOf, type ViolatedInvariant } from "./happened-before.ts"
-import { isFate, isWrite, pathOf, Steps, valuesOf } from "./steps.ts"
+import { isFate, isWrite, pathOf, RunSteps, valuesOf } from "./steps.ts"
 
 /** The distance of the steps without which a reader cannot follow the violation: the invariant's events are at 0, and their causes here. */
 export const essential = 1
@@ -56,7 +56,7 @@ const before = (steps: readonly Entry[], index: number, max = 500): readonly Ent
 }
 
 export class Slice {
-  readonly steps: Steps
+  readonly steps: RunSteps
   /** The distance of each entry in the slice, by its index. */
   readonly distances = new Map<number, number>()
   /** The rows of the events that the invariant names. */
@@ -76,7 +76,7 @@ export class Slice {
   constructor(result: RunResult, violated: ViolatedInvariant, known: Known = {}) {
     const { trace, input, world } = result
     const { entry: last, reason, steps: named = [] } = violated.violation
-    const steps = new Steps(result, last)
+    const steps = new RunSteps(result, last)
     this.#result = result
     this.steps = steps
     this.#outages = steps.all.filter(({ kind }) => outages.has(kind))

@@ -7,7 +7,7 @@ import { type Entry, Kind } from "#simulator/kernel"
 import { isStateFact, isStatement, isTcpUpkeep, isUnevenRead, type TcpSegment } from "#simulator/kit"
 import { entryFormatter, fileOperationOf, type RunResult } from "#simulator/run"
 import { type Fault, MessageKind, targetsOneMessage } from "#simulator/world"
-import { type Connection, changesData, connectionsAt } from "./connections.ts"
+import { changesData, connectionsAt, type TracedConnection } from "./connections.ts"
 import { FaultAttribution, longTransit } from "./fault-attribution.ts"
 
 /** Only this many entries before the violation are searched, because that formats them. */
@@ -40,11 +40,11 @@ export const isWrite = (entry: Entry): boolean =>
 
 const segmentOf = ({ value }: Entry): Partial<TcpSegment> => Object(value)
 
-export class Steps {
+export class RunSteps {
   /** The entries up to the violation, and the steps among them. */
   readonly entries: readonly Entry[]
   readonly all: readonly Entry[]
-  readonly connections: readonly Connection[]
+  readonly connections: readonly TracedConnection[]
   /** The deliveries of data for a connection that the receiver no longer had, each with the loss of the connection. */
   readonly discarded: ReadonlyMap<number, Entry>
   readonly databases: ReadonlySet<number>

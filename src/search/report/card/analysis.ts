@@ -9,7 +9,7 @@ import { diff } from "../diff/diff.ts"
 import { type DiffRow, diffRowsOf, firstSignificantRow } from "../diff/rows.ts"
 import { formatCall, formatCause, hiddenCauses, neededFaults, subjectsOf } from "./cause.ts"
 import { type FixSearch, findFix, withChange } from "./fix.ts"
-import { type Rerunner, read, type Steps, type Traced, violationsOf } from "./rerunner.ts"
+import { type Interruptible, type Rerunner, read, type Traced, violationsOf } from "./rerunner.ts"
 
 export interface Analysis extends FixSearch {
   readonly violated: ViolatedInvariant
@@ -43,7 +43,7 @@ export function* analyse(
   input: Input,
   invariant: string,
   spec?: Pick<CardSpec, "prefer">,
-): Steps<Analysis | undefined> {
+): Interruptible<Analysis | undefined> {
   const faults = yield* neededFaults(rerunner, input, invariant)
   // A card describes the run that the reader has seen. The default card omits faults if that leaves the violation as it is, but
   // written sentences count events, so they need the whole run.
@@ -86,7 +86,7 @@ export function* analyse(
 }
 
 /** What a run shows by itself, for a report that cannot rerun it. */
-export function* analyseAlone(result: RunResult, violated: ViolatedInvariant): Steps<Analysis> {
+export function* analyseAlone(result: RunResult, violated: ViolatedInvariant): Interruptible<Analysis> {
   const problem = yield* read(result)
   return {
     violated,

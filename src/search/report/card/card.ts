@@ -24,7 +24,7 @@ import { type Analysis, analyse, invariantToExplain, violationOf } from "./analy
 import { subjectsOf } from "./cause.ts"
 import { defaultCard, stepLines } from "./default-card.ts"
 import { choicesOf, triedLines, withChange } from "./fix.ts"
-import { finish, Rerunner, read, type Steps, type Traced } from "./rerunner.ts"
+import { finish, type Interruptible, Rerunner, read, type Traced } from "./rerunner.ts"
 
 /** The options of `cardOf`. */
 interface CardOptions {
@@ -144,7 +144,7 @@ function* writtenCard(
   fixed: Traced,
   change: Design,
   analysis?: Analysis,
-): Steps<Card> {
+): Interruptible<Card> {
   const { scenario } = problem.result
   const subjects = analysis?.subjects.map(({ id }) => id) ?? []
   const left = spec.views(problem, { isFix: false, problem, subjects })
@@ -189,7 +189,7 @@ function* writtenCard(
 }
 
 /** Computes a written card. Unless `isStrict` is set, one that throws gives undefined. */
-function* attempt(steps: Steps<Card>, { isStrict = false }: CardOptions): Steps<Card | undefined> {
+function* attempt(steps: Interruptible<Card>, { isStrict = false }: CardOptions): Interruptible<Card | undefined> {
   try {
     return yield* steps
   } catch (error) {
@@ -236,7 +236,7 @@ export function* explainViolation(
   input: Input,
   invariant: string,
   options: CardOptions = {},
-): Steps<{ readonly card: Card; readonly analysis: Analysis } | undefined> {
+): Interruptible<{ readonly card: Card; readonly analysis: Analysis } | undefined> {
   const { scenario } = rerunner
   const { card, expects, about, needsFault } = scenario
   const isExpected = options.isDefault !== true && expects === "violated" && about.includes(invariant)
@@ -265,7 +265,7 @@ function* cardOfScript(
   spec: CardSpec,
   script: Input,
   options: CardOptions,
-): Steps<Card | undefined> {
+): Interruptible<Card | undefined> {
   const { scenario } = rerunner
   const added = addedFaults(scenario).map((fault) => ({ ...fault, id: `${fault.id}-card` }))
   const input = { ...script, faults: [...script.faults, ...added] }
@@ -288,7 +288,7 @@ export function* cardInSteps(
   result: RunResult,
   options: CardOptions = {},
   rerunner = new Rerunner(result.scenario),
-): Steps<Card | undefined> {
+): Interruptible<Card | undefined> {
   const { scenario, input } = result
   const { card: spec } = scenario
   const invariant = options.invariant ?? invariantToExplain(result)
@@ -318,7 +318,7 @@ export const cardOf = (result: RunResult, options: CardOptions = {}): Card | und
   finish(cardInSteps(result, options))
 
 /** The card of a scenario's script, in steps. It is undefined if the scenario has written none. */
-export function* scriptCardInSteps(scenario: Scenario, seed: number): Steps<Card | undefined> {
+export function* scriptCardInSteps(scenario: Scenario, seed: number): Interruptible<Card | undefined> {
   return scenario.card && (yield* cardOfScript(new Rerunner(scenario), scenario.card, scenario.script(seed), {}))
 }
 
@@ -334,7 +334,7 @@ export interface KnownViews {
  * are those of the script, and a design that avoids its violation is drawn as the fix. The result is undefined if the scenario has no card,
  * or if its views do not fit the run.
  */
-export function* viewsInSteps(scenario: Scenario, input: Input): Steps<KnownViews | undefined> {
+export function* viewsInSteps(scenario: Scenario, input: Input): Interruptible<KnownViews | undefined> {
   const { card, expects, needsFault } = scenario
   const script = scenario.script(input.seed)
   if (card === undefined || input.strategy !== script.strategy || !isSame(input.operations, script.operations))

@@ -10,7 +10,7 @@ import { describeFault, type Input, type Operation, type RunResult, resolveParts
 import { type Fault, targetsOneMessage } from "#simulator/world"
 import { faultWordsOf } from "../analysis/fault-attribution.ts"
 import { proofOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
-import type { Rerunner, Steps, Traced } from "./rerunner.ts"
+import type { Interruptible, Rerunner, Traced } from "./rerunner.ts"
 
 interface Budget {
   readonly runs: number
@@ -33,8 +33,8 @@ function* reduce<A>(
   rerunner: Rerunner,
   budget: Budget,
   all: readonly A[],
-  violates: (kept: readonly A[]) => Steps<boolean | undefined>,
-): Steps<Reduced<A>> {
+  violates: (kept: readonly A[]) => Interruptible<boolean | undefined>,
+): Interruptible<Reduced<A>> {
   const [maxRuns, maxEvents] = [rerunner.runs + budget.runs, rerunner.events + budget.events]
   let kept = all
   const candidates = removalCandidates(() => kept)
@@ -48,7 +48,7 @@ function* reduce<A>(
 }
 
 /** The faults that a violation needs. */
-export const neededFaults = (rerunner: Rerunner, input: Input, invariant: string): Steps<Reduced<Fault>> =>
+export const neededFaults = (rerunner: Rerunner, input: Input, invariant: string): Interruptible<Reduced<Fault>> =>
   reduce(rerunner, faultBudget, input.faults, (faults) => rerunner.violates({ ...input, faults }, invariant))
 
 /** The operations that caused the evidence of a violation, and those that the checker's sentences name. */
@@ -70,7 +70,7 @@ export function* hiddenCauses(
   input: Input,
   invariant: string,
   subjects: readonly Operation[],
-): Steps<readonly Operation[]> {
+): Interruptible<readonly Operation[]> {
   const violatesWith = (keep: (operation: Operation) => boolean) =>
     rerunner.violates({ ...input, operations: input.operations.filter(keep) }, invariant)
   const others = input.operations.filter((operation) => !subjects.includes(operation))

@@ -13,7 +13,7 @@ import {
   unmetConstraints,
   validateDesignAndSize,
 } from "#simulator/run"
-import { type Rerunner, type Steps, violationsOf } from "./rerunner.ts"
+import { type Interruptible, type Rerunner, violationsOf } from "./rerunner.ts"
 
 /**
  * How the input fares after a change.
@@ -122,7 +122,7 @@ export function* findFix(
   invariant: string,
   prefer: string | undefined,
   runCandidate: Rerunner["checked"],
-): Steps<FixSearch> {
+): Interruptible<FixSearch> {
   const { scenario } = rerunner
   const unusual = choicesOf(scenario, input).filter((choice) => choice.value !== choice.default)
   const resets = unusual.map((choice): Design => ({ [choice.name]: choice.default }))

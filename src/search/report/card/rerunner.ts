@@ -7,8 +7,8 @@ import {
   inPart,
   isOverBudget,
   type Recording,
-  type RunOptions,
   type RunResult,
+  type RunSettings,
   recordingInSteps,
   resolveParts,
   runInSteps,
@@ -16,10 +16,10 @@ import {
 } from "#simulator/run"
 
 /** A computation that yields every few milliseconds, so that its caller can stay responsive or abandon it. */
-export type Steps<A> = Generator<void, A>
+export type Interruptible<A> = Generator<void, A>
 
 /** Runs all steps at once. */
-export const finish = <A>(steps: Steps<A>): A => {
+export const finish = <A>(steps: Interruptible<A>): A => {
   for (;;) {
     const { done, value } = steps.next()
     if (done === true) return value
@@ -29,11 +29,11 @@ export const finish = <A>(steps: Steps<A>): A => {
 /** A run with its whole trace, indexed for reading. */
 export type Traced = Recording<RunResult>
 
-export const read = (result: RunResult): Steps<Traced> =>
+export const read = (result: RunResult): Interruptible<Traced> =>
   recordingInSteps(result, resolveParts(result.scenario, result.input))
 
 const eventsPerStep = 200
-const verdictsOnly: RunOptions = { keep: "nothing", digest: false, metrics: false }
+const verdictsOnly: RunSettings = { keep: "nothing", digest: false, metrics: false }
 
 /** The names of the invariants that a run violates, in the order of their violations. */
 export const violationsOf = ({ invariants }: RunResult): readonly string[] =>
@@ -59,7 +59,7 @@ export class Rerunner {
   }
 
   /** The complete run, with its trace and metrics. It lasts at least until `minEnd` (microseconds) or its horizon. */
-  *traced(input: Input, minEnd = 0): Steps<RunResult | undefined> {
+  *traced(input: Input, minEnd = 0): Interruptible<RunResult | undefined> {
     const key = JSON.stringify(input)
     const known = this.#traced.get(key)
     if (known !== undefined && (known.virtualMicros >= minEnd || known.outcome !== "done")) return known
@@ -74,7 +74,7 @@ export class Rerunner {
   }
 
   /** The complete run, with only its verdicts. */
-  *checked(input: Input): Steps<RunResult | undefined> {
+  *checked(input: Input): Interruptible<RunResult | undefined> {
     const key = JSON.stringify(input)
     const result = this.#traced.get(key) ?? this.#checked.get(key) ?? (yield* this.#run(input, verdictsOnly))
     if (result !== undefined) this.#checked.set(key, result)
@@ -82,7 +82,7 @@ export class Rerunner {
   }
 
   /** Whether an input violates an invariant. The run ends at the violation. */
-  *violates(input: Input, invariant: string): Steps<boolean | undefined> {
+  *violates(input: Input, invariant: string): Interruptible<boolean | undefined> {
     const key = JSON.stringify([invariant, input])
     if (!this.#violates.has(key)) {
       const result = yield* this.#run(input, {
@@ -95,7 +95,7 @@ export class Rerunner {
     return this.#violates.get(key)
   }
 
-  *#run(input: Input, options: RunOptions, within = inBatch): Steps<RunResult | undefined> {
+  *#run(input: Input, options: RunSettings, within = inBatch): Interruptible<RunResult | undefined> {
     const steps = runInSteps(this.scenario, input, options, eventsPerStep)
     while (!isOverBudget()) {
       const { done, value } = within(() => steps.next())

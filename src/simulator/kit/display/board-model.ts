@@ -84,7 +84,7 @@ export interface Dial {
 }
 
 /** One node of a `LogTable`. */
-export interface LogRow {
+export interface LogTableRow {
   readonly node: string
   readonly role: TextSpan
   readonly epoch: TextSpan
@@ -101,7 +101,7 @@ export interface LogRow {
 export interface LogTable {
   /** The log indexes, counted from 1, with the most important first. Those that fit are drawn in log order. */
   readonly indexes: readonly number[]
-  readonly rows: readonly LogRow[]
+  readonly rows: readonly LogTableRow[]
   readonly clients: readonly { readonly node: string; readonly status: TextSpan }[]
 }
 

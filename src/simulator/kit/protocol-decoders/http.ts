@@ -1,5 +1,5 @@
 /** HTTP/1.1 (RFC 9112), and the WebSocket frames that follow an upgrade (RFC 6455, section 5.2). */
-import { type ParsedMessage, type Protocol, type Reader, textOf } from "./protocol.ts"
+import { type ParsedMessage, type Protocol, type StreamParser, textOf } from "./protocol.ts"
 
 const requestLine = /^([A-Z-]+ \S+) HTTP\/1\.[01]\r\n/
 const statusLine = /^HTTP\/1\.[01] (\d{3})/
@@ -44,7 +44,7 @@ interface Start {
 }
 
 /** Reads the messages of one direction. `startOf` interprets the start line and the headers. */
-const messageReader = (startOf: (headers: string) => Start): Reader => {
+const messageReader = (startOf: (headers: string) => Start): StreamParser => {
   let head = ""
   /** The bytes that remain of the current body or chunk. */
   let remaining = 0
@@ -82,7 +82,7 @@ export const http: Protocol = (opening) => {
   if (!requestLine.test(opening.toString("latin1"))) return undefined
   /** The requests that have no response yet. */
   const requests: string[] = []
-  let readUpgraded: Reader | undefined
+  let readUpgraded: StreamParser | undefined
   const readRequest = messageReader((headers) => {
     const head = requestLine.exec(headers)?.[1] ?? "malformed request"
     requests.push(head)

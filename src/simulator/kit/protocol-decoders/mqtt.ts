@@ -1,5 +1,5 @@
 /** MQTT 3.1, 3.1.1 and 5. A packet is shown with its type and its identifier, as in `PUBREL 7`. */
-import { type Protocol, type Reader, textOf } from "./protocol.ts"
+import { type Protocol, type StreamParser, textOf } from "./protocol.ts"
 
 const types = [
   ...["RESERVED", "CONNECT", "CONNACK", "PUBLISH", "PUBACK", "PUBREC", "PUBREL", "PUBCOMP"],
@@ -36,7 +36,7 @@ class Fields {
 }
 
 const reader =
-  (version: number): Reader =>
+  (version: number): StreamParser =>
   (bytes) => {
     const fields = new Fields(bytes)
     const first = fields.byte()

@@ -1,6 +1,6 @@
 /** Decodes the messages of a Postgres connection into statements and results, for traces and reports. */
 import * as Schema from "effect/Schema"
-import { fieldsOf, Reader, typeOf } from "./postgres-wire.ts"
+import { fieldsOf, MessageReader, typeOf } from "./postgres-wire.ts"
 
 /** The result of the `ROLLBACK` that a Postgres node records if a connection ends inside a transaction. */
 export const connectionEnded = "the connection has ended"
@@ -76,7 +76,7 @@ const formatValue = (bytes: Buffer | null, type: number | undefined): string => 
 }
 
 /** Formats the values of a row or of a Bind message. `formats` has a 1 for each binary value, or one code for all values. */
-const formatValues = (reader: Reader, formats: readonly number[], types: readonly number[]): string[] =>
+const formatValues = (reader: MessageReader, formats: readonly number[], types: readonly number[]): string[] =>
   reader
     .list(() => reader.value())
     .map((bytes, nth) => formatValue(bytes, (formats[nth] ?? formats[0]) === 1 ? (types[nth] ?? 0) : undefined))
@@ -125,7 +125,7 @@ export class SqlConversation {
 
   /** Sees a message of the client. Returns the statement, if the message executes one. */
   onRequest(message: Buffer): string | undefined {
-    return ignoringMalformed(() => this.#onRequest(typeOf(message), new Reader(message)))
+    return ignoringMalformed(() => this.#onRequest(typeOf(message), new MessageReader(message)))
   }
 
   /** Sees a message of the server. Returns the statement that it completes, if any. */
@@ -141,7 +141,7 @@ export class SqlConversation {
     return { sql: head.sql, result: this.#results.splice(0).join("; ") }
   }
 
-  #onRequest(type: string, reader: Reader): string | undefined {
+  #onRequest(type: string, reader: MessageReader): string | undefined {
     if (type === "P") {
       const [name, prepared] = [reader.string(), unprepared(reader.string())]
       this.#statements.set(name, { ...prepared, parameterTypes: reader.list(() => reader.int32()) })
@@ -167,7 +167,7 @@ export class SqlConversation {
   }
 
   #onResponse(message: Buffer) {
-    const [type, reader, head] = [typeOf(message), new Reader(message), this.#pending[0]]
+    const [type, reader, head] = [typeOf(message), new MessageReader(message), this.#pending[0]]
     const described = head?.type === "Q" ? head.prepared : this.#described[0]
     if (type === "t" && described) described.parameterTypes = reader.list(() => reader.int32())
     if (type === "T" && described)

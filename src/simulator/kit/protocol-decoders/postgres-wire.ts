@@ -14,7 +14,7 @@ export const encode = (type: string, ...parts: readonly (string | number | Uint8
 }
 
 /** Reads the body of a message from left to right. It throws a `RangeError` at the end. */
-export class Reader {
+export class MessageReader {
   readonly #bytes: Buffer
   #at: number
 

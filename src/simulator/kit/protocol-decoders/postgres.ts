@@ -1,7 +1,7 @@
 /** The protocol of Postgres. A request is shown as its statements with their parameters, and a response as their results. */
 import { formatStatement, SqlConversation } from "./postgres-statements.ts"
-import { Frames, Reader as MessageReader, openingOf, typeOf, walParameter } from "./postgres-wire.ts"
-import type { Protocol, Reader } from "./protocol.ts"
+import { Frames, MessageReader, openingOf, typeOf, walParameter } from "./postgres-wire.ts"
+import type { Protocol, StreamParser } from "./protocol.ts"
 
 const openings = {
   startup: "opens a session",
@@ -12,7 +12,7 @@ const openings = {
 
 /** Reads all complete messages at once, because only some of them have a label. `fallback` describes data without any. */
 const readerOf =
-  (labelOf: (message: Buffer) => string | undefined, fallback: () => string): Reader =>
+  (labelOf: (message: Buffer) => string | undefined, fallback: () => string): StreamParser =>
   (bytes) => {
     const frames = new Frames()
     frames.add(bytes)

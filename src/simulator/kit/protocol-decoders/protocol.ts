@@ -15,10 +15,12 @@ export interface ParsedMessage extends ProtocolMessage {
 }
 
 /** Reads one direction of a connection, one message per call. Returns undefined if the length is not known yet. */
-export type Reader = (bytes: Buffer) => ParsedMessage | undefined
+export type StreamParser = (bytes: Buffer) => ParsedMessage | undefined
 
 /** Returns the readers for a new connection if its first bytes belong to the protocol. */
-export type Protocol = (opening: Buffer) => { readonly fromClient: Reader; readonly fromServer: Reader } | undefined
+export type Protocol = (
+  opening: Buffer,
+) => { readonly fromClient: StreamParser; readonly fromServer: StreamParser } | undefined
 
 /** Matches a run of control characters and of bytes that are not UTF-8. */
 const binary = /(?:[^\P{Cc}\t\r\n]|\ufffd)+/gu

@@ -1,7 +1,7 @@
 /** RESP 2 and 3, the protocol of Redis. A command or a reply is shown as its values, as in `SET x 1`. */
 import * as Schema from "effect/Schema"
 import { isSqlStatement, type SqlLoss, type SqlStatement } from "./postgres-statements.ts"
-import { type Protocol, type Reader, textOf } from "./protocol.ts"
+import { type Protocol, type StreamParser, textOf } from "./protocol.ts"
 
 /** The fact that a Redis node records when a command or a transaction ends, or starts to wait. */
 export const RedisCommand = Schema.TaggedStruct("RedisCommand", {
@@ -32,7 +32,7 @@ export const isRedisCommand = (value: unknown): value is typeof RedisCommand.Typ
 export const isStatement = (value: unknown): value is typeof SqlStatement.Type | typeof RedisCommand.Type =>
   isSqlStatement(value) || isRedisCommand(value)
 
-const read: Reader = (bytes) => {
+const read: StreamParser = (bytes) => {
   const words: string[] = []
   let length = 0
   // An array or a map adds its elements to the values that remain.

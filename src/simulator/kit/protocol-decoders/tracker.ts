@@ -2,7 +2,7 @@
 import { http } from "./http.ts"
 import { mqtt } from "./mqtt.ts"
 import { postgres } from "./postgres.ts"
-import type { Protocol, ProtocolMessage, Reader } from "./protocol.ts"
+import type { Protocol, ProtocolMessage, StreamParser } from "./protocol.ts"
 import { resp } from "./resp.ts"
 
 const protocols: readonly Protocol[] = [http, mqtt, postgres, resp]
@@ -14,12 +14,12 @@ const maxOpening = 2 ** 12
 
 /** One direction of a connection. A write may contain several messages, or a part of one. */
 class MessageStream {
-  readonly #read: Reader
+  readonly #read: StreamParser
   #pending: Buffer = Buffer.alloc(0)
   /** The head of a long message, and the number of its bytes that are still to come. */
   #long = { head: "", remaining: 0 }
 
-  constructor(read: Reader) {
+  constructor(read: StreamParser) {
     this.#read = read
   }
 

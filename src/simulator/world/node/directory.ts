@@ -1,6 +1,6 @@
 /** Looks up the nodes of a world by id, host name or address. */
 import type { Incarnation } from "./incarnation.ts"
-import type { Node as Machine } from "./node.ts"
+import type { Machine } from "./node.ts"
 
 /** A node whose running process is an `Incarnation`. */
 export type Node = Machine<Incarnation>

@@ -46,7 +46,7 @@ import {
   Network,
   type TcpStack,
 } from "../network/service.ts"
-import type { Node } from "./node.ts"
+import type { Machine } from "./node.ts"
 import type { Tracer } from "./services.ts"
 import { Facts, Processor } from "./services.ts"
 import { CurrentUnobservedFailures, type UnobservedFailures } from "./unobserved-failures.ts"
@@ -69,17 +69,17 @@ export interface IncarnationHost {
   readonly unobserved: UnobservedFailures
   readonly directory: {
     /** Resolves a name that the node `from` uses. */
-    reached(from: Node, to: string): Node | undefined
-    lookup(from: Node, host: string): readonly string[]
-    addressOf(from: Node, id: string): string
-    move(host: string, to: Node): void
+    reached(from: Machine, to: string): Machine | undefined
+    lookup(from: Machine, host: string): readonly string[]
+    addressOf(from: Machine, id: string): string
+    move(host: string, to: Machine): void
     /** The names of the nodes of a part. */
     within(part: string): readonly string[]
   }
   readonly transport: {
     /** Sends a message, and returns its number in the run; 0 if there is no such node. */
     send(
-      from: Node,
+      from: Machine,
       to: string,
       message: unknown,
       cause: Cause,
@@ -89,14 +89,14 @@ export interface IncarnationHost {
     ): number
   }
   /** Tracks a running fiber for deadlock reports. */
-  watch(fiber: Fiber.Fiber<unknown, unknown>, node: Node, what: "handler" | "program"): void
+  watch(fiber: Fiber.Fiber<unknown, unknown>, node: Machine, what: "handler" | "program"): void
   /** `failed` reports the failure of a handler or a main program. `ended` reports the failure of any fiber. */
-  failed(node: Node, cause: EffectCause.Cause<unknown>): void
+  failed(node: Machine, cause: EffectCause.Cause<unknown>): void
   ended(incarnation: Incarnation, fiber: Fiber.Fiber<unknown, unknown>, cause: EffectCause.Cause<unknown>): void
 }
 
 export class Incarnation {
-  readonly node: Node<Incarnation>
+  readonly node: Machine<Incarnation>
   readonly process: Process
   readonly context: Context.Context<HardwareServices>
   handler: MessageHandler<unknown> | undefined = undefined
@@ -106,12 +106,12 @@ export class Incarnation {
   #conclude: ExitToResponse | undefined = undefined
   readonly #world: IncarnationHost
   readonly #pending = new Map<number, Pending>()
-  readonly #connections = new Map<Node, Connection<unknown>>()
+  readonly #connections = new Map<Machine, Connection<unknown>>()
   readonly #deadline: TimerCallback
   /** Whether `run` is starting a fiber. A typed error that ends it immediately goes to the caller, and needs no tracking. */
   #isStarting = false
 
-  constructor(world: IncarnationHost, node: Node<Incarnation>) {
+  constructor(world: IncarnationHost, node: Machine<Incarnation>) {
     this.#world = world
     this.node = node
     const { simulation } = world
@@ -151,7 +151,7 @@ export class Incarnation {
   /** Passes a message to the node's handler. `entry` is the index of its `deliver` entry in the trace. */
   receive(
     message: unknown,
-    from: Node,
+    from: Machine,
     key: number,
     entry: number,
     request: number,
@@ -214,7 +214,7 @@ export class Incarnation {
 
   #reply(
     exit: Exit.Exit<unknown>,
-    from: Node,
+    from: Machine,
     cause: Cause,
     request: number,
     connection: Connection<unknown> | undefined,
@@ -271,7 +271,7 @@ export class Incarnation {
   }
 
   /** The connection to a node. A dead connection is replaced only after all its requests have timed out. */
-  #connected(to: Node): Connection<unknown> {
+  #connected(to: Machine): Connection<unknown> {
     const known = this.#connections.get(to)
     if (known !== undefined && (known.isPeerAlive || known.open > 0)) return known
     const fresh = new Connection<unknown>(this, to.incarnation)

@@ -35,7 +35,7 @@ export interface NodeOptions {
   readonly gracePeriod?: number | undefined
 }
 
-export class Node<Running extends ConnectionEnd = ConnectionEnd> {
+export class Machine<Running extends ConnectionEnd = ConnectionEnd> {
   readonly index: number
   readonly id: string
   readonly hosts: readonly string[]
