@@ -114,16 +114,15 @@ export class Raft {
 
   /** Enters a later epoch, or casts the only vote of the current one. The change is on disk before it takes effect. */
   enterEpoch(epoch: number, votedFor = ""): Effect.Effect<void> {
-    const enter = Effect.suspend(() => {
+    const enter = Effect.gen({ self: this }, function* () {
       const isLater = epoch > this.epoch
       const isFirstVote = epoch === this.epoch && this.votedFor === "" && votedFor !== ""
-      if (!isLater && !isFirstVote) return Effect.void
-      return Effect.map(this.persist(epoch, votedFor), () => {
-        assert(epoch >= this.epoch, "the lock keeps the epoch from advancing during the disk write")
-        if (isLater) this.becomeFollower("")
-        this.setEpoch(epoch, votedFor)
-        this.waiters.wake()
-      })
+      if (!isLater && !isFirstVote) return
+      yield* this.persist(epoch, votedFor)
+      assert(epoch >= this.epoch, "the lock keeps the epoch from advancing during the disk write")
+      if (isLater) this.becomeFollower("")
+      this.setEpoch(epoch, votedFor)
+      this.waiters.wake()
     })
     return this.hardStateLock.withPermits(1)(enter)
   }
