@@ -73,7 +73,10 @@ export class Consumer {
 
   /** Reports a failed attempt, so the broker need not wait until the lease expires. */
   nack({ group, attempt, message: { id } }: Delivery): Effect.Effect<void, unknown, NodeServices> {
-    return Effect.andThen(record(AttemptFailed, { id, group, attempt }), this.broker.nack({ group, id, attempt }))
+    return Effect.gen({ self: this }, function* () {
+      yield* record(AttemptFailed, { id, group, attempt })
+      yield* this.broker.nack({ group, id, attempt })
+    })
   }
 
   /** Renews the lease while the handler runs, so processing may take longer than one lease. `run` calls it on a fixed timer. */

@@ -31,10 +31,12 @@ export const synchronousCall = variant(
       override handOff(message: Message, delay: number) {
         const { group, workDuration, database } = this.config.service
         const row = { key: `${group}/${message.id}`, op: message.op, group, body: message.body }
-        return Effect.sleep(workDuration).pipe(
-          Effect.andThen(client(DatabaseApi, database, retryPolicy).write({ ...row, deduplicate: true })),
-          Effect.andThen(super.handOff(message, delay)),
-        )
+        const enqueue = super.handOff(message, delay)
+        return Effect.gen(function* () {
+          yield* Effect.sleep(workDuration)
+          yield* client(DatabaseApi, database, retryPolicy).write({ ...row, deduplicate: true })
+          return yield* enqueue
+        })
       }
     },
 )
@@ -126,8 +128,8 @@ export const fixedBackoff = variant(
   Broker,
   (Base) =>
     class extends Base {
-      override backoff() {
-        return Effect.succeed(timing.initialBackoff)
+      override *backoff() {
+        return yield* Effect.succeed(timing.initialBackoff)
       }
     },
 )
