@@ -36,10 +36,11 @@ export class CommandHandler {
    * the command produces at most one event. The result has no `event` if an earlier attempt had already appended it.
    */
   execute(stream: string, request: string, command: Command) {
-    if (!isValid(command)) return Effect.fail(new Refused({ reason: "that is not a command" }))
-    return Effect.flatMap(Clock.currentTimeMillis, (at) => {
+    return Effect.gen({ self: this }, function* () {
+      if (!isValid(command)) return yield* new Refused({ reason: "that is not a command" })
+      const at = yield* Clock.currentTimeMillis
       const sent: Append[] = []
-      return retry(this.attempt(stream, request, command, at, sent))
+      return yield* retry(this.attempt(stream, request, command, at, sent))
     })
   }
 

@@ -95,10 +95,10 @@ export const checkpointFirst = variant(
   (Base) =>
     class extends Base {
       override save(position: number, rows: Changes) {
-        return Effect.andThen(
-          this.host.journal.append({ at: position }),
-          this.writeRows({ changes: { position, rows } }),
-        )
+        return Effect.gen({ self: this }, function* () {
+          yield* this.host.journal.append({ at: position })
+          yield* this.writeRows({ changes: { position, rows } })
+        })
       }
     },
 )
@@ -109,10 +109,10 @@ export const checkpointLast = variant(
   (Base) =>
     class extends Base {
       override save(position: number, rows: Changes) {
-        return Effect.andThen(
-          this.writeRows({ changes: { position, rows } }),
-          this.host.journal.append({ at: position }),
-        )
+        return Effect.gen({ self: this }, function* () {
+          yield* this.writeRows({ changes: { position, rows } })
+          yield* this.host.journal.append({ at: position })
+        })
       }
     },
 )
@@ -156,7 +156,10 @@ export const retryPoison = variant(
   (Base) =>
     class extends Base {
       override onPoison(_poison: Poison, view: View, event: Event) {
-        return Effect.flatMap(Effect.sleep(timing.job), () => this.fold(view, event))
+        return Effect.gen({ self: this }, function* () {
+          yield* Effect.sleep(timing.job)
+          return yield* this.fold(view, event)
+        })
       }
     },
 )
@@ -167,7 +170,8 @@ export const rebuildInPlace = variant(
   (Base) =>
     class extends Base {
       override rebuild() {
-        const empty = Effect.map(this.host.journal.append({ at: 0, whole: { position: 0, rows: {} } }), () => {
+        const empty = Effect.gen({ self: this }, function* () {
+          yield* this.host.journal.append({ at: 0, whole: { position: 0, rows: {} } })
           this.view = new View()
           this.host.record({ _tag: "Resumed", view: this.name, position: 0, emptied: true })
         })
