@@ -58,22 +58,16 @@ const run = async (cwd: string, command: string, ...args: readonly string[]): Pr
   return out
 }
 
-const snippet = (name: string): string => {
-  const [, code] = RegExp(`<!-- ${name} -->\\n\`\`\`ts\\n(.*?)\`\`\``, "s").exec(readme) ?? []
-  if (code === undefined) throw new Error(`The README has no snippet named ${name}.`)
-  return code
-}
-
-/** The system that the README tells the reader to copy. */
 const register = readFileSync(join(root, "demos/register.ts"), "utf8")
+const registerTests = readFileSync(join(root, "demos/register.test.ts"), "utf8")
 
-/** A new project with the README's system and tests. */
+/** A new project with the register and its tests. */
 const project = (name: string, manifest: object): string => {
   const folder = join(scratch, name)
   mkdirSync(folder)
   writeFileSync(join(folder, "package.json"), JSON.stringify({ name, private: true, ...manifest }))
   writeFileSync(join(folder, "register.ts"), register)
-  writeFileSync(join(folder, "register.test.ts"), snippet("test"))
+  writeFileSync(join(folder, "register.test.ts"), registerTests)
   return folder
 }
 
@@ -117,16 +111,19 @@ const effectCopies = (folder: string): readonly string[] =>
     cwd: folder,
   }).filter((path) => realpathSync(join(folder, path)) === join(folder, path))
 
-/** Runs the README's tests, and the first of them again on a flawed copy of the system. One process runs both files, to load the package once. */
+/** Runs the README's tests, the register's, and the first of those again on a flawed copy. One process runs all files, to load the package once. */
 const expectReadmeTestsToWork = async (folder: string): Promise<void> => {
+  const [, system = "", tests = "", from = ""] = /Copy \[(\S+)\]\S+ and \[(\S+)\]\S+ from `(\S+)`/.exec(readme) ?? []
+  for (const file of [system, tests]) writeFileSync(join(folder, file), readFileSync(join(folder, from, file)))
   mkdirSync(join(folder, "flawed"))
   writeFileSync(join(folder, "flawed/register.ts"), register.replace('design.write === "durable"', "false"))
   // Only the first test runs, because each failure takes seconds to shrink.
-  writeFileSync(join(folder, "flawed/register.test.ts"), snippet("test").replace(/^test\(/m, "test.only("))
+  writeFileSync(join(folder, "flawed/register.test.ts"), registerTests.replace(/^test\(/m, "test.only("))
   const options = ["--allowOnly", "--no-isolate", "--maxWorkers=1", "--reporter=json", "--outputFile=results.json"]
   await attempt(folder, "npx", "--no", "--", "vitest", "run", ...options)
   const files: readonly { name: string; assertionResults: unknown[] }[] = readJson(folder, "results.json").testResults
   const resultsOf = (file: string) => files.find(({ name }) => name === join(folder, file))?.assertionResults
+  expect(resultsOf(tests)).toMatchObject(Array(2).fill({ status: "passed" }))
   expect(resultsOf("register.test.ts")).toMatchObject(Array(3).fill({ status: "passed" }))
   expect(resultsOf("flawed/register.test.ts")?.[0]).toMatchObject({
     status: "failed",
@@ -167,13 +164,13 @@ const expectToWork = async (folder: string): Promise<void> => {
 
 describe.concurrent("an install", { timeout }, () => {
   // npm installs all development dependencies to build the clone, which takes too long for the slow tier.
-  it("from a git URL has type declarations that check the README's code", { tags: "thorough" }, async () => {
+  it("from a git URL has type declarations that check a user's code", { tags: "thorough" }, async () => {
     const folder = project("from-git", { type: "module" })
     const others = ["effect", "fast-check", "vitest", "@types/node"].map((name) => `${name}@${locked[name]}`)
     await run(folder, "npm", "i", "-D", "--prefer-offline", `git+${pathToFileURL(clone)}`, ...others)
     // Declarations that made everything `any` would leave this directive unused, which is an error.
     const misspelled = '// @ts-expect-error\nvoid holds(oneNode, { design: { write: "misspelled" } })\n'
-    writeFileSync(join(folder, "register.test.ts"), snippet("test") + misspelled)
+    writeFileSync(join(folder, "register.test.ts"), registerTests + misspelled)
     const options = ["--module", "nodenext", "--noEmit", "--allowImportingTsExtensions", "--strict", "--skipLibCheck"]
     await run(folder, "node", join(root, "node_modules/typescript/bin/tsc"), ...options, "register.test.ts")
     await run(folder, "npx", "--no", "--", "snowglobe", "run", "register/storm", "--load", "register.ts")

@@ -160,9 +160,8 @@ describe("the package", () => {
 })
 
 describe("the README", () => {
-  it("has at most 160 lines, and its example system fewer than 50", () => {
+  it("has at most 160 lines", () => {
     expect(linesOf(readme)).toBeLessThanOrEqual(160)
-    expect(linesOf(read("demos/register.ts"))).toBeLessThan(50)
   })
 
   it("uses the standard terms on its first screen", () => {
@@ -172,9 +171,7 @@ describe("the README", () => {
       expect(firstScreen).toContain(term)
   })
 
-  it("lists each lesson under one topic, and counts the lessons", () => {
-    const listed = found(readme, /\| (\d[\d, ]*) \|/g).flatMap((cell) => cell.split(",").map(Number))
-    expect(listed.toSorted((a, b) => a - b)).toEqual(lessons.map((_, index) => index + 1))
+  it("counts the lessons", () => {
     expect(readme).toContain(`${lessons.length} interactive lessons`)
   })
 })

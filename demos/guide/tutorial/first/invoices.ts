@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { always, client, defineSystem, Events, Storage, serve } from "snowglobe"
 
-const Invoices = RpcGroup.make(Rpc.make("next", { success: Schema.Int }))
+export const Invoices = RpcGroup.make(Rpc.make("next", { success: Schema.Int }))
 
 const Issued = Storage.durable("/issued", Schema.Int, 0)
 

@@ -1,0 +1,25 @@
+import * as fc from "fast-check"
+import { defineScenario, Events, faultSchedule, run } from "snowglobe"
+import { expect, test } from "vitest"
+import { Invoices, invoices } from "./invoices.ts"
+
+const numbersAreUnique = (write: "synced" | "unsynced") =>
+  fc.property(
+    fc.array(fc.nat(1000), { minLength: 1 }), // the times of the calls, in simulated milliseconds
+    faultSchedule(invoices, { kinds: ["crash"], targets: ["server1"], until: 1000 }),
+    (times, faults) => {
+      const calls = times.map((at) => ({ at, client: 1, call: { _tag: "next" as const } }))
+      const script = { calls, faults, calmAt: 2000, until: 10_000 }
+      const scenario = defineScenario({ system: invoices, design: { write }, script })
+      const result = run(scenario, scenario.script(1))
+      const numbers = Events.collect(Events.successes(Invoices, "next"), result).map(({ response }) => response)
+      expect(numbers).not.toEqual([])
+      expect(numbers).toEqual([...new Set(numbers)])
+    },
+  )
+
+test("no crash repeats a number", { timeout: 60_000 }, () => fc.assert(numbersAreUnique("synced")))
+
+test("flawed: an unsynced counter repeats a number", { timeout: 60_000 }, () =>
+  expect(fc.assert(numbersAreUnique("unsynced"), { seed: 1 })).rejects.toThrow("Counterexample"),
+)
