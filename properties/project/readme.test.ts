@@ -11,6 +11,7 @@ import { outsidePromises } from "#simulator/kernel"
 import { applyDesign, run, type Scenario, scenarioOf, withFaults } from "#simulator/run"
 import { faultKinds } from "#simulator/world"
 import { folderOf, scenarios, systems } from "#systems"
+import { invoices } from "../../demos/guide/tutorial/final/invoices.ts"
 import { oneNode } from "../../demos/register.ts"
 import { deposits } from "../../demos/services/deposits/system.ts"
 import { runCli } from "../cli/run-cli.ts"
@@ -19,10 +20,10 @@ import { scenarioOf as withRedis } from "../support/fixtures/redis/conversation.
 import { filesMatching } from "../support/glob.ts"
 import { publicModules } from "../tools/docs/api.ts"
 import { pages, pageUrl, read, regenerated } from "../tools/docs/sections.ts"
+import { guideIndex, guideParts } from "../tools/site/guide.ts"
 
 const { scripts } = JSON.parse(read("package.json"))
 const readme = read("README.md")
-const manual = read("demos/README.md")
 
 const linesOf = (text: string): number => text.trimEnd().split("\n").length
 const found = (text: string, pattern: RegExp): readonly string[] =>
@@ -118,7 +119,7 @@ describe.each(["README.md", ...guide, ...chapters])("%s", (page) => {
     const prefixes = new Set(known.map(({ name }) => name.split("/")[0]))
     for (const name of found(text, /`([a-z-]+\/[a-z-]+)`/g)) if (prefixes.has(name.split("/")[0])) scenarioNamed(name)
 
-    const designs = [...systems, oneNode].flatMap((system) => Object.entries(system.designs))
+    const designs = [...systems, oneNode, invoices].flatMap((system) => Object.entries(system.designs))
     const pairs = designs.flatMap(([choice, { values }]) => Object.keys(values).map((value) => `${choice}=${value}`))
     const named = found(text, /(?:`|--design )([a-z-]+=[a-z][\w-]*)/g)
     const builtIn = named.filter((pair) => designs.some(([choice]) => pair.startsWith(`${choice}=`)))
@@ -177,10 +178,12 @@ describe("the README", () => {
 })
 
 describe("the guide", () => {
-  it("has an index that links to every page", () => {
-    const index = "demos/guide/README.md"
-    const linked = [index, ...linksOf(index).map(({ file }) => file)]
-    expect(guide.filter((page) => !linked.includes(page))).toEqual([])
+  it("has an index that lists each page in one part, and starts each part but the reference with a tutorial", () => {
+    const listed = guideParts.flatMap(({ pages }) => pages.map(({ file }) => file))
+    const own = listed.filter((file) => file.startsWith("demos/guide/"))
+    expect([guideIndex, ...own].toSorted()).toEqual(guide.toSorted())
+    const others = guideParts.filter(({ pages }) => !pages[0]?.title.startsWith("Tutorial"))
+    expect(others.map(({ title }) => title)).toEqual(["Reference"])
   })
 
   it("lists every command, and only options that exist", async () => {
@@ -218,18 +221,20 @@ describe("the page on faults", () => {
   })
 })
 
-describe("the page on defining systems", () => {
+describe("the list of examples", () => {
   it("names every example", () => {
+    const list = read("demos/README.md")
     const examples = filesMatching(["*.ts", "{protocols,services}/*"], pageUrl("demos/"))
     expect(examples).toContain("protocols/tickets.ts")
-    expect(examples.filter((file) => !manual.includes(`[${posix.basename(file)}](`))).toEqual([])
+    expect(examples.filter((file) => !list.includes(`[${posix.basename(file)}](`))).toEqual([])
   })
+})
 
+describe("the page on the parts of a system", () => {
   it("names functions that the library has", () => {
-    const named = found(manual, /`([a-z]\w+)\(/g)
+    const named = found(read("demos/guide/parts-of-a-system.md"), /`([a-z]\w+)\(/g)
     expect(named).toContain("serve")
-    // These are members of `Watch` and of a card, and not exports.
-    const given = ["check", "on", "views", "text"]
-    expect(named.filter((name) => !publicNames.includes(name) && !given.includes(name))).toEqual([])
+    // `check` is a member of `Watch`, and not an export.
+    expect(named.filter((name) => !publicNames.includes(name) && name !== "check")).toEqual([])
   })
 })

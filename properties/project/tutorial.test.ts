@@ -1,34 +1,30 @@
 // @module-tag slow
-/** The tutorial and the page on property-based testing show code that works, and its real output. */
-import * as fc from "fast-check"
+/** The tutorials and the page on inputs show code that works, and its real output. */
 import { describe, expect, it } from "vitest"
 import { holds } from "#search/testing"
 import { drawValues, run, scenarioOf } from "#simulator/run"
-import { findAndShrink, survivesOneCrash } from "../../demos/guide/property-based/properties.ts"
+import { findAndShrink } from "../../demos/guide/property-based/properties.ts"
 import { stock } from "../../demos/guide/property-based/stock.ts"
 import { invoices } from "../../demos/guide/tutorial/final/invoices.ts"
-import { failureAfter, fix, pagesWithOutput, withOutput } from "../tools/docs/guide-output.ts"
+import { type Edit, failureAfter, fix, tutorial, withReport } from "../tools/docs/guide-output.ts"
 import { read } from "../tools/docs/sections.ts"
 
-it.each(pagesWithOutput)(
-  "%s shows the output that `npm run generate -- docs` generates",
-  { tags: "thorough" },
-  async (page) => {
-    expect(await withOutput(page)).toBe(read(page))
-  },
-)
-
 describe("the tutorial", () => {
-  const page = read("demos/guide/writing-a-system.md")
+  const page = read(tutorial)
   const code = (...names: readonly string[]): string =>
     names.map((name) => RegExp(`<!-- ${name} -->\\n\`\`\`ts\\n(.*?)\`\`\``, "s").exec(page)?.[1]).join("\n")
 
   it("has blocks that add up to both versions of the system", () => {
     const start = ["imports", "calls", "disk"]
     expect(code(...start, "server", "invariant", "system")).toBe(read("demos/guide/tutorial/first/invoices.ts"))
-    expect(code(...start, "final-server", "invariant", "final-system")).toBe(
+    const server = code("server").replace("index: number", "$&, sync: boolean").replace("{ sync: false }", "{ sync }")
+    expect([code(...start), server, code("invariant", "final-system")].join("\n")).toBe(
       read("demos/guide/tutorial/final/invoices.ts"),
     )
+  })
+
+  it("shows the report that `npm run generate -- docs` generates", async () => {
+    expect(await withReport()).toBe(page)
   })
 
   it("finds a counterexample of two calls and one fault", async () => {
@@ -42,9 +38,34 @@ describe("the tutorial", () => {
     expect(page).toContain(`Delete \`${fix[0]}\``)
     expect(await failureAfter(fix)).toBeUndefined()
   })
+
+  it.for<[string, string, ...Edit[]]>([
+    ["an async handler", "without async", ["next: Effect", "next: async () => 1, unused: Effect"]],
+    ["a missing handler", 'no handler for "next"', ["next: Effect", "nxet: Effect"]],
+    ["a response of the wrong type", "does not match its Schema", ["2 * count + index + 1", "String(count)"]],
+    ["a role in place of a node", 'there is no node "server"', ["nodes.server)", '"server")']],
+    [
+      "top-level state",
+      "leaks into the next run",
+      ["const server =", "let total = 0\nconst server ="],
+      ["issued.value", "total++"],
+    ],
+    [
+      "a check that is never called",
+      "too few runs checked unique",
+      ["check(!seen.has(response),", "if (seen.has(response)) check(false,"],
+    ],
+    [
+      "real I/O",
+      "server1 used fetch",
+      ["const count =", 'yield* Effect.promise(() => fetch("http://localhost")); const count ='],
+    ],
+  ])("gets a message about %s", { tags: "thorough" }, async ([, message, ...edits]) => {
+    expect((await failureAfter(fix, ...edits))?.replace(/\s+/g, " ")).toContain(message)
+  })
 })
 
-describe("the page on property-based testing", () => {
+describe("the page on inputs", () => {
   it("has a custom arbitrary and a weight that shape the operations", async () => {
     const calls = drawValues(scenarioOf(stock).inputs, { seed: 1, numRuns: 50 }).flatMap(({ operations }) =>
       operations.map(({ call }) => call as { readonly _tag: string; readonly amount: number }),
@@ -53,10 +74,6 @@ describe("the page on property-based testing", () => {
     expect(new Set(takes.map(({ amount }) => amount))).toEqual(new Set([1, 10, 1000]))
     expect(takes.length).toBeGreaterThan(calls.length * 0.6)
     await holds(stock, { seed: 1, numRuns: 20 })
-  })
-
-  it("has a property that fails for the flawed design", async () => {
-    await expect(fc.assert(survivesOneCrash("unsynced"), { seed: 1 })).rejects.toThrow("Counterexample")
   })
 
   it("shrinks to two calls and one fault that still violate the invariant", async () => {

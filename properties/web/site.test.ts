@@ -63,6 +63,15 @@ describe("the site's links", () => {
   })
 })
 
+describe("a page of the guide", () => {
+  it("has a navigation with all parts of the guide, and the pages of its own part", () => {
+    const [navigation] = /<nav id="guide".*?<\/nav>/.exec(files.get("demos/guide/testing-with-redis.html") ?? "") ?? []
+    expect(navigation).toContain('<a href="writing-a-system.html">Model a protocol</a><b>Test a service</b>')
+    expect(navigation).toContain('<a href="isolation-levels.html">Isolation levels</a><b aria-current="page">')
+    expect(navigation).not.toContain("faults.html")
+  })
+})
+
 describe("the home page", () => {
   it("has a teaser for every lesson, which names no node", () => {
     expect(Object.keys(teasers).sort()).toEqual(lessons.map(({ name }) => name).sort())

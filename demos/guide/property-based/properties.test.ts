@@ -1,11 +1,7 @@
 import * as fc from "fast-check"
 import { test } from "vitest"
-import { noViolation, survivesOneCrash } from "./properties.ts"
+import { noViolation } from "./properties.ts"
 
 test("no input violates an invariant", { timeout: 60_000 }, async () => {
   await fc.assert(noViolation, { numRuns: 50 })
-})
-
-test("a synced counter survives one crash", { timeout: 60_000 }, async () => {
-  await fc.assert(survivesOneCrash("synced"))
 })

@@ -10,18 +10,7 @@ export const noViolation = fc.property(scenario.inputs, (input) => {
   return (outcome === "done" || outcome === "horizon") && verdict !== "violated"
 })
 
-const oneCrash = fc
-  .record({ target: fc.constantFrom("server1", "server2"), millis: fc.integer({ min: 0, max: 1500 }) })
-  .map(
-    ({ target, millis }): Input => ({
-      ...scenario.script(1),
-      faults: [{ id: "f1", kind: "crash", target, at: millis * 1000, for: 100_000 }],
-    }),
-  )
-
-export const survivesOneCrash = (write: string) =>
-  fc.property(oneCrash, (input) => run(scenario, { ...input, design: { write } }).verdict === "holds")
-
+/** Stops fast-check at its first failure, and shrinks that input with Snowglobe's shrinker. */
 export const findAndShrink = async () => {
   const flawed = defineScenario({ system: invoices, design: { write: "unsynced" } })
   const failures: Input[] = []

@@ -1,10 +1,13 @@
 /** The frame and the typography of the site's pages of text. */
 import { type HtmlDocument, renderDocument } from "#web"
+import { guideNavigationOf } from "./guide.ts"
 import { navigationOf, type SiteFile } from "./paths.ts"
 
 const articleRules = `
 header{display:flow-root;border-bottom:1px solid var(--faint)}
 article{max-width:58rem;margin:1.5rem auto;line-height:1.55}
+#guide{max-width:58rem;margin:1rem auto 0}
+#guide p{display:flex;flex-wrap:wrap;gap:.5rem 1.2rem;margin:.6rem 0}
 article.wide{max-width:none}
 article h1{margin-bottom:.6rem;font-size:clamp(1.5rem,5vw,2.1rem)}
 article h2{margin:2.2rem 0 .4rem;font-size:1.35rem;line-height:1.25}
@@ -41,6 +44,6 @@ export const articleOf = (
     title: title === "Snowglobe" ? title : `${title} · Snowglobe`,
     description,
     rules: `${articleRules}${rules}`,
-    main: `<header>${navigationOf(path)}</header>\n<article${isWide ? ' class="wide"' : ""}>${main}</article>`,
+    main: `<header>${navigationOf(path)}</header>${guideNavigationOf(path)}\n<article${isWide ? ' class="wide"' : ""}>${main}</article>`,
   }),
 })

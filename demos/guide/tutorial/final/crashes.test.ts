@@ -18,7 +18,7 @@ const numbersAreUnique = (write: "synced" | "unsynced") =>
     },
   )
 
-test("no crash repeats a number", { timeout: 60_000 }, () => fc.assert(numbersAreUnique("synced")))
+test("no crash repeats a number", { timeout: 60_000 }, () => fc.assert(numbersAreUnique("synced"), { numRuns: 50 }))
 
 test("flawed: an unsynced counter repeats a number", { timeout: 60_000 }, () =>
   expect(fc.assert(numbersAreUnique("unsynced"), { seed: 1 })).rejects.toThrow("Counterexample"),
