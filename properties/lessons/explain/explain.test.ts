@@ -120,9 +120,9 @@ describe("explain", () => {
     expect(out).not.toMatch(/\]\(|```|[^\n -~]/)
   })
 
-  it("indents the later lines of a step", async () => {
+  it("puts 1 empty line before the steps, and indents their later lines", async () => {
     const lines = formatOverview(await subjectOf(replication), 60).map(textOf)
-    expect(lines.join("\n")).toMatch(/^1\. The primary .*\n {3}\w/m)
+    expect(lines.join("\n")).toMatch(/\S\n\n1\. The primary .*\n {3}\w/)
   })
 
   it("explains a loaded system without its source", async () => {

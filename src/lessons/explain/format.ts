@@ -50,11 +50,11 @@ const formatMarkdown = (markdown: string, width: number): readonly ListingLine[]
             .split("\n")
             .map((line) => [["plain", line]]),
         ]
-      const blocks = part.split(/\n{2,}/).filter((block) => block.trim() !== "")
+      const blocks = part.split(/\n{2,}/).flatMap((block) => block.trim() || [])
       return blocks.map((block) =>
         block.startsWith("# ")
           ? paragraph(block.slice(2), width, 0, "heading")
-          : block.split(/\n(?=- |\d+\. )/).flatMap((item) => formatItem(item.trim(), width)),
+          : block.split(/\n(?=- |\d+\. )/).flatMap((item) => formatItem(item, width)),
       )
     })
     .flatMap((block, nth) => (nth === 0 ? block : [[], ...block]))
