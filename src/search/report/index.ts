@@ -5,6 +5,7 @@ export {
   cardInSteps,
   cardOf,
   cardOfPass,
+  isScript,
   type KnownViews,
   pinsOf,
   scriptCardInSteps,

@@ -206,7 +206,7 @@ const hasScriptedFaults = (scenario: Scenario, { seed, faults, calmAt }: Input):
   )
 
 /** Whether an input is exactly the script, although it may spell out the scenario's design. */
-const isScript = (scenario: Scenario, input: Input): boolean =>
+export const isScript = (scenario: Scenario, input: Input): boolean =>
   followsScript(scenario, input) &&
   isSame({ ...input, design: {}, size: {}, node: 0 }, { ...scenario.script(input.seed), design: {}, size: {}, node: 0 })
 
