@@ -37,7 +37,9 @@ describe.skipIf(findPostgres() === undefined)("the cluster demo", () => {
   })
 
   it("fails a search without the lock, and passes one with it", { tags: "thorough" }, async () => {
-    await breaks(storm, { design: { fence: "max-token" }, invariant: "one-runner-at-a-time", seed: 2, numRuns: 500 })
-    await holds(storm, { seed: 2, numRuns: 100 })
+    // A run takes 2 s or more. The same runs must fail without the lock, so they are enough to test it.
+    const search = { seed: 2, numRuns: 30 }
+    await breaks(storm, { design: { fence: "max-token" }, invariant: "one-runner-at-a-time", ...search })
+    await holds(storm, search)
   })
 })

@@ -45,6 +45,8 @@ export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => 
   expect(controller.session.violations.some((each) => about.includes(each.name))).toBe(expects === "violated")
   if (!card?.fix?.setting) return
   settle(press(controller, "enter"))
-  for (const { text } of card.fix.lines.slice(0, 2)) expectShown(text)
+  // An opening may have its own sentence for the result of the fix.
+  const sentences = opening?.afterFix === undefined ? card.fix.lines.slice(0, 2) : [{ text: opening.afterFix }]
+  for (const { text } of sentences) expectShown(text)
   if (card.fix.tone !== "bad") expect(controller.session.violations).toEqual([])
 }
