@@ -201,7 +201,7 @@ export class Trace {
     return this.#keep === "everything"
   }
 
-  /** Appends an entry and returns its index. */
+  /** Appends an entry and returns its index. The arguments are the fields of `Entry`, passed one by one because every event calls this. */
   append(
     at: number,
     kind: Kind,

@@ -18,7 +18,7 @@ import {
 import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
 import { type Fault, parseMessageTarget } from "../fault-kinds.ts"
 import type { Node, NodeDirectory } from "../node/directory.ts"
-import type { Incarnation } from "../node/incarnation.ts"
+import type { Incarnation, Sending } from "../node/incarnation.ts"
 import { type Channel, type Connection, retransmitDelay } from "./connection.ts"
 import { MessageDetails } from "./message-details.ts"
 import { type ActiveFault, formatMessageKey, linksOf, NetworkFaults } from "./message-faults.ts"
@@ -37,8 +37,12 @@ interface Segment {
   readonly retries: number
 }
 
+/** Distinguishes a message from the payloads of other timers. */
+const envelopeTag = Symbol("Envelope")
+
 /** A message in flight. */
-class Envelope {
+interface Envelope {
+  readonly _tag: typeof envelopeTag
   readonly from: Node
   readonly to: Node
   readonly message: unknown
@@ -55,39 +59,14 @@ class Envelope {
   /** The header that the sender's tracer attached. */
   readonly header: unknown
   readonly segment: Segment | undefined
-
-  constructor(
-    from: Node,
-    to: Node,
-    message: unknown,
-    kind: MessageKindName,
-    number: number,
-    request: number,
-    key: number,
-    entry: number,
-    operation: string,
-    header: unknown,
-    segment: Segment | undefined,
-  ) {
-    this.from = from
-    this.to = to
-    this.message = message
-    this.kind = kind
-    this.number = number
-    this.request = request
-    this.key = key
-    this.entry = entry
-    this.operation = operation
-    this.header = header
-    this.segment = segment
-  }
-
-  /** A copy with a new key, for a duplicate or a retransmission. */
-  copy(key: number, segment: Segment | undefined): Envelope {
-    const { from, to, message, kind, number, request, entry, operation, header } = this
-    return new Envelope(from, to, message, kind, number, request, key, entry, operation, header, segment)
-  }
 }
+
+/** A copy with a new key, for a duplicate or a retransmission. */
+const copyOf = (envelope: Envelope, key: number, segment: Segment | undefined): Envelope => ({
+  ...envelope,
+  key,
+  segment,
+})
 
 /** A message that a node has sent, before any fault applies to it. */
 export interface OutgoingMessage {
@@ -141,16 +120,9 @@ export class Transport {
     return this.#arriving?.operation ?? this.#simulation.runningCause().operation
   }
 
-  /** Sends a message, over `connection` if given. Returns its number, from 1, or 0 if there is no such node. Throws if it is cyclic. */
-  send(
-    from: Node,
-    to: string,
-    message: unknown,
-    cause: Cause,
-    kind: MessageKindName,
-    request: number,
-    connection?: Connection<Envelope>,
-  ): number {
+  /** Sends a message. Returns its number, from 1, or 0 if there is no such node. Throws if it is cyclic. */
+  send(from: Node, to: string, message: unknown, cause: Cause, sending: Sending<Envelope>): number {
+    const { kind, connection } = sending
     if (mayBeCyclic(message))
       refuseCycle(`${tagged(kind === "answer" ? "response" : "message", message)} to ${to}`, message)
     const simulation = this.#simulation
@@ -171,21 +143,20 @@ export class Transport {
     const channel = kind === "answer" ? connection?.responses : connection?.requests
     if (this.#options.keep === "everything") this.details.setKey(number, key)
     this.onSend?.({ from: from.id, to: target.id, key: formatMessageKey(hashPair(simulation.seed, key)) })
-    this.#dispatch(
-      new Envelope(
-        from,
-        target,
-        payload,
-        kind,
-        number,
-        kind === "request" ? number : request,
-        key,
-        entry,
-        cause.operation,
-        from.incarnation?.tracer?.onSend(cause.root, kind === "request"),
-        connection && channel && { connection, channel, sequence: channel.next(), retries: 0 },
-      ),
-    )
+    this.#dispatch({
+      _tag: envelopeTag,
+      from,
+      to: target,
+      message: payload,
+      kind,
+      number,
+      request: sending.kind === "answer" ? sending.request : kind === "request" ? number : 0,
+      key,
+      entry,
+      operation: cause.operation,
+      header: from.incarnation?.tracer?.onSend(cause.root, kind === "request"),
+      segment: connection && channel && { connection, channel, sequence: channel.next(), retries: 0 },
+    })
     return number
   }
 
@@ -247,7 +218,7 @@ export class Transport {
     }
     this.#scheduleArrival(envelope, latency + delivery.delay, delivery.corrupt ? this.#arrivalCorrupt : this.#arrival)
     if (delivery.twice && envelope.segment === undefined) {
-      const retries = envelope.copy(hashPair(key, RandomStream.duplicate), undefined)
+      const retries = copyOf(envelope, hashPair(key, RandomStream.duplicate), undefined)
       this.#record(Kind.duplicate, envelope, "none", from)
       const lag = uniformBetween(hashPair(bits, RandomStream.duplicate), range[0], range[1] * 4)
       simulation.timeline.set(simulation.now + latency + lag, undefined, this.#arrival, retries)
@@ -275,7 +246,7 @@ export class Transport {
     sender.process.after(
       retransmitDelay(segment.retries),
       this.#retransmission,
-      envelope.copy(hashPair(key, retries), { ...segment, retries }),
+      copyOf(envelope, hashPair(key, retries), { ...segment, retries }),
     )
   }
 
@@ -290,7 +261,7 @@ export class Transport {
     const response = envelope.kind === "request" ? to.respondAfterExit?.(envelope.message) : undefined
     if (response !== undefined) {
       const cause = new Cause(envelope.key, this.#recordDelivery(envelope), envelope.operation)
-      this.send(to, from.id, response, cause, "answer", envelope.request)
+      this.send(to, from.id, response, cause, { kind: "answer", request: envelope.request })
       return
     }
     if (incarnation === undefined || (segment !== undefined && segment.channel.to !== incarnation)) {
@@ -318,24 +289,14 @@ export class Transport {
   }
 
   #deliver(envelope: Envelope, incarnation: Incarnation): void {
-    const { from, to, message, kind, request, operation, header, segment } = envelope
+    const { to, message, kind, request, header } = envelope
     if (kind === "answer" ? !incarnation.waitsFor(request) : incarnation.handler === undefined) {
       this.#drop(envelope, kind === "answer" ? "answer too late" : "no handler", to)
       return
     }
     const entry = this.#recordDelivery(envelope)
     if (kind === "answer") incarnation.receiveResponse(request, message, header)
-    else
-      incarnation.receive(
-        message,
-        from,
-        envelope.key,
-        entry,
-        kind === "request" ? request : 0,
-        operation,
-        header,
-        segment?.connection,
-      )
+    else incarnation.receive(envelope, entry)
   }
 
   #recordDelivery(envelope: Envelope): number {
@@ -366,7 +327,8 @@ export class Transport {
 
   /** The sender and the receiver, if a timer's payload is a message. */
   static endsOf(payload: unknown): readonly Node[] {
-    return payload instanceof Envelope ? [payload.from, payload.to] : []
+    const envelope = payload as Envelope | undefined
+    return envelope?._tag === envelopeTag ? [envelope.from, envelope.to] : []
   }
 
   /** Activates a fault. For a `swizzle` fault, `clogged` is the node whose links are stalled. */

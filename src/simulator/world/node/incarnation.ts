@@ -62,6 +62,24 @@ interface Pending {
 const runTask: TimerCallback = { run: (task) => (task as () => void)() }
 const ignore = (): void => {}
 
+/** How a message is sent, over `connection` if given. A response has the number of its request. */
+export type Sending<Carried = unknown> = { readonly connection?: Connection<Carried> | undefined } & (
+  | { readonly kind: "datagram" | "request" }
+  | { readonly kind: "answer"; readonly request: number }
+)
+
+/** A datagram or a request that has arrived. */
+interface Received {
+  readonly from: Machine
+  readonly message: unknown
+  /** The number of the request, or 0 for a datagram. */
+  readonly request: number
+  readonly key: number
+  readonly operation: string
+  readonly header: unknown
+  readonly segment: { readonly connection: Connection<unknown> } | undefined
+}
+
 /** The parts of the world that an incarnation uses. */
 export interface IncarnationHost {
   readonly simulation: Simulation
@@ -78,15 +96,7 @@ export interface IncarnationHost {
   }
   readonly transport: {
     /** Sends a message, and returns its number in the run; 0 if there is no such node. */
-    send(
-      from: Machine,
-      to: string,
-      message: unknown,
-      cause: Cause,
-      kind: "datagram" | "request" | "answer",
-      request: number,
-      connection?: Connection<unknown>,
-    ): number
+    send(from: Machine, to: string, message: unknown, cause: Cause, sending: Sending): number
   }
   /** Tracks a running fiber for deadlock reports. */
   watch(fiber: Fiber.Fiber<unknown, unknown>, node: Machine, what: "handler" | "program"): void
@@ -149,16 +159,8 @@ export class Incarnation {
   }
 
   /** Passes a message to the node's handler. `entry` is the index of its `deliver` entry in the trace. */
-  receive(
-    message: unknown,
-    from: Machine,
-    key: number,
-    entry: number,
-    request: number,
-    operation: string,
-    header: unknown,
-    connection: Connection<unknown> | undefined,
-  ): void {
+  receive(received: Received, entry: number): void {
+    const { from, message, key, operation, header } = received
     const handler = this.handler
     if (handler === undefined) return
     const cause = new Cause(key, entry, operation)
@@ -175,7 +177,7 @@ export class Incarnation {
       simulation.ambientCause = before
     }
     const end = (exit: Exit.Exit<unknown, unknown>) =>
-      this.#reply(this.#conclude?.(exit, message) ?? (exit as Exit.Exit<unknown>), from, cause, request, connection)
+      this.#reply(this.#conclude?.(exit, message) ?? (exit as Exit.Exit<unknown>), received, cause)
     if (Exit.isExit(effect)) {
       end(effect as Exit.Exit<unknown, unknown>)
       return
@@ -212,19 +214,17 @@ export class Incarnation {
     this.handler = undefined
   }
 
-  #reply(
-    exit: Exit.Exit<unknown>,
-    from: Machine,
-    cause: Cause,
-    request: number,
-    connection: Connection<unknown> | undefined,
-  ): void {
+  #reply(exit: Exit.Exit<unknown>, { from, request, segment }: Received, cause: Cause): void {
     if (!this.process.alive) return
     this.tracer?.onHandled(cause, Exit.isSuccess(exit) ? exit.value : undefined)
     if (Exit.isSuccess(exit)) {
       if (request === 0 || exit.value === undefined) return
       try {
-        this.#world.transport.send(this.node, from.id, exit.value, cause, "answer", request, connection)
+        this.#world.transport.send(this.node, from.id, exit.value, cause, {
+          kind: "answer",
+          request,
+          connection: segment?.connection,
+        })
       } catch (error) {
         // Sending throws if the response is not plain data, which is a defect of this node.
         this.#world.failed(this.node, EffectCause.die(error))
@@ -242,17 +242,10 @@ export class Incarnation {
   }
 
   /** Sends a request. `resume` receives the response or a timeout, unless the incarnation ends first. */
-  #request(
-    to: string,
-    message: unknown,
-    timeout: number,
-    cause: Cause,
-    resume: Pending["resume"],
-    connection?: Connection<unknown>,
-  ): void {
+  #request(message: unknown, { to, millis, cause, resume, connection }: Pending): void {
     if (!this.process.alive) return
     const { node } = this
-    const request = this.#world.transport.send(node, to, message, cause, "request", 0, connection)
+    const request = this.#world.transport.send(node, to, message, cause, { kind: "request", connection })
     if (request === 0) {
       resume(Exit.die(this.#unknownNodeError(to)))
       return
@@ -261,8 +254,8 @@ export class Incarnation {
     const { root } = cause
     root.pendingRequests++
     if (connection !== undefined) connection.open++
-    this.#pending.set(request, { cause: root, resume, to, millis: timeout, connection })
-    this.process.after(node.clock.toSimulatedMicros(timeout * 1000), this.#deadline, request)
+    this.#pending.set(request, { cause: root, resume, to, millis, connection })
+    this.process.after(node.clock.toSimulatedMicros(millis * 1000), this.#deadline, request)
   }
 
   /** An unknown address is a bug in the program, not a network fault. */
@@ -284,7 +277,7 @@ export class Incarnation {
     const world = this.#world
     const sendUnsafe = (to: string, message: unknown): void => {
       if (!this.process.alive) return
-      if (world.transport.send(node, to, message, world.simulation.runningCause(), "datagram", 0) === 0)
+      if (world.transport.send(node, to, message, world.simulation.runningCause(), { kind: "datagram" }) === 0)
         throw this.#unknownNodeError(to)
     }
     return {
@@ -295,18 +288,20 @@ export class Incarnation {
       call: (to, message, { timeout }) =>
         Effect.withFiber((fiber) => {
           const cause = causeOf(fiber)
-          return Effect.callback<unknown, CallTimeout>((resume) => this.#request(to, message, timeout, cause, resume))
+          return Effect.callback<unknown, CallTimeout>((resume) =>
+            this.#request(message, { cause, resume, to, millis: timeout, connection: undefined }),
+          )
         }),
       ask: (to, message, { timeout, ordered }, resume) => {
         const target = ordered ? world.directory.reached(node, to) : undefined
         const connection = target && this.#connected(target)
-        this.#request(to, message, timeout, causeOf(Fiber.getCurrent()), resume, connection)
+        this.#request(message, { cause: causeOf(Fiber.getCurrent()), resume, to, millis: timeout, connection })
       },
       open: (to) => {
         const connection = new Connection<unknown>(this, world.directory.reached(node, to)?.incarnation)
         const send = (message: unknown) => {
           if (this.process.alive)
-            world.transport.send(node, to, message, world.simulation.runningCause(), "datagram", 0, connection)
+            world.transport.send(node, to, message, world.simulation.runningCause(), { kind: "datagram", connection })
         }
         return { send, hasArrived: () => connection.requests.isEmpty }
       },
