@@ -14,7 +14,7 @@ export const startInlineWorker = (setup: WorkerSetup, listener: Listener): Worke
   }
   const deliver = (message: FromWorker): void => {
     if (isKilled) return
-    if (message._tag === "alive") worker.currentRun = message.run
+    if (message._tag === "alive") worker.executing = { run: message.run }
     if (message._tag === "mistaken") lose(message.line)
     else listener.onMessage(worker, message)
   }
@@ -28,8 +28,7 @@ export const startInlineWorker = (setup: WorkerSetup, listener: Listener): Worke
   loading = executor.catch((error: unknown) => lose(String(error)))
   const worker: Worker = {
     task: undefined,
-    currentRun: undefined,
-    currentInput: undefined,
+    executing: undefined,
     send: (task) => {
       worker.task = task
       // A task starts in a macrotask of its own, where simulated programs can await promises.

@@ -19,7 +19,7 @@ it("a worker times out after 60 s of silence, but not after the command was susp
   )
   onTestFinished(() => worker.kill())
   worker.send({ _tag: "sweep", from: 0, to: 1 })
-  await vi.waitUntil(() => worker.currentRun !== undefined, { timeout: 60_000 })
+  await vi.waitUntil(() => worker.executing !== undefined, { timeout: 60_000 })
 
   let now = performance.now()
   using _ = vi.spyOn(performance, "now").mockImplementation(() => now)
@@ -37,7 +37,7 @@ it("a worker times out after 60 s of silence, but not after the command was susp
 it("a killed run of plain Node programs is reported with its input, whose calls wait for the nodes to be ready", async () => {
   class KilledAfterTrials extends WorkerProcess {
     override checkTimeout(): void {
-      if (this.currentInput?.operations.length) super.checkTimeout(0)
+      if (this.executing?.input?.operations.length) super.checkTimeout(0)
     }
   }
   const scenario = scenarioOf(slowStart)

@@ -98,11 +98,11 @@ const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }
           },
           onLost: (from, why) => {
             workers.delete(from)
-            if (from.task === undefined || from.currentRun === undefined) {
+            if (from.task === undefined || from.executing === undefined) {
               resume(Effect.die(new Error(`A worker process was lost: ${why}.`)))
               return
             }
-            scheduler.onLost?.(from.task, from.currentRun, why, from.currentInput)
+            scheduler.onLost?.(from.task, from.executing.run, why, from.executing.input)
             spawn()
           },
         })

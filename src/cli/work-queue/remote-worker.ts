@@ -59,12 +59,12 @@ class TaskRunner {
         onMessage: (_, message) => {
           if (message._tag !== "alive") this.#resume(Effect.succeed(message))
         },
-        onLost: ({ currentRun, currentInput }, why) => {
+        onLost: ({ executing }, why) => {
           this.#worker = undefined
           this.#resume(
-            currentRun === undefined
+            executing === undefined
               ? Effect.fail(new UsageError({ line: `a worker process was lost: ${why}` }))
-              : Effect.succeed({ _tag: "lost", at: currentRun, why, input: currentInput }),
+              : Effect.succeed({ _tag: "lost", at: executing.run, why, input: executing.input }),
           )
         },
       },
