@@ -102,15 +102,13 @@ export const makeUnavailable = (
 /** Makes the nodes in `gone` unavailable, and restarts the others, which lose their unsynced data. */
 export const removeAndRestartOthers = (
   gone: readonly string[],
-  nodes: readonly string[],
-  start: number,
-  name: string,
+  { id, at }: Pick<Fault, "id" | "at">,
   participants: Participants,
   prng: Prng,
   absence?: number,
 ): readonly Fault[] =>
-  nodes.flatMap((target, nth) => {
-    const base = { id: `${name}${nth}`, target, at: start + nth }
+  participants.nodes.flatMap((target, nth) => {
+    const base = { id: `${id}n${nth}`, target, at: at + nth }
     return gone.includes(target)
       ? makeUnavailable(base, drawAbsence(prng, absence), participants, prng)
       : faultsFor(base, "bounce", 0, participants, prng)

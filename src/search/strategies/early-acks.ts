@@ -44,7 +44,7 @@ export const earlyAcks = (run: Run, prng: Prng): Nemesis => {
     nextFaults: (id) => {
       resumesAt = run.now + longAbsence * 1000 * participants.pace
       const at = run.now + 1
-      const faults = removeAndRestartOthers(synced, participants.nodes, at, `${id}n`, participants, prng, longAbsence)
+      const faults = removeAndRestartOthers(synced, { id, at }, participants, prng, longAbsence)
       // A design that tolerates a lost disk must not count on the node that had it.
       const wiped = losesDisk && synced.length > 1 ? prng.pick(synced) : ""
       return faults.map((fault, nth) =>

@@ -101,14 +101,17 @@ const burst = (scenario: Scenario, faultFree: Input, nodes: readonly string[], a
   return withinBudget(parts, { ...faultFree, faults }, "survivable")
 }
 
-/** The faults to inject right after step number `nth`. The first node is the one that took the step. */
+/** The faults to inject right after step number `nth`. `node` took the step. */
 const faultsAfterStep = (
   scenario: Scenario,
   faultFree: Input,
   kind: Exclude<ExhaustiveKind, "crash" | "drop">,
-  [node = "", ...others]: readonly string[],
-  at: number,
-  nth: number,
+  {
+    node,
+    others,
+    at,
+    nth,
+  }: { readonly node: string; readonly others: readonly string[]; readonly at: number; readonly nth: number },
 ): readonly Fault[] => {
   switch (kind) {
     case "blackout":
@@ -150,14 +153,12 @@ const injectionPointsOf = (
       name: `${node}: ${before} > ${what}`,
       after: what,
       faults: () =>
-        faultsAfterStep(
-          scenario,
-          faultFree,
-          kind,
-          [node, ...nodes.filter((each) => each !== node)],
-          at + 1,
+        faultsAfterStep(scenario, faultFree, kind, {
+          node,
+          others: nodes.filter((each) => each !== node),
+          at: at + 1,
           nth,
-        ).filter((fault) => fault.kind !== "bounce" || mayCrash(fault.target)),
+        }).filter((fault) => fault.kind !== "bounce" || mayCrash(fault.target)),
     }))
 }
 

@@ -96,7 +96,7 @@ const restartOthers = (run: Run, prng: Prng): Nemesis => {
       const lasts = run.input.calmAt - at
       const cut = deaf.map((target): Fault => ({ id: "deaf", kind: "partition", target, at, for: lasts }))
       deaf = []
-      return [...cut, ...removeAndRestartOthers([leader], cast.nodes, at, `${id}n`, cast, prng)]
+      return [...cut, ...removeAndRestartOthers([leader], { id, at }, cast, prng)]
     },
   )
 }

@@ -3,6 +3,18 @@
 import type { Prng } from "#simulator/kernel"
 import type { Operation, Run } from "#simulator/run"
 
+/** The choices for a run's usual number of calls in progress. Concurrent calls cause races, but can also repair or overwrite damage. */
+const concurrencies = [1, 2, 2, 4]
+
+/** Times as divisors of `calmAt`: the range of the first calls, the longest pause between two rounds, and the age of a stuck call. */
+const divisors = { earliestStart: 100, latestStart: 8, pause: 30, stuck: 10 }
+
+/** A call starts at least `minDelay` microseconds from now. Half of the calls are within `burstSpread` of that, so that they race. */
+const [minDelay, burstSpread] = [10, 1000]
+
+/** The share of the calls that may start at once. The others are released evenly until `calmAt`, so that late faults meet calls too. */
+const initialShare = 0.2
+
 export interface CallScheduler {
   /** When to call `start` at the latest. */
   readonly wakesAt: () => number
@@ -13,24 +25,22 @@ export interface CallScheduler {
 /** Makes the calls of `pending` in order, a few at a time. A call may go to any client of its system. */
 export const callSchedulerOf = (run: Run, prng: Prng, pending: readonly Operation[], spread: number): CallScheduler => {
   const { calmAt } = run.input
-  // Concurrent calls cause races, but they also repair or overwrite the damage that a single call would reveal.
-  const concurrency = prng.pick([1, 2, 2, 4])
+  const concurrency = prng.pick(concurrencies)
   const clients = run.parts.flatMap((part) => {
     const calls = pending.filter(({ client }) => part.clients.some(({ id }) => id === client))
     return part.clients.map(({ id }) => ({ id, calls, calledAt: 0 }))
   })
-  let wakesAt = prng.logUniform(calmAt / 100, calmAt / 8)
+  let wakesAt = prng.logUniform(calmAt / divisors.earliestStart, calmAt / divisors.latestStart)
   return {
     wakesAt: () => wakesAt,
     start: (all = false) => {
-      wakesAt = run.now + Math.ceil(calmAt / 30)
+      wakesAt = run.now + Math.ceil(calmAt / divisors.pause)
       const idle = clients.filter(({ id }) => run.isIdle(id))
       // A call that is stuck does not hold up the others.
-      const busy = clients.filter((each) => !idle.includes(each) && each.calledAt > run.now - calmAt / 10)
+      const busy = clients.filter((each) => !idle.includes(each) && each.calledAt > run.now - calmAt / divisors.stuck)
       for (const client of prng.shuffle(idle).slice(0, all ? undefined : Math.max(0, concurrency - busy.length))) {
-        const at = run.now + 10 + prng.below(prng.pick([1000, spread]))
-        // Some calls are saved for the rest of the run.
-        const allowed = pending.length * (0.2 + (0.8 * run.now) / calmAt)
+        const at = run.now + minDelay + prng.below(prng.pick([burstSpread, spread]))
+        const allowed = pending.length * (initialShare + ((1 - initialShare) * run.now) / calmAt)
         const next = at < calmAt && run.input.operations.length < allowed ? client.calls.shift() : undefined
         if (next === undefined) continue
         client.calledAt = at

@@ -32,11 +32,8 @@ export interface SharedEntry {
 
 const messageKinds = new Set<number>([Kind.send, Kind.deliver, Kind.drop, Kind.hold, Kind.duplicate])
 
-/** The sender and receiver of the message that an entry is about. */
-const ends = (entry: Entry, result: RunResult): readonly [from: number, to: number] => {
-  const sent = entry.kind === Kind.send ? entry : result.trace.entry(entry.cause)
-  return [sent.node, sent.peer]
-}
+/** The fields that depend on whether an entry is about a message. Equal entries have the same `identity`. */
+type Description = Pick<SharedEntry, "node" | "peer" | "text" | "reason" | "subject"> & { readonly identity: string }
 
 /** The entries of a run, in order. Set `keyed` if the other run has the same seed, and so the same message keys. */
 export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly SharedEntry[] => {
@@ -44,39 +41,38 @@ export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly Sha
   const format = entryFormatter(result)
   const notable = isNotable(result)
   const id = (node: number) => world.nodes[node]?.id ?? ""
-  /** A drop, hold or duplicate uses the label of its message. */
-  const describe = (entry: Entry): string => {
-    const fate = entry.kind === Kind.drop || entry.kind === Kind.hold || entry.kind === Kind.duplicate
-    return format(fate ? trace.entry(entry.cause) : entry)
+  const ofMessage = (entry: Entry): Description => {
+    const { kind } = entry
+    const sent = kind === Kind.send ? entry : trace.entry(entry.cause)
+    const [from, to] = [id(sent.node), id(sent.peer)]
+    const [node, peer] = kind === Kind.deliver ? [to, from] : [from, to]
+    // A drop, hold or duplicate uses the label of its message.
+    const text = format(kind === Kind.deliver ? entry : sent)
+    const subject = `${from}>${to} ${keyed ? (result.keyOf(entry.n) ?? text) : text}`
+    const reason = kind === Kind.drop || kind === Kind.hold ? (dropReasons[entry.detail] ?? "") : ""
+    return { node, peer, text, reason, subject, identity: `${subject} ${text} ${reason}` }
+  }
+  const ofOther = (entry: Entry): Description => {
+    const [node, text] = [id(entry.node), format(entry)]
+    // Faults at different times are different faults, even if their labels are equal.
+    const isFault = entry.kind === Kind.fault || entry.kind === Kind.heal
+    const identity = `${node} ${isFault ? formatFault(entry.value as Fault) : text}`
+    const subject = entry.kind === Kind.return && { subject: `return of ${(entry.value as Completion).id}` }
+    return { node, peer: "", text, reason: "", ...subject, identity }
   }
   const times = new Map<string, number>()
   return Array.from(trace, (entry): SharedEntry => {
-    const { index, at, kind } = entry
-    const text = describe(entry)
-    const name = kindName(kind)
-    const about = messageKinds.has(kind)
-    const [from, to] = about ? ends(entry, result) : [entry.node, -1]
-    const key = about ? (keyed ? (result.keyOf(entry.n) ?? text) : text) : ""
-    const message = about ? `${id(from)}>${id(to)} ${key}` : undefined
-    const reason = kind === Kind.drop || kind === Kind.hold ? (dropReasons[entry.detail] ?? "") : ""
-    const isFault = kind === Kind.fault || kind === Kind.heal
-    // Faults at different times are different faults, even if their labels are equal.
-    const own = isFault ? formatFault(entry.value as Fault) : text
-    const identity = message === undefined ? `${id(entry.node)} ${own}` : `${message} ${text} ${reason}`
-    const subject = kind === Kind.return ? `return of ${(entry.value as Completion).id}` : message
-    const meaning = `${name} ${identity}`
+    const { identity, ...described } = messageKinds.has(entry.kind) ? ofMessage(entry) : ofOther(entry)
+    const kind = kindName(entry.kind)
+    const meaning = `${kind} ${identity}`
     const nth = (times.get(meaning) ?? 0) + 1
     times.set(meaning, nth)
     return {
-      index,
-      at,
-      kind: name,
-      node: id(kind === Kind.deliver ? to : from),
-      peer: about ? id(kind === Kind.deliver ? from : to) : "",
-      text,
-      reason,
+      index: entry.index,
+      at: entry.at,
+      kind,
+      ...described,
       meaning: `${meaning} ${nth}`,
-      ...(subject !== undefined && { subject }),
       notable: notable(entry),
     }
   })
