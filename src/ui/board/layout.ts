@@ -64,9 +64,8 @@ const drawTallies = (
   sheet: MarkSheet,
   { parts }: Boards,
   shown: PartBoard,
-  isViolated: boolean,
   area: Rect,
-  wraps = false,
+  { isViolated, wraps = false }: { readonly isViolated: boolean; readonly wraps?: boolean },
 ): number => {
   const { x, width } = area
   let { y } = area
@@ -183,10 +182,12 @@ const columnsOf = ({ board }: PartBoard) =>
 const drawColumns = (
   sheet: MarkSheet,
   part: PartBoard,
-  selected: string | undefined,
   area: Rect,
-  isRoomy: boolean,
-  titleRow = area.y,
+  {
+    selected,
+    isRoomy,
+    titleRow = area.y,
+  }: { readonly selected?: string | undefined; readonly isRoomy: boolean; readonly titleRow?: number },
 ): void => {
   const { board, cluster } = part
   const columns = columnsOf(part)
@@ -295,11 +296,11 @@ export const layOut = (boards: Boards, width: number, height: number, options: L
   const isRoomy = isRoomySize(width, height)
   const margin = Number(isRoomy)
   const area = { x: 1, y: margin, width: width - 2, height }
-  const top = drawTallies(sheet, boards, shown, violation !== undefined, area) + margin
+  const top = drawTallies(sheet, boards, shown, area, { isViolated: violation !== undefined }) + margin
   const lines = options.hasCaptions === false ? 0 : Math.min(captionRows(width, height, options), height - top)
   const hasStrip = lines > 0 && height - top - lines > minRowsAboveStrip[shown.board.regions ? "grid" : "columns"]
   const bottom = height - lines - Number(hasStrip)
-  drawColumns(sheet, shown, selected, { ...area, y: top, height: bottom - top - margin }, isRoomy)
+  drawColumns(sheet, shown, { ...area, y: top, height: bottom - top - margin }, { selected, isRoomy })
   markStep(sheet, shown, options.caption)
   // A zoom does not see the clients of the whole system.
   if (hasStrip) drawStrip(sheet, shownOf(boards, selected) ?? shown, { ...area, y: bottom })
@@ -335,11 +336,18 @@ export const layOutPage = (
   const shown = shownOf(boards, part)
   if (shown === undefined) return { marks, targets, width, height }
   const isStacked = width < minPageWidth
-  const top = drawTallies(sheet, boards, shown, violation !== undefined, { x: 0, y: 0, width, height }, isStacked)
+  const top = drawTallies(
+    sheet,
+    boards,
+    shown,
+    { x: 0, y: 0, width, height },
+    { isViolated: violation !== undefined, wraps: isStacked },
+  )
   const area = { x: 0, y: top, width, height: height - top - 1 }
   const bottom = Math.max(height - 1, isStacked ? drawStack(sheet, shown, area) : 0)
   // A page needs no rows for captions and margins.
-  if (!isStacked) drawColumns(sheet, shown, undefined, area, isRoomySize(width, height + 6), top - titleLift)
+  if (!isStacked)
+    drawColumns(sheet, shown, area, { isRoomy: isRoomySize(width, height + 6), titleRow: top - titleLift })
   markStep(sheet, shown, caption)
   drawStrip(sheet, shown, { ...area, y: bottom })
   return { marks, targets, width, height: bottom + 1 }

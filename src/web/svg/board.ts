@@ -21,7 +21,11 @@ export const boardRules = `
 
 const round = (length: number): number => Math.round(10 * length) / 10
 
-const rect = (classes: string, x: number, y: number, width: number, height: number, radius: number): string =>
+const rect = (
+  classes: string,
+  { x, y, width, height }: Pick<Of<"frame">, "x" | "y" | "width" | "height">,
+  radius: number,
+): string =>
   `<rect class="${classes}" x="${round(x)}" y="${round(y)}" width="${round(width)}" height="${round(height)}" rx="${radius}"/>`
 
 /** Draws a dot in the middle of each cell, as one path. */
@@ -43,10 +47,12 @@ const write = (classes: string, x: number, y: number, padded: string): string =>
 const chip = (classes: string, x: number, y: number, text: string, padding: number): string =>
   rect(
     classes,
-    x * cellWidth - padding,
-    y * cellHeight + 1,
-    text.length * cellWidth + 2 * padding,
-    cellHeight - 2,
+    {
+      x: x * cellWidth - padding,
+      y: y * cellHeight + 1,
+      width: text.length * cellWidth + 2 * padding,
+      height: cellHeight - 2,
+    },
     2 * padding,
   ) + write("on b", x, y, text)
 
@@ -54,7 +60,7 @@ const chip = (classes: string, x: number, y: number, text: string, padding: numb
 const drawFrame = ({ x, y, width, height, colour, line }: Of<"frame">): string => {
   const [left, top, across] = [x * cellWidth + 1, y * cellHeight - 1, width * cellWidth - 2]
   return (
-    rect(`${colour} box ${line}`, left, top, across, height * cellHeight - 4, 7) +
+    rect(`${colour} box ${line}`, { x: left, y: top, width: across, height: height * cellHeight - 4 }, 7) +
     `<path class="${colour} fill head" d="M${left} ${top + 19}v-12q0 -7 7 -7h${across - 14}q7 0 7 7v12z"/>`
   )
 }
@@ -68,14 +74,15 @@ const drawBar = ({ kind, x, y, width, shares }: Of<"tally" | "meter">): string =
   const bars = parts.map(([share, colour]) => {
     const length = Math.min(least + share * (whole - least * parts.length), x * cellWidth + whole - left)
     left += length
-    return rect(colour, left - length, top, Math.max(0, length - 1), thickness, 3)
+    return rect(colour, { x: left - length, y: top, width: Math.max(0, length - 1), height: thickness }, 3)
   })
-  return rect("faint", x * cellWidth, top, whole - 1, thickness, 3) + bars.join("")
+  return rect("faint", { x: x * cellWidth, y: top, width: whole - 1, height: thickness }, 3) + bars.join("")
 }
 
 const drawLevel = ({ x, y, height, share: [share, colour] }: Of<"level">): string => {
   const filled = Math.min(1, share) * height * cellHeight
-  return filled > 0 ? rect(colour, x * cellWidth + 1, (y + height) * cellHeight - filled, cellWidth - 2, filled, 2) : ""
+  const area = { x: x * cellWidth + 1, y: (y + height) * cellHeight - filled, width: cellWidth - 2, height: filled }
+  return filled > 0 ? rect(colour, area, 2) : ""
 }
 
 /** A ring can have 1,000 segments, so those of one colour are the dashes of one circle, whose unit of length is a segment. */

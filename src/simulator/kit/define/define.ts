@@ -103,11 +103,15 @@ const callEncoder = (wires: ReadonlyMap<string, RpcCodecs>, expect: DefinitionCh
 
 type PayloadArbitrary = (parameters: ParameterValues) => fc.Arbitrary<object>
 
+interface CallOptions {
+  readonly arbitraries?: Readonly<Record<string, PayloadArbitrary | undefined>>
+  readonly weights?: ValueOrFactory<ParameterValues, Readonly<Record<string, number | undefined>>>
+}
+
 /** Builds the weighted arbitrary of each kind of call. Payloads must be structs, and may refer to parameters. */
 const callArbitraries = (
   wires: ReadonlyMap<string, RpcCodecs>,
-  own: Readonly<Record<string, PayloadArbitrary | undefined>>,
-  weights: ValueOrFactory<ParameterValues, Readonly<Record<string, number | undefined>>>,
+  { arbitraries, weights }: CallOptions,
   references: CallReferences,
   parameters: readonly string[],
   expect: DefinitionCheck,
@@ -119,7 +123,7 @@ const callArbitraries = (
     for (const each of parametersIn(ast)) expectKnown(expect, `calls.${tag}`, each, parameters)
     const fallback: PayloadArbitrary = (size) =>
       ast._tag === "Void" ? fc.constant({}) : (arbitraryOf(ast, size) as fc.Arbitrary<object>)
-    const drawn = own[tag] ?? fallback
+    const drawn = arbitraries?.[tag] ?? fallback
     const kept = drawn === fallback && payload.isPlain ? (call: ClientCall) => call : keep
     // The unmapper lets fast-check shrink calls that it did not generate.
     return (size: ParameterValues, { [tag]: weight = 1 }: Readonly<Record<string, number | undefined>>) => {
@@ -135,7 +139,7 @@ const callArbitraries = (
     }
   })
   return (size) => {
-    const given = Is.checked(weightsShape, valueOrResult(weights, size), "the result of `weights`")
+    const given = Is.checked(weightsShape, valueOrResult(weights ?? {}, size), "the result of `weights`")
     return generators.map((draw) => draw(size, given))
   }
 }
@@ -320,14 +324,7 @@ export const defineSystem = <
   const manual = spec.manual as System<ClientCall>["manual"]
   for (const call of [manual?.write, manual?.read])
     if (call) expectKnown(expect, "manual", call._tag, [...wires.keys()])
-  const kindsOf = callArbitraries(
-    wires,
-    (spec.arbitraries ?? {}) as Readonly<Record<string, PayloadArbitrary>>,
-    (spec.weights ?? {}) as ValueOrFactory<ParameterValues, Readonly<Record<string, number>>>,
-    references,
-    Object.keys(parameters),
-    expect,
-  )
+  const kindsOf = callArbitraries(wires, spec as CallOptions, references, Object.keys(parameters), expect)
   if (typeof spec.quorum === "object") {
     const { size: count } = new Set(layout.nodes({}).map(({ region }) => region))
     const isValid = regions !== undefined && Number.isInteger(regions) && regions >= 1 && regions <= count
