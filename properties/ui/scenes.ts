@@ -60,13 +60,13 @@ export const settle = (controller: Controller): Controller => {
 
 /** Presses tab until a page is shown. */
 export const turnTo = (controller: Controller, page: PageName): Controller => {
-  for (let turns = 0; turns < 4 && controller.page !== page; turns++) controller.press("tab")
+  for (let turns = 0; turns < 4 && controller.pager.page !== page; turns++) controller.press("tab")
   return controller
 }
 
 /** Selects a node, as the arrow keys or a click would. */
 export const select = (controller: Controller, id: string): Controller => {
-  controller.select(id)
+  controller.focus.select(id)
   return controller
 }
 

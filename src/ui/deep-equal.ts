@@ -38,3 +38,13 @@ export const memoized = <Of, Made>(make: (of: Of) => Made): ((of: Of) => Made) =
     return last.made
   }
 }
+
+/** Returns a function that computes its result again only if an item of `keyOf()` has changed, by identity. */
+export const derived = <A>(keyOf: () => readonly unknown[], compute: () => A): (() => A) => {
+  let last: { readonly key: readonly unknown[]; readonly value: A } | undefined
+  return () => {
+    const key = keyOf()
+    if (last === undefined || last.key.some((each, nth) => each !== key[nth])) last = { key, value: compute() }
+    return last.value
+  }
+}

@@ -23,7 +23,7 @@ export class FaultActions {
       else row.act?.()
       return
     }
-    const health = session.view.healthOf(this.#controller.selected)
+    const health = session.view.healthOf(focus.selected)
     if (kind === "crash" && (health === "down" || health === "stopping")) {
       const ids = session.view.activeFaults.flatMap(({ fault: { kind, target, id } }) =>
         ["crash", "kill", "stop", "wipe"].includes(kind) && target === node.id ? id : [],
@@ -65,7 +65,7 @@ export class FaultActions {
     const { session, overlays } = this.#controller
     const pending = session.pendingMessage
     if (pending === undefined) return false
-    const title = this.#controller.list().describe(session.run.trace.entry(pending.entry))
+    const title = this.#controller.pager.list().describe(session.run.trace.entry(pending.entry))
     overlays.open(deliveryMenu(this.#controller, title, pending.target))
     return true
   }

@@ -188,7 +188,7 @@ export const bindings: readonly Binding[] = [
     shown: "tab",
     hint: "next page",
     description: "show the board, the card's view, the trace or the invariants",
-    act: (controller) => controller.turnPage(),
+    act: (controller) => controller.pager.turn(),
   },
   {
     group: "session",

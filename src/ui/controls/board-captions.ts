@@ -1,0 +1,63 @@
+/** Chooses the caption, the question and the violation that the board shows at the displayed time. */
+import type { Entry } from "#simulator/kernel"
+import type { PartBoard } from "#ui/board"
+import type { CaptionStop } from "../film/story.ts"
+import type { Scene } from "../scene.ts"
+import { openingOf } from "../session/opening.ts"
+import type { Session, ViolationInfo } from "../session/session.ts"
+import { hopCaption, requestLines } from "./request-follower.ts"
+
+interface ScreenState {
+  /** The selected node or region. */
+  readonly selected: string
+  readonly zoom: PartBoard | undefined
+  /** The time at which the session first paused, in microseconds. */
+  readonly opensAt: number
+  readonly stops: readonly CaptionStop[]
+  readonly isAtStop: boolean
+  /** The violation at which the run has paused. */
+  readonly violation: ViolationInfo | undefined
+  /** What the UI is doing, or why it has refused a key. It replaces any other caption. */
+  readonly status: string | undefined
+  readonly isScripted: boolean
+  readonly isLesson: boolean
+  readonly describe: (entry: Entry) => string
+}
+
+/** The opening question and then each stop is the caption, until the board has a newer one. */
+export const boardCaptions = (session: Session, screen: ScreenState): Scene["board"] => {
+  const { selected, zoom, opensAt, stops, status, isScripted, isLesson, describe } = screen
+  const scenarioOpening = openingOf(session.scenario, session.originalFaults)
+  const { at, index, head, run, actions, open, view, violations, scenario } = session
+  const isAsked = actions.length === 0 && !isLesson && (open || isScripted)
+  // A session that opens after the first fault is past its question.
+  const isPast = session.originalFaults.some((fault) => fault.at > scenarioOpening.at && fault.at < opensAt)
+  // A question that asks for a fault names its target, which is the selection.
+  const { question: asked, selects = selected } = scenarioOpening
+  const question = isAsked && !isPast ? asked.replace(scenario.needsFault ? selects : selected, selected) : undefined
+  const opening: readonly CaptionStop[] =
+    question === undefined ? [] : [{ at: opensAt, text: question, colour: "accent" }]
+  // A run may end before its last stop.
+  const isOver = run.ended && at === head
+  const stop = [...opening, ...stops].findLast((each) => each.text !== "" && (each.at <= at || isOver))
+  // A violation before the question of a lesson would give its answer away.
+  const since = isLesson ? opensAt : -1
+  const past = violations.filter((each) => each.entry < index && each.at > since)
+  const times = [...(zoom?.cluster.state.captions ?? view.boards.captions), ...(isScripted ? [] : past)].map(
+    (each) => each.at,
+  )
+  const isCurrent = stop !== undefined && (isOver || !times.some((each) => each > stop.at))
+  const hop = screen.violation === undefined && !screen.isAtStop ? hopCaption(session, describe) : undefined
+  const isHopCurrent = hop !== undefined && !times.some((each) => each > hop.at)
+  const story = isHopCurrent ? hop : isCurrent ? stop : undefined
+  const caption = status === undefined ? story : { text: status, colour: "warn" as const }
+  const violation = screen.violation ?? past.find(({ name }) => scenario.about.includes(name)) ?? past[0]
+  return {
+    selected,
+    zoom,
+    violation,
+    question: caption?.text === question ? undefined : question,
+    caption,
+    requests: requestLines(session, describe),
+  }
+}

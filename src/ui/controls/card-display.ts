@@ -1,0 +1,107 @@
+/** Whether the narrator's card is on the screen, which side of it a small screen shows, and the violation that has opened it. */
+import { hint, type KeyHint } from "#lessons"
+import { type SideName, showsBothSides } from "../diagrams/card.ts"
+import type { Scene } from "../scene.ts"
+import type { ViolationInfo } from "../session/session.ts"
+import type { Size } from "../terminal/canvas.ts"
+import type { Narrator } from "./narrator.ts"
+
+/** How long the board shows a violation before its card replaces it, in wall milliseconds. */
+const violationMillis = 2500
+
+type State =
+  | { readonly _tag: "closed" }
+  /** The run has paused at a violation. Its card opens at the wall time `from`, but with `isWrittenOnly` only if the scenario wrote it. */
+  | {
+      readonly _tag: "scheduled"
+      readonly violation: ViolationInfo
+      readonly from: number
+      readonly isWrittenOnly: boolean
+    }
+  /** The user or a stop has requested the card. */
+  | { readonly _tag: "requested"; readonly violation: ViolationInfo | undefined }
+
+export class CardDisplay {
+  readonly #narrator: Narrator
+  /** The wall time of the current frame, in milliseconds. */
+  readonly #wall: () => number
+  #state: State = { _tag: "closed" }
+  #side: SideName = "problem"
+
+  constructor(narrator: Narrator, wall: () => number) {
+    this.#narrator = narrator
+    this.#wall = wall
+  }
+
+  /** Starts to compute the card of a violation, which opens after a while. */
+  schedule(violation: ViolationInfo, isWrittenOnly: boolean): void {
+    this.#narrator.explain(violation.name)
+    this.#state = { _tag: "scheduled", violation, from: this.#wall() + violationMillis, isWrittenOnly }
+    this.#side = "problem"
+  }
+
+  open(): void {
+    this.#state = { _tag: "requested", violation: this.violation }
+    this.#side = "problem"
+  }
+
+  /** Closes the card, and ends the pause at a violation. */
+  close(): void {
+    this.#state = { _tag: "closed" }
+  }
+
+  flip(): void {
+    this.#side = this.#side === "problem" ? "fix" : "problem"
+  }
+
+  /** Whether no card is shown or awaited. */
+  get isClosed(): boolean {
+    return this.#state._tag === "closed"
+  }
+
+  /** The violation at which the run has paused. */
+  get violation(): ViolationInfo | undefined {
+    return this.#state._tag === "closed" ? undefined : this.#state.violation
+  }
+
+  /** Whether the board still has its time to show the violation. */
+  get isDelayed(): boolean {
+    return this.#state._tag === "scheduled" && this.#wall() < this.#state.from
+  }
+
+  get #isDue(): boolean {
+    return !this.isClosed && !this.isDelayed
+  }
+
+  get #isWrittenOnly(): boolean {
+    return this.#state._tag === "scheduled" && this.#state.isWrittenOnly
+  }
+
+  /** Whether the card would be on the screen if it were computed. */
+  get isAwaited(): boolean {
+    return this.#isDue && !this.#isWrittenOnly && this.#narrator.isExplaining
+  }
+
+  /** The card that is on the screen. */
+  get shown(): Scene["card"] {
+    const { card } = this.#narrator
+    if (!this.#isDue || card === undefined || (this.#isWrittenOnly && card.question === "")) return undefined
+    return { card, side: this.#side }
+  }
+
+  /** Whether `d` flips between the sides of the card, because the screen has room for only one. */
+  flipsSides(size: Size): boolean {
+    return this.shown?.card.fix !== undefined && !showsBothSides(size)
+  }
+
+  /** The keys of the card that is on the screen. */
+  hints(size: Size): readonly KeyHint[] {
+    const [left, right] =
+      this.shown?.card.problem.tone === "bad" ? ["the problem", "the fix"] : ["the first run", "the other run"]
+    return [
+      ...(this.#narrator.change === undefined ? [] : [hint("enter", `play ${right}`)]),
+      hint("d", this.flipsSides(size) ? `show ${this.#side === "fix" ? left : right}` : "designs"),
+      ...[hint("esc", "close"), hint("r", "restart"), hint(":", "source, report")],
+    ]
+  }
+}
