@@ -238,7 +238,8 @@ export class EventStore {
 
   /** Waits for one expiry period, and drops the subscribers that sent no read during it. */
   expireSubscribers(): Effect.Effect<void> {
-    return Effect.map(Effect.sleep(timing.subscriberExpiry), () => {
+    return Effect.gen({ self: this }, function* () {
+      yield* Effect.sleep(timing.subscriberExpiry)
       this.#subscribers = this.#renewed
       this.#renewed = new Set()
     })

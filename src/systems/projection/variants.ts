@@ -241,10 +241,12 @@ export const triggers = [
         }
         override append(request: Append) {
           const millis = (this.host.parameters.work ?? 0) * this.#views.size
-          if (millis === 0) return super.append(request)
-          return Effect.flatMap(Effect.exit(super.append(request)), (exit) =>
-            Effect.andThen(Effect.sleep(millis), exit),
-          )
+          const append = super.append(request)
+          return Effect.gen(function* () {
+            const outcome = yield* Effect.exit(append)
+            if (millis > 0) yield* Effect.sleep(millis)
+            return yield* outcome
+          })
         }
         override tasks() {
           const queries = serve(Views, {
@@ -365,7 +367,8 @@ export const reportOnEventStore = [
           const slices = Array.from({ length: Math.ceil((this.host.parameters.report ?? 0) / 10) }, () =>
             this.host.compute(10),
           )
-          return Effect.map(Effect.all(slices, { concurrency: 8, discard: true }), () => {
+          return Effect.gen({ self: this }, function* () {
+            yield* Effect.all(slices, { concurrency: 8, discard: true })
             this.host.record({ _tag: "Reported", rows, sums, read: rows * columnsScanned.byRow })
             return { rows, sums }
           })

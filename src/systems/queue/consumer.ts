@@ -44,11 +44,11 @@ export class Consumer {
 
   /** Consumes messages forever. It ignores failed requests: if an ack or a nack is lost, the lease expires and the broker retries. */
   run() {
-    const extend = Effect.ignore(Effect.suspend(() => this.extendLease()))
-    return Effect.all([
-      Effect.forkScoped(Effect.forever(Effect.ignore(this.consumeOne()))),
-      Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep(this.config.leaseDuration / 2), extend))),
-    ])
+    const renew = Effect.gen({ self: this }, function* () {
+      yield* Effect.sleep(this.config.leaseDuration / 2)
+      yield* Effect.ignore(this.extendLease())
+    })
+    return Effect.all([Effect.ignore(this.consumeOne()), renew].map((step) => Effect.forkScoped(Effect.forever(step))))
   }
 
   /** Receives a message, processes it, and only then acknowledges it. A crash in between causes a redelivery, never a loss. */
@@ -122,13 +122,15 @@ export class IdempotentHandler {
  */
 export const database = serve(
   DatabaseApi,
-  Effect.map(Effects, (effects) => {
+  Effect.gen(function* () {
+    const effects = yield* Effects
     const keys = new Set(effects.restored.map(({ key }) => key))
     return {
-      write: ({ deduplicate, ...row }) => {
-        if (deduplicate && keys.has(row.key)) return Effect.void
-        return Effect.map(effects.append(row), () => void keys.add(row.key))
-      },
+      write: Effect.fnUntraced(function* ({ deduplicate, ...row }) {
+        if (deduplicate && keys.has(row.key)) return
+        yield* effects.append(row)
+        keys.add(row.key)
+      }),
     }
   }),
   { concurrency: 1 },

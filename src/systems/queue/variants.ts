@@ -165,8 +165,11 @@ export const deduplicateInMemory = variant(
     class extends Base {
       readonly #seen = new Set<string>()
       override store(row: EffectRow) {
-        if (this.#seen.has(row.key)) return Effect.void
-        return Effect.map(this.database.write({ ...row, deduplicate: false }), () => void this.#seen.add(row.key))
+        return Effect.gen({ self: this }, function* () {
+          if (this.#seen.has(row.key)) return
+          yield* this.database.write({ ...row, deduplicate: false })
+          this.#seen.add(row.key)
+        })
       }
     },
 )

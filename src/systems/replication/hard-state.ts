@@ -55,11 +55,12 @@ export class AtomicFile<A> {
   *#save(value: A): Effect.gen.Return<void, PlatformError> {
     const temporary = temporaryPath(this.#path)
     const bytes = frame(JSON.stringify(value))
-    yield* Effect.scoped(
-      Effect.flatMap(this.#fs.open(temporary, { flag: "w" }), (file) =>
-        Effect.andThen(file.writeAll(bytes), file.sync),
-      ),
-    )
+    const write = Effect.gen({ self: this }, function* () {
+      const file = yield* this.#fs.open(temporary, { flag: "w" })
+      yield* file.writeAll(bytes)
+      yield* file.sync
+    })
+    yield* Effect.scoped(write)
     yield* this.#fs.rename(temporary, this.#path)
     yield* syncDirectory(this.#fs, this.#directory)
   }

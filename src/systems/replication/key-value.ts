@@ -24,14 +24,13 @@ export const keyValueStore = (log: ReplicatedLog, design: ReplicationDesign): Ap
   /** What the primary waits for before it serves a read. */
   const barriers = { primary: log.caughtUp, confirmed: log.confirmed, leased: log.leased }
 
-  const read = (message: Read): Effect.Effect<Reply> => {
-    if (message.mode === "any") return Effect.succeed(lookUp(message))
-    if (!log.isPrimary()) return Effect.succeed(notPrimary())
-    return Effect.map(barriers[message.mode], (permit) => {
-      if (permit === "early") return behind()
-      return permit ? lookUp(message) : notPrimary()
-    })
-  }
+  const read = Effect.fnUntraced(function* (message: Read) {
+    if (message.mode === "any") return lookUp(message)
+    if (!log.isPrimary()) return notPrimary()
+    const permit = yield* barriers[message.mode]
+    if (permit === "early") return behind()
+    return permit ? lookUp(message) : notPrimary()
+  })
 
   const compareAndSet = new (compareAndSetClass(design))(log, current)
   const write = (message: Write): Effect.Effect<Reply> =>

@@ -102,9 +102,11 @@ export class Raft {
     // This handler enters the epoch itself, so that one disk write stores both the epoch and the vote.
     if (message._tag === "RequestVote") return this.onRequestVote(message, from)
     if (message.epoch > this.epoch) {
-      const entered = this.enterEpoch(message.epoch)
-      if (message._tag !== "AppendEntries") return entered
-      return Effect.flatMap(entered, () => (message.epoch === this.epoch ? this.receive(message, from) : Effect.void))
+      if (message._tag !== "AppendEntries") return this.enterEpoch(message.epoch)
+      return Effect.gen({ self: this }, function* () {
+        yield* this.enterEpoch(message.epoch)
+        if (message.epoch === this.epoch) yield* this.receive(message, from)
+      })
     }
     if (message._tag === "AppendEntries") return this.onAppendEntries(message, from)
     if (message._tag === "Vote") this.onVote(message, from)
@@ -218,7 +220,8 @@ export class Raft {
   campaign(): Effect.Effect<void> {
     const { id, others } = this.host
     const epoch = this.epoch + 1
-    return Effect.map(this.enterEpoch(epoch, id), () => {
+    return Effect.gen({ self: this }, function* () {
+      yield* this.enterEpoch(epoch, id)
       // Messages were handled while the vote was being stored, so the conditions are checked again.
       if (this.epoch !== epoch || this.votedFor !== id || !this.mayCampaign()) return
       this.role = "candidate"
@@ -232,8 +235,9 @@ export class Raft {
 
   /** The receiver of RequestVote. */
   onRequestVote(request: RequestVote, from: string): Effect.Effect<void> {
-    const votes = this.mayVote(request, from)
-    return Effect.map(this.enterEpoch(request.epoch, votes ? from : ""), () => {
+    return Effect.gen({ self: this }, function* () {
+      const votes = this.mayVote(request, from)
+      yield* this.enterEpoch(request.epoch, votes ? from : "")
       // Here too, the conditions are checked again. For example, the log may have grown.
       const granted = votes && this.epoch === request.epoch && this.votedFor === from && this.mayVote(request, from)
       if (granted) this.contacted = true

@@ -138,15 +138,14 @@ export const promoteWithoutQuorum = variant(
     class extends Base {
       override campaign() {
         const { id } = this.host
-        return Effect.flatMap(this.host.statuses(), (others) => {
+        return Effect.gen({ self: this }, function* () {
+          const others = yield* this.host.statuses()
           const own = this.log.last
           const rivals = others.filter(({ rebuilding }) => !rebuilding)
-          if (rivals.some(({ primary, last, from }) => primary || last > own || (last === own && from < id)))
-            return Effect.void
+          if (rivals.some(({ primary, last, from }) => primary || last > own || (last === own && from < id))) return
           const epoch = Math.max(this.epoch, ...others.map((other) => other.epoch)) + 1
-          return Effect.map(this.enterEpoch(epoch, id), () => {
-            if (this.epoch === epoch) this.becomePrimary()
-          })
+          yield* this.enterEpoch(epoch, id)
+          if (this.epoch === epoch) this.becomePrimary()
         })
       }
     },

@@ -211,12 +211,14 @@ export const migrationScript = variant(
     class extends Base {
       override migrate(request: string) {
         const { cluster, map } = this.router
-        const convert = (name: string) =>
-          cluster
-            .shard(name)
-            .convert({ format: map.format + 1 })
-            .pipe(Effect.retry({ while: ({ _tag }) => _tag === "RetryLater" }), Effect.ignore)
-        return Effect.andThen(Effect.forEach(allShards(this.parameters), convert), super.migrate(request))
+        const migrate = super.migrate(request)
+        return Effect.gen({ self: this }, function* () {
+          for (const name of allShards(this.parameters)) {
+            const convert = cluster.shard(name).convert({ format: map.format + 1 })
+            yield* Effect.ignore(Effect.retry(convert, { while: ({ _tag }) => _tag === "RetryLater" }))
+          }
+          return yield* migrate
+        })
       }
     },
 )

@@ -19,8 +19,11 @@ const missedAnnouncements = 3
 /** `address=anycast`: each region announces the shared address to the routers of all cities, for as long as the region is up. */
 export const announceForever = ({ id, nodes, parameters }: Node) => {
   const routers = nodes.resolver.map((node) => notify(RouterRpcs, node))
-  const announce = Effect.forEach(routers, ({ announce }) => announce({ region: id }), { discard: true })
-  return Effect.forever(Effect.andThen(announce, Effect.sleep(announceInterval(parameters))))
+  const round = Effect.gen(function* () {
+    for (const { announce } of routers) yield* announce({ region: id })
+    yield* Effect.sleep(announceInterval(parameters))
+  })
+  return Effect.forever(round)
 }
 
 /** `address=anycast`: a router replaces each city's resolver. It routes every request to the nearest region with a live route. */

@@ -43,9 +43,10 @@ export class OrderReplica {
   run(node: Node, server: (log: ReplicatedLog) => Effect.Effect<never, never, NodeServices | Scope.Scope>) {
     const { id, nodes, parameters, bootstrap, replaced } = node
     const boot = { id, peers: nodes.region, bootstrap, replaced, parameters, design: this.logDesign() }
-    return Effect.flatMap(recorder, (record) =>
-      replica(boot, (log) => ({ machine: orderList(record), background: server(log) })),
-    )
+    return Effect.gen(function* () {
+      const record = yield* recorder
+      yield* replica(boot, (log) => ({ machine: orderList(record), background: server(log) }))
+    })
   }
 }
 
@@ -83,15 +84,19 @@ export class OrderServer {
 
   /** Acknowledges an order after a majority of the regions has stored it, so that no failover can lose it. */
   accept(order: string): Effect.Effect<void, NotLeader> {
-    const epoch = this.host.log.epoch()
-    return Effect.andThen(this.commit(order), this.acknowledge(order, epoch))
+    return Effect.gen({ self: this }, function* () {
+      const epoch = this.host.log.epoch()
+      yield* this.commit(order)
+      yield* this.acknowledge(order, epoch)
+    })
   }
 
   /** Appends an order and waits until it is committed. The log deduplicates retries by the order's id. */
   commit(order: string): Effect.Effect<void, NotLeader> {
-    return Effect.flatMap(this.host.log.write(order, "order", order), ({ _tag }) =>
-      _tag === "Written" ? Effect.void : Effect.fail(new NotLeader({ leader: null })),
-    )
+    return Effect.gen({ self: this }, function* () {
+      const { _tag } = yield* this.host.log.write(order, "order", order)
+      if (_tag !== "Written") return yield* new NotLeader({ leader: null })
+    })
   }
 
   acknowledge(order: string, epoch: number): Effect.Effect<void> {

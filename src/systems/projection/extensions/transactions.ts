@@ -23,8 +23,11 @@ export class TransactionalStore extends EventStore {
   /** The sequence is in the journal, so a replay gives every event the same position again. */
   override append(request: Append) {
     if (!isBegin(request)) return super.append(request)
-    const begin = this.commit({ _tag: "append", ...request }, () => this.#begin())
-    return Effect.flatMap(begin, (taken) => Effect.delay(super.append({ ...request, taken }), request.hold ?? 0))
+    const finish = (taken: number) => super.append({ ...request, taken })
+    return Effect.gen({ self: this }, function* () {
+      const taken = yield* this.commit({ _tag: "append", ...request }, () => this.#begin())
+      return yield* Effect.delay(finish(taken), request.hold ?? 0)
+    })
   }
 
   #begin(): number {
