@@ -1,6 +1,7 @@
 /** Loads the terminal UI, which only the commands that open it pay for. */
+
 import * as Effect from "effect/Effect"
-import { quote } from "#simulator/run"
+import { quote } from "#simulator/text"
 import { refuse } from "./usage.ts"
 
 /** React and Ink read these once, when they load. Without colours, Ink also drops bold and inverse, so the UI limits the depth itself. */

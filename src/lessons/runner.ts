@@ -13,6 +13,7 @@ import {
   unmetConstraints,
   withFaults,
 } from "#simulator/run"
+import { finish, type Interruptible } from "#simulator/util"
 import { invariantOf, type Lesson, type Repair, type RunSpec } from "./lesson.ts"
 
 const seed = 1
@@ -56,18 +57,11 @@ const checkRequirements = ({ requirements }: Lesson, result: RunResult): TrialRe
 /** The number of events to run before yielding to the caller. */
 const eventsPerSlice = 2000
 
-function* inSlices(steps: Generator<unknown, RunResult>): Generator<void, RunResult> {
+function* inSlices(steps: Generator<unknown, RunResult>): Interruptible<RunResult> {
   for (;;) {
     const { done, value } = steps.next()
     if (done === true) return value
     yield
-  }
-}
-
-const runToEnd = <A>(steps: Generator<void, A>): A => {
-  for (;;) {
-    const { done, value } = steps.next()
-    if (done === true) return value
   }
 }
 
@@ -131,11 +125,11 @@ export class LessonRunner {
   }
 
   execute(playable: RunnableInput): RunResult {
-    return runToEnd(this.executeInSlices(playable))
+    return finish(this.executeInSlices(playable))
   }
 
   /** Like `execute`, but yields between slices of events, so that a UI stays responsive. */
-  *executeInSlices({ scenario, input }: RunnableInput): Generator<void, RunResult> {
+  *executeInSlices({ scenario, input }: RunnableInput): Interruptible<RunResult> {
     const key = JSON.stringify(input)
     const cached = this.#runs.get(key)
     if (cached !== undefined) return cached
@@ -145,14 +139,14 @@ export class LessonRunner {
   }
 
   /** The card that ends a lesson: that of its scenario. If the scenario leaves the fault to the user, it is about the lesson's fault. */
-  *summaryInSteps(lesson: Lesson): Generator<void, Card | undefined> {
+  *summaryInSteps(lesson: Lesson): Interruptible<Card | undefined> {
     const own = this.input(lesson, {})
     if (own.scenario.needsFault !== true) return yield* scriptCardInSteps(own.scenario, own.input.seed)
     return yield* cardInSteps(yield* this.executeInSlices(own))
   }
 
   /** Executes all runs of a lesson ahead of time, in slices, so that the student does not wait for them later. */
-  *prefetch(lesson: Lesson): Generator<void> {
+  *prefetch(lesson: Lesson): Interruptible<void> {
     const { challenge, questions, repairs } = lesson
     const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? each.on ?? []))
     for (const spec of [{}, ...answers, challenge.on]) yield* this.executeInSlices(this.input(lesson, spec))
@@ -206,7 +200,7 @@ export class LessonRunner {
 
   /** Runs a trial, and checks the lesson's requirements. */
   runTrial(lesson: Lesson, trial: RunnableInput): TrialResult {
-    return runToEnd(this.#runTrialInSlices(lesson, trial))
+    return finish(this.#runTrialInSlices(lesson, trial))
   }
 
   /** The result of a trial, if it has already run. */
@@ -214,7 +208,7 @@ export class LessonRunner {
     return this.#trialResults.get(JSON.stringify([name, input]))
   }
 
-  *#runTrialInSlices(lesson: Lesson, trial: RunnableInput): Generator<void, TrialResult> {
+  *#runTrialInSlices(lesson: Lesson, trial: RunnableInput): Interruptible<TrialResult> {
     const cached = this.cachedTrial(lesson, trial)
     if (cached !== undefined) return cached
     const { scenario, input } = trial

@@ -6,7 +6,8 @@
 import { mkdirSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
-import { formatFileError, type Input, quote, readSaved, type Scenario, saveInput, validateInput } from "#simulator/run"
+import { formatFileError, type Input, readSaved, type Scenario, saveInput, validateInput } from "#simulator/run"
+import { quote } from "#simulator/text"
 
 /** A corpus file is named after the scenario, the violated invariant and the digest. */
 const nameOf = (input: Input, invariant: string, digest: string): string =>

@@ -1,18 +1,9 @@
-/** Compact formatting of numbers, times and node names, and fitting text into a given width. */
+/** Compact formatting of speeds and node names, and fitting text into a given width. */
 
 import type { NodeInfo } from "#simulator/run"
+import { clamp } from "#simulator/util"
 import { columnsOf } from "./terminal/canvas.ts"
 import { glyphs } from "./terminal/glyphs.ts"
-
-/** Formats microseconds as seconds: `2.866`. */
-export const formatSeconds = (micros: number, digits = 3): string => (micros / 1_000_000).toFixed(digits)
-
-/** Formats an integer with spaces between thousands: `1 284`. */
-export const formatInteger = (value: number): string => String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, " ")
-
-/** Formats microseconds as milliseconds, with one decimal below 10: `0`, `3.6`, `199`, `1 284`. */
-export const formatMillis = (micros: number): string =>
-  micros === 0 || micros >= 9_950 ? formatInteger(micros / 1000) : (micros / 1000).toFixed(1)
 
 /** Formats a factor on the speed: `1×`, `1/8×`. */
 export const formatSpeed = (speed: number): string =>
@@ -41,4 +32,4 @@ export const formatLink = (from: Named, to: Named): string =>
 
 /** Returns the first visible row of a scrolling list, so that the selected row is centred where possible. */
 export const firstVisible = (rows: number, chosen: number, height: number): number =>
-  Math.max(0, Math.min(rows - height, chosen - Math.floor(height / 2)))
+  clamp(chosen - Math.floor(height / 2), 0, rows - height)

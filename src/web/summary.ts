@@ -11,8 +11,6 @@ import {
 import type { Film } from "#ui/film"
 import type { SiteLinks } from "./page/layout.ts"
 
-export const formatSeconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
-
 /** The verdict as one sentence, or undefined while the run has no verdict yet. */
 export const formatVerdict = ({ violation, result }: Pick<Film, "violation" | "result">): string | undefined => {
   if (violation !== undefined) {

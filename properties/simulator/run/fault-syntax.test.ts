@@ -1,11 +1,12 @@
 /** Tests the fault syntax: formatting and parsing round-trip, and invalid input yields a one-line error. */
+
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { closestName } from "#simulator/text"
 import { type Fault, type FaultKind, faultKinds, faultShape } from "#simulator/world"
 import {
   checkFault,
-  closestName,
   formatFault,
   formatFaults,
   formatTime,

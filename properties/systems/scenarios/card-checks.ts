@@ -1,11 +1,13 @@
 /** Checks the card of a scenario against independent reruns. */
+
 import { expect } from "vitest"
 import { isCorrect, parseDesign } from "#simulator/kit"
 import { type Card, type CardView, type Input, inPart, parseFaults, run, type Scenario } from "#simulator/run"
+import { finish } from "#simulator/util"
 import { cardInSteps, pinsOf } from "../../../src/search/report/card/card.ts"
 import { neededFaults } from "../../../src/search/report/card/cause.ts"
 import { choicesOf, withChange } from "../../../src/search/report/card/fix.ts"
-import { finish, type Rerunner } from "../../../src/search/report/card/rerunner.ts"
+import type { Rerunner } from "../../../src/search/report/card/rerunner.ts"
 import { isTaught, stepDefectsOf } from "../../ui/board/step-checks.ts"
 import { expectTallyAgrees } from "../../ui/board/tally-checks.ts"
 import { cardFrameOf } from "../../ui/diagrams/card-frame.ts"

@@ -1,4 +1,5 @@
 /** `snowglobe explain SYSTEM [CHOICE=VALUE…]`: the overview of a system, or what a design changes in its code. */
+
 import { styleText } from "node:util"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
@@ -6,7 +7,8 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { formatDesign, formatOverview, type ListingLine, type ListingStyle, loadSource, textOf } from "#lessons/explain"
 import type { System } from "#simulator/kit"
-import { asciiOnly, formatUnknownName, quote } from "#simulator/run"
+import { asciiOnly } from "#simulator/run"
+import { formatUnknownName, quote } from "#simulator/text"
 import { systems } from "#systems"
 import { knownScenarios } from "../load/catalogue.ts"
 import { printLines, Styled, wantsColour } from "../output/console.ts"

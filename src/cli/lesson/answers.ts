@@ -23,7 +23,7 @@ import {
   parOf,
   type Submission,
 } from "#lessons"
-import { quote } from "#simulator/run"
+import { quote } from "#simulator/text"
 import { writeState } from "../output/files.ts"
 import { readText, refuse, type UsageError } from "../usage.ts"
 

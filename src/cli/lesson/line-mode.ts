@@ -36,7 +36,7 @@ import {
   Tutor,
   wrapLessonText,
 } from "#lessons"
-import { quote } from "#simulator/run"
+import { quote } from "#simulator/text"
 import { findLesson } from "./answers.ts"
 
 /** The theme has no check mark after an answer, because that would suggest that the answer is correct. */

@@ -2,10 +2,13 @@
  * The parser of talk files. Each line is one slide, called a beat: a title, a section, a lesson step, a run or a search. The text
  * after a space and `#` is a speaker note.
  */
+
 import * as Result from "effect/Result"
 import { type Lesson, type LessonStep, lessonSteps } from "#lessons"
 import { shrinkFound, sweep, toShrink } from "#search"
-import { applyDesign, quote, type Scenario, withFaults } from "#simulator/run"
+import { applyDesign, type Scenario, withFaults } from "#simulator/run"
+import { quote } from "#simulator/text"
+import type { Interruptible } from "#simulator/util"
 import type { Playback, TalkStep } from "#ui"
 import { find, parseDesign } from "../usage.ts"
 import { findLesson } from "./answers.ts"
@@ -72,7 +75,7 @@ const parseRun = (scenarios: readonly Scenario[], [name = "", ...words]: readonl
 const maxRuns = 1000
 
 /** Feeds a playback from a search in this process. It yields after each run, so that a slide stays responsive. */
-export function* searchInSteps(playback: Playback, runs = maxRuns): Generator<void, void> {
+export function* searchInSteps(playback: Playback, runs = maxRuns): Interruptible<void> {
   const { scenario, seed, design } = playback.search
   for (let nth = 0; nth < runs; nth++) {
     const [found] = toShrink(

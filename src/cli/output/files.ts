@@ -1,9 +1,11 @@
 /** Protects the user's files from the options that write one. */
+
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { checkOutput, quote } from "#simulator/run"
+import { checkOutput } from "#simulator/run"
+import { quote } from "#simulator/text"
 import { importedFiles } from "../load/imports.ts"
 import { accept, refuse } from "../usage.ts"
 

@@ -2,6 +2,7 @@
  * The pool of worker processes, and its three uses: shaking a scenario, checking the rows of a matrix, and repeating a counterexample in a
  * fresh process. A run cannot be interrupted, but a process can be killed, so a watchdog kills any worker that stops reporting progress.
  */
+
 import { closeSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import * as Context from "effect/Context"
@@ -21,6 +22,7 @@ import {
   type ViolationFound,
 } from "#search"
 import type { Input, Scenario } from "#simulator/run"
+import { clamp } from "#simulator/util"
 import { awaitSignal } from "../process/events.ts"
 import { openOutcomeLog } from "./outcome-log.ts"
 import {
@@ -242,7 +244,7 @@ class ShakeScheduler implements Scheduler {
     const { runs } = this.#options.sum.tally
     if (runs < this.#options.jobs) return 1
     const millisPerRun = ((performance.now() - this.#startedAt) * workers) / runs
-    return Math.max(1, Math.min(maxChunkRuns, Math.floor(chunkMillis / millisPerRun)))
+    return clamp(Math.floor(chunkMillis / millisPerRun), 1, maxChunkRuns)
   }
 
   /**

@@ -1,4 +1,5 @@
 /** The connection to the queue's Postgres database. It retries during outages, and turns permanent errors into one-line messages. */
+
 import * as Cause from "effect/Cause"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -9,7 +10,7 @@ import * as Redacted from "effect/Redacted"
 import * as Schedule from "effect/Schedule"
 import type { SqlClient } from "effect/sql/SqlClient"
 import { isSqlError } from "effect/sql/SqlError"
-import { quote } from "#simulator/run"
+import { quote } from "#simulator/text"
 import { note, UsageError } from "../usage.ts"
 import { createTables } from "./tables.ts"
 

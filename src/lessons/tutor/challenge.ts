@@ -2,9 +2,11 @@
  * The "break it" step, in its two forms: the student injects faults, or solves a puzzle. Both show the goal, the best known score (par)
  * and the student's score.
  */
+
 import * as Result from "effect/Result"
 import { DefinitionError } from "#simulator/kit"
 import { formatDuration, formatFaults, parseTime } from "#simulator/run"
+import type { Interruptible } from "#simulator/util"
 import type { Fault } from "#simulator/world"
 import {
   type ChallengeAttempt,
@@ -108,7 +110,7 @@ export class ChallengeStep implements StepHandler {
     if (this.#hasEnded && this.#grade === undefined) this.work ??= this.#gradeInSlices(formatFaults(this.#faults))
   }
 
-  *#gradeInSlices(spelled: string): Generator<void> {
+  *#gradeInSlices(spelled: string): Interruptible<void> {
     const { lesson, runner } = this.#context
     for (const on of [this.#challenge.on, controlOf(this.#challenge)]) {
       const runnable = withStudentFaults(runner, lesson, spelled, on)

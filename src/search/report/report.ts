@@ -2,6 +2,7 @@
  * Builds the report of a violation as plain data: the invariant, the counterexample, a diagram and an
  * explanation. The same finding always gives the same report.
  */
+
 import { type Completion, type InvariantKind, operationName } from "#simulator/consistency"
 import { type Entry, Kind } from "#simulator/kernel"
 import {
@@ -24,6 +25,7 @@ import {
   textSanitizer,
   withLoadFlags,
 } from "#simulator/run"
+import { finish } from "#simulator/util"
 import type { Fault } from "#simulator/world"
 import { describeConnections } from "./analysis/connections.ts"
 import { type ReportRow, rowsOf } from "./analysis/diagram-rows.ts"
@@ -37,7 +39,7 @@ import { analyseAlone, violationOf } from "./card/analysis.ts"
 import { explainViolation } from "./card/card.ts"
 import { formatCall } from "./card/cause.ts"
 import { defaultCard } from "./card/default-card.ts"
-import { finish, Rerunner } from "./card/rerunner.ts"
+import { Rerunner } from "./card/rerunner.ts"
 import type { BatchSummary, Finding } from "./finding.ts"
 import { kindsNeverFired } from "./pass-report.ts"
 

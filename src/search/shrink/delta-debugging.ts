@@ -2,6 +2,7 @@
 
 import { Kind } from "#simulator/kernel"
 import type { Input } from "#simulator/run"
+import { clamp } from "#simulator/util"
 import type { Reduction } from "./reduction.ts"
 
 /**
@@ -19,7 +20,7 @@ export function* removalCandidates<A>(
       if (yield current().filter((_, i) => i < from || i >= end)) removed = true
     }
     if ((size === 1 && !(removed && isRepeated)) || current().length === 0) return
-    size = Math.max(1, Math.min(size >> 1, current().length))
+    size = clamp(size >> 1, 1, current().length)
   }
 }
 

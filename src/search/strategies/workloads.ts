@@ -11,6 +11,7 @@ import {
   resolveParts,
   type Scenario,
 } from "#simulator/run"
+import { clamp } from "#simulator/util"
 import type { Fault } from "#simulator/world"
 import { inputOfRun, variedIn } from "../random-input.ts"
 import { rolesOf } from "./correlated.ts"
@@ -207,7 +208,7 @@ export const smallWorkload = (scenario: Scenario, prng: Prng): Input => {
     scenario,
     drawn,
     (name, max, min) => {
-      if (growth("clients", name, max) > 0) return Math.max(min, Math.min(max, 4))
+      if (growth("clients", name, max) > 0) return clamp(4, min, max)
       return isSmall && min <= 3 && max >= 3 && growth("nodes", name, 3) < 0 ? 3 : undefined
     },
     // Periodic work, such as a snapshot, then happens within a few calls.

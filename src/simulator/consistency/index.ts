@@ -1,4 +1,4 @@
-/** The checkers that simulated runs use: histories, the invariant interface, linearizability and isolation. */
+/** The checkers that simulated runs use: histories, the invariant interface and linearizability. */
 export {
   type Completion,
   type History,

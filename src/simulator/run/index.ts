@@ -40,17 +40,14 @@ export { ifBudgetAllows, isOverBudget, withinEvents } from "./event-budget.ts"
 export { endsExemptNode, faultsOverBudget, type StormMode, withinBudget } from "./input/fault-budget.ts"
 export {
   allKinds,
-  closestName,
   formatFault,
   formatFaults,
   formatInstant,
   formatTime,
-  formatUnknownName,
   nextOrdinal,
   nodesAllowing,
   parseFaults,
   parseTime,
-  quote,
 } from "./input/fault-syntax.ts"
 export {
   describeVersionChange,

@@ -1,7 +1,9 @@
 /** Resolves a scenario and an input to concrete parts: their systems, designs, parameters and node names. */
+
 import type { Design, NodeSpec, ParameterValues, RealServer, System } from "#simulator/kit"
+import { formatUnknownName } from "#simulator/text"
 import type { Topology } from "#simulator/world"
-import { type FaultTargets, formatUnknownName } from "./input/fault-syntax.ts"
+import type { FaultTargets } from "./input/fault-syntax.ts"
 import type { Input } from "./input/input.ts"
 import type { Scenario } from "./scenario/scenario.ts"
 

@@ -24,3 +24,9 @@ export const printable = (line: string): string => line.replace(controls, symbol
  */
 export const escapeControls = (text: string): string =>
   text.replace(controls, (char) => (char === "\n" ? char : `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`))
+
+/** Quotes untrusted text for a one-line message: replaces control characters, and truncates it to 80 characters. */
+export const quote = (text: string): string => {
+  const flat = text.replace(/[\p{C}\p{Z}]+/gu, " ")
+  return `'${flat.length > 80 ? `${flat.slice(0, 79)}…` : flat}'`
+}

@@ -1,4 +1,7 @@
-/** Text for a terminal: free of control characters, and measured in columns. */
-export { escapeControls, printable } from "./controls.ts"
-export { beside, fillLines, firstFew, listed, plural, wrap, wrapHard } from "./layout.ts"
+/** Text for people: free of control characters, measured in terminal columns, and in correct English. */
+export { escapeControls, printable, quote } from "./controls.ts"
+export { firstFew, listed, plural } from "./english.ts"
+export { beside, fillLines, wrap, wrapHard } from "./layout.ts"
+export { formatInteger, formatMillis, formatSeconds } from "./numbers.ts"
+export { closestName, formatUnknownName } from "./suggestions.ts"
 export { cellsOf, cut, padEnd, widthOf, writeCells } from "./width.ts"

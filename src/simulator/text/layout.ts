@@ -1,5 +1,5 @@
-/** Text layout: word wrap, headings, plurals and lists. */
-import { cut, padEnd, widthOf } from "./width.ts"
+/** Text layout: word wrap and headings. */
+import { cellsOf, cut, padEnd, widthOf } from "./width.ts"
 
 /** Joins items with a separator into lines of at most `width` columns. An item that is longer than a line stays whole. */
 export const fillLines = (items: readonly string[], separator: string, width: number): string[] => {
@@ -16,10 +16,11 @@ export const fillLines = (items: readonly string[], separator: string, width: nu
 /** Wraps text at spaces to `width` columns. A word that is longer than a line stays whole. */
 export const wrap = (text: string, width: number): readonly string[] => fillLines(text.split(" "), " ", width)
 
-/** Like `wrap`, but splits a word that is longer than a line. Empty text has no lines. */
+/** Like `wrap`, but splits a word that is longer than a line. Unlike in `wrap-ansi`, that word starts a line. Empty text has no lines. */
 export const wrapHard = (text: string, width: number): readonly string[] => {
-  const pieces = new RegExp(`\\S{1,${Math.max(1, width)}}|(?<= ) `, "gu")
-  return fillLines(text.match(pieces)?.map((piece) => piece.trim()) ?? [], " ", width)
+  const piecesOf = (word: string) =>
+    widthOf(word) <= width ? word : fillLines(cellsOf(word).filter(Boolean), "", width)
+  return fillLines(text.match(/\S+|(?<= ) /gu)?.flatMap((word) => piecesOf(word.trim())) ?? [], " ", width)
 }
 
 /** Wraps text beside a heading that is `left` columns wide. An optional limit truncates the number of lines. */
@@ -32,18 +33,3 @@ export const beside = (heading: string, text: string, width: number, left: numbe
 
 const cutLast = (lines: readonly string[], max: number, room: number): string =>
   cut(`${lines[max - 1]} …`, room).replace(/ ?…$/, "…")
-
-/** Formats a count with its noun: `1 node`, `2 nodes`. `format` formats the number. */
-export const plural = (count: number, noun: string, format: (count: number) => string = String): string =>
-  `${format(count)} ${noun}${count === 1 ? "" : "s"}`
-
-/** Joins items as an English list: `a`, `a and b`, `a, b and c`. */
-export const listed = (text: readonly string[]): string =>
-  text.length < 2 ? text.join("") : `${text.slice(0, -1).join(", ")} and ${text.at(-1)}`
-
-/** The maximum number of names that `firstFew` lists in full. */
-const maxNames = 12
-
-/** Joins names with spaces. A long list becomes its first 3 names and a count. */
-export const firstFew = (names: readonly string[]): string =>
-  names.length <= maxNames ? names.join(" ") : `${names.slice(0, 3).join(" ")} and ${names.length - 3} more`

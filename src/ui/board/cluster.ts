@@ -11,7 +11,7 @@ import {
   type TextSpan,
 } from "#simulator/kit"
 import { describeFault, type NodeInfo, nameOfFault } from "#simulator/run"
-import { listed } from "#simulator/text"
+import { formatSeconds, listed } from "#simulator/text"
 import { type Fault, type FaultKind, faultShape, groupsOf, linkEnds } from "#simulator/world"
 import { RequestHistory } from "./success-strip.ts"
 
@@ -125,7 +125,7 @@ export class LiveCluster implements ClusterState {
     const { succeeded = 0, since, isOk } = this.state.clients.get(id) ?? {}
     const waited = this.state.micros - (since ?? this.state.micros)
     if (waited > this.state.requests.timing.overdue)
-      return { succeeded, status: [[`waits ${(waited / 1e6).toFixed(1)} s`, "waits"], "warn"] }
+      return { succeeded, status: [[`waits ${formatSeconds(waited, 1)} s`, "waits"], "warn"] }
     if (isOk === undefined) return { succeeded, status: [since === undefined ? "idle" : "waits", "dim"] }
     return { succeeded, status: isOk ? ["✔ ok", "ok"] : [["✗ failed", "✗"], "bad"] }
   }

@@ -1,7 +1,9 @@
 /** Lays out boards in a rectangle: the tally at the top, then the columns, and the caption at the bottom. It knows no system. */
+
 import type { BoardTally, Colour, TextSpan } from "#simulator/kit"
 import { inPart } from "#simulator/run"
-import { wrap } from "#simulator/text"
+import { formatSeconds, wrap } from "#simulator/text"
+import { clamp } from "#simulator/util"
 import { drawBoxes, drawGridColumn } from "./boxes.ts"
 import { type Boards, type PartBoard, totalOf } from "./fold.ts"
 import { drawDial, minRoomyDialHeight } from "./hash-ring.ts"
@@ -105,7 +107,7 @@ const drawTallies = (
 
 /** Formats a time in microseconds with about 3 digits: `0.78 s`, `42.5 s`, `211 s`. */
 export const formatBoardTime = (micros: number): string =>
-  `${(micros / 1e6).toFixed(micros < 20e6 ? 2 : micros < 100e6 ? 1 : 0)} s`
+  `${formatSeconds(micros, micros < 20e6 ? 2 : micros < 100e6 ? 1 : 0)} s`
 
 const rowsOf = (caption: LayoutOptions["caption"], width: number): number =>
   caption === undefined ? 0 : wrap(caption.text, width - 5 - (caption.label?.length ?? 0)).length
@@ -211,7 +213,7 @@ const drawColumns = (
   for (const [column, { title, weight = 1, boxes = [], dial, logs }] of columns.entries()) {
     const rest = columns.slice(column)
     const share = Math.round((spare * weight) / rest.reduce((sum, each) => sum + (each.weight ?? 1), 0))
-    const width = Math.max(minColumnWidth, Math.min(share, spare - minColumnWidth * (rest.length - 1)))
+    const width = clamp(share, minColumnWidth, spare - minColumnWidth * (rest.length - 1))
     if (dial === undefined) {
       sheet.line(x, titleRow, rest.length > 1 ? width + gutter - 1 : width, [
         regions ? [title, "accent", "bold"] : [title, "dim"],

@@ -1,5 +1,7 @@
 /** The layout of wires and messages. They use only the gutters between the columns, so they cannot touch a box or its text. */
+
 import type { Colour } from "#simulator/kit"
+import { clamp } from "#simulator/util"
 import { crossingsRemembered, type SentMessage } from "./cluster.ts"
 import type { PartBoard } from "./fold.ts"
 import { cellsAlong, type MarkSheet, type Point, type Rect } from "./marks.ts"
@@ -128,7 +130,7 @@ export const drawWires = (
       const hasRoom = label !== "" && label.length <= gutters.width - 2 && Math.abs(from.column - to.column) < 2
       const text = hasRoom ? label : "●"
       const centred = x - Math.floor(text.length / 2)
-      const left = hasRoom ? Math.max(gutter + 1, Math.min(centred, gutter + gutters.width - 1 - text.length)) : x
+      const left = hasRoom ? clamp(centred, gutter + 1, gutter + gutters.width - 1 - text.length) : x
       const exact: Point = [left + (left === centred ? (nextX - x) * (along % 1) : 0), y + (nextY - y) * (along % 1)]
       if (claim(left, y, text.length))
         sheet.marks.push({ kind: "message", id, x: left, y, width: text.length, height: 1, text, colour, exact })

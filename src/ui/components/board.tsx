@@ -1,8 +1,9 @@
 /** A board's tally, node boxes and captions. `#ui/board` decides their places, because the wires and the web pages need the same ones. */
+
 import { Box, type BoxProps } from "ink"
 import { memo } from "react"
+import { deepEqual } from "#simulator/util"
 import { type Boards, type LayoutOptions, layOut, type Mark, nodeAt, type Rect } from "#ui/board"
-import { deepEqual } from "../deep-equal.ts"
 import { isDrawing, paintDrawings, type ShapeMark } from "../diagrams/board-marks.ts"
 import { useMouse } from "../hooks/use-mouse.ts"
 import { useBorder } from "../hooks/use-theme.ts"

@@ -1,9 +1,10 @@
 /** The scenario's views, as far as the run has got. The servers are in one row above them, so that one can still be crashed. */
+
+import { sumAll } from "effect/Number"
 import { Box } from "ink"
 import { memo } from "react"
-import { deepEqual } from "../deep-equal.ts"
+import { deepEqual } from "#simulator/util"
 import { type Moment, momentOf, paintViews } from "../diagrams/moment.ts"
-import { sum } from "../diagrams/sheet.ts"
 import type { SceneProps } from "../scene.ts"
 import { columnsOf, type Size } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
@@ -25,7 +26,7 @@ const Servers = ({ scene: { view, board }, width }: Omit<SceneProps, "height">) 
   })
   const chosen = all.findIndex(({ isSelected }) => isSelected)
   let [from, to] = [0, all.length]
-  while (to - from > 1 && sum(all.slice(from, to).map(({ name }) => columnsOf(name) + 3)) > width - 6) {
+  while (to - from > 1 && sumAll(all.slice(from, to).map(({ name }) => columnsOf(name) + 3)) > width - 6) {
     if (chosen < to - 1) to--
     else from++
   }

@@ -1,6 +1,8 @@
 /** The body of a screen while a menu or a page of text is open. */
+
 import { Box } from "ink"
-import { clamp, widest } from "../diagrams/sheet.ts"
+import { clamp } from "#simulator/util"
+import { widest } from "../diagrams/sheet.ts"
 import type { Overlay, PageLine, SceneProps } from "../scene.ts"
 import type { Size } from "../terminal/canvas.ts"
 import { Board } from "./board.tsx"

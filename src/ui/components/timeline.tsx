@@ -1,7 +1,8 @@
 /** The timeline and the clock. The track has the colour of the tally's worst term at each time. */
+
 import { Box, Spacer } from "ink"
+import { clamp } from "#simulator/util"
 import { formatBoardTime } from "#ui/board"
-import { clamp } from "../diagrams/sheet.ts"
 import { formatSpeed } from "../format.ts"
 import { useMouse } from "../hooks/use-mouse.ts"
 import type { Scene, SceneProps } from "../scene.ts"

@@ -1,9 +1,11 @@
 /** The trace: a log with the selected row at the bottom. It highlights the causal chain of a violation. */
+
 import { Box } from "ink"
 import { memo } from "react"
 import type { NodeInfo } from "#simulator/run"
+import { formatInteger, formatSeconds } from "#simulator/text"
 import { widest } from "../diagrams/sheet.ts"
-import { formatInteger, formatSeconds, shortName, truncate } from "../format.ts"
+import { shortName, truncate } from "../format.ts"
 import type { Scene, SceneProps, TraceRow } from "../scene.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type ColourRole, hue } from "../terminal/theme.ts"

@@ -1,4 +1,5 @@
 /** A long computation that runs in slices between frames, so that the UI stays responsive. */
+import type { Interruptible } from "#simulator/util"
 
 /** The length of a slice in milliseconds, which is how long a key may have to wait. */
 const sliceMillis = 8
@@ -9,9 +10,9 @@ const sliceSteps = 10
 export class SlicedComputation<A> {
   /** Undefined until the computation has finished. */
   result: A | undefined
-  #steps: Generator<void, A> | undefined
+  #steps: Interruptible<A> | undefined
 
-  constructor(steps: Generator<void, A>) {
+  constructor(steps: Interruptible<A>) {
     this.#steps = steps
   }
 

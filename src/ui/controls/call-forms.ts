@@ -2,6 +2,7 @@
  * The calls that a user can send to any system, and the values of their arguments. They are sampled from the generators of random runs,
  * which follow the calls' Schemas, and also cover the inputs of plain Node programs, which have none.
  */
+import { isObject } from "effect/Predicate"
 import type * as Schema from "effect/Schema"
 import { selectorsField } from "#simulator/kit"
 import { drawValues, type ResolvedPart } from "#simulator/run"
@@ -26,11 +27,8 @@ export interface CallForm {
 
 const [samples, maxListed] = [200, 20]
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
-
 export const valueAt = (whole: unknown, path: readonly string[]): unknown =>
-  path.reduce((value, name) => (isRecord(value) ? value[name] : undefined), whole)
+  path.reduce((value, name) => (isObject(value) ? value[name] : undefined), whole)
 
 /** Replaces the value at a path. The value undefined removes the field. */
 export const withValue = <A>(whole: A, [name, ...rest]: readonly string[], value: unknown): A => {
@@ -47,7 +45,7 @@ const bySimplicity = (a: unknown, b: unknown): number => {
 
 const fieldsOf = (all: readonly unknown[], path: readonly string[] = []): readonly Field[] => {
   // Nested objects of different shapes are a union or a dictionary, whose fields cannot be mixed.
-  if (all.every(isRecord) && (path.length === 0 || new Set(all.map((each) => Object.keys(each).join())).size === 1))
+  if (all.every(isObject) && (path.length === 0 || new Set(all.map((each) => Object.keys(each).join())).size === 1))
     return [...new Set(all.flatMap(Object.keys))]
       .filter((name) => name !== selectorsField)
       .flatMap((name) =>

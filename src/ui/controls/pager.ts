@@ -1,7 +1,8 @@
 /** The pages that `tab` turns: which one is shown, the scenario's views, and the selection and the keys of the trace and the invariants. */
+
 import type { CardView, SequenceView } from "#simulator/run"
+import { clamp } from "#simulator/util"
 import { isTimed } from "../diagrams/growing.ts"
-import { clamp } from "../diagrams/sheet.ts"
 import { eventPage, requestPath } from "../pages/event.ts"
 import { invariantPage } from "../pages/invariant.ts"
 import type { PageName } from "../scene.ts"

@@ -1,6 +1,7 @@
 /** Menu rows that edit a value, and those of a scenario's parameters. */
+
 import { inPart } from "#simulator/run"
-import { clamp } from "../diagrams/sheet.ts"
+import { clamp } from "#simulator/util"
 import type { Commands } from "./commands.ts"
 import type { MenuRow } from "./overlays.ts"
 

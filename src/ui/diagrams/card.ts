@@ -1,9 +1,11 @@
 /** Divides the rows of a screen between the sentences of a card and its views, which are pictures of a given size. */
+import { sumAll } from "effect/Number"
 import type { Card, CardLine, CardSide } from "#simulator/run"
 import { fillLines } from "#simulator/text"
+import { range } from "#simulator/util"
 import { columnsOf, type Size } from "../terminal/canvas.ts"
 import { shareRows, viewHeight } from "./paint.ts"
-import { type HeightRange, range, signOf, sum } from "./sheet.ts"
+import { type HeightRange, signOf } from "./sheet.ts"
 
 export type SideName = "problem" | "fix"
 
@@ -24,7 +26,8 @@ const textColumn = ({ mark }: CardLine): number => indent + (mark === undefined 
 export const linesOf = (line: CardLine, width: number): readonly string[] =>
   wrapped(line.text, width - textColumn(line) - 1)
 
-const textHeight = ({ lines }: CardSide, width: number): number => sum(lines.map((line) => linesOf(line, width).length))
+const textHeight = ({ lines }: CardSide, width: number): number =>
+  sumAll(lines.map((line) => linesOf(line, width).length))
 
 /** Returns the rows of a side's heading and setting: 1 if they fit beside each other. */
 export const headingHeight = ({ tone, heading, setting }: CardSide, width: number): number =>
@@ -53,9 +56,9 @@ export const layOutCard = (size: Size, card: Card, side: SideName) => {
     const room = Math.max(0, textTop - padding - viewTop)
     const rows = shareRows(heights, room)
     const needed = heights.slice(0, isLarge ? undefined : 1)
-    const fits = sum(needed.map(({ min }) => min + 1)) - 1 <= room
+    const fits = sumAll(needed.map(({ min }) => min + 1)) - 1 <= room
     // The text follows the views directly, also if they do not use all of the room.
-    const unused = room - (sum(rows) + Math.max(0, rows.length - 1))
+    const unused = room - (sumAll(rows) + Math.max(0, rows.length - 1))
     return { padding, questionRows, headingTop, viewTop, textTop: textTop - unused, fits, rows }
   }
   const layouts = isLarge
@@ -77,5 +80,5 @@ export const layOutProblem = ({ width, height }: Size, problem: CardSide) => {
   const side = isTight ? { ...all, lines: all.lines.filter(({ label }) => label !== "Why") } : all
   const room = Math.max(0, height - textHeight(side, width))
   const rows = shareRows(heights, room - Number(room > (heights[0]?.min ?? 0)))
-  return { lines: side.lines, rows, textTop: Math.min(sum(rows) + rows.length, room) }
+  return { lines: side.lines, rows, textTop: Math.min(sumAll(rows) + rows.length, room) }
 }

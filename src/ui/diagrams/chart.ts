@@ -1,9 +1,11 @@
 /** Paints stacked areas over time. Each area carries its own label, so there is no legend. */
+import { sumAll } from "effect/Number"
 import type { ChartLayer, ChartView } from "#simulator/run"
+import { clamp, range } from "#simulator/util"
 import { columnsOf } from "../terminal/canvas.ts"
 import { heights } from "../terminal/glyphs.ts"
 import { type ColourRole, on, type Style, style } from "../terminal/theme.ts"
-import { around, clamp, type HeightRange, type Position, range, type Sheet, sum } from "./sheet.ts"
+import { around, type HeightRange, type Position, type Sheet } from "./sheet.ts"
 import { formatNumber, roundStep, TimeAxis } from "./time-axis.ts"
 
 export const chartHeight: HeightRange = { min: 8, max: Number.POSITIVE_INFINITY }
@@ -19,7 +21,7 @@ const patterns = { ok: "█▓", bad: "▒╳", info: "░·" } as const
 
 /** Returns the top of the value axis. */
 export const maxOf = ({ max, limit, layers }: ChartView): number => {
-  const totals = (layers[0]?.values ?? []).map((_, nth) => sum(layers.map(({ values }) => values[nth] ?? 0)))
+  const totals = (layers[0]?.values ?? []).map((_, nth) => sumAll(layers.map(({ values }) => values[nth] ?? 0)))
   return totals.reduce((most, total) => Math.max(most, total), Math.max(max, limit?.value ?? 0)) || 1
 }
 
@@ -45,9 +47,9 @@ const valuesIn = ({ from, to, every, layers }: ChartView, column: number, column
   const perColumn = (to - from) / every / columns
   const first = Math.floor(perColumn < 1 ? (column + 0.5) * perColumn : column * perColumn + 1e-9)
   const intervals = range(first, Math.max(first + 1, Math.floor((column + 1) * perColumn + 1e-9)))
-  const peak = Math.max(...intervals.map((nth) => sum(layers.map(({ values }) => values[nth] ?? 0))))
-  const sums = layers.map(({ values }) => sum(intervals.map((nth) => values[nth] ?? 0)))
-  return sums.map((value) => (value > 0 ? (value * peak) / sum(sums) : 0))
+  const peak = Math.max(...intervals.map((nth) => sumAll(layers.map(({ values }) => values[nth] ?? 0))))
+  const sums = layers.map(({ values }) => sumAll(intervals.map((nth) => values[nth] ?? 0)))
+  return sums.map((value) => (value > 0 ? (value * peak) / sumAll(sums) : 0))
 }
 
 interface Look {
@@ -84,7 +86,7 @@ class Plot {
       const thickness = valuesIn(chart, column, this.#axis.width).map((value) =>
         value > 0 ? Math.max(1 / 8, this.#rowsOf(value)) : 0,
       )
-      return thickness.map((_, nth) => sum(thickness.slice(0, nth + 1)))
+      return thickness.map((_, nth) => sumAll(thickness.slice(0, nth + 1)))
     })
   }
 
@@ -206,10 +208,10 @@ class Plot {
       const under = bounds.slice(column, column + length)
       const low = Math.ceil(Math.max(...under.map((each) => each.low)) - 0.25)
       const high = Math.floor(Math.min(...under.map((each) => each.high)) + 0.25)
-      return { column, low, high, area: Math.round(sum(under.map((each) => each.high - each.low))) }
+      return { column, low, high, area: Math.round(sumAll(under.map((each) => each.high - each.low))) }
     })
     const centre =
-      sum(bounds.map(({ low, high }, x) => (high - low) * x)) / sum(bounds.map(({ low, high }) => high - low))
+      sumAll(bounds.map(({ low, high }, x) => (high - low) * x)) / sumAll(bounds.map(({ low, high }) => high - low))
     const distance = (column: number) => Math.abs(column + length / 2 - centre)
     const onLimit = (row: number) => Number(limit !== undefined && row === Math.floor(this.#rowsOf(limit.value)))
     const [inside] = windows

@@ -1,4 +1,5 @@
 /** Views that grow while a run plays: a view of the whole run, without what has not happened yet. */
+
 import {
   type CardView,
   type ChartView,
@@ -7,7 +8,7 @@ import {
   statesDuration,
   type TimeBand,
 } from "#simulator/run"
-import { clamp } from "./sheet.ts"
+import { clamp } from "#simulator/util"
 
 /** The views that have a time axis. The others show a single point in time. */
 export type TimedView = ChartView | LanesView | SequenceView
@@ -38,7 +39,7 @@ export const lastChange = (view: TimedView, now: number): number => {
   const { from, to } = extentOf(view)
   const steps = view.kind === "chart" ? clamp(Math.round((view.to - view.from) / view.every), 1, maxSteps) : maxSteps
   const step = (to - from) / steps
-  return from + step * Math.max(-1, Math.min(steps, Math.floor((now - from) / step)))
+  return from + step * clamp(Math.floor((now - from) / step), -1, steps)
 }
 
 const until = <B extends TimeBand>(bands: readonly B[], now: number): readonly B[] =>

@@ -1,9 +1,11 @@
 /** Paints states over time, as bars in one lane for each actor. */
+
 import type { LanesView, Tone } from "#simulator/run"
+import { range } from "#simulator/util"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { around, type HeightRange, inkOf, type Position, pinWidth, range, type Sheet, widest } from "./sheet.ts"
+import { around, type HeightRange, inkOf, type Position, pinWidth, type Sheet, widest } from "./sheet.ts"
 import { TimeAxis } from "./time-axis.ts"
 
 export type LaneSpan = LanesView["lanes"][number]["spans"][number]

@@ -1,10 +1,11 @@
 /** Paints logs below each other, with one column for each index. */
+import { sumAll } from "effect/Number"
 import type { LogRow, LogsView } from "#simulator/run"
-import { deepEqual } from "../deep-equal.ts"
+import { deepEqual, range } from "#simulator/util"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
-import { type HeightRange, inkOf, pinWidth, range, type Sheet, sum, widest } from "./sheet.ts"
+import { type HeightRange, inkOf, pinWidth, type Sheet, widest } from "./sheet.ts"
 
 const entriesOf = ({ rows }: LogsView) => rows.flatMap(({ entries }) => entries.filter((entry) => entry !== null))
 
@@ -47,7 +48,7 @@ const fitColumns = (sheet: Sheet, { first, rows }: LogsView, room: number): read
     nth,
     width: Math.max(`${first + nth}`.length, widest(rows.map(({ entries }) => entries[nth]?.label ?? "")) + 2),
   }))
-  const fits = (some: readonly Column[]) => sum(some.map(({ width }) => width + 1)) - 1 <= room
+  const fits = (some: readonly Column[]) => sumAll(some.map(({ width }) => width + 1)) - 1 <= room
   const width = Math.max(0, ...columns.map((column) => column.width))
   const even = [width + 2, width].map((each) => columns.map(({ nth }) => ({ nth, width: each }))).find(fits)
   if (even !== undefined) return even
@@ -84,7 +85,7 @@ export const paintLogs = (sheet: Sheet, logs: LogsView, peers: readonly LogsView
   const { title, first, rows } = logs
   const [pinX, roleX, left] = guttersOf(peers.flatMap((peer) => peer.rows))
   const columns = fitColumns(sheet, logs, sheet.width - left)
-  const xOf = (column: number) => left + sum(columns.slice(0, column).map(({ width }) => width + 1))
+  const xOf = (column: number) => left + sumAll(columns.slice(0, column).map(({ width }) => width + 1))
   const heading = (columns[0]?.nth ?? 0) > 0 ? `index ${glyphs.ellipsis}` : "index"
   const top = widest(peers.map((peer) => peer.title)) + heading.length + 2 < left ? 0 : 1
   sheet.write(0, 0, title, "dim")

@@ -1,4 +1,5 @@
 /** Paints the scenario's views, as far as the run has got. */
+import { sumAll } from "effect/Number"
 import { pinsOf } from "#search/report"
 import type { CardView } from "#simulator/run"
 import type { Scene } from "../scene.ts"
@@ -6,7 +7,7 @@ import type { Canvas } from "../terminal/canvas.ts"
 import { afterEffect, isTimed, lastChange, secondsOf, viewAt } from "./growing.ts"
 import { paintView, shareRows, viewHeight } from "./paint.ts"
 import { paintSequence } from "./sequence.ts"
-import { Sheet, sum } from "./sheet.ts"
+import { Sheet } from "./sheet.ts"
 
 export interface Moment {
   readonly views: readonly CardView[]
@@ -26,7 +27,7 @@ export const paintViews = (canvas: Canvas, { views, times, step }: Moment): void
   const pinned = views.find((view) => pinsOf(view).includes(step))
   const peers = rowsOf(views).length < views.length ? [pinned ?? (views[0] as CardView)] : views
   const heights = rowsOf(peers)
-  let y = Math.max(0, height + 1 - sum(heights) - heights.length) >> 1
+  let y = Math.max(0, height + 1 - sumAll(heights) - heights.length) >> 1
   for (const [nth, view] of peers.entries()) {
     const [rows = 0, now = 0] = [heights[nth], times[views.indexOf(view)]]
     const sheet = new Sheet(canvas.within({ x: 0, y, width, height: rows }))

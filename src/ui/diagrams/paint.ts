@@ -1,11 +1,13 @@
 /** Selects the painter of a view. `peers` are the views on the screen, including this one or its whole: they share gutters and scales. */
+import { sumAll } from "effect/Number"
 import type { CardView, ChartView, LanesView } from "#simulator/run"
+import { range } from "#simulator/util"
 import { chartGutter, chartHeight, paintChart } from "./chart.ts"
 import { lanesGutter, lanesHeight, paintLanes } from "./lanes.ts"
 import { logsHeight, paintLogs } from "./logs.ts"
 import { paintRing, ringHeight } from "./ring.ts"
 import { paintSequence, sequenceHeight } from "./sequence.ts"
-import { type HeightRange, range, type Sheet, sum } from "./sheet.ts"
+import type { HeightRange, Sheet } from "./sheet.ts"
 
 const alike = <V extends CardView>(view: V, peers: readonly CardView[]): readonly V[] =>
   peers.filter((peer): peer is V => peer.kind === view.kind)
@@ -45,7 +47,7 @@ export const paintView = (sheet: Sheet, view: CardView, peers: readonly CardView
 /** Divides rows among the views that fit, with a blank row between them. Spare rows go to the smallest view that can use them. */
 export const shareRows = (heights: readonly HeightRange[], room: number): readonly number[] => {
   const rows = heights.map(({ min }) => min)
-  const spare = room - sum(rows) - (rows.length - 1)
+  const spare = room - sumAll(rows) - (rows.length - 1)
   if (spare < 0) return rows.length > 1 ? shareRows(heights.slice(0, -1), room) : [room]
   for (const _ of range(0, spare)) {
     const growing = [...rows.keys()].filter((nth) => (rows[nth] ?? 0) < (heights[nth]?.max ?? 0))

@@ -2,10 +2,11 @@
 
 import type { RingView } from "#simulator/run"
 import { plural } from "#simulator/text"
+import { clamp } from "#simulator/util"
 import { layOutRing } from "#ui/board"
 import { style } from "../terminal/theme.ts"
 import { isDrawing, paintDrawings } from "./board-marks.ts"
-import { clamp, type HeightRange, inkOf, pinWidth, type Sheet, widest } from "./sheet.ts"
+import { type HeightRange, inkOf, pinWidth, type Sheet, widest } from "./sheet.ts"
 
 export const ringHeight = ({ owners }: RingView): HeightRange => ({
   min: Math.max(9, owners.length + 1),

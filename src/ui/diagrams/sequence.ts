@@ -1,11 +1,12 @@
 /** Paints a sequence diagram: a lifeline for each actor, and a row for each message, change of state or fault. */
+import { sumAll } from "effect/Number"
 import type { SequenceRow, SequenceView } from "#simulator/run"
 import { wrapHard } from "#simulator/text"
-import { deepEqual } from "../deep-equal.ts"
+import { clamp, deepEqual, range } from "#simulator/util"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
-import { clamp, type HeightRange, inkOf, pinWidth, range, type Sheet, signOf, sum, widest } from "./sheet.ts"
+import { type HeightRange, inkOf, pinWidth, type Sheet, signOf, widest } from "./sheet.ts"
 
 /** Lifelines are spread no further than this, in columns, unless a label needs it. */
 const maxGap = 26
@@ -52,11 +53,11 @@ const layoutOf = (sequence: SequenceView, peers: readonly SequenceView[], width:
   const left = timeEnd + 1 + (peers.some(({ rows }) => rows.some(({ step }) => step !== undefined)) ? pinWidth + 1 : 0)
   const headings = sequence.actors.map(({ name, role }) => widest([name, role]))
   const margins = [Math.max(2, (headings[0] ?? 0) >> 1), Math.max(2, ((headings.at(-1) ?? 0) + 1) >> 1)] as const
-  const room = width - left - sum(margins)
+  const room = width - left - sumAll(margins)
   const apart = headings
     .slice(1)
     .map((heading, nth) => Math.max(4, (((headings[nth] ?? 0) + 1) >> 1) + (heading >> 1) + 1))
-  const isStaggered = sum(apart) > room
+  const isStaggered = sumAll(apart) > room
   const gaps = isStaggered ? apart.map(() => 1) : apart
   const widen = (from: number, to: number) => {
     const narrowest = gaps.indexOf(Math.min(...gaps.slice(from, to)), from)
@@ -66,14 +67,14 @@ const layoutOf = (sequence: SequenceView, peers: readonly SequenceView[], width:
   const messages = isStaggered ? [] : alike.flatMap(({ rows }) => rows.filter(isMessage))
   for (const { from, to, label, isLost } of messages.toSorted((a, b) => a.label.length - b.label.length)) {
     const between = [Math.min(from, to), Math.max(from, to)] as const
-    const lacking = columnsOf(label) + (isLost === true ? 5 : 4) - sum(gaps.slice(...between))
-    if (sum(gaps) + lacking <= room) for (const _ of range(0, lacking)) widen(...between)
+    const lacking = columnsOf(label) + (isLost === true ? 5 : 4) - sumAll(gaps.slice(...between))
+    if (sumAll(gaps) + lacking <= room) for (const _ of range(0, lacking)) widen(...between)
   }
   // Some of the remaining room stays at the edges, for the notes on the outer lifelines.
-  const edges = isStaggered ? 0 : clamp(room - sum(gaps), 0, 4)
-  while (sum(gaps) < room - edges && Math.min(...gaps) < maxGap) widen(0, gaps.length)
-  const first = left + margins[0] + Math.max(0, (room - sum(gaps)) >> 1)
-  return { timeEnd, left, width, isStaggered, lifelines: headings.map((_, nth) => first + sum(gaps.slice(0, nth))) }
+  const edges = isStaggered ? 0 : clamp(room - sumAll(gaps), 0, 4)
+  while (sumAll(gaps) < room - edges && Math.min(...gaps) < maxGap) widen(0, gaps.length)
+  const first = left + margins[0] + Math.max(0, (room - sumAll(gaps)) >> 1)
+  return { timeEnd, left, width, isStaggered, lifelines: headings.map((_, nth) => first + sumAll(gaps.slice(0, nth))) }
 }
 
 /** Returns the column of a message's label on the row of its arrow: on the arrow if it fits, or else beside it. */
@@ -102,13 +103,13 @@ const heightOf = (row: SequenceRow, layout: Layout): number =>
 export const sequenceHeight = (sequence: SequenceView, peers: readonly SequenceView[], width: number): HeightRange => {
   const layout = layoutOf(sequence, peers, width)
   const rows = rowsOf(sequence)
-  const body = sum(rows.map((row) => heightOf(row, layout)))
+  const body = sumAll(rows.map((row) => heightOf(row, layout)))
   return { min: body + (layout.isStaggered ? 2 : 1), max: body + rows.length + 3 }
 }
 
 /** Drops rows until the others fit: the earliest first, and steps, faults and failures last. */
 const fitRows = (rows: readonly SequenceRow[], layout: Layout, room: number): readonly SequenceRow[] => {
-  let excess = sum(rows.map((row) => heightOf(row, layout))) - room
+  let excess = sumAll(rows.map((row) => heightOf(row, layout))) - room
   if (excess <= 0) return rows
   const rank = ({ step, from, tone, isLost }: SequenceRow) =>
     step !== undefined ? 2 : Number(from === undefined || tone === "bad" || isLost === true)
@@ -172,7 +173,7 @@ export const paintSequence = (
   // Spare rows go where the most time passes, so that waiting is visible.
   const wait = (nth: number) => (rows[nth]?.at ?? 0) - (rows[nth - 1]?.at ?? Number.NEGATIVE_INFINITY)
   const first = header + Number(dropped.length > 0)
-  const blanks = Math.max(0, sheet.height - first - sum(rows.map((row) => heightOf(row, layout))))
+  const blanks = Math.max(0, sheet.height - first - sumAll(rows.map((row) => heightOf(row, layout))))
   const spaced = new Set([...rows.keys()].toSorted((a, b) => wait(b) - wait(a)).slice(0, blanks))
   let end = first
   const placed = rows

@@ -1,6 +1,8 @@
 /** What all views share: a canvas that keeps texts from overwriting each other and reports those that do not fit, and the tones' styles. */
+
 import { hueOf } from "#simulator/kit"
 import type { Tone } from "#simulator/run"
+import { clamp, range } from "#simulator/util"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { cellOf } from "../terminal/glyphs.ts"
 import { backgroundOf, type ColourRole, has, on, type Style, style } from "../terminal/theme.ts"
@@ -115,15 +117,7 @@ export const inkOf = (tone: Tone): ColourRole => (typeof tone === "number" ? hue
 /** Returns a sign that distinguishes success from failure without colour, followed by a space. */
 export const signOf = (tone: Tone): string => (tone === "ok" ? "✔ " : tone === "bad" ? "✗ " : "")
 
-/** Limits a value to a range. `min` wins if the range is empty. */
-export const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value))
-
-export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
-
 export const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(columnsOf))
-
-/** Returns the integers from `from` up to, but not including, `to`. */
-export const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, nth) => from + nth)
 
 /** Returns the positions within `reach` columns of `x`, nearest first, in each of the rows in turn. */
 export const around = (x: number, rows: readonly number[], reach: number): Position[] =>

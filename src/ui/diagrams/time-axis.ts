@@ -1,7 +1,9 @@
 /** The time axis of charts and lanes, with the bands that show when faults are in force. */
+
 import type { ChartView, LanesView, TimeBand } from "#simulator/run"
+import { clamp, range } from "#simulator/util"
 import { columnsOf } from "../terminal/canvas.ts"
-import { around, clamp, type Position, range, type Sheet } from "./sheet.ts"
+import { around, type Position, type Sheet } from "./sheet.ts"
 
 /** Returns the smallest of 1, 2, 5, 10, 20 … (or a tenth of them, and so on) that is at least `rough`. */
 export const roundStep = (rough: number): number => {

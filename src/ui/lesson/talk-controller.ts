@@ -2,10 +2,11 @@
  * The controller of a talk, which is a list of beats (slides). Each beat is a heading, a lesson step, a run or a search. Space and page down
  * advance to the next step or slide, as presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
  */
+
 import { type Lesson, type LessonRunner, type LessonStep, noProgress, type RunnableInput } from "#lessons"
 import type { Scenario } from "#simulator/run"
+import { deepEqual } from "#simulator/util"
 import { Controller } from "../controls/controller.ts"
-import { deepEqual } from "../deep-equal.ts"
 import type { Scene } from "../scene.ts"
 import { Playback } from "../search/playback.ts"
 import { Session } from "../session/session.ts"

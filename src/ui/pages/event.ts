@@ -1,4 +1,5 @@
 /** The detail page of an event: its description, its causes, and the trace of its operation. */
+
 import { operationName } from "#simulator/consistency"
 import { type Entry, Kind } from "#simulator/kernel"
 import {
@@ -11,9 +12,9 @@ import {
   traceOperation,
   withNamesOf,
 } from "#simulator/run"
+import { formatMillis, formatSeconds } from "#simulator/text"
 import type { DetailPage } from "../controls/overlays.ts"
 import { formatActor } from "../controls/trace-list.ts"
-import { formatMillis, formatSeconds } from "../format.ts"
 import type { StyledLine } from "../scene.ts"
 import type { Session } from "../session/session.ts"
 import { glyphs } from "../terminal/glyphs.ts"

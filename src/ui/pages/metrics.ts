@@ -1,7 +1,8 @@
 /** The page of a run's metrics so far. */
+
 import type { Run } from "#simulator/run"
+import { formatSeconds } from "#simulator/text"
 import type { DetailPage } from "../controls/overlays.ts"
-import { formatSeconds } from "../format.ts"
 
 export const metricsPage = ({ metrics, now }: Run): DetailPage => {
   const width = Math.max(...metrics.map(({ name }) => name.length))

@@ -1,4 +1,5 @@
 /** Describes a step of shrinking by comparing two inputs. Shrinking preserves the ids of calls and faults. */
+
 import { isUnresolved } from "#simulator/kit"
 import {
   describeFault,
@@ -11,8 +12,8 @@ import {
   textSanitizer,
 } from "#simulator/run"
 import { listed, plural } from "#simulator/text"
+import { deepEqual } from "#simulator/util"
 import type { Fault } from "#simulator/world"
-import { deepEqual } from "../deep-equal.ts"
 
 /** The size of an input: `92 calls, 5 faults`. */
 export const formatSize = ({ operations, faults }: Input): string =>

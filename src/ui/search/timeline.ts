@@ -1,4 +1,5 @@
 /** Paints an input as a timeline. Each node has a lane with its faults, and each client has a lane with its calls. */
+
 import {
   describeFault,
   formatDuration,
@@ -8,6 +9,7 @@ import {
   resolveParts,
   type Scenario,
 } from "#simulator/run"
+import { clamp } from "#simulator/util"
 import { endOf, type Fault, type FaultFamily, faultShape, groupsOf, linkEnds } from "#simulator/world"
 import { timeTicks } from "../diagrams/time-axis.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
@@ -120,7 +122,7 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   const calls = [...missingIn(input.operations, fading.operations), ...input.operations]
   const faults = [...missingIn(input.faults, fading.faults), ...input.faults].map((fault) => {
     const { calmAt } = input.faults.includes(fault) ? input : fading
-    const end = Math.max(fault.at, Math.min(calmAt, endOf(fault, calmAt)))
+    const end = clamp(endOf(fault, calmAt), fault.at, calmAt)
     return { fault, end, ids: placesOf(fault, nodes) }
   })
   const faulty = faults.flatMap(({ ids }) => ids)

@@ -1,7 +1,8 @@
 /** The designs with which a session's input has been run, and the labels that distinguish them. */
+
 import type { Design } from "#simulator/kit"
 import { type Input, type InvariantResult, inPart, resolveParts, type Scenario } from "#simulator/run"
-import { memoized } from "../deep-equal.ts"
+import { memoized } from "#simulator/util"
 
 /** Returns the values of all parameters and choices of an input, by `part.name`. A parameter with the name of a choice gets a suffix. */
 export const settingsOf = (scenario: Scenario, input: Input): Design =>

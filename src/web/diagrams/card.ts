@@ -1,6 +1,7 @@
 /** Draws a card as HTML or as one SVG file: the problem and the fix side by side, or below each other on a phone. */
+import { sumAll } from "effect/Number"
 import type { Card, CardLine, CardSide } from "#simulator/run"
-import { signOf, sum } from "#ui/diagrams"
+import { signOf } from "#ui/diagrams"
 import { boardRules } from "../svg/board.ts"
 import { colours, svgRules } from "../svg/theme.ts"
 import { escapeXml } from "../svg/xml.ts"
@@ -142,7 +143,7 @@ const drawCard = (card: Card, room: Room, across: number): Room & { readonly svg
       Math.max(...row.map(({ views }) => views.height)) + 10,
       Math.max(...row.map(({ text }) => text.bottom)) + padding,
     ]
-    const topOf = (part: number) => y + sum(heights.slice(0, part + 1))
+    const topOf = (part: number) => y + sumAll(heights.slice(0, part + 1))
     for (const [nth, { heading, views, text }] of row.entries()) {
       const x = nth * (room.width + sideGap)
       drawing.path(markup`M${x} ${topOf(1) - 6}h${room.width}`, "faint")

@@ -1,8 +1,10 @@
 /** Draws stacked areas over time as SVG. Each area carries its own label, so there is no legend. */
 
+import { sumAll } from "effect/Number"
 import type { ChartLayer, ChartView } from "#simulator/run"
+import { clamp, range } from "#simulator/util"
 import type { Point } from "#ui/board"
-import { clamp, formatTick, maxOf, range, roundStep, sum } from "#ui/diagrams"
+import { formatTick, maxOf, roundStep } from "#ui/diagrams"
 import { type Drawing, labelOf, lineHeight, markup, pinOf, pinSize, textWidth } from "./drawing.ts"
 import { SvgTimeAxis } from "./time-axis.ts"
 
@@ -44,7 +46,7 @@ class Plot {
         const value = values[nth] ?? 0
         return value > 0 ? Math.max(1.5, this.#bottom - this.#yOf(value)) : 0
       })
-      return thickness.map((_, layer) => this.#bottom - sum(thickness.slice(0, layer + 1)))
+      return thickness.map((_, layer) => this.#bottom - sumAll(thickness.slice(0, layer + 1)))
     })
   }
 
@@ -173,11 +175,11 @@ class Plot {
   #paintLabel({ label: text, tone, values }: ChartLayer, nth: number): void {
     if (text === "" || !values.some((value) => value > 0)) return
     const drawing = this.#drawing
-    const centre = this.#xOf(0.5 + sum(values.map((value, interval) => value * interval)) / sum(values))
+    const centre = this.#xOf(0.5 + sumAll(values.map((value, interval) => value * interval)) / sumAll(values))
     const windows = (width: number) =>
       this.#columnsFor(width).map((x) => {
         const [upper, lower] = [this.#edge(nth, x - 3, width + 6), this.#edge(nth - 1, x - 3, width + 6)]
-        const mean = (sum(lower) - sum(upper)) / upper.length
+        const mean = (sumAll(lower) - sumAll(upper)) / upper.length
         return { x, top: Math.max(...upper), end: Math.min(...lower), mean, far: Math.abs(x + width / 2 - centre) }
       })
     const style = { isBold: true, align: "middle" } as const

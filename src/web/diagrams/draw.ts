@@ -2,9 +2,11 @@
  * Draws view models as SVG with real text. A view is laid out for its width, so that its text keeps its size on a phone. Like the
  * terminal's painters, these are pure functions of the JSON, and know no system.
  */
+import { sumAll } from "effect/Number"
 import type { CardView, ChartView, LanesView } from "#simulator/run"
 import { listed, plural } from "#simulator/text"
-import { clamp, formatTick, isMessage, rowsOf, sum } from "#ui/diagrams"
+import { clamp } from "#simulator/util"
+import { formatTick, isMessage, rowsOf } from "#ui/diagrams"
 import { escapeXml } from "../svg/xml.ts"
 import { chartGutter, drawChart } from "./chart.ts"
 import { Drawing, fontSize, markup } from "./drawing.ts"
@@ -107,8 +109,8 @@ export const drawColumns = (
   const heightOf = (row: readonly CardView[], offered: number) =>
     Math.max(...row.map((view) => drawView(view, { width, height: offered }, peers).bottom))
   const limits = rows.map((row) => ({ row, min: heightOf(row, 0), max: heightOf(row, height) }))
-  const spare = height - sum(limits.map(({ min }) => min + viewGap)) + viewGap
-  const share = clamp(spare / (sum(limits.map(({ min, max }) => max - min)) || 1), 0, 1)
+  const spare = height - sumAll(limits.map(({ min }) => min + viewGap)) + viewGap
+  const share = clamp(spare / (sumAll(limits.map(({ min, max }) => max - min)) || 1), 0, 1)
   const slots = limits.map(({ row, min, max }) => {
     // Labels that need rows of their own can make a view taller than it was asked to be.
     const target = min + share * (max - min)

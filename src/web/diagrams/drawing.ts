@@ -5,8 +5,9 @@
 
 import type { Tone } from "#simulator/run"
 import { widthOf } from "#simulator/text"
+import { clamp, range } from "#simulator/util"
 import type { Point, Rect } from "#ui/board"
-import { clamp, inkOf, range } from "#ui/diagrams"
+import { inkOf } from "#ui/diagrams"
 import type { ColourRole } from "#ui/terminal"
 import { escapeXml } from "../svg/xml.ts"
 

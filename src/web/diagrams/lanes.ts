@@ -1,8 +1,9 @@
 /** Draws states over time as SVG, as bars in one lane for each actor. */
 
 import type { LanesView } from "#simulator/run"
+import { clamp } from "#simulator/util"
 import type { Rect } from "#ui/board"
-import { clamp, inkOf, isPoint, type LaneSpan, tracksOf } from "#ui/diagrams"
+import { inkOf, isPoint, type LaneSpan, tracksOf } from "#ui/diagrams"
 import { chipOf, type Drawing, labelOf, markup, widestOf } from "./drawing.ts"
 import { SvgTimeAxis } from "./time-axis.ts"
 

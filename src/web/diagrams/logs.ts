@@ -1,8 +1,10 @@
 /** Draws logs below each other as SVG, with one column for each index. */
 
+import { sumAll } from "effect/Number"
 import type { LogRow, LogsView } from "#simulator/run"
+import { clamp, range } from "#simulator/util"
 import type { Rect } from "#ui/board"
-import { clamp, inkOf, legendOf, range, sum } from "#ui/diagrams"
+import { inkOf, legendOf } from "#ui/diagrams"
 import { chipOf, type Drawing, labelOf, markup, pinOf, pinSize, textWidth, widestOf } from "./drawing.ts"
 
 const entryHeight = 20
@@ -51,7 +53,7 @@ const groupsOf = (widths: readonly number[], room: number): readonly (readonly n
   const groups: number[][] = [[]]
   for (const [nth, width] of widths.entries()) {
     const last = groups.at(-1) ?? []
-    if (last.length > 0 && sum(last.map((each) => widths[each] ?? 0)) + width > room) groups.push([nth])
+    if (last.length > 0 && sumAll(last.map((each) => widths[each] ?? 0)) + width > room) groups.push([nth])
     else last.push(nth)
   }
   return groups
@@ -71,7 +73,7 @@ export const drawLogs = (drawing: Drawing, logs: LogsView, peers: readonly LogsV
     const texts = [`${first + nth}`, ...rows.map(({ entries }) => entries[nth]?.label ?? "")]
     return Math.min(drawing.width, Math.max(...texts.map((text) => textWidth(text))) + 9)
   })
-  const isBeside = gutter + sum(needed) <= drawing.width
+  const isBeside = gutter + sumAll(needed) <= drawing.width
   const left = isBeside ? gutter : 0
   const room = drawing.width - left
   const widest = Math.max(0, ...needed)
@@ -85,7 +87,7 @@ export const drawLogs = (drawing: Drawing, logs: LogsView, peers: readonly LogsV
 
   for (const group of groups) {
     const boxOf = (nth: number, y: number): Rect => {
-      const x = left + sum(widths.slice(group[0], nth))
+      const x = left + sumAll(widths.slice(group[0], nth))
       return { x: x + 1, y, width: (widths[nth] ?? 0) - 3, height: entryHeight }
     }
     const indexY = drawing.bottom + 4

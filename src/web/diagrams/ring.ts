@@ -1,9 +1,11 @@
 /** Draws the ring of a card as SVG: the dial that boards use, and beside it the number of keys of each owner. */
 
+import { sumAll } from "effect/Number"
 import type { RingView } from "#simulator/run"
 import { plural } from "#simulator/text"
+import { clamp } from "#simulator/util"
 import { layOutRing } from "#ui/board"
-import { clamp, inkOf, sum } from "#ui/diagrams"
+import { inkOf } from "#ui/diagrams"
 import { renderBoard } from "../svg/board.ts"
 import { cellHeight, cellWidth } from "../svg/glyphs.ts"
 import { type Drawing, labelOf, markup, pinOf, pinSize } from "./drawing.ts"
@@ -24,7 +26,7 @@ export const drawRing = (drawing: Drawing, ring: RingView, height: number): void
   const labels = ring.owners.map(({ name, count }, nth) =>
     labelOf(`${name} ${plural(count, "key")}`, { ink: inkOf(nth), isBold: true }, tableWidth - pinSize - 8),
   )
-  let y = top + Math.max(0, (size - sum(labels.map((label) => label.height + rowGap))) / 2)
+  let y = top + Math.max(0, (size - sumAll(labels.map((label) => label.height + rowGap))) / 2)
   for (const [nth, label] of labels.entries()) {
     const step = ring.owners[nth]?.step
     drawing.write(label, left + size + 4, y)

@@ -1,6 +1,8 @@
 /** Draws a sequence diagram as SVG: a lifeline for each actor, and a row for each message, change of state or fault. */
+
 import type { SequenceRow, SequenceView } from "#simulator/run"
-import { clamp, clockOf, inkOf, isMessage, rowsOf, signOf } from "#ui/diagrams"
+import { clamp } from "#simulator/util"
+import { clockOf, inkOf, isMessage, rowsOf, signOf } from "#ui/diagrams"
 import { chipOf, type Drawing, labelOf, markup, pinOf, pinSize, textWidth } from "./drawing.ts"
 
 /** The height of a row with one line of text, and the maximum space between two rows. */

@@ -1,6 +1,8 @@
 /** The time axis of charts and lanes in SVG, with the bands that show when faults are in force. */
+
 import type { ChartView, LanesView, TimeBand } from "#simulator/run"
-import { clamp, timeTicks } from "#ui/diagrams"
+import { clamp } from "#simulator/util"
+import { timeTicks } from "#ui/diagrams"
 import { type Drawing, labelOf, markup } from "./drawing.ts"
 
 /** The minimum distance between two times on the axis. */

@@ -1,5 +1,7 @@
 /** Generates the HTML page of a run or a lesson. A page is one file that includes the simulator, and is readable without JavaScript. */
+
 import { gzipSync } from "node:zlib"
+import { capitalize } from "effect/String"
 import {
   formatLesson,
   formatStepName,
@@ -124,7 +126,7 @@ const embedScript = (script: string): string => {
 
 const start = `(async()=>{const e=document.getElementById("code"),t=e.textContent,b=new Uint8Array(t.length/5*4);for(let i=0,o=0;i<t.length;){let v=0;for(let n=0;n<5;n++){const c=t.charCodeAt(i++);v=v*85+(c===125?20:c-40)}for(const u of[16777216,65536,256,1])b[o++]=v/u&255}const s=document.createElement("script");s.textContent=await new Response(new Blob([b.subarray(0,e.dataset.size)]).stream().pipeThrough(new DecompressionStream("gzip"))).text();document.head.append(s)})()`
 
-const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1).replace(/\.$/, "")}.`
+const sentence = (text: string): string => `${capitalize(text).replace(/\.$/, "")}.`
 
 /** The page of a run. It opens on its question, plays the steps of its card, and ends with the card. */
 export const renderRunPage = ({ result, card, load, site, broken }: RunExport, script: string): string => {

@@ -1,5 +1,6 @@
 /// <reference lib="dom" />
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
+import { capitalize } from "effect/String"
 import {
   formatStepName,
   type KeyHint,
@@ -203,8 +204,6 @@ const button = (key: string, text: string, isChosen = false): string =>
 
 const isKey = (lead: string): boolean => /^[a-z]$/.test(lead)
 
-const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`
-
 const paragraph = ({ lead, text, look = "plain" }: TutorLine, href: string | undefined): string =>
   `<p class="${look}">${lead === undefined ? "" : `<b${/^[\w ]+$/.test(lead) ? ' class="dim"' : ""}>${escapeXml(lead)}</b> `}${href === undefined ? escapeXml(text) : `<a href="${escapeXml(href)}">${escapeXml(text)}</a>`}</p>`
 
@@ -227,6 +226,6 @@ const panelOf = (
       .map((line) => paragraph(line, linkOf(line.text)))
       .join(""),
     options: options.map(({ lead = "", text, look }) => button(lead, text, look === "ok")).join(""),
-    keys: keys.map(({ keys, label }) => button(keys, sentence(label))).join(""),
+    keys: keys.map(({ keys, label }) => button(keys, capitalize(label))).join(""),
   }
 }

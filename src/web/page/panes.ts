@@ -3,8 +3,9 @@
 
 import { pinsOf } from "#search/report"
 import type { CardView } from "#simulator/run"
+import { clamp } from "#simulator/util"
 import { type Boards, type LayoutOptions, layOutPage } from "#ui/board"
-import { clamp, isTimed, lastChange, secondsOf, viewAt } from "#ui/diagrams"
+import { isTimed, lastChange, secondsOf, viewAt } from "#ui/diagrams"
 import { drawColumns, renderColumn } from "../diagrams/draw.ts"
 import { renderBoard, renderTargets, viewBoxOf } from "../svg/board.ts"
 import { element, render } from "./dom.ts"

@@ -1,5 +1,6 @@
 /// <reference lib="dom" />
 /** Plays a `Film` from stop to stop. The simulation advances in slices between animation frames, so the page stays responsive. */
+import { clamp } from "#simulator/util"
 import type { CaptionStop, Film } from "#ui/film"
 
 /** The events in one slice, and the milliseconds of simulation per frame: during playback, and while the user is waiting. */
@@ -102,7 +103,7 @@ export class FilmPlayer {
   seek(at: number): void {
     if (this.#scene === undefined) return
     const { film, from } = this.#scene
-    this.#at = Math.max(from, Math.min(this.end, film.has(at) ? at : film.now - 1))
+    this.#at = clamp(film.has(at) ? at : film.now - 1, from, this.end)
   }
 
   setPlaying(isPlaying: boolean): void {
@@ -122,7 +123,7 @@ export class FilmPlayer {
     this.#work()
     this.#change()
     // After a long gap, as in a background tab, resume without catching up.
-    if (this.#isPlaying && this.#next === undefined) this.#play(Math.min(100, Math.max(0, now - this.#since)))
+    if (this.#isPlaying && this.#next === undefined) this.#play(clamp(now - this.#since, 0, 100))
     this.#since = now
     this.#draw()
     this.#isAwake = this.#isPlaying || this.#next !== undefined || this.#scene?.film.result === undefined

@@ -3,14 +3,16 @@
  * The interactive part of an exported page. It opens on the question, plays the run step by step, and ends with its card. The user can
  * inject faults and change the design, and the page then simulates and explains the new run.
  */
+
 import * as Result from "effect/Result"
 import { cardInSteps, viewsInSteps, withChange } from "#search/report"
 import { type Card, type CardView, formatTime, type Input, type Scenario, withFaults } from "#simulator/run"
+import { formatSeconds } from "#simulator/text"
 import { type Boards, formatBoardTime, regionalFaults } from "#ui/board"
 import { isTimed } from "#ui/diagrams"
 import { type CaptionStop, type CardPlayback, Film, leadMicros, storyOf } from "#ui/film"
 import { type Headline, headlineOf, renderCard } from "../diagrams/card.ts"
-import { formatDesign, formatReplay, formatSeconds, formatVerdict, verdictClass } from "../summary.ts"
+import { formatDesign, formatReplay, formatVerdict, verdictClass } from "../summary.ts"
 import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, inBackground, onButton, render } from "./dom.ts"
 import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
@@ -370,8 +372,8 @@ export class Viewer {
     const { film, from, stops } = this.#current.scene
     const slider = Object.assign(elementOf(HTMLInputElement, "at"), { min: from, max: end, value: at })
     const slowed = isPlaying ? Math.round(1_000_000 / rate) : 1
-    render("time", `${formatSeconds(at)}${slowed > 1 ? `<span> · ${slowed}× slower</span>` : ""}`)
-    if (!isPlaying) slider.ariaValueText = formatSeconds(at)
+    render("time", `${formatSeconds(at)} s${slowed > 1 ? `<span> · ${slowed}× slower</span>` : ""}`)
+    if (!isPlaying) slider.ariaValueText = `${formatSeconds(at)} s`
     render("play", isPlaying ? "❚❚ Pause" : isAtEnd ? "↺ Replay" : "▶ Play")
     const ticks = (name: string, all: readonly { readonly at: number }[], before: number) =>
       all

@@ -7,6 +7,7 @@
 
 import { formatDropReason, formatInstant } from "#simulator/run"
 import { cut, padEnd, widthOf, wrapHard, writeCells } from "#simulator/text"
+import { clamp } from "#simulator/util"
 import type { ReportRow } from "./diagram-rows.ts"
 
 /** The columns for the time on the left, and for labels to the right of the last lane. */
@@ -57,7 +58,7 @@ class Diagram {
     this.#lanes = lanes
     this.#columns = columns
     const between = Math.max(1, lanes.length - 1)
-    this.#width = Math.max(minLaneWidth, Math.min(26, Math.floor((columns - left - right) / between)))
+    this.#width = clamp(Math.floor((columns - left - right) / between), minLaneWidth, 26)
   }
 
   at(id: string): number {

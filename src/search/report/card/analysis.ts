@@ -3,13 +3,14 @@
 import { Kind } from "#simulator/kernel"
 import { isUnevenRead } from "#simulator/kit"
 import { type CardSpec, type Input, inPart, type Operation, type RunResult } from "#simulator/run"
+import type { Interruptible } from "#simulator/util"
 import { causalPastOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
 import { Slice } from "../analysis/slice.ts"
 import { diff } from "../diff/diff.ts"
 import { type DiffRow, diffRowsOf, firstSignificantRow } from "../diff/rows.ts"
 import { formatCall, formatCause, hiddenCauses, neededFaults, subjectsOf } from "./cause.ts"
 import { type FixSearch, findFix, withChange } from "./fix.ts"
-import { type Interruptible, type Rerunner, read, type Traced, violationsOf } from "./rerunner.ts"
+import { type Rerunner, read, type Traced, violationsOf } from "./rerunner.ts"
 
 export interface Analysis extends FixSearch {
   readonly violated: ViolatedInvariant

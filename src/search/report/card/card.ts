@@ -2,6 +2,7 @@
  * Computes the explanation card of a run. A scenario writes the views and sentences for its script. Any other violation gets the
  * default card. In both cases, reruns determine the cause and the fix.
  */
+
 import * as Result from "effect/Result"
 import { type Design, parseDesign, spellDesign } from "#simulator/kit"
 import {
@@ -19,12 +20,13 @@ import {
   statesDuration,
   toSeconds,
 } from "#simulator/run"
+import { finish, type Interruptible } from "#simulator/util"
 import type { ViolatedInvariant } from "../analysis/happened-before.ts"
 import { type Analysis, analyse, invariantToExplain, violationOf } from "./analysis.ts"
 import { subjectsOf } from "./cause.ts"
 import { defaultCard, stepLines } from "./default-card.ts"
 import { choicesOf, triedLines, withChange } from "./fix.ts"
-import { finish, type Interruptible, Rerunner, read, type Traced } from "./rerunner.ts"
+import { Rerunner, read, type Traced } from "./rerunner.ts"
 
 /** The options of `cardOf`. */
 interface CardOptions {

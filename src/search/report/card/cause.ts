@@ -7,10 +7,11 @@ import { removalCandidates } from "#search"
 import type { Invocation } from "#simulator/consistency"
 import { type Entry, Kind } from "#simulator/kernel"
 import { describeFault, type Input, type Operation, type RunResult, resolveParts, textSanitizer } from "#simulator/run"
+import type { Interruptible } from "#simulator/util"
 import { type Fault, targetsOneMessage } from "#simulator/world"
 import { faultWordsOf } from "../analysis/fault-attribution.ts"
 import { proofOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
-import type { Interruptible, Rerunner, Traced } from "./rerunner.ts"
+import type { Rerunner, Traced } from "./rerunner.ts"
 
 interface Budget {
   readonly runs: number

@@ -1,4 +1,5 @@
 /** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
+
 import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
 import {
   applyConstraints,
@@ -13,7 +14,8 @@ import {
   unmetConstraints,
   validateDesignAndSize,
 } from "#simulator/run"
-import { type Interruptible, type Rerunner, violationsOf } from "./rerunner.ts"
+import type { Interruptible } from "#simulator/util"
+import { type Rerunner, violationsOf } from "./rerunner.ts"
 
 /**
  * How the input fares after a change.

@@ -14,17 +14,7 @@ import {
   runInSteps,
   type Scenario,
 } from "#simulator/run"
-
-/** A computation that yields every few milliseconds, so that its caller can stay responsive or abandon it. */
-export type Interruptible<A> = Generator<void, A>
-
-/** Runs all steps at once. */
-export const finish = <A>(steps: Interruptible<A>): A => {
-  for (;;) {
-    const { done, value } = steps.next()
-    if (done === true) return value
-  }
-}
+import type { Interruptible } from "#simulator/util"
 
 /** A run with its whole trace, indexed for reading. */
 export type Traced = Recording<RunResult>

@@ -4,6 +4,7 @@
  * An input stores such a call with a number for each reference. When the call starts, that number selects one of the values that the
  * reference's event stream has emitted. The trace has only the completed call.
  */
+import { isObject } from "effect/Predicate"
 import { type Entry, hashPair, hashText } from "#simulator/world"
 import { type Events, listen } from "../invariants/event-streams.ts"
 import type { ClientCall, RpcCodecs } from "../rpc/codecs.ts"
@@ -31,13 +32,10 @@ export const isUnresolved = (call: unknown): call is Required<StoredCall> =>
 
 export const withoutSelectors = ({ [selectorsField]: _, ...call }: StoredCall): ClientCall => call
 
-const isRecord = (value: unknown): value is object =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
-
 /** Applies a `Replacement` to a generated payload. */
 export const replaceIn = (generated: unknown, replacement: unknown): unknown => {
   if (typeof replacement === "function") return replacement(generated)
-  return isRecord(generated) && isRecord(replacement) ? { ...generated, ...replacement } : replacement
+  return isObject(generated) && isObject(replacement) ? { ...generated, ...replacement } : replacement
 }
 
 /** An emitted value. Its key depends only on the operation that caused it. */

@@ -2,6 +2,7 @@
  * Fast validators for plain data, because every message and write is validated. A value that they accept is valid. A
  * value that they reject goes to the Schema's parser, which decides.
  */
+import { isObject } from "effect/Predicate"
 import * as SchemaAST from "effect/SchemaAST"
 
 type Validator = (value: unknown) => boolean
@@ -37,8 +38,6 @@ const isList = ({ elements, rest }: SchemaAST.Arrays): Validator => {
   return (value) => Array.isArray(value) && value.length === each.length && each.every((fits, nth) => fits(value[nth]))
 }
 
-const isObject: Validator = (value) => typeof value === "object" && value !== null && !Array.isArray(value)
-
 const isRecord = ({ propertySignatures, indexSignatures }: SchemaAST.Objects): Validator => {
   const [index, ...more] = indexSignatures
   if (index === undefined) {
@@ -55,7 +54,7 @@ const isRecord = ({ propertySignatures, indexSignatures }: SchemaAST.Objects): V
   const { parameter, type } = index
   if (more.length + propertySignatures.length > 0 || parameter._tag !== "String" || parameter.checks) return never
   const fits = validatorOf(type)
-  return (value) => isObject(value) && Object.values(value as object).every(fits)
+  return (value) => isObject(value) && Object.values(value).every(fits)
 }
 
 const kindOf = (ast: SchemaAST.AST): Validator => {

@@ -1,4 +1,5 @@
 /** A finished run, as a card reads it: through the kit's event streams, and with all times in seconds. */
+
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Invocation } from "#simulator/consistency"
@@ -12,8 +13,9 @@ import {
   type ParameterValues,
   returns,
 } from "#simulator/kit"
+import { formatUnknownName } from "#simulator/text"
+import type { Interruptible } from "#simulator/util"
 import { endOf, type Fault } from "#simulator/world"
-import { formatUnknownName } from "../input/fault-syntax.ts"
 import type { Input } from "../input/input.ts"
 import { describeFault } from "../text/format-fault.ts"
 import type { TimeBand } from "./model.ts"
@@ -79,7 +81,7 @@ const entriesPerStep = 10_000
 export function* recordingInSteps<Result extends RecordedRun>(
   result: Result,
   parts: Parts,
-): Generator<void, Recording<Result>> {
+): Interruptible<Recording<Result>> {
   const entries = new Map<Kind | string, number[]>()
   const operations: string[] = []
   const lost = new Set<number>()

@@ -1,5 +1,6 @@
 /** Builders for the 6 views of a card. They know no system. All times are in seconds. */
 
+import { sumAll } from "effect/Number"
 import { Kind } from "#simulator/kernel"
 import { attempts, type Events, sliceResults } from "#simulator/kit"
 import { MessageKind } from "#simulator/world"
@@ -67,8 +68,6 @@ export interface ChartOptions extends Frame {
 const defaultIntervals = 60
 const headroom = 1.08
 
-const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0)
-
 const valuesOf = (layer: LayerSpec, from: number, every: number, length: number): readonly number[] => {
   if ("level" in layer) {
     const { level } = layer
@@ -79,7 +78,7 @@ const valuesOf = (layer: LayerSpec, from: number, every: number, length: number)
   const intervals = Map.groupBy("rate" in layer ? layer.rate : layer.peak, ({ at }) => Math.floor((at - from) / every))
   return Array.from({ length }, (_, nth) => {
     const values = intervals.get(nth)?.map(({ value }) => value) ?? []
-    return "rate" in layer ? sum(values) / every : Math.max(0, ...values)
+    return "rate" in layer ? sumAll(values) / every : Math.max(0, ...values)
   })
 }
 
@@ -107,7 +106,7 @@ export const chart = (options: ChartOptions, ...specs: readonly LayerSpec[]): Ch
     tone: spec.tone,
     values: valuesOf(spec, from, every, length),
   }))
-  const stacks = Array.from({ length }, (_, nth) => sum(layers.map(({ values }) => values[nth] ?? 0)))
+  const stacks = Array.from({ length }, (_, nth) => sumAll(layers.map(({ values }) => values[nth] ?? 0)))
   return {
     kind: "chart",
     title,

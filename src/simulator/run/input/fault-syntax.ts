@@ -4,7 +4,9 @@
  * Formatting never rounds, so parsing formatted faults gives the same faults, except for their ids. Nothing here
  * throws: invalid input yields a one-line error that names the problem and shows a valid example.
  */
+
 import * as Result from "effect/Result"
+import { formatUnknownName, quote } from "#simulator/text"
 import {
   type Fault,
   type FaultKind,
@@ -85,72 +87,6 @@ const exampleValue: Readonly<Record<FaultUnit, string>> = {
 const example = (kind: FaultKind): string => {
   const { targetKind, unit, instant, optional } = faultShape(kind)
   return `${kind}:${exampleTarget[targetKind]}${optional ? "" : exampleValue[unit]}@2s${instant ? "" : "+1s"}`
-}
-
-/** Quotes untrusted text for a one-line message: replaces control characters, and truncates it to 80 characters. */
-export const quote = (text: string): string => {
-  const flat = text.replace(/[\p{C}\p{Z}]+/gu, " ")
-  return `'${flat.length > 80 ? `${flat.slice(0, 79)}…` : flat}'`
-}
-
-/**
- * The number of insertions, deletions, substitutions and transpositions that turn one word into another
- * (Damerau-Levenshtein).
- */
-const editDistance = (from: string, to: string): number => {
-  let before: number[] = []
-  let above = Array.from({ length: to.length + 1 }, (_, column) => column)
-  for (let row = 1; row <= from.length; row++) {
-    const here = [row]
-    for (let column = 1; column <= to.length; column++) {
-      const same = from[row - 1] === to[column - 1]
-      let min = Math.min(
-        (above[column] as number) + 1,
-        (here[column - 1] as number) + 1,
-        (above[column - 1] as number) + (same ? 0 : 1),
-      )
-      if (row > 1 && column > 1 && from[row - 1] === to[column - 2] && from[row - 2] === to[column - 1]) {
-        min = Math.min(min, (before[column - 2] as number) + 1)
-      }
-      here.push(min)
-    }
-    before = above
-    above = here
-  }
-  return above[to.length] as number
-}
-
-/** The name that a misspelled word probably means; undefined if no name is similar. */
-export const closestName = (word: string, names: readonly string[]): string | undefined => {
-  if (word.length === 0 || word.length > 100) return undefined
-  const lower = word.toLowerCase()
-  const far = (name: string) => editDistance(lower, name.toLowerCase())
-  const begun = names.find((name) => name.toLowerCase().startsWith(lower))
-  if (begun !== undefined) return begun
-  const near = names
-    .map((name) => [far(name), name] as const)
-    .filter(([edits, name]) => edits <= Math.max(1, Math.floor(Math.max(word.length, name.length) / 3)))
-    .sort(([left], [right]) => left - right)[0]
-  return near?.[1] ?? matchBySegment(lower, names)
-}
-
-/** Matches one segment of a name: `storm` may mean `replication/storm`. */
-const matchBySegment = (word: string, names: readonly string[]): string | undefined =>
-  names.find((name) =>
-    name
-      .toLowerCase()
-      .split(/[/.]/)
-      .some((half) => half.length > 1 && editDistance(word, half) <= Math.floor(half.length / 4)),
-  )
-
-/**
- * The error for an unknown name, such as `unknown fault kind 'crsh'; did you mean crash? valid values: latency, loss,
- * …`.
- */
-export const formatUnknownName = (word: string, names: readonly string[], noun: string, where = ""): string => {
-  const suggestion = closestName(word, names)
-  const hint = suggestion === undefined ? "" : `did you mean ${suggestion}? `
-  return `unknown ${noun} ${quote(word)}${where}; ${hint}${names.length === 0 ? "none is defined" : `valid values: ${names.join(", ")}`}`
 }
 
 /** Formats microseconds exactly, in the largest unit that divides them: `2s`, `1500ms`, `250us`. */

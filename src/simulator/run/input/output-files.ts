@@ -2,10 +2,11 @@
  * Writing the files that a user names. An output replaces only a file that Snowglobe wrote, and recognizes one by its content: JSON by
  * its first fields, and a page, an image or a diagram by a last line with a checksum, so that one that was edited is kept too.
  */
+
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs"
 import * as Result from "effect/Result"
 import { hashText } from "#simulator/kernel"
-import { quote } from "./fault-syntax.ts"
+import { quote } from "#simulator/text"
 
 const fileErrors: Readonly<Record<string, string>> = {
   EACCES: "permission denied",

@@ -1,19 +1,13 @@
 /** Validation of inputs and faults from outside: typed by a user, read from a file, or recorded by older code. */
+
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import { formatUnknownName, quote } from "#simulator/text"
 import { explicitEndOf, type Fault } from "#simulator/world"
 import { resolveParts, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import type { Scenario } from "../scenario/scenario.ts"
-import {
-  checkFault,
-  formatFault,
-  formatTime,
-  formatUnknownName,
-  nextOrdinal,
-  parseFaults,
-  quote,
-} from "./fault-syntax.ts"
+import { checkFault, formatFault, formatTime, nextOrdinal, parseFaults } from "./fault-syntax.ts"
 import { type Input, maxRunMicros } from "./input.ts"
 
 /** The limit on faults. With more, attributing events to faults takes longer than the run. */

@@ -1,10 +1,13 @@
 /** The `faults` option of a system or a search: which kinds of faults are generated, and how long they last. */
+
 import * as Duration from "effect/Duration"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { expectIn, type FaultOptions } from "#simulator/kit"
+import { formatUnknownName } from "#simulator/text"
+import { clamp } from "#simulator/util"
 import { endOf, Fault, type FaultKind, faultGroups, faultShape, Micros } from "#simulator/world"
-import { allKinds, formatUnknownName } from "../input/fault-syntax.ts"
+import { allKinds } from "../input/fault-syntax.ts"
 import type { Input } from "../input/input.ts"
 
 /** `FaultOptions` as validated plain data. */
@@ -69,7 +72,7 @@ export const limitFault = ({ excluded, duration }: FaultLimits, fault: Fault, ca
   const field = lengthField(fault)
   if (duration === undefined || field === undefined) return fault
   const length = Math.min(fault[field] ?? endOf(fault, calmAt) - fault.at, calmAt - fault.at)
-  return { ...fault, [field]: Math.max(duration.min, Math.min(length, duration.max)) }
+  return { ...fault, [field]: clamp(length, duration.min, duration.max) }
 }
 
 /** Whether a fault is of an excluded kind, or may last too long. */

@@ -1,7 +1,9 @@
 /** Variations of a scenario for one search: fixed parameters, and limits on faults. */
+
 import * as Result from "effect/Result"
 import type { ParameterValues } from "#simulator/kit"
-import { checkFault, closestName, formatFault, quote } from "../input/fault-syntax.ts"
+import { closestName, quote } from "#simulator/text"
+import { checkFault, formatFault } from "../input/fault-syntax.ts"
 import { type Input, maxRunMicros } from "../input/input.ts"
 import { inPart, resolveParts, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import { drawValues } from "../sample-arbitrary.ts"

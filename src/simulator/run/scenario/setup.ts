@@ -2,10 +2,11 @@
  * Another process can look up a scenario by its name only if it is built in or was loaded from a file. The input of any other scenario,
  * such as one that a test defines, is saved with a `setup`, so that a replay needs only its systems.
  */
+
 import { equals } from "effect/Equal"
 import { map as mapValues } from "effect/Record"
 import * as Result from "effect/Result"
-import { quote } from "../input/fault-syntax.ts"
+import { quote } from "#simulator/text"
 import type { Input } from "../input/input.ts"
 import { validateDesignAndSize } from "../resolve.ts"
 import { findByName, type Scenario } from "./scenario.ts"

@@ -5,7 +5,6 @@ export class MessageDetails {
   #first = 0
   readonly #keys: number[] = []
   readonly #operations: string[] = []
-  readonly #arrivals: number[] = []
   /** The source of forgotten messages: the details of a second run of the same input, if there is one. */
   recall: (() => MessageDetails | undefined) | undefined = undefined
 
@@ -17,10 +16,6 @@ export class MessageDetails {
     this.#operations[number - this.#first] = operation
   }
 
-  setArrival(number: number, at: number): void {
-    if (number >= this.#first) this.#arrivals[number - this.#first] = at
-  }
-
   key(number: number): number | undefined {
     return number < this.#first ? this.recall?.()?.key(number) : this.#keys[number - this.#first]
   }
@@ -29,14 +24,10 @@ export class MessageDetails {
     return number < this.#first ? this.recall?.()?.operation(number) : this.#operations[number - this.#first]
   }
 
-  arrival(number: number): number | undefined {
-    return number < this.#first ? this.recall?.()?.arrival(number) : this.#arrivals[number - this.#first]
-  }
-
   /** Discards the messages before a number, so that a long run needs no more memory than a short one. */
   forget(before: number): void {
     if (before <= this.#first) return
-    for (const column of [this.#keys, this.#operations, this.#arrivals]) column.splice(0, before - this.#first)
+    for (const column of [this.#keys, this.#operations]) column.splice(0, before - this.#first)
     this.#first = before
   }
 }

@@ -95,7 +95,7 @@ export class Transport {
   readonly #arrival: TimerCallback
   readonly #arrivalCorrupt: TimerCallback
   readonly #retransmission: TimerCallback
-  /** The key, the client operation and the arrival time of each message. */
+  /** The key and the client operation of each message. */
   readonly details = new MessageDetails()
   /** A cache of the geographic latency range for each pair of nodes. */
   readonly #geographicRanges: Range[] = []
@@ -171,11 +171,6 @@ export class Transport {
     return this.details.operation(number) ?? ""
   }
 
-  /** The scheduled arrival time of a message in microseconds, or undefined if none is scheduled yet. */
-  arrivalOf(number: number): number | undefined {
-    return this.details.arrival(number)
-  }
-
   #range(from: Node, to: Node): Range {
     const { local, remote, earth } = from.topology
     if (from.region === to.region) return local
@@ -227,10 +222,7 @@ export class Transport {
 
   /** Schedules a message to arrive after `micros` microseconds. */
   #scheduleArrival(envelope: Envelope, micros: number, target: TimerCallback): void {
-    const simulation = this.#simulation
-    const at = simulation.now + micros
-    simulation.timeline.set(at, undefined, target, envelope)
-    if (this.#options.keep === "everything") this.details.setArrival(envelope.number, at)
+    this.#simulation.timeline.set(this.#simulation.now + micros, undefined, target, envelope)
   }
 
   /** Handles a lost message: retransmits it if it was sent over a connection, and otherwise drops it. */

@@ -1,9 +1,8 @@
 /** The explanation cards of the `cache-load` scenarios. */
+import { sumAll } from "effect/Number"
 import { exits, facts, sliceResults } from "#simulator/kit"
 import { type CardSpec, chart, logs, mark, prose, type Recording } from "#simulator/run"
 import { clientTimeoutMillis, databaseCapacity, Lookups, Placement, QueueDelay } from "./cache-tier.ts"
-
-const sum = (values: readonly number[]) => values.reduce((total, each) => total + each, 0)
 
 /** The requests by where they end: at the database, at a query that is already in flight, or at the cache. */
 const lookupLayers = (run: Recording) => {
@@ -44,7 +43,7 @@ export const coldRestart: CardSpec = {
     ],
     why: "Only a timely result fills the cache, and only a full cache lets results arrive in time.",
     fix: prose`Reject queries that have waited ${clientTimeoutMillis / 2} ms. The rest finish in time, and the hit rate returns to ${fix.metric("hits from 75 s on")} %.`,
-    price: prose`${sum(fix.events(sliceResults).map(({ value }) => value.first - value.inTime))} requests fail while the cache warms up.`,
+    price: prose`${sumAll(fix.events(sliceResults).map(({ value }) => value.first - value.inTime))} requests fail while the cache warms up.`,
   }),
   read: "Bronson et al., Metastable Failures in Distributed Systems (2021)",
 }
@@ -99,7 +98,7 @@ export const lostNode: CardSpec = {
 /** The requests that miss until the new key is cached, and their queries. */
 const stampedeOf = (run: Recording) => {
   const batches = run.events(facts(Lookups).filter(({ hits }) => hits === 0))
-  const total = (field: "requests" | "queries") => sum(batches.map(({ value }) => value[field]))
+  const total = (field: "requests" | "queries") => sumAll(batches.map(({ value }) => value[field]))
   return {
     from: batches[0]?.at ?? 0,
     to: batches.at(-1)?.at ?? 0,

@@ -1,4 +1,5 @@
 /** The cards about operations that span several shards: transfers, audits, scans, feeds and schema migrations. */
+import { sumAll } from "effect/Number"
 import { calls, exits, facts, faults, merge, responses, returns, sentRequests, starts, successes } from "#simulator/kit"
 import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence, spansOf } from "#simulator/run"
 import { shardNames, userKey } from "../config.ts"
@@ -6,15 +7,13 @@ import { initialBalance } from "../extensions/two-phase-commit.ts"
 import { Migrated, Published, Served, Stored } from "../facts.ts"
 import { ofKind, ShardRpcs, Store } from "../messages.ts"
 
-const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0)
-
 /** The money that is in no account, after each change of a balance. */
 const missingMoney = facts(Stored).mapAccum(
   () => new Map<string, number>(),
   (balances, { key, content }) => {
     if (content._tag !== "account") return [balances, []]
     balances.set(key, content.balance)
-    return [balances, [initialBalance * balances.size - sum([...balances.values()])]]
+    return [balances, [initialBalance * balances.size - sumAll([...balances.values()])]]
   },
 )
 
@@ -80,7 +79,7 @@ export const transfer: CardSpec = {
 /** The first audit with a wrong total, and the transfer that it sees half of: the last one to commit before the audit ends. */
 const skewOf = (problem: Recording) => {
   const total = initialBalance * problem.parameter("people")
-  const audit = problem.first(successes(Store, "audit").filter(({ response }) => sum(response) !== total))
+  const audit = problem.first(successes(Store, "audit").filter(({ response }) => sumAll(response) !== total))
   const commits = facts(Stored).map(({ key, content }) =>
     content._tag === "transfer" && content.stage === "committed" ? { ...content, key } : undefined,
   )
@@ -122,14 +121,16 @@ export const readSkew: CardSpec = {
             ? mark(`${roles[key]} = ${content.balance}`, "plain", 2)
             : undefined,
         ),
-        result.map(({ response }) => mark(`all accounts: ${sum(response)}`, sum(response) === total ? "ok" : "bad")),
+        result.map(({ response }) =>
+          mark(`all accounts: ${sumAll(response)}`, sumAll(response) === total ? "ok" : "bad"),
+        ),
       ),
     ]
   },
   text: (problem, fix) => {
     const { audit, transfer } = skewOf(problem)
     return {
-      answer: prose`${sum(audit.value.response)}. It counts ${transfer.amount} twice.`,
+      answer: prose`${sumAll(audit.value.response)}. It counts ${transfer.amount} twice.`,
       steps: [
         "The audit reads the payer before the debit.",
         prose`A transfer of ${transfer.amount} is applied on both shards.`,

@@ -1,6 +1,6 @@
-/** The alternatives to the hash ring, and the two measures that compare placements: balance, and the keys that a resize moves. */
+/** The alternatives to the hash ring, and a measure of how balanced a placement is. */
 import { hashPair, hashText } from "#simulator/world"
-import { type HashRing, type Placement, positionOf, ringSize } from "./hash-ring.ts"
+import { type HashRing, type Placement, positionOf } from "./hash-ring.ts"
 
 /**
  * `placement=modulo`: the hash of a key modulo the number of nodes (article 003, line 22 and article 004, line 1015).
@@ -85,7 +85,7 @@ export const bounded = (ring: HashRing, keys: readonly string[], factor: number)
   for (const key of keys.toSorted((a, b) => positionOf(a) - positionOf(b) || (a < b ? -1 : 1))) {
     const hasRoom = (node: string) => (loads.get(node) ?? 0) < capacity
     const owner = ring.replicas(key, ring.nodes.length).find(hasRoom) ?? ring.owner(key)
-    add(loads, owner)
+    loads.set(owner, (loads.get(owner) ?? 0) + 1)
     table.set(key, owner)
   }
   return { nodes: ring.nodes, owner: (key) => table.get(key) ?? ring.owner(key) }
@@ -150,38 +150,9 @@ export const withGaps = (
   },
 })
 
-// Measures
-
-const add = (counts: Map<string, number>, node: string, amount = 1): void => {
-  counts.set(node, (counts.get(node) ?? 0) + amount)
-}
-
-/** How many keys change their owner, and how many each node gives and takes. A node that does neither is not listed. */
-export const movement = (before: Placement, after: Placement, keys: readonly string[]) => {
-  const given = new Map<string, number>()
-  const taken = new Map<string, number>()
-  const moving = keys.filter((key) => before.owner(key) !== after.owner(key))
-  for (const key of moving) {
-    add(given, before.owner(key))
-    add(taken, after.owner(key))
-  }
-  return { moved: moving.length, given, taken }
-}
-
 /** The number of keys on each node, and the ratio of the largest number to the mean. */
 export const skew = (placement: Placement, keys: readonly string[]) => {
   const loads = new Map(placement.nodes.map((node) => [node, 0]))
-  for (const key of keys) add(loads, placement.owner(key))
+  for (const owner of keys.map((key) => placement.owner(key))) loads.set(owner, (loads.get(owner) ?? 0) + 1)
   return { ratio: keys.length === 0 ? 1 : (Math.max(...loads.values()) * loads.size) / keys.length, loads }
-}
-
-/** The fraction of the ring that each node owns. */
-export const shares = ({ nodes, vnodes }: HashRing): ReadonlyMap<string, number> => {
-  const fractions = new Map(nodes.map((node) => [node, 0]))
-  let previous = (vnodes.at(-1)?.position ?? 0) - ringSize
-  for (const { position, node } of vnodes) {
-    add(fractions, node, (position - previous) / ringSize)
-    previous = position
-  }
-  return fractions
 }

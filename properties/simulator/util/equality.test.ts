@@ -1,7 +1,8 @@
 /** Tests of the comparison that decides whether a component renders again. */
+
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { deepEqual, memoized } from "../../src/ui/deep-equal.ts"
+import { deepEqual, memoized } from "#simulator/util"
 
 describe("deepEqual", () => {
   it("holds exactly for values with equal contents", async () => {

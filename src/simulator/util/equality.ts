@@ -1,4 +1,4 @@
-/** Structural equality and memoization. Most of the screen is unchanged between frames and need not be recomputed. */
+/** Structural equality and memoization. Effect's `Equal` does not fit: it also looks into class instances, and caches its results. */
 
 type Fields = Readonly<Record<string, unknown>>
 

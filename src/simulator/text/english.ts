@@ -1,0 +1,15 @@
+/** Plurals and lists in English. */
+
+/** Formats a count with its noun: `1 node`, `2 nodes`. */
+export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`
+
+/** Joins items as an English list: `a`, `a and b`, `a, b and c`. */
+export const listed = (text: readonly string[]): string =>
+  text.length < 2 ? text.join("") : `${text.slice(0, -1).join(", ")} and ${text.at(-1)}`
+
+/** The maximum number of names that `firstFew` lists in full. */
+const maxNames = 12
+
+/** Joins names with spaces. A long list becomes its first 3 names and a count. */
+export const firstFew = (names: readonly string[]): string =>
+  names.length <= maxNames ? names.join(" ") : `${names.slice(0, 3).join(" ")} and ${names.length - 3} more`

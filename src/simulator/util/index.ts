@@ -1,0 +1,4 @@
+/** General helpers that several layers use, and that neither JavaScript nor Effect has. */
+export { deepEqual, derived, memoized } from "./equality.ts"
+export { finish, type Interruptible } from "./interruptible.ts"
+export { clamp, range } from "./numbers.ts"
