@@ -10,7 +10,7 @@ import type { System } from "#simulator/kit"
 import { asciiOnly } from "#simulator/run"
 import { formatUnknownName, quote } from "#simulator/text"
 import { systems } from "#systems"
-import { knownScenarios } from "../load/catalogue.ts"
+import { knownListing } from "../load/catalogue.ts"
 import { printLines, Styled, wantsColour } from "../output/console.ts"
 import { accept, find } from "../usage.ts"
 import { root } from "./root.ts"
@@ -61,9 +61,7 @@ export const explain = Command.make(
   },
   Effect.fnUntraced(function* ({ system: name, designs }) {
     const { ascii, load } = yield* root
-    const scenarios = (yield* knownScenarios(load)).filter(({ isListed = true }) => isListed)
-    const used = scenarios.flatMap(({ parts }) => Object.values(parts).map(({ system }) => system))
-    const known = [...new Set([...systems, ...used])]
+    const { scenarios, systems: known } = yield* knownListing(load)
     const system = yield* accept(find("system", name, known))
     const values = yield* accept(Result.all(designs.map((text) => parseValue(system, text))))
     const isBuiltIn = systems.includes(system)

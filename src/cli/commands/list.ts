@@ -5,9 +5,9 @@ import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { asciiOnly } from "#simulator/run"
-import { systems, topics } from "#systems"
+import { topics } from "#systems"
 import * as flags from "../flags.ts"
-import { knownScenarios } from "../load/catalogue.ts"
+import { knownListing } from "../load/catalogue.ts"
 import { listJson } from "../output/json.ts"
 import { formatOverview, formatSystem, type Groups, listingWidth, scenariosOf } from "../output/listing.ts"
 import { accept, find } from "../usage.ts"
@@ -26,9 +26,8 @@ export const list = Command.make(
   },
   Effect.fnUntraced(function* ({ system: name, json }) {
     const { ascii, load } = yield* root
-    const scenarios = (yield* knownScenarios(load)).filter(({ isListed = true }) => isListed)
-    const used = scenarios.flatMap(({ parts }) => Object.values(parts).map(({ system }) => system))
-    const all = listJson(scenarios, [...new Set([...systems, ...used])])
+    const { scenarios, systems } = yield* knownListing(load)
+    const all = listJson(scenarios, systems)
     const width = listingWidth()
     const print = (data: typeof all, lines: readonly string[]) =>
       Console.log(json ? JSON.stringify(data) : (ascii ? asciiOnly(lines) : lines).join("\n"))

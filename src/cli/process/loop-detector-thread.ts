@@ -2,12 +2,14 @@
  * The loop detector's thread. When the main thread stops sending heartbeats, this thread uses the inspector to read its current event. If the
  * event is the same at the next check, a node is in an infinite loop, and the thread prints the source line and ends the process.
  */
+
 import { closeSync, writeSync } from "node:fs"
 import { type Debugger, Session } from "node:inspector"
 import { SourceMap, type SourceMapping } from "node:module"
 import { fileURLToPath } from "node:url"
 import { workerData } from "node:worker_threads"
 import { printable } from "#simulator/text"
+import { cpuTimeMillis } from "./cpu-time.ts"
 
 /** A loop also runs through libraries, so the main thread is paused up to this many times to catch it in the user's code. */
 const maxPauses = 100
@@ -132,22 +134,17 @@ class Inspection {
   }
 }
 
-const cpuMillis = (): number => {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1000
-}
-
 let isInspecting = false
 /** The CPU time at the end of the last inspection. On a busy machine, an event can last for seconds and do little work. */
 let inspectedAt = 0
 setInterval(() => {
   const beat = Atomics.load(heartbeats, 0)
   if (beat !== lastBeat) lastEvent = undefined
-  else if (!isInspecting && cpuMillis() - inspectedAt > checkMillis / 2) {
+  else if (!isInspecting && cpuTimeMillis() - inspectedAt > checkMillis / 2) {
     isInspecting = true
     new Inspection(() => {
       isInspecting = false
-      inspectedAt = cpuMillis()
+      inspectedAt = cpuTimeMillis()
     })
   }
   lastBeat = beat
