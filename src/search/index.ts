@@ -55,7 +55,7 @@ export {
 } from "./run-range.ts"
 export { type ShakeOptions, type ShakeResult, shake, shrinkFound, toShakeResult, type ViolationFound } from "./shake.ts"
 export { removalCandidates } from "./shrink/delta-debugging.ts"
-export type { CandidateOutcome, SharedOutcomes, ShrinkStep } from "./shrink/reduction.ts"
 export { type Counterexample, shrink } from "./shrink/shrink.ts"
+export type { CandidateOutcome, SharedOutcomes, ShrinkStep } from "./shrink/shrink-state.ts"
 export { claimOf, coveredBy, type ExhaustiveKind, exhaustiveKinds } from "./strategies/exhaustive.ts"
 export { type BatchRun, targetedRun } from "./strategies/targeted.ts"

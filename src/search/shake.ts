@@ -19,8 +19,8 @@ import {
   type ViolationFinding,
   whyInconclusive,
 } from "./run-range.ts"
-import { NotViolated } from "./shrink/reduction.ts"
 import { type Counterexample, type ShrinkOptions, shrink } from "./shrink/shrink.ts"
+import { NotViolated } from "./shrink/shrink-state.ts"
 import type { ExhaustiveKind } from "./strategies/exhaustive.ts"
 
 /** The options of `shake`. It also takes a `seed` (required), a `design`, and the only `invariant` to check. */

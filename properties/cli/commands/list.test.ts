@@ -61,7 +61,7 @@ describe("list SYSTEM", () => {
   })
 })
 
-// fingerprints.tsv has the verdict of each scripted run. catalogue.test.ts checks that it is up to date.
+// fingerprints.tsv has the verdict of each scripted run. every-scenario.test.ts checks that it is up to date.
 const fingerprints = readFileSync(new URL("../../systems/scenarios/fingerprints.tsv", import.meta.url), "utf8").split(
   "\n",
 )

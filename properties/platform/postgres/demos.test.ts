@@ -12,7 +12,7 @@ import { outbox } from "../../../demos/services/postgres/outbox/system.ts"
 import { writeSkew } from "../../../demos/services/postgres/write-skew/system.ts"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { raceTwoOperations } from "../../../src/search/shrink/operations.ts"
-import { Reduction } from "../../../src/search/shrink/reduction.ts"
+import { Reduction } from "../../../src/search/shrink/shrink-state.ts"
 
 const stored = (name: string): Input => {
   const file = new URL(`../../../demos/services/postgres/counterexamples/${name}.json`, import.meta.url)

@@ -21,13 +21,13 @@ import { scenarios } from "#systems"
 import { oneNode } from "../../../demos/register.ts"
 import { alignLateMessages, mergeDelays } from "../../../src/search/shrink/delays.ts"
 import { replaceRatesWithMessages } from "../../../src/search/shrink/faults.ts"
+import { type ShrinkOptions, shrink } from "../../../src/search/shrink/shrink.ts"
 import {
   type CandidateOutcome,
   Reduction,
   type SharedOutcomes,
   type ShrinkStep,
-} from "../../../src/search/shrink/reduction.ts"
-import { type ShrinkOptions, shrink } from "../../../src/search/shrink/shrink.ts"
+} from "../../../src/search/shrink/shrink-state.ts"
 import { roundTimes } from "../../../src/search/shrink/times.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 

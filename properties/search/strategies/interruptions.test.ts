@@ -11,7 +11,7 @@ import { run, type Scenario, scenarioOf } from "#simulator/run"
 import { scheduleOf } from "../../../src/search/schedule.ts"
 import { removeAndAimAgain } from "../../../src/search/shrink/aimed-faults.ts"
 import { removeUnneeded } from "../../../src/search/shrink/delta-debugging.ts"
-import { Reduction } from "../../../src/search/shrink/reduction.ts"
+import { Reduction } from "../../../src/search/shrink/shrink-state.ts"
 import { hasRedis, open, type Send } from "../../support/fixtures/redis/conversation.ts"
 
 type Calls = Readonly<Record<"first" | "second", (send: Send) => Promise<unknown>>>

@@ -1,5 +1,5 @@
 /**
- * Tests that runs match fingerprints.tsv in any process, time zone and locale. catalogue.test.ts compares the scripted run of every
+ * Tests that runs match fingerprints.tsv in any process, time zone and locale. every-scenario.test.ts compares the scripted run of every
  * scenario.
  */
 import { execFileSync } from "node:child_process"

@@ -88,7 +88,7 @@ describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))("
 })
 
 it("the script of every storm exercises all invariants, and holds", () => {
-  // catalogue.test.ts checks that these are the verdicts of the runs.
+  // every-scenario.test.ts checks that these are the verdicts of the runs.
   const storms = committed.filter((line) => /^\S+\/storm\t/.test(line))
   expect(storms.length).toBeGreaterThan(20)
   expect(storms.filter((line) => !line.includes("\tholds\t"))).toEqual([])

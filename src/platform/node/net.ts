@@ -9,7 +9,7 @@ import type * as Fiber from "effect/Fiber"
 import { notSimulated, outsideSandbox, random } from "#simulator/world"
 import { anyAddress } from "../addresses.ts"
 import { networkError, type TcpEndpoint } from "../tcp.ts"
-import { findServerGaps } from "./gaps.ts"
+import { findServerGaps } from "./not-simulated.ts"
 import { callable, callbackIn, currentOs, familyOf, inheritable, type OperatingSystem } from "./os.ts"
 import type { FileCode } from "./project.ts"
 

@@ -8,7 +8,7 @@ import type { TcpSegment } from "#simulator/kit"
 import { type Input, realServersOf } from "#simulator/run"
 import { type Fault, targetsOneMessage } from "#simulator/world"
 import { removalCandidates } from "./delta-debugging.ts"
-import type { Reduction } from "./reduction.ts"
+import type { Reduction } from "./shrink-state.ts"
 
 /** Each candidate costs a replay for each fault, so inputs with more are left to the other passes. */
 const maxFaults = 3

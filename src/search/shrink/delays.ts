@@ -1,7 +1,7 @@
 /** Shrinking passes for delayed messages. A search delays dozens of single messages, where a person would stall one link. */
 import { Kind } from "#simulator/kernel"
 import { endOf, type Fault, linkEnds, messageDelayOf, parseMessageTarget } from "#simulator/world"
-import type { Reduction } from "./reduction.ts"
+import type { Reduction } from "./shrink-state.ts"
 
 /** The link on which a fault delays messages, as its two ends; undefined for other faults. */
 const delayedLink = ({ kind, target }: Fault): readonly [string, string] | undefined => {

@@ -3,7 +3,7 @@
 import { Kind } from "#simulator/kernel"
 import type { Input } from "#simulator/run"
 import { clamp } from "#simulator/util"
-import type { Reduction } from "./reduction.ts"
+import type { Reduction } from "./shrink-state.ts"
 
 /**
  * Yields the `current` list without one chunk, for chunks of decreasing size. The caller passes back whether it has accepted the

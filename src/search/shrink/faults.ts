@@ -8,7 +8,7 @@ import type { RunResult } from "#simulator/run"
 import { endOf, type Fault, type FaultKind, faultShape, linkEnds } from "#simulator/world"
 import { removeUnneeded } from "./delta-debugging.ts"
 import { affectedNodes, type ClusterShape, clusterOf, complexity, fullRate, isRate, simpleKinds } from "./measures.ts"
-import type { Reduction } from "./reduction.ts"
+import type { Reduction } from "./shrink-state.ts"
 
 /** A fault with the same id and timing, but another kind and target. */
 const withKind = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string): Fault => ({

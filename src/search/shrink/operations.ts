@@ -1,7 +1,7 @@
 /** Shrinking passes that merge operations and simplify their calls. */
 import type * as fc from "fast-check"
 import { drawValues, type Input, type Operation, realServersOf, resolveParts } from "#simulator/run"
-import type { Reduction } from "./reduction.ts"
+import type { Reduction } from "./shrink-state.ts"
 
 /** The number of sample calls of each kind that are tried as replacements. */
 const callsPerKind = 3

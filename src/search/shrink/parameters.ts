@@ -4,7 +4,7 @@
  */
 import { type Input, resolveParts } from "#simulator/run"
 import { parametersOf, type VariedParameter, valueIn } from "./measures.ts"
-import type { Reduction } from "./reduction.ts"
+import type { Reduction } from "./shrink-state.ts"
 
 /** Sets a parameter of an input. A value that equals the scenario's default is left out of the input. */
 const sized = (input: Input, { name, defaultValue }: VariedParameter, value: number): Input => {

@@ -13,7 +13,7 @@ import { halveDurations, mergeFaults, removeAndSwapNodes, replaceRatesWithMessag
 import { mergeOperations, raceTwoOperations, removeOperationPairs, shortenCalls, simplifyCalls } from "./operations.ts"
 import { linesOf } from "./order.ts"
 import { lowerSize, simplifyRest, tradeForParameters } from "./parameters.ts"
-import { type Pass, Reduction, type ShrinkBudget } from "./reduction.ts"
+import { type Pass, Reduction, type ShrinkBudget } from "./shrink-state.ts"
 import { findSingleFault } from "./single-fault.ts"
 import { roundTimes, shiftEarlier } from "./times.ts"
 

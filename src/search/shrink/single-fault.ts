@@ -9,7 +9,7 @@ import { type Fault, type FaultKind, faultShape } from "#simulator/world"
 import { affectedNodes, clusterOf } from "./measures.ts"
 import { callsOf } from "./operations.ts"
 import { withMinParameters, withRaisedParameters } from "./parameters.ts"
-import type { Reduction } from "./reduction.ts"
+import type { Reduction } from "./shrink-state.ts"
 
 /** The minimum gap between the times at which a fault is tried, in microseconds, and the limits on their number. */
 const minMomentGap = 10_000

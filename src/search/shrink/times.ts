@@ -2,7 +2,7 @@
 import type { Input } from "#simulator/run"
 import { faultShape } from "#simulator/world"
 import { grains } from "./measures.ts"
-import type { Reduction } from "./reduction.ts"
+import type { Reduction } from "./shrink-state.ts"
 
 /** Rounder times near `at`, roundest first, in microseconds. */
 const rounder = (at: number): readonly number[] => {
