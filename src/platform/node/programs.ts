@@ -3,6 +3,7 @@ import { resolve } from "node:path"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Scheduler from "effect/Scheduler"
+import type * as Scope from "effect/Scope"
 import {
   type DefinitionCheck,
   type Designs,
@@ -75,10 +76,12 @@ export const mainOf = (
   }
 }
 
+type ProgramNode = NodeContext<string, Designs, string>
+
 /** Creates a Node process on the running node. `exited` completes with the exit code when the program calls `process.exit`. */
 const spawn = Effect.fnUntraced(function* (
   deployment: Deployment,
-  node: NodeContext<string, Designs, string>,
+  node: ProgramNode,
   { env = {}, args = [] }: ProcessSettings<ProgramContext> = {},
   pid = 1,
 ) {
@@ -113,32 +116,34 @@ const throwUncaught = (error: unknown): void =>
   })
 
 /** Runs the processes of a server. A clean stop interrupts the effect, which sends SIGTERM to each. */
-export const runServer = Effect.fnUntraced(function* (
+export const runServer: (
   deployment: Deployment,
   mains: readonly Main[],
   settings: ProcessSettings<ProgramContext>,
   graceMillis: number,
-  node: NodeContext<string, Designs, string>,
-) {
-  let lastPid = 0
-  const runProcess = Effect.fnUntraced(function* (main: Main) {
-    const pid = ++lastPid
-    const { runtime, context, exited } = yield* spawn(deployment, node, settings, pid)
-    runtime.isServer = true
-    if (mains.length > 1) runtime.os.label = `process ${pid}: `
-    runtime.os.dispatch(() => void main(runtime, context).catch(throwUncaught))
-    const terminate = Effect.suspend(() => {
-      runtime.os.dispatch(() => runtime.signal("SIGTERM"))
-      return Effect.timeoutOption(exited, graceMillis)
+  node: ProgramNode,
+) => Effect.Effect<void, string, NodeServices | Scope.Scope> = Effect.fnUntraced(
+  function* (deployment, mains, settings, graceMillis, node) {
+    let lastPid = 0
+    const runProcess = Effect.fnUntraced(function* (main: Main) {
+      const pid = ++lastPid
+      const { runtime, context, exited } = yield* spawn(deployment, node, settings, pid)
+      runtime.isServer = true
+      if (mains.length > 1) runtime.os.label = `process ${pid}: `
+      runtime.os.dispatch(() => void main(runtime, context).catch(throwUncaught))
+      const terminate = Effect.suspend(() => {
+        runtime.os.dispatch(() => runtime.signal("SIGTERM"))
+        return Effect.timeoutOption(exited, graceMillis)
+      })
+      const code = yield* Effect.onInterrupt(exited, () => Effect.map(terminate, () => runtime.close()))
+      if (mains.length === 1) return yield* Effect.fail(`the process exited with code ${code}`)
+      // The other processes keep running, so the node cannot be restarted as a whole.
+      context.record(`process ${pid} exited with code ${code}`)
+      yield* Effect.sleep(restartAfterMillis)
     })
-    const code = yield* Effect.onInterrupt(exited, () => Effect.map(terminate, () => runtime.close()))
-    if (mains.length === 1) return yield* Effect.fail(`the process exited with code ${code}`)
-    // The other processes keep running, so the node cannot be restarted as a whole.
-    context.record(`process ${pid} exited with code ${code}`)
-    yield* Effect.sleep(restartAfterMillis)
-  })
-  yield* Effect.forEach(mains, (main) => Effect.forever(runProcess(main)), { concurrency: "unbounded" })
-})
+    yield* Effect.forEach(mains, (main) => Effect.forever(runProcess(main)), { concurrency: "unbounded" })
+  },
+)
 
 /** The outcome of a call whose function has thrown. */
 export const failureOf = (error: unknown): Refused | Unknown => {
@@ -153,12 +158,7 @@ export const failureOf = (error: unknown): Refused | Unknown => {
 type ClientFunctions = Readonly<Record<string, ((input: unknown, id: string) => unknown) | undefined>>
 
 /** Returns the functions of a client as effects. If its program fails to start, that call fails, and the next call starts it again. */
-export const runClient = (
-  deployment: Deployment,
-  main: Main,
-  names: readonly string[],
-  node: NodeContext<string, Designs, string>,
-) =>
+export const runClient = (deployment: Deployment, main: Main, names: readonly string[], node: ProgramNode) =>
   Effect.map(spawn(deployment, node), ({ runtime, context }) => {
     let functions: ClientFunctions | undefined
     const failedStart = (error: unknown) => {
