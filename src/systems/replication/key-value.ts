@@ -24,13 +24,17 @@ export const keyValueStore = (log: ReplicatedLog, design: ReplicationDesign): Ap
   /** What the primary waits for before it serves a read. */
   const barriers = { primary: log.caughtUp, confirmed: log.confirmed, leased: log.leased }
 
-  const read = Effect.fnUntraced(function* (message: Read) {
-    if (message.mode === "any") return lookUp(message)
-    if (!log.isPrimary()) return notPrimary()
-    const permit = yield* barriers[message.mode]
-    if (permit === "early") return behind()
-    return permit ? lookUp(message) : notPrimary()
-  })
+  const read = (message: Read): Effect.Effect<Reply> => {
+    // A reply that is ready at once needs no fiber, so these cases stay outside the generator.
+    if (message.mode === "any") return Effect.succeed(lookUp(message))
+    if (!log.isPrimary()) return Effect.succeed(notPrimary())
+    const barrier = barriers[message.mode]
+    return Effect.gen(function* () {
+      const permit = yield* barrier
+      if (permit === "early") return behind()
+      return permit ? lookUp(message) : notPrimary()
+    })
+  }
 
   const compareAndSet = new (compareAndSetClass(design))(log, current)
   const write = (message: Write): Effect.Effect<Reply> =>
