@@ -264,7 +264,7 @@ const settings = {
 }
 
 /** A resolver has the queries of its module, which the sandbox refuses. */
-const resolverOf = (module: object): new () => object => {
+const resolverOf = (module: object): (new () => object) => {
   class Resolver extends NameServers {
     cancel(): void {}
 
