@@ -43,7 +43,9 @@ const accepted = (storm: Scenario, fixed: Record<string, number>): Scenario | un
     return undefined
   }
   expect(withParameters(storm, { [name]: Number(advice) })._tag, result.failure).toBe("Success")
-  expect(withParameters(storm, { [name]: fixed[name] ?? 0 })._tag, result.failure).toBe("Failure")
+  // The refusal must name a parameter that causes it, possibly together with another one, as `shards=1 spare=0` leaves no s2.
+  const { [name]: _, ...others } = fixed
+  expect(withParameters(storm, others)).not.toEqual(result)
   return accepted(storm, { ...fixed, [name]: Number(advice) })
 }
 
@@ -80,6 +82,12 @@ it.for([
 
 it("a call that waits for a slow view may time out", () =>
   expect(violated(playing("projection").play("storm", { size: { work: 120 }, faults: [] }))).toEqual([]))
+
+it("the removal of dangling items may wait for a slow trigger", () => {
+  const scenario = Result.getOrThrow(withParameters(stormOf("projection"), { work: 119, query: 28 }))
+  const batch = { seed: 2_147_483_617, design: { sync: "trigger", references: "tombstones", names: "folded" } }
+  expect(violated(executeBatchRun(scenario, runOfBatch(scenario, batch, 2)))).toEqual([])
+})
 
 it("a slow node gets the time to apply its log, unless the user sets the end of the run", () => {
   const { play } = playing("replication")
