@@ -59,6 +59,18 @@ describe("the terminal UI", () => {
     expect(screen.text().replaceAll("\n", "")).toContain(token)
   })
 
+  it("names the design of the verdict, if the session ends with another one", async () => {
+    using screen = open(["replay", token, "--tui", "--at", "3500ms"])
+    await screen.until("‖ 3.50 s")
+    screen.press(" ")
+    await screen.until("The failover loses 4 of 34", 60_000)
+    screen.press("\r")
+    await screen.until("13 safe + 0 at risk + 0 lost", 60_000)
+    screen.press("q")
+    await screen.ended
+    expect(screen.text()).toMatch(/ s: violated with ack=local promote=\w+$/m)
+  })
+
   it("runs programs that await promises: up to --at, after a manual fault, and to the end", async () => {
     const entering = scenarioOf(turnstile)
     const encoded = encodeToken(entering.script(1), "", entering) ?? ""
