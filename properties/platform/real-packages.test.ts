@@ -67,6 +67,12 @@ describe.each(findings)("the counterexample for $invariant in $system", ({ syste
   })
 })
 
+it("finds the bug in Socket.IO with the default faults", { tags: "thorough" }, async () => {
+  const flags = ["--design", "sessions=reusable", "--seed", "1", "--runs", "200", "--jobs", "1", "--shrink", "0"]
+  const { code, out } = await runCli("shake", "socketio/storm", "--load", join(folder, "socketio/system.js"), ...flags)
+  expect([code, out]).toEqual([1, expect.stringContaining("✗ receives-broadcasts")])
+})
+
 /** Runs random inputs of a system in two processes, in opposite orders. */
 const expectEqualDigests = (system: string): void => {
   const script = join(import.meta.dirname, "../support/fixtures/redis/digests.ts")

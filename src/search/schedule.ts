@@ -70,6 +70,7 @@ const table: readonly Row[] = [
   ["acks",           1, "ownStorage",    ["bounce"]],
   ["dense",          2, "any",           ["latency"]],
   ["outage",         1, "any",           ["crash", "partition"]],
+  ["reconnects",     3, "tcp",           ["reset"]],
   ["tiny",           2, "replicas",      ["late"]],
   ["tiny",          13, "protocol",      ["late"]],
 ]

@@ -8,6 +8,7 @@ import type { TcpSegment } from "#simulator/kit"
 import { type Run, targetsOf } from "#simulator/run"
 import type { Fault, OutgoingMessage } from "#simulator/world"
 import type { Nemesis } from "./nemesis.ts"
+import { isTcpResponse } from "./trace-analysis.ts"
 
 const begins = /(?:^|; )(?:begin|start transaction)\b/i
 const ends = /(?:^|; )(?:commit|end|abort|rollback(?! to))\b[^;]*$/i
@@ -72,8 +73,7 @@ export const followStatements = (run: Run) => {
     const segment = value as TcpSegment | null
     if (kind !== Kind.send || segment?._tag !== "~bytes") return undefined
     const [from, to] = [run.nodeInfos[node], run.nodeInfos[peer]]
-    // The side that has accepted a connection sends its id without a final `'`.
-    const isResponse = !segment.id.endsWith("'")
+    const isResponse = isTcpResponse(segment)
     const [client, server] = isResponse ? [to, from] : [from, to]
     if (client === undefined || server === undefined) return undefined
     const text = segment.messages?.map(({ head }) => head).join("; ") ?? ""

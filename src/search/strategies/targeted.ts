@@ -19,6 +19,7 @@ import { chase, hasLeader, longOutage } from "./leader-chase.ts"
 import { linkPriorities } from "./link-priorities.ts"
 import { type Nemesis, runWithNemesis } from "./nemesis.ts"
 import { openTransactions, promotions, staleWrites } from "./open-transactions.ts"
+import { reconnects } from "./reconnects.ts"
 import { rounds } from "./rounds.ts"
 import { staleMessages } from "./stale-messages.ts"
 import { timeouts, withTimeToWait } from "./timeouts.ts"
@@ -147,6 +148,10 @@ const strategies = {
   connections: ({ draw, attack, prng }) => ({
     ...attack(draw(prng.pick([sparseWorkload, denseWorkload])), connectionFaults),
     how: "resets and late data on TCP connections",
+  }),
+  reconnects: ({ draw, attack }) => ({
+    ...attack(draw(sparseWorkload), reconnects),
+    how: "repeated resets of one client's connection",
   }),
   transactions: ({ draw, attack, prng }) => ({
     ...attack(draw(prng.pick([sparseWorkload, denseWorkload, scriptWorkload])), openTransactions),

@@ -7,6 +7,7 @@ import { Kind, type Prng } from "#simulator/kernel"
 import type { TcpSegment } from "#simulator/kit"
 import { calmAfter, type Input, type Operation, type Run } from "#simulator/run"
 import { heal, type Nemesis } from "./nemesis.ts"
+import { isTcpResponse } from "./trace-analysis.ts"
 
 /** A caller that ends its call sooner than this after a response was held was not waiting for that response, in microseconds. */
 const minWait = 50_000
@@ -49,9 +50,8 @@ export const timeouts = (run: Run, prng: Prng, calls: readonly Operation[]): Nem
   return {
     wakesAt: () => wakesAt,
     isTrigger: ({ kind, node, peer, value, at }) => {
-      const { _tag: tag, id = "" } = (kind === Kind.send && (value as TcpSegment | null)) || {}
-      // The side that has accepted a connection sends its id without a final `'`.
-      const isResponse = tag === "~bytes" && !id.endsWith("'") && node !== peer
+      const tag = kind === Kind.send && (value as TcpSegment | null)?._tag
+      const isResponse = kind === Kind.send && isTcpResponse(value) && node !== peer
       isChosen =
         isResponse && !held && calmSteps <= 0 && steps > 0 && at < calmAt - 2 * followUps * gap && prng.chance(chance)
       if (isChosen) held = { id: `h${run.input.faults.length}`, caller: peer, server: node, at, state: "waits" }

@@ -7,7 +7,7 @@
  */
 
 import { Kind } from "#simulator/kernel"
-import { isUnevenRead } from "#simulator/kit"
+import { isUnevenRead, type TcpSegment } from "#simulator/kit"
 import type { NodeInfo, RunResult } from "#simulator/run"
 
 /** Groups values by class. Picking a class first makes a rare event as likely as a heartbeat. */
@@ -107,4 +107,10 @@ export const stepsOf = (result: RunResult): readonly TraceStep[] => {
     step.sent.push({ target: `${step.node}->${to}#${key}`, name: `${step.node}->${to} ${typeNameOf(value)}` })
   }
   return steps.map(({ words, ...step }) => ({ ...step, what: joinWords(words) }))
+}
+
+/** Whether a message is data from the side that has accepted a TCP connection. That side sends the connection's id without a final `'`. */
+export const isTcpResponse = (message: unknown): boolean => {
+  const segment = message as TcpSegment | null
+  return segment?._tag === "~bytes" && !segment.id.endsWith("'")
 }
