@@ -5,6 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { Kind } from "#simulator/world"
 import * as Is from "../define/argument-checks.ts"
+import { DefinitionError } from "../define/errors.ts"
 import type { NodeServices } from "../define/system.ts"
 import { formatPlainData, labelFor } from "../display/labels.ts"
 import { type EventOrigin, type Events, facts, merge, record, traceEntries } from "./event-streams.ts"
@@ -112,6 +113,16 @@ export interface ProgressOptions extends EventuallyOptions {
   readonly context?: Events<string>
 }
 
+/** Rejects a deadline that would pass before any event counts, because every run would violate it. */
+const withDeadlineAfter = (after: Duration.Input, options: EventuallyOptions): EventuallyOptions => {
+  const from = Duration.toMillis(Is.argument("progresses", Is.duration, after, "after"))
+  const to = Duration.toMillis(Is.argument("progresses", Is.duration, options.within ?? Duration.infinity, "within"))
+  if (to > from) return options
+  throw new DefinitionError(
+    `progresses: within (${to} ms) must be longer than after (${from} ms), because earlier events do not count`,
+  )
+}
+
 /**
  * Progress: `events` emits again after the faults have stopped. If the system has clients, one of them makes new calls until then, with
  * the retries of `atEnd`. It is unknown if there was no event before the faults stopped.
@@ -148,7 +159,7 @@ export const progresses = (
         }
       }
     },
-    options,
+    withDeadlineAfter(after, options),
   ),
   atEnd: {
     timeoutMillis: defaultAttemptMillis,
