@@ -24,6 +24,7 @@ const packages = {
     try { createRequire(import.meta.url)("native") } catch {}`,
   "node_modules/wrapping/index.js": `try { require("native") } catch { throw new Error("Reinstall this package.") }`,
   "node_modules/lazy/index.js": `exports.open = () => require("native")`,
+  "node_modules/@scope/probe/index.js": `setTimeout(() => require("node:fs").readFile("/proc/self/exe", () => {}))`,
   "client.js": `module.exports = () => ({ call: () => new Promise((done) => setTimeout(done, 50, "done")) })`,
 }
 
@@ -107,6 +108,21 @@ describe("a program", () => {
     `process.on("uncaughtException", () => setInterval(() => {}, 1000)); require("native")`,
   ])("continues if it has a fallback: %s", async (server) => {
     expect(await outcomeOf(server)).toEqual({ warnings: [expect.stringContaining("the native addon")] })
+  })
+
+  it.each(
+    ["fs", "fs/promises"].flatMap((module) => ["readFile", "stat", "readdir", "open"].map((name) => [module, name])),
+  )("gets a warning with its line if the asynchronous %s.%s reads a file of the host", async (module, name) => {
+    const call = module === "fs" ? `${name}("/proc/self", () => {})` : `${name}("/proc/self").catch(() => {})`
+    expect(await outcomeOf(`\nrequire("node:${module}").${call}`)).toEqual({
+      warnings: [expect.stringMatching(/the file \/proc\/self at .*server\.js:2\b/)],
+    })
+  })
+
+  it("gets a warning with a short path if only a package is on the stack", async () => {
+    expect(await outcomeOf(`require("@scope/probe")`)).toEqual({
+      warnings: [expect.stringMatching(/ at @scope.probe.index\.js:1\b/)],
+    })
   })
 
   it.each([

@@ -7,6 +7,7 @@
  */
 import { isUtf8 } from "node:buffer"
 import {
+  callSiteHere,
   Directory,
   type DiskNode,
   directoryAt,
@@ -112,6 +113,9 @@ export class SystemCalls {
     body: () => A,
     formatResult?: (result: A) => string | undefined,
   ): FileOperation<A> {
+    const hostFile = [subject].flat().find((path) => systemFile.test(String(path)))
+    // After the `yield`, the caller of an asynchronous function is no longer on the stack.
+    const site = hostFile === undefined ? "" : callSiteHere()
     yield
     if (!this.disk.device.alive()) throw new Error("The process has exited.")
     const paths = typeof subject === "number" ? [this.#files.get(subject)?.path ?? `fd ${subject}`] : [subject].flat()
@@ -128,8 +132,8 @@ export class SystemCalls {
       if (!(error instanceof IoError)) throw error
       note(error.code)
       const thrown = errorOf(error.code as Code, syscall, subject)
-      const missing = error.code === "ENOENT" ? paths.find((path) => systemFile.test(path)) : undefined
-      throw missing === undefined ? thrown : notSimulated(`the file ${missing}`, undefined, { error: thrown })
+      if (error.code !== "ENOENT" || hostFile === undefined) throw thrown
+      throw notSimulated(`the file ${hostFile}`, undefined, { site, error: thrown })
     }
   }
 

@@ -130,7 +130,8 @@ export class Sandbox {
   }
 
   #warnOf(used: string, { name, instead, site }: Gap): void {
-    const where = site === "" ? "" : ` at ${onHost(site)}`
+    // A report truncates a long path, so a file of a package starts at the package's name.
+    const where = site === "" ? "" : ` at ${onHost(site).replace(/^.*[\\/]node_modules[\\/]/, "")}`
     const advice = instead === plainNodeHint ? "" : ` If that matters: ${instead}.`
     this.warn(used, `A program got an error for something that is not simulated: ${name}${where}.${advice}`)
   }

@@ -21,7 +21,7 @@ export interface ScenarioPart {
 export interface ScenarioOpening {
   /** In microseconds. */
   readonly at: number
-  /** The question that the next seconds of the run answer. */
+  /** The question that the next seconds of the run answer. Write "n1 will be down" if that fault has not begun. */
   readonly question: string
   /** The selected node, or a region if the board is a grid. The default is the leader. */
   readonly selects?: string
