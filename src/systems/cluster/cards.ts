@@ -131,7 +131,7 @@ export const lostOrder: CardSpec = {
   text: (run, fix) => {
     const { id, primary, election, count } = lossOf(run)
     const isInView = run.events(savedPages).some(({ value }) => value.added === id)
-    const inViews = isInView ? ` ${id} is in the views, because it had reached the queue.` : ""
+    const inViews = isInView ? ` The shard loses ${id}, although the queue had copied it to the views.` : ""
     return {
       answer: `The cluster loses ${counted(count, "confirmed order")}.`,
       steps: [
