@@ -19,6 +19,17 @@ it("every scenario has a card, except the storms", () => {
   expect(without.map(({ name }) => name)).toEqual([])
 })
 
+it("no opening describes the effect of a fault as present before any fault has begun", () => {
+  const presentEffect = /\b(is|are) (partitioned|isolated|unreachable|down|slow|lost)\b|cannot reach/
+  const early = scenarios.filter(({ opening, script }) => {
+    // A clause after "while" refers to the time of its main clause.
+    if (opening === undefined || !presentEffect.test(opening.question.split(/\. | while /)[0] ?? "")) return false
+    const { faults } = script(1)
+    return faults.length > 0 && faults.every(({ at }) => at > opening.at)
+  })
+  expect(early.map(({ name }) => name)).toEqual([])
+})
+
 /** Only `npm run thorough` computes these cards and those of the long scenarios, which take longer than all the others together. */
 const expensiveCards = [
   "cache-load/cold-restart",

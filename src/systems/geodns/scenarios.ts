@@ -168,7 +168,7 @@ const flapping = defineScenario({
   about: ["no-flapping"],
   opening: {
     at: 19_000_000,
-    question: "Half of the probes to us-east are lost. Is it up or down?",
+    question: "Half of the probes to us-east will be lost. Is it up or down?",
     showsView: true,
     selects: "us-east",
   },
@@ -227,7 +227,7 @@ const splitBrain = defineScenario({
   about: ["one-active-region-per-epoch"],
   opening: {
     at: 3_900_000,
-    question: "us-west and ap-southeast are partitioned. How many regions take orders?",
+    question: "us-west and ap-southeast will be partitioned. How many regions take orders?",
     selects: "us-west",
   },
   card: cards.splitBrain,

@@ -25,7 +25,7 @@ const leaderAcks = defineScenario({
   summary: "Producer acknowledgements: with acks=1, a partitioned leader acknowledges entries that no follower has.",
   design: { acks: "leader" },
   about: ["acknowledged-writes-survive"],
-  opening: { at: 600_000, question: "The leader cannot reach its followers. Are its acknowledgements safe?" },
+  opening: { at: 600_000, question: "The leader will lose contact with its followers. Are its acks safe?" },
   card: cards.leaderAcks,
 })
 

@@ -57,7 +57,7 @@ const leakedConnections = defineScenario({
   about: ["connections-are-returned"],
   opening: {
     at: 1_900_000,
-    question: "Responses from db to server are lost. Does server get its connections back?",
+    question: "Responses from db will be lost. Does server get its connections back?",
     selects: "db",
   },
   card: cards.leakedConnections,
@@ -81,7 +81,7 @@ const retryStorm = defineScenario({
   parameters: { load: 70 },
   expects: "violated",
   about: ["recovers-after-faults"],
-  opening: { at: 9_900_000, question: "db is slow for 10 s. Does the site recover afterwards?", selects: "db" },
+  opening: { at: 9_900_000, question: "db will be slow for 10 s. Does the site recover afterwards?", selects: "db" },
   card: cards.retryStorm,
   script: { calls: [pages(40)], faults: "slow-cpu:db=3x@10s+10s", calmAt: 20_000, until: 60_000 },
 })
