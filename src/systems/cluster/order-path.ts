@@ -144,7 +144,7 @@ export class OrderShard extends Ring.BasicShard {
 
   /** While its key moves, a committed order is not final: the cutover discards it unless the new owner has it too. */
   awaitHandover(key: string, epoch: number): Ring.Reply {
-    return this.forward(key, epoch)
+    return Effect.gen(() => this.forward(key, epoch))
   }
 }
 

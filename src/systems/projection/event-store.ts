@@ -35,41 +35,37 @@ export class CommandHandler {
    * Executes a command, and starts again from the load after a conflict or a timeout. Every attempt has the same request id, so
    * the command produces at most one event. The result has no `event` if an earlier attempt had already appended it.
    */
-  execute(stream: string, request: string, command: Command) {
-    return Effect.gen({ self: this }, function* () {
-      if (!isValid(command)) return yield* new Refused({ reason: "that is not a command" })
-      const at = yield* Clock.currentTimeMillis
-      const sent: Append[] = []
-      return yield* retry(this.attempt(stream, request, command, at, sent))
-    })
+  *execute(stream: string, request: string, command: Command) {
+    if (!isValid(command)) return yield* new Refused({ reason: "that is not a command" })
+    const at = yield* Clock.currentTimeMillis
+    const sent: Append[] = []
+    return yield* retry(Effect.gen(() => this.attempt(stream, request, command, at, sent)))
   }
 
   /**
    * One attempt: load the stream, compute the event from its state, and append the event if the stream has not changed since the
    * load. `sent` collects the appends of all attempts.
    */
-  attempt(stream: string, request: string, command: Command, at: number, sent: Append[]) {
-    return Effect.gen({ self: this }, function* () {
-      const loaded = yield* this.store.load({ stream, request })
-      if (loaded.duplicateOf > 0) return { position: loaded.duplicateOf }
-      const state = stateOf(loaded)
-      if (loaded.events.length >= this.context.parameters.snapshot) {
-        yield* notify(Store, String(this.context.nodes.store[0])).snapshot({ stream, version: loaded.version, state })
-      }
-      const body = decide(state, command)
-      if (typeof body === "string") {
-        // An append that has timed out may still arrive. Without a version check, the store would accept it after the rejection.
-        const mayArrive = sent.some(({ expected }) => expected === anyVersion)
-        return yield* mayArrive ? new Unknown({ reason: body }) : new Refused({ reason: body })
-      }
-      const append = { stream, expected: this.expectedVersion(stream, loaded.version), request, at, body }
-      // Only the first attempt is slow. Otherwise faster commands could win every conflict.
-      const hold = command._tag === "add" && sent.length === 0 ? command.hold : undefined
-      sent.push(append)
-      const position = yield* this.store.append(hold === undefined ? append : { ...append, hold })
-      const event: Event = { position, stream, version: loaded.version + 1, request, at, body }
-      return { position, event }
-    })
+  *attempt(stream: string, request: string, command: Command, at: number, sent: Append[]) {
+    const loaded = yield* this.store.load({ stream, request })
+    if (loaded.duplicateOf > 0) return { position: loaded.duplicateOf }
+    const state = stateOf(loaded)
+    if (loaded.events.length >= this.context.parameters.snapshot) {
+      yield* notify(Store, String(this.context.nodes.store[0])).snapshot({ stream, version: loaded.version, state })
+    }
+    const body = decide(state, command)
+    if (typeof body === "string") {
+      // An append that has timed out may still arrive. Without a version check, the store would accept it after the rejection.
+      const mayArrive = sent.some(({ expected }) => expected === anyVersion)
+      return yield* mayArrive ? new Unknown({ reason: body }) : new Refused({ reason: body })
+    }
+    const append = { stream, expected: this.expectedVersion(stream, loaded.version), request, at, body }
+    // Only the first attempt is slow. Otherwise faster commands could win every conflict.
+    const hold = command._tag === "add" && sent.length === 0 ? command.hold : undefined
+    sent.push(append)
+    const position = yield* this.store.append(hold === undefined ? append : { ...append, hold })
+    const event: Event = { position, stream, version: loaded.version + 1, request, at, body }
+    return { position, event }
   }
 
   /**

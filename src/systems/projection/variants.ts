@@ -94,11 +94,9 @@ export const checkpointFirst = variant(
   Projector,
   (Base) =>
     class extends Base {
-      override save(position: number, rows: Changes) {
-        return Effect.gen({ self: this }, function* () {
-          yield* this.host.journal.append({ at: position })
-          yield* this.writeRows({ changes: { position, rows } })
-        })
+      override *save(position: number, rows: Changes) {
+        yield* this.host.journal.append({ at: position })
+        yield* this.writeRows({ changes: { position, rows } })
       }
     },
 )
@@ -108,11 +106,9 @@ export const checkpointLast = variant(
   Projector,
   (Base) =>
     class extends Base {
-      override save(position: number, rows: Changes) {
-        return Effect.gen({ self: this }, function* () {
-          yield* this.writeRows({ changes: { position, rows } })
-          yield* this.host.journal.append({ at: position })
-        })
+      override *save(position: number, rows: Changes) {
+        yield* this.writeRows({ changes: { position, rows } })
+        yield* this.host.journal.append({ at: position })
       }
     },
 )

@@ -90,9 +90,7 @@ export const leasesNeverExpire = variant(
   Broker,
   (Base) =>
     class extends Base {
-      override expireLeases() {
-        return Effect.void
-      }
+      override *expireLeases() {}
     },
 )
 

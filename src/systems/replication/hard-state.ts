@@ -54,13 +54,7 @@ export class AtomicFile<A> {
 
   *#save(value: A): Effect.gen.Return<void, PlatformError> {
     const temporary = temporaryPath(this.#path)
-    const bytes = frame(JSON.stringify(value))
-    const write = Effect.gen({ self: this }, function* () {
-      const file = yield* this.#fs.open(temporary, { flag: "w" })
-      yield* file.writeAll(bytes)
-      yield* file.sync
-    })
-    yield* Effect.scoped(write)
+    yield* writeAndSync(this.#fs, temporary, frame(JSON.stringify(value)))
     yield* this.#fs.rename(temporary, this.#path)
     yield* syncDirectory(this.#fs, this.#directory)
   }
@@ -74,6 +68,12 @@ export class AtomicFile<A> {
 }
 
 const temporaryPath = (path: string): string => `${path}.new`
+
+const writeAndSync = Effect.fnUntraced(function* (fs: FileSystem.FileSystem, path: string, bytes: Uint8Array) {
+  const file = yield* fs.open(path, { flag: "w" })
+  yield* file.writeAll(bytes)
+  yield* file.sync
+}, Effect.scoped)
 
 /** Reads a file. Its directory must have been synced, or a power loss could still undo the last `save`. */
 export function* readAtomicFile<A>(

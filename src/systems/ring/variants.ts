@@ -105,8 +105,8 @@ export const noDualWrites = variant(
   Shard,
   (Base) =>
     class extends Base {
-      override forward(_key: string, epoch: number) {
-        return this.requireEpoch(epoch)
+      override *forward(_key: string, epoch: number) {
+        yield* this.requireEpoch(epoch)
       }
     },
 )
