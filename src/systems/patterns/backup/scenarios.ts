@@ -25,7 +25,7 @@ const missingSegment = defineScenario({
   about: ["losses-stay-within-the-rpo"],
   opening: {
     at: 57_500_000,
-    question: "archive will be unreachable for 2 hours. What does a later restore lose?",
+    question: "primary will not reach archive for 2 hours. What does a later restore lose?",
     selects: "primary",
   },
   card: cards.missingSegment,

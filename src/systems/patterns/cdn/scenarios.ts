@@ -124,7 +124,7 @@ const outage = defineScenario({
   about: ["origin-is-not-overloaded"],
   opening: {
     at: 4_900_000,
-    question: "The CDN will be unreachable for 2 s. Can the 2 origins serve its users?",
+    question: "The CDN will be unreachable for 2 s. Can origin1 and origin2 take over?",
     selects: "origin1",
   },
   card: cards.outage,
