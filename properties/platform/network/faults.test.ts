@@ -4,7 +4,7 @@ import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
-import { inputOfBatch, inputOfRun, shrink, sizeOfBatch } from "#search"
+import { inputOfBatch, inputOfRun, shrink, sizeOfBatch, targetedRun } from "#search"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { always } from "#simulator/kit"
 import { entryFormatter, formatFaults, type Input, run, scenarioOf, withFaults } from "#simulator/run"
@@ -122,11 +122,12 @@ describe("a search", () => {
   const withText = (text: string): Input => Result.getOrThrow(withFaults(scenario, scenario.script(1), text))
 
   /** The rule: no generated fault ends the server's process. A rolling restart may be generated if it covers only other nodes. */
-  const endsServer = /(crash|bounce|stop|wipe):server|upgrade:[^@]*(\*|server)|power:east/
+  const endsServer = /(crash|bounce|kill|stop|wipe):server|upgrade:[^@]*(\*|server)|power:east/
 
   it.each([
     "crash:server@1s+1s",
     "bounce:server@1s",
+    "kill:server@1s+1s",
     "stop:server@1s+1s",
     "wipe:server@1s+1s",
     "power:east@1s+1s",
@@ -150,7 +151,11 @@ describe("a search", () => {
       }),
     )
     const faultsOf = (inputs: readonly Input[]) => formatFaults(inputs.flatMap(({ faults }) => faults))
-    const targeted = batch.filter((_, nth) => nth > 0 && cycle[nth - 1] !== "random")
+    // Most strategies aim at busy nodes, so one cycle may well have no crash of the idle one.
+    const outages = await outsidePromises(() =>
+      Array.from({ length: 20 }, (_, nth) => targetedRun(scenario, (input) => input, 1, nth, "outage").input),
+    )
+    const targeted = [...batch.filter((_, nth) => nth > 0 && cycle[nth - 1] !== "random"), ...outages]
     for (const inputs of [random, targeted]) expect(faultsOf(inputs)).toMatch(/reset:[^=,]*@.*one-sided@/)
     for (const inputs of [random, targeted, ...exhaustive]) {
       expect(faultsOf(inputs)).toMatch(/(crash|bounce):other/)
