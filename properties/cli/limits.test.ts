@@ -69,11 +69,15 @@ describe("a run with limits", () => {
   })
 
   it("stops with a partial result after SIGINT", { tags: "slow" }, async () => {
-    const { child, ended } = start("--max-events", "100000000", "--max-memory", "100GB", "--max-time", "600s")
-    // The command handles signals only after about 1 s. An earlier signal would kill it.
-    await setTimeout(3000)
-    child.kill("SIGINT")
-    expect(await ended).toEqual({
+    const interruptAfter = async (millis: number): Promise<unknown> => {
+      const { child, ended } = start("--max-events", "100000000", "--max-memory", "100GB", "--max-time", "600s")
+      await setTimeout(millis)
+      child.kill("SIGINT")
+      await ended
+      // A signal kills the command while it is still loading, which takes about 1 s, and longer on a busy machine.
+      return child.signalCode === "SIGINT" && millis < 12_000 ? interruptAfter(2 * millis) : ended
+    }
+    expect(await interruptAfter(3000)).toEqual({
       code: 2,
       err: expect.stringMatching(/^snowglobe: stopped at [\d:]+ of 24:00:00\n$/),
       out: expect.stringMatching(/^\? unknown after/m),
