@@ -1,6 +1,6 @@
-/** Tests the conversion of xterm's palette indexes to RGB. */
+/** Tests the pseudo-terminal in which the other tests watch the UI. */
 import { describe, expect, it } from "vitest"
-import { paletteColour } from "./pty.ts"
+import { openPty, paletteColour } from "./pty.ts"
 
 describe("xterm's 256 colours", () => {
   it.each([
@@ -15,5 +15,24 @@ describe("xterm's 256 colours", () => {
     [255, 0xeeeeee],
   ])("%i is %i", (index, rgb) => {
     expect(paletteColour(index)).toBe(rgb)
+  })
+})
+
+describe("a synchronized update", () => {
+  const begun = String.raw`stty -echo; printf 'old old\033[?2026h\rnew'`
+
+  it("appears only when it is complete", async () => {
+    using pty = openPty(["sh", "-c", String.raw`${begun}; read _; printf ' new\033[?2026l'; read _`])
+    await pty.until(() => pty.output().endsWith("new"))
+    expect(pty.text()).toBe("old old")
+    pty.press("\r")
+    await pty.until("new")
+    expect(pty.text()).toBe("new new")
+  })
+
+  it("appears as it is if the process exits first", async () => {
+    using pty = openPty(["sh", "-c", begun])
+    await pty.ended
+    expect(pty.text()).toBe("new old")
   })
 })

@@ -106,6 +106,9 @@ export interface Pty extends Disposable {
 /** A shell script that runs the command, and then reports `stty -a` in an invisible escape sequence. */
 const shell = `trap : INT TERM HUP; "$@"; code=$?; printf '\\033]777;%s\\007' "$(stty -a | tr '\\n' ' ')"; exit $code`
 
+/** Ink brackets each frame with these sequences (synchronized output, DEC mode 2026). */
+const [beginUpdate, endUpdate] = ["\u001b[?2026h", "\u001b[?2026l"]
+
 const pollMillis = 10
 const defaultTimeout = 30_000
 
@@ -141,9 +144,17 @@ export const openPty = (command: readonly string[], options: PtyOptions = {}): P
     line = data
     return true
   })
+  // A frame can arrive in several chunks. A real terminal shows it only when it is complete, and a test must not read half of it either.
+  let emulated = 0
+  const emulateUpTo = (end: number): void => {
+    if (end <= emulated) return
+    terminal.write(output.slice(emulated, end))
+    emulated = end
+  }
   pty.onData((data) => {
     output += data
-    terminal.write(data)
+    const begin = output.lastIndexOf(beginUpdate)
+    emulateUpTo(begin > output.lastIndexOf(endUpdate) ? begin : output.length)
   })
   // The emulator's responses to queries (size, name) go back to the process, as in a real terminal.
   terminal.onData((answer) => pty.write(answer))
@@ -169,6 +180,7 @@ export const openPty = (command: readonly string[], options: PtyOptions = {}): P
   const ended = new Promise<ExitState>((resolve) => {
     pty.onExit(async ({ exitCode }) => {
       gone = true
+      emulateUpTo(output.length)
       await shown()
       resolve({
         code: exitCode,
