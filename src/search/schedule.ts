@@ -59,7 +59,7 @@ const table: readonly Row[] = [
   ["region",         7, "regions",       ["power", "sever"]],
   ["quorums",        5, "replicas",      ["bounce", "partition"]],
   ["timeouts",       7, "tcp",           ["clog"]],
-  ["interruptions",  6, "serverStorage", ["late", "reset", "bounce"]],
+  ["interruptions", 12, "serverStorage", ["late", "reset", "bounce"]],
   ["deploys",        7, "tcp",           ["upgrade"]],
   ["triggers",       3, "any",           ["late", "bounce", "partition"]],
   ["priorities",     3, "ownStorage",    ["clog"]],

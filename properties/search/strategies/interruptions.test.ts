@@ -12,6 +12,7 @@ import { scheduleOf } from "../../../src/search/schedule.ts"
 import { removeAndAimAgain } from "../../../src/search/shrink/aimed-faults.ts"
 import { removeUnneeded } from "../../../src/search/shrink/delta-debugging.ts"
 import { Reduction } from "../../../src/search/shrink/shrink-state.ts"
+import { typeNameOf } from "../../../src/search/strategies/trace-analysis.ts"
 import { hasRedis, open, type Send } from "../../support/fixtures/redis/conversation.ts"
 
 type Calls = Readonly<Record<"first" | "second", (send: Send) => Promise<unknown>>>
@@ -92,6 +93,26 @@ describe.skipIf(!hasRedis)("interrupted calls", () => {
     ["a lost update", lostUpdate],
   ])("find %s", async (_, scenario) => expect(await outsidePromises(() => isFound(scenario))).toBe(true))
 
+  it("are of every type, even if one type has many more steps", () =>
+    outsidePromises(() => {
+      const reads = (steps: number) => async (send: Send) => {
+        for (let step = 0; step < steps; step++) await send("GET", "key")
+      }
+      const scenario = scenarioWith({ first: reads(3), second: reads(16) }, () =>
+        always("It checks nothing.", () => {}),
+      )
+      const runs = Array.from({ length: 20 }, (_, nth) => {
+        const { input, begun } = targetedRun(scenario, (input) => input, 1, nth, "interruptions")
+        begun?.stop()
+        return input
+      }).filter(({ faults }) => faults.every(({ kind }) => kind === "late"))
+      const withBoth = runs.filter(({ faults, operations }) => {
+        const delayed = faults.map((fault) => typeNameOf(operations.findLast(({ at }) => at <= fault.at)?.call))
+        return new Set(delayed).size === 2
+      })
+      expect(withBoth.length / runs.length).toBeGreaterThan(0.8)
+    }))
+
   it("shrink without the call that has opened the connection", () =>
     outsidePromises(() => {
       const call = (id: string, client: string, at: number) => ({
@@ -122,8 +143,8 @@ describe.skipIf(!hasRedis)("interrupted calls", () => {
       expect(remaining()).toEqual(["slow", "fast"])
     }))
 
-  it("are at least 1 in 14 runs of a system with a real server", () => {
+  it("are at least 1 in 8 runs of a system with a real server", () => {
     const cycle = scheduleOf(lostUpdate)
-    expect(cycle.filter((name) => name === "interruptions").length).toBeGreaterThanOrEqual(cycle.length / 14)
+    expect(cycle.filter((name) => name === "interruptions").length).toBeGreaterThanOrEqual(cycle.length / 8)
   })
 })

@@ -56,7 +56,9 @@ export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[])
       if (owner === undefined && place !== "after a remote call") return false
       // A rare step, such as the read after a cache miss, is tried about as often as a common one.
       const step = owner ? `${typeNameOf(owner.operation.call)} ${++owner.responses}` : `${client.role} ${server.role}`
-      if (!prng.chance(tried.has(step) ? 0.05 : 0.8)) return false
+      // Half of the calls pass a new step, so that later steps are reached too. No lock protects a single read, so few pass that.
+      const isPreferred = owner === undefined || place === "after a single read"
+      if (!prng.chance(tried.has(step) ? 0.1 : isPreferred ? 0.9 : 0.5)) return false
       tried.add(step)
       if (owner !== undefined && !prng.chance(abortShare)) {
         const types = byClass(prng.shuffle(calls).map((each) => [typeNameOf(each.call), each]))
@@ -74,7 +76,9 @@ export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[])
       if (abort !== undefined) abort = undefined
       else if (held !== undefined && run.now < held.until) call(held.others.pop())
       else if (run.now >= wakesAt || clients.every(({ id }) => run.isIdle(id))) {
-        current = call(held?.operation ?? calls[run.input.operations.length])
+        // A repetition is not interrupted. Otherwise the type of call with the most steps would take up the whole run.
+        if (held !== undefined) call(held.operation)
+        else current = call(calls[run.input.operations.length])
         held = undefined
       }
       wakesAt = run.now + maxWait
