@@ -42,7 +42,7 @@ const register = ["register/storm", "--load", "demos/register.ts", "--jobs", "1"
 
 describe("shake --tui", () => {
   it("shows a violation after more than 20 runs, and ends with the counterexample of the plain command", async () => {
-    const args = ["shake", "replication/storm", "--design", "recover=trust-length", "--seed", "2", "--jobs", "1"]
+    const args = ["shake", "dynamo/storm", "--design", "tombstones=grace-period", "--seed", "2", "--jobs", "1"]
     using screen = start(...args, "--tui")
     const { at, ended } = screen
     await at("SEARCHING", end)

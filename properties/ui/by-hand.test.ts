@@ -50,10 +50,13 @@ class Speaker {
 
   /** Looks at the screen twice a second until it shows a text. Returns the first group of the pattern. */
   sees(pattern: RegExp): string {
-    for (let looks = 0; looks < 120 && !pattern.test(this.screen); looks++)
+    let { screen } = this
+    for (let looks = 0; looks < 120 && !pattern.test(screen); looks++) {
       for (let frames = 0; frames < 5; frames++) this.controller.frame(100)
-    expect(this.screen).toMatch(pattern)
-    return pattern.exec(this.screen)?.[1] ?? ""
+      screen = this.screen
+    }
+    expect(screen).toMatch(pattern)
+    return pattern.exec(screen)?.[1] ?? ""
   }
 
   /** Presses ↓ until the cursor is at a text. */

@@ -35,7 +35,7 @@ const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], b
     until: (label: string | RegExp) => {
       const isThere = () => guide.scene().lines.some(({ lead = "", text }) => `${lead} ${text}`.search(label) >= 0)
       for (let tenths = 0; !isThere(); tenths++) {
-        expect(tenths, `${label} is not on\n${screen()}`).toBeLessThan(900)
+        if (tenths >= 900) expect.fail(`${label} is not on\n${screen()}`)
         guide.work()
         guide.frame(100)
       }

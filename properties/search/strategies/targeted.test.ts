@@ -6,7 +6,7 @@
 import { execFileSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { executeBatchRun, inputOfBatch, runOfBatch, shake, sweep, targetedRun, withBatchDesign } from "#search"
+import { executeBatchRun, inputOfBatch, runOfBatch, sweep, targetedRun, withBatchDesign } from "#search"
 import { Kind, outsidePromises, Prng } from "#simulator/kernel"
 import type { Design } from "#simulator/kit"
 import {
@@ -202,8 +202,10 @@ describe("targeted runs", () => {
     [{ ack: "unsynced-primary" }, "acknowledged-writes-survive"],
   ] as const
   it.each(hard)("find a subtle protocol bug within 500 runs: %o", (design, invariant) => {
-    const { violation } = shake(baseline, { seed: 1, numRuns: 500, design, invariant })
-    expect(violation).toMatchObject({ invariant, how: expect.not.stringMatching(/^random faults/) })
+    const batch = { seed: 1, design, invariant }
+    const [found] = sweep(baseline, batch, 0, 500).findings
+    expect(found).toMatchObject({ invariant })
+    expect(runOfBatch(baseline, batch, found?.run ?? 0).how).not.toMatch(/^random faults/)
   })
 })
 

@@ -1,7 +1,9 @@
 // @module-tag slow
 /** A run must not depend on where it is paused. */
-import { describe, expect, it } from "vitest"
-import { Run, run, runInSteps } from "#simulator/run"
+import { Effect, Schema } from "effect"
+import { beforeAll, describe, expect, it } from "vitest"
+import { always, defineSystem, facts, record } from "#simulator/kit"
+import { defineScenario, Run, run, runInSteps } from "#simulator/run"
 import { scenarios } from "#systems"
 import { rotating } from "../../support/thorough/scale.ts"
 import { playing } from "../../systems/play.ts"
@@ -16,31 +18,44 @@ const steps: Readonly<Record<string, (paused: Run) => void>> = {
   },
 }
 
-// This scenario has events at exactly the time of its first completion check.
-const coinciding = scenarios.find(({ name }) => name === "fleet/self-healing-outage") ?? expect.fail("It is missing.")
+const Tick = Schema.TaggedStruct("tick", {})
+const tick = Effect.forever(Effect.andThen(Effect.sleep("100 millis"), record(Tick, {})))
 
-describe.each([...new Set([coinciding, ...rotating(scenarios, 40)])])("$name", (scenario) => {
+/** It has events at exactly the time of each completion check, so a step can end among them. */
+const coinciding = defineScenario({
+  name: "ticks/coinciding",
+  system: defineSystem({
+    name: "ticks",
+    description: "3 nodes wake up at the same times.",
+    nodes: { a: tick, b: tick, c: tick },
+    invariants: { ticks: always("The nodes tick.", ({ on, check }) => on(facts(Tick), () => check(true))) },
+  }),
+  script: { calls: [], calmAt: 30_000, until: 60_000 },
+})
+
+describe.each([coinciding, ...rotating(scenarios, 40)])("$name", (scenario) => {
+  let expected: object
+  beforeAll(() => {
+    const { digest, outcome, virtualMicros, invariants } = run(scenario, scenario.script(1))
+    expect(outcome).not.toBe("defect")
+    expected = { digest, outcome, virtualMicros, invariants: invariants.map(({ verdict }) => ({ verdict })) }
+  })
+
   it.each(Object.entries(steps))("has the same trace and verdicts if it is paused %s", (_, step) => {
     const paused = new Run(scenario, scenario.script(1))
     // Entering the sandbox for each step would take most of the time.
     paused.world.simulation.sandbox.enter(() => {
       while (!paused.ended) step(paused)
     })
-    const { digest, outcome, virtualMicros, invariants } = run(scenario, scenario.script(1))
-    expect(paused.result()).toMatchObject({
-      digest,
-      outcome,
-      virtualMicros,
-      invariants: invariants.map(({ verdict }) => ({ verdict })),
-    })
+    expect(paused.result()).toMatchObject(expected)
   })
-})
 
-it.each([7, 250])("a run that leaves the sandbox every %i events has the digest of an uninterrupted run", (events) => {
-  const running = runInSteps(coinciding, coinciding.script(1), {}, events)
-  let next = running.next()
-  while (next.done !== true) next = running.next()
-  expect(next.value.digest).toBe(run(coinciding, coinciding.script(1)).digest)
+  it.each([7, 250])("has the same trace and verdicts if it leaves the sandbox every %i events", (events) => {
+    const running = runInSteps(scenario, scenario.script(1), {}, events)
+    let next = running.next()
+    while (next.done !== true) next = running.next()
+    expect(next.value).toMatchObject(expected)
+  })
 })
 
 it("a run in steps continues when its horizon moves", () => {
