@@ -34,7 +34,11 @@ const withExtremeNumbers = (value: unknown, draws: readonly number[]): unknown =
   )
 }
 
-const repeated = <A>(all: readonly A[], times: number): readonly A[] => Array.from({ length: times }, () => all).flat()
+/** More elements than fit in the 64 KiB of an inflated token. 1,000 copies of a long script would exhaust the test's own memory. */
+const maxElements = 2 ** 15
+
+const repeated = <A>(all: readonly A[], times: number): readonly A[] =>
+  Array.from({ length: Math.min(times, Math.ceil(maxElements / all.length)) }, () => all).flat()
 
 /** The duration of a long scripted run. */
 const longScriptMicros = 300_000_000
