@@ -70,7 +70,7 @@ export interface ParameterConstraint<Name extends string = string> {
    * a report names them as the cause. Without it, they are refused.
    */
   readonly otherwise?: string
-  /** The parameters that may be changed to meet the rule. All their combinations are tried, so their ranges must be small. */
+  /** The parameters that may be changed to meet the rule. Up to 20,000 of their combinations are tried. */
   readonly on: readonly Name[]
   readonly holds: (parameters: Readonly<Record<Name, number>>) => boolean
 }

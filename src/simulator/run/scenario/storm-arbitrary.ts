@@ -13,7 +13,7 @@ import { allKinds, checkFault, type FaultTargets, nodesAllowing } from "../input
 import { drawCore, isCore } from "../input/healed-core.ts"
 import { type Input, inputFormat } from "../input/input.ts"
 import { inPart, resolveParts, targetsOf } from "../resolve.ts"
-import { allowedValues } from "./constraints.ts"
+import { allowedValues, applyConstraints } from "./constraints.ts"
 import type { Scenario } from "./scenario.ts"
 
 /** The limits of a scenario's generated runs. Only a `script` that you write may exceed them. */
@@ -328,7 +328,8 @@ const stormsOf = (
           operations.length === 0
             ? fc.constant([])
             : fc.array(fc.oneof(...operations), { maxLength: options.operations, size: "max" }),
-        size,
+        // A constraint can also read parameters that it is not `on`, and those are drawn separately.
+        size: size.map((drawn) => applyConstraints(whole, drawn, varied)),
         faults: fc.array(faultArbitrary(kinds, targets, options), {
           maxLength: kinds.length === 0 ? 0 : Math.min(options.faults, options.randomFaults),
           size: "max",
