@@ -16,6 +16,9 @@ import {
   storm,
 } from "#simulator/run"
 
+/** The token of a 24-hour run with no operations. */
+export const quietDay = "sg1.i1ZyBIFA16yg8GQluMEoIWNoYmKQq2BhZmBgUKykowRG0bFgBjzqYgE-GQ-"
+
 /** Builds a token with an arbitrary body and a valid checksum. */
 const forgeToken = (bytes: Uint8Array): string => {
   const body = `sg1.${Buffer.from(bytes).toString("base64url")}`
@@ -34,7 +37,7 @@ const withExtremeNumbers = (value: unknown, draws: readonly number[]): unknown =
   )
 }
 
-/** More elements than fit in the 64 KiB of an inflated token. 1,000 copies of a long script would exhaust the test's own memory. */
+/** More elements than fit in the 64 KiB of an inflated token. 1,000 copies of a long script would have millions. */
 const maxElements = 2 ** 15
 
 const repeated = <A>(all: readonly A[], times: number): readonly A[] =>

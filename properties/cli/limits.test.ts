@@ -4,10 +4,8 @@ import { spawn } from "node:child_process"
 import { setTimeout } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { quietDay } from "./hostile-tokens.ts"
 import { runCli, runCliJson } from "./run-cli.ts"
-
-/** The token of a 24-hour run with no operations. */
-const quietDay = "sg1.i1ZyBIFA16yg8GQluMEoIWNoYmKQq2BhZmBgUKykowRG0bFgBjzqYgE-GQ-"
 
 /** Replays `quietDay` in a child process. */
 const start = (...limits: readonly string[]) => {
