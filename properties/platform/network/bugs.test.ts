@@ -4,12 +4,13 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
 import { formatReport, invariantToExplain, reportOf } from "#search/report"
-import { breaks, holds } from "#search/testing"
+import { holds } from "#search/testing"
 import { outsidePromises } from "#simulator/kernel"
 import { always, type Design, type System } from "#simulator/kit"
-import { defineScenario, run } from "#simulator/run"
+import { defineScenario, run, scenarioOf } from "#simulator/run"
 import { framing } from "../../support/fixtures/node/framing.ts"
 import { saga } from "../../support/fixtures/node/saga.ts"
+import { findingWithin } from "../../support/known-violation.ts"
 import { runs } from "../../support/thorough/scale.ts"
 import { sleep } from "./simulate.ts"
 
@@ -112,11 +113,14 @@ describe("a read", () => {
   })
 })
 
-describe.each<[string, System, Design, string]>([
-  ["saga", saga, { release: "delete" }, "nothing-stays-held"],
-  ["framing", framing, { message: "one-read" }, "whole"],
-])("a search of %s", (_, system, design, invariant) => {
-  it("finds the bug", { tags: "slow", timeout: 300_000 }, () => breaks(system, { design, invariant, numRuns: 200 }))
+describe.each<[string, System, Design, string, number]>([
+  ["saga", saga, { release: "delete" }, "nothing-stays-held", 43],
+  ["framing", framing, { message: "one-read" }, "whole", 1],
+])("a search of %s", (_, system, design, invariant, knownRun) => {
+  it("finds the bug", { tags: "slow", timeout: 300_000 }, async () => {
+    const search = () => findingWithin(scenarioOf(system), { seed: 1, design, invariant }, { numRuns: 200, knownRun })
+    expect(await outsidePromises(search)).toMatchObject({ invariant })
+  })
 
   it("finds none in the correct design", { tags: "slow", timeout: 600_000 }, () =>
     holds(system, { seed: 1, numRuns: runs(5) }),

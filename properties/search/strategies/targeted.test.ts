@@ -28,6 +28,7 @@ import { linkPriorities } from "../../../src/search/strategies/link-priorities.t
 import { type Nemesis, runWithNemesis } from "../../../src/search/strategies/nemesis.ts"
 import type { StrategyName } from "../../../src/search/strategies/targeted.ts"
 import { denseWorkload } from "../../../src/search/strategies/workloads.ts"
+import { findingWithin } from "../../support/known-violation.ts"
 import { isLong, runs } from "../../support/thorough/scale.ts"
 
 const named = (name: string) => scenarios.find((each) => each.name === name) as Scenario
@@ -195,15 +196,15 @@ describe("targeted runs", () => {
     expect(violated).toBe(invariant)
   })
 
-  /** 600 random runs find none of these flaws. */
+  /** 600 random runs find none of these flaws. Each has the number of a run that is known to find it. */
   const hard = [
-    [{ commit: "any-epoch" }, "acknowledged-writes-survive"],
-    [{ vote: "in-memory" }, "one-primary-per-epoch"],
-    [{ ack: "unsynced-primary" }, "acknowledged-writes-survive"],
+    [{ commit: "any-epoch" }, "acknowledged-writes-survive", 121],
+    [{ vote: "in-memory" }, "one-primary-per-epoch", 401],
+    [{ ack: "unsynced-primary" }, "acknowledged-writes-survive", 93],
   ] as const
-  it.each(hard)("find a subtle protocol bug within 500 runs: %o", (design, invariant) => {
+  it.each(hard)("find a subtle protocol bug within 500 runs: %o", (design, invariant, knownRun) => {
     const batch = { seed: 1, design, invariant }
-    const [found] = sweep(baseline, batch, 0, 500).findings
+    const found = findingWithin(baseline, batch, { numRuns: 500, knownRun })
     expect(found).toMatchObject({ invariant })
     expect(runOfBatch(baseline, batch, found?.run ?? 0).how).not.toMatch(/^random faults/)
   })
