@@ -1,6 +1,10 @@
 // @module-tag slow
 /** The tutorials and the page on inputs show code that works, and its real output. */
-import { describe, expect, it } from "vitest"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import * as fc from "fast-check"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { holds } from "#search/testing"
 import { drawValues, run, scenarioOf } from "#simulator/run"
 import { findAndShrink } from "../../demos/guide/property-based/properties.ts"
@@ -63,6 +67,23 @@ describe("the tutorial", () => {
   ])("gets a message about %s", { tags: "thorough" }, async ([, message, ...edits]) => {
     expect((await failureAfter(fix, ...edits))?.replace(/\s+/g, " ")).toContain(message)
   })
+})
+
+it("the first test of the README fails under any seed, once the reader has chosen the flawed design", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "snowglobe-property-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const [property = "", firstTest = ""] = read("demos/guide/tutorial/final/crashes.test.ts").split(/^test\(/m)
+  const file = join(folder, "property.mts")
+  const resolved = property
+    .replace("./invoices.ts", "../../demos/guide/tutorial/final/invoices.ts")
+    .replace(/ from "(.+)"$/gm, (_, name) => ` from "${import.meta.resolve(name)}"`)
+  writeFileSync(file, `${resolved}export const flawed = numbersAreUnique("unsynced")`)
+  const { flawed } = await import(file)
+  const numRuns = Number(/numRuns: (\d+)/.exec(firstTest)?.[1] ?? 100)
+  for (let seed = 1; seed <= 30; seed++)
+    await expect(fc.assert(flawed, { seed, numRuns, endOnFailure: true }), `seed ${seed}`).rejects.toThrow(
+      "Counterexample",
+    )
 })
 
 describe("the page on inputs", () => {

@@ -5,7 +5,7 @@ import { Invoices, invoices } from "./invoices.ts"
 
 const numbersAreUnique = (write: "synced" | "unsynced") =>
   fc.property(
-    fc.array(fc.nat(1000), { minLength: 1 }), // the times of the calls, in simulated milliseconds
+    fc.array(fc.nat(2000), { minLength: 1 }), // the times of the calls, in simulated milliseconds
     faultSchedule(invoices, { kinds: ["crash"], targets: ["server1"], until: 1000 }),
     (times, faults) => {
       const calls = times.map((at) => ({ at, client: 1, call: { _tag: "next" as const } }))
@@ -18,7 +18,7 @@ const numbersAreUnique = (write: "synced" | "unsynced") =>
     },
   )
 
-test("no crash repeats a number", { timeout: 60_000 }, () => fc.assert(numbersAreUnique("synced"), { numRuns: 50 }))
+test("no crash repeats a number", { timeout: 60_000 }, () => fc.assert(numbersAreUnique("synced")))
 
 test("flawed: an unsynced counter repeats a number", { timeout: 60_000 }, () =>
   expect(fc.assert(numbersAreUnique("unsynced"), { seed: 1 })).rejects.toThrow("Counterexample"),
