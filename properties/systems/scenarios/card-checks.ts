@@ -41,6 +41,7 @@ const scaleOf = (view: CardView) => ({
   kind: view.kind,
   ...("from" in view && { from: view.from, to: view.to }),
   ...(view.kind === "chart" && { every: view.every, max: view.max }),
+  ...(view.kind === "sequence" && { origin: view.origin ?? view.rows[0]?.at }),
 })
 
 /** The strings and numbers of a card that come from a failed lookup or calculation. */

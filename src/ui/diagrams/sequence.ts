@@ -23,7 +23,7 @@ export const rowsOf = ({ rows, bands }: SequenceView): readonly SequenceRow[] =>
   return all
 }
 
-/** Returns the unit of the time column, and a function that formats the time since the first row. */
+/** Returns the unit of the time column, and a function that formats the time since the origin. */
 export const clockOf = (
   { rows, origin }: SequenceView,
   peers: readonly SequenceView[],

@@ -125,10 +125,14 @@ const withoutSteps = (view: CardView): CardView =>
     ? { ...view, pins: [] }
     : JSON.parse(JSON.stringify(view, (key, value: unknown) => (key === "step" ? undefined : value)))
 
-/** Gives each chart the value axis that also fits its counterpart on the other side. */
+/** Gives each chart the value axis, and each sequence diagram the clock, that also fits its counterpart on the other side. */
 const withSameScale = (views: readonly CardView[], others: readonly CardView[]): readonly CardView[] =>
   views.map((view, nth) => {
     const other = others[nth]
+    if (view.kind === "sequence" && other?.kind === "sequence") {
+      const starts = [view, other].flatMap(({ origin, rows }) => origin ?? rows[0]?.at ?? [])
+      return starts.length === 0 ? view : { ...view, origin: Math.min(...starts) }
+    }
     return view.kind === "chart" && other?.kind === "chart" ? { ...view, max: Math.max(view.max, other.max) } : view
   })
 
