@@ -86,6 +86,7 @@ describe("the tallies", () => {
     const states: string[] = []
     fold(named("view-rebuilt"), named("view-rebuilt").script(1), /EventApplied/, (all) => {
       const zoom = all.find(({ title }) => title === "Projection in us-east") ?? expect.unreachable()
+      expect(zoom.board.columns[0]).toMatchObject({ title: "The queue", boxes: [{ title: "brokers" }] })
       if (zoom.cluster.state.health.get("p1") === "down") expect(countOf(zoom, /match|behind/)).toBe(0)
       const state = countOf(zoom, /match|behind/) === 0 ? "empty" : String(zoom.board.columns[2]?.boxes?.[0]?.note)
       if (state !== states.at(-1)) states.push(state)
