@@ -199,7 +199,7 @@ export const everySuccessorIsComplete = always(
         const write = missing(node)
         const [id, ack] = [write?.request, write && "at" in write ? write.at : undefined]
         check(write === undefined, () => ({
-          because: `${formatNames(supporters)} could have elected ${node} instead of ${at.node}, and ${node} does not have ${id}, which is acknowledged`,
+          because: `${at.node} became primary, but ${formatNames(supporters)} could have elected ${node}, which does not have the acknowledged write ${id}`,
           required: `${id} in every log that a majority would vote for`,
           seen: `${id} on ${formatNames(write ? logs.holders(write) : [])}`,
           steps: [
