@@ -162,6 +162,17 @@ const expectToWork = async (folder: string): Promise<void> => {
   expect(readJson(folder, "saved.json").versions).toEqual({ snowglobe: version, effect: "4.0.0-marked" })
 }
 
+/** The commands that Snowglobe prints must start with the project's own package manager, and work as they are. */
+const expectPrintedCommandsToWork = async (folder: string, manager: string): Promise<void> => {
+  const runner = manager === "pnpm" ? "pnpm" : "npx"
+  const help = await run(folder, runner, "snowglobe", "--help")
+  expect(new Set(help.match(/\w+(?= snowglobe (list|run|shake))/g))).toEqual(new Set([runner]))
+  const { out } = await attempt(folder, runner, "snowglobe", "run", "cluster/lost-order")
+  const [command = "", ...args] = /^replay +(.*)$/m.exec(out)?.[1]?.split(" ") ?? []
+  expect(command).toBe(runner)
+  expect(await attempt(folder, command, ...args)).toMatchObject({ code: 1, out: expect.stringContaining("✗") })
+}
+
 describe.concurrent("an install", { timeout }, () => {
   // npm installs all development dependencies to build the clone, which takes too long for the slow tier.
   it("from a git URL has type declarations that check a user's code", { tags: "thorough" }, async () => {
@@ -213,6 +224,7 @@ describe.concurrent("an install", { timeout }, () => {
         ...["effect", "fast-check", "vitest"].map((name) => `${name}@${versionOf(name)}`),
       )
       await installAsInReadme(folder, inEmpty)
+      await expectPrintedCommandsToWork(folder, inEmpty)
       await expectToWork(folder)
     })
   })

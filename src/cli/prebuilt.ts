@@ -22,8 +22,11 @@ export const printPrebuilt = async (args: readonly string[]): Promise<boolean> =
     const { formatOverview, listingWidth } = await import("./output/listing.ts")
     return `${formatOverview(listing, groups, listingWidth()).join("\n")}\n`
   }
-  const helpText = stdout.isTTY && stdout.hasColors() ? colouredHelp : help
-  const text = only === "list" ? await list() : only === "--help" ? helpText : version
+  const helpText = async () => {
+    const { launcher } = await import("#simulator/text")
+    return (stdout.isTTY && stdout.hasColors() ? colouredHelp : help).replaceAll("npx snowglobe", launcher)
+  }
+  const text = only === "list" ? await list() : only === "--help" ? await helpText() : version
   // A reader such as `head` may close the pipe early.
   await new Promise((resolve) => stdout.on("error", resolve).write(text, resolve))
   return true

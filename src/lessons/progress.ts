@@ -1,5 +1,7 @@
 /** A student's submission and progress in a lesson, the order of the steps, and the letters that label options. */
+
 import { shellQuote } from "#simulator/run"
+import { launcher } from "#simulator/text"
 import type { Lesson } from "./lesson.ts"
 
 export interface Submission {
@@ -54,7 +56,7 @@ export const isValidSubmission = ({ questions, repairs }: Lesson, { answers = ""
 /** The command line that grades a submission again, which a student can hand in. */
 export const submissionCommand = ({ name }: Lesson, { answers = "", solution, repair }: Submission): string =>
   [
-    `npx snowglobe lesson ${name}`,
+    `${launcher} lesson ${name}`,
     ...(answers === "" ? [] : [`--answers ${answers}`]),
     ...(solution === undefined ? [] : [`--${/^[a-z]+$/.test(solution) ? "picks" : "faults"} ${shellQuote(solution)}`]),
     ...(repair === undefined ? [] : [`--repair ${repair}`]),

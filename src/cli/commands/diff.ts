@@ -2,11 +2,13 @@
  * `snowglobe diff A B` shows two runs side by side from the point where they diverge. It exits with 0 if the runs are identical (even with
  * different inputs), 1 if they differ, and 2 if a run was stopped before they diverged.
  */
+
 import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { diff as compare, type Difference, diffRowsOf, formatDiff } from "#search/report"
+import { launcher } from "#simulator/text"
 import * as flags from "../flags.ts"
 import { loadRecorded } from "../input.ts"
 import { replayCpuLimit, runWithLimits } from "../limits.ts"
@@ -43,6 +45,6 @@ export const diff = Command.make(
 ).pipe(
   Command.withDescription("Compare two runs and show where they diverge"),
   Command.withExamples([
-    { description: "Compare two files that --save wrote", command: "npx snowglobe diff before.json after.json" },
+    { description: "Compare two files that --save wrote", command: `${launcher} diff before.json after.json` },
   ]),
 )

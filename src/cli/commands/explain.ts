@@ -8,7 +8,7 @@ import * as Result from "effect/Result"
 import { formatDesign, formatOverview, type ListingLine, type ListingStyle, loadSource, textOf } from "#lessons/explain"
 import type { System } from "#simulator/kit"
 import { asciiOnly } from "#simulator/run"
-import { formatUnknownName, quote } from "#simulator/text"
+import { formatUnknownName, launcher, quote } from "#simulator/text"
 import { systems } from "#systems"
 import { knownListing } from "../load/catalogue.ts"
 import { printLines, Styled, wantsColour } from "../output/console.ts"
@@ -83,10 +83,10 @@ export const explain = Command.make(
 ).pipe(
   Command.withDescription("Print the overview of a system, or the code that a design changes"),
   Command.withExamples([
-    { description: "Read how the replicated log works", command: "npx snowglobe explain replication" },
+    { description: "Read how the replicated log works", command: `${launcher} explain replication` },
     {
       description: "Compare asynchronous replication with Raft",
-      command: "npx snowglobe explain replication ack=local",
+      command: `${launcher} explain replication ack=local`,
     },
   ]),
 )

@@ -1,10 +1,12 @@
 /** `snowglobe list [SYSTEM]`: the scenarios by topic, or one system in full. */
+
 import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { asciiOnly } from "#simulator/run"
+import { launcher } from "#simulator/text"
 import { topics } from "#systems"
 import * as flags from "../flags.ts"
 import { knownListing } from "../load/catalogue.ts"
@@ -39,7 +41,7 @@ export const list = Command.make(
 ).pipe(
   Command.withDescription("List the scenarios by topic, or describe one system"),
   Command.withExamples([
-    { description: "List all scenarios", command: "npx snowglobe list" },
-    { description: "Describe the replicated log", command: "npx snowglobe list replication" },
+    { description: "List all scenarios", command: `${launcher} list` },
+    { description: "Describe the replicated log", command: `${launcher} list replication` },
   ]),
 )

@@ -4,7 +4,7 @@ import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { SweepAggregator } from "#search"
 import { withFaultLimits, withParameters } from "#simulator/run"
-import { listed, quote } from "#simulator/text"
+import { launcher, listed, quote } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios, setUp } from "../load/catalogue.ts"
@@ -74,7 +74,7 @@ export const merge = Command.make(
   Command.withExamples([
     {
       description: "Combine the files of `shake --shard 1/2` and `shake --shard 2/2`",
-      command: "npx snowglobe merge shard-1.json shard-2.json",
+      command: `${launcher} merge shard-1.json shard-2.json`,
     },
   ]),
 )

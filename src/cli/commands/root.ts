@@ -10,6 +10,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { cardOf, formatCard } from "#search/report"
 import { asciiOnly, parseFaults, type RunResult, run } from "#simulator/run"
+import { launcher } from "#simulator/text"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
@@ -38,10 +39,10 @@ const formatIntroduction = (result: RunResult): readonly string[] => {
     ...(card === undefined ? [] : formatCard(card, { width: 80 })),
     "",
     "Try it yourself:",
-    `  npx snowglobe run ${name} --faults ${spec?.faults}`,
-    `  npx snowglobe run ${name} --faults ${spec?.faults} --design ${spec?.prefer}`,
-    "  npx snowglobe shake replication --design ack=local",
-    "  npx snowglobe list",
+    `  ${launcher} run ${name} --faults ${spec?.faults}`,
+    `  ${launcher} run ${name} --faults ${spec?.faults} --design ${spec?.prefer}`,
+    `  ${launcher} shake replication --design ack=local`,
+    `  ${launcher} list`,
   ]
 }
 
@@ -71,8 +72,8 @@ export const root = Command.make("snowglobe", { save: flags.save }).pipe(
     "A deterministic simulator for distributed systems. Without a command, it opens the terminal UI.",
   ),
   Command.withExamples([
-    { description: "List the scenarios", command: "npx snowglobe list" },
-    { description: "Run one of them", command: "npx snowglobe run replication/failover" },
-    { description: "Search for a counterexample", command: "npx snowglobe shake replication/storm --design ack=local" },
+    { description: "List the scenarios", command: `${launcher} list` },
+    { description: "Run one of them", command: `${launcher} run replication/failover` },
+    { description: "Search for a counterexample", command: `${launcher} shake replication/storm --design ack=local` },
   ]),
 )

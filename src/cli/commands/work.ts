@@ -1,8 +1,10 @@
 /** `snowglobe work` runs tasks from the Postgres queue on every core until it is stopped. */
+
 import { availableParallelism } from "node:os"
 import * as Command from "effect/cli/Command"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
+import { launcher } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios, setUp } from "../load/catalogue.ts"
@@ -36,7 +38,7 @@ export const work = Command.make(
   Command.withExamples([
     {
       description: "Run tasks in 4 processes",
-      command: "npx snowglobe work --queue postgres://user:password@host/database --jobs 4",
+      command: `${launcher} work --queue postgres://user:password@host/database --jobs 4`,
     },
   ]),
 )

@@ -1,6 +1,8 @@
 /** Chooses the command that shows what a design does. */
+
 import { type Design, declarationOf, type System, violatedBy } from "#simulator/kit"
 import type { Scenario } from "#simulator/run"
+import { launcher } from "#simulator/text"
 
 /** A command line, and the scenario that it runs if that was written for the design. */
 export interface Example {
@@ -25,10 +27,10 @@ export const exampleOf = (scenarios: readonly Scenario[], system: System, design
         : about.some((name) => violatedBy(declared).includes(name)),
     )
     .toSorted((a, b) => otherChoices(a) - otherChoices(b))
-  if (scenario) return { command: `npx snowglobe ${scenario.needsFault ? "shake" : "run"} ${scenario.name}`, scenario }
+  if (scenario) return { command: `${launcher} ${scenario.needsFault ? "shake" : "run"} ${scenario.name}`, scenario }
   const [token] = Object.values(declared.canBreak)
-  if (declared.breaks.length === 0 && token !== undefined) return { command: `npx snowglobe replay ${token}` }
+  if (declared.breaks.length === 0 && token !== undefined) return { command: `${launcher} replay ${token}` }
   const storm = own.find(({ name }) => name.endsWith("/storm")) ?? own[0]
   const flags = pairs.map(([choice, value]) => ` --design ${choice}=${value}`).join("")
-  return { command: `npx snowglobe shake ${storm?.name ?? `${system.name}/storm`}${flags}` }
+  return { command: `${launcher} shake ${storm?.name ?? `${system.name}/storm`}${flags}` }
 }

@@ -193,7 +193,7 @@ const reported = (finding: Finding, { save }: HoldsOptions): readonly string[] =
     token === undefined || portableCommand(finding.result) !== undefined
       ? lines
       : [
-          ...lines.filter((line) => !/npx snowglobe |add --tui /.test(line)),
+          ...lines.filter((line) => !/(npx|pnpm) snowglobe |add --tui /.test(line)),
           `replay  pass holds the option token: ${token}`,
         ]
   return save === undefined ? report : [...report, writePage(save, finding, load)]

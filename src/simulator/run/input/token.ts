@@ -16,7 +16,7 @@ import { deflateRawSync, inflateRawSync } from "node:zlib"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { hashText } from "#simulator/kernel"
-import { quote } from "#simulator/text"
+import { launcher, quote } from "#simulator/text"
 import type { Fault } from "#simulator/world"
 import { inPart } from "../resolve.ts"
 import { firstViolated, type RunResult } from "../result.ts"
@@ -426,10 +426,10 @@ export const replayCommand = (result: RunResult, invariant?: string): string | u
   if (isKnownByName(scenario) && isDeepStrictEqual({ ...again, design: input.design }, given)) {
     const design = Object.entries(input.design).map(([choice, value]) => ` --design ${choice}=${value}`)
     const faults = spelled === undefined ? "" : ` --faults ${shellQuote(spelled)}`
-    return `npx snowglobe run ${scenario.name} --seed ${input.seed}${design.join("")}${parameterFlags(scenario)}${faults}`
+    return `${launcher} run ${scenario.name} --seed ${input.seed}${design.join("")}${parameterFlags(scenario)}${faults}`
   }
   const token = tokenOfRun(result, invariant)
-  return token === undefined ? undefined : `npx snowglobe replay ${token}`
+  return token === undefined ? undefined : `${launcher} replay ${token}`
 }
 
 /** Appends a `--load` flag for each of the user's files to a command. */
