@@ -69,7 +69,7 @@ describe("the tutorial", () => {
   })
 })
 
-it("the first test of the README fails under any seed, once the reader has chosen the flawed design", async () => {
+it("the first test of the README passes under any seed, and fails once the reader has chosen the flawed design", async () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-property-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const [property = "", firstTest = ""] = read("demos/guide/tutorial/final/crashes.test.ts").split(/^test\(/m)
@@ -77,8 +77,10 @@ it("the first test of the README fails under any seed, once the reader has chose
   const resolved = property
     .replace("./invoices.ts", "../../demos/guide/tutorial/final/invoices.ts")
     .replace(/ from "(.+)"$/gm, (_, name) => ` from "${import.meta.resolve(name)}"`)
-  writeFileSync(file, `${resolved}export const flawed = numbersAreUnique("unsynced")`)
-  const { flawed } = await import(file)
+  writeFileSync(file, `${resolved}export { numbersAreUnique }`)
+  const { numbersAreUnique } = await import(file)
+  await fc.assert(numbersAreUnique("synced"), { numRuns: 1000 })
+  const flawed = numbersAreUnique("unsynced")
   const numRuns = Number(/numRuns: (\d+)/.exec(firstTest)?.[1] ?? 100)
   for (let seed = 1; seed <= 30; seed++)
     await expect(fc.assert(flawed, { seed, numRuns, endOnFailure: true }), `seed ${seed}`).rejects.toThrow(

@@ -9,7 +9,7 @@ const numbersAreUnique = (write: "synced" | "unsynced") =>
     faultSchedule(invoices, { kinds: ["crash"], targets: ["server1"], until: 1000 }),
     (times, faults) => {
       const calls = times.map((at) => ({ at, client: 1, call: { _tag: "next" as const } }))
-      const script = { calls, faults, calmAt: 2000, until: 10_000 }
+      const script = { calls, faults, calmAt: 3000, until: 10_000 }
       const scenario = defineScenario({ system: invoices, design: { write }, script })
       const result = run(scenario, scenario.script(1))
       const numbers = Events.collect(Events.successes(Invoices, "next"), result).map(({ response }) => response)
