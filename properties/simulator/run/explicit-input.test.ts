@@ -171,7 +171,11 @@ describe("the library", () => {
     [{ faults: "crash:sever@500" }, "unknown node 'sever'"],
     [{ calmAt: undefined as never }, "calmAt is undefined; give a time in milliseconds"],
     [{ until: 900 }, "before calmAt"],
-    [{ calls: [{ at: 2000, client: 1, call: { _tag: "read" } }] }, "the call at 2000 ms comes after calmAt"],
+    [{ calls: [{ at: 2000, client: 1, call: { _tag: "read" } }] }, "the call at 2000 ms is not before calmAt"],
+    [
+      { calls: [{ at: 500, client: 1, call: { _tag: "read" } }], calmAt: 500 },
+      "the call at 500 ms is not before calmAt",
+    ],
   ])("refuses a script with %j", (change, message) => {
     const scenario = defineScenario({ system: oneNode, script: { calls: [], calmAt: 1000, until: 5000, ...change } })
     expect(() => scenario.script(1)).toThrow(message)

@@ -84,7 +84,7 @@ export interface Script<Call = AnyCall> {
   readonly calls: readonly (ScriptCall<Call> | PeriodicCall<Call>)[]
   /** The faults, as a list or in the syntax of `--faults`. They must end by `calmAt`. An empty string means no faults. */
   readonly faults?: string | readonly ScriptFault[]
-  /** When the faults stop and the recovery phase begins. Clients start no call after that. */
+  /** When the faults stop and the recovery phase begins. Every call must start before that. */
   readonly calmAt: number
   /** The latest end of the run. */
   readonly until: number
@@ -172,8 +172,8 @@ const checkedFaults = <Call>(scenario: Pick<Scenario, "name" | "parts">, script:
   const [first = ""] = Object.keys(scenario.parts)
   for (const { at, client } of expand(script)) {
     if (!(at >= 0)) throw invalid(`a call is at ${at}; give \`at\` a time in milliseconds`)
-    if (at > calmAt)
-      throw invalid(`the call at ${at} ms comes after calmAt at ${calmAt} ms, when clients stop; raise calmAt`)
+    if (at >= calmAt)
+      throw invalid(`the call at ${at} ms is not before calmAt at ${calmAt} ms, when clients stop; raise calmAt`)
     if (!targets.clients.includes(inPart(first, `c${client}`)))
       throw invalid(`the call at ${at} ms has the unknown client ${client}; clients are numbered from 1`)
   }
