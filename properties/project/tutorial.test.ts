@@ -69,7 +69,7 @@ describe("the tutorial", () => {
   })
 })
 
-it("the first test of the README passes under any seed, and fails once the reader has chosen the flawed design", async () => {
+it("the property of the README holds in 1,000 runs, and its test finds the flawed design under each of 30 seeds", async () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-property-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const [property = "", firstTest = ""] = read("demos/guide/tutorial/final/crashes.test.ts").split(/^test\(/m)
