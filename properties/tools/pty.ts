@@ -58,7 +58,7 @@ const cellsOf = (terminal: Terminal): Cells => {
 export interface PtyOptions {
   readonly columns?: number
   readonly rows?: number
-  /** Overrides for a minimal environment (PATH, HOME, the compile cache, no state folder, true colour). `undefined` removes a variable. */
+  /** Overrides for a minimal environment (PATH, HOME, the compile cache, no state folder or shell history, true colour). `undefined` removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>>
 }
 
@@ -123,6 +123,7 @@ export const openPty = (command: readonly string[], options: PtyOptions = {}): P
       HOME: process.env.HOME,
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       XDG_STATE_HOME: "/dev/null",
+      HISTFILE: "/dev/null",
       TERM: "xterm-256color",
       COLORTERM: "truecolor",
       ...env,

@@ -11,10 +11,14 @@ type Files = Readonly<Record<string, string>>
 
 /** Returns a function that writes a new project, and returns its folder. The projects are removed after the tests of the file. */
 export const projects = (): ((files: Files, name?: string) => string) => {
-  const root = awkwardFolder("programs #1 100%")
-  afterAll(() => rmSync(root, { recursive: true }))
+  // The first project creates the root, because no hook runs in a file whose tests are all skipped.
+  let root: string | undefined
+  afterAll(() => {
+    if (root !== undefined) rmSync(root, { recursive: true })
+  })
   let count = 0
   return (files, name = "project") => {
+    root ??= awkwardFolder("programs #1 100%")
     const folder = join(root, `${++count}`, name)
     writeFiles(folder, { "package.json": "{}", "package-lock.json": "{}", ...files })
     return folder

@@ -3,7 +3,16 @@
 import { exec } from "node:child_process"
 import { Console } from "node:console"
 import nodeCrypto, { createHash, randomBytes, randomFillSync, randomInt, randomUUID } from "node:crypto"
-import { appendFile, appendFileSync, existsSync, mkdtempSync, ReadStream, readFileSync, writeSync } from "node:fs"
+import {
+  appendFile,
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  ReadStream,
+  readFileSync,
+  rmSync,
+  writeSync,
+} from "node:fs"
 import { readFile } from "node:fs/promises"
 import { createServer } from "node:http"
 import { connect, Socket } from "node:net"
@@ -17,11 +26,14 @@ import { getHeapStatistics } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { Worker } from "node:worker_threads"
 import * as fc from "fast-check"
-import { describe, expect, it } from "vitest"
+import { afterAll, describe, expect, it } from "vitest"
 import { Kind, Simulation, withStackTraces, wrapPlatform } from "#simulator/kernel"
 import { eventBudget } from "../test-node.ts"
 
-const file = join(mkdtempSync(join(tmpdir(), "snowglobe-platform-")), "file")
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-platform-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const file = join(folder, "file")
 const madeBefore = createServer()
 const { now } = performance
 const { log } = new Console(process.stdout)
