@@ -115,7 +115,7 @@ export const bindings: readonly Binding[] = [
     group: "look",
     keys: ["1", "2", "3", "4", "5"],
     shown: "1-5",
-    hint: "zoom",
+    hint: "tier",
     description: "open a tier of the cluster; again: its next shard or view",
     disabledReason: ({ session }) =>
       session.view.boards.parts[0]?.zooms.length ? undefined : "Only the board of the cluster has tiers to open.",
