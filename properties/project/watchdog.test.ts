@@ -1,5 +1,5 @@
 // @module-tag slow
-/** A test run that hangs fails with the name of the file, wherever it hangs. */
+/** A test run that hangs ends with the name of the file or the process, wherever it hangs. */
 import { spawnSync } from "node:child_process"
 import { rmSync } from "node:fs"
 import { fileURLToPath } from "node:url"
@@ -9,20 +9,38 @@ import { awkwardFolder, writeFiles } from "../support/folders.ts"
 const vitest = fileURLToPath(new URL("../../node_modules/vitest/vitest.mjs", import.meta.url))
 
 const config = `import { Watchdog } from "${new URL("../support/watchdog.ts", import.meta.url)}"
-export default { test: { globals: true, maxWorkers: 2, testTimeout: 2000, hookTimeout: 2000, reporters: [new Watchdog()] } }`
+const timeouts = { testTimeout: 2000, hookTimeout: 2000, teardownTimeout: 500 }
+export default { test: { globals: true, maxWorkers: 2, ...timeouts, reporters: [new Watchdog()] } }`
 
-it("names each file and child process that hangs, and ends the run", () => {
+const runVitest = (files: Readonly<Record<string, string>>) => {
   const cwd = awkwardFolder("watchdog")
   onTestFinished(() => rmSync(cwd, { recursive: true }))
-  writeFiles(cwd, {
-    "vitest.config.mjs": config,
+  writeFiles(cwd, { "vitest.config.mjs": config, ...files })
+  return spawnSync(process.execPath, [vitest, "run"], { cwd, encoding: "utf8", timeout: 120_000 })
+}
+
+it("names each file and child process that hangs, and ends the run", () => {
+  const { status, stderr } = runVitest({
     "import.test.mjs": "await new Promise(() => {})",
     "child.test.mjs": `import { spawnSync } from "node:child_process"
       it("waits", () => spawnSync("sleep", ["1234"]))`,
   })
-  const { status, stderr } = spawnSync(process.execPath, [vitest, "run"], { cwd, encoding: "utf8", timeout: 120_000 })
   expect(stderr).toContain("import.test.mjs is stuck in or after its import.")
   expect(stderr).toContain("child.test.mjs is stuck in or after")
   expect(stderr).toContain("sleep 1234")
   expect(status).toBe(1)
+})
+
+it.each([0, 1])("names a process that outlives its worker, and keeps the exit code %i of the tests", (code) => {
+  // The loop ends when its output has no reader any more.
+  const { status, stderr } = runVitest({
+    "orphan.test.mjs": `import { spawn } from "node:child_process"
+      it("leaves a process", () => {
+        spawn("sh", ["-c", "while echo; do sleep 1; done"], { stdio: "inherit" })
+        expect(${code}).toBe(0)
+      })`,
+  })
+  expect(stderr).toContain("The tests ended 1.5 s ago, but a process delays the exit.")
+  expect(stderr).toContain("sh -c while echo")
+  expect(status).toBe(code)
 })
