@@ -6,6 +6,7 @@ import { type AssertionRequest, breaks, holds, matrix } from "#search/testing"
 import { wrapPlatform } from "#simulator/kernel"
 import { findByName, scenariosIn } from "#simulator/run"
 import { describeImportError, importFile } from "./load/imports.ts"
+import { exit } from "./process/ownership.ts"
 
 const assert = async ({ assertion, file, name, options }: AssertionRequest): Promise<void> => {
   wrapPlatform()
@@ -25,4 +26,4 @@ const result = await assert(deserialize(await buffer(process.stdin))).then(
 )
 writeFileSync(3, JSON.stringify(result))
 // The user's file may have left a timer or a connection open.
-process.exit()
+exit(0)

@@ -1,6 +1,6 @@
 // @module-tag slow
 /** Tests that a command ends with its own verdict and its whole output, whatever a loaded module does to the process. */
-import { spawn } from "node:child_process"
+import { spawn, spawnSync } from "node:child_process"
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -81,4 +81,18 @@ describe("a loaded module", () => {
     const { code, err } = await runWith(source, [...violating, "--save", "run.json"])
     expect([code, err]).toEqual([3, expect.stringContaining("it is an input of this command")])
   })
+})
+
+it("exits while V8 compiles in the background and the heap is over its limit", () => {
+  // 12 calls make V8 compile a function. The buffer counts towards the heap's limit, although its pages are never touched.
+  const program = `import { exit } from "${new URL("../../../src/cli/process/ownership.ts", import.meta.url)}"
+    const terms = Array.from({ length: 100 }, (_, nth) => "point.x * " + nth + ".5").join(" + ")
+    const functions = Array.from({ length: 1000 }, (_, nth) => new Function("point", "return " + terms + " + " + nth))
+    for (let call = 0; call < 12; call++) for (const each of functions) each({ x: 1 })
+    globalThis.buffer = Buffer.allocUnsafeSlow(2 ** 30)
+    exit(7)`
+  const args = ["--conditions=snowglobe-source", "--input-type=module", "-e", program]
+  // The deadlock is a race, so one attempt could miss it.
+  for (let attempt = 0; attempt < 3; attempt++)
+    expect(spawnSync(process.execPath, args, { timeout: 60_000, killSignal: "SIGKILL" }).status).toBe(7)
 })

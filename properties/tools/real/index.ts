@@ -16,6 +16,7 @@ import * as Effect from "effect/Effect"
 import { checkLinearizable, type HistoryEntry, ok, type RegisterInput, register } from "#simulator/consistency"
 import { applyDesign, resolveParts, scenarioOf } from "#simulator/run"
 import { replication } from "#systems/replication"
+import { exit } from "../../../src/cli/process/ownership.ts"
 import type { Response } from "../../../src/systems/replication/messages.ts"
 import { machine, type Ports } from "./machine.ts"
 
@@ -144,4 +145,4 @@ else {
       `  ${process} from ${calledAt.toFixed(1)} to ${returnedAt.toFixed(1)} ms: ${model.format(input, outcome)}`,
     )
 }
-process.exit({ holds: 0, violated: 1, unknown: 2 }[result.verdict])
+exit({ holds: 0, violated: 1, unknown: 2 }[result.verdict])

@@ -3,7 +3,7 @@
  * in different ways.
  */
 import * as Effect from "effect/Effect"
-import { ownProcess } from "../../../src/cli/process/ownership.ts"
+import { exit, ownProcess } from "../../../src/cli/process/ownership.ts"
 import type { Size } from "../../../src/ui/terminal/canvas.ts"
 
 // As in the command, this passes uncaught errors on to the UI.
@@ -69,4 +69,4 @@ const ended = await runApp({ stdin, stdout, process, ascii: env.ASCII !== undefi
 for (const line of ended.printed) console.log(line)
 console.log(`ended by ${ended.by}`, ended.by === "signal" ? ended.signal : "", ended.by === "error" ? ended.error : "")
 const codes = { quit: 0, error: 4, signal: 0, SIGINT: 130, SIGTERM: 143, SIGHUP: 129 }
-process.exit(codes[ended.by === "signal" ? ended.signal : ended.by])
+exit(codes[ended.by === "signal" ? ended.signal : ended.by])

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url"
 import { callSiteIn, withStackTraces } from "#simulator/kernel"
 import { escapeControls, printable } from "#simulator/text"
 import { isDebugged, signals } from "./events.ts"
+import { collectGarbage } from "./heap.ts"
 
 const events: NodeJS.EventEmitter = process
 
@@ -45,6 +46,9 @@ export const exit = (code: number): never => {
     }
   }
   flushCompileCache()
+  // Node 24 waits for V8's compiler threads at exit. If the heap is over its limit, they wait in turn for this thread to collect
+  // garbage, and the process never ends (nodejs/node#54918).
+  collectGarbage()
   // The loop detector may be inspecting this thread, and Node would then print that it is waiting for the debugger.
   if (!isDebugged()) closeSync(2)
   // This is the last step of `process.exit`, which would run the listeners again and then use their `process.exitCode`.
