@@ -12,7 +12,6 @@
 import { execFileSync } from "node:child_process"
 import { existsSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { parseArgs } from "node:util"
 import * as Result from "effect/Result"
 import {
   executeBatchRun,
@@ -28,13 +27,14 @@ import { inBatch } from "#simulator/kernel"
 import { type Counterexamples, type Design, parseDesign, type System, spellDesign } from "#simulator/kit"
 import { decodeToken, type Input, type RunResult, resolveParts, run, type Scenario, tokenOfRun } from "#simulator/run"
 import { folderOf, scenarios } from "#systems"
+import { parseArguments } from "./arguments.ts"
 
 /** The number of candidates that shrinking may try for one token. */
 const maxCandidates = 60
 /** A search that must replace a stale token gets this multiple of the usual number of runs. */
 const staleFactor = 10
 
-const { values: flags, positionals } = parseArgs({
+const { values: flags, positionals } = parseArguments({
   allowPositionals: true,
   options: {
     runs: { type: "string", default: "100" },

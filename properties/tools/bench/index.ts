@@ -7,22 +7,9 @@
 import { spawnSync } from "node:child_process"
 import { availableParallelism, cpus } from "node:os"
 import { fileURLToPath } from "node:url"
-import { parseArgs } from "node:util"
+import { parseArguments, usageError } from "../arguments.ts"
 import { groups } from "./groups.ts"
 import { formatTable, type Table } from "./table.ts"
-
-const usageError = (line: string): never => {
-  console.error(line)
-  process.exit(3)
-}
-
-const parseFlags = () => {
-  try {
-    return parseArgs({ options: { json: { type: "boolean" }, only: { type: "string", multiple: true } } }).values
-  } catch {
-    return usageError("bench takes only the options --json and --only GROUP")
-  }
-}
 
 /**
  * Each group gets its own process, because V8 optimises shared code for the workloads that it has already seen. V8 compiles and
@@ -38,7 +25,9 @@ const measure = (group: string): Table => {
 }
 
 const names = Object.keys(groups)
-const { json, only = names } = parseFlags()
+const { json, only = names } = parseArguments({
+  options: { json: { type: "boolean" }, only: { type: "string", multiple: true } },
+}).values
 const unknown = only.find((each) => !names.includes(each))
 if (unknown !== undefined) usageError(`there is no group "${unknown}"; --only takes one of ${names.join(", ")}`)
 

@@ -9,7 +9,6 @@
  * The exit code is 1 if a blatant mutant survives 100 runs.
  */
 import { availableParallelism } from "node:os"
-import { parseArgs } from "node:util"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
@@ -19,13 +18,9 @@ import type { AnySystem } from "#simulator/run"
 import { systems } from "#systems"
 import { paxos } from "../../../demos/protocols/paxos.ts"
 import * as published from "../../../demos/published-bugs/index.ts"
+import { parseArguments, usageError } from "../arguments.ts"
 import { blatantRuns, type Search, type SearchResult, search, searchFor } from "./mutant.ts"
 import { mutantsOf } from "./mutants.ts"
-
-const refuse = (line: string): never => {
-  console.error(line)
-  process.exit(3)
-}
 
 const options = {
   only: { type: "string", multiple: true },
@@ -41,26 +36,22 @@ const options = {
   write: { type: "boolean", default: false },
 } as const
 
-const flags = Result.getOrElse(
-  Result.try(() => parseArgs({ options }).values),
-  (error) =>
-    refuse(`${(error as Error).message.split(/\.\s/)[0]}; the options are --${Object.keys(options).join(", --")}`),
-)
+const flags = parseArguments({ options }).values
 
 const positive = (name: "runs" | "seeds" | "first-seed" | "jobs"): number =>
   /^[1-9]\d*$/.test(flags[name])
     ? Number(flags[name])
-    : refuse(`--${name} must be a positive whole number, not "${flags[name]}"`)
+    : usageError(`--${name} must be a positive whole number, not "${flags[name]}"`)
 
 const runs = positive("runs")
 const seeds = Array.from({ length: positive("seeds") }, (_, nth) => positive("first-seed") + nth)
-if (flags.write && !flags.published) refuse("--write needs --published")
+if (flags.write && !flags.published) usageError("--write needs --published")
 
 const patternOf = (text: string): RegExp => {
   try {
     return new RegExp(text)
   } catch {
-    return refuse(`--match must be a regular expression, not "${text}"`)
+    return usageError(`--match must be a regular expression, not "${text}"`)
   }
 }
 const pattern = patternOf(flags.match)
@@ -76,7 +67,7 @@ interface Flaw {
 const readMutants = (system: string) =>
   Result.getOrElse(
     Result.try(() => mutantsOf(system)),
-    (error) => refuse((error as Error).message),
+    (error) => usageError((error as Error).message),
   )
 
 const mutantFlaws = systems.flatMap(({ name: system }) =>
@@ -114,7 +105,8 @@ const flaws = allFlaws.filter(
   ({ system, kind, description }) =>
     (flags.only?.includes(system) ?? true) && kind === (flags.kind ?? kind) && pattern.test(description),
 )
-if (flaws.length === 0) refuse("no mutant matches; --only takes a system's name, and --kind takes blatant or subtle")
+if (flaws.length === 0)
+  usageError("no mutant matches; --only takes a system's name, and --kind takes blatant or subtle")
 
 const row = (kind: string, run: string, cpu: string, what: string): string =>
   `${kind.padEnd(8)}${run.padStart(Math.max(8, 5 * seeds.length))}${cpu.padStart(9)}  ${what}`

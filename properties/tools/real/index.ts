@@ -11,16 +11,16 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
-import { parseArgs } from "node:util"
 import * as Effect from "effect/Effect"
 import { checkLinearizable, type HistoryEntry, ok, type RegisterInput, register } from "#simulator/consistency"
 import { applyDesign, resolveParts, scenarioOf } from "#simulator/run"
 import { replication } from "#systems/replication"
 import { exit } from "../../../src/cli/process/ownership.ts"
 import type { Response } from "../../../src/systems/replication/messages.ts"
+import { parseArguments, usageError } from "../arguments.ts"
 import { machine, type Ports } from "./machine.ts"
 
-const { values } = parseArgs({
+const { values } = parseArguments({
   options: {
     seconds: { type: "string", default: "60" },
     design: { type: "string", multiple: true, default: [] },
@@ -30,11 +30,6 @@ const { values } = parseArgs({
 /** In milliseconds: how long a killed process stays down (longer than an election), and the pause before the next kill. */
 const downMillis = 700
 const healthyMillis = 300
-
-const usageError = (line: string): never => {
-  process.stderr.write(`${line}\n`)
-  process.exit(3)
-}
 
 const seconds = Number(values.seconds)
 if (!(seconds > 0)) usageError(`--seconds takes a number above 0, not ${values.seconds}`)

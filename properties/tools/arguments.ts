@@ -1,0 +1,18 @@
+/** Parses the command line of a tool, and rejects bad input in one line. */
+import { type ParseArgsConfig, parseArgs } from "node:util"
+
+/** Prints the line, and exits with code 3, as the command does for bad input. */
+export const usageError = (line: string): never => {
+  console.error(line)
+  process.exit(3)
+}
+
+/** Like `parseArgs` of Node, but an unknown option or a missing value is a usage error that lists the options. */
+export const parseArguments = <Config extends ParseArgsConfig>(config: Config) => {
+  try {
+    return parseArgs(config)
+  } catch (error) {
+    const [problem] = (error as Error).message.split(/\.\s/)
+    return usageError(`${problem}; the options are --${Object.keys(config.options ?? {}).join(", --")}`)
+  }
+}
