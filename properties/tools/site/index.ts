@@ -5,18 +5,12 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { scenarios } from "#systems"
+import { usageError } from "../arguments.ts"
 import { siteFiles } from "./site.ts"
 
-const [folder, system] = process.argv.slice(2)
+const [folder = usageError("a folder is missing: npm run generate -- site public"), system] = process.argv.slice(2)
 const selected = scenarios.filter(({ name }) => system === undefined || name.startsWith(`${system}/`))
-if (folder === undefined || selected.length === 0) {
-  process.stderr.write(
-    folder === undefined
-      ? "a folder is missing: npm run generate -- site public\n"
-      : `there is no scenario of ${system}\n`,
-  )
-  process.exit(3)
-}
+if (selected.length === 0) usageError(`there is no scenario of ${system}`)
 
 // Stack traces slow simulations down, and no page shows one.
 Error.stackTraceLimit = 0
