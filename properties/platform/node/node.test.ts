@@ -8,8 +8,6 @@ import { connect, createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { parseArgs } from "node:util"
-import { setFlagsFromString } from "node:v8"
-import { runInNewContext } from "node:vm"
 import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
@@ -19,6 +17,7 @@ import { type Entry, Kind, outsidePromises } from "#simulator/kernel"
 import { always, atMostOnce, formatPlainData } from "#simulator/kit"
 import { defineScenario, run, scenarioOf } from "#simulator/run"
 import { deposits } from "../../../demos/services/deposits/system.ts"
+import { collectGarbage } from "../../../src/cli/process/heap.ts"
 import { missingInternal } from "../../../src/platform/node/internals.ts"
 import { probes } from "../../support/fixtures/node/probes.ts"
 
@@ -318,8 +317,6 @@ describe("the trace", () => {
 
 describe("a finished run", () => {
   it("is garbage collected even if an HTTP connection is still open", async () => {
-    setFlagsFromString("--expose-gc")
-    const collectGarbage = runInNewContext("gc") as () => void
     const server = () => http.createServer((_, response) => response.end()).listen(80)
     const system = systemOf({ server }, get)
     const traceOfRun = async () => new WeakRef((await simulate(system, ["server"])).trace)

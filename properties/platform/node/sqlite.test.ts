@@ -3,13 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import type { DatabaseSync, DatabaseSyncOptions, SQLInputValue } from "node:sqlite"
-import { setFlagsFromString } from "node:v8"
-import { runInNewContext } from "node:vm"
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { formatPlainData } from "#simulator/kit"
 import { drawValues } from "#simulator/run"
+import { collectGarbage } from "../../../src/cli/process/heap.ts"
 import { runs } from "../../support/thorough/scale.ts"
 import { simulate, sleep } from "../network/simulate.ts"
 
@@ -177,13 +176,12 @@ describe("node:sqlite", () => {
   })
 
   it("lets a finished run be garbage collected while its database is open", async () => {
-    setFlagsFromString("--expose-gc")
     const program = () => void connect("a.db").exec("CREATE TABLE a (n)")
     const traceOfRun = async () => new WeakRef((await onServer(program)).trace)
     const first = await traceOfRun()
     // The sandbox keeps the most recent simulation.
     await traceOfRun()
-    await outsidePromises(runInNewContext("gc") as () => void)
+    await outsidePromises(collectGarbage)
     expect(first.deref() === undefined).toBe(true)
   })
 })
