@@ -1,5 +1,5 @@
 // @module-tag slow
-/** A test run that hangs ends with the name of the file or the process, wherever it hangs. */
+/** The watchdog ends a run that hangs in a file or after the last test, and names the file or the process. */
 import { spawnSync } from "node:child_process"
 import { rmSync } from "node:fs"
 import { fileURLToPath } from "node:url"

@@ -83,7 +83,7 @@ describe("a loaded module", () => {
   })
 })
 
-it("exits while V8 compiles in the background and the heap is over its limit", () => {
+it("the process exits while V8 compiles in the background and the heap is over its limit", () => {
   // 12 calls make V8 compile a function. The buffer counts towards the heap's limit, although its pages are never touched.
   const program = `import { exit } from "${new URL("../../../src/cli/process/ownership.ts", import.meta.url)}"
     const terms = Array.from({ length: 100 }, (_, nth) => "point.x * " + nth + ".5").join(" + ")
