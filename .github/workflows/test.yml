@@ -1,4 +1,4 @@
-# Runs the README's test command on three platforms, and the slow tier on Linux.
+# Runs the README's test command on three platforms, and `npm run check` on Linux, with the slow tests divided into shards.
 name: Tests
 
 on:
@@ -24,7 +24,11 @@ jobs:
           node-version: 24
       - run: npm test
 
-  slow:
+  check:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -34,5 +38,4 @@ jobs:
           node-version: 24
       # The slow tier skips the tests of a server that is missing. The runner already has Chromium.
       - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
-      - run: npm ci
-      - run: npm run test:slow
+      - run: npm run check -- --shard ${{ matrix.shard }}/${{ strategy.job-total }}

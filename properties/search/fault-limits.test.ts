@@ -1,84 +1,17 @@
 /** The `faults` option: every generator, every strategy and the shrinker keep to its kinds and durations. */
-import { Effect } from "effect"
-import { Rpc, RpcGroup } from "effect/rpc"
-import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { runOfBatch, shake } from "#search"
 import { formatPass } from "#search/report"
 import { breaks, holds } from "#search/testing"
 import { Kind } from "#simulator/kernel"
-import {
-  always,
-  client,
-  defineSystem,
-  type FaultOptions,
-  type InvariantSpec,
-  serve,
-  starts,
-  successes,
-} from "#simulator/kit"
-import { defineScenario, faultLimitsOf, run, validateInput, withFaultLimits } from "#simulator/run"
-import { endOf, type FaultKind, faultGroups, faultKinds, faultShape, messageDelayOf } from "#simulator/world"
+import { always, type FaultOptions, starts } from "#simulator/kit"
+import { run } from "#simulator/run"
 import { runCliInline, runCliInlineJson } from "../cli/run-cli.ts"
-import { runs } from "../support/thorough/scale.ts"
+import { responds, scenarioWith } from "./fault-limits.fixtures.ts"
 
-const Ping = RpcGroup.make(Rpc.make("ping"))
-const responds = always("It responds.", ({ on, check }) => on(successes(Ping), () => check(true)))
 const staysUp = always("No node restarts.", ({ on, check }) => on(starts, ({ again }) => check(!again)))
 
-const scenarioWith = (invariants: Record<string, InvariantSpec>, faults?: FaultOptions, usesTcp = false) =>
-  defineScenario({
-    system: defineSystem({
-      name: "pings",
-      description: "Three servers respond.",
-      nodes: { n: { count: 3, program: serve(Ping, { ping: () => Effect.void }) } },
-      quorum: "n",
-      tolerates: { jump: 1000, drift: 100_000, damages: ["wipe", "rot"] },
-      usesTcp,
-      calls: Ping,
-      client: ({ nodes }) => client(Ping, nodes.n),
-      invariants,
-      ...(faults && { faults }),
-    }),
-    storm: { operations: 12 },
-  })
-
-type Name = NonNullable<FaultOptions["include"]>[number]
-const names = fc.subarray([...Object.keys(faultKinds), ...Object.keys(faultGroups)] as Name[], { maxLength: 12 })
-const kindsIn = (list: readonly Name[]) => list.flatMap((name) => faultGroups[name as "node"] ?? name)
-const range = fc.tuple(fc.integer({ min: 1, max: 40_000 }), fc.constantFrom(1, 1, 3, 50))
-const duration = range.map(([max, ratio]) => ({ min: Math.ceil(max / ratio), max }))
-
 describe("the faults of a search", () => {
-  it("have the allowed kinds and durations in every run, and end before the recovery phase", {
-    tags: "slow",
-  }, async () => {
-    const options = fc.record({ include: names, exclude: names, duration }, { requiredKeys: [] })
-    const seen = new Set<FaultKind>()
-    const property = fc.property(options, fc.boolean(), fc.boolean(), fc.nat(), (faults, isOwn, usesTcp, seed) => {
-      const base = scenarioWith({ responds }, isOwn ? faults : undefined, usesTcp)
-      const scenario = isOwn ? base : withFaultLimits(base, faultLimitsOf(faults, "test"))
-      const first = 1 + (seed % 50)
-      for (let nth = first; nth < first + 25; nth++) {
-        const { input, begun } = runOfBatch(scenario, { seed }, nth)
-        begun?.stop()
-        expect(validateInput(scenario, input)).toBeUndefined()
-        for (const fault of input.faults) {
-          seen.add(fault.kind)
-          expect(kindsIn(faults.include ?? [fault.kind])).toContain(fault.kind)
-          expect(kindsIn(faults.exclude ?? [])).not.toContain(fault.kind)
-          if (faults.duration === undefined || (faultShape(fault.kind).instant && fault.kind !== "late")) continue
-          const end = endOf(fault, input.calmAt) + messageDelayOf(fault)
-          expect((end - fault.at) / 1000).toBeGreaterThanOrEqual(faults.duration.min)
-          expect((end - fault.at) / 1000).toBeLessThanOrEqual(faults.duration.max)
-          expect(end).toBeLessThanOrEqual(input.calmAt)
-        }
-      }
-    })
-    await fc.assert(property, { numRuns: runs(16) })
-    expect(seen.size).toBeGreaterThan(20)
-  })
-
   it("really last 40 s, and the recovery phase grows", () => {
     const scenario = scenarioWith({ responds }, { include: ["isolate"], duration: "40 seconds" })
     const { input } = runOfBatch(scenario, { seed: 1 }, 1)

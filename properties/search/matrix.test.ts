@@ -1,7 +1,6 @@
 /**
  * Tests that the matrix compares declared with observed verdicts, and flags a wrong declaration in either direction.
  */
-import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { checkMatrixRow, type MatrixCell, type MatrixRow, matrixRowsOf } from "#search"
 import type { Invariant } from "#simulator/consistency"
@@ -17,12 +16,10 @@ import { type Input, run, type Scenario, scenarioOf, tokenOfRun } from "#simulat
 import { scenarios } from "#systems"
 import { oneNode } from "../../demos/register.ts"
 import { formatMatrix } from "../../src/cli/commands/matrix.ts"
-import { runCliInlineJson, runCliJson } from "../cli/run-cli.ts"
 
 const storm = scenarioOf(oneNode)
 
-const [part] = Object.values(storm.parts)
-if (part === undefined) throw new Error("The storm has no part.")
+const part = Object.values(storm.parts)[0] ?? expect.fail("The storm has no part.")
 const { system } = part
 const cellsOf = (variant: MatrixRow, runs = 60, scenario: Scenario = storm): readonly MatrixCell[] =>
   checkMatrixRow(scenario, variant, { seed: 1, runs }).cells
@@ -48,15 +45,6 @@ describe("the matrix", () => {
         expect(cell.input && run(storm, cell.input).verdict).toBe("violated")
       }
     }
-  })
-
-  it("disagrees on an undeclared violation, and on a declared violation that is not found", {
-    tags: "slow",
-  }, () => {
-    const boast: MatrixRow = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
-    expect(cellsOf(boast)).toMatchObject([{ observed: "violated", agrees: false }])
-    const shy: MatrixRow = { design: {}, declared: { linearizable: "violated" } }
-    expect(cellsOf(shy)).toMatchObject([{ observed: "holds", runs: 900, agrees: false }])
   })
 
   /** The register, with another declaration for its flawed design. */
@@ -146,26 +134,5 @@ describe("the matrix", () => {
       inputs: storm.inputs.map(idle),
     }
     expect(cellsOf(correct, 2, withoutCalls)).toMatchObject([{ observed: "unknown", runs: 30, agrees: false }])
-  })
-
-  it("gives the same result with any number of processes", { tags: "slow" }, async () => {
-    const load = fileURLToPath(new URL("../../demos/register.ts", import.meta.url))
-    const args = ["matrix", "register", "--load", load, "--runs", "40"]
-    const outputs = [await runCliInlineJson(...args, "--jobs", "1"), await runCliJson(...args, "--jobs", "2")]
-    expect(outputs[0]?.json).toMatchObject({ agrees: true, runs: 40 })
-    expect(outputs[1]?.json).toEqual(outputs[0]?.json)
-    expect(outputs.map(({ code }) => code)).toEqual([0, 0])
-    for (const each of outputs[0]?.json.cells ?? []) {
-      expect(Object.keys(each).slice(0, 8)).toEqual([
-        "system",
-        "design",
-        "invariant",
-        "declared",
-        "observed",
-        "runs",
-        "exercised",
-        "agrees",
-      ])
-    }
   })
 })

@@ -2,12 +2,9 @@
  * Tests that `shake` finds violations and shrinks them to minimal inputs: on a coin-tossing system, whose minimal
  * inputs are obvious, and on the replicated log.
  */
-import * as Effect from "effect/Effect"
-import * as Schema from "effect/Schema"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
-  distinct,
   inputOfBatch,
   lostRun,
   minExercisedRuns,
@@ -17,114 +14,19 @@ import {
   shake,
   sweep,
 } from "#search"
-import { type Completion, type Invariant, ok } from "#simulator/consistency"
-import { Kind } from "#simulator/kernel"
-import type { System } from "#simulator/kit"
-import { decodeToken, defaultStormOptions, encodeToken, type Input, run, type Scenario, storm } from "#simulator/run"
-import { defaultTopology } from "#simulator/world"
-import { scenarios } from "#systems"
-
-const sides = ["heads", "tails", "edge", "fatal"] as const
-type Side = (typeof sides)[number]
-
-/** An invariant that is checked whenever `side` comes up, and violated if it comes up more than `times` times. */
-const atMost = (name: string, side: Side, times: number): Invariant => ({
-  name,
-  kind: "always",
-  description: `There are at most ${times} ${side}.`,
-  assumes: [],
-  checker: () => {
-    let seen = 0
-    return {
-      exercised: () => seen,
-      see: ({ kind, value, index }) => {
-        if (kind !== Kind.return || (value as Completion).call !== side) return undefined
-        return ++seen > times ? { because: `${seen} ${side}`, evidence: [index] } : undefined
-      },
-    }
-  },
-})
-
-/** A system with one idle node, whose clients toss a coin. The side `fatal` throws a defect. */
-const coin = (
-  tosses: Readonly<Partial<Record<Side, number>>>,
-  invariants: readonly Invariant[],
-): System<Side, null> => ({
-  name: "coin",
-  description: "Clients toss a coin.",
-  designs: {},
-  parameters: {},
-  nodes: () => [{ id: "n1", role: "table", region: "east" }],
-  clients: () => 2,
-  boot: () => Effect.never,
-  message: Schema.Unknown,
-  call: Schema.Literals(sides),
-  calls: () =>
-    fc.oneof(
-      ...sides
-        .map((side) => ({ weight: tosses[side] ?? 0, arbitrary: fc.constant(side) }))
-        .filter((each) => each.weight > 0),
-    ),
-  session: () => null,
-  perform: (side) => (side === "fatal" ? Effect.die("the table broke") : Effect.succeed(ok(side))),
-  invariants,
-  tolerates: () => ({ absent: 1, damaged: 0, damages: [], drift: 0, jump: 0 }),
-  collectMetrics: () => ({ see: () => {}, metrics: () => [] }),
-  format: String,
-  isTurningPoint: () => false,
-})
-
-const quick = {
-  millis: 400,
-  operations: 10,
-  faults: 4,
-  randomFaults: 4,
-  settleMillis: 1000,
-  parameters: "all",
-} as const
-
-/** A scenario of the coin system, with the given tosses as its script. */
-const tossing = (
-  tosses: Readonly<Partial<Record<Side, number>>>,
-  invariants: readonly Invariant[],
-  script: readonly Side[] = [],
-): Scenario => {
-  const parts = { "": { system: coin(tosses, invariants), parameters: {}, design: {}, topology: defaultTopology } }
-  return {
-    name: "coin/toss",
-    summary: "clients toss a coin",
-    parts,
-    expects: "violated",
-    about: invariants.map(({ name }) => name),
-    script: (seed) => ({
-      format: 1,
-      scenario: "coin/toss",
-      seed,
-      design: {},
-      size: {},
-      strategy: "fifo",
-      operations: script.map((call, nth) => ({ id: `o${nth}`, client: "c1", at: nth * 1000, call })),
-      faults: [],
-      calmAt: 400_000,
-      core: ["n1"],
-      until: 2_000_000,
-    }),
-    inputs: storm({ name: "coin/toss", parts }, quick),
-  }
-}
-
-const tossed = ({ operations }: Pick<Input, "operations">) => operations.map(({ call }) => call)
-
-/** The deterministic, comparable fields of a batch's result. */
-const comparable = ({ violation, ...rest }: ShakeResult) => {
-  if (violation === undefined) return rest
-  const { result, ...found } = violation
-  const { digest, events, invariants, metrics } = result
-  return { ...rest, ...found, digest, events, invariants, metrics }
-}
-
-const fewHeads = atMost("few-heads", "heads", 2)
-const fewTails = atMost("few-tails", "tails", 1)
+import type { Invariant } from "#simulator/consistency"
+import { decodeToken, encodeToken, type Input, run } from "#simulator/run"
+import {
+  asynchronous,
+  atMost,
+  comparable,
+  fewHeads,
+  fewTails,
+  type Side,
+  smallLog,
+  tossed,
+  tossing,
+} from "./shake.fixtures.ts"
 
 describe("shake on a coin", () => {
   it("is deterministic for a seed", () => {
@@ -134,21 +36,6 @@ describe("shake on a coin", () => {
       found.map(comparable),
     )
     expect(new Set(found.map(({ violation }) => violation?.input.seed)).size).toBe(4)
-  })
-
-  it("shrinks to a minimal input for the first violated invariant, and never slips to another", {
-    tags: "slow",
-  }, () => {
-    const scenario = tossing({ heads: 2, tails: 1 }, [fewHeads, fewTails])
-    const found = new Set<string>()
-    for (let seed = 1; seed <= 12; seed++) {
-      const { violation } = shake(scenario, { seed, numRuns: 20 })
-      found.add(violation?.invariant ?? "none")
-      const min = violation?.invariant === "few-heads" ? ["heads", "heads", "heads"] : ["tails", "tails"]
-      expect(tossed(violation?.input ?? { operations: [] })).toEqual(min)
-      expect(violation?.input.faults).toEqual([])
-    }
-    expect(found).toEqual(new Set(["few-heads", "few-tails"]))
   })
 
   it("generates run i from only the seed and i", async () => {
@@ -162,37 +49,6 @@ describe("shake on a coin", () => {
       }),
       { numRuns: 50 },
     )
-  })
-
-  it("gives the same result for any split into chunks, in any order", { tags: "slow" }, async () => {
-    const scenario = tossing({ heads: 4, tails: 2, edge: 20 }, [fewHeads, fewTails])
-    const [from, to] = [-2, 60]
-    for (const keepGoing of [true, false]) {
-      const batch = { seed: 4, keepGoing, corpus: [scenario.script(1), scenario.script(2)] }
-      const whole = sweep(scenario, batch, from, to)
-      expect(distinct(whole.findings)).toHaveLength(keepGoing ? 2 : 1)
-      const cuts = fc.uniqueArray(fc.integer({ min: from + 1, max: to - 1 }))
-      await fc.assert(
-        fc.property(cuts, fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }), (inside, order) => {
-          const bounds = [from, ...inside.sort((a, b) => a - b), to]
-          const pieces = bounds.slice(1).map((end, nth): SweepChunk => {
-            const start = bounds[nth] as number
-            return { from: start, to: end, swept: sweep(scenario, batch, start, end) }
-          })
-          const sum = new SweepAggregator(batch, from, to)
-          const left = [...pieces]
-          while (left.length > 0) {
-            const [piece] = left.splice((order.next().value as number) % left.length, 1) as [SweepChunk]
-            // A chunk can arrive twice, if a worker that was presumed lost had finished it.
-            for (const each of [piece, piece]) sum.add(each)
-          }
-          expect(sum.isComplete).toBe(true)
-          // Compare the JSON, because the order of keys must match too.
-          expect(JSON.stringify(sum.swept)).toBe(JSON.stringify(whole))
-        }),
-        { numRuns: 20 },
-      )
-    }
   })
 
   it("tracks the first missing run, and lets no later run stand in for it", () => {
@@ -301,17 +157,7 @@ describe("shake on a coin", () => {
 })
 
 describe("shake on a log with asynchronous replication", () => {
-  const [baseline] = scenarios.filter(({ name }) => name === "replication/storm") as [Scenario]
-  const small = {
-    ...defaultStormOptions,
-    millis: 2000,
-    operations: 12,
-    faults: 6,
-    parameters: ["nodes", "clients", "keys", "lag"],
-  }
-  const scenario: Scenario = { ...baseline, inputs: storm(baseline, small) }
-  const options = { seed: 8, numRuns: 60, design: { ack: "local" } }
-  const found = shake(scenario, options)
+  const found = shake(smallLog, asynchronous)
   const violation = found.violation as NonNullable<ShakeResult["violation"]>
   const { input, invariant } = violation
 
@@ -324,16 +170,12 @@ describe("shake on a log with asynchronous replication", () => {
     expect(input.design).toEqual({ ack: "local" })
   })
 
-  it("finds the same counterexample with the same seed", { tags: "slow" }, () => {
-    expect(comparable(shake(scenario, options))).toEqual(comparable(found))
-  })
-
   it("gives a token that replays the same run", () => {
     const token = encodeToken(input, violation.result.digest) ?? ""
     expect(token.length).toBeLessThan(200)
     const decoded = decodeToken(token)
     if (decoded._tag === "Failure") throw new Error(decoded.failure)
-    const again = run(scenario, decoded.success.input)
+    const again = run(smallLog, decoded.success.input)
     expect(again.digest).toBe(violation.result.digest)
     expect(again.digest.slice(0, 8)).toBe(decoded.success.digest)
     expect(again.invariants).toEqual(violation.result.invariants)
@@ -343,7 +185,7 @@ describe("shake on a log with asynchronous replication", () => {
   it("leaves no operation or fault that can be removed", () => {
     for (const list of ["operations", "faults"] as const) {
       for (const left of input[list]) {
-        const without = run(scenario, {
+        const without = run(smallLog, {
           ...input,
           [list]: (input[list] as readonly unknown[]).filter((each) => each !== left),
         })

@@ -1,4 +1,5 @@
 import type { Reporter, TestModule } from "vitest/node"
+import { tierOf } from "./projects.ts"
 
 declare module "vitest" {
   interface TaskMeta {
@@ -22,25 +23,25 @@ const printLongest = (heading: string, all: readonly Measured[]): void => {
 }
 
 /**
- * Prints the CPU time of the files that ran slow or thorough tests, and names every other test that is too long for the fast tier. CPU time includes
+ * Prints the CPU time of the slow and the thorough files, and names each unit test that is too long for its tier. CPU time includes
  * child processes, and depends much less on the machine's load than wall time does.
  */
 export default class CpuReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
-    const passed = modules.flatMap((module) => [...module.children.allTests("passed")])
-    const { slow = [], fast = [] } = Object.groupBy(passed, ({ tags }) => (tags.length > 0 ? "slow" : "fast"))
-    const files = [...new Set(slow.map(({ module }) => module))].map((module) => ({
-      name: module.relativeModuleId,
-      seconds: module.meta().cpuSeconds ?? 0,
-    }))
+    const files = modules
+      .filter(({ relativeModuleId }) => tierOf(relativeModuleId) !== "fast")
+      .map((module) => ({ name: module.relativeModuleId, seconds: module.meta().cpuSeconds ?? 0 }))
     const total = files.reduce((sum, { seconds }) => sum + seconds, 0)
     printLongest(`Files with slow tests took ${Math.round(total)} CPU seconds. These took over 1:`, files)
     printLongest(
-      'Tests over 1 CPU second (shorten them, or tag them "slow")',
-      fast.map((test) => ({
-        name: `${test.module.relativeModuleId} > ${test.fullName}`,
-        seconds: test.meta().cpuSeconds ?? 0,
-      })),
+      "Unit tests over 1 CPU second (shorten them, or move them to a slow file)",
+      modules
+        .filter(({ project }) => project.name === "unit")
+        .flatMap(({ children }) => [...children.allTests("passed")])
+        .map((test) => ({
+          name: `${test.module.relativeModuleId} > ${test.fullName}`,
+          seconds: test.meta().cpuSeconds ?? 0,
+        })),
     )
   }
 }

@@ -76,18 +76,26 @@ const everyPoint = (result: RunResult, begins: (value: Tagged) => boolean, ends:
   })
 }
 
-/**
- * Defines the tests of a procedure that starts with the entry `begins` and finishes with `ends`. The baseline runs once without
- * crashes, then with a crash of every node after every entry of the procedure, and with pairs of such crashes.
- */
-export const testCrashPoints = (
-  scenario: Scenario,
-  baseline: Input,
-  begins: (value: Tagged) => boolean,
-  ends: (value: Tagged) => boolean,
-): void => {
-  const whole = run(scenario, baseline, { keep: "everything" })
-  const points = everyPoint(whole, begins, ends)
+/** A procedure of a system. In a run of `baseline`, it starts with the entry that matches `begins`, and finishes with `ends`. */
+export interface Procedure {
+  readonly scenario: Scenario
+  readonly baseline: Input
+  readonly begins: (value: Tagged) => boolean
+  readonly ends: (value: Tagged) => boolean
+}
+
+/** Defines the test that a procedure completes without crashes. */
+export const testWithoutCrashes = ({ scenario, baseline, begins, ends }: Procedure): void => {
+  it("completes under concurrent load", () => {
+    const whole = run(scenario, baseline, { keep: "everything" })
+    expect(violated(whole)).toEqual([])
+    expect(everyPoint(whole, begins, ends).length).toBeGreaterThan(100)
+  })
+}
+
+/** Defines the tests that run a procedure with a crash of every node after each of its entries, and with pairs of such crashes. */
+export const testCrashPoints = ({ scenario, baseline, begins, ends }: Procedure): void => {
+  const points = everyPoint(run(scenario, baseline, { keep: "everything" }), begins, ends)
 
   const survives = (crashes: readonly Point[]) => {
     const { defect, outcome, invariants } = crashedAt(scenario, baseline, crashes)
@@ -101,16 +109,11 @@ export const testCrashPoints = (
     ])
   }
 
-  it("completes under concurrent load", () => {
-    expect(violated(whole)).toEqual([])
-    expect(points.length).toBeGreaterThan(100)
-  })
-
-  it(`survives each of its ${points.length} crashes`, { tags: "slow" }, () => {
+  it(`survives each of its ${points.length} crashes`, () => {
     for (const point of points) survives([point])
   })
 
-  it("survives any two of them", { tags: "slow" }, () => {
+  it("survives any two of them", () => {
     for (const pair of drawValues(fc.tuple(fc.constantFrom(...points), fc.constantFrom(...points)), {
       seed: 1,
       numRuns: 60,

@@ -1,16 +1,11 @@
 /** The faults of systems with TCP connections: resets, and nodes that generated faults do not crash. */
 import { connect, createServer, type Socket } from "node:net"
-import * as Result from "effect/Result"
-import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { defineNodeSystem } from "#platform/node"
-import { inputOfBatch, inputOfRun, shrink, sizeOfBatch, targetedRun } from "#search"
 import { Kind, outsidePromises } from "#simulator/kernel"
-import { always } from "#simulator/kit"
-import { entryFormatter, formatFaults, type Input, run, scenarioOf, withFaults } from "#simulator/run"
+import { entryFormatter, formatFaults, run, scenarioOf, withFaults } from "#simulator/run"
 import { oneNode } from "../../../demos/register.ts"
 import { connectionsAt } from "../../../src/search/report/analysis/connections.ts"
-import { scheduleOf } from "../../../src/search/schedule.ts"
+import { endsServer, scenario, withText } from "./faults.fixtures.ts"
 import { simulate, sleep } from "./simulate.ts"
 
 describe("a reset", () => {
@@ -82,48 +77,6 @@ describe("a connection that times out", () => {
 })
 
 describe("a search", () => {
-  /** An echo server that must not crash, and a client that reconnects after an error. */
-  const scenario = scenarioOf(
-    defineNodeSystem({
-      name: "sessions",
-      description: "A test.",
-      clients: 1,
-      nodes: {
-        server: {
-          crashes: false,
-          program: ({ record }) => {
-            record("start")
-            createServer((socket) => socket.on("error", () => record("error")).pipe(socket)).listen(7)
-          },
-        },
-        other: () => {},
-      },
-      calls: { ping: fc.constant(null) },
-      client: () => {
-        let socket: Socket | undefined
-        return {
-          ping: () => {
-            if (socket?.destroyed !== false) socket = connect(7, "server").on("error", () => {})
-            socket.resume().write("ping")
-          },
-        }
-      },
-      invariants: ({ facts }) => ({
-        "no-error": always("No connection fails.", ({ on, check }) =>
-          on(facts("error"), () => check(false, () => "failed")),
-        ),
-        "one-start": always("The server starts once.", ({ on, check }) => {
-          let starts = 0
-          on(facts("start"), () => check(++starts === 1, () => "restarted"))
-        }),
-      }),
-    }),
-  )
-  const withText = (text: string): Input => Result.getOrThrow(withFaults(scenario, scenario.script(1), text))
-
-  /** The rule: no generated fault ends the server's process. A rolling restart may be generated if it covers only other nodes. */
-  const endsServer = /(crash|bounce|kill|stop|wipe):server|upgrade:[^@]*(\*|server)|power:east/
-
   it.each([
     "crash:server@1s+1s",
     "bounce:server@1s",
@@ -140,40 +93,11 @@ describe("a search", () => {
     expect(endsServer.test(formatFaults(withText(faults).faults))).toBe(invariants[0]?.verdict === "violated")
   })
 
-  it("generates resets in both modes, and ends only the nodes that may crash", { tags: "slow" }, async () => {
-    const random = Array.from({ length: 60 }, (_, nth) => inputOfRun(scenario, 1, nth + 1))
-    const cycle = scheduleOf(scenario)
-    const [batch = [], ...exhaustive] = await outsidePromises(() =>
-      [{}, ...(["crash", "blackout", "burst"] as const).map((every) => ({ every }))].map((more) => {
-        const options = { seed: 1, ...more }
-        const length = "every" in more ? Math.min(24, sizeOfBatch(scenario, options) ?? 24) : cycle.length
-        return Array.from({ length }, (_, nth) => inputOfBatch(scenario, options, nth))
-      }),
-    )
-    const faultsOf = (inputs: readonly Input[]) => formatFaults(inputs.flatMap(({ faults }) => faults))
-    // Most strategies aim at busy nodes, so one cycle may well have no crash of the idle one.
-    const outages = await outsidePromises(() =>
-      Array.from({ length: 20 }, (_, nth) => targetedRun(scenario, (input) => input, 1, nth, "outage").input),
-    )
-    const targeted = [...batch.filter((_, nth) => nth > 0 && cycle[nth - 1] !== "random"), ...outages]
-    for (const inputs of [random, targeted]) expect(faultsOf(inputs)).toMatch(/reset:[^=,]*@.*one-sided@/)
-    for (const inputs of [random, targeted, ...exhaustive]) {
-      expect(faultsOf(inputs)).toMatch(/(crash|bounce):other/)
-      expect(faultsOf(inputs)).not.toMatch(endsServer)
-    }
-    expect(faultsOf(targeted)).toMatch(/upgrade:other@/)
-  })
-
   it("names a crash of an exempt node, injected by hand, as a fault that is not tolerated", async () => {
     const { invariants } = await outsidePromises(() => run(scenario, withText("bounce:server@1s")))
     expect(invariants.find(({ name }) => name === "one-start")).toMatchObject({
       verdict: "violated",
       untolerated: [{ kind: "bounce" }],
     })
-  })
-
-  it("shrinks a reset to one link, and keeps its kind", { tags: "slow" }, async () => {
-    const { input } = await outsidePromises(() => shrink(scenario, withText("reset:*->*=one-sided@1s"), "no-error"))
-    expect(formatFaults(input.faults)).toMatch(/^reset:(c1->server|server->c1)@\w+$/)
   })
 })

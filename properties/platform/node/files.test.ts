@@ -2,54 +2,16 @@
 import fs from "node:fs"
 import { tmpdir } from "node:os"
 import { promisify } from "node:util"
-import * as fc from "fast-check"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
 import { formatReport, reportOf } from "#search/report"
-import { Kind, outsidePromises } from "#simulator/kernel"
+import { outsidePromises } from "#simulator/kernel"
 import { always, atMostOnce } from "#simulator/kit"
-import { entryFormatter, fileOperationOf, type RunResult } from "#simulator/run"
+import { entryFormatter, fileOperationOf } from "#simulator/run"
 import { runScript } from "../../simulator/kit/helpers.ts"
-import { runProgram } from "../../support/fixtures/node/file-programs.ts"
-import { program } from "../../support/fixtures/node/file-steps.ts"
-import { runs, seed } from "../../support/thorough/scale.ts"
-
-type Spec = NodeSystemSpec<never, Record<never, never>, "server", { call: string }>
-
-const systemOf = (spec: Partial<Spec>) =>
-  defineNodeSystem<"server", { call: string }>({
-    name: "files",
-    description: "A test.",
-    nodes: { server: () => {} },
-    calls: { call: fc.string() },
-    client: () => ({ call: () => {} }),
-    invariants: () => ({}),
-    ...spec,
-  })
-
-const callOnce = (system: ReturnType<typeof systemOf>, input = "") =>
-  outsidePromises(() => runScript(system, { calls: [[0, { _tag: "call", input }]] }))
+import { callOnce, responseOf, type Spec, systemOf } from "./files.fixtures.ts"
 
 /** Runs a function as a client. */
 const simulate = (call: () => unknown) => callOnce(systemOf({ client: () => ({ call }) }))
-
-const responseOf = (result: RunResult): unknown => {
-  const returned = [...result.trace].find(({ kind }) => kind === Kind.return)
-  return (returned?.value as { outcome: { value?: unknown } } | undefined)?.outcome.value
-}
-
-// The simulator follows Linux with the usual umask. Other systems have other error numbers.
-it.runIf(process.platform === "linux" && process.umask() === 0o22)(
-  "random programs give the same results, errors and files as on the real disk",
-  { tags: "slow" },
-  async () => {
-    const system = systemOf({ client: "../../support/fixtures/node/file-programs.ts" })
-    const matches = fc.asyncProperty(program, async (steps) => {
-      expect(responseOf(await callOnce(system, JSON.stringify(steps)))).toEqual(await runProgram(steps))
-    })
-    await fc.assert(matches, { seed, numRuns: runs(100) })
-  },
-)
 
 describe("the real disk is out of reach", () => {
   const refused = /^(link|symlink|glob|statfs|lchmod|(un)?watch(File)?|openAsBlob|mkdtempDisposable|mkstemp)(Sync)?$/
@@ -101,18 +63,6 @@ describe.skipIf(process.platform === "win32")("the files of the project", () => 
   /** Where programs see that folder. */
   const copy = `/host${folder}`
   const read = (name: string) => fs.existsSync(`${copy}/${name}`) && fs.readFileSync(`${copy}/${name}`, "utf8")
-
-  it("are under /app, which is also the working directory", { tags: "slow" }, async () => {
-    const textOf = (path: string) => fs.readFileSync(new URL(path, import.meta.url), "utf8")
-    const client = "../../support/fixtures/node/own-files.ts"
-    expect(responseOf(await callOnce(systemOf({ client })))).toEqual({
-      cwd: ["/app", "/app", "/app"],
-      byUrl: textOf(client),
-      byDirectory: textOf(client),
-      relative: textOf("../../../package.json"),
-      root: ["app", "tmp"],
-    })
-  })
 
   it("have the same order and metadata whatever was read before, and links do not make them infinite", async () => {
     const describeAll = () => {

@@ -2,77 +2,21 @@
 import { createSocket } from "node:dgram"
 import { existsSync, readFileSync, writeFile, writeFileSync } from "node:fs"
 import { createServer as createHttpServer } from "node:http"
-import { connect, createServer, type Socket } from "node:net"
-import * as fc from "fast-check"
+import { connect, type Socket } from "node:net"
 import { describe, expect, it } from "vitest"
-import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
-import { executeBatchRun, inputOfBatch, runOfBatch, shrink, targetedRun } from "#search"
+import { executeBatchRun, targetedRun } from "#search"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { always } from "#simulator/kit"
-import {
-  defineScenario,
-  firstViolated,
-  type Input,
-  observingInputs,
-  readyAt,
-  run,
-  type Scenario,
-  withFaults,
-} from "#simulator/run"
-import { faultShape } from "#simulator/world"
-import { runs } from "../../support/thorough/scale.ts"
+import { firstViolated, type Input, observingInputs, run, type Scenario, withFaults } from "#simulator/run"
 import { sleep } from "../network/simulate.ts"
+import { db, echo, open, polling, query, readyMillis, type Spec, scenarioWith, sleeping } from "./lifecycle.fixtures.ts"
 
-type Spec = NodeSystemSpec<never, Record<never, never>, string, { call: null }>
-
-const echo = (onData = () => {}) =>
-  createServer((socket) =>
-    socket
-      .on("error", () => {})
-      .on("data", (data) => socket.write(data))
-      .on("data", onData),
-  ).listen(7)
-
-/** A connection whose errors are uncaught exceptions, like that of a database driver without a listener. */
-const open = (host: string, port = 7) => connect(port, host).on("end", () => Promise.reject(new Error("terminated")))
-const query = (socket: Socket, text = "?") =>
-  new Promise<string>((resolve) => socket.once("data", (data) => resolve(`${data}`)).write(text))
-
-const callApp = () =>
-  new Promise((resolve, reject) => {
-    const socket = connect(7, "app").on("error", reject).on("end", reject)
-    void query(socket)
-      .then(resolve)
-      .then(() => socket.destroy())
-  })
-
-const scenarioWith = (nodes: Spec["nodes"], more: Partial<Spec> = {}) =>
-  defineScenario({
-    system: defineNodeSystem<string, { call: null }>({
-      name: "test",
-      description: "A test.",
-      nodes,
-      calls: { call: fc.constant(null) },
-      client: () => ({ call: callApp }),
-      invariants: () => ({}),
-      ...more,
-    }),
-    storm: { operations: 8, faults: 8 },
-  })
-
-const db = () => void echo()
 /** Runs migrations for this long, and then listens. */
 const migrating = (millis: number) => async () => {
   const socket = open("db")
   for (const end = Date.now() + millis; Date.now() < end; await sleep(200)) await query(socket)
   echo()
 }
-const sleeping = (millis: () => number) => () => sleep(millis()).then(db)
-const polling = (millis: number) => async () => {
-  for (const socket = open("db"); ; await (millis > 0 && sleep(millis))) await query(socket)
-}
-
-const readyMillis = (scenario: Scenario) => outsidePromises(() => readyAt(scenario, scenario.script(1)) / 1000)
 
 /** Runs the default script without its calls, under faults. */
 const runUnder = (scenario: Scenario, faults: string) => {
@@ -128,10 +72,6 @@ describe("a node is ready", () => {
     expect(await readyMillis(scenarioWith({ app: { program, restart: true } }))).toBe(1100)
   })
 
-  it("after 5 s if it polls without a pause", { tags: "slow" }, async () => {
-    expect(await readyMillis(scenarioWith({ db, worker: polling(0) }))).toBeLessThan(5600)
-  })
-
   it.each<[Spec["nodes"], RegExp]>([
     [
       { app: { program: logging, ready: /is hot/ } },
@@ -144,54 +84,6 @@ describe("a node is ready", () => {
 })
 
 describe("generated runs", () => {
-  const available: Partial<Spec> = { invariants: ({ available }) => ({ available: available("Calls succeed.") }) }
-
-  it("call a server only when it listens, however long it takes to start", { tags: "slow" }, async () => {
-    const property = fc.asyncProperty(fc.nat(8000), fc.nat(3000), fc.nat(40), async (least, jitter, nth) => {
-      const scenario = scenarioWith({ app: sleeping(() => least + jitter * Math.random()) })
-      const { calls } = await outsidePromises(() =>
-        run(scenario, { ...inputOfBatch(scenario, { seed: 1 }, nth), faults: [] }),
-      )
-      expect(calls.succeeded).toBe(calls.started)
-    })
-    await fc.assert(property, { numRuns: runs(10), examples: [[5000, 0, 0]] })
-  })
-
-  it("have most faults after the start, many deploys, and disk faults only where there are files", {
-    tags: "slow",
-  }, async () => {
-    const saves = () =>
-      void process.on("SIGTERM", () => {
-        writeFileSync("/tmp/state", "x")
-        process.exit(0)
-      })
-    const scenario = scenarioWith({ app: sleeping(() => 5000), saves })
-    const inputs = await outsidePromises(() =>
-      Array.from({ length: 70 }, (_, nth) => inputOfBatch(scenario, { seed: 1 }, nth)),
-    )
-    const runsWith = (test: (fault: (typeof inputs)[0]["faults"][0]) => boolean) =>
-      inputs.filter(({ faults }) => faults.some(test)).length
-    expect(runsWith(({ at }) => at < 5_000_000)).toBeGreaterThan(3)
-    expect(runsWith(({ at }) => at < 5_000_000)).toBeLessThan(20)
-    expect(runsWith(({ kind }) => kind === "upgrade")).toBeGreaterThan(7)
-    const disks = inputs.flatMap(({ faults }) => faults.filter(({ kind }) => faultShape(kind).family === "disk"))
-    expect(new Set(disks.map(({ target }) => target))).toEqual(new Set(["saves"]))
-  })
-
-  it("do not shrink to a call that comes too early", { tags: "slow" }, async () => {
-    let calls = 0
-    const app = async () => {
-      await sleep(3000)
-      calls = 0
-      const server = echo(() => void (++calls === 2 && server.close()))
-    }
-    const scenario = scenarioWith({ app }, available)
-    const { input } = await outsidePromises(() =>
-      shrink(scenario, runOfBatch(scenario, { seed: 1 }, 0).input, "available"),
-    )
-    expect(input.operations.map(({ at }) => at > 3_000_000)).toEqual([true, true, true])
-  })
-
   it.each([300, 20_000])("hold a response for longer than a timeout of %i ms, and then call again", async (timeout) => {
     // After a timeout, the client takes the late response for that of its next call.
     const client = () => {

@@ -1,67 +1,13 @@
 /** The invariants of systems of plain Node programs: `atEnd`, `available` and `linearizable`. */
-import { closeSync, existsSync, fsyncSync, openSync } from "node:fs"
-import { createServer } from "node:http"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
+import { defineNodeSystem } from "#platform/node"
 import { shake, warningsOf } from "#search"
 import { register } from "#simulator/consistency"
 import { outsidePromises } from "#simulator/kernel"
 import { always } from "#simulator/kit"
 import { run, scenarioOf } from "#simulator/run"
-
-type Inputs = { write: number; read: null }
-type Invariants = NodeSystemSpec<never, Record<never, never>, string, Inputs>["invariants"]
-/** What the server does after a restart, or for `stalls` with its third request. It always forgets its value. */
-type Flaw = "none" | "fails" | "hangs" | "exits" | "stalls"
-
-const send = async (path: string): Promise<unknown> => {
-  const response = await fetch(`http://server:3000/${path}`)
-  if (!response.ok) throw new Error(`status ${response.status}`)
-  return response.json()
-}
-
-const systemOf = (flaw: Flaw, invariants: Invariants) =>
-  defineNodeSystem<string, Inputs>({
-    name: "cell",
-    description: "A server keeps a number in memory.",
-    nodes: {
-      server: ({ record }) => {
-        record("started")
-        const active = existsSync("/tmp/pid") ? flaw : "none"
-        const file = openSync("/tmp/pid", "w")
-        fsyncSync(file)
-        closeSync(file)
-        if (active === "exits") process.exit(1)
-        let value = "null"
-        let requests = 0
-        createServer(({ url = "" }, response) => {
-          value = url.slice(1) || value
-          if (active === "hangs" || (flaw === "stalls" && ++requests === 3)) return
-          response.writeHead(active === "fails" ? 500 : 200).end(value)
-        }).listen(3000)
-      },
-    },
-    calls: { write: fc.integer({ min: 1, max: 9 }), read: fc.constant(null) },
-    client: () => ({ write: (value) => send(`${value}`), read: () => send("") }),
-    invariants,
-  })
-
-/** Writes 7 and reads it twice, with a restart before the reads unless `restarts` is false. Returns the result of the first invariant. */
-const resultOf = async (flaw: Flaw, invariants: Invariants, restarts = true) => {
-  const scenario = scenarioOf(systemOf(flaw, invariants))
-  const operations = [
-    { id: "a", client: "c1", at: 100_000, call: { _tag: "write", input: 7 } },
-    { id: "b", client: "c2", at: 1_000_000, call: { _tag: "read", input: null } },
-    { id: "c", client: "c2", at: 1_500_000, call: { _tag: "read", input: null } },
-  ]
-  const faults = restarts ? ([{ id: "f", kind: "crash", target: "server", at: 500_000, for: 10_000 }] as const) : []
-  const { invariants: results } = await outsidePromises(() =>
-    run(scenario, { ...scenario.script(1), operations, faults }),
-  )
-  const [{ verdict, violation, undecided } = { verdict: "missing" }] = results
-  return violation?.because ?? undecided ?? verdict
-}
+import { type Inputs, type Invariants, resultOf, send, systemOf } from "./node-invariants.fixtures.ts"
 
 describe("atEnd", () => {
   const checking =
@@ -152,10 +98,6 @@ describe("available", () => {
     ["hangs", "it did not finish within 60 s"],
   ] as const)("with the flaw %s after a restart: %s", async (flaw, expected) => {
     expect(await resultOf(flaw, invariants)).toContain(expected)
-  })
-
-  it("is violated by a server that exits at every start", { tags: "slow" }, async () => {
-    expect(await resultOf("exits", invariants)).toContain("the final check still fails")
   })
 
   it("is violated by one call that hangs without a fault", async () => {

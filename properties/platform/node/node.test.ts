@@ -1,5 +1,4 @@
 /** Plain Node programs as nodes: their modules behave like Node's, their lifecycle, what is refused, and the deposits example. */
-import { execFileSync } from "node:child_process"
 import { hash } from "node:crypto"
 import { once } from "node:events"
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
@@ -10,47 +9,20 @@ import { join } from "node:path"
 import { parseArgs } from "node:util"
 import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
+import { defineNodeSystem } from "#platform/node"
 import { inputOfRun } from "#search"
-import { holds } from "#search/testing"
 import { type Entry, Kind, outsidePromises } from "#simulator/kernel"
-import { always, atMostOnce, formatPlainData } from "#simulator/kit"
+import { always, formatPlainData } from "#simulator/kit"
 import { defineScenario, run, scenarioOf } from "#simulator/run"
 import { deposits } from "../../../demos/services/deposits/system.ts"
 import { collectGarbage } from "../../../src/cli/process/heap.ts"
 import { missingInternal } from "../../../src/platform/node/internals.ts"
 import { probes } from "../../support/fixtures/node/probes.ts"
-
-type Spec = NodeSystemSpec<never, Record<never, never>, string, { call: string }>
-
-const systemOf = (nodes: Spec["nodes"], client: NonNullable<Spec["client"]>) =>
-  defineNodeSystem<string, { call: string }>({
-    name: "test",
-    description: "A test.",
-    nodes,
-    client,
-    calls: { call: fc.string() },
-    invariants: () => ({}),
-  })
-
-/** Makes one call every 2 s, starting at 0.1 s. Returns the result of the run, and the response or the error of each call. */
-const simulate = async (system: ReturnType<typeof systemOf>, inputs: readonly string[], faults = "") => {
-  const calls = inputs.map((input, nth) => ({ at: 100 + 2000 * nth, client: 1, call: { _tag: "call", input } }))
-  const script = { calls, ...(faults && { faults }), calmAt: 2000 * inputs.length, until: 30_000 }
-  const scenario = defineScenario({ system, name: "test/script", summary: "A test.", script })
-  const result = await outsidePromises(() => run(scenario, scenario.script(1)))
-  const responses = [...result.trace].flatMap(({ kind, value }) => {
-    if (kind !== Kind.return) return []
-    const { outcome } = value as { outcome: { _tag: string; value?: unknown } }
-    return [outcome._tag === "ok" ? outcome.value : outcome._tag]
-  })
-  return { ...result, responses }
-}
+import { idle, simulate, systemOf } from "./node.fixtures.ts"
 
 const labelsOf = (trace: Iterable<Entry> = []) =>
   [...trace].flatMap(({ kind, value }) => (kind === Kind.send ? formatPlainData(value) : []))
 
-const idle = { server: () => {} }
 const get = () => ({ call: async (url: string) => (await fetch(`http://${url}`)).text() })
 
 describe("the simulated modules", () => {
@@ -95,12 +67,6 @@ describe("the simulated modules", () => {
 
 describe("the module loader", () => {
   const main = "../../support/fixtures/node/modules/main.ts"
-
-  it("loads ES modules, CommonJS and JSON as Node does, also by computed paths", { tags: "slow" }, async () => {
-    const printed = execFileSync(process.execPath, [join(import.meta.dirname, main)], { env: { PRINT: "yes" } })
-    const { defect, responses } = await simulate(systemOf(idle, main), [""])
-    expect({ defect, responses }).toEqual({ defect: undefined, responses: [JSON.parse(String(printed))] })
-  })
 
   it("keeps the host's paths out of stack traces", async () => {
     const { responses } = await simulate(systemOf(idle, main), ["stack"])
@@ -267,18 +233,6 @@ describe("a client", () => {
   })
 })
 
-describe("a system without calls", () => {
-  it("has no clients, and is searched and shrunk", { tags: "slow" }, async () => {
-    const system = defineNodeSystem({
-      name: "test",
-      description: "A test.",
-      nodes: { worker: ({ record }) => record("starts", "worker") },
-      invariants: ({ facts }) => ({ once: atMostOnce("It starts once.", facts("starts").map(String)) }),
-    })
-    await expect(holds(system)).rejects.toThrow(/worker occurs twice.*no operations.*① .* worker/s)
-  })
-})
-
 describe("the trace", () => {
   it("shows HTTP messages and WebSocket frames", async () => {
     const server = () =>
@@ -341,11 +295,6 @@ describe("the definition", () => {
     const server = join(folder, "server.cjs")
     writeFileSync(server, "\nconst a = {;")
     expect(() => systemOf({ server }, get)).toThrow(`test: nodes.server: Unexpected token ';' at ${server}:2`)
-  })
-
-  it("names the error if no call succeeds", { tags: "slow" }, async () => {
-    const system = systemOf(idle, () => ({ call: () => once(connect(3001, "server"), "connect") }))
-    await expect(holds(system, { numRuns: 3 })).rejects.toThrow(/no client call succeeded.*ECONNREFUSED\s+server:3001/s)
   })
 
   it("names the internal that a version of Node lacks", () => {

@@ -2,104 +2,30 @@
  * Tests the arbitrary for random inputs: generated and shrunk inputs are valid, stay within the fault budget, and keep
  * their ids and seed.
  */
-import { isDeepStrictEqual } from "node:util"
-import * as Schema from "effect/Schema"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { hashText, schedulingStrategies } from "#simulator/kernel"
+import { schedulingStrategies } from "#simulator/kernel"
 import {
   defaultStormOptions,
   drawValues,
-  faultsOverBudget,
-  Input,
+  type Input,
   normaliseInput,
   resolveParts,
   type Scenario,
   storm,
   targetsOf,
-  validateDesignAndSize,
   withinBudget,
 } from "#simulator/run"
 import { endOf, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#simulator/world"
 import { scenarios } from "#systems"
 import { checkFault } from "../../../src/simulator/run/input/fault-syntax.ts"
-import { checked } from "../../support/checked.ts"
+import { classesBeyond, correct, expectMajority, expectRunnable, ids, part, shrunk } from "./storm.fixtures.ts"
 
-const [correct] = scenarios.filter(({ name }) => name === "replication/storm") as [Scenario]
-const [part] = Object.values(correct.parts) as [Scenario["parts"][string]]
 const drawn = drawValues(correct.inputs, { seed: 5, numRuns: 400 })
-const decode = Schema.decodeUnknownSync(Input)
-const isCall = Schema.is(part.system.call)
-
-const classesBeyond = (input: Input): ReadonlySet<string> =>
-  new Set(
-    resolveParts(correct, input).flatMap((each) => [...faultsOverBudget(each, input.faults, input.calmAt).keys()]),
-  )
-
-const ids = (all: readonly { readonly id: string }[]) => all.map(({ id }) => id)
-
-const expectMajority = (input: Input): void => {
-  const { nodes } = targetsOf(correct, input)
-  expect(nodes.filter((id) => input.core.includes(id)).length).toBeGreaterThan(nodes.length / 2)
-}
-
-/** Asserts that a generated or shrunk input is valid. */
-const expectRunnable = (input: Input): void => {
-  const plain: unknown = JSON.parse(JSON.stringify(input))
-  expect(isDeepStrictEqual(decode(plain), plain)).toBe(true)
-  expect(validateDesignAndSize(correct, input)).toBeUndefined()
-  const targets = targetsOf(correct, input)
-  expect(input.faults.filter((fault) => checkFault(fault, targets) !== undefined || fault.at >= input.calmAt)).toEqual(
-    [],
-  )
-  expect(input.operations.filter(({ client, call }) => !targets.clients.includes(client) || !isCall(call))).toEqual([])
-  const named = [...ids(input.operations), ...ids(input.faults)]
-  expect(new Set(named).size).toBe(named.length)
-  expectMajority(input)
-  const beyond = classesBeyond(input)
-  expect(beyond).not.toContain("damage")
-  expect(beyond).not.toContain("time")
-}
-
-/** The candidates that fast-check tries while shrinking under a predicate, starting with the generated input. */
-const shrunk = async (
-  inputs: fc.Arbitrary<Input>,
-  seed: number,
-  passes: (input: Input) => boolean,
-  max = 100,
-): Promise<Input[]> => {
-  const tried: Input[] = []
-  await checked(
-    fc.property(inputs, (input) => {
-      tried.push(input)
-      return tried.length > max || (tried.length > 1 && passes(input))
-    }),
-    { seed, numRuns: 1 },
-  )
-  return tried
-}
-
-/** Predicates that steer shrinking: always fail, fail while enough operations or faults remain, and fail at random. */
-const walks: readonly ((input: Input) => boolean)[] = [
-  () => false,
-  ({ operations }) => operations.length < 5,
-  ({ faults }) => faults.length < 2,
-  (input) => (hashText(JSON.stringify(input)) & 1) === 0,
-]
 
 describe("a storm", () => {
   it("generates valid inputs", () => {
     for (const input of drawn.slice(0, 200)) expectRunnable(input)
-  })
-
-  it("generates valid inputs for every scenario", { tags: "slow" }, () => {
-    for (const scenario of scenarios) {
-      for (const input of drawValues(scenario.inputs, { seed: 6, numRuns: 3 })) {
-        expect(decode(input)).toEqual(input)
-        expect(validateDesignAndSize(scenario, input)).toBeUndefined()
-        expect(input.scenario).toBe(scenario.name)
-      }
-    }
   })
 
   it("generates every family, every strategy, and every kind except single-message faults and untolerated damage", () => {
@@ -247,22 +173,6 @@ describe("normalise", () => {
 })
 
 describe("an input that fast-check has shrunk", () => {
-  it("is valid and keeps its seed", { tags: "slow" }, async () => {
-    let smaller = 0
-    for (const [nth, walk] of walks.entries()) {
-      for (const seed of [nth, nth + 100]) {
-        const [root, ...candidates] = await shrunk(correct.inputs, seed, walk)
-        expect(candidates.length).toBeGreaterThan(4)
-        for (const candidate of candidates) {
-          expectRunnable(candidate)
-          expect(candidate.seed).toBe(root?.seed)
-          if (JSON.stringify(candidate).length < JSON.stringify(root).length) smaller++
-        }
-      }
-    }
-    expect(smaller).toBeGreaterThan(200)
-  })
-
   it("has no new ids: an id is dropped or kept, never changed", async () => {
     // Fixed parameters and an unlimited budget ensure that no filtered fault or operation reappears.
     const tolerant = () => ({ absent: 99, damaged: 99, damages: kinds, drift: 1e9, jump: 1e12 })

@@ -25,5 +25,5 @@ export const shuffled = <A>(all: readonly A[]): readonly A[] =>
 export const rotating = <A>(all: readonly A[], every: number): readonly A[] =>
   all.filter((_, nth) => (nth + 1) % every === seed % every)
 
-/** One case in `every`, starting with the first. A thorough test gets all cases, so the file must be in `thoroughFiles`. */
+/** One case in `every`, starting with the first. A thorough test gets all cases, so the file must be in `repeatedFiles`. */
 export const sample = <A>(all: readonly A[], every: number): readonly A[] => (isThorough ? all : rotating(all, every))

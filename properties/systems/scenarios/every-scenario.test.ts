@@ -1,16 +1,8 @@
-/** One pass over the scenarios. Each script runs once, for its fingerprint, its card and its expected verdict. */
+/** Checks of every scenario's card and opening that need no run. */
 
-import { afterAll, describe, expect, it } from "vitest"
-import { drawValues, type Input, type RunResult, run } from "#simulator/run"
-import { finish } from "#simulator/util"
+import { expect, it } from "vitest"
 import { scenarios } from "#systems"
-import { Rerunner, violationsOf } from "../../../src/search/report/card/rerunner.ts"
-import { isLong, isThorough, rotating, sample } from "../../support/thorough/scale.ts"
-import { columnsOf } from "../../tools/fingerprints.ts"
-import { expectOpening } from "../../ui/opening-checks.ts"
 import { withoutStacks } from "../play.ts"
-import { expectTrueCard } from "./card-checks.ts"
-import { committed, hint } from "./committed-fingerprints.ts"
 
 withoutStacks()
 
@@ -28,64 +20,4 @@ it("no opening describes the effect of a fault as present before any fault has b
     return faults.length > 0 && faults.every(({ at }) => at > opening.at)
   })
   expect(early.map(({ name }) => name)).toEqual([])
-})
-
-/** Only `npm run thorough` computes these cards and those of the long scenarios, which take longer than all the others together. */
-const expensiveCards = [
-  "cache-load/cold-restart",
-  "cache-load/lost-node",
-  "cache/revoked-permission",
-  "cache-eviction/scan-pollution",
-  "geodns/cascading-failure",
-  "geodns/drill",
-  "geodns/flapping",
-  "queue/uploads",
-  "web/retry-storm",
-  "web/slow-query",
-]
-
-const affordable = scenarios.filter(({ name }) => isThorough || !isLong(name))
-const opened = sample(affordable, 3)
-/** The openings that are also run up to their card. */
-const runToEnd = rotating(opened, 8)
-const searched = sample(
-  affordable.filter(({ expects }) => expects === "violated"),
-  2,
-)
-
-describe.each(scenarios.map((each) => [each.name, each] as const))("%s", { tags: "slow" }, (name, scenario) => {
-  const isCardExpensive = isLong(name) || expensiveCards.includes(name)
-  const isTraced = scenario.card !== undefined && (isThorough || !isCardExpensive)
-  let shared: { readonly scripted: RunResult; readonly rerunner: Rerunner } | undefined
-  const runs = () => {
-    if (shared !== undefined) return shared
-    const rerunner = new Rerunner(scenario)
-    const script = scenario.script(1)
-    const scripted = isTraced ? finish(rerunner.traced(script)) : run(scenario, script, { keep: "nothing" })
-    shared = { scripted: scripted ?? expect.fail("The run did not finish."), rerunner }
-    return shared
-  }
-  // The runs hold whole traces.
-  afterAll(() => {
-    shared = undefined
-  })
-
-  it("has its fingerprint", () => {
-    expect(`${name}\t${columnsOf(runs().scripted)}`, hint).toBe(committed.find((line) => line.startsWith(`${name}\t`)))
-  })
-
-  if (scenario.card !== undefined)
-    it("has a complete card, with a true cause and a correct fix", { tags: isCardExpensive ? "thorough" : [] }, () =>
-      expectTrueCard(runs().rerunner),
-    )
-
-  if (opened.includes(scenario))
-    it("opens paused on a question, and plays its steps", () => expectOpening(scenario, runToEnd.includes(scenario)))
-
-  if (searched.includes(scenario))
-    it("violates one of its invariants within 60 runs", () => {
-      const isBroken = (result: RunResult) => violationsOf(result).some((each) => scenario.about.includes(each))
-      const breaks = (input: Input) => isBroken(run(scenario, input, { keep: "nothing", digest: false }))
-      expect(isBroken(runs().scripted) || drawValues(scenario.inputs, { seed: 1, numRuns: 59 }).some(breaks)).toBe(true)
-    })
 })

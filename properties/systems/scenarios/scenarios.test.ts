@@ -4,26 +4,11 @@
  */
 import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
-import {
-  drawValues,
-  Input,
-  inPart,
-  parseFaults,
-  type RunResult,
-  run,
-  type Scenario,
-  validateDesignAndSize,
-} from "#simulator/run"
+import { Input, inPart, parseFaults, type RunResult, type Scenario, validateDesignAndSize } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { scenarios } from "#systems"
-import { runs } from "../../support/thorough/scale.ts"
 import { committed } from "./committed-fingerprints.ts"
-
-const named = (name: string): Scenario => {
-  const found = scenarios.find((scenario) => scenario.name === `replication/${name}`)
-  if (found === undefined) throw new Error(`No scenario ${name}.`)
-  return found
-}
+import { metricOf, named, runWith } from "./scenarios.fixtures.ts"
 
 const faults = (text: string): readonly Fault[] => {
   const parsed = parseFaults(text)
@@ -32,15 +17,6 @@ const faults = (text: string): readonly Fault[] => {
 }
 
 const seeds = [1, 2, 3]
-
-const runWith = (name: string, more: Partial<Input> = {}, seed = 1): RunResult =>
-  run(named(name), { ...named(name).script(seed), ...more }, { keep: "nothing", digest: false })
-
-const metricOf = (result: RunResult, name: string): number => {
-  const found = result.metrics.find((each) => each.name === name)
-  if (found === undefined) throw new Error(`No figure ${name}: ${result.metrics.map((each) => each.name).join(", ")}.`)
-  return found.value
-}
 
 /** The violated invariants among those that a scenario tests. */
 const broken = (scenario: Scenario, { invariants }: RunResult): readonly string[] =>
@@ -88,7 +64,7 @@ describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))("
 })
 
 it("the script of every storm exercises all invariants, and holds", () => {
-  // every-scenario.test.ts checks that these are the verdicts of the runs.
+  // every-scenario.slow.test.ts checks that these are the verdicts of the runs.
   const storms = committed.filter((line) => /^\S+\/storm\t/.test(line))
   expect(storms.length).toBeGreaterThan(20)
   expect(storms.filter((line) => !line.includes("\tholds\t"))).toEqual([])
@@ -130,20 +106,6 @@ describe("a script", () => {
   )
 })
 
-describe("random runs", () => {
-  // Each system's own tests cover its storm scenario, with far more runs.
-  const correct = scenarios.filter(({ name, expects }) => expects === "holds" && !name.endsWith("/storm"))
-  it.each(correct.map((scenario) => [scenario.name, scenario] as const))(
-    "of %s violate nothing",
-    { tags: "slow" },
-    (_, scenario) => {
-      for (const input of drawValues(scenario.inputs, { seed: 2, numRuns: runs(3) })) {
-        expect(run(scenario, input, { keep: "nothing", digest: false }).verdict).not.toBe("violated")
-      }
-    },
-  )
-})
-
 describe("staleness", () => {
   const script = named("staleness").script(1)
   const behind = (millis: number) => faults(`latency:n1->n2=${millis}ms@0,latency:n1->n3=${millis}ms@0`)
@@ -170,17 +132,6 @@ describe("staleness", () => {
 })
 
 describe("backlog", () => {
-  it("grows by the difference between the write rate and the apply rate, if that is positive", {
-    tags: "slow",
-  }, () => {
-    const [millisPerWrite, writes] = [20, 200]
-    for (const apply of [5, 10, 30, 40, 80]) {
-      const backlog = metricOf(runWith("backlog", { size: { apply } }), "longest backlog")
-      const grown = writes * Math.max(0, 1 - millisPerWrite / apply)
-      expect(Math.abs(backlog - grown), `${apply} ms`).toBeLessThan(8)
-    }
-  })
-
   it("stays short with backpressure", () => {
     const refused = runWith("backlog", { design: { backlog: "backpressure" } })
     expect(metricOf(refused, "longest backlog")).toBeLessThan(8)

@@ -1,8 +1,7 @@
 /** Tests that the online monitor agrees with a batch check of the history after every return. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type History, type HistoryEntry, ok, unknown } from "../../../../src/simulator/consistency/history.ts"
-import { checkLinearizable, type NotLinearizable } from "../../../../src/simulator/consistency/linearizable/check.ts"
+import { ok } from "../../../../src/simulator/consistency/history.ts"
 import type { Model } from "../../../../src/simulator/consistency/linearizable/model.ts"
 import {
   type CasRegisterInput,
@@ -12,95 +11,10 @@ import {
 } from "../../../../src/simulator/consistency/linearizable/models/register.ts"
 import { LinearizabilityMonitor } from "../../../../src/simulator/consistency/linearizable/monitor.ts"
 import { buildHistory, hardCasHistory, type OperationSpec, times } from "./build-history.ts"
-import { cases } from "./cases.ts"
+import { eventsOf, follow } from "./monitor.fixtures.ts"
 import * as toys from "./random-histories.ts"
 
-interface Event {
-  readonly at: number
-  readonly operation: HistoryEntry
-  readonly isReturn: boolean
-}
-
-/** The calls and returns in time order. At equal times, calls come first or last. */
-const eventsOf = (history: History, callsFirst: boolean): readonly Event[] => {
-  const rank = ({ operation, isReturn }: Event): number => {
-    if (!isReturn) return 1
-    return callsFirst || operation.calledAt === operation.returnedAt ? 2 : 0
-  }
-  return history
-    .flatMap((operation): Event[] => [
-      { at: operation.calledAt, operation, isReturn: false },
-      { at: operation.returnedAt, operation, isReturn: true },
-    ])
-    .filter(({ at }) => at < Number.POSITIVE_INFINITY)
-    .sort((a, b) => a.at - b.at || rank(a) - rank(b))
-}
-
-const stillOpen = { returnedAt: Number.POSITIVE_INFINITY, outcome: unknown("still open") }
-
-/** Feeds a history to a monitor, and compares each result with a check of the prefix. Returns the violated keys. */
-const follow = (model: Model, history: History, callsFirst = true): readonly string[] => {
-  const monitor = new LinearizabilityMonitor(model, expect.unreachable)
-  const soFar = new Map<string, HistoryEntry>()
-  const violated = new Map<string, NotLinearizable>()
-  for (const { at, operation, isReturn } of eventsOf(history, callsFirst)) {
-    const { id, process, input, outcome } = operation
-    soFar.set(id, isReturn ? operation : { ...operation, ...stillOpen })
-    if (!isReturn) {
-      monitor.called(id, process, at, input)
-      continue
-    }
-    const reported = monitor.returned(id, at, outcome)
-    const key = model.keyOf?.(input) ?? ""
-    if (violated.has(key)) {
-      expect(reported).toBeUndefined()
-      continue
-    }
-    const prefix = [...soFar.values()].filter((other) => (model.keyOf?.(other.input) ?? "") === key)
-    const { verdict } = checkLinearizable(model, prefix)
-    expect(reported?.verdict ?? "holds").toBe(verdict)
-    if (reported === undefined) continue
-    const checked = checkLinearizable(model, prefix) as NotLinearizable
-    expect(reported).toEqual(checked)
-    violated.set(key, reported)
-    // The evidence shows the operations as they were at this time.
-    for (const each of reported.evidence) expect(each).toEqual(soFar.get(each.id))
-  }
-  return [...violated.keys()]
-}
-
 describe("the monitor agrees with a check of the prefix at every return", () => {
-  it.each(cases)("for $name", { tags: "slow" }, async ({ toy, shape }) => {
-    const seen = { holds: 0, violated: 0 }
-    await fc.assert(
-      fc.property(toys.histories(toy, shape), fc.boolean(), (history, callsFirst) => {
-        seen[follow(toy.model, history, callsFirst).length === 0 ? "holds" : "violated"]++
-      }),
-      { numRuns: 300 },
-    )
-    expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(30)
-  })
-
-  const long = { operations: 150, minOperations: 100, processes: 5, lies: 60 }
-  it.each([
-    { name: "a register", toy: toys.registers, shape: long },
-    { name: "a cas-register", toy: toys.casRegisters, shape: long },
-    {
-      name: "a register that is slow",
-      toy: toys.registers,
-      shape: { ...long, processes: 12, takes: 40, lies: 20 },
-    },
-  ] as const)("for a long history of $name", { tags: "slow" }, async ({ toy, shape }) => {
-    let explained = 0
-    await fc.assert(
-      fc.property(toys.histories(toy as toys.Toy, shape), (history) => {
-        if (follow(toy.model as Model, history).length === 0) explained++
-      }),
-      { numRuns: 40 },
-    )
-    expect(explained).toBeGreaterThan(0)
-  })
-
   it("for a write that was read long before it returned", () => {
     const reads = times<RegisterInput>(40, (i) => ["r", { _tag: "read" }, 10 * i + 1, 10 * i + 2, 1])
     const after: readonly OperationSpec<RegisterInput>[] = [

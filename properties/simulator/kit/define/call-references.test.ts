@@ -5,7 +5,6 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
 import { shake } from "#search"
-import { formatReport, reportOf } from "#search/report"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { always, defineSystem, type SystemSpec, successes } from "#simulator/kit"
 import { type RunResult, run, scenarioOf } from "#simulator/run"
@@ -17,21 +16,6 @@ const callsOf = ({ trace }: RunResult) =>
 
 describe("the refunds example", () => {
   const scenario = scenarioOf(refunds)
-
-  it.each([1, 2, 3])(
-    "is shrunk to 1 order and 2 refunds, which the report names: seed %d",
-    { tags: "slow" },
-    (seed) => {
-      const { violation } = shake(scenario, { seed, numRuns: 200, design: { repeats: "paid" } })
-      if (violation === undefined) throw new Error("no violation was found")
-      const [create, first, second, ...more] = callsOf(violation.result)
-      expect([create, second, more, violation.input.faults]).toEqual([{ _tag: "create" }, first, [], []])
-      expect(violation.input.operations).toHaveLength(3)
-      const { order } = first as { order?: string }
-      const report = formatReport(reportOf({ scenario, ...violation }, { alone: true }), { width: 200 })
-      expect(report.filter((line) => line.includes(`ms: refund ${order} →`))).toHaveLength(2)
-    },
-  )
 
   it("holds with the fix", () => {
     expect(shake(scenario, { seed: 1, numRuns: 20 }).verdict).toBe("holds")

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Input } from "#simulator/run"
 import { BoundedCache, FrequencySketch, policies } from "../../../../src/systems/patterns/cache-eviction/eviction.ts"
-import { figure, playing, violated, withoutStacks } from "../../play.ts"
+import { figure, playing, withoutStacks } from "../../play.ts"
 
 const { play } = playing("cache-eviction")
 withoutStacks()
@@ -110,24 +110,8 @@ describe("a policy", () => {
 })
 
 describe("the hit rate", () => {
-  const popularHitRate = (evict: string, overrides: Partial<Input> = {}) =>
-    figure(play("scan-pollution", { design: { evict }, ...overrides }), "hit rate of popular keys")
   const loopHitRate = (evict: string, overrides: Partial<Input> = {}) =>
     figure(play("lru-thrashing", { design: { evict }, ...overrides }), "hit rate of scans")
-
-  it("drops from 56 % to 48 % during a scan with LRU, and barely changes with TinyLFU", {
-    tags: "slow",
-  }, () => {
-    const { operations } = play("scan-pollution").input
-    const withoutScans = {
-      operations: operations.filter(({ call }) => (call as { readonly _tag: string })._tag === "browse"),
-    }
-    const lossFromScans = (evict: string) => popularHitRate(evict, withoutScans) - popularHitRate(evict)
-    expect(Math.abs(popularHitRate("lru") - 48)).toBeLessThan(2)
-    expect(Math.abs(lossFromScans("lru") - 7)).toBeLessThan(2)
-    expect(lossFromScans("tinylfu")).toBeLessThan(3)
-    expect(violated(play("scan-pollution"))).toEqual(["scans-do-not-flush-the-cache"])
-  })
 
   it("is 0 with LRU on a loop 10 % larger than the cache, and higher with random eviction", () => {
     expect(loopHitRate("lru")).toBe(0)

@@ -1,6 +1,5 @@
 /** The cache scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
-import { shake } from "#search"
 import type { Input } from "#simulator/run"
 import { faults, figure, playing, violated, withoutStacks } from "../../play.ts"
 
@@ -24,15 +23,6 @@ describe("a fill and a write", () => {
       expect(violated(result)).toEqual(stale === 0 ? [] : named("stale-fill").about)
     }
   })
-
-  it("is found by random runs, and shrinks to 2 operations and no fault", { tags: "slow" }, () => {
-    const { violation } = shake(named("stale-fill"), { seed: 1, numRuns: 10 })
-    const { operations, faults } = violation?.result.input ?? { operations: [], faults: [] }
-    expect([operations.map(({ call }) => (call as { readonly _tag: string })._tag).sort(), faults]).toEqual([
-      ["read", "score"],
-      [],
-    ])
-  })
 })
 
 it("two concurrent write-throughs leave cache and database different in 2 of 6 interleavings", () => {
@@ -47,12 +37,6 @@ it("two concurrent write-throughs leave cache and database different in 2 of 6 i
 describe("a revoked permission", () => {
   const staleSeconds = (overrides: Partial<Input> = {}) =>
     figure(play("revoked-permission", overrides), "longest out of date")
-
-  it("grants access until the TTL of its entry expires", { tags: "slow" }, () => {
-    expect(staleSeconds()).toBeGreaterThan(285)
-    expect(staleSeconds()).toBeLessThanOrEqual(300)
-    expect(staleSeconds({ size: { ttl: 100_000 } })).toBeLessThanOrEqual(100)
-  })
 
   it("grants access for longer if it is refilled from a lagging replica, by at most the lag", () => {
     const withReplica = staleSeconds({ design: { source: "replica" } })

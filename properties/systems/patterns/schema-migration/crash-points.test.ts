@@ -1,31 +1,9 @@
-/** Crash points of a schema migration: it completes and loses nothing, whichever node crashes when. */
+/** The procedures that crash-points.slow.test.ts interrupts complete if no node crashes. */
 import { describe } from "vitest"
-import { defineScenario } from "#simulator/run"
-import { schemaMigration } from "#systems/patterns/schema-migration"
-import { baselineOf, calls, testCrashPoints } from "../../crash-points.ts"
+import { testWithoutCrashes } from "../../crash-points.ts"
 import { withoutStacks } from "../../play.ts"
+import { procedures } from "./crash-points.fixtures.ts"
 
 withoutStacks()
 
-const migrated = defineScenario({
-  system: schemaMigration,
-  parameters: { clients: 3, orders: 6, batch: 2, fill: 0, pause: 2 },
-  topology: { sync: [1, 6] },
-})
-const migration = baselineOf(
-  migrated,
-  [
-    ...calls("c1", { from: 5, every: 9, times: 12 }, (nth) => ({ _tag: "price", order: nth % 3, euros: 20 + nth })),
-    ...calls("c2", { from: 9, every: 9, times: 12 }, (nth) => ({ _tag: "price", order: nth % 3, euros: 50 + nth })),
-    ...calls("c3", { from: 8, every: 11, times: 10 }, (nth) => ({ _tag: "quote", order: nth % 3 })),
-  ],
-  200_000,
-)
-
-describe("a table under migration", () =>
-  testCrashPoints(
-    migrated,
-    migration,
-    ({ _tag }) => _tag === "progress",
-    ({ _tag, left }) => _tag === "StepDone" && left === 0,
-  ))
+describe.each(Object.entries(procedures))("%s", (_, procedure) => testWithoutCrashes(procedure))

@@ -1,0 +1,83 @@
+/** Resource limits and signals stop a run, and a stopped run has the verdict unknown. */
+import { spawn } from "node:child_process"
+import { setTimeout } from "node:timers/promises"
+import { fileURLToPath } from "node:url"
+import { describe, expect, it } from "vitest"
+import { quietDay } from "./hostile-tokens.ts"
+import { runCli, runCliJson } from "./run-cli.ts"
+
+/** Replays `quietDay` in a child process. */
+const start = (...limits: readonly string[]) => {
+  const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
+  const child = spawn(process.execPath, [bin, "replay", quietDay, ...limits], { stdio: ["ignore", "pipe", "pipe"] })
+  const output = { out: "", err: "" }
+  child.stdout.on("data", (chunk) => (output.out += chunk))
+  child.stderr.on("data", (chunk) => (output.err += chunk))
+  return { child, ended: new Promise((resolve) => child.on("close", (code) => resolve({ code, ...output }))) }
+}
+
+describe("a run with limits", () => {
+  it.each([
+    [
+      ["--max-events", "20000"],
+      /^snowglobe: stopped at [\d:]+ of 24:00:00 after 20000 events; raise the limit with --max-events/,
+    ],
+    [
+      ["--max-time", "50ms"],
+      /^snowglobe: stopped at .* of 24:00:00: the run needs more than 50ms of CPU time; raise the limit with --max-time/,
+    ],
+  ])("is stopped with the verdict unknown: %s", async (limit, why) => {
+    const { code, err, json } = await runCliJson("replay", quietDay, ...limit)
+    expect({ code, verdict: json.verdict, outcome: json.outcome }).toEqual({
+      code: 2,
+      verdict: "unknown",
+      outcome: "stopped",
+    })
+    expect(err).toEqual([expect.stringMatching(why)])
+  })
+
+  it("is stopped if it needs too much memory", async () => {
+    expect(await start("--max-memory", "1MB").ended).toMatchObject({
+      code: 2,
+      err: expect.stringMatching(
+        /^snowglobe: stopped at .* of 24:00:00: the run needs more than 1 MB; raise the limit with --max-memory/,
+      ),
+    })
+  })
+
+  it("is not reported as identical to another stopped run", async () => {
+    expect((await runCli("diff", quietDay, quietDay, "--max-events", "5000")).code).toBe(2)
+  })
+
+  it("has the same digest if it stays within them", async () => {
+    const [whole, limited] = [
+      await runCliJson("run", "replication/lost-write"),
+      await runCliJson("run", "replication/lost-write", "--max-events", "100000"),
+    ]
+    expect(limited.json.digest).toBe(whole.json.digest)
+  })
+
+  it.each([
+    ["--max-events", "0", "must be a whole number from 1 to 1000000000"],
+    ["--max-memory", "lots", "must be a size such as 400MB or 2GB"],
+  ])("rejects an invalid limit: %s %s", async (flag, value, right) => {
+    const { code, err } = await runCli("run", "replication/lost-write", flag, value)
+    expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${flag} '${value}' ${right}`] })
+  })
+
+  it("stops with a partial result after SIGINT", async () => {
+    const interruptAfter = async (millis: number): Promise<unknown> => {
+      const { child, ended } = start("--max-events", "100000000", "--max-memory", "100GB", "--max-time", "600s")
+      await setTimeout(millis)
+      child.kill("SIGINT")
+      await ended
+      // A signal kills the command while it is still loading, which takes about 1 s, and longer on a busy machine.
+      return child.signalCode === "SIGINT" && millis < 12_000 ? interruptAfter(2 * millis) : ended
+    }
+    expect(await interruptAfter(3000)).toEqual({
+      code: 2,
+      err: expect.stringMatching(/^snowglobe: stopped at [\d:]+ of 24:00:00\n$/),
+      out: expect.stringMatching(/^\? unknown after/m),
+    })
+  })
+})

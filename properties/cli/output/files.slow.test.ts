@@ -1,0 +1,130 @@
+/** Tests that no output option destroys a file: it replaces only what Snowglobe wrote, and never an input of the same command. */
+import { linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join, relative } from "node:path"
+import * as Result from "effect/Result"
+import * as fc from "fast-check"
+import { afterAll, describe, expect, it } from "vitest"
+import { saveToCorpus } from "#search"
+import { checkOutput, saveInput, scenarioOf, writeOutput } from "#simulator/run"
+import { oneNode } from "../../../demos/register.ts"
+import { writeState } from "../../../src/cli/output/files.ts"
+import { runCli } from "../run-cli.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-files-"))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+let files = 0
+const fresh = (extension = ".json"): string => join(folder, `${files++}${extension}`)
+const fileWith = (text: string, extension?: string): string => {
+  const path = fresh(extension)
+  writeFileSync(path, text)
+  return path
+}
+const read = (path: string): string => readFileSync(path, "utf8")
+
+const linked = (link: typeof linkSync) => (path: string) => {
+  const other = fresh()
+  link(path, other)
+  return other
+}
+/** On Windows, only an administrator can create a symbolic link. */
+const hasSymlinks = process.platform !== "win32"
+/** The ways to name an existing file. */
+const spellings = [
+  (path: string) => path,
+  (path: string) => relative(".", path),
+  linked(linkSync),
+  ...(hasSymlinks ? [linked(symlinkSync)] : []),
+]
+
+const refusal = (why: string) => ({
+  code: 3,
+  out: "",
+  err: [expect.stringMatching(`^snowglobe: cannot write .*: ${why}`)],
+})
+
+const name = "replication/lost-write"
+const input = scenarioOf(oneNode).script(1)
+const digest = "0123abcd"
+
+const saved = async (path = fresh()): Promise<string> => {
+  expect((await runCli("run", name, "--until", "100ms", "--save", path)).err.join()).toContain("saved")
+  return path
+}
+
+describe("an output", () => {
+  it("keeps a file with any other content, under any of its names", () =>
+    fc.assert(
+      fc.property(fc.oneof(fc.string(), fc.json()), fc.constantFrom(...spellings), (text, spell) => {
+        const path = fileWith(text)
+        expect(Result.isFailure(saveInput(spell(path), input, digest))).toBe(true)
+        expect(read(path)).toBe(text)
+      }),
+    ))
+
+  it("replaces a page or a diagram that Snowglobe wrote, until it is edited", () =>
+    fc.assert(
+      fc.property(fc.constantFrom("<svg>\n</svg>\n", "sequenceDiagram\n  a->>b: é\n"), fc.nat(), (text, at) => {
+        const path = fresh()
+        expect([writeOutput(path, text), writeOutput(path, text)].every(Result.isSuccess)).toBe(true)
+        const written = read(path)
+        const cut = at % (written.length + 1)
+        writeFileSync(path, `${written.slice(0, cut)}!${written.slice(cut)}`)
+        expect(Result.isFailure(checkOutput(path))).toBe(true)
+      }),
+      { numRuns: 30 },
+    ))
+
+  it("keeps a user's file that has the name of a counterexample in the corpus", () => {
+    const save = () => saveToCorpus(join(folder, "corpus"), input, "linearizable", digest)
+    const path = Result.getOrThrow(save())
+    expect(Result.isSuccess(save())).toBe(true)
+    writeFileSync(path, "mine")
+    expect([Result.isFailure(save()), read(path)]).toEqual([true, "mine"])
+  })
+
+  it.runIf(hasSymlinks)("of Snowglobe's own state replaces a link, and not its target", () => {
+    const path = fileWith("mine")
+    writeState(linked(symlinkSync)(path), "{}")
+    expect(read(path)).toBe("mine")
+  })
+})
+
+describe("a command", () => {
+  it.each([
+    [["--save"]],
+    [["run", name, "--save"]],
+    [["run", name, "--tui", "--save"]],
+    [["shake", name, "--save"]],
+    [["shake", name, "--shard", "1/2", "--out"]],
+    [["replay", "run.json", "--save"]],
+    [["merge", "shard.json", "--save"]],
+    [["lesson", "1", "--save"]],
+  ])("refuses a user's file and a directory before it does any work: %j", async (args) => {
+    for (const extension of [".ts", ".json", ".html", ".svg", ".mmd"]) {
+      const path = fileWith("mine", extension)
+      expect(await runCli(...args, path)).toEqual(refusal("it exists, and Snowglobe did not write it"))
+      expect(read(path)).toBe("mine")
+    }
+    expect(await runCli(...args, folder)).toEqual(refusal("it is a directory"))
+    expect(await runCli(...args, join(folder, "missing/run.json"))).toEqual(refusal("its directory does not exist"))
+  })
+
+  it("replaces its own earlier output", async () => {
+    await saved(await saved())
+  })
+
+  it("refuses its own input under any name, although Snowglobe wrote it", async () => {
+    const corpus = fresh("")
+    mkdirSync(corpus)
+    const path = await saved(join(corpus, "run.json"))
+    for (const args of [
+      ["replay", path],
+      ["merge", path],
+      ["shake", name, "--corpus", corpus],
+    ])
+      for (const spell of spellings)
+        expect(await runCli(...args, "--save", spell(path))).toEqual(refusal("it is an input of this command"))
+  })
+})

@@ -1,0 +1,79 @@
+/** The watchdog: which time it counts, and which input it reports. */
+import { join } from "node:path"
+import * as Effect from "effect/Effect"
+import { expect, it, onTestFinished, vi } from "vitest"
+import { inputOfBatch, SweepAggregator } from "#search"
+import { outsidePromises } from "#simulator/kernel"
+import { type Input, scenarioOf } from "#simulator/run"
+import { StartWorker, shakeInPool } from "../../../src/cli/pool/pool.ts"
+import { WorkerProcess } from "../../../src/cli/pool/worker-process.ts"
+import { slowStart } from "../../support/fixtures/slow-start.ts"
+import { stuckAfterRestart } from "../../support/fixtures/stuck-after-restart.ts"
+
+it("a worker times out after 60 s of silence, but not after the command was suspended for a day", async () => {
+  const onLost = vi.fn()
+  const worker = new WorkerProcess(
+    { load: [], batch: { scenario: "table/storm", seed: 1, keepGoing: false } },
+    { onMessage: () => {}, onLost },
+  )
+  onTestFinished(() => worker.kill())
+  worker.send({ _tag: "sweep", from: 0, to: 1 })
+  await vi.waitUntil(() => worker.executing !== undefined, { timeout: 60_000 })
+
+  let now = performance.now()
+  using _ = vi.spyOn(performance, "now").mockImplementation(() => now)
+  const watchAfter = (seconds: number) => {
+    now += seconds * 1000
+    worker.checkTimeout(60_000)
+  }
+  watchAfter(86_400)
+  for (let second = 1; second < 60; second++) watchAfter(1)
+  expect(onLost).not.toHaveBeenCalled()
+  watchAfter(2)
+  expect(onLost).toHaveBeenCalledWith(worker, "it timed out after 60 s")
+})
+
+it("a killed run of plain Node programs is reported with its input, whose calls wait for the nodes to be ready", async () => {
+  class KilledAfterTrials extends WorkerProcess {
+    override checkTimeout(): void {
+      if (this.executing?.input?.operations.length) super.checkTimeout(0)
+    }
+  }
+  const scenario = scenarioOf(slowStart)
+  const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
+  const load = [join(import.meta.dirname, "../../support/fixtures/slow-start.ts")]
+  const options = {
+    batch,
+    load,
+    sum: new SweepAggregator(batch, 0, 1),
+    jobs: 1,
+    watchdogMillis: 200,
+    onProgress: () => {},
+  }
+  const { result } = await Effect.runPromise(
+    Effect.provideService(shakeInPool(scenario, options), StartWorker, (...args) => new KilledAfterTrials(...args)),
+  )
+  const input = await outsidePromises(() => inputOfBatch(scenario, batch, 0))
+  expect(input.operations[0]?.at).toBeGreaterThan(3_000_000)
+  expect(result.defect).toMatchObject({ hung: true, input })
+})
+
+it("a killed run of Effect programs is reported with the faults that its strategy had chosen", async () => {
+  const scenario = scenarioOf(stuckAfterRestart)
+  const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
+  const load = [join(import.meta.dirname, "../../support/fixtures/stuck-after-restart.ts")]
+  const restartsIn = ({ faults = [] }: Partial<Input> = {}) => faults.filter(({ kind }) => /crash|bounce/.test(kind))
+  // The strategy of run 14 chooses its faults while the run proceeds.
+  expect(restartsIn(inputOfBatch(scenario, batch, 13, false))).toEqual([])
+  const options = {
+    batch,
+    load,
+    sum: new SweepAggregator(batch, 13, 14),
+    jobs: 1,
+    watchdogMillis: 3000,
+    onProgress: () => {},
+  }
+  const { result } = await Effect.runPromise(shakeInPool(scenario, options))
+  expect(result.defect?.hung).toBe(true)
+  expect(restartsIn(result.defect?.input)).not.toEqual([])
+})

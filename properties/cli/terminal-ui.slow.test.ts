@@ -1,0 +1,110 @@
+/** The commands that open the terminal UI, in a pseudo-terminal: the first frame, the summary after quitting, and the text fallback. */
+
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { afterAll, describe, expect, it } from "vitest"
+import { encodeToken, run, type Scenario, scenarioOf, tokenOfRun } from "#simulator/run"
+import { scenarios } from "#systems"
+import { turnstile } from "../support/fixtures/turnstile.ts"
+import { openPty, type PtyOptions } from "../tools/pty.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-screen-"))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
+const open = (args: readonly string[], options: PtyOptions = {}) =>
+  openPty([process.execPath, bin, ...args], { columns: 100, rows: 30, ...options })
+
+const lostWrite = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
+const crashed = run(lostWrite, {
+  ...lostWrite.script(1),
+  faults: [{ id: "f1", kind: "crash", target: "n1", at: 3_000_000 }],
+})
+const token = tokenOfRun(crashed) ?? ""
+
+describe("the terminal UI", () => {
+  it("run --tui uses the given seed and design, and saves the session on quitting", async () => {
+    const file = join(folder, "session.json")
+    using screen = open(
+      ["run", "replication/failover", "--tui", "--seed", "7", "--design", "ack=local", "--save", file],
+      { env: { XDG_STATE_HOME: folder } },
+    )
+    await screen.until("replication/failover")
+    expect(screen.text()).toContain("seed 7")
+    expect(screen.text()).toContain("ack=local")
+    screen.press("q")
+    const { code } = await screen.ended
+    expect(code).toBe(0)
+    const [recent] = JSON.parse(readFileSync(join(folder, "snowglobe", "recent.json"), "utf8"))
+    expect(screen.text().replaceAll("\n", "")).toContain(recent.token)
+    expect(recent.words).toMatch(/^(holds|unknown|violated)/)
+    const saved = JSON.parse(readFileSync(file, "utf8"))
+    expect(saved).toMatchObject({ scenario: "replication/failover", seed: 7, design: { ack: "local" } })
+    expect(screen.text()).toContain("npx snowglobe replay sg1.")
+  })
+
+  it("replay --tui opens paused at --at, and continues to the input's violation", async () => {
+    using screen = open(["replay", token, "--tui", "--at", "3500ms"])
+    await screen.until("‖ 3.50 s")
+    expect(screen.text()).toContain("DOWN")
+    screen.press(" ")
+    await screen.until("The failover loses 4 of 34", 60_000)
+    screen.press("q")
+    const { code } = await screen.ended
+    expect(code).toBe(0)
+    // The user injected no faults, so the token is unchanged.
+    expect(screen.text().replaceAll("\n", "")).toContain(token)
+  })
+
+  it("names the design of the verdict, if the session ends with another one", async () => {
+    using screen = open(["replay", token, "--tui", "--at", "3500ms"])
+    await screen.until("‖ 3.50 s")
+    screen.press(" ")
+    await screen.until("The failover loses 4 of 34", 60_000)
+    screen.press("\r")
+    await screen.until("13 safe + 0 at risk + 0 lost", 60_000)
+    screen.press("q")
+    await screen.ended
+    expect(screen.text()).toMatch(/ s: violated with ack=local promote=\w+$/m)
+  })
+
+  it("runs programs that await promises: up to --at, after a manual fault, and to the end", async () => {
+    const entering = scenarioOf(turnstile)
+    const encoded = encodeToken(entering.script(1), "", entering) ?? ""
+    using screen = open([
+      "replay",
+      encoded,
+      "--load",
+      "properties/support/fixtures/turnstile.ts",
+      "--tui",
+      "--at",
+      "300ms",
+    ])
+    await screen.until("‖ 0.30 s")
+    screen.press("x")
+    await screen.until("DOWN")
+    screen.press("q")
+    expect(await screen.ended).toMatchObject({ code: 0 })
+    expect(screen.text()).toContain("turnstile/storm, seed 1, 2.000 s: holds")
+  })
+
+  it("runs a service whose first promise comes after the screen has opened", async () => {
+    using screen = open(["run", "bank/storm", "--load", "demos/services/bank/simulation.ts", "--tui"])
+    await screen.until("space play", 120_000)
+    screen.press(" ")
+    await screen.until("✔ holds so far")
+    screen.press("q")
+    expect(await screen.ended).toMatchObject({ code: 0 })
+  })
+
+  it("falls back to text in a dumb terminal, in CI and with a screen reader", async () => {
+    for (const env of [{ TERM: "dumb" }, { CI: "1" }, { INK_SCREEN_READER: "1" }]) {
+      using screen = open([], { env })
+      const { code, mainScreen } = await screen.ended
+      expect([code, mainScreen]).toEqual([0, true])
+      expect(screen.text()).toContain("Try it yourself:")
+    }
+  })
+})

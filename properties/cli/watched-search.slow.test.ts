@@ -1,0 +1,116 @@
+/** `shake --tui` and the key `s` in a pseudo-terminal of 80×24: what they show, and that they report what plain `shake` does. */
+import { fileURLToPath } from "node:url"
+import { stripVTControlCharacters } from "node:util"
+import { describe, expect, it } from "vitest"
+import { openPty } from "../tools/pty.ts"
+import { runCliInline } from "./run-cli.ts"
+
+const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
+
+/** A report as one line, without its duration. */
+const comparable = (report: string): string =>
+  report
+    .replace(/\s+/g, " ")
+    .replace(/after [\d.]+ m?s\b/, "")
+    .trim()
+
+const plainly = async (...args: readonly string[]) => {
+  const { code, out } = await runCliInline(...args)
+  return { code, out: comparable(out) }
+}
+
+const start = (...args: readonly string[]) => {
+  const pty = openPty([process.execPath, bin, ...args])
+  /** Waits until the screen shows `expected`, and then presses `keys`. Returns that screen. */
+  const at = async (expected: string, keys: string): Promise<string> => {
+    await pty.until(expected, 60_000)
+    const shown = pty.text()
+    pty.press(keys)
+    return shown
+  }
+  const ended = pty.ended.then(({ code }) => {
+    const printed = pty.output().split("\u001b[?1049l").at(-1)?.split("\u001b]777")[0] ?? ""
+    return { code, out: comparable(stripVTControlCharacters(printed)) }
+  })
+  return { at, ended, [Symbol.dispose]: pty[Symbol.dispose] }
+}
+
+const [enter, end] = ["\r", "\u001b[F"]
+
+const register = ["register/storm", "--load", "demos/register.ts", "--jobs", "1"]
+
+describe("shake --tui", () => {
+  it("shows a violation after more than 20 runs, and ends with the counterexample of the plain command", async () => {
+    const args = ["shake", "dynamo/storm", "--design", "tombstones=grace-period", "--seed", "2", "--jobs", "1"]
+    using screen = start(...args, "--tui")
+    const { at, ended } = screen
+    await at("SEARCHING", end)
+    const found = await at("VIOLATED", end)
+    const last = await at("COUNTEREXAMPLE", "q")
+    const plain = await plainly(...args)
+    expect(await ended).toEqual(plain)
+    const [, run, calls, faults] = /in run (\d+).* to (\d+) operations?, (\d+) faults?/.exec(plain.out) ?? []
+    expect(Number(run)).toBeGreaterThan(20)
+    expect(found).toContain(`Run ${run} uses`)
+    expect(found).toMatch(new RegExp(`│ [●○]{${Number(run) - 1}}✗ `))
+    expect(last).toMatch(new RegExp(`to ${calls} calls?, ${faults} faults?`))
+  })
+
+  it("shows a search that holds, with the evidence of the plain command", async () => {
+    const args = ["shake", ...register, "--runs", "30", "--verbose"]
+    using screen = start(...args, "--tui")
+    const { at, ended } = screen
+    await at("SEARCHING", end)
+    const last = await at("No invariant was violated in 30 runs.", "q")
+    const plain = await plainly(...args)
+    expect([plain.code, await ended]).toEqual([0, plain])
+    expect(last).toContain(` ${/(\d+) runs linearizable/.exec(plain.out)?.[1]} linearizable`)
+  })
+
+  it("opens the counterexample of a loaded system with enter, and prints the plain report afterwards", async () => {
+    const args = ["shake", ...register, "--design", "write=in-memory"]
+    using screen = start(...args, "--tui")
+    const { at, ended } = screen
+    await at("SEARCHING", enter)
+    await at("VIOLATED", enter)
+    await at("COUNTEREXAMPLE", enter)
+    await at("? help", "q")
+    const watched = await ended
+    expect([watched.code, watched]).toEqual([1, await plainly(...args)])
+  })
+
+  it("shows an unknown verdict as unknown", async () => {
+    using screen = start("shake", ...register, "--runs", "2", "--tui")
+    const { at, ended } = screen
+    await at("SEARCHING", end)
+    expect(await at("UNKNOWN", "q")).toContain("too few runs checked linearizable")
+    expect((await ended).code).toBe(2)
+  })
+
+  it.each(["q", "\u0003"])("stops an unfinished search on %j, and does not report a pass", async (key) => {
+    using screen = start("shake", ...register, "--time", "1000s", "--tui")
+    const { at, ended } = screen
+    await at("Run 2", key)
+    expect(await ended).toMatchObject({ code: 2, out: expect.stringContaining("interrupted") })
+  })
+
+  it.each([
+    [[], "--tui needs an interactive terminal"],
+    [["--json"], "--tui and --json cannot be combined"],
+    [["--keep-going"], "--tui and --keep-going cannot be combined"],
+  ])("refuses %j without a terminal", async (flags, line) => {
+    const result = await runCliInline("shake", "replication", "--tui", ...flags)
+    expect(result).toEqual({ code: 3, out: "", err: [expect.stringContaining(line)] })
+  })
+})
+
+describe("the key s", () => {
+  it("searches the storm of the session's system with the session's design, and escape returns", async () => {
+    using screen = start("run", "replication/lost-write", "--tui")
+    const { at, ended } = screen
+    await at("? help", "s")
+    expect(await at("esc back", "\u001b")).toContain("replication/storm  ack=local promote=latest")
+    expect(await at("? help", "q")).toContain("replication/lost-write")
+    expect((await ended).code).toBe(0)
+  })
+})

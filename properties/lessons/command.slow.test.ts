@@ -1,0 +1,199 @@
+/** Tests `snowglobe lesson` and `present`: listing, grading, usage errors, custom lessons, and resuming a lesson. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath, pathToFileURL } from "node:url"
+import * as Console from "effect/Console"
+import * as Effect from "effect/Effect"
+import { afterAll, describe, expect, it } from "vitest"
+import { lessons } from "#lessons"
+import { invoke } from "../../src/cli/main.ts"
+import { openPty } from "../tools/pty.ts"
+
+const runCommand = async (...args: readonly string[]) => {
+  const out: string[] = []
+  const err: string[] = []
+  const console: Console.Console = {
+    ...globalThis.console,
+    log: (...parts) => out.push(parts.join(" ")),
+    error: (...parts) => err.push(parts.join(" ")),
+  }
+  const code = await Effect.runPromise(Effect.provideService(invoke(args), Console.Console, console))
+  return { code, out: out.join("\n"), err }
+}
+
+const runLesson = (...args: readonly string[]) => runCommand("lesson", ...args)
+
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-lesson-"))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+describe("without a terminal", () => {
+  it("lists the lessons by chapter, with their numbers and names", async () => {
+    const { code, out } = await runLesson()
+    expect(code).toBe(0)
+    for (const [nth, { name, title }] of lessons.entries())
+      expect(out.replace(/ +/g, " ")).toContain(`${nth + 1} ${name} ${title}`)
+    expect(out).toMatch(/^Leaderless replication\n +\d+ quorums /m)
+  })
+
+  it("prints a whole lesson in 80 columns, and only ASCII with --ascii", async () => {
+    const { code, out } = await runLesson("quorums", "--ascii")
+    expect(code).toBe(0)
+    for (const text of [
+      "write quorum: A write",
+      "1 PREDICT",
+      "is right with R = 2",
+      "6 SUMMARY",
+      "In practice",
+      "dynamo.ts",
+    ])
+      expect(out).toContain(text)
+    expect(out.split("\n").filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([])
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: that is the point
+    expect(out).toMatch(/^[\x00-\x7f]*$/)
+  })
+
+  it("grades the answers, faults and repair given as flags", async () => {
+    const number = String(lessons.findIndex(({ name }) => name === "quorums") + 1)
+    const { code, out } = await runLesson(number, "--answers", "a", "--faults", "isolate:n1@880+60", "--repair", "c")
+    expect(code).toBe(0)
+    expect(out).toContain("The answer is: the old value")
+    expect(out).toContain("“the new value” is right with R = 2 and W = 2")
+    expect(out).toContain("✔ isolate:n1@880ms+60ms")
+    expect(out).toContain("Par: 1 fault, 20 ms")
+    expect(out).toContain("c  ✔ ✔")
+  })
+
+  it("does not accept faults that reach the goal without the lesson's mechanism", async () => {
+    const { out } = await runLesson("pool-exhaustion", "--faults", "pause:server@0+3s")
+    expect(out.replace(/\s+/g, " ")).toMatch(/✗ pause:server.* but these faults also do that if the pool has a timeout/)
+  })
+
+  it.each([
+    [["77"], "there is no lesson '77'; choose a number from 1 to"],
+    [["two"], "there is no lesson 'two'"],
+    [["quorums", "--answers", "x"], "--answers x must have one letter per question: a, b"],
+    [["quorums", "--repair", "z"], "--repair z must be one of a, b, c"],
+    [["quorums", "--faults", "crsh:n1@2s"], "unknown fault kind 'crsh'"],
+    [["last-write-wins", "--faults", "crash:us-east@2s"], "crash is not a network fault"],
+    [["--answers", "b"], "checking answers needs a lesson"],
+    [["--answer", "b"], "unknown flag '--answer'; did you mean --answers?"],
+  ])("rejects %j with a one-line error", async (args, message) => {
+    const { code, out, err } = await runLesson(...args)
+    expect([code, out]).toEqual([3, ""])
+    expect(err).toHaveLength(1)
+    expect(err[0]).toContain(message)
+  })
+})
+
+describe("a talk", () => {
+  const rehearse = (...lines: readonly string[]) => {
+    const file = join(folder, "talk.txt")
+    writeFileSync(file, lines.join("\n"))
+    return runCommand("present", file, "--rehearse")
+  }
+
+  it.each([
+    [["9 predict", "8 wach"], "line 2: 'wach' is not a lesson step; choose from predict, watch"],
+    [["run replication/promse"], "line 1: unknown scenario 'replication/promse'; did you mean"],
+    [["run replication/lost-write --desing ack=quorum"], "'--desing' must be --faults or --design"],
+    [["section | Is it safe?"], "line 1: the section has no text"],
+    [["# nothing"], "the talk is empty"],
+  ])("rejects %j with a one-line error", async (lines, message) => {
+    const { code, err } = await rehearse(...lines)
+    expect([code, err.length]).toEqual([3, 1])
+    expect(err[0]).toContain(message)
+  })
+})
+
+describe("a custom lesson", () => {
+  const file = fileURLToPath(new URL("../../demos/guide/lost-write.ts", import.meta.url))
+
+  it("is loaded with --load and passes --prove", async () => {
+    const { code, out } = await runLesson("--load", file, "--prove")
+    expect([code, out.match(/^✔/gm)?.length, out.includes("✗ answer")]).toEqual([0, 8, false])
+  })
+
+  it("gets a suggested par if it has none, even if the longest candidate faults outlast its run", async () => {
+    const without = join(folder, "without-par.ts")
+    writeFileSync(
+      without,
+      `import { lostWrite, oneNode } from ${JSON.stringify(pathToFileURL(file))}
+      export { oneNode }
+      export const lesson = { ...lostWrite, challenge: { ...lostWrite.challenge, par: "" } }`,
+    )
+    const { code, out } = await runLesson("--load", without, "--prove")
+    expect(code).toBe(1)
+    expect(out).toMatch(/✗ it has no par yet\n✗ write par: "crash:server@\d+ms\+1ms"/)
+  })
+})
+
+describe("in the terminal UI", () => {
+  const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
+
+  it("opens the menu, starts the chosen lesson, and saves the progress", async () => {
+    const open = () => openPty(["/bin/sh", "-c", `cd ${folder} && exec "$0" "$1" lesson`, process.execPath, bin])
+    {
+      using terminal = open()
+      await terminal.until("Replication and consensus")
+      terminal.press("12\r")
+      await terminal.until("write quorum:")
+      terminal.press(" ")
+      await terminal.until("The link from n2 to n1 takes 150 ms.")
+      terminal.press("a ")
+      await terminal.until("Not in this run.")
+      terminal.press(" ")
+      await terminal.until("Goal")
+      terminal.press("q")
+      expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true, mainScreen: true })
+    }
+    using terminal = open()
+    terminal.press("12")
+    await terminal.until("at 3 BREAK IT")
+    terminal.press("q")
+    await terminal.ended
+  })
+})
+
+describe("with a screen reader", () => {
+  const bin = fileURLToPath(new URL("../../src/cli/bin.ts", import.meta.url))
+  const open = () =>
+    openPty(
+      ["/bin/sh", "-c", `cd ${folder} && exec "$0" --conditions=snowglobe-source "$1" lesson`, process.execPath, bin],
+      {
+        env: { INK_SCREEN_READER: "1" },
+      },
+    )
+
+  it("rejects invalid input, saves the progress, and resumes from it", async () => {
+    {
+      using terminal = open()
+      await terminal.until("Which lesson? (Enter starts 1)")
+      // The keys are sent at once, to check that typed-ahead input is not lost.
+      terminal.press("77\rsloppy-quorums\rx\rb\r")
+      await terminal.until("Press Enter to continue")
+      expect(terminal.output()).toContain("there is no lesson '77'")
+      expect(terminal.output()).toContain("'x' is not an option; type a or b")
+      expect(terminal.output()).toContain("“the write fails” is right with a strict quorum")
+      terminal.press("\r")
+      await terminal.until("Type ? for a hint")
+      terminal.press("?\rcrash:n1@2s\risolate:n3@2400+950,isolate:n4@2400+950\r")
+      await terminal.until("4 REPAIR IT")
+      terminal.press("\u0003")
+      await terminal.until("You left lesson 13 at 4 REPAIR IT")
+      expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true })
+    }
+    const kept = JSON.parse(readFileSync(join(folder, ".snowglobe/lessons.json"), "utf8"))
+    expect(kept["sloppy-quorums"]).toMatchObject({ next: "repair it", isOver: false, answers: "b" })
+    using terminal = open()
+    await terminal.until("Which lesson?")
+    expect(terminal.output()).toContain("at 4 REPAIR IT, 2 faults, 1900 ms")
+    terminal.press("13\ra\r\r")
+    await terminal.until("--repair a")
+    await terminal.ended
+    // The screen wraps this line, but the output has it whole, so that it can be copied.
+    expect(terminal.output()).toContain(
+      "To share: npx snowglobe lesson sloppy-quorums --answers b --faults isolate:n3@2400ms+950ms,isolate:n4@2400ms+950ms --repair a",
+    )
+  })
+})

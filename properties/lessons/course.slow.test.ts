@@ -1,0 +1,53 @@
+/** Tests the text of the built-in course, without running it. proofs.slow.test.ts runs every lesson. */
+import { existsSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { isPuzzle, type Lesson, lessons } from "#lessons"
+
+/** The text that a student reads, apart from the definitions and the references. */
+const textOf = ({ title, intro, questions, challenge, requirements, repairs, trials, rule }: Lesson): string =>
+  [
+    ...[title, intro, rule, challenge.goal, ...challenge.hints],
+    ...questions.flatMap(({ prompt, answers }) => [prompt, ...answers.flatMap(({ text, because }) => [text, because])]),
+    ...(isPuzzle(challenge) ? challenge.pieces : []),
+    ...[...requirements, ...repairs, ...trials].map(({ text }) => text),
+  ]
+    .join("\n")
+    .toLowerCase()
+
+describe.each(lessons)("$name", (lesson) => {
+  it("has a title that names its concept, and uses each concept that it defines", () => {
+    expect(lesson.name).toMatch(/^[a-z][a-z\d-]{2,18}$/)
+    expect(lesson.title).toMatch(/^(?=.{1,56}$)[A-Z][^:]+: [^:]+$/)
+    const terms = Object.keys(lesson.concepts)
+    expect(terms).not.toEqual([])
+    expect(terms.filter((term) => !textOf(lesson).includes(term.toLowerCase()))).toEqual([])
+  })
+
+  it("ends with a rule in one sentence, an example, a reference and a file that exists", () => {
+    expect(lesson.rule).toMatch(/^(?!.*\. [A-Z]).{20,149}\.$/)
+    expect(lesson.example).toMatch(/\.$/)
+    expect(lesson.read).toMatch(/\d{4}/)
+    expect(existsSync(new URL(`../../${lesson.file}`, import.meta.url))).toBe(true)
+  })
+
+  it("has a different value for each answer to a question", () => {
+    for (const { answers } of lesson.questions)
+      expect(new Set(answers.map(({ value }) => value)).size).toBe(answers.length)
+  })
+})
+
+describe("the course", () => {
+  it("has a different name for each lesson", () => {
+    expect(new Set(lessons.map(({ name }) => name)).size).toBe(lessons.length)
+  })
+
+  it("defines the standard terms", () => {
+    const defined = lessons.flatMap(({ concepts }) => Object.keys(concepts)).join("\n")
+    const terms = [
+      ...["invariant", "counterexample", "shrinking", "quorum", "replication lag", "fencing", "write-ahead log"],
+      ...["consistent hashing", "virtual node", "idempotent", "CQRS", "TTL", "invalidation", "retry", "backoff"],
+      "load shedding",
+    ]
+    expect(terms.filter((term) => !defined.includes(term))).toEqual([])
+  })
+})

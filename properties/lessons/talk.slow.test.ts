@@ -1,0 +1,90 @@
+/** Tests the slides of a talk, and the contents of the built-in talk. */
+import * as Result from "effect/Result"
+import { describe, expect, it } from "vitest"
+import { LessonRunner, lessons } from "#lessons"
+import { folderOf, scenarios } from "#systems"
+import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
+import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
+import { talkFrameOf } from "../tools/headless.ts"
+
+const parse = (text: string) => Result.getOrThrow(parseTalk(text, lessons, scenarios))
+
+const present = (...lines: readonly string[]): Presenter =>
+  new Presenter({ beats: parse(lines.join("\n")), scenarios, runner: new LessonRunner(scenarios), begins: () => {} })
+
+const screenOf = (presenter: Presenter, columns = 80, rows = 24): string =>
+  talkFrameOf(presenter, columns, rows).toString()
+
+/** The rows of a screen that have block letters, without their common indentation. */
+const lettersOn = (screen: string): readonly string[] => {
+  const rows = screen.split("\n").filter((row) => row.includes("█"))
+  const left = Math.min(...rows.map((row) => row.indexOf("█")))
+  return rows.map((row) => row.slice(left).trimEnd())
+}
+
+describe("a heading", () => {
+  it("is set in block letters, above its subtitle", () => {
+    const screen = screenOf(present("title Hi | A greeting # Wave."), 80, 16)
+    expect(lettersOn(screen)).toEqual([
+      "██    ██  ██████",
+      "██    ██    ██",
+      "████████    ██",
+      "██    ██    ██",
+      "██    ██  ██████",
+    ])
+    expect(screen).toMatch(/█\s+A greeting\s+space continue/)
+  })
+
+  it.each(["Répliques", "Linearizability-preserving"])("is plain text if %s cannot be set in block letters", (text) => {
+    const screen = screenOf(present(`title ${text}`))
+    expect([screen.includes(text), lettersOn(screen)]).toEqual([true, []])
+  })
+
+  it("of a section lists all sections, and ignores keys other than those that turn the slide", () => {
+    const presenter = present("section Logs | first", "section Rings | second")
+    for (const key of ["x", "space"]) presenter.press(key)
+    expect(screenOf(presenter)).toMatch(/second\s+Logs +Rings/)
+    presenter.press("pageup")
+    expect(screenOf(presenter)).toContain("first")
+  })
+})
+
+describe.each([
+  [80, 24],
+  [120, 40],
+])("at %i×%i", (columns, rows) => {
+  it("a question and its answers are above the run", () => {
+    const text = screenOf(present("duplicate-delivery predict"), columns, rows).replace(/[\s│]+/g, " ")
+    expect(text).toMatch(/How often does that job take effect in db\? a once b twice .*b1/)
+  })
+
+  it("every heading of the built-in talk fits in block letters", () => {
+    for (const { _tag, line } of parse(tenMinutes))
+      if (_tag === "title" || _tag === "section") expect(screenOf(present(line), columns, rows), line).toContain("█")
+  })
+})
+
+it("the built-in talk starts on the cluster, has a section on each of 5 systems, and ends with a search", () => {
+  const outline = parse(tenMinutes).map((beat) => (beat._tag === "step" ? folderOf(beat.lesson.scenario) : beat._tag))
+  expect(outline.filter((each, nth) => each !== outline[nth - 1])).toEqual([
+    "title",
+    ...["run", "replication", "ring", "queue", "projection", "geodns", "search"].flatMap((system) => [
+      "section",
+      system,
+    ]),
+    "title",
+  ])
+})
+
+it("space alone plays the cluster to its card, and the search to a shrunk counterexample", () => {
+  const presenter = present(
+    ...parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : [])),
+  )
+  const screens = Array.from({ length: 5 }, () => {
+    for (let frames = 0; frames < 2000 && (presenter.work() || presenter.frame(100)); ) frames++
+    const screen = screenOf(presenter)
+    presenter.press("space")
+    return screen
+  })
+  expect(screens.join()).toMatch(/1 GeoDNS.*is DOWN.*Why .*Shrinking reduced the input.*acknowledged-writes-survive/s)
+})

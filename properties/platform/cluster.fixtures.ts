@@ -1,0 +1,12 @@
+/** Fixtures for cluster.slow.test.ts and cluster.thorough.test.ts. */
+import { Kind, outsidePromises } from "#simulator/kernel"
+import { run, type Scenario } from "#simulator/run"
+
+export const runScript = async (scenario: Scenario, fence: string) => {
+  const { digest, verdict, invariants, trace } = await outsidePromises(() =>
+    run(scenario, { ...scenario.script(1), design: { fence } }),
+  )
+  const [part] = Object.values(scenario.parts)
+  const messages = [...trace].flatMap(({ kind, value }) => (kind === Kind.deliver ? part?.system.format(value) : []))
+  return { digest, verdict, messages, violations: invariants.flatMap(({ violation }) => violation?.because ?? []) }
+}

@@ -1,0 +1,53 @@
+/** Fixtures for lifecycle.test.ts and lifecycle.slow.test.ts. */
+import { connect, createServer, type Socket } from "node:net"
+import * as fc from "fast-check"
+import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
+import { outsidePromises } from "#simulator/kernel"
+import { defineScenario, readyAt, type Scenario } from "#simulator/run"
+import { sleep } from "../network/simulate.ts"
+
+export type Spec = NodeSystemSpec<never, Record<never, never>, string, { call: null }>
+
+export const echo = (onData = () => {}) =>
+  createServer((socket) =>
+    socket
+      .on("error", () => {})
+      .on("data", (data) => socket.write(data))
+      .on("data", onData),
+  ).listen(7)
+
+/** A connection whose errors are uncaught exceptions, like that of a database driver without a listener. */
+export const open = (host: string, port = 7) =>
+  connect(port, host).on("end", () => Promise.reject(new Error("terminated")))
+export const query = (socket: Socket, text = "?") =>
+  new Promise<string>((resolve) => socket.once("data", (data) => resolve(`${data}`)).write(text))
+
+const callApp = () =>
+  new Promise((resolve, reject) => {
+    const socket = connect(7, "app").on("error", reject).on("end", reject)
+    void query(socket)
+      .then(resolve)
+      .then(() => socket.destroy())
+  })
+
+export const scenarioWith = (nodes: Spec["nodes"], more: Partial<Spec> = {}) =>
+  defineScenario({
+    system: defineNodeSystem<string, { call: null }>({
+      name: "test",
+      description: "A test.",
+      nodes,
+      calls: { call: fc.constant(null) },
+      client: () => ({ call: callApp }),
+      invariants: () => ({}),
+      ...more,
+    }),
+    storm: { operations: 8, faults: 8 },
+  })
+
+export const db = () => void echo()
+export const sleeping = (millis: () => number) => () => sleep(millis()).then(db)
+export const polling = (millis: number) => async () => {
+  for (const socket = open("db"); ; await (millis > 0 && sleep(millis))) await query(socket)
+}
+
+export const readyMillis = (scenario: Scenario) => outsidePromises(() => readyAt(scenario, scenario.script(1)) / 1000)

@@ -1,0 +1,45 @@
+/** The watchdog ends a run that hangs in a file or after the last test, and names the file or the process. */
+import { spawnSync } from "node:child_process"
+import { rmSync } from "node:fs"
+import { fileURLToPath } from "node:url"
+import { expect, it, onTestFinished } from "vitest"
+import { awkwardFolder, writeFiles } from "../support/folders.ts"
+
+const vitest = fileURLToPath(new URL("../../node_modules/vitest/vitest.mjs", import.meta.url))
+
+const config = `import { Watchdog } from "${new URL("../support/watchdog.ts", import.meta.url)}"
+const timeouts = { testTimeout: 2000, hookTimeout: 2000, teardownTimeout: 500 }
+export default { test: { globals: true, maxWorkers: 2, ...timeouts, reporters: [new Watchdog()] } }`
+
+const runVitest = (files: Readonly<Record<string, string>>) => {
+  const cwd = awkwardFolder("watchdog")
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  writeFiles(cwd, { "vitest.config.mjs": config, ...files })
+  return spawnSync(process.execPath, [vitest, "run"], { cwd, encoding: "utf8", timeout: 120_000 })
+}
+
+it("names each file and child process that hangs, and ends the run", () => {
+  const { status, stderr } = runVitest({
+    "import.test.mjs": "await new Promise(() => {})",
+    "child.test.mjs": `import { spawnSync } from "node:child_process"
+      it("waits", () => spawnSync("sleep", ["1234"]))`,
+  })
+  expect(stderr).toContain("import.test.mjs is stuck in or after its import.")
+  expect(stderr).toContain("child.test.mjs is stuck in or after")
+  expect(stderr).toContain("sleep 1234")
+  expect(status).toBe(1)
+})
+
+it.each([0, 1])("names a process that outlives its worker, and keeps the exit code %i of the tests", (code) => {
+  // The loop ends when its output has no reader any more.
+  const { status, stderr } = runVitest({
+    "orphan.test.mjs": `import { spawn } from "node:child_process"
+      it("leaves a process", () => {
+        spawn("sh", ["-c", "while echo; do sleep 1; done"], { stdio: "inherit" })
+        expect(${code}).toBe(0)
+      })`,
+  })
+  expect(stderr).toContain("The tests ended 1.5 s ago, but a process delays the exit.")
+  expect(stderr).toContain("sh -c while echo")
+  expect(status).toBe(code)
+})

@@ -1,0 +1,64 @@
+/** Replays the stored counterexample of each published bug, and tests that its report shows the decisive steps. */
+import { fileURLToPath } from "node:url"
+import * as Result from "effect/Result"
+import { describe, expect, it } from "vitest"
+import { formatReport, reportOf } from "#search/report"
+import { readSaved, run, scenarioOf, violatedIn } from "#simulator/run"
+import * as systems from "../../../demos/published-bugs/index.ts"
+
+const bugs = Object.values(systems).flatMap((system) =>
+  Object.entries(system.designs.bug?.values ?? {}).flatMap(([bug, { breaks }]) =>
+    breaks.map((invariant) => ({ bug, invariant, scenario: scenarioOf(system) })),
+  ),
+)
+
+/** What the diagram must show, in this order. */
+const decisiveRows: Readonly<Record<string, readonly RegExp[]>> = {
+  "stale-vote": [/╌ vote \(t1\)/, /elected in term 2/, /②.*late: vote \(t1\)/, /elected in term 2/],
+  "forgotten-vote": [/elected in term 1/, /▶/, /ballot: t1, no vote/, /votes for s2/, /elected in term 1/],
+  "late-append": [/applies 2 = x=1/, /late.*① append nothing after 1/, /log: deletes 2 = x=1/],
+  "unchecked-commit": [/log: 2 = x=1/, /applies 2 = no-op/, /after 0, commit 4/, /applies 2 = x=1/],
+  "figure-8": [
+    /in term 1/,
+    /2 = x=1/,
+    /in term 2/,
+    /2 = no-op/,
+    /in term 3/,
+    /applies 2 = x=1/,
+    /in term 4/,
+    /deletes 2 = x=1/,
+  ],
+  "early-read": [/w1: ok/, /elected in term 2/, /x is unset/],
+  "early-change": [/log: 2 = \{s1 s2 s3\}/, /in term 2/, /log: 3 = \{s2 s3 s4\}/, /in term 3/],
+  "truncate-to-watermark": [/commits 1 = p1/, /restarts/, /log: deletes 1 = p1/, /leader in epoch 2/],
+  "truncate-to-own-epoch": [/log: 1 = p1/, /log: 1 = p3/, /end of e2\?/, /e1 ends after 1/, /fetch after 1/],
+}
+
+describe.each(bugs)("the counterexample for $bug", ({ bug, invariant, scenario }) => {
+  const stored = () => {
+    const file = new URL(`../../../demos/published-bugs/counterexamples/${bug}.json`, import.meta.url)
+    return Result.getOrThrow(readSaved(fileURLToPath(file))).input
+  }
+
+  it("violates the declared invariant, which holds without the bug", () => {
+    const input = stored()
+    expect(input.design).toEqual({ bug })
+    expect(violatedIn(run(scenario, input))).toBe(invariant)
+    const correct = run(scenario, { ...input, design: {} })
+    expect(violatedIn(correct)).toBeUndefined()
+    expect(correct.invariants.find(({ name }) => name === invariant)?.verdict).toBe("holds")
+  })
+
+  if (bug in decisiveRows)
+    it("has a report whose diagram shows the decisive steps", () => {
+      const input = stored()
+      const lines = formatReport(reportOf({ scenario, input, result: run(scenario, input), invariant }))
+      expect(lines.length).toBeLessThanOrEqual(60)
+      let rest = lines.slice(lines.findIndex((line) => line.includes("t (ms)")))
+      for (const row of decisiveRows[bug] ?? []) {
+        const nth = rest.findIndex((line) => row.test(line))
+        expect(nth, `${row} is missing from\n${lines.join("\n")}`).toBeGreaterThanOrEqual(0)
+        rest = rest.slice(nth + 1)
+      }
+    })
+})

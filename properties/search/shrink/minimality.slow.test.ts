@@ -1,0 +1,36 @@
+/** Tests that the counterexamples of flawed designs are 1-minimal, and almost always as small as the smallest known. */
+import { expect, it } from "vitest"
+import { shake } from "#search"
+import { scenarios } from "#systems"
+import { isThorough, rotating } from "../../support/thorough/scale.ts"
+import { withoutStacks } from "../../systems/play.ts"
+import { expectMinimal } from "./minimality.fixtures.ts"
+
+withoutStacks()
+
+const designs = scenarios.flatMap((storm) => {
+  const [part, ...others] = Object.values(storm.parts)
+  if (part === undefined || others.length > 0 || !storm.name.endsWith("/storm")) return []
+  return Object.entries(part.system.designs).flatMap(([choice, { values }]) =>
+    Object.entries(values).flatMap(
+      ([
+        value,
+        {
+          breaks: [invariant],
+        },
+      ]) =>
+        invariant === undefined
+          ? []
+          : [{ name: `${storm.name} ${choice}=${value}`, storm, design: { [choice]: value }, invariant }],
+    ),
+  )
+})
+
+it.each(rotating(designs, isThorough ? 40 : 160))(
+  "$name: nothing can be removed from the counterexample",
+  ({ storm, design, invariant }) => {
+    const { violation } = shake(storm, { seed: 1, numRuns: 1000, design, invariant })
+    if (violation === undefined) expect.fail("It found nothing.")
+    expectMinimal(storm, violation)
+  },
+)

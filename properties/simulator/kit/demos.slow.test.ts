@@ -1,0 +1,73 @@
+/** Tests the systems in demos/protocols: correct designs pass under random faults, and flawed ones violate what they declare. */
+import { describe, expect, it } from "vitest"
+import { shake } from "#search"
+import { breaks, holds, matrix } from "#search/testing"
+import { Kind } from "#simulator/kernel"
+import { drawValues, run, scenarioOf } from "#simulator/run"
+import { election } from "../../../demos/guide/tutorial/election.ts"
+import { busy } from "../../../demos/protocols/busy.ts"
+import { cacheAside } from "../../../demos/protocols/cache-aside.ts"
+import { chat } from "../../../demos/protocols/chat.ts"
+import { cron } from "../../../demos/protocols/cron.ts"
+import { lease } from "../../../demos/protocols/lease.ts"
+import { paxos } from "../../../demos/protocols/paxos.ts"
+import { quorum } from "../../../demos/protocols/quorum.ts"
+import { rateLimiter } from "../../../demos/protocols/rate-limiter.ts"
+import { tickets } from "../../../demos/protocols/tickets.ts"
+import { twoPhaseCommit } from "../../../demos/protocols/two-phase-commit.ts"
+import { oneNode } from "../../../demos/register.ts"
+import { runs, sample } from "../../support/thorough/scale.ts"
+
+const systems = [oneNode, quorum, lease, cacheAside, twoPhaseCommit, cron, chat, rateLimiter, tickets, busy, election]
+
+describe("a user-defined system", () => {
+  it.each(sample(systems, 9).map((system) => [system.name, system] as const))(
+    "%s behaves as its designs declare",
+    async (_, system) => {
+      await matrix(system, { numRuns: 100 })
+    },
+  )
+
+  it("shares no objects between nodes: copying messages does not change the digest", () => {
+    for (const scenario of systems.map((system) => scenarioOf(system))) {
+      for (const input of drawValues(scenario.inputs, { seed: 3, numRuns: 4 })) {
+        expect(run(scenario, input, { check: true }).digest, scenario.name).toBe(run(scenario, input).digest)
+      }
+    }
+  })
+
+  it("fails an assertion if an expected violation is not found or the design is unknown", async () => {
+    await breaks(oneNode, { design: { write: "in-memory" }, invariant: "linearizable" })
+    await expect(
+      breaks(oneNode, { design: { write: "durable" }, invariant: "linearizable", numRuns: 20 }),
+    ).rejects.toThrow("register/storm: expected a violation, but linearizable holds in 20 runs")
+    // @ts-expect-error: an unknown design value is an error at compile time and at run time.
+    await expect(holds(oneNode, { design: { write: "nowhere" } })).rejects.toThrow(/nowhere.*in-memory/)
+  })
+})
+
+describe("Paxos", () => {
+  it("chooses one value", () => holds(paxos, { seed: 1, numRuns: runs(100) }))
+
+  it.each(["no-raise", "old-promise", "first-vote"] as const)("chooses two with the bug %s", (bug) =>
+    breaks(paxos, { design: { bug }, invariant: "agreement" }),
+  )
+})
+
+describe("cache-aside with plain fills", () => {
+  it.each([1, 2, 3])("has a stale fill within 100 random runs, and shrinks to that race (seed %i)", (seed) => {
+    const { violation } = shake(scenarioOf(cacheAside), { seed, numRuns: 100, design: { fill: "plain" } })
+    const { input, trace } = violation?.result ?? {}
+    expect(input?.faults).toEqual([])
+    expect(input?.operations).toHaveLength(2)
+    // The race: read the old row, write the new row and invalidate the cache, then fill the cache with the old row.
+    const arrived = [...(trace ?? [])].flatMap(({ kind, value }) =>
+      kind === Kind.deliver ? [(value as { readonly _tag?: string } | null)?._tag] : [],
+    )
+    expect(arrived.filter((tag) => tag === "fetch" || tag === "delete" || tag === "fill")).toEqual([
+      "fetch",
+      "delete",
+      "fill",
+    ])
+  })
+})

@@ -1,0 +1,42 @@
+/** Searches every correct scenario for bugs, with a new seed. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { type BatchOptions, sizeOfBatch, sweep } from "#search"
+import { drawValues, type Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
+import { isLong, isMain, seed } from "./scale.ts"
+
+/** Whether a scenario uses no flawed design and is expected to hold. */
+const isCorrect = ({ parts, expects }: Scenario): boolean =>
+  expects === "holds" &&
+  Object.values(parts).every(({ system, design = {} }) =>
+    Object.entries(design).every(([choice, value]) => !system.designs[choice]?.values[value]?.breaks.length),
+  )
+
+/** Runs one input of a batch. A failure names the command that finds it again. */
+const expectToHold = (scenario: Scenario, batch: BatchOptions, nth: number): void => {
+  const runs = batch.every === undefined ? `--runs ${nth + 1}` : `--every ${batch.every}`
+  const command = `npx snowglobe shake ${scenario.name} --seed ${batch.seed} ${runs}`
+  expect(sweep(scenario, batch, nth, nth + 1).findings, command).toEqual([])
+}
+
+const runsOf = (name: string): number => {
+  if (!name.endsWith("/storm")) return 5
+  if (isLong(name)) return 30
+  return isMain(name) ? 300 : 100
+}
+
+for (const scenario of scenarios.filter(isCorrect))
+  describe(scenario.name, () => {
+    const runs = runsOf(scenario.name)
+
+    it(`holds in ${runs} runs with random and targeted faults`, () => {
+      for (let nth = 0; nth < runs; nth++) expectToHold(scenario, { seed }, nth)
+    })
+
+    it.for(["crash", "drop"] as const)("holds with one %s at a random step of its script", (every) => {
+      const batch = { seed, every }
+      const steps = fc.noBias(fc.nat((sizeOfBatch(scenario, batch) ?? 1) - 1))
+      for (const nth of drawValues(steps, { seed, numRuns: Math.ceil(runs / 20) })) expectToHold(scenario, batch, nth)
+    })
+  })

@@ -1,0 +1,56 @@
+/** Hostile tokens are replayed by the real command, as if a user had pasted them. */
+import * as fc from "fast-check"
+import { describe, expect, it, vi } from "vitest"
+import { Run } from "#simulator/run"
+import { scenarios } from "#systems"
+import { hostileTokens, quietDay } from "../../cli/hostile-tokens.ts"
+import { runCli } from "../../cli/run-cli.ts"
+import { costOf } from "./command-cost.ts"
+
+/** 300 s of `web/retry-storm` under a design that no single change fixes, so that its report tries many. */
+const manyReruns =
+  "sg1.TZNBC8IwDIX_ysh5xYn1MvDgv1CGh3QNm1DNTDtHBf-7ZFI05PB4vFPyvQ7OO3d6DUed6q9tUMNCbiOUJJtyo621za3aq_zuoahGgWQO0MJEYoQec0FyYtGHQRxRyK9WkgwtuNkPpBm8Y8jp2msKw4I5Qg0eEzqMyrc1PQupyU-SwCvkcSQP7183Lh8OLgo"
+
+/** 500 calls of `geodns/drill` under 10 changed designs. Each of its events costs about twice as much as one of `quietDay`. */
+const costlyEvents =
+  "sg1.TZPBasMwDIZfpegcQwftJbDDDnuEncYOjq3WIo6VWUppGHv3IjdrZ3wwvy3_ktD3Ce_jhzu-tbX7Rxt0sDUrVsoZOng5HPbT7mi9uu_Xv9O--4GEPmuCHgoX85o5U1ihByquAWnEshHaqhHOl6YFH5JJqubhY6woAj2IeqXgfFmDb7MtugyPdzjNap-Xa-TJU4EOTp7ycB9xr45LsCz4gjVzg0ISxgcV3wvXxSp5QvQMmrCeTUnrUCm6kDmMlinPZBMJXNBVPBObrcwbdFuwoIjd9KA8YoHfrxsg3hb"
+
+/** The events that a token's run and the reruns of its report may have together. */
+const eventBudget = 500_000
+/** A rerun checks the budget after this many events. */
+const eventsPerCheck = 250
+
+/** The events of each run that the replay of a token starts. The first is the token's own run. */
+const eventsOfRuns = async (token: string): Promise<readonly number[]> => {
+  using advance = vi.spyOn(Run.prototype, "advance")
+  await runCli("replay", token, "--max-time", "600s")
+  return [...new Set(advance.mock.contexts as Run[])].map(({ world }) => world.simulation.events)
+}
+
+/**
+ * The CPU seconds of an idle run that uses up the budget, which are about 5 on a fast machine. The budget counts events, so that a report
+ * is the same on every machine. Its time therefore has to be measured here.
+ */
+const secondsOfIdleRun = (): number =>
+  costOf(["replay", quietDay, "--max-events", `${eventBudget}`, "--max-time", "600s", "--max-memory", "2GB"]).cpuSeconds
+
+describe("thoroughly", () => {
+  it("each hostile token ends in a verdict or one line within its event budget, 500 MB, and 10 s or 3× the time of an idle run", async () => {
+    await fc.assert(
+      fc.asyncProperty(hostileTokens(scenarios), async (token) => {
+        const { code, cpuSeconds, megabytes, lines } = costOf(["replay", token])
+        expect(code).toBeOneOf([0, 1, 2, 3])
+        expect(lines.length).toBeLessThanOrEqual(1)
+        expect(megabytes).toBeLessThan(500)
+        // Only a violation has a report.
+        if (code === 1) {
+          const [own = expect.fail("No run was counted."), ...reruns] = await eventsOfRuns(token)
+          const total = reruns.reduce((sum, events) => sum + events, own)
+          expect(total).toBeLessThanOrEqual(Math.max(own, eventBudget) + eventsPerCheck)
+        }
+        if (cpuSeconds >= 10) expect(cpuSeconds).toBeLessThan(3 * secondsOfIdleRun())
+      }),
+      { numRuns: 20, endOnFailure: true, examples: [[manyReruns], [costlyEvents]] },
+    )
+  })
+})

@@ -1,0 +1,90 @@
+/** The slow counterpart of scenarios.test.ts. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { sweep } from "#search"
+import { type Events, facts, requests, responses, successes } from "#simulator/kit"
+import { collect, run } from "#simulator/run"
+import { Calls } from "#systems/cluster"
+import { Cqrs } from "#systems/projection"
+import { Ring } from "#systems/ring"
+import { sourceOf } from "../../../src/lessons/explain/sources.ts"
+import { scheduleOf } from "../../../src/search/schedule.ts"
+import { GatewayRpcs } from "../../../src/systems/cluster/messages.ts"
+import { runs } from "../../support/thorough/scale.ts"
+import { faults, playing, violated } from "../play.ts"
+
+const { named, play } = playing("cluster")
+
+describe("the seams", () => {
+  it("explain finds the code of a design in the system that it comes from", () => {
+    const { designs } = sourceOf("cluster")
+    expect(designs["ack=local"]).toMatchObject([
+      { file: "../replication/variants.ts", overrides: [{ file: "../replication/raft.ts" }, {}] },
+    ])
+    // The log has a `read=any` too.
+    expect(designs["read=any"]).toMatchObject([{ file: "../projection/variants.ts" }])
+  })
+})
+
+it("a rebuild survives a second fault, and a resharding", () => {
+  const second = fc.constantFrom("crash:p2", "wipe:p2", "isolate:p2", "crash:s1a", "power:us-east", "sever:eu-west")
+  return fc.assert(
+    fc.property(fc.nat(1500), second, fc.nat(800), (start, fault, delay) => {
+      const text = `wipe:p2@${2500 + start}+100,${fault}@${2610 + start + delay}+1500`
+      expect(play("shard-joins", { faults: faults(text) }).verdict).toBe("holds")
+    }),
+    { numRuns: runs(6) },
+  )
+})
+
+it("rows, requests and responses do not grow during a long run", () => {
+  const scenario = named("view-rebuilt")
+  const result = run(scenario, { ...scenario.script(1, 40_000_000), faults: faults("wipe:p1@8s+100,wipe:p1@30s+100") })
+  const streams: Events<unknown>[] = [
+    facts(Ring.Stored),
+    facts(Cqrs.EventApplied),
+    requests(GatewayRpcs),
+    responses(Ring.ShardRpcs, "range"),
+    successes(Calls),
+  ]
+  for (const stream of streams) {
+    // Ids and counts get more digits.
+    const sizes = collect(
+      stream.map((value, { time }) => ({ time, size: JSON.stringify(value).replace(/[\d.]+/g, "0").length })),
+      result,
+    )
+    const largest = (until: number) => Math.max(...sizes.flatMap(({ time, size }) => (time < until ? size : [])))
+    expect(largest(40_000)).toBeLessThan(1.1 * largest(12_000))
+  }
+  expect(result.verdict).toBe("holds")
+})
+
+it("the search checks the failover bound in at least 1 of 10 runs", () => {
+  // These runs are one cycle of the strategies. Run 0, the script, is left out.
+  const { tally, findings } = sweep(named("storm"), { seed: 2 }, 1, 1 + scheduleOf(named("storm")).length)
+  expect(findings).toEqual([])
+  expect(tally.exercised["service-survives-a-region"]).toBeGreaterThanOrEqual(tally.runs / 10)
+})
+
+it("the backlog of a long outage delays new orders, which is no violation", () => {
+  const scenario = named("region-lost")
+  const input = {
+    ...scenario.script(1, 32_000_000),
+    faults: faults("crash:b1@1s+20s,crash:b2@1s+20s,power:eu-west@21s+11s"),
+  }
+  expect(violated(run(scenario, input, { keep: "nothing" }))).toEqual([])
+})
+
+it("a view gets the time to drain a backlog that outlasts the recovery phase", () => {
+  const scenario = named("region-lost")
+  const input = { ...scenario.script(1, 45_000_000), faults: faults("power:eu-west@1s+44s") }
+  expect(violated(run(scenario, input, { keep: "nothing" }))).toEqual([])
+})
+
+it("both promises of availability apply to a view again after its rebuild", () => {
+  // The bounded queue stops the views while eu-west is down.
+  const outage = faults("wipe:p1@500+100,wipe:p2@500+100,power:eu-west@2s+8s")
+  expect(violated(play("bounded-queue", { faults: outage }))).toEqual(
+    expect.arrayContaining(["available", "service-survives-a-region"]),
+  )
+})

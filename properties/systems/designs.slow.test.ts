@@ -1,0 +1,51 @@
+/**
+ * Every system under random faults: its default design satisfies every invariant, and each other design violates
+ * the invariants that it declares.
+ */
+import { describe, expect, it } from "vitest"
+import { matrixRowsOf, replayCounterexample, shake } from "#search"
+import { spellDesign } from "#simulator/kit"
+import { type FaultKind, faultShape } from "#simulator/world"
+import { isLong, isMain, rotating, runs } from "../support/thorough/scale.ts"
+import { expectAsDeclared, systems } from "./design-checks.ts"
+import { withoutStacks } from "./play.ts"
+
+withoutStacks()
+
+describe.each(systems)("$name", ({ system, storm }) => {
+  const [, ...others] = matrixRowsOf(system)
+
+  // The specification of a main system has this test.
+  if (!isMain(storm.name))
+    it("satisfies every invariant in random runs with many faults", () => {
+      const { violations, defect, faultsFired } = shake(storm, { seed: 1, numRuns: runs(isLong(storm.name) ? 5 : 15) })
+      expect([violations, defect]).toEqual([[], undefined])
+      const families = new Set(Object.keys(faultsFired).map((kind) => faultShape(kind as FaultKind).family))
+      // Each run draws a subset of the 5 fault families.
+      expect(families.size).toBeGreaterThanOrEqual(2)
+    })
+
+  it("has a replay token for each declared violation", () => {
+    const declarations = [
+      ...Object.entries(system.designs).flatMap(([choice, { values }]) =>
+        Object.entries(values).map(([value, declared]) => ({ ...declared, values: { [choice]: value } })),
+      ),
+      ...(system.pairs ?? []),
+    ]
+    const stale = declarations.flatMap(({ values, canBreak }) =>
+      Object.entries(canBreak).flatMap(([invariant, token]) => {
+        const input = replayCounterexample(storm, token, invariant)
+        const isOfDesign = input && Object.entries(values).every(([choice, value]) => input.design[choice] === value)
+        return isOfDesign ? [] : [`${spellDesign(values)}: ${invariant}`]
+      }),
+    )
+    expect(stale, `to replace these tokens, run: npm run generate -- counterexamples ${system.name}`).toEqual([])
+  })
+
+  // support/thorough/matrix.thorough.test.ts checks every row of every system.
+  it.for(isMain(storm.name) ? rotating(others, 40) : [])(
+    "finds the declared violations and no further one with $design",
+    // The search of a flawed design stops at the violation. A correct design uses all of its runs, so it gets fewer.
+    (row) => expectAsDeclared(storm, row, Object.values(row.declared).includes("violated") ? 300 : 20),
+  )
+})

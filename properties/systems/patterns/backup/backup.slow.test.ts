@@ -1,0 +1,68 @@
+/** The backup system: what can be restored from an archive that is late, damaged or busy. */
+import { describe, expect, it } from "vitest"
+import { faults, figure, playing, violated, withoutStacks } from "../../play.ts"
+
+const { named: scenario, play } = playing("backup")
+withoutStacks()
+
+describe("a nightly backup", () => {
+  it("of 14 hours takes 58 % of the day, and does not overlap with the next one", () => {
+    const result = play("overlapping-dumps", { size: { hours: 14 } })
+    expect(violated(result)).toEqual([])
+    expect(figure(result, "last base backup, share of a day")).toBe(58)
+    expect(figure(result, "concurrent base backups")).toBe(1)
+  })
+})
+
+describe("a disaster", () => {
+  const [before, after] = ["transactions before the last restart", "transactions after the last restart"]
+  const transactionCounts = (verify: string) => {
+    const result = play("untested", { design: { verify } })
+    return [figure(result, before), figure(result, after)]
+  }
+
+  it("loses most transactions if a flipped bit in the archive went undetected", () => {
+    expect(violated(play("untested"))).toEqual(scenario("untested").about)
+    expect(transactionCounts("none")).toEqual([71, 18])
+    expect(transactionCounts("restore")).toEqual([71, 71])
+  })
+
+  it("causes an outage for as long as the base backup takes to restore", () => {
+    const outage = (hours: number) => figure(play("untested", { size: { hours } }), "last outage")
+    // The outage includes the hour for which the node was down.
+    expect([outage(1), outage(5)]).toEqual([2, 6])
+  })
+
+  describe("between two backups", () => {
+    const call = (id: string, at: number, call: Readonly<Record<string, string | number>>) => ({
+      id,
+      client: "c1",
+      at: at * 1000,
+      call,
+    })
+    const runWithFaults = (text: string, hours: number) =>
+      play("untested", {
+        design: { verify: "restore" },
+        size: { days: 1, hours },
+        faults: faults(text),
+        operations: [
+          ...[22_000, 23_500, 24_000, 30_000].map((at) => call(`t${at}`, at, { _tag: "transfer" })),
+          ...Array.from({ length: 12 }, (_, nth) =>
+            call(`r${nth}`, 27_200 + 500 * nth, { _tag: "restore", hoursAgo: 0 }),
+          ),
+        ],
+      })
+
+    it("loses the unarchived transactions, and a backup that started earlier does not bring them back", () => {
+      const result = runWithFaults("cut:primary->archive@23s+4s,wipe:primary@25500ms+200ms", 5)
+      expect([figure(result, before), figure(result, after)]).toEqual([3, 1])
+      expect(violated(result)).toEqual([])
+    })
+
+    it("does not bring lost transactions back even if the archive was wiped and accepts any backup", () => {
+      const result = runWithFaults("cut:primary->archive@23s+2s,wipe:primary@24900ms+200ms,wipe:archive@27s+100ms", 3)
+      expect(figure(result, before)).toBe(3)
+      expect(violated(result)).toEqual([])
+    })
+  })
+})

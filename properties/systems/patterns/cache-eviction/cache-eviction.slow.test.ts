@@ -1,0 +1,24 @@
+/** The slow counterpart of cache-eviction.test.ts. */
+import { describe, expect, it } from "vitest"
+import type { Input } from "#simulator/run"
+import { figure, playing, violated, withoutStacks } from "../../play.ts"
+
+const { play } = playing("cache-eviction")
+withoutStacks()
+
+describe("the hit rate", () => {
+  const popularHitRate = (evict: string, overrides: Partial<Input> = {}) =>
+    figure(play("scan-pollution", { design: { evict }, ...overrides }), "hit rate of popular keys")
+
+  it("drops from 56 % to 48 % during a scan with LRU, and barely changes with TinyLFU", () => {
+    const { operations } = play("scan-pollution").input
+    const withoutScans = {
+      operations: operations.filter(({ call }) => (call as { readonly _tag: string })._tag === "browse"),
+    }
+    const lossFromScans = (evict: string) => popularHitRate(evict, withoutScans) - popularHitRate(evict)
+    expect(Math.abs(popularHitRate("lru") - 48)).toBeLessThan(2)
+    expect(Math.abs(lossFromScans("lru") - 7)).toBeLessThan(2)
+    expect(lossFromScans("tinylfu")).toBeLessThan(3)
+    expect(violated(play("scan-pollution"))).toEqual(["scans-do-not-flush-the-cache"])
+  })
+})

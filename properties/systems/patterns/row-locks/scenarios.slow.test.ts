@@ -1,0 +1,63 @@
+/** The row-locks scenarios: each shows what it claims, and its metrics respond to its parameters. */
+import { describe, expect, it } from "vitest"
+import type { Input } from "#simulator/run"
+import { rowLocks } from "#systems/patterns/row-locks"
+import { figure, playing, testFlawedScenarios, violated, withoutStacks } from "../../play.ts"
+
+const { named, play } = playing("row-locks")
+
+withoutStacks()
+
+testFlawedScenarios(rowLocks)
+
+describe("a hot counter", () => {
+  const rate = (size: Input["size"], count = "one-row") =>
+    figure(play("hot-counter", { size, design: { count } }), "actions")
+
+  it("allows one increment per lock hold time, on any disk", () => {
+    for (const hold of [6, 20]) {
+      expect(rate({ hold })).toBeLessThanOrEqual(1000 / hold)
+      expect(rate({ hold })).toBeGreaterThan(850 / hold)
+    }
+    const scenario = named("hot-counter")
+    const part = scenario.parts[""]
+    if (part === undefined) throw new Error("The scenario has no part.")
+    const quick = { ...scenario, parts: { "": { ...part, topology: { ...part.topology, sync: [1, 2] as const } } } }
+    expect(figure(play("hot-counter", {}, quick), "actions")).toBeLessThanOrEqual(1000 / 6)
+  })
+
+  it("scales with the number of rows that it is split into", () => {
+    const one = rate({ hold: 20 })
+    for (const slots of [2, 4]) {
+      const several = rate({ hold: 20, slots }, "slots")
+      expect(several / one).toBeGreaterThan(0.8 * slots)
+      expect(several / one).toBeLessThan(1.1 * slots)
+    }
+  })
+
+  it("costs one write per counter, or one write in total if actions are appended", () => {
+    const written = (count: string, counters: number) => {
+      const result = play("hot-counter", { size: { counters }, design: { count } })
+      return [figure(result, "rows written for an action"), figure(result, "bytes written for an action")] as const
+    }
+    const [few, many, appended] = [written("one-row", 3), written("one-row", 8), written("append", 8)]
+    expect([few[0], many[0], appended[0]]).toEqual([3, 8, 1])
+    expect(many[1]).toBeGreaterThan(1.8 * few[1])
+    expect(appended[1]).toBeLessThan(0.5 * many[1])
+  })
+})
+
+describe("two transactions in opposite orders", () => {
+  it("deadlock, unless one is aborted and retried or locks are taken in order", () => {
+    const [wait, detect, ordered] = ["wait", "detect", "ordered"].map((locks) =>
+      play("deadlock", { design: { locks } }),
+    )
+    expect(wait && violated(wait)).toEqual(["transactions-end", "calls-return"])
+    expect(detect && [violated(detect), figure(detect, "deadlocks") > 0, figure(detect, "unknown")]).toEqual([
+      [],
+      true,
+      0,
+    ])
+    expect(ordered && [violated(ordered), figure(ordered, "deadlocks")]).toEqual([[], 0])
+  })
+})

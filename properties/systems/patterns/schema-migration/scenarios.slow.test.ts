@@ -1,0 +1,47 @@
+/** The schema-migration scenarios: each shows what it claims, and its metrics respond to its parameters. */
+import { describe, expect, it } from "vitest"
+import type { Input } from "#simulator/run"
+import { schemaMigration } from "#systems/patterns/schema-migration"
+import { faults, figure, playing, testFlawedScenarios, violated, withoutStacks } from "../../play.ts"
+
+const { play } = playing("schema-migration")
+
+withoutStacks()
+
+testFlawedScenarios(schemaMigration)
+
+describe("a backfill", () => {
+  const filled = (size: Input["size"] = {}) =>
+    play("backfill-behind-the-cursor", { size, design: { migrate: "dual-write-first" } })
+
+  /** The scenario has 0.1 % of the article's 20,000 batches. */
+  const scale = 1000
+  const hour = 3_600_000
+
+  it("of 200 million rows in batches of 10,000 takes 6 hours, and blocks writes for at most one batch", () => {
+    const result = filled()
+    expect((figure(result, "backfill took") * scale) / hour).toBeCloseTo(6.1, 1)
+    expect(figure(result, "batches") * scale).toBe(20_000)
+    expect(figure(result, "longest write of a row")).toBeLessThan(130)
+  })
+
+  it("takes half as long with twice the batch size or half the pause, and blocks all writes as a single batch", () => {
+    const usual = figure(filled(), "backfill took")
+    for (const size of [{ batch: 20 }, { pause: 500 }]) {
+      const share = figure(filled(size), "backfill took") / usual
+      expect(share).toBeGreaterThan(0.4)
+      expect(share).toBeLessThan(0.6)
+    }
+    expect(figure(filled({ batch: 200 }), "longest write of a row")).toBeGreaterThan(1500)
+  })
+
+  it("scans a batch once, although the migrator's retries pile up while the store is paused", () => {
+    const result = play("storm", {
+      operations: [{ id: "p", client: "c1", at: 4_002_000, call: { _tag: "price", order: 0, euros: 7 } }],
+      faults: faults("pause:store@1s+3s"),
+      calmAt: 4_100_000,
+    })
+    expect(violated(result)).toEqual([])
+    expect(figure(result, "longest write of a row")).toBeLessThan(400)
+  })
+})

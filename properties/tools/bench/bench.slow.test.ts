@@ -1,0 +1,145 @@
+/** Tests that the benchmarks do the work that they report. No test here asserts a duration. */
+
+import { spawnSync } from "node:child_process"
+import { fileURLToPath } from "node:url"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { topics } from "#systems"
+import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./baselines.ts"
+import { groups, runLimits } from "./groups.ts"
+import {
+  Countdown,
+  callsOnKernel,
+  callsOnTestClock,
+  ringOnKernel,
+  ringOnTestClock,
+  ringWorld,
+  sleepersOnKernel,
+  sleepersOnTestClock,
+} from "./kernel.ts"
+import { type Effort, median, medianRatio, sideBySide, type Workload } from "./measure.ts"
+import { formatTable } from "./table.ts"
+
+/** Enough to execute every workload, and too little for meaningful times. */
+const minimal: Effort = { rounds: 1, roundMillis: 0, warmMillis: 0, runs: 1, warmPasses: 0, periodMillis: 200 }
+
+/** Workloads that can run any number of operations. Each counts its operations and throws on a mismatch. */
+const exact: readonly Workload[] = [
+  rawHeap,
+  sleepersOnKernel,
+  callsOnKernel,
+  sleepersOnBareEffect,
+  ringOnBareEffect,
+  callsOnBareEffect,
+  ringOnKernel,
+]
+
+/** Workloads that split their operations equally among 10 fibers. */
+const inTens: readonly Workload[] = [sleepersOnTestClock, ringOnTestClock, callsOnTestClock]
+
+describe("a workload", () => {
+  it.each(exact)("$name runs the requested number of operations", async (workload) => {
+    await fc.assert(
+      fc.asyncProperty(fc.integer({ min: 1, max: 300 }), async (size) => {
+        expect(await workload.run(size)).toBe(size)
+      }),
+      { numRuns: 10 },
+    )
+  })
+
+  it.each(inTens)("$name runs the requested number of operations, rounded up to a multiple of 10", async (workload) => {
+    await fc.assert(
+      fc.asyncProperty(fc.integer({ min: 1, max: 60 }), async (size) => {
+        expect(await workload.run(size)).toBe(Math.ceil(size / 10) * 10)
+      }),
+      { numRuns: 5 },
+    )
+  })
+
+  it("has one trace entry for each message sent and delivered", () => {
+    const countdown = new Countdown()
+    const world = ringWorld(countdown)
+    countdown.run(world, 500)
+    const kinds = [...world.simulation.trace].map(({ kind }) => kind)
+    const count = (kind: number) => kinds.filter((each) => each === kind).length
+    expect(count(8)).toBe(500)
+    // Ten messages are always in flight, and the last one delivered is forwarded too.
+    expect(count(7)).toBe(510)
+  })
+})
+
+describe("a measurement", () => {
+  it("alternates between its workloads", async () => {
+    const order: string[] = []
+    const workload = (name: string): Workload => ({
+      name,
+      run: (size) => {
+        order.push(name)
+        return size
+      },
+    })
+    const rounds = await sideBySide([workload("a"), workload("b")], { ...minimal, rounds: 3 })
+    expect(rounds.map(({ length }) => length)).toEqual([3, 3])
+    expect(order.slice(-6)).toEqual(["a", "b", "a", "b", "a", "b"])
+  })
+
+  it("reports the median, and for a ratio the median of the per-round ratios", () => {
+    expect(median([3, 1, 2])).toBe(2)
+    expect(median([4, 1, 2, 3])).toBe(2.5)
+    expect(medianRatio([10, 20, 90], [5, 10, 30])).toBe(2)
+  })
+})
+
+// The group redis installs packages.
+it.each(Object.entries(groups).filter(([name]) => name !== "redis"))(
+  "the group %s runs to its end, with a number in every cell",
+  async (_, group) => {
+    const { rows } = await group(minimal)
+    expect(rows.filter(({ ratio }) => ratio !== undefined).length).toBeGreaterThanOrEqual(3)
+    for (const number of rows.flatMap(({ value, ratio }) => [value, ...Object.values(ratio ?? {})])) {
+      expect(number).toSatisfy((each: number) => Number.isFinite(each) && each > 0)
+    }
+  },
+)
+
+it("the group systems has a limit for each main system", () => {
+  const storms = topics
+    .slice(0, 2)
+    .flatMap(({ entries }) => entries)
+    .map(({ system }) => `${system.name}/storm`)
+  expect(Object.keys(runLimits)).toEqual(expect.arrayContaining(storms))
+})
+
+it("a table has three significant digits, and marks a ratio that is over its limit", () => {
+  const rows = [
+    { name: "kernel", value: 51_234.5 },
+    { name: "within", value: 51.23, ratio: { value: 0.05123, limit: 0.06 } },
+    { name: "over", value: 5, ratio: { value: 2.1, limit: 2 } },
+  ]
+  expect(formatTable({ title: "Title", unit: "ns", rows }).split("\n")).toEqual([
+    "Title",
+    "                                  ns     ratio     limit",
+    "  kernel                      51,200",
+    "  within                        51.2    0.0512      0.06",
+    "  over                             5       2.1         2  over the limit",
+  ])
+})
+
+describe("the command", () => {
+  const script = fileURLToPath(new URL("index.ts", import.meta.url))
+  const bench = (...args: readonly string[]) =>
+    spawnSync(process.execPath, ["--conditions=snowglobe-source", script, ...args], { encoding: "utf8" })
+
+  it("refuses an unknown group in one line", () => {
+    expect(bench("--only", "disks")).toMatchObject({
+      status: 3,
+      stdout: "",
+      stderr: expect.stringMatching(/^there is no group "disks"; .* timers, .*\n$/),
+    })
+  })
+
+  it("prints the selected group as JSON", () => {
+    const { groups } = JSON.parse(bench("--json", "--only", "timers").stdout)
+    expect(groups).toEqual({ timers: expect.objectContaining({ unit: "ns" }) })
+  })
+})

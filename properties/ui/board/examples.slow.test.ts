@@ -1,0 +1,303 @@
+/** What boards show in particular runs, and how a selection, a violation and a small or colourless screen change them. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { scriptCardInSteps } from "#search/report"
+import { type Entry, Kind } from "#simulator/kernel"
+import { clone } from "#simulator/kit"
+import { type Input, Run, scenarioOf } from "#simulator/run"
+import { layOut, layOutPage, layOutRing, nodeAt } from "#ui/board"
+import { election } from "../../../demos/guide/tutorial/election.ts"
+import { runs, seed } from "../../support/thorough/scale.ts"
+import { faults, playing, withoutStacks } from "../../systems/play.ts"
+import { boardsAt, defectsOf, runUpTo, textOf } from "./frames.ts"
+
+withoutStacks()
+
+/** The boards of a scenario's script at a time in seconds. */
+const at = (name: string, seconds: number, more: Partial<Input> = {}) => {
+  const [system = "", rest = ""] = name.split("/")
+  const scenario = playing(system).named(rest)
+  const micros = Math.round(seconds * 1e6)
+  const run = new Run(scenario, { ...scenario.script(1), ...more }, { only: "", digest: false, metrics: false })
+  run.advance(micros)
+  run.stop()
+  return boardsAt(run, micros)
+}
+
+describe("the board of replication", () => {
+  const before = at("replication/lost-write", 1.9)
+
+  it("counts and labels the writes that only the primary has", () => {
+    expect(textOf(before, 80, 21)).toContain("15 acknowledged = 12 safe + 3 only on n1 + 0 lost")
+    expect(textOf(before, 80, 21)).toMatch(/w13 w14 w15┃\n.* at risk ───\n/)
+  })
+
+  it("aligns logs that are far apart, draws a partition as a line, and marks only a broken link", () => {
+    const given = { size: { nodes: 5 }, faults: faults("partition:n1+n3|n2+n4+n5@800+3s,cut:n4->n5@1s+2s") }
+    const text = textOf(at("replication/failover", 2.9, given), 80, 21)
+    const rows = text
+      .split("\n")
+      .filter((line) => /┃|╌/.test(line))
+      .slice(1)
+    expect(rows.map((line) => /n\d|partition/.exec(line)?.[0])).toEqual(["n1", "n3", "partition", "n2", "n4", "n5"])
+    expect(new Set(rows.toSpliced(2, 1).map((line) => line.search(/w18/) + 1 || line)).size).toBe(1)
+    expect(rows[0]).toMatch(/pre-vote +1 +●●○○○/)
+    expect(text.match(/✗[←→]+n\d/g)).toEqual(["✗→n5", "✗←n4"])
+  })
+
+  it.for([
+    ["partition:n1+n3+c1+c2|n2+n4+n5", { n1: "PARTITIONED", n3: "PARTITIONED" }],
+    ["partition:n1|n2+n3+n4+n5", { n1: "PARTITIONED" }],
+    ["partition:n1|n2+n3+n4+n5+c1+c2", { n1: "ISOLATED" }],
+  ] as const)("calls a node isolated only if it reaches nothing: %s", ([fault, expected]) => {
+    const [part] = at("replication/failover", 0.2, { size: { nodes: 5 }, faults: faults(`${fault}@100+1s`) }).parts
+    const troubles = part?.cluster.nodes("replica").map((node) => [node, part.cluster.troubleOf(node)])
+    expect(Object.fromEntries(troubles ?? [])).toEqual(expected)
+  })
+
+  it("names the writes that a failover loses, and the state of each node in words", () => {
+    const text = textOf(
+      at("replication/lost-write", 3, { faults: faults("crash:n1@1900+3s,isolate:n3@2950+1s") }),
+      80,
+      21,
+    )
+    expect(text).toMatch(/\+ 3 lost/)
+    expect(text).toMatch(/without w13, w14, w15/)
+    expect(text).toMatch(/n1 .* DOWN/)
+    expect(text).toMatch(/partition.*\n.*n3 .*\n.* ISOLATED/)
+  })
+
+  it("says when there is no majority, and what is still down after a recovery", () => {
+    const given = { faults: faults("crash:n1@900+1200,isolate:n2@1300+400") }
+    const upTo = (seconds: number) => at("replication/failover", seconds, given)
+    const [without, healed, whole] = [upTo(1.6), upTo(1.71), upTo(2.11)]
+    expect(textOf(without, 120, 37)).toContain("no majority: writes cannot be acknowledged")
+    expect(textOf(without, 80, 21)).toContain("no majority")
+    expect(textOf(without, 120, 37)).toMatch(/n1 +DOWN/)
+    expect(textOf(healed, 120, 37)).not.toContain("no majority")
+    expect(healed.captions).toContainEqual(
+      expect.objectContaining({ text: "The partition heals. n1 is still down.", colour: "warn" }),
+    )
+    expect(whole.captions).toContainEqual(expect.objectContaining({ text: "n1 restarts.", colour: "ok" }))
+  })
+
+  it("does not look healthy during a violation that no term counts", () => {
+    const options = { violation: { name: "linearizable", because: "c2 reads an old value", at: 0 } }
+    const text = textOf(before, 80, 21, options)
+    expect(layOut(before, 80, 21, options).marks.find(({ kind }) => kind === "tally")).toMatchObject({
+      shares: [[1, "bad"]],
+    })
+    expect(text).toContain("c2 reads an old value.")
+  })
+
+  it("finds each node under its name", () => {
+    const layout = layOut(before, 80, 21)
+    const titles = layout.marks.filter((mark) => mark.kind === "text").filter(({ text }) => /^ [nc]\d$/.test(text))
+    expect(titles.map(({ x, y }) => nodeAt(layout, x + 10, y))).toEqual(before.order)
+    expect(nodeAt(layout, 0, 0)).toBeUndefined()
+  })
+})
+
+describe("the strip of requests", () => {
+  const stripOf = (boards: ReturnType<typeof at>) => /requests served (.*)/.exec(textOf(boards, 80, 21))?.[1]
+
+  it("has a dip during a failover, and none without a fault", () => {
+    expect(stripOf(at("replication/failover", 2.9, { faults: faults("crash:n1@900+1s") }))).toMatch(/▆[▁-▅✗]+▆/)
+    expect(stripOf(at("replication/failover", 2.9, { faults: [] }))).toMatch(/^[▆·]+ +0 overdue, 0 failed/)
+  })
+
+  it("counts the requests of simulated users, and not only the calls of clients", () => {
+    const strip = stripOf(at("geodns/region-lost", 12, { faults: faults("crash:us-east@6s+60s") }))
+    expect(strip).toMatch(/▆[▁-▅]+ +0 overdue, [1-9]\d* failed/)
+  })
+
+  it("shows calls that hang, and so does the time line", () => {
+    const boards = at("queue/broker-crash", 0.7, { faults: faults("isolate:c1@300+2s") })
+    expect([stripOf(boards), boards.health]).toEqual([expect.stringContaining("1 overdue"), "warn"])
+  })
+})
+
+it("the queue does not count a message as lost while it is on its way to a worker, or held for a paused one", () => {
+  const scenario = playing("queue").named("broker-crash")
+  const script = scenario.script(1)
+  const input = { ...script, design: { ...script.design, settle: "auto" }, faults: [] }
+  const isDelivery = ({ kind, at, value }: Entry) =>
+    kind === Kind.send && at > 400_000 && JSON.stringify(value).includes('"attempt"')
+  const quiet = runUpTo(scenario, input, 3000)
+  const { at, peer } = Array.from(quiet.trace).find(isDelivery) as Entry
+  const pause = faults(`pause:${quiet.nodeInfos[peer]?.id}@${Math.floor(at / 1000)}+500`)
+  const run = runUpTo(scenario, { ...input, faults: pause }, 6000)
+  for (const later of [1, 100_000, 400_000]) expect(textOf(boardsAt(run, at + later), 120, 37)).toContain("+ 0 lost")
+})
+
+it("a message that has arrived is never drawn on its way", () => {
+  const scenario = playing("cluster").named("region-lost")
+  const run = runUpTo(scenario, scenario.script(1), 2500)
+  const arrivals = new Map(Array.from(run.trace, ({ kind, n, at }) => [kind === Kind.deliver ? n : -1, at]))
+  const resting = new Map<number, string>()
+  for (let now = 500_000; now < 700_000; now += 20_000)
+    for (const mark of layOut(boardsAt(run, now), 120, 37).marks) {
+      if (mark.kind !== "message" || (arrivals.get(mark.id) ?? Infinity) > now) continue
+      expect(String(mark.exact)).toBe(resting.get(mark.id) ?? String(mark.exact))
+      resting.set(mark.id, String(mark.exact))
+    }
+  expect(resting.size).toBeGreaterThan(2)
+})
+
+describe("the board of the projections", () => {
+  const boards = at("projection/rebuild-live", 2, { faults: faults("crash:p1@500+3s,isolate:c1@1900+1s") })
+
+  it("accounts for every event between the first and the last that it shows, at any height", () => {
+    for (let height = 21; height < 40; height++) {
+      const lines = [...textOf(boards, 120, height).matchAll(/(\d+) \w+ \d+ adds|… (\d+) not shown/g)]
+      const events = lines.flatMap(([, position]) => (position ? Number(position) : []))
+      const hidden = lines.reduce((sum, [, , gap = 0]) => sum + Number(gap), 0)
+      expect(hidden).toBeGreaterThan(0)
+      expect(events.length + hidden).toBe(Math.max(...events) - Math.min(...events) + 1)
+    }
+  })
+
+  it("shows the same field of a row in a view that is behind and in one that is not", () => {
+    const rows = [...textOf(boards, 120, 37).matchAll(/user 0 (\w+) +\S+ +(\d+)/g)].map((each) => each.slice(1))
+    expect(rows).toEqual([["items", expect.any(String)], rows[0]])
+  })
+
+  it("keeps the title of a group while a member is selected, and reports its fault once", () => {
+    const text = textOf(boards, 120, 37, { selected: "c1" })
+    expect(text).toContain("▸ clients")
+    expect(text.match(/ISOLATED/g)).toHaveLength(1)
+  })
+})
+
+describe("a scenario with two clusters", () => {
+  it("has both tallies, and the columns of the selected node", () => {
+    const boards = at("ring/four-to-eight", 0.4)
+    const text = textOf(boards, 80, 21, { selected: "modulo.s2" })
+    expect(text).toMatch(/modulo +\d+ keys = .*\n +ring +\d+ keys = /)
+    // Without colours, the ring has the digit of each owner.
+    expect(text).toMatch(/[1-4][1-4·]{5}/)
+    expect(textOf(boards, 80, 21, { selected: "ring.s2" })).toContain("vnodes")
+    expect(text).not.toContain("vnodes")
+  })
+})
+
+it.for([
+  [80, 14],
+  [75, 35],
+] as const)("the ring of a lesson fills %i×%i, and names its arcs", ([width, height]) => {
+  const boards = at("ring/three-to-four", 1.3, { design: { placement: "bare-ring" } })
+  const { marks } = layOut(boards, width, height)
+  const ring = marks.find((mark) => mark.kind === "ring") ?? expect.fail("There is no ring.")
+  const labels = marks.flatMap(
+    (mark) => (mark.kind === "text" && mark.x >= ring.x - 4 && mark.text.match(/^s\d$/)) || [],
+  )
+  expect([ring.height >= 10, labels.sort()]).toEqual([true, ["s1", "s2", "s3"]])
+})
+
+it("a card and the board show the same ring, in the same colours", () => {
+  const steps = scriptCardInSteps(playing("ring").named("join-under-load"), 1)
+  let step = steps.next()
+  while (!step.done) step = steps.next()
+  const view = step.value?.problem.views.find((each) => each.kind === "ring") ?? expect.fail("The card has no ring.")
+  const [onCard] = layOutRing(view, { x: 0, y: 0, width: 60, height: 30 })
+  expect(onCard).toHaveProperty("segments", at("ring/join-under-load", 3).parts[0]?.board.columns.at(-1)?.dial?.items)
+})
+
+it.for(["cache", "cdn", "list", "web", "checkout"])(
+  "no box of a node is empty on the default board of %s",
+  (system) => {
+    const boxes = at(`${system}/storm`, 0.3).parts.flatMap(({ board }) =>
+      board.columns.flatMap(({ boxes = [] }) => boxes),
+    )
+    const empty = boxes.filter(({ id, rows }) => id !== "clients" && rows.every(({ list }) => list?.length === 0))
+    expect(empty.map(({ id }) => id)).toEqual([])
+  },
+)
+
+it("a read that has R responses and fails in its read repair says so", () => {
+  const operations = [{ id: "r", client: "c1", at: 600_000, call: { _tag: "get", key: "x", via: 0 } }]
+  const write = { id: "w", client: "c1", at: 100_000, call: { _tag: "put", key: "x", via: 0 } }
+  const given = {
+    size: { r: 1, w: 2 },
+    operations: [write, ...operations],
+    faults: faults("crash:n3@500+9s,crash:n4@500+9s"),
+  }
+  const { captions } = at("dynamo/storm", 4, given)
+  expect(captions.map(({ text }) => text)).toContain(
+    "c1's read of x fails, after read repair has waited for W = 2 copies.",
+  )
+})
+
+it("a system's own board replaces the default", () => {
+  const scenario = scenarioOf(election)
+  const run = runUpTo(scenario, { ...scenario.script(1), faults: [] }, 500)
+  expect(textOf(boardsAt(run, run.now), 80, 21)).toMatch(/(\d+) terms = \1 with one leader \+ 0 with several/)
+})
+
+it("no size makes marks overlap or leave the frame", async () => {
+  const all = [
+    at("replication/lost-write", 1.9),
+    at("ring/join-under-load", 0.3),
+    at("queue/broker-crash", 0.6),
+    at("projection/rebuild-live", 1),
+    at("dynamo/storm", 1),
+    at("geodns/split-brain", 1),
+  ]
+  const property = fc.property(fc.constantFrom(...all), fc.nat(200), fc.nat(60), (boards, width, height) => {
+    const layout = layOut(boards, width, height, { selected: boards.order.at(-1), question: "What happens next?" })
+    // A screen below the supported size may have to cut a name.
+    expect(defectsOf(layout, width, height).filter((defect) => !defect.endsWith("is cut"))).toEqual([])
+  })
+  await fc.assert(property, { seed, numRuns: runs(60) })
+})
+
+it("a copy of a board's state keeps classes and shared references, and shares nothing that can change", () => {
+  class Link {
+    next: Link | undefined
+  }
+  const first = new Link()
+  let last = first
+  for (let nth = 0; nth < 50_000; nth++) last = last.next = new Link()
+  const frozen = Object.freeze({})
+  const copy = clone({ first, byName: new Map([["first", first]]), all: new Set([first]), frozen })
+  expect([copy.first === first, copy.first.next === first.next, copy.first instanceof Link]).toEqual([
+    false,
+    false,
+    true,
+  ])
+  expect([copy.byName.get("first") === copy.first, copy.all.has(copy.first), copy.frozen === frozen]).toEqual([
+    true,
+    true,
+    true,
+  ])
+})
+
+describe("a board on a page", () => {
+  const all = [
+    at("replication/split-brain", 2),
+    at("ring/join-under-load", 1.5),
+    at("dynamo/sloppy-quorum", 3),
+    at("queue/broker-crash", 1.2),
+    at("projection/counts-twice", 1.5),
+    at("geodns/region-lost", 1),
+    at("list/trim-race", 1),
+  ]
+
+  it("has no overlap at any size, and a phone can click every node that a laptop can", async () => {
+    const nodesOf = ({ targets }: ReturnType<typeof layOutPage>) => [...new Set(targets.map(({ node }) => node))]
+    const size = fc.tuple(
+      fc.oneof(fc.integer({ min: 40, max: 63 }), fc.integer({ min: 80, max: 136 })),
+      fc.integer({ min: 19, max: 36 }),
+    )
+    await fc.assert(
+      fc.property(fc.constantFrom(...all), size, (boards, [width, height]) => {
+        const layout = layOutPage(boards, width, height)
+        // Titles are raised by a part of a row.
+        const marks = layout.marks.map((mark) => (mark.kind === "text" ? { ...mark, y: Math.round(mark.y) } : mark))
+        expect(defectsOf({ ...layout, marks }, width, layout.height)).toEqual([])
+        expect(nodesOf(layout)).toEqual(expect.arrayContaining(nodesOf(layOutPage(boards, 80, 19))))
+      }),
+      { numRuns: runs(60), seed },
+    )
+  })
+})

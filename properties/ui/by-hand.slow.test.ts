@@ -1,0 +1,291 @@
+/** Using a system by hand: the tasks of a speaker, and random keys. Every session must replay from its token. */
+import * as Result from "effect/Result"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { formatRun } from "#search/report"
+import { decodeToken, isManual, run, type Scenario, scenariosIn, tokenOfRun, validateInput } from "#simulator/run"
+import { scenarios } from "#systems"
+import * as register from "../../demos/register.ts"
+import { formsOf } from "../../src/ui/controls/call-forms.ts"
+import { Controller } from "../../src/ui/controls/controller.ts"
+import { partOf } from "../../src/ui/controls/request-actions.ts"
+import { Session } from "../../src/ui/session/session.ts"
+import { runs } from "../support/thorough/scale.ts"
+import { openScenario, press, settle, textOf, wait } from "./scenes.ts"
+
+const known = [...scenarios, ...scenariosIn(register)]
+
+/** Ends a session, checks that its token gives the same run, and returns that. */
+const replayed = ({ session }: Controller) => {
+  const { result } = session.end()
+  const { input } = Result.getOrThrow(decodeToken(tokenOfRun(result) ?? "", known))
+  const scenario = known.find(({ name }) => name === input.scenario) as Scenario
+  expect(validateInput(scenario, input)).toBeUndefined()
+  const again = run(scenario, input)
+  expect(again.digest).toBe(result.digest)
+  return again
+}
+
+/** A user who has only the keys and a screen of 80×24. */
+class Speaker {
+  readonly controller: Controller
+  #keys = 0
+
+  constructor(system: string) {
+    const storm = known.find(({ name }) => name === `${system}/storm`) as Scenario
+    const session = new Session(storm, { isQuiet: true, lasts: 60_000_000 })
+    this.controller = new Controller({ session, scenarios, now: () => 0 })
+  }
+
+  get screen(): string {
+    return textOf(this.controller, 80, 24)
+  }
+
+  presses(keys: string): this {
+    this.#keys += keys.split(" ").length
+    press(this.controller, ...keys.split(" "))
+    return this
+  }
+
+  /** Looks at the screen twice a second until it shows a text. Returns the first group of the pattern. */
+  sees(pattern: RegExp): string {
+    let { screen } = this
+    for (let looks = 0; looks < 120 && !pattern.test(screen); looks++) {
+      for (let frames = 0; frames < 5; frames++) this.controller.frame(100)
+      screen = this.screen
+    }
+    expect(screen).toMatch(pattern)
+    return pattern.exec(screen)?.[1] ?? ""
+  }
+
+  /** Presses ↓ until the cursor is at a text. */
+  selects(text: string): this {
+    for (let moves = 0; moves < 25 && !new RegExp(`▸ ?${text}`).test(this.screen); moves++) this.presses("down")
+    return this
+  }
+
+  quits() {
+    this.presses("q")
+    expect(this.#keys).toBeLessThanOrEqual(25)
+    return replayed(this.controller)
+  }
+}
+
+describe("the tasks of a speaker", () => {
+  it("Raft: of the writes on both sides of a partition, that of the majority survives", () => {
+    const speaker = new Speaker("replication").presses("d right right enter")
+    speaker.presses("| right down right up up up right")
+    speaker.sees(/│ n1 +replica, leads now/)
+    speaker.presses("enter w").sees(/n1 → n2 +sends entry 2/)
+    speaker
+      .selects("n3")
+      .presses("w")
+      .sees(/my2 +c2: write a ✔/)
+    speaker.sees(/my1 +c1: write a ✗/)
+    speaker.presses("h").sees(/deletes my1 from index 2 on/)
+    speaker.presses("g").sees(/read a ✔ my2/)
+    const { input, verdict } = speaker.quits()
+    expect(input.faults.map(({ target }) => target)).toEqual(["n3+n4+n5+c2|n1+n2+c1"])
+    expect(verdict).not.toBe("violated")
+  })
+
+  it("Raft: the write of the minority is resent, and survives if the partition heals in time", () => {
+    const speaker = new Speaker("replication").presses("| right up up right enter w")
+    speaker.sees(/my1 +c1: write a … waiting \(resent 1×/)
+    speaker.presses("h").sees(/my1 +c1: write a ✔.*\(resent \d+×/)
+    speaker.presses("g").sees(/my2 +c1: read a ✔ my1.*\(\d+ ms\)/)
+    const result = speaker.quits()
+    for (const brief of [true, false])
+      expect(formatRun(result, { brief }).join("\n")).toMatch(
+        /partition.* begins.*c1 +my1: write a.*partition.* ends.*c1 +my1: saved.*c1 +my2: read a.*c1 +my2: my1/s,
+      )
+  })
+
+  it("Dynamo: a write that fails in its read phase says so", () => {
+    const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("right enter")
+    expect(speaker.screen).toMatch(/dynamo\/storm +r=3/)
+    speaker
+      .selects("n2")
+      .presses("x down w")
+      .sees(/write of x fails, because it must first read x from R = 3/)
+    expect(speaker.screen).toMatch(/dynamo\/storm +r=3/)
+    expect(formatRun(speaker.quits(), { trace: true }).join("\n")).toContain("error: no quorum (outcome unknown)")
+  })
+
+  it("Dynamo: a read is stale with R = 1, and fresh with R = 2", () => {
+    const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("left enter")
+    speaker
+      .selects("n2")
+      .presses("c down w")
+      .sees(/my1 .*✔/)
+    speaker.presses("space h up g").sees(/✗ reads-are-fresh/)
+    speaker
+      .presses("d")
+      .selects("r=1 +R:")
+      .presses("right enter")
+      .sees(/my2 .*✔.*\b1\b.*\(/)
+    expect(speaker.controller.session.violations).toEqual([])
+    const { scenario, input, verdict } = speaker.quits()
+    expect(verdict).toBe("violated")
+    expect(run(scenario, { ...input, size: { r: 2 } }).verdict).not.toBe("violated")
+  })
+
+  it.each([0, 1, 2, 3])("Ring: key %i outlives the shard that owns it", (key) => {
+    const speaker = new Speaker("ring").presses(`e w ${key} enter`)
+    const owner = speaker.sees(/c1 → (s\d) +put/)
+    speaker.sees(/my1 .*✔/)
+    speaker
+      .presses("m")
+      .selects(`remove ${owner}`)
+      .presses("enter")
+      .sees(new RegExp(`${owner}\\W+spare`))
+    speaker.presses("g").sees(new RegExp(`c1 → (?!${owner})s\\d +(get|read)`))
+    speaker.sees(/my3 .*✔.*my1/)
+    expect(speaker.quits().verdict).not.toBe("violated")
+  })
+
+  it("Queue: the message of a crashed worker is delivered again", () => {
+    const speaker = new Speaker("queue").presses("w")
+    const worker = speaker.sees(/→ (w\d) +my1 for g\d, attempt 1/)
+    speaker.presses("space").selects(worker).presses("x space")
+    expect(speaker.sees(/→ (w\d) +my1 for g\d, attempt 2/)).not.toBe(worker)
+    speaker.sees(/Message 1 for g\d is delivered again, to w\d/)
+    expect(speaker.quits().verdict).not.toBe("violated")
+  })
+
+  it.each(["us-east", "eu-west"])("Cluster: an order from %s is read in another region", (region) => {
+    const speaker = new Speaker("cluster").selects(region).presses("w")
+    speaker.sees(new RegExp(`✔ confirmed by ${region}`))
+    speaker.sees(/1 in all views/)
+    speaker.presses("x").sees(/is DOWN/)
+    wait(speaker.controller, 2500)
+    expect(speaker.presses("g").sees(/✔ 1 order: my1, from ([\w-]+)/)).not.toBe(region)
+    expect(speaker.quits().verdict).not.toBe("violated")
+  })
+})
+
+describe("a quiet session", () => {
+  it("replays the time between two actions in a few seconds, however long the user has waited", () => {
+    const controller = wait(press(new Speaker("dynamo").controller, "x"), 10_000)
+    press(controller, "h").redesign({ r: "3" })
+    let frames = 0
+    for (; controller.session.mode === "working" || controller.session.at < 10_000_000; frames++) controller.frame(100)
+    expect(frames).toBeLessThan(60)
+  })
+
+  it("has calls only while its traffic is on, and a short token however many they are", () => {
+    const { controller } = new Speaker("replication")
+    for (const key of ["space", "t", "w", "t"]) wait(press(controller, key), 3000)
+    const result = replayed(controller)
+    const { operations, faults } = result.input
+    expect(faults).toEqual([])
+    expect(operations.length).toBeGreaterThan(30)
+    expect(operations.filter(({ at }) => at < 3_500_000 || at > 9_501_000)).toEqual([])
+    expect(tokenOfRun(result)?.length).toBeLessThan(300)
+  })
+
+  it("writes and reads a user's system, with suggested and typed values", () => {
+    const speaker = new Speaker("register")
+    speaker.presses("w").sees(/my1 .*write 1 ✔/)
+    speaker.presses("e w 4 2 enter").sees(/my2 .*write 42 ✔/)
+    speaker.presses("g").sees(/my3 .*read ✔.*42/)
+    speaker.quits()
+  })
+
+  it("replaces a request with one that is sent in the past", () => {
+    const speaker = new Speaker("replication")
+    speaker.presses("w").sees(/my1 .*✔/)
+    speaker.controller.seek(400_000)
+    expect(speaker.screen).not.toContain("my1")
+    expect(speaker.presses("g").quits().input.operations).toMatchObject([{ id: "my1", call: { _tag: "read" } }])
+  })
+
+  it("removes a replica, and adds it again", () => {
+    const speaker = new Speaker("replication").presses("d right enter")
+    speaker.presses("m down enter").sees(/my1 .*✔/)
+    speaker
+      .presses("m")
+      .selects("add n2")
+      .presses("enter")
+      .sees(/my2 .*✔/)
+    expect(speaker.quits().input.operations).toMatchObject([{ call: { learners: [1] } }, { call: { learners: [] } }])
+  })
+
+  it("moves a node to the other side without a moment in which the partition is healed", () => {
+    const speaker = new Speaker("replication").presses("| right enter | down right enter .")
+    expect(speaker.screen).not.toContain("heals")
+    const [first, second] = speaker.quits().input.faults
+    expect(second).toMatchObject({ target: "n3+c1+c2|n1+n2", at: (first?.at ?? 0) + (first?.for ?? 0) })
+  })
+
+  it.each([
+    ["replication", "m enter", "The cluster needs 3 members to survive the loss of one."],
+    ["replication", "| enter", "A partition needs 2 sides."],
+    ["replication", "c w", "No client reaches n1."],
+    ["replication", "d 9 enter", "it must be from 3 to 5."],
+    ["dynamo", "d down down 4 enter", "R and W cannot exceed N"],
+    ["ring", "e w 9 9 enter", "key must be from 0 to"],
+    ["ring", "d / = j u m p enter m enter", "jump hashing numbers its shards without gaps."],
+    ["queue", "g", "queue has no call to read with."],
+    ["register", "m", "register has a fixed set of nodes."],
+  ])("%s says why `%s` is impossible", (system, keys, reason) => {
+    const speaker = new Speaker(system).presses(keys)
+    expect(speaker.screen).toContain(reason)
+    // A paused screen keeps the reason until the next key.
+    if (!speaker.controller.session.playing) expect(textOf(settle(speaker.controller), 80, 24)).toContain(reason)
+    expect(speaker.controller.session.run.input.operations).toEqual([])
+  })
+
+  it("is not available in a lesson", () => {
+    const controller = press(openScenario("replication/lost-write", {}, { isLesson: true }), ..."wgetm|")
+    expect([settle(controller).session.actions, controller.overlays.isOpen]).toEqual([[], false])
+  })
+})
+
+/** A count of 1 before a plural noun. */
+const wrongPlural =
+  /(?<![\w.,=-])1 (keys|rows|records|entries|orders|pages|posts|hits|requests|actions|lines|images|parts|users|shards)\b/
+
+describe("any system", () => {
+  const systems = known.flatMap(({ name }) => /^(.*)\/storm$/.exec(name)?.[1] ?? [])
+
+  it.each(systems)("%s accepts each call of its menu, and violates nothing", (system) => {
+    const speaker = new Speaker(system)
+    const { controller } = speaker
+    const part = partOf(controller)
+    const count = part.clients.length === 0 ? 0 : formsOf(part).all.length
+    for (let nth = 0; nth < count; nth++) wait(speaker.presses(`e ${"down ".repeat(nth)}enter enter`).controller, 300)
+    const result = replayed(controller)
+    const { input, invariants } = result
+    const text = formatRun(result, { brief: true }).join("\n")
+    for (const { id } of input.operations) expect(text).toContain(` ${id}: `)
+    expect(formatRun(result, { trace: true }).filter((line) => wrongPlural.test(line))).toEqual([])
+    expect(input.operations.filter(({ id }) => isManual(id))).toHaveLength(count)
+    expect(invariants.filter(({ verdict }) => verdict === "violated")).toEqual([])
+  })
+
+  const moves = [
+    ..."wwggtxh",
+    "down",
+    "left",
+    "e down enter right enter",
+    "m down enter",
+    "| right enter",
+    "d left enter",
+    "d right enter",
+  ]
+  const steps = fc.array(fc.tuple(fc.constantFrom(...moves), fc.nat({ max: 300 })), { minLength: 6, maxLength: 14 })
+
+  it.each(["replication", "ring", "dynamo", "queue", "register", "replication/failover"])(
+    "%s replays any keys from its token",
+    (name) =>
+      fc.assert(
+        fc.asyncProperty(steps, async (all) => {
+          const controller = name.includes("/") ? openScenario(name) : new Speaker(name).controller
+          for (const [keys, millis] of all) wait(press(controller, ...keys.split(" "), "escape"), millis)
+          replayed(controller)
+        }),
+        { numRuns: runs(6) },
+      ),
+  )
+})

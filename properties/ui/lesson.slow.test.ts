@@ -1,0 +1,147 @@
+/** Tests of lessons in the terminal UI: their views and cards, scoring the learner's faults, saving progress, and resuming. */
+
+import { describe, expect, it } from "vitest"
+import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"
+import { scenarios } from "#systems"
+import { Guide } from "../../src/ui/lesson/lesson-controller.ts"
+import { hinted, isExpensive } from "../lessons/hints.ts"
+import { sample } from "../support/thorough/scale.ts"
+import { lessonFrameOf } from "../tools/headless.ts"
+
+const runner = new LessonRunner(scenarios)
+
+const named = (name: string): Lesson =>
+  lessons.find((each) => each.name === name) ?? expect.fail(`There is no lesson ${name}.`)
+
+/** Creates a scripted learner at a terminal of the given size. Time advances only while the learner waits. */
+const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], before: LessonProgress = noProgress) => {
+  let notes = before
+  const keep = (now: LessonProgress) => {
+    notes = now
+  }
+  const number = lessons.indexOf(lesson) + 1
+  const share = ({ answers }: LessonProgress) => `lesson ${number} --answers ${answers}`
+  const guide = new Guide({ lesson, number, runner, scenarios, notes, keep, share, now: () => 0 })
+  const screen = () => lessonFrameOf(guide, columns, rows).toString()
+  return {
+    guide,
+    screen,
+    notes: () => notes,
+    press: (...keys: readonly string[]) => {
+      for (const key of keys) guide.press(key)
+    },
+    /** Advances until the lesson's text contains a match. */
+    until: (label: string | RegExp) => {
+      const isThere = () => guide.scene().lines.some(({ lead = "", text }) => `${lead} ${text}`.search(label) >= 0)
+      for (let tenths = 0; !isThere(); tenths++) {
+        if (tenths >= 900) expect.fail(`${label} is not on\n${screen()}`)
+        guide.work()
+        guide.frame(100)
+      }
+      return screen()
+    },
+  }
+}
+
+describe("a challenge", () => {
+  const open = (lesson: Lesson) => learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
+  const timeOf = (guide: Guide) => guide.scene().scene.view.at
+
+  it("waits for the student, explains a miss, and starts again on one key", () => {
+    const learner = open(named("quorums"))
+    for (let tenths = 0; tenths < 100; tenths++) learner.guide.frame(100)
+    expect(learner.screen()).toContain("Paused at 890 ms. c2 is about to write x, at n2.")
+    learner.press("space")
+    learner.until("Paused at 940 ms")
+    learner.press("x", "x", "space")
+    expect(learner.until("✗ not reached")).toMatch(/Why +No read is stale, because the .*r retry/s)
+    learner.press("r")
+    learner.until("nothing yet")
+    expect(timeOf(learner.guide)).toBe(890_000)
+    learner.press("enter")
+    expect(learner.notes().solution).toBeUndefined()
+  })
+
+  it("offers no other scenario", () => {
+    const learner = open(named("quorums"))
+    learner.press("p")
+    expect(learner.guide.scene().scene.overlay).toBeUndefined()
+  })
+
+  it("does not score the solution that it shows", () => {
+    const learner = open(named("quorums"))
+    learner.press("?", "?", "?")
+    learner.until("✔ reached")
+    learner.press("space")
+    expect(learner.notes()).toMatchObject({ next: "repair it" })
+    expect(learner.notes().solution).toBeUndefined()
+  })
+
+  const cheap = sample(
+    hinted.filter((each) => !isExpensive(each)),
+    4,
+  )
+  for (const { lesson, pauses, nodes, keys, starts, ends } of cheap)
+    it(`of ${lesson.name} is won by keys alone, at its pauses, on nodes that are drawn`, () => {
+      const { guide, press, screen, until, notes } = open(lesson)
+      const actsAt = [starts, ends].map(([from, to]) => pauses.find((at) => from <= at && at <= to))
+      press("?", "?")
+      for (const at of pauses.slice(0, -1)) {
+        until("^Now")
+        expect(timeOf(guide)).toBe(at)
+        for (const node of actsAt.includes(at) ? nodes : []) {
+          for (let moves = 0; guide.scene().scene.board.selected !== node && moves < 30; moves++) press("down")
+          // A selected client is a highlighted row in the box of all clients.
+          expect(screen().split(/^─+$/m)[0]).toMatch(new RegExp(`▸ ?(clients [^]*│)?${node}\\b`))
+          press(...keys)
+        }
+        press("space")
+      }
+      until("reached")
+      expect(screen()).toContain("✔ reached")
+      press("space")
+      expect(notes()).toMatchObject({ next: "repair it", solution: expect.stringContaining(`:${nodes[0]}`) })
+    })
+})
+
+it("a lesson resumes at the saved step, and restarts if it was finished", () => {
+  const lesson = named("quorums")
+  expect(learnerOf(lesson, [80, 24], { ...noProgress, next: "verify" }).screen()).toContain("4 REPAIR IT")
+  expect(learnerOf(lesson, [80, 24], { ...noProgress, isOver: true }).screen()).toContain("1 PREDICT")
+})
+
+describe("the picture of a lesson", () => {
+  it("is the board at first, then the problem without its fix, and at last the whole card", () => {
+    const lesson = named("async-replication")
+    const learner = learnerOf(lesson, [80, 24])
+    learner.press("space")
+    expect(learner.screen()).toMatch(/17 acknowledged = 14 safe/)
+    learner.press("a")
+    learner.until("Not in this run")
+    while (learner.guide.frame(100)) learner.guide.work()
+    expect(learner.screen()).toContain("The failover discards w15, w16, w17.")
+    expect(learner.screen()).not.toContain("quorum")
+    const last = learnerOf(lesson, [120, 40], { ...noProgress, next: "summary" })
+    last.guide.frame(100)
+    expect(last.screen()).toMatch(/loses 3 of 17 .*ack=local.*ack=quorum/s)
+    last.press("space")
+    expect(last.screen()).toMatch(/In practice.*Read.*Code.*To share/s)
+  })
+
+  it("stays on its board at a violation that has only a computed card", () => {
+    const { guide, press, screen } = learnerOf(named("health-checks"), [80, 24])
+    press("space", "c")
+    for (let tenths = 0; tenths < 300; tenths++) guide.frame(100)
+    expect(guide.scene().scene).toMatchObject({ mode: "broken", card: undefined })
+    expect(screen()).toMatch(/2 servers = 0 healthy .* 2 booting.*machine1 +booting/s)
+  })
+
+  it.each([
+    ["virtual-nodes", /92 keys = [^✗]*s1 .* 50 keys/s],
+    ["retry-storm", /requests per second, including retries.*normal capacity/s],
+  ])("is the board or the scenario's chart in lesson %s", (name, picture) => {
+    const learner = learnerOf(named(name), [80, 24])
+    learner.press("space")
+    expect(learner.screen()).toMatch(picture)
+  })
+})

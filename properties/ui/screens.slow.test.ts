@@ -1,0 +1,133 @@
+/** Tests of every screen in the Ink application, as a terminal emulator shows it. */
+import * as Result from "effect/Result"
+import * as fc from "fast-check"
+import type { FunctionComponent } from "react"
+import { describe, expect, it } from "vitest"
+import { LessonRunner, lessons, noProgress } from "#lessons"
+import { scenarioNamed, scenarios } from "#systems"
+import { parseTalk } from "../../src/cli/lesson/talk-file.ts"
+import { runApp } from "../../src/ui/app.tsx"
+import { bindings } from "../../src/ui/controls/key-bindings.ts"
+import { Course } from "../../src/ui/lesson/course.ts"
+import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
+import type { SceneProps } from "../../src/ui/scene.ts"
+import { CourseScreen } from "../../src/ui/screens/lesson.tsx"
+import { RunScreen } from "../../src/ui/screens/run.tsx"
+import { SearchScreen } from "../../src/ui/screens/search.tsx"
+import { TalkScreen } from "../../src/ui/screens/talk.tsx"
+import { show } from "../../src/ui/show.tsx"
+import { type ScreenModel, Store } from "../../src/ui/store.ts"
+import { runs } from "../support/thorough/scale.ts"
+import { playbackOf } from "../tools/headless.ts"
+import { canvasOf } from "../tools/ink-frame.ts"
+import { lasts, openScenario } from "./scenes.ts"
+import { eventually, fakeTerminal } from "./terminal/fake.ts"
+
+const scenario = scenarioNamed("replication/lost-write")
+const runner = new LessonRunner(scenarios)
+const now = () => 0
+
+const anyKey = fc.constantFrom(...bindings.flatMap(({ keys }) => keys), "escape", "pageup", "a", "b", "/", "中")
+const anySize = fc.record({ width: fc.integer({ min: 70, max: 170 }), height: fc.integer({ min: 20, max: 50 }) })
+
+/** `ending` is on the screen once the animation that follows `firstKeys` has ended. */
+const describeScreen = <Scene>(
+  name: string,
+  Screen: FunctionComponent<SceneProps<Scene>>,
+  [firstKeys, ending]: readonly [readonly string[], RegExp],
+  create: () => Omit<ScreenModel<Scene>, "hasQuit">,
+) => {
+  /** Opens the screen on a model that never quits, and whose time passes as `frame` decides. */
+  const open = (model: ReturnType<typeof create>, frame: () => boolean) => {
+    const terminal = fakeTerminal(120, 40)
+    const store = new Store<Scene>({
+      ...{ frame, hasQuit: false },
+      scene: () => model.scene(),
+      press: (key) => model.press(key),
+      resize: (width, height) => model.resize?.(width, height),
+    })
+    const crashed = runApp(terminal.io, store, Screen).then((ended) => ("error" in ended ? ended.error : ended))
+    return { ...terminal, store, text: () => Promise.race([crashed, terminal.text()]) }
+  }
+
+  describe(`the screen of ${name}`, () => {
+    it("paints its last frame, so that an unbound key changes no cell once the clock has stopped", async () => {
+      const model = create()
+      for (const key of firstKeys) model.press(key)
+      let isMoving = true
+      const { text, stdin, written, all } = open(model, () => {
+        for (let frames = 0; frames < 100 && isMoving; frames++) isMoving = model.frame(100)
+        return isMoving
+      })
+      await eventually(() => expect(isMoving).toBe(false))
+      const [last, writes] = [await text(), written.length]
+      expect(last).toMatch(ending)
+      stdin.write("j")
+      expect([await text(), written.length]).toEqual([last, writes])
+      expect(all(), "playing never clears the screen").not.toContain("[2J")
+    })
+
+    it("shows exactly its current scene after random keys and resizes", async () => {
+      const model = create()
+      const { text, store, resize } = open(model, () => false)
+      const burst = fc.array(anyKey, { minLength: 5, maxLength: 5 })
+      for (const [size, ...bursts] of await fc.sample(fc.tuple(anySize, burst, burst, burst, burst), {
+        numRuns: runs(5),
+      })) {
+        resize(size.width, size.height)
+        for (const keys of bursts) {
+          for (const key of keys) store.update(() => [model.press(key), model.frame(100)])
+          const shown = await text()
+          if (size.width < 80 || size.height < 24) expect(shown).toMatch(/^\s*terminal too small: \w+, need 80x24\s*$/)
+          else expect(shown).toBe(canvasOf(Screen, { scene: model.scene(), ...size }).toString())
+        }
+      }
+    })
+  })
+}
+
+describeScreen("a run", RunScreen, [["x"], /Why .*Fix|Fix .*Why/s], () =>
+  openScenario(scenario.name, {}, { scenarios: [scenario] }),
+)
+
+describeScreen("a lesson", CourseScreen, [["enter", "space", "a"], /2 WATCH/], () => {
+  const some = lessons.filter(({ name }) => name === "quorums")
+  return new Course({
+    lessons: some,
+    runner,
+    scenarios,
+    now,
+    notesOf: () => noProgress,
+    keep: () => {},
+    share: () => "",
+  })
+})
+
+describeScreen("a talk", TalkScreen, [["space"], /Price/], () => {
+  const talk = "section Quorums\nquorums summary\nquorums predict"
+  const beats = Result.getOrThrow(parseTalk(talk, lessons, scenarios))
+  return new Presenter({ beats, runner, scenarios, begins: () => {}, live: { now, wake: () => {} } })
+})
+
+describeScreen("a search", SearchScreen, [[], /COUNTEREXAMPLE/], () => {
+  const playback = playbackOf(scenario, { seed: 1 }, 60)
+  return { scene: () => playback, press: (key) => playback.press(key), frame: (millis) => playback.frame(millis) }
+})
+
+it("the mouse selects a node, seeks on the timeline, and scrolls the trace", async () => {
+  const { io, text, stdin } = fakeTerminal(120, 40)
+  void show({ ...io, scenario, scenarios, recent: [], session: { lasts } })
+  const point = (button: number, x: number, y: number) => stdin.write(`\u001b[<${button};${x + 1};${y + 1}M`)
+  const rows = (await text()).split("\n")
+  const y = rows.findIndex((row) => row.includes(" n2 "))
+  point(0, (rows[y]?.indexOf(" n2 ") ?? 0) + 2, y)
+  stdin.write("f")
+  expect(await text()).toContain("faults for n2")
+  stdin.write("q")
+  await text()
+  point(32, 10, 38)
+  expect((await text()).split("\n")[38]?.indexOf("●")).toBe(10)
+  for (let turns = 0; turns < 3 && !(await text()).includes("╭ trace"); turns++) stdin.write("\t")
+  point(64, 10, 10)
+  expect(await text()).toContain("↑3  / filter")
+})

@@ -1,0 +1,127 @@
+/** Tests the course's site, with all documents but only one lesson and its scenario. The tests in Chromium are skipped without it. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join, posix } from "node:path"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { lessons } from "#lessons"
+import { scenarios } from "#systems"
+import { siteFiles } from "../tools/site/site.ts"
+import { teasers } from "../tools/site/teasers.ts"
+import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import {
+  accessibilityViolations,
+  byId,
+  expectFit,
+  press,
+  untilLessonShows,
+  untilShows,
+  windows,
+} from "./page-checks.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-site-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const lessonPage = "lessons/duplicate-delivery.html"
+const scenarioPage = "scenarios/queue/duplicate-delivery.html"
+
+/** The contents of each file, by its path in the site. */
+const files = new Map<string, string>()
+
+beforeAll(async () => {
+  for await (const { path, contents } of siteFiles(
+    scenarios.filter(({ name }) => name === "queue/duplicate-delivery"),
+  )) {
+    files.set(path, contents)
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    writeFileSync(join(folder, path), contents)
+  }
+})
+
+/** The relative links of a page, each as the path of a file and an optional anchor. */
+const linksOf = (path: string) =>
+  [...(files.get(path) ?? "").matchAll(/<a href="(?!https?:)([^"#]*)(?:#([^"]*))?"/g)].map(([, href = "", anchor]) => ({
+    to: href === "" ? path : posix.join(posix.dirname(path), decodeURI(href)),
+    anchor,
+  }))
+
+describe("the site's links", () => {
+  it("all lead to a file of the site, and to an existing anchor", () => {
+    const dead = [...files.keys()].flatMap((from) =>
+      linksOf(from)
+        .filter(({ to, anchor }) => files.get(to)?.includes(anchor === undefined ? "" : ` id="${anchor}"`) !== true)
+        .map((link) => ({ from, ...link })),
+    )
+    expect(dead).toEqual([])
+  })
+
+  it("reach every file from the home page", () => {
+    const reached = new Set(["index.html"])
+    for (const from of reached) for (const { to } of linksOf(from)) reached.add(to)
+    expect([...reached].sort()).toEqual([...files.keys()].sort())
+    expect([...reached]).toEqual(expect.arrayContaining([lessonPage, scenarioPage, "src/systems/ring/README.html"]))
+  })
+})
+
+describe("a page of the guide", () => {
+  it("has a navigation with all parts of the guide, and the pages of its own part", () => {
+    const [navigation] = /<nav id="guide".*?<\/nav>/.exec(files.get("demos/guide/testing-with-redis.html") ?? "") ?? []
+    expect(navigation).toContain('<a href="writing-a-system.html">Model a protocol</a><b>Test a service</b>')
+    expect(navigation).toContain('<a href="isolation-levels.html">Isolation levels</a><b aria-current="page">')
+    expect(navigation).not.toContain("faults.html")
+  })
+})
+
+describe("the home page", () => {
+  it("has a teaser for every lesson, which names no node", () => {
+    expect(Object.keys(teasers).sort()).toEqual(lessons.map(({ name }) => name).sort())
+    expect(Object.values(teasers).filter((teaser) => /\b[a-z]+\d\b/.test(teaser))).toEqual([])
+  })
+})
+
+describe.skipIf(chromium === undefined)("the site in Chromium", () => {
+  let browser: Browser
+  beforeAll(async () => {
+    browser = await openBrowser()
+  })
+  afterAll(() => browser[Symbol.asyncDispose]())
+
+  const open = async (path: string): Promise<Page> => {
+    const page = await browser.open(join(folder, path), true)
+    await page.until(`document.readyState === "complete" && document.getElementById("site") !== null`)
+    return page
+  }
+
+  const expectUsable = async (page: Page): Promise<void> => {
+    for (const [width, height] of windows) {
+      await page.resize(width, height)
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width)
+      expect(await accessibilityViolations(page), `${width} px`).toEqual([])
+    }
+    expect(page.problems()).toEqual([])
+  }
+
+  it.each(["index.html", "demos/guide/faults.html"])("shows %s on a laptop and a phone", async (path) => {
+    await expectUsable(await open(path))
+  })
+
+  it("moves at once on the home page, loses writes in a crash, and keeps them with the fix", async () => {
+    const page = await browser.open(join(folder, "index.html"))
+    await page.until(`${byId("moving")}?.childElementCount > 0`)
+    await untilShows(page, "time", /^2\./)
+    await page.tap(byId("action"))
+    await untilShows(page, "action", /Play the fix/)
+    await untilShows(page, "caption", /acknowledged writes? lost/)
+    await page.tap(byId("action"))
+    await untilShows(page, "caption", /^Fix.*loses 0/)
+    expect(page.problems()).toEqual([])
+  })
+
+  it("shows the navigation, the question, the picture and the controls of a lesson together", async () => {
+    const page = await open(lessonPage)
+    await untilLessonShows(page, "idempotent consumer:")
+    await press(page, " ")
+    await untilLessonShows(page, "How often does that job take effect")
+    await expectFit(page, ["#site", "#options"], ["#cluster svg"])
+    await expectUsable(page)
+  })
+})
