@@ -3,7 +3,7 @@ import * as Result from "effect/Result"
 import { DefinitionError } from "#simulator/kit"
 import { formatFaults, parseTime, withFaults } from "#simulator/run"
 import { plural } from "#simulator/text"
-import { type Fault, faultKinds, faultShape } from "#simulator/world"
+import { allKinds, type Fault, faultShape } from "#simulator/world"
 import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, RunSpec } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"
 import type { LessonRunner, RunnableInput } from "./runner.ts"
@@ -81,7 +81,7 @@ const validateFaults = ({ family }: Challenge, faults: readonly Fault[]): string
   if (faults.length === 0) return "a solution needs a fault, such as crash:n1@2s"
   const disallowed = faults.find(({ kind }) => family !== undefined && faultShape(kind).family !== family)
   if (disallowed === undefined) return undefined
-  const kinds = Object.keys(faultKinds).filter((kind) => faultShape(kind as keyof typeof faultKinds).family === family)
+  const kinds = allKinds.filter((kind) => faultShape(kind).family === family)
   return `${disallowed.kind} is not a ${family} fault; this challenge allows only ${kinds.join(", ")}`
 }
 

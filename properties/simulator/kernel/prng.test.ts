@@ -90,7 +90,7 @@ describe("a draw", () => {
     expect(hashText("snowglobe")).toBe(1140896238)
     expect(randomBits(1, RandomStream.latency, 42)).toBe(1691936415)
     expect(randomBits(0xffff_ffff | 0, RandomStream.disk, -1)).toBe(-1887797159)
-    const three = [1, 2, 3].map((key) => randomBits(7, RandomStream.loss, key))
+    const three = [1, 2, 3].map((key) => randomBits(7, hashText("loss"), key))
     expect(three.map((bits) => uniformBetween(bits, 300, 700))).toEqual([471, 563, 322])
     expect(three.map((bits) => exponential(bits, 5000))).toEqual([4249, 2105, 14_490])
     expect(three.map((bits) => pareto(bits, 5000))).toEqual([11_695, 7617, 90_697])
@@ -132,7 +132,7 @@ describe("the distributions", () => {
   })
 
   it("are uniform for consecutive seeds and streams", () => {
-    const bySeed = Array.from({ length: many }, (_, seed) => uniformBelow(randomBits(seed, RandomStream.loss, 0), 100))
+    const bySeed = Array.from({ length: many }, (_, seed) => uniformBelow(randomBits(seed, hashText("loss"), 0), 100))
     const byStream = Array.from({ length: many }, (_, stream) => uniformBelow(randomBits(3, stream, 0), 100))
     expect(chiSquare(count(bySeed, 100))).toBeLessThan(threshold(100))
     expect(chiSquare(count(byStream, 100))).toBeLessThan(threshold(100))
@@ -145,7 +145,7 @@ describe("the distributions", () => {
   })
 
   it.each([1, 50, 300, 999])("give true in %i of 1000 draws", (permille) => {
-    const hits = sample(3, RandomStream.loss).filter((bits) => withProbability(bits, permille)).length
+    const hits = sample(3, hashText("loss")).filter((bits) => withProbability(bits, permille)).length
     const expected = (many * permille) / 1000
     const deviation = Math.sqrt(expected * (1 - permille / 1000))
     expect(Math.abs(hits - expected)).toBeLessThan(4 * deviation)

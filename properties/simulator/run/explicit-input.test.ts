@@ -47,14 +47,14 @@ const lasting = (Object.keys(faultKinds) as FaultKind[]).filter(
 )
 
 const faultOf = (kind: FaultKind, at: number, duration: number): Fault => {
-  const { targetKind, unit, optional } = faultShape(kind)
+  const { targetKind, unit, scheduled } = faultShape(kind)
   return {
     id: "f",
     kind,
     target: targets[targetKind],
     at,
     for: duration,
-    ...(unit !== "none" && !optional && { value: 2 }),
+    ...(unit !== "none" && !scheduled && { value: 2 }),
   }
 }
 

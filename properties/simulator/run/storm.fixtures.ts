@@ -3,9 +3,16 @@ import { isDeepStrictEqual } from "node:util"
 import * as Schema from "effect/Schema"
 import * as fc from "fast-check"
 import { expect } from "vitest"
-import { faultsOverBudget, Input, resolveParts, type Scenario, targetsOf, validateDesignAndSize } from "#simulator/run"
+import {
+  checkFault,
+  faultsOverBudget,
+  Input,
+  resolveParts,
+  type Scenario,
+  targetsOf,
+  validateDesignAndSize,
+} from "#simulator/run"
 import { scenarios } from "#systems"
-import { checkFault } from "../../../src/simulator/run/input/fault-syntax.ts"
 import { checked } from "../../support/checked.ts"
 
 export const [correct] = scenarios.filter(({ name }) => name === "replication/storm") as [Scenario]

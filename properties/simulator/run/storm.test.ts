@@ -6,6 +6,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { schedulingStrategies } from "#simulator/kernel"
 import {
+  checkFault,
   defaultStormOptions,
   drawValues,
   type Input,
@@ -18,7 +19,6 @@ import {
 } from "#simulator/run"
 import { endOf, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#simulator/world"
 import { scenarios } from "#systems"
-import { checkFault } from "../../../src/simulator/run/input/fault-syntax.ts"
 import { classesBeyond, correct, expectMajority, expectRunnable, ids, part, shrunk } from "./storm.fixtures.ts"
 
 const drawn = drawValues(correct.inputs, { seed: 5, numRuns: 400 })

@@ -148,7 +148,7 @@ describe("fault keys", () => {
     expect(captionOf(press(controller, "h"))).toBe("No fault is active.")
   })
 
-  it("open a short menu, which leads to every applicable fault, each with a description and a unique key", () => {
+  it("open a short menu, which leads to every applicable fault, each with a description, and repeats no key", () => {
     const controller = press(openScenario(first), "f")
     const common = menu(controller)
     expect(labelsOf(controller).join()).toBe(
@@ -162,8 +162,10 @@ describe("fault keys", () => {
     expect(new Set(all.items.map(({ label, key, description }) => [label, key, description]))).toEqual(
       new Set(kinds.map((kind) => [nameOfFault(kind), faultKeys[kind], faultKinds[kind].description])),
     )
-    for (const { items } of [common, all, menu(press(controller, "escape", "f", "i", "enter"))])
-      expect(new Set(items.flatMap(({ key }) => key ?? [])).size).toBe(items.length)
+    for (const { items } of [common, all, menu(press(controller, "escape", "f", "i", "enter"))]) {
+      const keys = items.flatMap(({ key }) => key ?? [])
+      expect(keys).toEqual([...new Set(keys)])
+    }
   })
 
   it("inject a fault of a chosen strength on a link", () => {

@@ -14,12 +14,13 @@ import {
   inPart,
   nameOfFault,
   nodesAllowing,
+  randomKinds,
   type Scenario,
   targetsOf,
   usesTcp,
 } from "#simulator/run"
 import { beside, listed, plural, printable } from "#simulator/text"
-import { type FaultKind, faultKinds, targetsOneMessage } from "#simulator/world"
+import type { FaultKind } from "#simulator/world"
 import { designChangesOf } from "./run-timeline.ts"
 
 /** A batch without violations. */
@@ -150,26 +151,15 @@ const hintOf = ({ scenario, every }: PassedBatch): string | undefined => {
   return `If ${system.name} elects a leader, add \`leads\` to its definition. The search then aims faults at each new leader, and finds failover bugs much sooner.`
 }
 
-/** Whether a kind of fault needs no option, or some node has that option. */
-const isAllowed = (scenario: Scenario, kind: FaultKind): boolean =>
-  nodesAllowing(kind, targetsOf(scenario, { design: {}, size: {} }))?.length !== 0
-
 /** The kinds of faults that had no effect in a batch. It omits excluded kinds, faults on single messages, and kinds that cannot apply. */
 export const kindsNeverFired = (scenario: Scenario, fired: Readonly<Record<string, number>>): readonly FaultKind[] =>
-  (Object.keys(faultKinds) as FaultKind[]).filter(
-    (kind) =>
-      !targetsOneMessage(kind) &&
-      (kind !== "reset" || usesTcp(scenario)) &&
-      isAllowed(scenario, kind) &&
-      (fired[kind] ?? 0) === 0 &&
-      scenario.faultLimits?.excluded.includes(kind) !== true,
-  )
+  randomKinds(targetsOf(scenario, { design: {}, size: {} }), scenario.faultLimits).filter((kind) => !fired[kind])
 
 /** Says which kinds of faults the search left out, and how long the others lasted. A saved input can still have such a kind. */
 const limitLines = ({ scenario, faultsFired, every }: PassedBatch): readonly string[] => {
   const { excluded = [], duration } = scenario.faultLimits ?? {}
   const names = excluded
-    .filter((kind) => isAllowed(scenario, kind))
+    .filter((kind) => nodesAllowing(kind, targetsOf(scenario, { design: {}, size: {} })).length > 0)
     .map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (except in saved inputs)" : ""}`)
   const range = duration && [...new Set([duration.min, duration.max])].map(formatDuration).join(" to ")
   return [

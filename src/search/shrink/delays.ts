@@ -1,13 +1,20 @@
 /** Shrinking passes for delayed messages. A search delays dozens of single messages, where a person would stall one link. */
 import { Kind } from "#simulator/kernel"
-import { endOf, type Fault, linkEnds, messageDelayOf, parseMessageTarget } from "#simulator/world"
+import {
+  delaysOneMessage,
+  endOf,
+  type Fault,
+  faultShape,
+  linkEnds,
+  messageDelayOf,
+  parseMessageTarget,
+} from "#simulator/world"
 import type { Reduction } from "./shrink-state.ts"
 
 /** The link on which a fault delays messages, as its two ends; undefined for other faults. */
 const delayedLink = ({ kind, target }: Fault): readonly [string, string] | undefined => {
-  const message = kind === "late" ? parseMessageTarget(target) : undefined
-  if (message !== undefined) return [message.from, message.to]
-  return kind === "clog" || kind === "latency" ? linkEnds(target) : undefined
+  const { messages } = faultShape(kind)
+  return messages === "held" || messages === "delayed" ? linkEnds(target.replace(/#.*/, "")) : undefined
 }
 
 /** The sets of at least 2 delays that one fault could replace, by its target: first one link, then all links from or to a node. */
@@ -61,13 +68,13 @@ export const mergeDelays = (reduction: Reduction): void => {
  */
 export const alignLateMessages = (reduction: Reduction): void => {
   const input = reduction.smallest
-  if (!input.faults.some(({ kind }) => kind === "late")) return
+  if (!input.faults.some(({ kind }) => delaysOneMessage(kind))) return
   const { trace, keyOf } = reduction.replay()
   const sentAt = new Map<string | undefined, number>()
   for (const { kind, at, n } of trace) if (kind === Kind.send && !sentAt.has(keyOf(n))) sentAt.set(keyOf(n), at)
   trace.release()
   const faults = input.faults.map((fault) => {
-    const at = fault.kind === "late" ? sentAt.get(parseMessageTarget(fault.target)?.key) : undefined
+    const at = delaysOneMessage(fault.kind) ? sentAt.get(parseMessageTarget(fault.target)?.key) : undefined
     return at === undefined || at <= fault.at ? fault : { ...fault, at: Math.floor((at - 1) / 1000) * 1000 }
   })
   reduction.tryCandidate({ ...input, faults })

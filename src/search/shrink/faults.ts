@@ -5,7 +5,7 @@
 
 import { dropReasons, Kind } from "#simulator/kernel"
 import type { RunResult } from "#simulator/run"
-import { endOf, type Fault, type FaultKind, faultShape, linkEnds } from "#simulator/world"
+import { endOf, type Fault, type FaultKind, faultShape, linkEnds, linksOf } from "#simulator/world"
 import { removeUnneeded } from "./delta-debugging.ts"
 import { affectedNodes, type ClusterShape, clusterOf, complexity, fullRate, isRate, simpleKinds } from "./measures.ts"
 import type { Reduction } from "./shrink-state.ts"
@@ -116,30 +116,23 @@ interface Hit {
   readonly key: string
 }
 
-const matches = (pattern: string, id: string): boolean => pattern === "*" || pattern === id
-
-/** The drop reason that each kind of fault leaves in the trace. */
-const reasonOf: Partial<Record<Fault["kind"], string>> = { loss: "lost", corrupt: "corrupt" }
-
 /** The messages that a fault lost, corrupted or duplicated. */
 const hitsOf = (fault: Fault, { trace, keyOf, world, input }: RunResult): readonly Hit[] => {
-  const ends = linkEnds(fault.target)
-  if (ends === undefined) return []
+  const [{ messages, reason }, covers] = [faultShape(fault.kind), linksOf(fault)]
   const sent = new Map<number, Hit>()
   const hit: Hit[] = []
   const until = endOf(fault, input.calmAt)
   for (const { kind, at, node, peer, n, detail } of trace) {
     if (kind === Kind.send) {
-      const [from, to, key] = [world.nodes[node]?.id, world.nodes[peer]?.id, keyOf(n)]
+      const [from, to, key] = [world.nodes[node], world.nodes[peer], keyOf(n)]
       if (from === undefined || to === undefined || key === undefined) continue
-      if (at >= fault.at && at < until && matches(ends[0], from) && matches(ends[1], to))
-        sent.set(n, { at, from, to, key })
+      if (at >= fault.at && at < until && covers(from, to)) sent.set(n, { at, from: from.id, to: to.id, key })
       continue
     }
     const isHit =
-      fault.kind === "duplicate"
+      messages === "duplicated"
         ? kind === Kind.duplicate
-        : (kind === Kind.drop || kind === Kind.hold) && dropReasons[detail] === reasonOf[fault.kind]
+        : (kind === Kind.drop || kind === Kind.hold) && dropReasons[detail] === reason
     const message = isHit ? sent.get(n) : undefined
     if (message !== undefined) hit.push(message)
   }
@@ -150,7 +143,7 @@ const hitsOf = (fault: Fault, { trace, keyOf, world, input }: RunResult): readon
 const perMessageFaults = (fault: Fault, hits: readonly Hit[]): readonly Fault[] =>
   hits.map(({ at, from, to, key }, nth) => {
     const id = nth === 0 ? fault.id : `${fault.id}.${nth}`
-    return fault.kind === "duplicate"
+    return faultShape(fault.kind).messages === "duplicated"
       ? { id, kind: "duplicate", target: `${from}->${to}`, at, for: 1, value: fullRate }
       : { id, kind: "drop", target: `${from}->${to}#${key}`, at }
   })

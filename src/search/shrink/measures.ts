@@ -39,7 +39,8 @@ export const affectedNodes = (fault: Fault, { nodes, regionOf }: ClusterShape): 
       const [left, right] = groupsOf(fault.target) ?? [[], []]
       return [...left, ...right].filter((node) => nodes.includes(node))
     }
-    default: {
+    case "link":
+    case "message": {
       const ends: readonly string[] = linkEnds(fault.target.replace(/#.*/, "")) ?? []
       return ends.includes("*") ? nodes : ends.filter((end) => nodes.includes(end))
     }

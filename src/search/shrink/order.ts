@@ -3,7 +3,7 @@
  * that would gain nothing is never run. Hypothesis orders its test cases for the same reason (MacIver and Donaldson, 2020).
  */
 import type { Input, Operation } from "#simulator/run"
-import { endOf, faultShape } from "#simulator/world"
+import { delaysOneMessage, endOf, faultShape } from "#simulator/world"
 import {
   affectedNodes,
   clusterOf,
@@ -55,7 +55,7 @@ function* costsOf(context: ShrinkContext, input: Input): Generator<number | stri
   yield input.until
   yield sum(faults, (fault) => fault.for !== undefined)
   yield sum(operations, ({ at }) => (at === context.earliest ? 0 : 1 + precisionOf(at)))
-  yield sum(faults, ({ kind, at }) => (kind === "late" ? calmAt - at : precisionOf(at)))
+  yield sum(faults, ({ kind, at }) => (delaysOneMessage(kind) ? calmAt - at : precisionOf(at)))
   yield sum(faults, (fault) => precisionOf(fault.for ?? 0))
   yield sum(faults, ({ kind, value = 0 }) => (faultShape(kind).unit === "micros" ? precisionOf(value) : 0))
 }

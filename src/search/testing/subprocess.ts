@@ -9,7 +9,8 @@ import * as Result from "effect/Result"
 import { type ExhaustiveKind, filesToLoad, saveToCorpus } from "#search"
 import type { Finding } from "#search/report"
 import type { Design } from "#simulator/kit"
-import { allKinds, type Scenario, withSetup } from "#simulator/run"
+import { type Scenario, withSetup } from "#simulator/run"
+import { allKinds } from "#simulator/world"
 
 const source = import.meta.url.endsWith(".ts")
 const command = fileURLToPath(new URL(source ? "../../cli/bin.ts" : "../../cli/bin.js", import.meta.url))

@@ -66,10 +66,7 @@ export const pareto = (bits: number, scale: number): number =>
 /** The ids of the random streams. They keep different uses of one key independent. */
 export const RandomStream = {
   latency: hashText("latency"),
-  loss: hashText("loss"),
   duplicate: hashText("duplicate"),
-  reorder: hashText("reorder"),
-  corrupt: hashText("corrupt"),
   fault: hashText("fault"),
   yield: hashText("yield"),
   pick: hashText("pick"),

@@ -119,6 +119,7 @@ export {
   successes,
   tagOf,
   traceEntries,
+  wipes,
 } from "./invariants/event-streams.ts"
 export type { Health } from "./invariants/health.ts"
 export {

@@ -39,7 +39,7 @@ export { builtInInvariants } from "./defects.ts"
 export { ifBudgetAllows, isOverBudget, withinEvents } from "./event-budget.ts"
 export { endsExemptNode, faultsOverBudget, type StormMode, withinBudget } from "./input/fault-budget.ts"
 export {
-  allKinds,
+  checkFault,
   formatFault,
   formatFaults,
   formatInstant,
@@ -133,7 +133,13 @@ export {
 export { findByName, type Scenario, type ScenarioOpening, type ScenarioPart } from "./scenario/scenario.ts"
 export { every, type Script, type ScriptCall, type ScriptFault } from "./scenario/script.ts"
 export { markKnownByName, scenarioOfSetup, withSetup } from "./scenario/setup.ts"
-export { defaultStormOptions, normaliseInput, type StormOptions, storm } from "./scenario/storm-arbitrary.ts"
+export {
+  defaultStormOptions,
+  normaliseInput,
+  randomKinds,
+  type StormOptions,
+  storm,
+} from "./scenario/storm-arbitrary.ts"
 export {
   asciiOnly,
   entryFormatter,

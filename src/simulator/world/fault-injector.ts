@@ -9,8 +9,17 @@ import {
   uniformBelow,
   uniformBetween,
 } from "#simulator/kernel"
-import { endOf, type Fault, faultShape, nodesOf, plannedLength, targetsOneMessage } from "./fault-kinds.ts"
-import { linksOf } from "./network/message-faults.ts"
+import {
+  actsOnMessages,
+  endOf,
+  type Fault,
+  faultShape,
+  linksOf,
+  plannedLength,
+  targetsNode,
+  targetsOneMessage,
+} from "./fault-kinds.ts"
+import { nodesOf } from "./fault-targets.ts"
 import type { Transport } from "./network/transport.ts"
 import type { Node, NodeDirectory } from "./node/directory.ts"
 import type { NodeLifecycle } from "./node/lifecycle.ts"
@@ -120,28 +129,27 @@ export class FaultInjector {
   /** Applies a fault, and returns a function that undoes it. */
   #apply(fault: Fault, node: Node | undefined, entry: number): () => void {
     const nothing = () => {}
-    if (fault.kind === "reset") {
+    const { kind } = fault
+    if (actsOnMessages(kind)) return faultShape(kind).scheduled ? this.#swizzle(fault) : this.#activate(fault)
+    if (kind === "reset") {
       this.#reset(fault, entry)
       return nothing
     }
-    if (faultShape(fault.kind).family === "network" || fault.kind === "sever" || fault.kind === "degrade") {
-      return fault.kind === "swizzle" ? this.#swizzle(fault) : this.#activate(fault)
-    }
     const value = fault.value ?? 0
     const simulation = this.#simulation
-    if (fault.kind === "power") {
-      const hit = this.#directory.nodes.filter((each) => !each.client && each.region === fault.target)
+    if (kind === "power") {
+      const hit = this.#directory.nodes.filter((each) => targetsNode(fault, each))
       if (hit.length > 0) this.fired.add(fault)
       for (const each of hit) this.#lifecycle.down(each, fault, entry)
       return () => {
         for (const each of hit) this.#lifecycle.up(each)
       }
     }
-    if (fault.kind === "upgrade") return this.#upgrade(fault, entry)
+    if (kind === "upgrade") return this.#upgrade(fault, entry)
     if (node === undefined) return nothing
     this.fired.add(fault)
     const salt = hashPair(hashPair(simulation.seed, RandomStream.fault), hashText(fault.id))
-    switch (fault.kind) {
+    switch (kind) {
       case "crash":
         this.#lifecycle.down(node, fault, entry)
         return () => this.#lifecycle.up(node)
@@ -214,8 +222,6 @@ export class FaultInjector {
       case "drift":
         node.clock.setDrift(simulation.now, node.clock.drift + value)
         return () => node.clock.setDrift(simulation.now, node.clock.drift - value)
-      default:
-        return nothing
     }
   }
 
@@ -249,7 +255,7 @@ export class FaultInjector {
   #reset(fault: Fault, entry: number): void {
     const simulation = this.#simulation
     const { nodes } = this.#directory
-    const covers = linksOf(fault, undefined)
+    const covers = linksOf(fault)
     for (const node of nodes) {
       const { tcp, process } = node.incarnation ?? {}
       if (tcp === undefined || process === undefined) continue
@@ -275,8 +281,9 @@ export class FaultInjector {
     }
   }
 
-  #activate(fault: Fault, clogged?: string): () => void {
-    const active = this.#transport.addFault(fault, clogged)
+  /** Applies a fault to the links of its target, or of a part of its target. */
+  #activate(fault: Fault, target = fault.target): () => void {
+    const active = this.#transport.faults.add({ ...fault, target })
     return () => {
       this.#transport.removeFault(active)
       if (active.hits > 0) this.fired.add(fault)

@@ -1,11 +1,21 @@
 /**
- * The fault model: the kinds of faults, their schema, and the syntax of their targets.
+ * The fault model: the kinds of faults, their effects, and their schema.
  *
  * A fault is plain data, whether it comes from a script, a random run or a key press. It describes an interval, so removing it
  * removes both its start and its end. Without `for` it lasts until the recovery phase, and `instant` kinds have no duration.
- * `faultKinds` is the only list of the kinds, their targets and their units.
+ * `faultKinds` is the only list of the kinds and of their effects. Code that needs an effect reads that table, and compares no names.
  */
 import * as Schema from "effect/Schema"
+import type { DropReason } from "#simulator/kernel"
+import {
+  aroundNodes,
+  aroundRegion,
+  betweenGroups,
+  type Endpoint,
+  type Links,
+  matching,
+  nodesOf,
+} from "./fault-targets.ts"
 
 export type FaultFamily = "network" | "node" | "disk" | "clock" | "region"
 
@@ -21,94 +31,86 @@ export type TargetKind = "link" | "node" | "nodes" | "groups" | "message" | "reg
 /** The unit of a fault's integer value: microseconds, thousandths, a factor, or parts per million. */
 export type FaultUnit = "none" | "micros" | "signed micros" | "permille" | "factor" | "ppm"
 
-interface Shape {
-  readonly family: FaultFamily
-  readonly class: FaultClass
-  readonly targetKind: TargetKind
+/** The columns of `faultKinds` that a row may omit. */
+interface Details {
   readonly unit: FaultUnit
   /** Named variants, the default first. */
   readonly modes: readonly string[]
   /** Whether the fault happens at one point in time, and so has no duration. */
   readonly instant: boolean
-  /** Whether the value may be omitted. */
-  readonly optional: boolean
+  /** Whether the fault affects its targets in turn. Its value is then optional, and is the length of that schedule. */
+  readonly scheduled: boolean
+  /** What the target must have, beyond being a node or a link. */
+  readonly needs?: "work" | "tcp" | "program" | "eviction" | "promotion"
+  readonly links?: Links
+  /** What happens to the messages on `links`. With the unit `permille`, it happens only to that share of them. */
+  readonly messages?: "dropped" | "corrupted" | "held" | "delayed" | "reordered" | "duplicated"
+  /** The reason that the trace gives for those messages. */
+  readonly reason?: DropReason
+  /** What happens to the process of each targeted node, and to its disk. */
+  readonly process?: "ended" | "frozen"
+  readonly disk?: "erased" | "corrupted" | "blocked" | "slowed"
+}
+
+interface Shape extends Details {
+  readonly family: FaultFamily
+  readonly class: FaultClass
+  readonly targetKind: TargetKind
   readonly description: string
 }
 
-const shape = (
+const defaults: Details = { unit: "none", modes: [], instant: false, scheduled: false }
+
+const row = <const More extends Partial<Details>>(
   family: FaultFamily,
   faultClass: FaultClass,
   targetKind: TargetKind,
   description: string,
-  more: {
-    readonly unit?: FaultUnit
-    readonly modes?: readonly string[]
-    readonly instant?: boolean
-    readonly optional?: boolean
-  } = {},
-): Shape => ({
-  family,
-  class: faultClass,
-  targetKind,
-  description,
-  unit: more.unit ?? "none",
-  modes: more.modes ?? [],
-  instant: more.instant ?? false,
-  optional: more.optional ?? false,
-})
+  more: More,
+): Shape & More => ({ ...defaults, family, class: faultClass, targetKind, description, ...more })
 
-/** For faults that follow a schedule. The optional value is the schedule's length, which defaults to the fault's duration. */
-const planned = { unit: "micros", optional: true } as const
-
-const powerLoss = ["lost", "torn", "scattered", "kept"]
+const powerLoss = { process: "ended", modes: ["lost", "torn", "scattered", "kept"] } as const
+const latencies = ["constant", "uniform", "exponential", "tailed", "pair"]
 
 /** Every kind of fault. */
+// biome-ignore format: a table
 export const faultKinds = {
-  latency: shape("network", "absence", "link", "messages are delayed", {
-    unit: "micros",
-    modes: ["constant", "uniform", "exponential", "tailed", "pair"],
-  }),
-  loss: shape("network", "absence", "link", "messages are lost", { unit: "permille" }),
-  duplicate: shape("network", "absence", "link", "messages arrive twice", { unit: "permille" }),
-  reorder: shape("network", "absence", "link", "messages arrive out of order", { unit: "permille" }),
-  corrupt: shape("network", "absence", "link", "messages fail their checksum", { unit: "permille" }),
-  cut: shape("network", "absence", "link", "the link is down in one direction"),
-  partition: shape("network", "absence", "groups", "two groups cannot reach each other"),
-  isolate: shape("network", "absence", "node", "all its network links are down"),
-  clog: shape("network", "absence", "link", "messages queue until the stall ends"),
-  swizzle: shape("network", "absence", "nodes", "links stall and resume in random order", planned),
-  reset: shape("network", "absence", "link", "TCP connections end while both processes live", {
-    modes: ["both", "one-sided"],
-    instant: true,
-  }),
-  drop: shape("network", "absence", "message", "one message is lost", { instant: true }),
-  late: shape("network", "absence", "message", "one message is delayed", { unit: "micros", instant: true }),
-  twice: shape("network", "absence", "message", "one message arrives twice", { instant: true }),
-  crash: shape("node", "amnesia", "node", "power fails, unsynced data is lost", { modes: powerLoss }),
-  bounce: shape("node", "amnesia", "node", "the node crashes and restarts at once", {
-    modes: powerLoss,
-    instant: true,
-  }),
-  kill: shape("node", "amnesia", "node", "only the process dies, files are kept", { modes: ["reset", "close"] }),
-  pause: shape("node", "absence", "node", "the process freezes, like a GC pause"),
-  stop: shape("node", "absence", "node", "the node stops cleanly, then restarts"),
-  upgrade: shape("node", "absence", "nodes", "nodes restart one at a time", planned),
-  "slow-cpu": shape("node", "absence", "node", "the CPU runs slower", { unit: "factor" }),
-  evict: shape("node", "absence", "node", "a Redis server evicts keys", { modes: ["one", "all"], instant: true }),
-  promote: shape("node", "amnesia", "node", "a Postgres replica replaces its primary", { instant: true }),
-  wipe: shape("node", "damage", "node", "the node crashes and loses its disk"),
-  lie: shape("disk", "damage", "node", "fsync succeeds but persists nothing"),
-  rot: shape("disk", "damage", "node", "a bit on disk flips", { instant: true }),
-  misdirect: shape("disk", "damage", "node", "a write lands at the wrong offset"),
-  full: shape("disk", "absence", "node", "the disk has no space left"),
-  slow: shape("disk", "absence", "node", "disk I/O takes longer", { unit: "factor" }),
-  stall: shape("disk", "absence", "node", "disk I/O hangs until the stall ends"),
-  skew: shape("clock", "time", "node", "the wall clock is ahead or behind", { unit: "signed micros" }),
-  drift: shape("clock", "time", "node", "the clock runs fast or slow", { unit: "ppm" }),
-  jump: shape("clock", "time", "node", "the wall clock jumps", { unit: "signed micros", instant: true }),
-  power: shape("region", "amnesia", "region", "all nodes in the region crash", { modes: powerLoss }),
-  sever: shape("region", "absence", "region", "the region cannot reach the others"),
-  degrade: shape("region", "absence", "region", "cross-region messages are delayed", { unit: "micros" }),
+  latency:    row("network", "absence", "link",    "messages are delayed",                          { links: matching, messages: "delayed", unit: "micros", modes: latencies }),
+  loss:       row("network", "absence", "link",    "messages are lost",                             { links: matching, messages: "dropped", reason: "lost", unit: "permille" }),
+  duplicate:  row("network", "absence", "link",    "messages arrive twice",                         { links: matching, messages: "duplicated", unit: "permille" }),
+  reorder:    row("network", "absence", "link",    "messages arrive out of order",                  { links: matching, messages: "reordered", unit: "permille" }),
+  corrupt:    row("network", "absence", "link",    "messages fail their checksum",                  { links: matching, messages: "corrupted", reason: "corrupt", unit: "permille" }),
+  cut:        row("network", "absence", "link",    "the link is down in one direction",             { links: matching, messages: "dropped", reason: "cut" }),
+  partition:  row("network", "absence", "groups",  "two groups cannot reach each other",            { links: betweenGroups, messages: "dropped", reason: "partitioned" }),
+  isolate:    row("network", "absence", "node",    "all its network links are down",                { links: aroundNodes, messages: "dropped", reason: "isolated" }),
+  clog:       row("network", "absence", "link",    "messages queue until the stall ends",           { links: matching, messages: "held", reason: "clogged" }),
+  swizzle:    row("network", "absence", "nodes",   "links stall and resume in random order",        { links: aroundNodes, messages: "held", reason: "clogged", unit: "micros", scheduled: true }),
+  reset:      row("network", "absence", "link",    "TCP connections end while both processes live", { links: matching, needs: "tcp", modes: ["both", "one-sided"], instant: true }),
+  drop:       row("network", "absence", "message", "one message is lost",                           { links: matching, messages: "dropped", reason: "dropped", instant: true }),
+  late:       row("network", "absence", "message", "one message is delayed",                        { links: matching, messages: "delayed", unit: "micros", instant: true }),
+  twice:      row("network", "absence", "message", "one message arrives twice",                     { links: matching, messages: "duplicated", instant: true }),
+  crash:      row("node",    "amnesia", "node",    "power fails, unsynced data is lost",            powerLoss),
+  bounce:     row("node",    "amnesia", "node",    "the node crashes and restarts at once",         { ...powerLoss, instant: true }),
+  kill:       row("node",    "amnesia", "node",    "only the process dies, files are kept",         { process: "ended", needs: "program", modes: ["reset", "close"] }),
+  pause:      row("node",    "absence", "node",    "the process freezes, like a GC pause",          { process: "frozen" }),
+  stop:       row("node",    "absence", "node",    "the node stops cleanly, then restarts",         { process: "ended" }),
+  upgrade:    row("node",    "absence", "nodes",   "nodes restart one at a time",                   { process: "ended", unit: "micros", scheduled: true }),
+  "slow-cpu": row("node",    "absence", "node",    "the CPU runs slower",                           { needs: "work", unit: "factor" }),
+  evict:      row("node",    "absence", "node",    "a Redis server evicts keys",                    { needs: "eviction", modes: ["one", "all"], instant: true }),
+  promote:    row("node",    "amnesia", "node",    "a Postgres replica replaces its primary",       { needs: "promotion", instant: true }),
+  wipe:       row("node",    "damage",  "node",    "the node crashes and loses its disk",           { process: "ended", disk: "erased" }),
+  lie:        row("disk",    "damage",  "node",    "fsync succeeds but persists nothing",           { disk: "corrupted" }),
+  rot:        row("disk",    "damage",  "node",    "a bit on disk flips",                           { disk: "corrupted", instant: true }),
+  misdirect:  row("disk",    "damage",  "node",    "a write lands at the wrong offset",             { disk: "corrupted" }),
+  full:       row("disk",    "absence", "node",    "the disk has no space left",                    { disk: "blocked" }),
+  slow:       row("disk",    "absence", "node",    "disk I/O takes longer",                         { disk: "slowed", unit: "factor" }),
+  stall:      row("disk",    "absence", "node",    "disk I/O hangs until the stall ends",           { disk: "blocked" }),
+  skew:       row("clock",   "time",    "node",    "the wall clock is ahead or behind",             { unit: "signed micros" }),
+  drift:      row("clock",   "time",    "node",    "the clock runs fast or slow",                   { unit: "ppm" }),
+  jump:       row("clock",   "time",    "node",    "the wall clock jumps",                          { unit: "signed micros", instant: true }),
+  power:      row("region",  "amnesia", "region",  "all nodes in the region crash",                 powerLoss),
+  sever:      row("region",  "absence", "region",  "the region cannot reach the others",            { links: aroundRegion, messages: "dropped", reason: "region cut" }),
+  degrade:    row("region",  "absence", "region",  "cross-region messages are delayed",             { links: aroundRegion, messages: "delayed", unit: "micros" }),
 } as const satisfies Record<string, Shape>
 
 /** The name of a kind of fault, such as `crash` or `partition`. The guide's page on faults lists them all. */
@@ -116,27 +118,36 @@ export type FaultKind = keyof typeof faultKinds
 
 export const faultShape = (kind: FaultKind): Shape => faultKinds[kind]
 
-const kindsOf = (family: FaultFamily, ...more: readonly FaultKind[]): readonly FaultKind[] => [
-  ...(Object.keys(faultKinds) as FaultKind[]).filter((kind) => faultShape(kind).family === family),
-  ...more,
-]
+export const allKinds = Object.keys(faultKinds) as FaultKind[]
+
+const kindsWhere = (test: (shape: Shape) => boolean): readonly FaultKind[] =>
+  allKinds.filter((kind) => test(faultShape(kind)))
 
 /** The names for several kinds, which a search can include or exclude together. They overlap. */
 export const faultGroups = {
-  network: kindsOf("network", "sever", "degrade"),
-  node: kindsOf("node", "power"),
-  disk: kindsOf("disk", "wipe"),
-  clock: kindsOf("clock"),
-  region: kindsOf("region"),
-  "power-loss": ["crash", "bounce", "wipe", "power"],
-  deploy: ["stop", "upgrade"],
-} as const satisfies Record<string, readonly FaultKind[]>
+  network: kindsWhere(({ links }) => links !== undefined),
+  node: kindsWhere(({ family, process }) => family === "node" || process !== undefined),
+  disk: kindsWhere(({ disk }) => disk !== undefined),
+  clock: kindsWhere(({ family }) => family === "clock"),
+  region: kindsWhere(({ family }) => family === "region"),
+  "power-loss": kindsWhere(({ modes, disk }) => modes === powerLoss.modes || disk === "erased"),
+  deploy: kindsWhere((shape) => shape.process === "ended" && shape.class === "absence"),
+} as const
 
 /** A group of kinds of fault: `network`, `node`, `disk`, `clock`, `region`, `power-loss` or `deploy`. */
 export type FaultGroup = keyof typeof faultGroups
 
+type MessageFaultKind = { [Kind in FaultKind]: (typeof faultKinds)[Kind] extends { messages: string } ? Kind : never }
+
+/** Whether the network applies a kind of fault from its row alone. The fault injector implements every other kind. */
+export const actsOnMessages = (kind: FaultKind): kind is MessageFaultKind[FaultKind] =>
+  faultShape(kind).messages !== undefined
+
 /** Whether a kind targets one message, by a key from a trace. Such a fault can only be chosen during or after a run. */
 export const targetsOneMessage = (kind: FaultKind): boolean => faultShape(kind).targetKind === "message"
+
+export const delaysOneMessage = (kind: FaultKind): boolean =>
+  targetsOneMessage(kind) && faultShape(kind).messages === "delayed"
 
 /** A time since the start of the run, or a duration, in whole microseconds. */
 export const Micros = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
@@ -153,7 +164,7 @@ export const toId = (text: string): string => text.replace(/[^\p{L}\p{M}\p{N}_.:
 export const Fault = Schema.Struct({
   /** The id seeds the fault's random draws. Shrinking preserves it. */
   id: Id,
-  kind: Schema.Literals(Object.keys(faultKinds) as FaultKind[]),
+  kind: Schema.Literals(allKinds),
   /** The target, such as a node `n1`, a link `n1->n2` or two groups `n1|n2+n3`, depending on the kind. */
   target: Schema.String,
   /** When it begins, in microseconds. */
@@ -167,19 +178,44 @@ export const Fault = Schema.Struct({
 })
 export type Fault = typeof Fault.Type
 
+/** A predicate for the directed links that a fault affects. */
+export const linksOf = ({ kind, target }: Fault): ReturnType<Links> => faultShape(kind).links?.(target) ?? (() => false)
+
+/** Whether a fault's target is a node, or a set or a region with that node. A client belongs only to a set that names it. */
+export const targetsNode = (
+  { kind, target }: Fault,
+  { id, region, client }: Endpoint & { readonly client?: boolean },
+): boolean =>
+  faultShape(kind).targetKind === "region"
+    ? !client && region === target
+    : nodesOf(target, client ? [] : [id]).includes(id)
+
+/** The share of the messages on its links that a fault drops, corrupts or holds, in thousandths. */
+export const blockedShare = ({ kind, value = 0 }: Fault): number => {
+  const { messages, unit, instant } = faultShape(kind)
+  if (instant || (messages !== "dropped" && messages !== "corrupted" && messages !== "held")) return 0
+  return unit === "permille" ? value : 1000
+}
+
+/** Whether a fault stops all its links, or the processes of all its nodes, from its start to its end. Other faults only degrade them. */
+export const isOutage = (fault: Fault): boolean => {
+  const { process, instant, scheduled } = faultShape(fault.kind)
+  return !instant && !scheduled && (process !== undefined || blockedShare(fault) === 1000)
+}
+
 /** The time at which a fault ends, in microseconds. `calmAt` is the start of the recovery phase. */
 export const endOf = (fault: Fault, calmAt: number): number =>
   faultShape(fault.kind).instant ? fault.at : fault.for === undefined ? calmAt : fault.at + fault.for
 
 /** How long a `late` fault delays its message, in microseconds; 0 for other kinds. It has no duration, but has an effect for that long. */
-export const messageDelayOf = ({ kind, value = 0 }: Fault): number => (kind === "late" ? value : 0)
+export const messageDelayOf = ({ kind, value = 0 }: Fault): number => (delaysOneMessage(kind) ? value : 0)
 
 /**
  * The latest time that a fault's own numbers ask for, in microseconds: its start plus its duration, its schedule or its delay. A recovery
  * phase that begins earlier cuts the fault short.
  */
 export const explicitEndOf = (fault: Fault): number =>
-  fault.at + (fault.for ?? (faultShape(fault.kind).optional ? (fault.value ?? 0) : messageDelayOf(fault)))
+  fault.at + (fault.for ?? (faultShape(fault.kind).scheduled ? (fault.value ?? 0) : messageDelayOf(fault)))
 
 /** Whether a recovery phase that begins at `calmAt` microseconds prevents a fault, or ends it early. */
 export const isCutShort = (fault: Fault, calmAt: number): boolean => fault.at >= calmAt || explicitEndOf(fault) > calmAt
@@ -189,31 +225,6 @@ export const isCutShort = (fault: Fault, calmAt: number): boolean => fault.at >=
  * not change it.
  */
 export const plannedLength = (fault: Fault, calmAt: number): number => fault.value ?? endOf(fault, calmAt) - fault.at
-
-/** The ends of a link target, `a->b`; an end may be `*`. */
-export const linkEnds = (target: string): readonly [from: string, to: string] | undefined => {
-  const [from, to, ...rest] = target.split("->")
-  return from && to && rest.length === 0 ? [from, to] : undefined
-}
-
-/** Parses a message target, `a->b#key`. */
-export const parseMessageTarget = (
-  target: string,
-): { readonly from: string; readonly to: string; readonly key: string } | undefined => {
-  const [link, key, ...rest] = target.split("#")
-  const ends = link === undefined ? undefined : linkEnds(link)
-  return ends && key && rest.length === 0 ? { from: ends[0], to: ends[1], key } : undefined
-}
-
-/** The two groups of a target, `a+b|c+d`. */
-export const groupsOf = (target: string): readonly [readonly string[], readonly string[]] | undefined => {
-  const [left, right, ...rest] = target.split("|")
-  return left && right && rest.length === 0 ? [left.split("+"), right.split("+")] : undefined
-}
-
-/** The nodes of a set target, `a+b`; `*` is every node that is not a client. */
-export const nodesOf = (target: string, all: readonly string[]): readonly string[] =>
-  target === "*" ? all : target.split("+")
 
 /** The slowdown of a disk or a CPU. The worst active fault counts, because multiplying factors could make one sync take a minute. */
 export class Slowdown {

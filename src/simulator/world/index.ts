@@ -40,6 +40,9 @@ export { accessOf, FileOperations, type OpenMode } from "./disk/operations.ts"
 export { Inode } from "./disk/page-cache.ts"
 export { directoryAt, existingNode, fileAt, namesOf, type PathTarget } from "./disk/paths.ts"
 export {
+  allKinds,
+  blockedShare,
+  delaysOneMessage,
   endOf,
   explicitEndOf,
   Fault,
@@ -50,20 +53,19 @@ export {
   faultGroups,
   faultKinds,
   faultShape,
-  groupsOf,
   Id,
   isCutShort,
-  linkEnds,
+  isOutage,
+  linksOf,
   Micros,
   messageDelayOf,
-  nodesOf,
-  parseMessageTarget,
   plannedLength,
   type TargetKind,
+  targetsNode,
   targetsOneMessage,
   toId,
 } from "./fault-kinds.ts"
-export { linksOf } from "./network/message-faults.ts"
+export { groupsOf, linkEnds, nodesOf, parseMessageTarget } from "./fault-targets.ts"
 export {
   CallTimeout,
   type ExitToResponse,

@@ -12,7 +12,7 @@ import {
 } from "#simulator/kit"
 import { describeFault, type NodeInfo, nameOfFault } from "#simulator/run"
 import { formatSeconds, listed } from "#simulator/text"
-import { type Fault, type FaultKind, faultShape, groupsOf, linkEnds } from "#simulator/world"
+import { type Fault, type FaultKind, faultShape, groupsOf, isOutage, linkEnds, linksOf } from "#simulator/world"
 import { RequestHistory } from "./success-strip.ts"
 
 /** A sentence about a notable event, at a time in microseconds. */
@@ -53,7 +53,13 @@ const stillUnavailable = /\. (?:(?!\. ).)* (?:is|are) still \w+\..*$/
 
 /** The faults that the entries of their nodes describe better. */
 const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
-const cutsOff = ["partition", "isolate", "sever"]
+
+/** Whether a fault separates nodes from the others, and not only the ends of a link. */
+const cutsOff = (fault: Fault): boolean => {
+  const { links, targetKind } = faultShape(fault.kind)
+  return links !== undefined && targetKind !== "link" && isOutage(fault)
+}
+const isRegional = ({ kind }: Fault): boolean => faultShape(kind).targetKind === "region"
 
 /** What the keys and clicks for a node do to a whole region. */
 export const regionalFaults: Readonly<Record<string, FaultKind>> = { crash: "power", isolate: "sever" }
@@ -112,13 +118,7 @@ export class LiveCluster implements ClusterState {
   readonly isCut = (from: string, to: string): boolean => {
     const [a, b] = [this.members.get(from), this.members.get(to)]
     if (a === undefined || b === undefined || a === b) return false
-    return [...this.state.faults.values()].some(({ kind, target }) => {
-      if (kind === "isolate") return target === a.id || target === b.id
-      if (kind === "sever") return (a.region === target) !== (b.region === target)
-      if (kind === "cut") return linkEnds(target)?.every((end, nth) => end === "*" || end === [a, b][nth]?.id)
-      const sides = [a, b].map(({ id }) => groupsOf(target)?.findIndex((group) => group.includes(id)) ?? -1)
-      return kind === "partition" && !sides.includes(-1) && sides[0] !== sides[1]
-    })
+    return [...this.state.faults.values()].some((fault) => isOutage(fault) && linksOf(fault)(a, b))
   }
 
   readonly client = (id: string): { readonly succeeded: number; readonly status: TextSpan } => {
@@ -131,14 +131,17 @@ export class LiveCluster implements ClusterState {
   }
 
   /** The nodes that a fault isolates, or that are on the side of its partition with fewer servers. */
-  #cutOffBy({ kind, target }: Fault): readonly string[] {
-    if (kind === "partition") {
+  #cutOffBy(fault: Fault): readonly string[] {
+    const { kind, target } = fault
+    if (!cutsOff(fault)) return []
+    if (faultShape(kind).targetKind === "groups") {
       const clients = new Set([...this.members.values()].flatMap(({ id, client }) => (client ? id : [])))
       const sizeOf = (side: readonly string[]) => side.filter((id) => !clients.has(id)).length
       return groupsOf(target)?.toSorted((a, b) => sizeOf(a) - sizeOf(b) || a.length - b.length)[0] ?? []
     }
-    if (kind === "sever") return [...this.members.values()].flatMap(({ id, region }) => (region === target ? id : []))
-    return kind === "isolate" ? [target] : []
+    return [...this.members.values()].flatMap(({ id, region }) =>
+      (isRegional(fault) ? region : id) === target ? id : [],
+    )
   }
 
   /**
@@ -153,10 +156,12 @@ export class LiveCluster implements ClusterState {
     const cuts = faults.filter((fault) => this.#cutOffBy(fault).includes(id))
     if (cuts.length > 0) {
       const isAlone = [...this.members.keys()].every((other) => other === node || this.isCut(node, other))
-      return isAlone || cuts.some(({ kind }) => kind === "sever") ? "ISOLATED" : "PARTITIONED"
+      return isAlone || cuts.some(isRegional) ? "ISOLATED" : "PARTITIONED"
     }
-    const other = faults.find(({ kind, target }) =>
-      kind === "degrade" ? target === region : (linkEnds(target)?.find((end) => end !== "*") ?? target) === id,
+    const other = faults.find((fault) =>
+      isRegional(fault)
+        ? fault.target === region && faultShape(fault.kind).links !== undefined
+        : (linkEnds(fault.target)?.find((end) => end !== "*") ?? fault.target) === id,
     )
     return (
       other &&
@@ -172,7 +177,7 @@ export class LiveCluster implements ClusterState {
     const own = [...this.members.values()].filter(({ id }) => ids.includes(id))
     const named = (own.every(({ client }) => client) ? own : own.filter(({ client }) => !client)).map(({ id }) => id)
     if (named.length === 0) return undefined
-    return fault.kind === "sever" && named.length > maxNamed ? fault.target : subjectOf(named)
+    return isRegional(fault) && named.length > maxNamed ? fault.target : subjectOf(named)
   }
 
   #serversIn(region: string): readonly string[] {
@@ -266,7 +271,7 @@ export class LiveCluster implements ClusterState {
       const fault = value as Fault
       if (!faultShape(fault.kind).instant) faults.set(index, fault)
       if (fault.kind === "promote") this.state.shutdownEntry = index
-      if (cutsOff.includes(fault.kind)) {
+      if (cutsOff(fault)) {
         const subject = this.#subjectOfCut(fault)
         if (subject !== undefined) this.say(`A partition cuts off ${subject}.`, "warn")
       } else if (!describedByNodes.includes(fault.kind)) this.say(`Fault: ${describeFault(fault)}.`, "warn")
@@ -279,12 +284,12 @@ export class LiveCluster implements ClusterState {
         [...faults.values()].some(({ kind, at }) => kind === "partition" && at === entry.at)
       )
         return
-      if (cutsOff.includes(fault.kind)) {
+      if (cutsOff(fault)) {
         if (this.#subjectOfCut(fault) !== undefined) this.#sayRecovery("The partition heals.")
-      } else if (faultShape(fault.kind).family !== "node" && fault.kind !== "power")
+      } else if (faultShape(fault.kind).family !== "node" && faultShape(fault.kind).process === undefined)
         this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)
     } else if (kind === Kind.calm) this.state.shutdownEntry = index
-    if ((kind === Kind.fault || kind === Kind.heal) && (value as Fault).kind === "power") this.#seePower(entry)
+    if ((kind === Kind.fault || kind === Kind.heal) && isRegional(value as Fault)) this.#seePower(entry)
     if (member === undefined) return
     this.#seeCall(entry, member.name)
     if (!member.client) this.#seeHealth(entry, member)
@@ -292,9 +297,8 @@ export class LiveCluster implements ClusterState {
   }
 
   #seePower({ kind, at, value }: Entry): void {
-    const { target } = value as Fault
-    const { length } = this.#serversIn(target)
-    if (length <= maxNamed) return
+    const { target, kind: fault } = value as Fault
+    if (faultShape(fault).process !== "ended" || this.#serversIn(target).length <= maxNamed) return
     this.state.powerChanges.set(target, at)
     if (kind === Kind.fault) this.say(`The region ${target} goes down, with all its nodes.`, "bad")
     else this.say(`The outage of the region ${target} ends.`)

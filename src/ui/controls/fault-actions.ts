@@ -1,6 +1,6 @@
 /** Injects and heals faults. The board's captions report their effects, so a notice appears only if nothing could be done. */
 
-import type { FaultKind } from "#simulator/world"
+import { type FaultKind, faultShape } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
 import type { FaultRequest } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
@@ -26,7 +26,7 @@ export class FaultActions {
     const health = session.view.healthOf(focus.selected)
     if (kind === "crash" && (health === "down" || health === "stopping")) {
       const ids = session.view.activeFaults.flatMap(({ fault: { kind, target, id } }) =>
-        ["crash", "kill", "stop", "wipe"].includes(kind) && target === node.id ? id : [],
+        faultShape(kind).process === "ended" && faultShape(kind).targetKind === "node" && target === node.id ? id : [],
       )
       const { gone = false, bootedAt = 0 } = session.run.world.directory.node(node.id) ?? {}
       if (ids.length > 0) this.heal(ids)

@@ -31,8 +31,8 @@ const afterFaultsStop = ({ session }: Commands): string | undefined =>
 /** Creates a binding that toggles a fault on the selected node. */
 const faultBinding = (kind: FaultKind, hint: string, description?: string): Binding => ({
   group: "faults",
-  keys: [faultKeys[kind]],
-  shown: faultKeys[kind],
+  keys: [faultKeys[kind] ?? ""],
+  shown: faultKeys[kind] ?? "",
   hint,
   description,
   disabledReason: afterFaultsStop,

@@ -53,7 +53,7 @@ export const inputOf = (origin: Input, actions: readonly Action[], traffic: Traf
 
 /** Gives an explicit duration to a fault that moves from node to node. It needs one, because a session's end is not known in advance. */
 export const withDuration = (fault: Fault): Fault =>
-  faultShape(fault.kind).optional && fault.value === undefined
+  faultShape(fault.kind).scheduled && fault.value === undefined
     ? { ...fault, value: fault.for ?? defaultDuration, for: fault.for ?? defaultDuration }
     : fault
 

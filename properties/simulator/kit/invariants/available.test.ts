@@ -16,7 +16,8 @@ import {
   Refused,
   serve,
 } from "#simulator/kit"
-import { scenarioOf } from "#simulator/run"
+import { formatFaults, scenarioOf } from "#simulator/run"
+import { lastingFaults, lastingKinds } from "../../../support/lasting-faults.ts"
 import { runScript, verdictOf } from "../helpers.ts"
 
 const Door = RpcGroup.make(Rpc.make("open", { payload: { key: Schema.Boolean }, error: Refused }))
@@ -128,6 +129,15 @@ describe("available during faults", () => {
     ["the other regions are unreachable", "crash:server1@100+2s,sever:east@100+2s"],
     ["the other links lose messages", "crash:server1@100+2s,loss:*->c1=1%@100+2s"],
   ])("requires nothing if %s", (_, faults) => expect(verdict(faults, ["server1"])).toBe("unknown"))
+
+  it.each(lastingKinds)("counts %s as an outage exactly if a call to its target gets no response", (kind) => {
+    const targets = { link: ["c1->server2"], node: ["server2"], groups: ["c1|server2"], region: ["west"] }
+    const seen = new Set<boolean>()
+    const needs = (_: unknown, { isCut }: Health) => seen.add(isCut("c1", "server2")).size > 0
+    const faults = formatFaults(lastingFaults(kind, targets, 100_000).map((fault) => ({ ...fault, for: 2_000_000 })))
+    const hasFailed = verdict(faults, ["server2"], { needs }) === "violated"
+    expect([...seen]).toEqual([hasFailed])
+  })
 
   it("requires the work of an earlier call once the faults have settled", () => {
     const dueAt = (more = {}) => {

@@ -3,7 +3,7 @@
 import { dropReasons, type Entry, Kind } from "#simulator/kernel"
 import { isDataLoss, isStateFact, isStatement } from "#simulator/kit"
 import { describeFault, fileOperationOf, nameOfFault, type RunResult } from "#simulator/run"
-import type { Fault } from "#simulator/world"
+import { type Fault, faultShape } from "#simulator/world"
 import { isOwnStop } from "./clues.ts"
 import { longTransit } from "./fault-attribution.ts"
 import type { ViolatedInvariant } from "./happened-before.ts"
@@ -187,7 +187,9 @@ export const rowsOf = (
     if (kind === Kind.send) return "in flight"
     if (steps.discarded.has(index)) return "connection gone"
     if (kind === Kind.deliver)
-      return steps.faultsOf(entry).map((each) => (each.kind === "twice" ? "duplicated" : "late"))[0]
+      return steps
+        .faultsOf(entry)
+        .map((each) => (faultShape(each.kind).messages === "duplicated" ? "duplicated" : "late"))[0]
     if (!isFate(entry)) return undefined
     // A message for a connection from before a restart is dropped although its receiver is up.
     const isLifecycle = (each: Entry) =>

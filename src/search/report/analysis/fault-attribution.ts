@@ -3,7 +3,7 @@
  * link.
  */
 
-import { type DropReason, dropReasons, type Entry, Kind } from "#simulator/kernel"
+import { dropReasons, type Entry, Kind } from "#simulator/kernel"
 import {
   describeFaultWithTime,
   entryFormatter,
@@ -13,31 +13,17 @@ import {
   type RunResult,
 } from "#simulator/run"
 import {
+  delaysOneMessage,
   endOf,
   type Fault,
   type FaultKind,
   faultShape,
-  linkEnds,
   linksOf,
   parseMessageTarget,
   targetsOneMessage,
 } from "#simulator/world"
 
-/** The kinds of fault that can cause each drop or hold reason. `receiver down` is attributed separately. */
-const kindsBehind: Partial<Record<DropReason, readonly FaultKind[]>> = {
-  lost: ["loss"],
-  cut: ["cut"],
-  partitioned: ["partition"],
-  isolated: ["isolate"],
-  corrupt: ["corrupt"],
-  clogged: ["clog", "swizzle"],
-  "receiver paused": ["pause"],
-  dropped: ["drop"],
-  "region cut": ["sever"],
-}
-
-/** The kinds of fault that can delay any message on a link. */
-const delayingKinds = new Set<FaultKind>(["latency", "reorder", "degrade", "clog", "swizzle"])
+type Shape = ReturnType<typeof faultShape>
 
 /** A message that is in flight for at least this long counts as slow, in microseconds. */
 export const longTransit = 25_000
@@ -57,15 +43,10 @@ export class FaultAttribution {
     return fault.at <= until && from <= endOf(fault, this.#result.input.calmAt)
   }
 
-  /**
-   * Whether a fault covers a message's link. A `swizzle` fault stalls the links of random nodes, so either end counts.
-   */
+  /** Whether a fault covers a message's link. */
   #reaches(fault: Fault, { from, to }: { readonly from: number; readonly to: number }): boolean {
     const [left, right] = [this.#places[from], this.#places[to]]
-    if (left === undefined || right === undefined) return false
-    if (fault.kind === "swizzle") return [left, right].some(({ id }) => linksOf(fault, id)(left, right))
-    const knows = linkEnds(fault.target) !== undefined || networkKinds.has(fault.kind)
-    return knows && linksOf(fault, undefined)(left, right)
+    return left !== undefined && right !== undefined && linksOf(fault)(left, right)
   }
 
   /** The faults that caused an entry, such as a dropped, held, late or duplicated message, a crash, or a disk error. */
@@ -85,11 +66,18 @@ export class FaultAttribution {
     if (kind === Kind.refuse) return onNode(["full"])
     if (kind === Kind.damage) return onNode(["misdirect"])
     if (kind === Kind.sync && (entry.value as { readonly how?: string }).how === "lie") return onNode(["lie"])
-    if (kind === Kind.deliver) return [...this.#of(["late", "twice"], entry), ...this.#delaying(entry)]
-    if (kind === Kind.duplicate) return this.#of(["duplicate", "twice"], entry)
+    if (kind === Kind.deliver)
+      return [
+        ...this.#of(entry, ({ instant, messages }) => instant && (messages === "delayed" || messages === "duplicated")),
+        ...this.#delaying(entry),
+      ]
+    if (kind === Kind.duplicate) return this.#of(entry, ({ messages }) => messages === "duplicated")
     if (kind !== Kind.drop && kind !== Kind.hold) return []
-    if (dropReasons[entry.detail] === "receiver down") return this.#behindAbsence(entry)
-    return this.#of(kindsBehind[dropReasons[entry.detail] as DropReason] ?? [], entry)
+    const reason = dropReasons[entry.detail]
+    if (reason === "receiver down") return this.#behindAbsence(entry)
+    return this.#of(entry, (shape) =>
+      reason === "receiver paused" ? shape.process === "frozen" : shape.reason === reason,
+    )
   }
 
   /** The faults of a link that delayed a slow delivery. A fault of all links does not single out any message. */
@@ -97,15 +85,17 @@ export class FaultAttribution {
     const sent = this.#result.trace.entry(cause)
     if (at - sent.at < longTransit) return []
     return this.#result.input.faults.filter(
-      (fault) => fault.kind !== "late" && fault.target !== "*->*" && this.delays(fault, sent),
+      (fault) => !targetsOneMessage(fault.kind) && fault.target !== "*->*" && this.delays(fault, sent),
     )
   }
 
   /** Whether a fault delays the message that an entry sends. */
   delays(fault: Fault, sent: Entry): boolean {
-    if (fault.kind === "late") return this.targets(fault, sent)
+    if (delaysOneMessage(fault.kind)) return this.targets(fault, sent)
     const { node: from, peer: to, at } = sent
-    return delayingKinds.has(fault.kind) && this.#isInForce(fault, at, at) && this.#reaches(fault, { from, to })
+    const { messages } = faultShape(fault.kind)
+    const isDelay = messages === "delayed" || messages === "reordered" || messages === "held"
+    return isDelay && this.#isInForce(fault, at, at) && this.#reaches(fault, { from, to })
   }
 
   /** The faults that took down the receiver of a dropped message. */
@@ -127,19 +117,19 @@ export class FaultAttribution {
     )
   }
 
-  #of(kinds: readonly FaultKind[], { at, cause }: Entry): readonly Fault[] {
+  /** The faults that pass a test, and that affected the message of an entry. */
+  #of({ at, cause }: Entry, test: (shape: Shape) => boolean): readonly Fault[] {
     const sent = this.#result.trace.entry(cause)
     const { node: from, peer: to } = sent
     return this.#result.input.faults.filter((fault) => {
-      if (!kinds.includes(fault.kind)) return false
+      const shape = faultShape(fault.kind)
+      if (!test(shape)) return false
       if (targetsOneMessage(fault.kind)) return this.targets(fault, sent)
       if (!this.#isInForce(fault, at, at)) return false
-      return fault.kind === "pause" ? fault.target === this.#places[to]?.id : this.#reaches(fault, { from, to })
+      return shape.links ? this.#reaches(fault, { from, to }) : fault.target === this.#places[to]?.id
     })
   }
 }
-
-const networkKinds = new Set<FaultKind>(["partition", "isolate", "sever", "degrade"])
 
 /** A fault's label and description. A fault of a single message is described by that message, because its key means nothing to a reader. */
 export const faultWordsOf = (

@@ -8,7 +8,7 @@ import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import * as fc from "fast-check"
-import { callingFile, diskModels, faultKinds, Kind, withCausePerFiber } from "#simulator/world"
+import { allKinds, callingFile, diskModels, Kind, withCausePerFiber } from "#simulator/world"
 import { combineLabels, formatterOf } from "../display/labels.ts"
 import { collectorOf } from "../display/metrics.ts"
 import { pictureOf } from "../display/view-model.ts"
@@ -177,7 +177,7 @@ const designValue = Is.struct<DesignValueSpec>({
   unspecified: Is.any,
   variant: Is.any,
 })
-const damages = Is.list(Is.oneOf(...Object.keys(faultKinds)))
+const damages = Is.list(Is.oneOf(...allKinds))
 
 type AnySpec = SystemSpec<string, Designs, string, Rpc.Any>
 

@@ -9,7 +9,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
 import type { CheckerContext, Completion, Invocation, Outcome } from "#simulator/consistency"
-import { type Entry, Facts, type Fault, Kind, MessageKind } from "#simulator/world"
+import { type Entry, Facts, type Fault, faultShape, Kind, MessageKind } from "#simulator/world"
 import * as Is from "../define/argument-checks.ts"
 import { clone } from "../display/clone.ts"
 import { isFailed, type RequestMessage, rpcCodecsOf, type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
@@ -367,6 +367,9 @@ export const exits: Events<{ readonly crashed: boolean }> = traceEntries(Kind.cr
 
 /** Emits each fault when it is injected. */
 export const faults: Events<Fault> = traceEntries(Kind.fault).map(({ value }) => value as Fault)
+
+/** Emits each fault that erases the disk of its node. */
+export const wipes: Events<Fault> = faults.filter(({ kind }) => faultShape(kind).disk === "erased")
 
 /** All messages to existing nodes, when they are sent. */
 export const sends: Events<{ readonly to: string; readonly message: unknown }> = events(

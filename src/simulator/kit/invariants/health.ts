@@ -1,5 +1,5 @@
 /** The nodes and links that the current faults leave intact. It follows from the injected faults, never from a node's own opinion. */
-import { type Fault, type FaultKind, faultShape, Kind, linksOf, nodesOf } from "#simulator/world"
+import { type Fault, faultShape, isOutage, Kind, linksOf, targetsNode } from "#simulator/world"
 import { type EventOrigin, type Events, exits, traceEntries } from "./event-streams.ts"
 import type { Watch } from "./invariant.ts"
 
@@ -20,26 +20,11 @@ export interface Health {
   readonly reachesLeader: (group: readonly string[], ...callers: readonly string[]) => boolean
 }
 
-/** These faults stop a node or a link completely. The others only degrade it. */
-const outages: readonly FaultKind[] = [
-  "crash",
-  "kill",
-  "stop",
-  "pause",
-  "power",
-  "cut",
-  "clog",
-  "partition",
-  "isolate",
-  "sever",
-]
-
-/** The trace does not show when the effect of these faults ends. */
-const isPermanent = ({ kind }: Fault): boolean =>
-  faultShape(kind).class === "damage" || kind === "jump" || kind === "drop" || kind === "late"
-
-const isOnLinks = ({ kind }: Fault): boolean =>
-  kind === "sever" || kind === "degrade" || (faultShape(kind).family === "network" && kind !== "swizzle")
+/** The trace does not show when the effect of these faults ends: damage, a jump of a clock, and a lost or late message. */
+const isPermanent = ({ kind }: Fault): boolean => {
+  const { class: of, instant, messages } = faultShape(kind)
+  return of === "damage" || (instant && (of === "time" || messages === "dropped" || messages === "delayed"))
+}
 
 const majorityOf = ({ length }: readonly string[]): number => Math.floor(length / 2) + 1
 
@@ -61,7 +46,8 @@ export const observeHealth = (
   stableMillis: number,
   onChange: (at: EventOrigin, lingers: number) => void,
 ): Health => {
-  const active = new Map<number, Fault>()
+  /** The faults that are in force, and the earlier ones whose effect remains. */
+  const [active, remaining] = [new Map<number, Fault>(), new Map<number, Fault>()]
   /** The nodes that the recovery phase or a promotion has shut down for good, without a fault of their own. */
   const gone = new Set<string>()
   let shutdown: number | undefined
@@ -69,7 +55,8 @@ export const observeHealth = (
     const fault = value as Fault
     onChange(at, aftermath(fault))
     if (fault.kind === "promote") shutdown = at.entry
-    if (isPermanent(fault) || (kind === Kind.fault && !faultShape(fault.kind).instant)) active.set(n, fault)
+    if (isPermanent(fault)) remaining.set(n, fault)
+    if (kind === Kind.fault && !faultShape(fault.kind).instant) active.set(n, fault)
     else active.delete(n)
   })
   on(traceEntries(Kind.crash), ({ cause }, { node }) => void (cause === shutdown && gone.add(node)))
@@ -83,8 +70,9 @@ export const observeHealth = (
   if (repairs !== undefined) {
     on(repairs, (_, at) => {
       onChange(at, 0)
-      for (const [n, { kind, target }] of active)
-        if (target === at.node && faultShape(kind).class === "damage") active.delete(n)
+      for (const [n, { kind, target }] of remaining)
+        if (target === at.node && faultShape(kind).class === "damage")
+          for (const all of [active, remaining]) all.delete(n)
     })
   }
 
@@ -99,23 +87,23 @@ export const observeHealth = (
     if (node === undefined) throw new RangeError(`there is no node or client "${id}"`)
     return node
   }
-  const hits = ({ kind, target }: Fault, { id, region, client }: Watch["nodes"][number]): boolean =>
-    kind === "power" ? !client && region === target : nodesOf(target, client ? [] : [id]).includes(id)
-  /** The kinds of the faults that affect two nodes, or the link from the first to the second. */
-  const between = (from: string, to: string): readonly FaultKind[] => {
+  /** Whether one of the faults that pass a test affects two nodes, or the link from the first to the second. */
+  const hasFault = (among: typeof active, from: string, to: string, test: (fault: Fault) => boolean): boolean => {
     const [one, other] = [nodeOf(from), nodeOf(to)]
-    if (gone.has(from) || gone.has(to)) return ["crash"]
-    return [...active.values()]
-      .filter((fault) =>
-        isOnLinks(fault)
-          ? from !== to && linksOf(fault, undefined)(one, other)
-          : hits(fault, one) || hits(fault, other),
-      )
-      .map(({ kind }) => kind)
+    const affects = (fault: Fault) => {
+      const { links, scheduled } = faultShape(fault.kind)
+      return links && !scheduled
+        ? from !== to && linksOf(fault)(one, other)
+        : targetsNode(fault, one) || targetsNode(fault, other)
+    }
+    return gone.has(from) || gone.has(to) || [...among.values()].some((fault) => test(fault) && affects(fault))
   }
-  const isCut: Health["isCut"] = (from, to) => between(from, to).some((kind) => outages.includes(kind))
-  const connected: Health["connected"] = (...all) =>
-    all.every((from) => all.every((to) => between(from, to).every((kind) => kind === "duplicate")))
+  const isCut: Health["isCut"] = (from, to) => hasFault(active, from, to, isOutage)
+  const isDisturbed = (from: string, to: string) =>
+    [active, remaining].some((among) =>
+      hasFault(among, from, to, ({ kind }) => faultShape(kind).messages !== "duplicated"),
+    )
+  const connected: Health["connected"] = (...all) => all.every((from) => all.every((to) => !isDisturbed(from, to)))
 
   const leaders: Health["leaders"] = (group) => {
     const electable = group.filter(

@@ -195,8 +195,9 @@ class Watcher {
       parameters: size,
       design,
       aftermath: ({ kind, value = 0 }) => {
-        if (kind === "slow") return (value * longestSync) / 1000
-        return kind === "late" || kind === "latency" || kind === "degrade" ? value / 1000 : 0
+        const { disk, messages } = faultShape(kind)
+        if (disk === "slowed") return (value * longestSync) / 1000
+        return messages === "delayed" ? value / 1000 : 0
       },
       now: () => now() / 1000,
     }

@@ -6,6 +6,7 @@
 import type { FaultAssumption } from "#simulator/consistency"
 import type { FaultBudget } from "#simulator/kit"
 import {
+  blockedShare,
   endOf,
   type Fault,
   type FaultKind,
@@ -15,6 +16,7 @@ import {
   messageDelayOf,
   nodesOf,
   plannedLength,
+  targetsNode,
 } from "#simulator/world"
 import type { ResolvedPart } from "../resolve.ts"
 import { hasQuorum } from "./healed-core.ts"
@@ -42,56 +44,42 @@ const linkAbsence = (fault: Fault, ids: readonly string[]): readonly string[] =>
   return wild || ends.length === 2 ? ends.slice(-1) : []
 }
 
+const isDamage = (fault: Fault): boolean => faultShape(fault.kind).class === "damage"
+
+/** Whether a fault keeps a node or a link from serving a quorum. */
+const isSevere = (fault: Fault): boolean => {
+  const { process, disk, messages } = faultShape(fault.kind)
+  if (messages === "delayed") return (fault.value ?? 0) >= outageDelay
+  return process !== undefined || disk === "blocked" || isDamage(fault) || blockedShare(fault) >= outageLossRate
+}
+
 /** The nodes of one system that a fault makes unavailable to a quorum. */
 const unavailableNodes = (fault: Fault, part: ResolvedPart): readonly string[] => {
+  if (!isSevere(fault)) return []
   const ids = part.nodes.map(({ id }) => id)
-  const inRegion = part.nodes.filter(({ region }) => region === fault.target).map(({ id }) => id)
-  switch (fault.kind) {
-    case "partition": {
-      const [left, right] = (groupsOf(fault.target) ?? [[], []]).map((side) => side.filter((id) => ids.includes(id)))
-      return (left?.length ?? 0) <= (right?.length ?? 0) ? (left ?? []) : (right ?? [])
+  const own = (names: readonly string[]) => names.filter((id) => ids.includes(id))
+  switch (faultShape(fault.kind).targetKind) {
+    case "groups": {
+      const [left = [], right = []] = groupsOf(fault.target)?.map(own) ?? []
+      return left.length <= right.length ? left : right
     }
-    case "loss":
-    case "corrupt":
-      return (fault.value ?? 0) >= outageLossRate ? linkAbsence(fault, ids) : []
-    case "latency":
-    case "late":
-      return (fault.value ?? 0) >= outageDelay ? linkAbsence(fault, ids) : []
-    case "cut":
-    case "clog":
+    case "link":
+    case "message":
       return linkAbsence(fault, ids)
-    case "swizzle":
-      return fault.target === "*" ? ids : fault.target.split("+").filter((id) => ids.includes(id))
-    case "power":
-    case "sever":
-      return inRegion
-    case "degrade":
-      return (fault.value ?? 0) >= outageDelay ? inRegion : []
-    case "isolate":
-    case "crash":
-    case "bounce":
-    case "kill":
-    case "pause":
-    case "stop":
-    case "full":
-    case "stall":
-    case "wipe":
-    case "rot":
-    case "misdirect":
-    case "lie":
-      return ids.includes(fault.target) ? [fault.target] : []
-    default:
-      return []
+    case "region":
+      return part.nodes.flatMap((node) => (targetsNode(fault, node) ? node.id : []))
+    case "node":
+    case "nodes":
+      return own(nodesOf(fault.target, ids))
   }
 }
 
-const isDamage = (fault: Fault): boolean => faultShape(fault.kind).class === "damage"
-
 const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number): readonly Absence[] =>
   faults.flatMap((fault): readonly Absence[] => {
-    const ids = part.nodes.map(({ id }) => id)
-    if (fault.kind === "upgrade") {
-      const nodes = fault.target === "*" ? ids : fault.target.split("+").filter((id) => ids.includes(id))
+    const nodes = unavailableNodes(fault, part)
+    const { scheduled, process } = faultShape(fault.kind)
+    // A rolling fault takes one process at a time.
+    if (scheduled && process !== undefined) {
       const slice = plannedLength(fault, calmAt) / Math.max(1, nodes.length)
       return nodes.map((id, i) => ({
         fault,
@@ -100,7 +88,6 @@ const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number):
         until: fault.at + (i + 1) * slice,
       }))
     }
-    const nodes = unavailableNodes(fault, part)
     // A damaged node counts as unavailable until it is rebuilt, and that time is not known in advance.
     const until = isDamage(fault) ? Number.POSITIVE_INFINITY : endOf(fault, calmAt) + messageDelayOf(fault)
     return nodes.length === 0 ? [] : [{ fault, nodes, from: fault.at, until }]
@@ -128,16 +115,9 @@ const isEverywhere = (damages: FaultBudget["damages"]): damages is readonly Faul
 const damagesIn = ({ nodes }: ResolvedPart, faults: readonly Fault[]): readonly Fault[] =>
   faults.filter((fault) => isDamage(fault) && nodes.some(({ id }) => id === fault.target))
 
-/** The kinds of faults that end a node's process. */
-const endingKinds = new Set<FaultKind>(["crash", "bounce", "kill", "stop", "upgrade", "wipe", "power"])
-
 /** Whether a fault ends the process of a node that is declared with `crashes: false`. */
-export const endsExemptNode = ({ nodes }: ResolvedPart, { kind, target }: Fault): boolean =>
-  endingKinds.has(kind) &&
-  nodes.some(
-    ({ id, region, crashes }) =>
-      crashes === false && (kind === "power" ? region === target : nodesOf(target, [id]).includes(id)),
-  )
+export const endsExemptNode = ({ nodes }: ResolvedPart, fault: Fault): boolean =>
+  faultShape(fault.kind).process === "ended" && nodes.some((node) => node.crashes === false && targetsNode(fault, node))
 
 /** For each class of faults in which a part's budget is exceeded, the faults that exceed it. */
 export const faultsOverBudget = (
@@ -148,9 +128,8 @@ export const faultsOverBudget = (
   const budget = part.system.tolerates(part.parameters, part.design)
   const damages = damagesIn(part, faults)
   const isWrongTime = ({ kind, value = 0, target }: Fault): boolean =>
-    (kind === "drift"
-      ? Math.abs(value) > budget.drift
-      : (kind === "skew" || kind === "jump") && Math.abs(value) > budget.jump * 1000) &&
+    faultShape(kind).class === "time" &&
+    Math.abs(value) > (faultShape(kind).unit === "ppm" ? budget.drift : budget.jump * 1000) &&
     part.nodes.some(({ id }) => id === target)
   const byClass: readonly (readonly [FaultAssumption, readonly Fault[]])[] = [
     [

@@ -8,6 +8,7 @@
 import * as Result from "effect/Result"
 import { formatUnknownName, quote } from "#simulator/text"
 import {
+  allKinds,
   type Fault,
   type FaultKind,
   type FaultUnit,
@@ -39,12 +40,22 @@ export interface FaultTargets {
   readonly promotable: readonly string[]
 }
 
-/** The nodes to which a kind of fault applies, or undefined if that kind needs no special node. */
-export const nodesAllowing = (
-  kind: FaultKind,
-  { programs, evicting, promotable }: FaultTargets,
-): readonly string[] | undefined =>
-  kind === "kill" ? programs : kind === "evict" ? evicting : kind === "promote" ? promotable : undefined
+/** The nodes that have what a kind of fault needs. */
+export const nodesAllowing = (kind: FaultKind, targets: FaultTargets): readonly string[] => {
+  const { nodes, workers: work, programs: program, evicting: eviction, promotable: promotion, usesTcp } = targets
+  const { needs } = faultShape(kind)
+  return needs === undefined ? nodes : { work, program, eviction, promotion, tcp: usesTcp ? nodes : [] }[needs]
+}
+
+/** For each need of a fault: why a target does not meet it, and what to do instead. */
+// biome-ignore format: a table
+const unmetNeeds = (target: string) => ({
+  work:      [`${target} has no simulated CPU work to slow down`, "use slow for its disk or latency for its links"],
+  tcp:       ["this system has no TCP connections to reset", "use cut to lose messages, or declare usesTcp in the system"],
+  program:   [`${target} is not a plain Node program`, `use crash:${target}=kept, which also keeps its files`],
+  eviction:  [`${target} does not evict keys`, 'define it as redis({ evicts: "allkeys" }) or redis({ evicts: "volatile" })'],
+  promotion: [`${target} cannot be promoted`, "name a node that is defined as postgres({ replicaOf, promotable: true })"],
+})
 
 const units = [
   ["m", 60_000_000],
@@ -53,7 +64,6 @@ const units = [
   ["us", 1],
 ] as const
 
-export const allKinds = Object.keys(faultKinds) as FaultKind[]
 const isKind = (word: string): word is FaultKind => Object.hasOwn(faultKinds, word)
 
 const hour = 3_600_000_000
@@ -85,8 +95,8 @@ const exampleValue: Readonly<Record<FaultUnit, string>> = {
   ppm: "=+5%",
 }
 const example = (kind: FaultKind): string => {
-  const { targetKind, unit, instant, optional } = faultShape(kind)
-  return `${kind}:${exampleTarget[targetKind]}${optional ? "" : exampleValue[unit]}@2s${instant ? "" : "+1s"}`
+  const { targetKind, unit, instant, scheduled } = faultShape(kind)
+  return `${kind}:${exampleTarget[targetKind]}${scheduled ? "" : exampleValue[unit]}@2s${instant ? "" : "+1s"}`
 }
 
 /** Formats microseconds exactly, in the largest unit that divides them: `2s`, `1500ms`, `250us`. */
@@ -207,7 +217,7 @@ const namesIn = (target: string, kind: TargetKind): readonly string[] | undefine
 
 /** Checks a fault's target, mode, value and duration independently of any scenario. Returns the error, or undefined. */
 const shapeError = (fault: Fault): string | undefined => {
-  const { targetKind, unit, modes, instant, optional } = faultShape(fault.kind)
+  const { targetKind, unit, modes, instant, scheduled } = faultShape(fault.kind)
   const error = (what: string) => `${what} in ${quote(formatFault(fault))}; write it like ${example(fault.kind)}`
   if (namesIn(fault.target, targetKind) === undefined)
     return error(`${quote(fault.target)} is not a valid target for ${fault.kind}`)
@@ -219,7 +229,7 @@ const shapeError = (fault: Fault): string | undefined => {
     if (fault.value !== undefined) return error(`${fault.kind} takes no value`)
   } else {
     const [min, max] = ranges[unit]
-    if (fault.value === undefined && !optional) return error(`${fault.kind} needs a value`)
+    if (fault.value === undefined && !scheduled) return error(`${fault.kind} needs a value`)
     if (fault.value !== undefined && (fault.value < min || fault.value > max)) {
       const bounds = `it must be from ${formatValue(min, unit)} to ${formatValue(max, unit)}`
       return `${quote(formatValue(fault.value, unit))} is out of range in ${quote(formatFault(fault))}; ${bounds}`
@@ -233,7 +243,7 @@ const shapeError = (fault: Fault): string | undefined => {
 export const checkFault = (fault: Fault, world: FaultTargets): string | undefined => {
   const error = shapeError(fault)
   if (error !== undefined) return error
-  const { targetKind, family } = faultShape(fault.kind)
+  const { targetKind, family, needs, disk } = faultShape(fault.kind)
   const where = `in ${quote(formatFault(fault))}`
   // A client has no disk or clock of its own, and is never restarted.
   const onNodes = family !== "network" && targetKind !== "region"
@@ -246,24 +256,12 @@ export const checkFault = (fault: Fault, world: FaultTargets): string | undefine
     const noun = targetKind === "region" ? "region" : "node"
     return formatUnknownName(name, known, noun, ` ${where}`)
   }
-  if (fault.kind === "slow-cpu" && !world.workers.includes(fault.target)) {
-    return `${fault.target} has no simulated CPU work to slow down, ${where}; use slow for its disk or latency for its links`
-  }
-  if ((family === "disk" || fault.kind === "wipe") && world.diskless.includes(fault.target)) {
+  if (disk !== undefined && world.diskless.includes(fault.target)) {
     return `${fault.target} is a real server without a simulated disk, ${where}; use crash or pause instead`
   }
-  if (fault.kind === "kill" && !world.programs.includes(fault.target)) {
-    return `${fault.target} is not a plain Node program, ${where}; use crash:${fault.target}=kept, which also keeps its files`
-  }
-  if (fault.kind === "evict" && !world.evicting.includes(fault.target)) {
-    return `${fault.target} does not evict keys, ${where}; define it as redis({ evicts: "allkeys" }) or redis({ evicts: "volatile" })`
-  }
-  if (fault.kind === "promote" && !world.promotable.includes(fault.target)) {
-    return `${fault.target} cannot be promoted, ${where}; name a node that is defined as postgres({ replicaOf, promotable: true })`
-  }
-  if (fault.kind === "reset" && !world.usesTcp) {
-    return `this system has no TCP connections to reset, ${where}; use cut to lose messages, or declare usesTcp in the system`
-  }
+  const allowed = nodesAllowing(fault.kind, world)
+  if (needs !== undefined && (targetKind === "node" ? !allowed.includes(fault.target) : allowed.length === 0))
+    return unmetNeeds(fault.target)[needs].join(`, ${where}; `)
   if (targetKind === "groups") {
     const [left, right] = groupsOf(fault.target) ?? [[], []]
     const both = left.find((name) => right.includes(name))

@@ -1,14 +1,14 @@
 /** Arbitraries for the faults of a script, for properties that are written by hand. */
 import * as fc from "fast-check"
 import { DefinitionError, Is } from "#simulator/kit"
-import { type FaultKind, faultShape } from "#simulator/world"
+import { allKinds, type FaultKind, faultShape } from "#simulator/world"
 import { faultsOverBudget } from "../input/fault-budget.ts"
-import { allKinds, checkFault } from "../input/fault-syntax.ts"
+import { checkFault } from "../input/fault-syntax.ts"
 import { resolveParts, targetsOf } from "../resolve.ts"
 import { type AnySystem, scenarioOf } from "./define.ts"
 import type { Scenario } from "./scenario.ts"
 import { faultOf, type ScriptFault, valueScaleOf } from "./script.ts"
-import { amountOf, target as pickTarget, weightedKinds } from "./storm-arbitrary.ts"
+import { amountOf, target as pickTarget, randomKinds } from "./storm-arbitrary.ts"
 
 /** Which faults `anyFault` and `faultSchedule` generate. Times are in milliseconds. */
 export interface FaultConstraints {
@@ -68,7 +68,7 @@ export const anyFault = (subject: Scenario | AnySystem, constraints: FaultConstr
     [...new Set(targets ?? ordinals.flatMap((a) => ordinals.map((b) => pickTarget(kind, known, a, b, b))))].filter(
       (target) => mildDraws.some((draw) => isAllowed(build(kind, target, from, 1, draw))),
     )
-  const wanted = kinds ?? weightedKinds(known).filter((kind) => !scenario.faultLimits?.excluded.includes(kind))
+  const wanted = kinds ?? randomKinds(known, scenario.faultLimits)
   const choices = [...new Set(wanted)]
     .map((kind) => ({ kind, all: targetsFor(kind) }))
     .filter(({ all }) => all.length > 0)

@@ -6,8 +6,16 @@ import * as Schema from "effect/Schema"
 import { expectIn, type FaultOptions } from "#simulator/kit"
 import { formatUnknownName } from "#simulator/text"
 import { clamp } from "#simulator/util"
-import { endOf, Fault, type FaultKind, faultGroups, faultShape, Micros } from "#simulator/world"
-import { allKinds } from "../input/fault-syntax.ts"
+import {
+  allKinds,
+  delaysOneMessage,
+  endOf,
+  Fault,
+  type FaultKind,
+  faultGroups,
+  faultShape,
+  Micros,
+} from "#simulator/world"
 import type { Input } from "../input/input.ts"
 
 /** `FaultOptions` as validated plain data. */
@@ -64,7 +72,8 @@ export const combineLimits = (base: FaultLimits, more: FaultLimits): FaultLimits
 })
 
 /** The field that says how long a fault lasts. A late message has a delay instead of a duration. */
-const lengthField = ({ kind }: Fault) => (kind === "late" ? "value" : faultShape(kind).instant ? undefined : "for")
+const lengthField = ({ kind }: Fault) =>
+  delaysOneMessage(kind) ? "value" : faultShape(kind).instant ? undefined : "for"
 
 /** A generated fault with its length moved into the allowed range. Returns undefined if its kind is excluded. */
 export const limitFault = ({ excluded, duration }: FaultLimits, fault: Fault, calmAt: number): Fault | undefined => {

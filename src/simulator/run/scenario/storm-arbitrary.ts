@@ -7,9 +7,9 @@
  */
 import * as fc from "fast-check"
 import { hashPair, hashText, type SchedulingStrategy, uniformBelow } from "#simulator/kernel"
-import { type Fault, type FaultFamily, type FaultKind, faultShape, targetsOneMessage } from "#simulator/world"
+import { allKinds, type Fault, type FaultFamily, type FaultKind, faultShape, targetsOneMessage } from "#simulator/world"
 import { type StormMode, withinBudget } from "../input/fault-budget.ts"
-import { allKinds, checkFault, type FaultTargets, nodesAllowing } from "../input/fault-syntax.ts"
+import { checkFault, type FaultTargets, nodesAllowing } from "../input/fault-syntax.ts"
 import { drawCore, isCore } from "../input/healed-core.ts"
 import { type Input, inputFormat } from "../input/input.ts"
 import { inPart, resolveParts, targetsOf } from "../resolve.ts"
@@ -81,7 +81,7 @@ export const target = (kind: FaultKind, targets: FaultTargets, a: number, b: num
   const { nodes, clients, regions } = targets
   switch (faultShape(kind).targetKind) {
     case "node":
-      return targetNode(nodesAllowing(kind, targets) ?? nodes, a, victim)
+      return targetNode(nodesAllowing(kind, targets), a, victim)
     case "region":
       return pick(regions, a)
     case "nodes":
@@ -95,7 +95,8 @@ export const target = (kind: FaultKind, targets: FaultTargets, a: number, b: num
         ? `${all[0]}|${all.slice(1).join("+")}`
         : `${left.join("+")}|${right.join("+")}`
     }
-    default: {
+    case "link":
+    case "message": {
       const all = [...nodes, ...clients, "*"]
       const from = pick(all, a)
       const to = pick(
@@ -109,8 +110,8 @@ export const target = (kind: FaultKind, targets: FaultTargets, a: number, b: num
 
 /** A value in the kind's unit, from a draw in [0, 1000). */
 export const amountOf = (kind: FaultKind, draw: number): number | undefined => {
-  const { unit, optional } = faultShape(kind)
-  if (optional) return undefined
+  const { unit, scheduled } = faultShape(kind)
+  if (scheduled) return undefined
   switch (unit) {
     case "micros":
       return (1 + Math.floor((draw * draw) / 2500)) * thousand
@@ -122,41 +123,49 @@ export const amountOf = (kind: FaultKind, draw: number): number | undefined => {
       return (draw - 500) * 200
     case "signed micros":
       return (draw - 500) * 10 * thousand
-    default:
+    case "none":
       return undefined
   }
 }
 
-/** Random runs omit faults on single messages, because a message's key is known only from a trace. */
-const stormKinds = allKinds.filter((kind) => !targetsOneMessage(kind))
+/** The kinds that random runs can have. They omit faults on single messages, because a message's key is known only from a trace. */
+export const randomKinds = (targets: FaultTargets, limits: Scenario["faultLimits"]): readonly FaultKind[] =>
+  allKinds.filter(
+    (kind) => !targetsOneMessage(kind) && nodesAllowing(kind, targets).length > 0 && !limits?.excluded.includes(kind),
+  )
 
-/** Faults that can cause a failover without the old leader's knowledge have a higher weight, and so do resets. */
-const kindWeights: Partial<Record<FaultKind, number>> = {
-  partition: 6,
-  crash: 4,
-  kill: 4,
-  pause: 2,
-  isolate: 2,
-  reset: 6,
-  evict: 6,
-  promote: 2,
+/**
+ * The kinds that are drawn by their position. Resets, and faults that can cause a failover without the old leader's knowledge, have a
+ * higher weight. Any change to this list changes all random runs, so a new kind stays out of it, and is drawn by `drawKind`.
+ */
+// biome-ignore format: a table
+const weights = Object.entries({
+  latency: 1, loss: 1, duplicate: 1, reorder: 1, corrupt: 1, cut: 1, partition: 6, isolate: 2, clog: 1, swizzle: 1, reset: 6,
+  crash: 4, bounce: 1, kill: 4, pause: 2, stop: 1, upgrade: 1, "slow-cpu": 1, evict: 6, promote: 2, wipe: 1,
+  lie: 1, rot: 1, misdirect: 1, full: 1, slow: 1, stall: 1, skew: 1, drift: 1, jump: 1, power: 1, sever: 1, degrade: 1,
+} satisfies Partial<Record<FaultKind, number>>) as readonly (readonly [FaultKind, number])[]
+
+/**
+ * The kind of one fault. Each `unlisted` kind wins the draw by a hash of its name and the fault's id, about as often as a listed kind of
+ * weight 1. A draw that none of them wins is the same as without them.
+ */
+const drawKind = (listed: readonly FaultKind[], unlisted: readonly FaultKind[], id: string, ordinal: number) => {
+  const winners = unlisted.filter(
+    (kind) => uniformBelow(hashPair(hashText(id), hashText(kind)), listed.length + 1) === 0,
+  )
+  return winners.length > 0 ? pick(winners, hashText(id) >>> 0) : listed[ordinal]
 }
-export const weightedKinds = (targets: FaultTargets): readonly FaultKind[] =>
-  stormKinds
-    .filter((kind) => (kind !== "slow-cpu" || targets.workers.length > 0) && (kind !== "reset" || targets.usesTcp))
-    .filter((kind) => nodesAllowing(kind, targets)?.length !== 0)
-    .flatMap((kind) => Array.from({ length: kindWeights[kind] ?? 1 }, () => kind))
 
-const families: readonly FaultFamily[] = [...new Set(stormKinds.map((kind) => faultShape(kind).family))]
+const families: readonly FaultFamily[] = ["network", "node", "disk", "clock", "region"]
 
 const bits = fc.integer({ min: 1, max: (1 << families.length) - 1 })
 
-/** An arbitrary for one fault. It yields a function of the victim, the node that half of the run's node faults hit. */
+/** An arbitrary for one fault. It yields a function of the victim (the node that half of the run's node faults hit) and the unlisted kinds. */
 const faultArbitrary = (
   kinds: readonly FaultKind[],
   targets: FaultTargets,
   options: StormOptions,
-): fc.Arbitrary<(victim: number) => Fault> => {
+): fc.Arbitrary<(victim: number, unlisted: readonly FaultKind[]) => Fault | undefined> => {
   return fc
     .record({
       id: id("f"),
@@ -172,8 +181,9 @@ const faultArbitrary = (
       ),
       value: fc.nat({ max: 999 }),
     })
-    .map(({ id, kind: ordinal, a, b, mode, at, lasts, value }) => (victim: number) => {
-      const kind = pick(kinds, ordinal)
+    .map(({ id, kind: ordinal, a, b, mode, at, lasts, value }) => (victim: number, unlisted: readonly FaultKind[]) => {
+      const kind = drawKind(kinds, unlisted, id, ordinal)
+      if (kind === undefined) return undefined
       const shape = faultShape(kind)
       const amount = amountOf(kind, value)
       const variant = shape.modes.length > 0 ? pick(shape.modes, mode) : undefined
@@ -290,7 +300,9 @@ const stormsOf = (
   const parts = resolveParts(whole, { design: {}, size: biggest })
   const targets = targetsOf(whole, { design: {}, size: biggest } as unknown as Input)
   const calmAt = options.millis * thousand
-  const kinds = weightedKinds(targets).filter((kind) => faultLimits?.excluded.includes(kind) !== true)
+  const allowed = randomKinds(targets, faultLimits)
+  const kinds = weights.flatMap(([kind, weight]) => Array<FaultKind>(allowed.includes(kind) ? weight : 0).fill(kind))
+  const unlisted = allowed.filter((kind) => !kinds.includes(kind))
 
   const operations = parts
     .filter(({ clients }) => clients.length > 0)
@@ -331,7 +343,7 @@ const stormsOf = (
         // A constraint can also read parameters that it is not `on`, and those are drawn separately.
         size: size.map((drawn) => applyConstraints(whole, drawn, varied)),
         faults: fc.array(faultArbitrary(kinds, targets, options), {
-          maxLength: kinds.length === 0 ? 0 : Math.min(options.faults, options.randomFaults),
+          maxLength: allowed.length === 0 ? 0 : Math.min(options.faults, options.randomFaults),
           size: "max",
         }),
         victim: fc.noShrink(fc.nat({ max: 0xffff })),
@@ -346,25 +358,29 @@ const stormsOf = (
       }),
     )
     .map((drawn): Input => {
-      const enabled = drawn.faults
-        .map((withVictim) => withVictim(drawn.victim))
-        .filter(({ kind }) => ((drawn.families >> families.indexOf(faultShape(kind).family)) & 1) === 1)
       const core = resolveParts(whole, { design: {}, size: drawn.size }).flatMap((part) =>
         drawCore(part, drawn.core, drawn.seed),
       )
-      const input = normaliseInput(whole, {
-        format: inputFormat,
-        scenario: scenario.name,
-        seed: drawn.seed,
-        design: {},
-        size: drawn.size,
-        strategy: drawn.strategy,
-        operations: withoutSomeCalls(drawn.operations as Input["operations"], drawn.silent),
-        faults: enabled,
-        calmAt,
-        core,
-        until: calmAt + options.settleMillis * thousand,
-      })
-      return { ...input, faults: withinBudget(resolveParts(whole, input), input, drawn.mode) }
+      const inputWith = (rivals: readonly FaultKind[]): Input => {
+        const enabled = drawn.faults
+          .flatMap((faultOf) => faultOf(drawn.victim, rivals) ?? [])
+          .filter(({ kind }) => ((drawn.families >> families.indexOf(faultShape(kind).family)) & 1) === 1)
+        const input = normaliseInput(whole, {
+          format: inputFormat,
+          scenario: scenario.name,
+          seed: drawn.seed,
+          design: {},
+          size: drawn.size,
+          strategy: drawn.strategy,
+          operations: withoutSomeCalls(drawn.operations as Input["operations"], drawn.silent),
+          faults: enabled,
+          calmAt,
+          core,
+          until: calmAt + options.settleMillis * thousand,
+        })
+        return { ...input, faults: withinBudget(resolveParts(whole, input), input, drawn.mode) }
+      }
+      // An unlisted kind of which no fault would remain, as when its family is disabled, must not displace other faults.
+      return inputWith(unlisted.filter((rival) => inputWith([rival]).faults.some(({ kind }) => kind === rival)))
     })
 }

@@ -56,8 +56,8 @@ const strength: Readonly<Record<FaultUnit, (value: number) => string>> = {
 
 /** Formats a fault's value. It is empty if the fault has none, or if the value is only a planned duration. */
 export const formatFaultValue = ({ kind, value }: Pick<Fault, "kind" | "value">): string => {
-  const { unit, optional } = faultShape(kind)
-  return value === undefined || optional ? "" : strength[unit](value)
+  const { unit, scheduled } = faultShape(kind)
+  return value === undefined || scheduled ? "" : strength[unit](value)
 }
 
 const formatTarget = ({ kind, target }: Pick<Fault, "kind" | "target">): string => {

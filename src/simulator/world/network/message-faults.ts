@@ -13,12 +13,11 @@ import {
   uniformBetween,
   withProbability,
 } from "#simulator/kernel"
-import { type Fault, groupsOf, linkEnds, parseMessageTarget, targetsOneMessage } from "../fault-kinds.ts"
+import { type Fault, faultShape, linksOf, targetsOneMessage } from "../fault-kinds.ts"
+import { type Endpoint, parseMessageTarget } from "../fault-targets.ts"
 
 /** A node at one end of a link. */
-export interface LinkEnd {
-  readonly id: string
-  readonly region: string
+export interface LinkEnd extends Endpoint {
   /** The hash of the id, which keys random draws. */
   readonly name: number
 }
@@ -39,7 +38,10 @@ export interface DeliveryFaults {
 
 export interface ActiveFault {
   readonly fault: Fault
+  readonly shape: ReturnType<typeof faultShape>
+  /** The hashes of its id and of its kind, which key its random draws. */
   readonly salt: number
+  readonly stream: number
   readonly affects: (from: LinkEnd, to: LinkEnd) => boolean
   /** The number of messages that the fault has affected. */
   hits: number
@@ -49,48 +51,6 @@ export interface ActiveFault {
 export const formatMessageKey = (key: number): string => (key >>> 0).toString(16)
 
 const keyOf = ({ target }: Fault): string => parseMessageTarget(target)?.key ?? ""
-
-type Place = Pick<LinkEnd, "id" | "region">
-
-const matches = (pattern: string, end: Place): boolean => pattern === "*" || pattern === end.id
-
-/**
- * A predicate for the links that a network or region fault affects. For a `swizzle` fault, these are the links of the node `clogged`.
- */
-export const linksOf = (fault: Fault, clogged: string | undefined): ((from: Place, to: Place) => boolean) => {
-  switch (fault.kind) {
-    case "partition": {
-      const [left, right] = groupsOf(fault.target) ?? [[], []]
-      return (from, to) =>
-        (left.includes(from.id) && right.includes(to.id)) || (right.includes(from.id) && left.includes(to.id))
-    }
-    case "isolate":
-      // A node's messages to itself do not cross the network.
-      return (from, to) => (from.id === fault.target) !== (to.id === fault.target)
-    case "swizzle":
-      return (from, to) => (from.id === clogged) !== (to.id === clogged)
-    case "sever":
-    case "degrade":
-      return (from, to) => (from.region === fault.target) !== (to.region === fault.target)
-    case "drop":
-    case "late":
-    case "twice": {
-      const target = parseMessageTarget(fault.target)
-      return (from, to) => target !== undefined && matches(target.from, from) && matches(target.to, to)
-    }
-    default: {
-      const ends = linkEnds(fault.target)
-      return (from, to) => ends !== undefined && matches(ends[0], from) && matches(ends[1], to)
-    }
-  }
-}
-
-const severing: Partial<Record<Fault["kind"], DropReason>> = {
-  cut: "cut",
-  partition: "partitioned",
-  isolate: "isolated",
-  sever: "region cut",
-}
 
 /** The extra delay that a latency fault adds to a message, in microseconds. */
 const extraLatency = (fault: Fault, bits: number, pair: number): number => {
@@ -125,9 +85,9 @@ export class NetworkFaults {
     return this.#active.length === 0 && this.#byMessage.size === 0
   }
 
-  /** Activates a fault. For a `swizzle` fault, `node` is the node whose links are stalled. */
-  add(fault: Fault, node?: string): ActiveFault {
-    const active: ActiveFault = { fault, salt: hashText(fault.id), affects: linksOf(fault, node), hits: 0 }
+  add(fault: Fault): ActiveFault {
+    const [shape, salt, stream] = [faultShape(fault.kind), hashText(fault.id), hashText(fault.kind)]
+    const active: ActiveFault = { fault, shape, salt, stream, affects: linksOf(fault), hits: 0 }
     if (targetsOneMessage(fault.kind)) {
       const key = keyOf(fault)
       this.#byMessage.set(key, [...(this.#byMessage.get(key) ?? []), active])
@@ -150,55 +110,43 @@ export class NetworkFaults {
   deliveryOf(from: LinkEnd, to: LinkEnd, key: number, normalLatency: number): DeliveryFaults {
     const delivery: DeliveryFaults = { lostTo: "none", heldBy: undefined, delay: 0, twice: false, corrupt: false }
     for (const active of this.#active) {
-      if (!active.affects(from, to)) continue
-      const { fault } = active
-      const bits = hashPair(key, active.salt)
-      const value = fault.value ?? 0
-      switch (fault.kind) {
-        case "loss":
-          if (!withProbability(hashPair(bits, RandomStream.loss), value)) continue
-          delivery.lostTo = "lost"
-          break
-        case "corrupt":
-          if (!withProbability(hashPair(bits, RandomStream.corrupt), value)) continue
-          delivery.corrupt = true
-          break
-        case "duplicate":
-          if (!withProbability(hashPair(bits, RandomStream.duplicate), value)) continue
-          delivery.twice = true
-          break
-        case "reorder":
-          if (!withProbability(hashPair(bits, RandomStream.reorder), value)) continue
-          delivery.delay += uniformBetween(hashPair(bits, RandomStream.latency), normalLatency, normalLatency * 10)
-          break
-        case "latency":
-          delivery.delay += extraLatency(fault, hashPair(bits, RandomStream.latency), this.#pair(from, to, active))
-          break
-        case "degrade":
-          delivery.delay += value
-          break
-        case "clog":
-        case "swizzle":
-          delivery.heldBy ??= active
-          break
-        default:
-          delivery.lostTo = severing[fault.kind] ?? "none"
-      }
-      active.hits++
+      if (active.affects(from, to)) this.#apply(active, delivery, from, to, key, normalLatency)
       if (delivery.lostTo !== "none") return delivery
     }
     if (this.#byMessage.size === 0) return delivery
     for (const active of this.#byMessage.get(formatMessageKey(key)) ?? []) {
       if (!active.affects(from, to)) continue
-      const { kind, value = 0 } = active.fault
-      active.hits++
       // A fault that targets this specific message takes precedence over a fault that stalls its link.
       delivery.heldBy = undefined
-      if (kind === "late") delivery.delay += value
-      else if (kind === "twice") delivery.twice = true
-      else delivery.lostTo = "dropped"
+      this.#apply(active, delivery, from, to, key, normalLatency)
     }
     return delivery
+  }
+
+  #apply(active: ActiveFault, delivery: DeliveryFaults, from: LinkEnd, to: LinkEnd, key: number, normal: number): void {
+    const { fault, shape } = active
+    const bits = hashPair(key, active.salt)
+    if (shape.unit === "permille" && !withProbability(hashPair(bits, active.stream), fault.value ?? 0)) return
+    active.hits++
+    switch (shape.messages) {
+      case "dropped":
+        delivery.lostTo = shape.reason ?? "lost"
+        return
+      case "corrupted":
+        delivery.corrupt = true
+        return
+      case "duplicated":
+        delivery.twice = true
+        return
+      case "reordered":
+        delivery.delay += uniformBetween(hashPair(bits, RandomStream.latency), normal, normal * 10)
+        return
+      case "delayed":
+        delivery.delay += extraLatency(fault, hashPair(bits, RandomStream.latency), this.#pair(from, to, active))
+        return
+      case "held":
+        delivery.heldBy ??= active
+    }
   }
 
   /** Random bits that are fixed for a fault and a directed pair of nodes. */
@@ -209,8 +157,8 @@ export class NetworkFaults {
   /** The reason why a link that is now down drops a message in flight, or `none`. */
   intercepts(from: LinkEnd, to: LinkEnd): DropReason {
     for (const active of this.#active) {
-      const reason = severing[active.fault.kind]
-      if (reason !== undefined && active.affects(from, to)) {
+      const { messages, unit, reason = "lost" } = active.shape
+      if (messages === "dropped" && unit !== "permille" && active.affects(from, to)) {
         active.hits++
         return reason
       }

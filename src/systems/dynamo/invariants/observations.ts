@@ -1,14 +1,5 @@
 /** What the invariants observe: the writes that clients send, and the values on each disk. */
-import {
-  type EventOrigin,
-  facts,
-  faults,
-  keptState,
-  merge,
-  stored,
-  successes,
-  type TraceObserver,
-} from "#simulator/kit"
+import { type EventOrigin, facts, keptState, merge, stored, successes, type TraceObserver, wipes } from "#simulator/kit"
 import { Writing } from "../facts.ts"
 import { Calls, HintsFile, RowsFile } from "../messages.ts"
 import { emptyRow, type Row, valuesOf } from "../versions.ts"
@@ -95,8 +86,6 @@ export const copies = merge(
   stored(RowsFile).map(({ key, value }, at) => copyOf(key, at.node, value ?? emptyRow, at)),
   stored(HintsFile).map(({ value: { key, owner, row } }, at) => copyOf(key, owner, row, at)),
 )
-
-export const wipes = faults.filter(({ kind }) => kind === "wipe")
 
 /** Returns the latest copies on all disks, by key and then by place. */
 export const watchDisks = (observer: TraceObserver): ReadonlyMap<string, ReadonlyMap<string, Copy>> => {

@@ -11,10 +11,11 @@ import {
   returns,
   sentRequests,
   type TextSpan,
+  wipes,
 } from "#simulator/kit"
 import { preferenceLists } from "../dynamo.ts"
 import { Detected, Repaired, Writing } from "../facts.ts"
-import { copies, formatValues, formatWrite, type Write, Writes, watchDisks, wipes } from "../invariants/observations.ts"
+import { copies, formatValues, formatWrite, type Write, Writes, watchDisks } from "../invariants/observations.ts"
 import { Calls, NodeRpcs } from "../messages.ts"
 import { observeQuorums } from "./quorums.ts"
 

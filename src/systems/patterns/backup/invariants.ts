@@ -144,7 +144,7 @@ const restoresMatchTransfers = always(
       if (faultShape(kind).class === "time" && target === "primary") isClockCorrect = false
       if (faultShape(kind).class !== "damage" || target !== "primary") return
       // A flipped bit takes effect at the next start, so the primary may lose later transfers as well.
-      damagedAt = kind === "wipe" ? Math.max(damagedAt, time) : Number.POSITIVE_INFINITY
+      damagedAt = faultShape(kind).disk === "erased" ? Math.max(damagedAt, time) : Number.POSITIVE_INFINITY
       acknowledged = []
     })
     on(successes(Ledger, "transfer"), ({ id, response: answer }, at) => {

@@ -1,4 +1,5 @@
 /** The explanation cards of the `partitioned-log` scenarios. */
+
 import {
   appended,
   exits,
@@ -23,6 +24,7 @@ import {
   sequence,
   spansOf,
 } from "#simulator/run"
+import { faultShape } from "#simulator/world"
 import { Committed, elections, HighWatermark, logChanges, logWrites, ObservedLogs, Rebalanced } from "./facts.ts"
 import { BrokerApi, DatabaseApi, Effects, type PartitionState, PartitionStates, ProducerApi } from "./messages.ts"
 
@@ -62,7 +64,7 @@ const rolesOf = (run: Recording, broker: string) => {
     if ("isr" in value) role = roleOf(broker, value)
     else if ("again" in value) down = undefined
     else if ("crashed" in value) down ??= mark("down", "warn")
-    else if (value.kind === "wipe") down = mark("disk lost", "warn")
+    else if (faultShape(value.kind).disk === "erased") down = mark("disk lost", "warn")
     return { at, value: down ?? role }
   })
 }

@@ -11,7 +11,6 @@ import {
   type EventOrigin,
   eventually,
   facts,
-  faults,
   merge,
   returns,
   sentRequests,
@@ -20,6 +19,7 @@ import {
   successes,
   type ViolationStep,
   type Watch,
+  wipes,
 } from "#simulator/kit"
 import { allPartitions, formatPartition, groupPartition } from "./config.ts"
 import { duringFaults } from "./during-faults.ts"
@@ -64,8 +64,7 @@ const acknowledgedWritesSurvive = always(
           write.losses.push([at, `${at.node} truncates its log at offset ${offset}, which deletes ${write.id}`])
     })
     const logs = observeLogs(on)
-    on(faults, ({ kind, target }, at) => {
-      if (kind !== "wipe") return
+    on(wipes, ({ target }, at) => {
       for (const { id, partition, offset, losses } of acknowledged)
         if (logs.of(target, partition)[offset] === id) losses.push([at, `${target} loses its disk, and ${id} with it`])
     })

@@ -7,7 +7,6 @@ import {
   type Explanation,
   exits,
   facts,
-  faults,
   type InvariantSpec,
   sends,
   sometimes,
@@ -16,6 +15,7 @@ import {
   traceEntries,
   unreadable,
   type ViolationStep,
+  wipes,
 } from "#simulator/kit"
 import { Kind } from "#simulator/world"
 import {
@@ -152,9 +152,7 @@ export const acknowledgedWritesSurviveOn = (
       for (const write of held)
         if (!logs.of(at.node).hasAt(write)) write.losses.push([at, `${at.node} ${how} ${write.request}`])
     })
-    on(faults, ({ kind }, { node }) => {
-      if (kind === "wipe") logs.wipe(node)
-    })
+    on(wipes, (_, { node }) => logs.wipe(node))
     on(starts, (_, { node }) => void down.delete(node))
     on(exits, ({ crashed }, { node }) => {
       down.add(node)
@@ -317,8 +315,8 @@ export const recoversTheDurablePrefix = always(
     on(traceEntries(Kind.damage), (_, at) => {
       diskOf(at.node).damage = [at, "damaged"]
     })
-    on(faults, ({ kind }, at) => {
-      if (kind === "wipe") diskOf(at.node).damage = [at, "lost"]
+    on(wipes, (_, at) => {
+      diskOf(at.node).damage = [at, "lost"]
     })
     on(facts(Synced), ({ lsn }, at) => {
       diskOf(at.node).synced = { lsn, at }

@@ -1,5 +1,7 @@
 /** The invariants of leadership: only one majority can elect a primary, which keeps its role exactly while it has one. */
+
 import { always, deliveries, type EventOrigin, exits, facts, faults, sends } from "#simulator/kit"
+import { faultShape } from "#simulator/world"
 import { maxDrift, membersIn, parameters as ranges, timing } from "../config.ts"
 import { Appended, Elected, Followed } from "../facts.ts"
 import { epochOf, isPeerMessage } from "../messages.ts"
@@ -151,7 +153,7 @@ export const isolatedPrimaryStepsDown = always(
 
     on(facts(Elected), ({ epoch }, at) => void primaries.set(at.node, { epoch, elected: at, replies: new Map() }))
 
-    on(faults, ({ kind }, { node }) => void (kind === "pause" && overdue.delete(node)))
+    on(faults, ({ kind }, { node }) => void (faultShape(kind).process === "frozen" && overdue.delete(node)))
     on(deliveries, ({ from, message }, at) => {
       const primary = primaries.get(at.node)
       if (!isPeerMessage(message) || message._tag !== "AppendEntriesReply" || message.rebuilding) return

@@ -1,6 +1,6 @@
 /** The quorums of a cluster whose members can change, as invariants and views derive them from the log of each node. */
 import { isBefore, type LogPosition } from "#simulator/consistency"
-import { type BoardWatch, type EventOrigin, exits, facts, faults, type Watch } from "#simulator/kit"
+import { type BoardWatch, type EventOrigin, exits, facts, type Watch, wipes } from "#simulator/kit"
 import { majorityOf, membersIn } from "../config.ts"
 import { Rebuilt, Recovered, type SnapshotId, snapshotKey } from "../facts.ts"
 import { logChanges, type ObservedLogs } from "./observed-logs.ts"
@@ -34,7 +34,7 @@ export class Quorum {
 /** Returns a live map of the nodes that have lost data and are not rebuilt yet, with the event that showed the loss. */
 export const observeLostDisks = (on: Watch["on"]): ReadonlyMap<string, EventOrigin> => {
   const lost = new Map<string, EventOrigin>()
-  on(faults, ({ kind }, at) => void (kind === "wipe" && lost.set(at.node, at)))
+  on(wipes, (_, at) => void lost.set(at.node, at))
   on(facts(Recovered), ({ tail }, at) => void (tail === "damaged" && lost.set(at.node, at)))
   on(facts(Rebuilt), (_, { node }) => void lost.delete(node))
   return lost

@@ -1,5 +1,5 @@
 /** The Raft state of each node, as its messages and facts show it. */
-import { type BoardWatch, deliveries, entryOf, exits, facts, faults, sends } from "#simulator/kit"
+import { type BoardWatch, deliveries, entryOf, exits, facts, sends, wipes } from "#simulator/kit"
 import { Applied, Elected, Followed, Recovered, SnapshotInstalled, SteppedDown, Truncated } from "../facts.ts"
 import { epochOf, isPeerMessage } from "../messages.ts"
 
@@ -73,7 +73,7 @@ export const observeStates = ({ on, keep, design }: BoardWatch) => {
     update(node, { commit: snapshot?.lsn ?? 0, contactAt: time, isRestarted: true }),
   )
   on(exits, (_, { node }) => update(node, replica))
-  on(faults, ({ kind }, { node }) => void (kind === "wipe" && states.delete(node)))
+  on(wipes, (_, { node }) => void states.delete(node))
   return (node: string): Readonly<NodeState> => of(node)
 }
 
