@@ -9,7 +9,6 @@ import {
   defaultStormOptions,
   encodeToken,
   type Input,
-  inPart,
   maxRunMicros,
   normaliseInput,
   type Scenario,
@@ -55,27 +54,20 @@ const encodeTruncated = (input: Input, scenario: Scenario): string => {
   )
 }
 
-const sizes = ({ parts }: Scenario): fc.Arbitrary<Input["size"]> =>
+const sizes = ({ system }: Scenario): fc.Arbitrary<Input["size"]> =>
   fc.record(
     Object.fromEntries(
-      Object.entries(parts).flatMap(([as, { system }]) =>
-        Object.entries(system.parameters).map(([name, { min, max }]) => [
-          inPart(as, name),
-          fc.oneof({ weight: 3, arbitrary: fc.constant(max) }, fc.constant(min), fc.integer({ min, max })),
-        ]),
-      ),
+      Object.entries(system.parameters).map(([name, { min, max }]) => [
+        name,
+        fc.oneof({ weight: 3, arbitrary: fc.constant(max) }, fc.constant(min), fc.integer({ min, max })),
+      ]),
     ),
   )
 
-const designs = ({ parts }: Scenario): fc.Arbitrary<Input["design"]> =>
+const designs = ({ system }: Scenario): fc.Arbitrary<Input["design"]> =>
   fc.record(
     Object.fromEntries(
-      Object.entries(parts).flatMap(([as, { system }]) =>
-        Object.entries(system.designs).map(([name, { values }]) => [
-          inPart(as, name),
-          fc.constantFrom(...Object.keys(values)),
-        ]),
-      ),
+      Object.entries(system.designs).map(([name, { values }]) => [name, fc.constantFrom(...Object.keys(values))]),
     ),
   )
 

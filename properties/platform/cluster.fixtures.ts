@@ -6,7 +6,6 @@ export const runScript = async (scenario: Scenario, fence: string) => {
   const { digest, verdict, invariants, trace } = await outsidePromises(() =>
     run(scenario, { ...scenario.script(1), design: { fence } }),
   )
-  const [part] = Object.values(scenario.parts)
-  const messages = [...trace].flatMap(({ kind, value }) => (kind === Kind.deliver ? part?.system.format(value) : []))
+  const messages = [...trace].flatMap(({ kind, value }) => (kind === Kind.deliver ? scenario.system.format(value) : []))
   return { digest, verdict, messages, violations: invariants.flatMap(({ violation }) => violation?.because ?? []) }
 }

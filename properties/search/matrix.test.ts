@@ -19,8 +19,7 @@ import { formatMatrix } from "../../src/cli/commands/matrix.ts"
 
 const storm = scenarioOf(oneNode)
 
-const part = Object.values(storm.parts)[0] ?? expect.fail("The storm has no part.")
-const { system } = part
+const { system } = storm
 const cellsOf = (variant: MatrixRow, runs = 60, scenario: Scenario = storm): readonly MatrixCell[] =>
   checkMatrixRow(scenario, variant, { seed: 1, runs }).cells
 
@@ -52,10 +51,9 @@ describe("the matrix", () => {
     const write = system.designs.write as DesignChoice
     const flawed = { ...(write.values["in-memory"] as DesignValue), breaks: [], ...declaration }
     const designs = { write: { ...write, values: { ...write.values, "in-memory": flawed } } }
-    return { ...storm, parts: { "": { ...part, system: { ...system, designs } } } }
+    return { ...storm, system: { ...system, designs } }
   }
-  const cellOf = (scenario: Scenario) =>
-    cellsOf(matrixRowsOf(scenario.parts[""]?.system ?? system)[1] as MatrixRow, 5, scenario)[0]
+  const cellOf = (scenario: Scenario) => cellsOf(matrixRowsOf(scenario.system)[1] as MatrixRow, 5, scenario)[0]
 
   it("replays the token of a cell that can break, and disagrees if the token shows no violation", () => {
     const [{ input = storm.script(1) } = {}] = cellsOf(matrixRowsOf(system)[1] as MatrixRow)
@@ -74,7 +72,7 @@ describe("the matrix", () => {
     const [linearizable] = system.invariants as readonly [Invariant]
     const quiet = { ...linearizable, name: "quiet", checker: () => ({ see: () => undefined, exercised: () => 1 }) }
     const wider = { ...system, invariants: [linearizable, { ...linearizable, name: "same" }, quiet] }
-    const scenario = { ...storm, parts: { "": { ...part, system: wider } } }
+    const scenario = { ...storm, system: wider }
     const cells = matrixRowsOf(wider).flatMap((variant) => cellsOf(variant, 10, scenario))
     expect(cells.slice(3)).toMatchObject([
       { declared: "violated", observed: "violated", agrees: true },
@@ -90,7 +88,7 @@ describe("the matrix", () => {
   })
 
   it("declares that an invariant holds only for the correct built-in designs", () => {
-    for (const each of new Set(scenarios.flatMap(({ parts }) => parts[""]?.system ?? [])))
+    for (const each of new Set(scenarios.map(({ system }) => system)))
       for (const { design, declared } of matrixRowsOf(each))
         expect(Object.values(declared).includes("holds"), spellDesign(design)).toBe(
           isCorrect(declarationOf(each, design)),

@@ -75,11 +75,11 @@ export const tossing = (
   invariants: readonly Invariant[],
   script: readonly Side[] = [],
 ): Scenario => {
-  const parts = { "": { system: coin(tosses, invariants), parameters: {}, design: {}, topology: defaultTopology } }
+  const setup = { system: coin(tosses, invariants), parameters: {}, design: {}, topology: defaultTopology }
   return {
     name: "coin/toss",
     summary: "clients toss a coin",
-    parts,
+    ...setup,
     expects: "violated",
     about: invariants.map(({ name }) => name),
     script: (seed) => ({
@@ -95,7 +95,7 @@ export const tossing = (
       core: ["n1"],
       until: 2_000_000,
     }),
-    inputs: storm({ name: "coin/toss", parts }, quick),
+    inputs: storm({ name: "coin/toss", ...setup }, quick),
   }
 }
 

@@ -13,10 +13,10 @@ withoutStacks()
 const systems = ["cluster", "replication", "ring", "dynamo", "queue", "projection", "geodns", "partitioned-log"]
 const stormOf = (system: string) => playing(system).named("storm")
 
-const correctDesigns = ({ parts }: Scenario) =>
+const correctDesigns = ({ system }: Scenario) =>
   fc.record(
     Object.fromEntries(
-      Object.entries(parts[""]?.system.designs ?? {}).map(([choice, { values }]) => [
+      Object.entries(system.designs).map(([choice, { values }]) => [
         choice,
         fc.constantFrom(...Object.entries(values).flatMap(([name, value]) => (isCorrect(value) ? name : []))),
       ]),

@@ -5,11 +5,9 @@ import type { Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 
 /** Each system with its storm. */
-export const systems = scenarios.flatMap((storm) => {
-  const [part, ...others] = Object.values(storm.parts)
-  if (part === undefined || others.length > 0 || storm.name !== `${part.system.name}/storm`) return []
-  return [{ name: part.system.name, system: part.system, storm }]
-})
+export const systems = scenarios
+  .filter(({ name, system }) => name === `${system.name}/storm`)
+  .map((storm) => ({ name: storm.system.name, system: storm.system, storm }))
 
 /** Asserts that the search finds the declared violations of a design, and no further one. Another seed than 1 may miss a rare flaw. */
 export const expectAsDeclared = (storm: Scenario, row: MatrixRow, runs: number): void => {

@@ -24,7 +24,7 @@ describe.each(systems)("the first screen of $name", (system) => {
     const commands = [...screen.matchAll(/npx snowglobe (\w+) (\S+)/g)]
     expect(commands.map(([, command]) => command)).toEqual(["run"])
     const scenario = scenarioNamed(commands[0]?.[2] ?? "")
-    expect(scenario.parts[""]?.system).toBe(system)
+    expect(scenario.system).toBe(system)
     expect([scenario.expects, Boolean(scenario.needsFault)]).toEqual(["violated", false])
 
     const fix = [...screen.matchAll(/--(design|param) ([\w-]+)=([\w-]+)/g)]
@@ -32,9 +32,7 @@ describe.each(systems)("the first screen of $name", (system) => {
     for (const [, flag, name = "", value = ""] of fix) {
       if (flag === "param") expect(system.parameters).toHaveProperty(name)
       else {
-        const declarations = [scenario.parts[""]?.design[name], value].map(
-          (each) => system.designs[name]?.values[each ?? ""],
-        )
+        const declarations = [scenario.design[name], value].map((each) => system.designs[name]?.values[each ?? ""])
         expect(declarations.map((each) => each && violatedBy(each).length > 0)).toEqual([true, false])
       }
     }

@@ -47,7 +47,7 @@ export const withoutStacks = (): void => {
 export const testFlawedScenarios = (system: Pick<System, "name" | "designs">): void => {
   const flawed = scenarios.filter(({ name, expects }) => name.startsWith(`${system.name}/`) && expects === "violated")
   it.for(flawed)("$name violates its target invariants, and none with the correct design", (scenario) => {
-    const choices = Object.keys(scenario.parts[""]?.design ?? {})
+    const choices = Object.keys(scenario.design)
     const design = Object.fromEntries(choices.map((choice) => [choice, system.designs[choice]?.default ?? ""]))
     expect(choices).not.toEqual([])
     // The test of the scenario's card covers seed 1.

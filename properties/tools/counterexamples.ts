@@ -25,7 +25,7 @@ import {
 } from "#search"
 import { inBatch } from "#simulator/kernel"
 import { type Counterexamples, type Design, parseDesign, type System, spellDesign } from "#simulator/kit"
-import { decodeToken, type Input, type RunResult, resolveParts, run, type Scenario, tokenOfRun } from "#simulator/run"
+import { decodeToken, type Input, type RunResult, resolveSetup, run, type Scenario, tokenOfRun } from "#simulator/run"
 import { folderOf, scenarios } from "#systems"
 import { parseArguments } from "./arguments.ts"
 
@@ -79,7 +79,7 @@ class Collection {
 
   /** The values of an input that differ from the defaults, in the order of the system's choices. */
   #designOf(input: Input): Design {
-    const chosen = Object.entries(resolveParts(this.#storm, input)[0]?.design ?? {})
+    const chosen = Object.entries(resolveSetup(this.#storm, input).design)
     return Object.fromEntries(chosen.filter(([choice, value]) => value !== this.#system.designs[choice]?.default))
   }
 
@@ -141,7 +141,7 @@ class Collection {
 
 const update = async (name: string): Promise<void> => {
   const storm = scenarios.find((each) => each.name === `${name}/storm`)
-  const system = storm?.parts[""]?.system
+  const system = storm?.system
   if (storm === undefined || system === undefined)
     return fail(`there is no system ${name} with a scenario ${name}/storm`)
   const file = new URL(`../../src/systems/${folderOf(name)}/counterexamples.ts`, import.meta.url)

@@ -46,11 +46,10 @@ const faultyInput = (storm: Scenario, seed: number): Input =>
 /** All designs of a system get the same 2 inputs: the script, and a random one whose fibers are forced to yield. */
 const designFingerprints = (storm: Scenario): readonly string[] => {
   const inputs: readonly Input[] = [storm.script(1), { ...faultyInput(storm, 1), strategy: "yield/8" }]
-  const others = Object.entries(storm.parts[""]?.system.designs ?? {}).flatMap(
-    ([choice, { values, default: defaultValue }]) =>
-      Object.keys(values).flatMap((value) =>
-        value === defaultValue ? [] : [{ name: `${choice}=${value}`, design: { [choice]: value } }],
-      ),
+  const others = Object.entries(storm.system.designs).flatMap(([choice, { values, default: defaultValue }]) =>
+    Object.keys(values).flatMap((value) =>
+      value === defaultValue ? [] : [{ name: `${choice}=${value}`, design: { [choice]: value } }],
+    ),
   )
   return [{ name: "default", design: {} }, ...others].flatMap(({ name, design }) =>
     inputs.map((input, nth) =>
@@ -66,7 +65,7 @@ if (process.argv[1] === import.meta.filename) {
   const systems = process.argv.slice(2).filter((argument) => !argument.startsWith("--"))
   const recorded = readFileSync(fingerprintFile, "utf8").split("\n")
   const linesOf = (scenario: Scenario): readonly string[] =>
-    systems.length === 0 || Object.values(scenario.parts).some(({ system }) => systems.includes(system.name))
+    systems.length === 0 || systems.includes(scenario.system.name)
       ? [
           fingerprint(scenario.name, scenario, scenario.script(1)),
           ...(isStorm(scenario) ? designFingerprints(scenario) : []),

@@ -8,7 +8,6 @@ import { scenarios } from "#systems"
 import * as register from "../../demos/register.ts"
 import { formsOf } from "../../src/ui/controls/call-forms.ts"
 import { Controller } from "../../src/ui/controls/controller.ts"
-import { partOf } from "../../src/ui/controls/request-actions.ts"
 import { Session } from "../../src/ui/session/session.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { openScenario, press, settle, textOf, wait } from "./scenes.ts"
@@ -252,8 +251,8 @@ describe("any system", () => {
   it.each(systems)("%s accepts each call of its menu, and violates nothing", (system) => {
     const speaker = new Speaker(system)
     const { controller } = speaker
-    const part = partOf(controller)
-    const count = part.clients.length === 0 ? 0 : formsOf(part).all.length
+    const { setup } = controller.session.run
+    const count = setup.clients.length === 0 ? 0 : formsOf(setup).all.length
     for (let nth = 0; nth < count; nth++) wait(speaker.presses(`e ${"down ".repeat(nth)}enter enter`).controller, 300)
     const result = replayed(controller)
     const { input, invariants } = result

@@ -6,10 +6,8 @@ import { Controller, type ControllerOptions } from "../../src/ui/controls/contro
 import type { PageName } from "../../src/ui/scene.ts"
 import { Session, type SessionOptions } from "../../src/ui/session/session.ts"
 import { frameOf } from "../tools/headless.ts"
-import { shop } from "./shop.ts"
 
-const known: readonly Scenario[] = [...scenarios, shop]
-const scenario = (name: string): Scenario => known.find((each) => each.name === name) as Scenario
+const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
 
 /** The session length in microseconds. It is enough for every test, and cheaper to generate than the default. */
 export const lasts = 180_000_000
@@ -74,8 +72,6 @@ const faults = (...spelled: readonly string[]) => Result.getOrThrow(parseFaults(
 
 const lost = (): Controller => wait(press(startScenario("replication/lost-write"), "x"), 10_000)
 
-const shopping = (): Controller => press(wait(startScenario(shop.name), 500), "space")
-
 /** The states that every page must be able to show. */
 export const scenes = {
   "the opening": () => openScenario("replication/lost-write"),
@@ -106,8 +102,6 @@ export const scenes = {
       }),
       2000,
     ),
-  "a shop of three systems": shopping,
-  "the second system of a shop": () => press(turnTo(shopping(), "invariants"), "down"),
   "a run that is over": () => wait(startWithInput("replication/failover", {}), 30_000),
   "a run in which nothing can happen any more": () =>
     wait(

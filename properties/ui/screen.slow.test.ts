@@ -28,7 +28,6 @@ describe("a frame", () => {
     ["the help", 80, 24],
     ["a step in a view", 80, 24],
     ["a step in a view", 120, 40],
-    ["the second system of a shop", 80, 24],
   ] as const)("of %s at %ix%i matches its snapshot", async (name, columns, rows) => {
     const frame = frameOf(sceneOf(name), columns, rows)
     await expect(`${frame}\n`).toMatchFileSnapshot(`frames/${name.replaceAll(" ", "-")}-${columns}x${rows}.txt`)

@@ -1,15 +1,16 @@
 /** Builds and executes the runs of lessons. It caches them, because several steps of a lesson need the same run. */
 
 import { cardInSteps, scriptCardInSteps } from "#search/report"
-import { DefinitionError, type Design, declarationOf, isCorrect, type System } from "#simulator/kit"
+import { DefinitionError, type Design, declarationOf, isCorrect } from "#simulator/kit"
 import {
   type Card,
   findByName,
   type Input,
   type RunResult,
-  resolveParts,
+  resolveSetup,
   runInSteps,
   type Scenario,
+  targetsOf,
   unmetConstraints,
   withFaults,
 } from "#simulator/run"
@@ -109,7 +110,7 @@ export class LessonRunner {
       ...scenario.script(seed),
       design: { ...lesson.design, ...spec.design },
       size,
-      core: resolveParts(scenario, { design: {}, size }).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
+      core: targetsOf(scenario, { size }).nodes,
     }
     const keptIds = spec.operations ?? lesson.operations
     const operations = input.operations.filter(({ id }) => keptIds?.includes(id) ?? true)
@@ -162,23 +163,19 @@ export class LessonRunner {
    */
   isCorrect(lesson: Lesson, repair: Repair): boolean {
     const { scenario, input } = this.input(lesson, repair)
-    const parts = resolveParts(scenario, input)
+    const { system, design } = resolveSetup(scenario, input)
     // A lesson on safety may run on a simpler algorithm, whose only flaw is that it can stall.
-    const isGiven = ({ designs }: System, [choice, value]: readonly [string, string]) =>
+    const isGiven = ([choice, value]: readonly [string, string]) =>
       lesson.invariant !== "available" &&
       repair.design?.[choice] === undefined &&
-      designs[choice]?.values[value]?.breaks.join() === "available"
-    const repaired = ({ system, design }: (typeof parts)[number]) =>
-      Object.fromEntries(Object.entries(design).filter((each) => !isGiven(system, each)))
+      system.designs[choice]?.values[value]?.breaks.join() === "available"
+    const repaired = Object.fromEntries(Object.entries(design).filter((each) => !isGiven(each)))
     if (lesson.repairsAreTests !== true)
-      return (
-        parts.every((part) => isCorrect(declarationOf(part.system, repaired(part)))) &&
-        unmetConstraints(scenario, input.size).length === 0
-      )
-    const design: Design = Object.fromEntries(
-      parts.flatMap(({ system }) => Object.entries(system.designs).map(([name, choice]) => [name, choice.default])),
+      return isCorrect(declarationOf(system, repaired)) && unmetConstraints(scenario, input.size).length === 0
+    const defaults: Design = Object.fromEntries(
+      Object.entries(system.designs).map(([name, choice]) => [name, choice.default]),
     )
-    return this.runTrial(lesson, this.input(lesson, { ...repair, design })).unmet === undefined
+    return this.runTrial(lesson, this.input(lesson, { ...repair, design: defaults })).unmet === undefined
   }
 
   /** The runs that test a repair. */

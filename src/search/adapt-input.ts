@@ -9,7 +9,7 @@ import {
   noLimits,
   postponeInput,
   readyAt,
-  resolveParts,
+  resolveSetup,
   rolesWithoutFiles,
   type Scenario,
   stretchFaultPhase,
@@ -42,9 +42,7 @@ const withoutIdleDisks = (scenario: Scenario, input: Input): Input => {
   const isOnDisk = ({ kind }: Fault) => faultShape(kind).family === "disk"
   if (scenario.faultLimits?.isExplicit || !input.faults.some(isOnDisk)) return input
   const roles = rolesWithoutFiles(scenario, input)
-  const idle = resolveParts(scenario, input).flatMap(({ nodes }) =>
-    nodes.flatMap(({ id, role }) => (roles.includes(role) ? id : [])),
-  )
+  const idle = resolveSetup(scenario, input).nodes.flatMap(({ id, role }) => (roles.includes(role) ? id : []))
   return { ...input, faults: input.faults.filter((fault) => !(isOnDisk(fault) && idle.includes(fault.target))) }
 }
 

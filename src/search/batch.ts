@@ -25,7 +25,7 @@ import { type BatchRun, targetedRun } from "./strategies/targeted.ts"
 export const BatchOptions = Schema.Struct({
   seed: Schema.Int,
   design: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
-  /** Checks only this invariant, given as `part.name`. */
+  /** Checks only this invariant. */
   invariant: Schema.optionalKey(Schema.String),
   /** Inputs of earlier failures, which run first. They have negative numbers, and the last one is run -1. */
   corpus: Schema.optionalKey(Schema.Array(Input)),

@@ -13,6 +13,7 @@ import {
   endedInError,
   firstViolated,
   type Input,
+  resolveSetup,
   type Scenario,
   validateDesignAndSize,
 } from "#simulator/run"
@@ -105,20 +106,13 @@ export const scriptsOfMatrixRow = (
   scenarios: readonly Scenario[],
   storm: Scenario,
   { design }: MatrixRow,
-): readonly Input[] => {
-  const [system] = Object.values(storm.parts).map((part) => part.system)
-  return scenarios.flatMap((scenario) => {
-    const { "": part, ...others } = scenario.parts
-    if (part === undefined || part.system !== system || Object.keys(others).length > 0) return []
-    if (!isDeepStrictEqual({ ...part.design }, { ...design })) return []
+): readonly Input[] =>
+  scenarios.flatMap((scenario) => {
+    if (scenario.system !== storm.system || !isDeepStrictEqual({ ...scenario.design }, { ...design })) return []
     const script = scenario.script(1)
     // Set every parameter explicitly, because `SYSTEM/storm` may have other defaults.
-    const defaults = Object.fromEntries(
-      Object.entries(part.system.parameters).map(([name, each]) => [name, each.default]),
-    )
-    return [{ ...script, scenario: storm.name, size: { ...defaults, ...part.parameters, ...script.size } }]
+    return [{ ...script, scenario: storm.name, size: resolveSetup(scenario, script).parameters }]
   })
-}
 
 /** The first run that violated an invariant, and how many runs had checked the invariant by then. */
 interface ViolatingRun {
@@ -160,9 +154,8 @@ export const checkMatrixRow = (
   { design, declared }: MatrixRow,
   { seed, runs, known = [], keepGoing = false, shrinksLongInputs = false, onRun }: VariantOptions,
 ): MatrixRowResult => {
-  const part = scenario.parts[""]
-  const system = part?.system.name ?? scenario.name
-  const { canBreak, unspecified } = declarationOf(part?.system ?? { designs: {} }, design)
+  const system = scenario.system.name
+  const { canBreak, unspecified } = declarationOf(scenario.system, design)
   const names = Object.keys(declared)
   const exercised = new Map<string, number>(names.map((name) => [name, 0]))
   const violations = new Map<string, ViolatingRun>()

@@ -123,11 +123,10 @@ export const moduleStateIn = (source: string, names: readonly string[]): readonl
   })
 }
 
-/** The mutable module-level state of a scenario and its systems, if their source files are known. */
-const moduleStateOf = ({ name: scenario, file, parts }: Scenario): readonly ModuleState[] => {
-  const systems = Object.values(parts).map(({ system }) => system)
-  const names = [scenario, ...systems.map(({ name }) => name)]
-  const files = new Set([file, ...systems.map((system) => system.file)])
+/** The mutable module-level state of a scenario and its system, if their source files are known. */
+const moduleStateOf = ({ name: scenario, file, system }: Scenario): readonly ModuleState[] => {
+  const names = [scenario, system.name]
+  const files = new Set([file, system.file])
   return [...files].flatMap((each) => {
     if (each === undefined) return []
     try {
@@ -176,11 +175,10 @@ const isLoadable = ({ name, file }: Pick<Scenario, "name" | "file">): boolean =>
   return exportsSystem(readFileSync(file, "utf8"), name)
 }
 
-/** The `--load` arguments with which another process replays a run. Undefined if no file provides one of the systems. */
-export const filesToReplay = ({ parts }: Scenario): readonly string[] | undefined => {
-  const systems = Object.values(parts).map(({ system }) => system)
-  const files = new Set(systems.flatMap(({ file }) => (file === undefined ? [] : relative("", file))))
-  return systems.every(isLoadable) ? [...files] : undefined
+/** The `--load` arguments with which another process replays a run. Undefined if no file provides the system. */
+export const filesToReplay = ({ system }: Scenario): readonly string[] | undefined => {
+  if (!isLoadable(system)) return undefined
+  return system.file === undefined ? [] : [relative("", system.file)]
 }
 
 /** The command, with its `--load` flags, that replays a run in another process. Undefined if there is none. */

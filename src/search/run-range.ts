@@ -9,15 +9,15 @@ import { DefinitionError, type Design, declarationOf } from "#simulator/kit"
 import {
   builtInInvariants,
   endedWithoutVerdict,
+  findByName,
   firstViolated,
   formatUnmetDeadlines,
   Input,
   type InvariantResult,
-  inPart,
   obstaclesOf,
   type RunResult,
   type RunSettings,
-  resolveParts,
+  resolveSetup,
   run,
   type Scenario,
 } from "#simulator/run"
@@ -193,9 +193,7 @@ export const addTallies = (left: SweepTally, right: SweepTally): SweepTally => {
  * needs 1.
  */
 export const minExercisedRuns = (scenario: Scenario, name: string, runs: number): number => {
-  const invariant = Object.entries(scenario.parts)
-    .flatMap(([as, { system }]) => system.invariants.map((each) => ({ ...each, name: inPart(as, each.name) })))
-    .find((each) => each.name === name)
+  const invariant = findByName(scenario.system.invariants, name)
   return invariant?.kind === "sometimes" ? 1 : Math.max(3, Math.ceil(runs / 100))
 }
 
@@ -236,13 +234,10 @@ export const whyUndecided = ({ runs, undecided = {} }: Pick<SweepTally, "runs" |
 
 /** The warning for a pass in which calls stopped succeeding, if the user's system has no invariant about that. */
 const stallWarning = (
-  { parts }: Scenario,
+  { system }: Scenario,
   { runs, stalled }: Pick<SweepTally, "runs" | "stalled">,
 ): string | undefined => {
-  const system = Object.values(parts)
-    .map((part) => part.system)
-    .find(({ file, checksRecovery }) => file !== undefined && checksRecovery !== true)
-  if (stalled === 0 || system === undefined) return undefined
+  if (stalled === 0 || system.file === undefined || system.checksRecovery === true) return undefined
   const invariant = system.needsPromises ? "`available`" : "`Invariant.available` with `recovers: true`"
   return `In ${stalled} of ${runs} runs, calls stopped succeeding after a fault, and never succeeded again. To check that ${system.name} recovers, add the invariant ${invariant}.`
 }
@@ -257,9 +252,9 @@ const exitWarning = ({ exits = {} }: Pick<SweepTally, "exits">): string | undefi
 
 /** The invariants that a batch has checked, and that its design is declared to violate. */
 const missedFlaws = (scenario: Scenario, { exercised }: Pick<SweepTally, "exercised">, design: Design) =>
-  resolveParts(scenario, { design, size: {} })
-    .flatMap((part) => declarationOf(part.system, part.design).breaks.map((name) => inPart(part.as, name)))
-    .filter((name) => Object.hasOwn(exercised, name))
+  declarationOf(scenario.system, resolveSetup(scenario, { design }).design).breaks.filter((name) =>
+    Object.hasOwn(exercised, name),
+  )
 
 /** The obstacles that the programs of any run have met, each as a paragraph. */
 export const obstaclesIn = (tally: Pick<SweepTally, "unknownHosts" | "warnings">): readonly string[] =>
@@ -341,7 +336,7 @@ const tallyOf = (result: RunResult): SweepTally => {
   const undecided: Record<string, number> = {}
   const unchecked: Record<string, Record<string, number>> = {}
   for (const each of result.invariants) {
-    const name = inPart(each.part, each.name)
+    const { name } = each
     if (each.undecided !== undefined) undecided[`${name}: ${each.undecided}`] = 1
     if (each.closest !== undefined) closest[name] = each.closest
     exercised[name] = each.exercised > 0 && each.verdict !== "unknown" ? 1 : 0
@@ -402,7 +397,7 @@ export const checkOneRun = (
     const located =
       first.name === builtInInvariants.defect.name ? withStackTraces(() => run(scenario, input, options)) : result
     const reason = reasonOf(located, firstViolated(located) ?? first)
-    return { _tag: "violation", run: nth, invariant: inPart(first.part, first.name), reason }
+    return { _tag: "violation", run: nth, invariant: first.name, reason }
   }
   // A run that ended in an error adds nothing to the coverage counts.
   if (endedWithoutVerdict(result)) {

@@ -1,41 +1,36 @@
 /** The schedule of every search: which strategy generates which run. `npm run flaws` measures the effect of a change to its weights. */
-import { realServersOf, resolveParts, type Scenario, usesTcp } from "#simulator/run"
+import { realServersOf, resolveSetup, type Scenario } from "#simulator/run"
 import type { FaultKind } from "#simulator/world"
 import { rolesOf } from "./strategies/correlated.ts"
 import { promisesAvailability } from "./strategies/lasting-fault.ts"
 import { hasLeader } from "./strategies/leader-chase.ts"
 import type { StrategyName } from "./strategies/targeted.ts"
-import { countOf } from "./strategies/workloads.ts"
 
 /** The traits of a scenario that decide which strategies suit it. */
 const traitsOf = (scenario: Scenario) => {
-  const parts = resolveParts(scenario, { design: {}, size: {} })
+  const { system, parameters, nodes, clients } = resolveSetup(scenario)
   const servers = realServersOf(scenario)
   const databases = servers.filter(({ protocol }) => protocol !== "redis")
   const mayPromote = scenario.faultLimits?.excluded.includes("promote") !== true
-  const tcp = usesTcp(scenario)
-  const replicas = !tcp && rolesOf(parts).some(({ length }) => length > 1)
+  const tcp = system.usesTcp === true
+  const replicas = !tcp && rolesOf(nodes).some(({ length }) => length > 1)
   const availability = promisesAvailability(scenario)
-  const serverStorage = servers.length > 0 && countOf(scenario, "clients", {}) > 0
+  const serverStorage = servers.length > 0 && clients.length > 0
   return {
     any: true,
     tcp,
     replicas,
     availability,
     /** A quorum protocol with neither a lasting leader nor a promise of availability, which may well decide only once. */
-    protocol:
-      replicas &&
-      !availability &&
-      !hasLeader(scenario) &&
-      parts.some(({ system, parameters }) => system.quorum?.(parameters) !== undefined),
-    regions: parts.some(({ system }) => system.spansRegions),
+    protocol: replicas && !availability && !hasLeader(scenario) && system.quorum?.(parameters) !== undefined,
+    regions: system.spansRegions,
     /** Real servers keep the clients' data. */
     serverStorage,
     ownStorage: !serverStorage,
     /** Several nodes share a real server, so one can take over from another. */
-    sharedServer: servers.length > 0 && countOf(scenario, "nodes", {}) - servers.length > 1,
+    sharedServer: servers.length > 0 && nodes.length - servers.length > 1,
     /** Clients call plain Node programs or real servers, whose deadlines are known. */
-    service: parts.some(({ system, clients }) => system.needsPromises && clients.length > 0),
+    service: system.needsPromises && clients.length > 0,
     postgres: databases.some(({ promotable }) => !(promotable && mayPromote)),
     standby: databases.some(({ promotable }) => promotable),
     redis: servers.length > databases.length,

@@ -1,6 +1,5 @@
-/** Compact formatting of speeds and node names, and fitting text into a given width. */
+/** Compact formatting of speeds, and fitting text into a given width. */
 
-import type { NodeInfo } from "#simulator/run"
 import { clamp } from "#simulator/util"
 import { columnsOf } from "./terminal/canvas.ts"
 import { glyphs } from "./terminal/glyphs.ts"
@@ -20,15 +19,6 @@ export const truncate = (text: string, width: number): string => {
   const isSplit = /\d$/.test(kept) && /^\d/.test(text.slice(kept.length))
   return `${isSplit ? kept.replace(/\d+$/, "") : kept}${glyphs.ellipsis}`
 }
-
-type Named = Pick<NodeInfo, "id" | "part">
-
-/** Returns a node's name without its part: `s1` for `shards.s1`. */
-export const shortName = ({ id, part }: Named): string => (part === "" ? id : id.slice(part.length + 1))
-
-/** Formats a link. A shared part is named only once: `shards.s1→s2`. */
-export const formatLink = (from: Named, to: Named): string =>
-  `${from.id}→${from.part === to.part ? shortName(to) : to.id}`
 
 /** Returns the first visible row of a scrolling list, so that the selected row is centred where possible. */
 export const firstVisible = (rows: number, chosen: number, height: number): number =>

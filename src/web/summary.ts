@@ -1,13 +1,6 @@
 /** A run to export, and its summary in text: its verdict, its design and its replay command. */
-import {
-  type Card,
-  type Input,
-  inPart,
-  type RunResult,
-  replayCommand,
-  type Scenario,
-  withLoadFlags,
-} from "#simulator/run"
+import { designChangesOf } from "#search/report"
+import { type Card, type Input, type RunResult, replayCommand, type Scenario, withLoadFlags } from "#simulator/run"
 import type { Film } from "#ui/film"
 import type { SiteLinks } from "./page/layout.ts"
 
@@ -30,14 +23,8 @@ export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "re
   violation !== undefined || result?.verdict === "violated" ? "bad" : result?.verdict === "holds" ? "ok" : "dim"
 
 /** The design choices of a run that differ from the defaults, as `choice=value` pairs. */
-export const formatDesign = (scenario: Scenario, input: Pick<Input, "design">): string => {
-  const chosen = Object.entries(scenario.parts).flatMap(([as, { design, system }]) =>
-    Object.entries(system.designs).flatMap(([name, { default: defaultValue }]) => {
-      const choice = inPart(as, name)
-      const value = input.design[choice] ?? design[name] ?? defaultValue
-      return value === defaultValue ? [] : `${choice}=${value}`
-    }),
-  )
+export const formatDesign = (scenario: Scenario, input: Pick<Input, "design" | "size">): string => {
+  const chosen = designChangesOf(scenario, input)
   return chosen.length === 0 ? "the default design" : chosen.join(" ")
 }
 

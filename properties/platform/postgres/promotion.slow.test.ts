@@ -7,7 +7,7 @@ import { holds } from "#search/testing"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { isDataLoss } from "#simulator/kit"
 import { type Input, type RunResult, run, scenarioOf } from "#simulator/run"
-import { Boards } from "#ui/board"
+import { RunBoard } from "#ui/board"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { runCliInline } from "../../cli/run-cli.ts"
 import { orders } from "../../support/fixtures/postgres/failover.ts"
@@ -134,9 +134,9 @@ describe.skipIf(findPostgres() === undefined)("a promotion", () => {
     begun?.stop()
     const result = await simulate(scenario, input)
     expect([result.verdict, ...input.faults.map(({ kind }) => kind)]).toEqual(["violated", "late", "promote"])
-    const boards = await outsidePromises(() => Boards.of(begun ?? expect.fail()))
-    for (const entry of result.trace) boards.see(entry)
-    expect(boards.captions.map(({ text }) => text).slice(-3)).toEqual([
+    const board = await outsidePromises(() => RunBoard.of(begun ?? expect.fail()))
+    for (const entry of result.trace) board.see(entry)
+    expect(board.captions.map(({ text }) => text).slice(-3)).toEqual([
       "Fault: promotion replica.",
       "db is shut down for the rest of the run.",
       expect.stringMatching(

@@ -185,12 +185,6 @@ describe("the fix", () => {
     expect(cardFor(scenarioWith(memory, crash, { card: { ...written, prefer } })).fix?.setting).toBe(setting)
   })
 
-  it("names the part in a scenario with several", () => {
-    const parts = { good: { system: store }, bad: { system: store, design: memory } }
-    const script = { calls: writeAndRead, faults: "crash:bad.server@300+100", calmAt: 1000, until: 3000 }
-    expect(cardFor(defineScenario({ parts, script })).fix?.setting).toBe("bad.storage=disk")
-  })
-
   it("is missing if the correct design fails too", () => {
     expect(cardFor(scenarioWith({}, "wipe:server@300+100")).fix).toBeUndefined()
   })

@@ -3,16 +3,7 @@
  */
 
 import type { Finding } from "#search/report"
-import {
-  applyDesign,
-  decodeToken,
-  drawValues,
-  firstViolated,
-  inPart,
-  type RunResult,
-  run,
-  type Scenario,
-} from "#simulator/run"
+import { applyDesign, decodeToken, drawValues, firstViolated, type RunResult, run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 
 const smallest = {
@@ -53,7 +44,7 @@ export const findingOf = (result: RunResult): Finding => {
   const broken = firstViolated(result)
   if (broken === undefined) throw new Error(`A run of ${result.scenario.name} violates nothing.`)
   const { scenario, input } = result
-  return { scenario, input, result, invariant: inPart(broken.part, broken.name) }
+  return { scenario, input, result, invariant: broken.name }
 }
 
 /** The smallest known counterexample. If it no longer fails, run `shake` on the design to get a new token. */

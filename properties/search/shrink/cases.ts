@@ -57,14 +57,13 @@ export const seedsInTests: Readonly<Record<string, number>> = {
  * The flawed designs, each with the first invariant that it violates. Flaws that need several elections are left out, because short
  * runs never find them.
  */
-export const shrinkCases = Object.entries(defaultStorm.parts[""]?.system.designs ?? {}).flatMap(
-  ([choice, { values }]) =>
-    Object.entries(values).flatMap(([value, { breaks }]) => {
-      const name = `${choice}=${value}`
-      return breaks[0] !== undefined && name in minLines
-        ? [{ name, design: { [choice]: value }, invariant: breaks[0] }]
-        : []
-    }),
+export const shrinkCases = Object.entries(defaultStorm.system.designs).flatMap(([choice, { values }]) =>
+  Object.entries(values).flatMap(([value, { breaks }]) => {
+    const name = `${choice}=${value}`
+    return breaks[0] !== undefined && name in minLines
+      ? [{ name, design: { [choice]: value }, invariant: breaks[0] }]
+      : []
+  }),
 )
 
 export type FlawedDesign = (typeof shrinkCases)[number]

@@ -1,7 +1,7 @@
 /** Fixtures for minimality.slow.test.ts and minimality.thorough.test.ts. */
 import { expect } from "vitest"
 import type { ViolationFound } from "#search"
-import { type Input, inPart, run, type Scenario } from "#simulator/run"
+import { type Input, run, type Scenario } from "#simulator/run"
 import { reasonOf } from "../../../src/search/run-range.ts"
 
 /**
@@ -11,7 +11,7 @@ import { reasonOf } from "../../../src/search/run-range.ts"
 export const expectMinimal = (scenario: Scenario, { input, drawnFrom, invariant }: ViolationFound): void => {
   const reasonIn = (input: Input): string | undefined => {
     const result = run(scenario, input, { keep: "nothing", digest: false, only: invariant })
-    const found = result.invariants.find(({ part, name }) => inPart(part, name) === invariant)
+    const found = result.invariants.find(({ name }) => name === invariant)
     return found?.verdict === "violated" ? reasonOf(result, found) : undefined
   }
   const reason = reasonIn(drawnFrom) ?? expect.fail("The original input passes.")

@@ -9,9 +9,8 @@ import { expectMinimal } from "./minimality.fixtures.ts"
 withoutStacks()
 
 const designs = scenarios.flatMap((storm) => {
-  const [part, ...others] = Object.values(storm.parts)
-  if (part === undefined || others.length > 0 || !storm.name.endsWith("/storm")) return []
-  return Object.entries(part.system.designs).flatMap(([choice, { values }]) =>
+  if (!storm.name.endsWith("/storm")) return []
+  return Object.entries(storm.system.designs).flatMap(([choice, { values }]) =>
     Object.entries(values).flatMap(
       ([
         value,

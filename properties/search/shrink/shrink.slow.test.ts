@@ -8,7 +8,6 @@ import {
   defineScenario,
   firstViolated,
   type Input,
-  inPart,
   parseFaults,
   Run,
   run,
@@ -44,7 +43,7 @@ const faultsOf = (text: string): Input["faults"] => {
 const shrunk = (scenario: Scenario, input: Input, more: ShrinkOptions = {}) => {
   const broken = firstViolated(run(scenario, input))
   if (broken === undefined) throw new Error("Nothing is broken.")
-  return shrink(scenario, input, inPart(broken.part, broken.name), more)
+  return shrink(scenario, input, broken.name, more)
 }
 
 const callsAt = (...times: readonly number[]): Input["operations"] =>

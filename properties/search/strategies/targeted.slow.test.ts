@@ -12,7 +12,7 @@ import {
   firstViolated,
   normaliseInput,
   type RunResult,
-  resolveParts,
+  resolveSetup,
   run,
   type Scenario,
   scenarioOf,
@@ -76,7 +76,7 @@ describe("targeted runs", () => {
       expect(validateInput(scenario, input)).toBeUndefined()
       // The shrinker normalises every candidate, so it could not reproduce a run that this changes.
       expect(normaliseInput(scenario, input)).toEqual(input)
-      expect(withinBudget(resolveParts(scenario, input), input, "any-outage")).toEqual(input.faults)
+      expect(withinBudget(resolveSetup(scenario, input), input, "any-outage")).toEqual(input.faults)
       wipes += input.faults.filter(({ kind }) => kind === "wipe").length
     }
     expect(wipes).toBeGreaterThan(0)

@@ -9,7 +9,7 @@ import { formatRun } from "snowglobe/report"
 import { systems } from "snowglobe/systems"
 import { expect, it, onTestFinished } from "vitest"
 import { portableCommand } from "#search"
-import { faultsOverBudget, resolveParts } from "#simulator/run"
+import { faultsOverBudget, resolveSetup } from "#simulator/run"
 import { replication } from "#systems/replication"
 import { runCliInline } from "../../cli/run-cli.ts"
 import { runs } from "../../support/thorough/scale.ts"
@@ -27,8 +27,7 @@ it.for(systems)("a schedule of faults is valid for $name, which tolerates it", (
       const scenario = defineScenario({ system, script: { calls: [], faults, ...times } })
       const input = scenario.script(1)
       expect(input.faults).toHaveLength(faults.length)
-      for (const part of resolveParts(scenario, input))
-        expect(faultsOverBudget(part, input.faults, input.calmAt).size).toBe(0)
+      expect(faultsOverBudget(resolveSetup(scenario, input), input.faults, input.calmAt).size).toBe(0)
     }),
     { numRuns: runs(20) },
   ),

@@ -4,7 +4,6 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { always, defineSystem } from "#simulator/kit"
 import { drawValues, scenarioOf, storm } from "#simulator/run"
-import { scenarios } from "#systems"
 import { applyConstraints, unmetConstraints } from "../../../src/simulator/run/scenario/constraints.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 
@@ -27,11 +26,9 @@ const leases = scenarioOf(
   }),
 )
 
-const withSeveralParts = scenarios.filter(({ parts }) => Object.keys(parts).length > 1)
-
-it.each([leases, ...withSeveralParts])("the random inputs of $name meet its constraints", (scenario) => {
-  for (const { size } of drawValues(storm(scenario), { seed, numRuns: runs(10) }))
-    expect(unmetConstraints(scenario, size)).toEqual([])
+it("random inputs meet the constraints", () => {
+  for (const { size } of drawValues(storm(leases), { seed, numRuns: runs(10) }))
+    expect(unmetConstraints(leases, size)).toEqual([])
 })
 
 it("the free parameters change to meet a constraint, and the others stay", () => {

@@ -1,6 +1,6 @@
 /** A kind of fault that is added to the table leaves the random runs that do not have it unchanged. */
 import { afterEach, describe, expect, it } from "vitest"
-import { drawValues, faultsOverBudget, type Input, resolveParts, type Scenario, storm } from "#simulator/run"
+import { drawValues, faultsOverBudget, type Input, resolveSetup, type Scenario, storm } from "#simulator/run"
 import { allKinds, type FaultKind, faultKinds } from "#simulator/world"
 import { scenarios } from "#systems"
 
@@ -51,9 +51,9 @@ describe("a new kind of fault", () => {
     const copies = new Map(original.map((kind) => [kind, addCopyOf(kind)]))
     const excess = inputs.map((input) => {
       const renamed = input.faults.map((fault) => ({ ...fault, kind: copies.get(fault.kind) as FaultKind }))
-      const part = resolveParts(scenario, input)[0] as Parameters<typeof faultsOverBudget>[0]
+      const setup = resolveSetup(scenario, input)
       const [old, copied] = [input.faults, renamed].map((faults) =>
-        faultsOverBudget(part, faults, input.calmAt)
+        faultsOverBudget(setup, faults, input.calmAt)
           .get("absence")
           ?.map(({ id }) => id),
       )

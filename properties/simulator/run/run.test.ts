@@ -326,89 +326,53 @@ describe("a fault injected into a running simulation", () => {
       expect(comparable(result), text).toEqual(comparable(scripted))
       // Slow parameters can move the horizon of both runs.
       expect(result.input).toEqual({ ...whole, until: scripted.input.until })
-      exceeding.add(byHand.parts.some((part) => faultsOverBudget(part, whole.faults, whole.calmAt).size > 0))
+      exceeding.add(faultsOverBudget(byHand.setup, whole.faults, whole.calmAt).size > 0)
     }
     expect(exceeding.size).toBe(2)
   })
 })
 
-describe("a scenario of two parts", () => {
-  const [part] = Object.values(correct.parts) as [Scenario["parts"][string]]
-  const two: Scenario = { ...correct, name: "both/two", parts: { orders: part, stocks: part }, about: [] }
-  const alone = correct.script(1)
-  const both = ["orders", "stocks"]
-  const input: Input = {
-    ...alone,
-    scenario: two.name,
-    operations: both.flatMap((as) =>
-      alone.operations.map((each) => ({ ...each, id: `${as}-${each.id}`, client: `${as}.${each.client}` })),
-    ),
-    faults: [],
-    core: both.flatMap((as) => alone.core.map((node) => `${as}.${node}`)),
-  }
+describe("a scenario", () => {
+  const input = correct.script(1)
 
-  it("checks each part separately: untolerated faults in one do not affect the other's verdicts", () => {
-    const result = run(two, { ...input, faults: faults("lie:orders.n1@1s") }, { toleratedOnly: true })
-    const interrupted = result.invariants.filter(({ waits }) => waits?.includes("exceed what the design tolerates"))
-    expect(new Set(interrupted.map(({ part }) => part))).toEqual(new Set(["orders"]))
-    expect(result.invariants.find((each) => each.part === "stocks" && each.name === "logs-agree")?.verdict).toBe(
-      "holds",
-    )
-  })
-
-  it("applies a design choice to the part that it names", () => {
-    const applied = applyDesign(two, input, { "orders.ack": "local" })
-    expect(applied).toMatchObject({ _tag: "ok", input: { design: { "orders.ack": "local" } } })
-    if (applied._tag === "ok") {
-      const acks = new Run(two, applied.input).parts.map(({ as, design }) => [as, design.ack])
-      expect(acks).toEqual([
-        ["orders", "local"],
-        ["stocks", "quorum"],
-      ])
-    }
+  it("applies a design choice, and keeps the defaults of the others", () => {
+    const applied = applyDesign(correct, input, { ack: "local" })
+    if (applied._tag === "bad") expect.fail(applied.line)
+    expect(applied.input.design).toEqual({ ack: "local" })
+    expect(new Run(correct, applied.input).setup.design).toMatchObject({ ack: "local", promote: "fenced" })
   })
 
   it("rejects an unknown choice or value with a one-line error", async () => {
-    const strange = [
-      "toString",
-      "__proto__",
-      "constructor",
-      "hasOwnProperty",
-      "",
-      "ack",
-      "orders.",
-      "\n",
-      "orders.toString",
-    ]
-    const choices = fc.oneof(fc.constantFrom("orders.ack", "stocks.read", ...strange), fc.string({ unit: "binary" }))
+    const strange = ["toString", "__proto__", "constructor", "hasOwnProperty", "", "ack.", "\n"]
+    const choices = fc.oneof(fc.constantFrom("ack", "read", ...strange), fc.string({ unit: "binary" }))
     const values = fc.oneof(fc.constantFrom("local", "any", ...strange), fc.string({ unit: "binary" }))
     const right: Readonly<Record<string, readonly string[]>> = Object.assign(Object.create(null), {
-      "orders.ack": Object.keys(part.system.designs.ack?.values ?? {}),
-      "stocks.read": Object.keys(part.system.designs.read?.values ?? {}),
+      ack: Object.keys(correct.system.designs.ack?.values ?? {}),
+      read: Object.keys(correct.system.designs.read?.values ?? {}),
     })
     const check = (choice: string, value: string) => {
       const design = JSON.parse(`{${JSON.stringify(choice)}:${JSON.stringify(value)}}`)
-      const applied = applyDesign(two, input, design)
+      const applied = applyDesign(correct, input, design)
       expect(applied._tag).toBe(right[choice]?.includes(value) ? "ok" : "bad")
-      expect(validateDesignAndSize(two, { ...input, design })).toBe(applied._tag === "bad" ? applied.line : undefined)
-      if (applied._tag === "ok") return
-      expect(applied.line).toMatch(
-        /^unknown (choice|value of (orders|stocks)\.\w+) '.*; (did you mean .*\? )?valid values: /,
+      expect(validateDesignAndSize(correct, { ...input, design })).toBe(
+        applied._tag === "bad" ? applied.line : undefined,
       )
+      if (applied._tag === "ok") return
+      expect(applied.line).toMatch(/^unknown (choice|value of \w+) '.*; (did you mean .*\? )?valid values: /)
       expect(applied.line).not.toMatch(/\p{Cc}/u)
     }
     for (const value of ["local", ...strange]) {
-      check("orders.ack", value)
+      check("ack", value)
       check(value, "local")
     }
     await fc.assert(fc.property(choices, values, check), { numRuns: 100 })
   })
 
   it("rejects an unknown or out-of-range parameter with a one-line error", () => {
-    const wrong = (size: string) => validateDesignAndSize(two, { ...input, size: JSON.parse(size) })
-    expect(wrong('{"orders.nodes":5,"stocks.lag":0}')).toBeUndefined()
-    expect(wrong('{"orders.nodes":6}')).toBe("parameter orders.nodes is 6, but it must be from 3 to 5")
-    for (const name of ["nodes", "toString", "__proto__", "orders.toString"]) {
+    const wrong = (size: string) => validateDesignAndSize(correct, { ...input, size: JSON.parse(size) })
+    expect(wrong('{"nodes":5,"lag":0}')).toBeUndefined()
+    expect(wrong('{"nodes":6}')).toBe("parameter nodes is 6, but it must be from 3 to 5")
+    for (const name of ["node", "toString", "__proto__"]) {
       expect(wrong(`{"${name}":3}`)).toContain(`unknown parameter '${name}'; `)
     }
   })

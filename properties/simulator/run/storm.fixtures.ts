@@ -7,7 +7,7 @@ import {
   checkFault,
   faultsOverBudget,
   Input,
-  resolveParts,
+  resolveSetup,
   type Scenario,
   targetsOf,
   validateDesignAndSize,
@@ -16,14 +16,11 @@ import { scenarios } from "#systems"
 import { checked } from "../../support/checked.ts"
 
 export const [correct] = scenarios.filter(({ name }) => name === "replication/storm") as [Scenario]
-export const [part] = Object.values(correct.parts) as [Scenario["parts"][string]]
 export const decode = Schema.decodeUnknownSync(Input)
-const isCall = Schema.is(part.system.call)
+const isCall = Schema.is(correct.system.call)
 
 export const classesBeyond = (input: Input): ReadonlySet<string> =>
-  new Set(
-    resolveParts(correct, input).flatMap((each) => [...faultsOverBudget(each, input.faults, input.calmAt).keys()]),
-  )
+  new Set(faultsOverBudget(resolveSetup(correct, input), input.faults, input.calmAt).keys())
 
 export const ids = (all: readonly { readonly id: string }[]) => all.map(({ id }) => id)
 

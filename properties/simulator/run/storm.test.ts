@@ -11,7 +11,7 @@ import {
   drawValues,
   type Input,
   normaliseInput,
-  resolveParts,
+  resolveSetup,
   type Scenario,
   storm,
   targetsOf,
@@ -19,7 +19,7 @@ import {
 } from "#simulator/run"
 import { endOf, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#simulator/world"
 import { scenarios } from "#systems"
-import { classesBeyond, correct, expectMajority, expectRunnable, ids, part, shrunk } from "./storm.fixtures.ts"
+import { classesBeyond, correct, expectMajority, expectRunnable, ids, shrunk } from "./storm.fixtures.ts"
 
 const drawn = drawValues(correct.inputs, { seed: 5, numRuns: 400 })
 
@@ -29,7 +29,7 @@ describe("a storm", () => {
   })
 
   it("generates every family, every strategy, and every kind except single-message faults and untolerated damage", () => {
-    const damages = Object.values(part.system.tolerates({ nodes: 3 }, {}).damages).flat()
+    const damages = Object.values(correct.system.tolerates({ nodes: 3 }, {}).damages).flat()
     const kinds = (Object.keys(faultKinds) as FaultKind[]).filter(
       (kind) =>
         !targetsOneMessage(kind) &&
@@ -59,9 +59,7 @@ describe("a storm", () => {
     let hit = 0
     for (const input of drawn) {
       if (classesBeyond(input).size > 0) continue
-      const [{ nodes, parameters: size, system, design }] = resolveParts(correct, input) as [
-        ReturnType<typeof resolveParts>[number],
-      ]
+      const { nodes, parameters: size, system, design } = resolveSetup(correct, input)
       const away = (fault: Fault, at: number) =>
         taken.has(fault.kind) && fault.at <= at && at <= endOf(fault, input.calmAt)
           ? nodes.filter(({ id, region }) => id === fault.target || region === fault.target).map(({ id }) => id)
@@ -76,10 +74,8 @@ describe("a storm", () => {
   })
 
   it("generates slow-cpu faults for systems with CPU work", () => {
-    const parts = { "": { ...part, system: { ...part.system, hasWork: true } } }
-    const faults = drawValues(storm({ name: correct.name, parts }), { seed: 9, numRuns: 100 }).flatMap(
-      (input) => input.faults,
-    )
+    const system = { ...correct.system, hasWork: true }
+    const faults = drawValues(storm({ ...correct, system }), { seed: 9, numRuns: 100 }).flatMap((input) => input.faults)
     const factors = faults.flatMap(({ kind, value }) => (kind === "slow-cpu" ? [value ?? 0] : []))
     expect(factors.length).toBeGreaterThan(5)
     expect(Math.min(...factors)).toBeGreaterThanOrEqual(2)
@@ -88,19 +84,19 @@ describe("a storm", () => {
 
 describe("the fault budget", () => {
   /** A system with an unlimited budget, so that its inputs are unfiltered. */
-  const wild = { ...part, system: { ...part.system, tolerates: () => boundless } }
+  const wild = { ...correct, system: { ...correct.system, tolerates: () => boundless } }
   const boundless = { absent: 99, damaged: 99, damages: Object.keys(faultKinds) as FaultKind[], drift: 1e9, jump: 1e12 }
-  const excessive = drawValues(storm({ name: correct.name, parts: { "": wild } }), { seed: 8, numRuns: 60 })
+  const excessive = drawValues(storm(wild), { seed: 8, numRuns: 60 })
 
   it("drops exactly the faults that exceed it", () => {
     let dropped = 0
     for (const input of excessive) {
       for (const mode of ["survivable", "any-outage"] as const) {
-        const faults = withinBudget(resolveParts(correct, input), input, mode)
+        const faults = withinBudget(resolveSetup(correct, input), input, mode)
         const beyond = classesBeyond({ ...input, faults })
         expect([...beyond].filter((each) => mode === "survivable" || each !== "absence")).toEqual([])
         expect(input.faults.filter((fault) => faults.includes(fault))).toEqual(faults)
-        expect(withinBudget(resolveParts(correct, input), { ...input, faults }, mode)).toEqual(faults)
+        expect(withinBudget(resolveSetup(correct, input), { ...input, faults }, mode)).toEqual(faults)
         dropped += input.faults.length - faults.length
         if (classesBeyond(input).size === 0) expect(faults).toEqual(input.faults)
       }
@@ -177,11 +173,8 @@ describe("an input that fast-check has shrunk", () => {
     // Fixed parameters and an unlimited budget ensure that no filtered fault or operation reappears.
     const tolerant = () => ({ absent: 99, damaged: 99, damages: kinds, drift: 1e9, jump: 1e12 })
     const kinds = Object.keys(faultKinds) as FaultKind[]
-    const parts = { "": { ...part, system: { ...part.system, tolerates: tolerant } } }
-    const inputs = storm(
-      { name: correct.name, parts },
-      { ...defaultStormOptions, operations: 4, faults: 12, parameters: [] },
-    )
+    const system = { ...correct.system, tolerates: tolerant }
+    const inputs = storm({ ...correct, system }, { ...defaultStormOptions, operations: 4, faults: 12, parameters: [] })
     const walk = ({ faults }: Input) => faults.length === 0
     let changed = 0
     let hit = 0

@@ -1,5 +1,5 @@
 /**
- * Tests `traceOperation`, which follows an operation from its call through every node and part. The critical path is
+ * Tests `traceOperation`, which follows an operation from its call through every node. The critical path is
  * verified by dropping each of its messages.
  */
 import { Effect, Schema } from "effect"
@@ -9,16 +9,15 @@ import { describe, expect, it } from "vitest"
 import { Kind } from "#simulator/kernel"
 import { client, defineSystem, serve } from "#simulator/kit"
 import {
+  defineScenario,
   entryFormatter,
   type Input,
-  inputFormat,
   type OperationTrace,
   type RunResult,
   run,
   type Scenario,
   traceOperation,
 } from "#simulator/run"
-import { defaultTopology } from "#simulator/world"
 import { scenarios } from "#systems"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
@@ -103,51 +102,26 @@ describe("an operation that is batched with others", () => {
   })
 })
 
-describe("an operation in a scenario with several parts", () => {
+it("traces an operation through a chain of nodes and back", () => {
   const Desk = RpcGroup.make(Rpc.make("ask", { success: Schema.String }))
-  /** A system that forwards each request to `next`, or responds itself. */
-  const desk = (next: string | undefined) =>
-    defineSystem({
-      name: "desk",
-      description: "Calls the next node.",
-      nodes: {
-        desk: serve(Desk, { ask: () => (next === undefined ? Effect.succeed("done") : client(Desk, next).ask()) }),
-      },
-      calls: Desk,
-      client: client(Desk, "desk"),
-      invariants: {},
-    })
-  const part = (next: string | undefined) => ({
-    system: desk(next),
-    parameters: {},
-    design: {},
-    topology: defaultTopology,
+  const forwardTo = (next: string) => serve(Desk, { ask: () => client(Desk, next).ask() })
+  const system = defineSystem({
+    name: "desks",
+    description: "Each node calls the next one.",
+    nodes: {
+      front: forwardTo("middle"),
+      middle: forwardTo("back"),
+      back: serve(Desk, { ask: () => Effect.succeed("done") }),
+    },
+    calls: Desk,
+    client: client(Desk, "front"),
+    invariants: {},
   })
-  const parts = { front: part("middle.desk"), middle: part("back.desk"), back: part(undefined) }
-  const input: Input = {
-    format: inputFormat,
-    scenario: "desk/three",
-    seed: 1,
-    design: {},
-    size: {},
-    strategy: "fifo",
-    operations: [{ id: "a1", client: "front.c1", at: 1000, call: { _tag: "ask" } }],
-    faults: [],
-    calmAt: 900_000,
-    core: ["front.desk", "middle.desk", "back.desk"],
-    until: 1_000_000,
-  }
-  const three: Scenario = {
-    ...scenario("replication/lost-write"),
-    name: "desk/three",
-    parts,
-    about: [],
-    script: () => input,
-  }
-
-  it("is traced through all parts and back", () => {
-    const result = run(three, input)
-    const there = ["front.c1", "front.desk", "middle.desk"]
-    expect(criticalPathOf(result, traceOf(result, "a1"))).toEqual([...there, "back.desk", ...there.toReversed()])
+  const chain = defineScenario({
+    system,
+    script: { calls: [{ at: 1, client: 1, call: { _tag: "ask" } }], calmAt: 900, until: 1000 },
   })
+  const result = run(chain, chain.script(1))
+  const there = ["c1", "front", "middle"]
+  expect(criticalPathOf(result, traceOf(result, "a1"))).toEqual([...there, "back", ...there.toReversed()])
 })

@@ -1,7 +1,7 @@
 /** The report of every scenario fits on one page. */
 import { describe, expect, it } from "vitest"
 import { formatReport, formatRun, reportOf } from "#search/report"
-import { firstViolated, inPart, run } from "#simulator/run"
+import { firstViolated, run } from "#simulator/run"
 import { scenarios } from "#systems"
 import { effectiveWidth } from "../../search/report/line-width.ts"
 
@@ -14,7 +14,7 @@ describe("thoroughly", () => {
       expect(formatRun(result).length).toBeGreaterThan(5)
       const broken = firstViolated(result)
       if (broken === undefined) return
-      const report = reportOf({ scenario, input, result, invariant: inPart(broken.part, broken.name) })
+      const report = reportOf({ scenario, input, result, invariant: broken.name })
       const page = formatReport(report)
       // By default, a written card gets 10 more lines. Every report must still fit in 60 on request.
       expect(page.length).toBeLessThanOrEqual(report.card.answer === "" ? 60 : 70)

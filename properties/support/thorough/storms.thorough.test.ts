@@ -7,11 +7,9 @@ import { scenarios } from "#systems"
 import { isLong, isMain, seed } from "./scale.ts"
 
 /** Whether a scenario uses no flawed design and is expected to hold. */
-const isCorrect = ({ parts, expects }: Scenario): boolean =>
+const isCorrect = ({ system, design, expects }: Scenario): boolean =>
   expects === "holds" &&
-  Object.values(parts).every(({ system, design = {} }) =>
-    Object.entries(design).every(([choice, value]) => !system.designs[choice]?.values[value]?.breaks.length),
-  )
+  Object.entries(design).every(([choice, value]) => !system.designs[choice]?.values[value]?.breaks.length)
 
 /** Runs one input of a batch. A failure names the command that finds it again. */
 const expectToHold = (scenario: Scenario, batch: BatchOptions, nth: number): void => {

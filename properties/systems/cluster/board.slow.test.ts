@@ -6,7 +6,7 @@ import { Kind } from "#simulator/kernel"
 import { successes } from "#simulator/kit"
 import { collect, type Input, Run, type Scenario } from "#simulator/run"
 import { Calls } from "#systems/cluster"
-import { Boards, type PartBoard } from "#ui/board"
+import { RunBoard } from "#ui/board"
 import { Controller } from "../../../src/ui/controls/controller.ts"
 import { Session } from "../../../src/ui/session/session.ts"
 import { runs } from "../../support/thorough/scale.ts"
@@ -16,10 +16,10 @@ import { faults, playing, violated } from "../play.ts"
 const { named } = playing("cluster")
 
 /** Folds a run into the board and all its zooms, and calls `inspect` after each fact that `tag` matches. */
-const fold = (scenario: Scenario, input: Input, tag = /^$/, inspect = (_: readonly PartBoard[]) => {}) => {
+const fold = (scenario: Scenario, input: Input, tag = /^$/, inspect = (_: readonly RunBoard[]) => {}) => {
   const run = new Run(scenario, input)
   const result = run.runToEnd()
-  const [whole = expect.unreachable()] = Boards.of(run).parts
+  const whole = RunBoard.of(run)
   const all = [whole, ...whole.zooms.flatMap((_, nth) => whole.zoom(nth) ?? [])]
   for (const entry of result.trace) {
     for (const each of all) each.see(entry)
@@ -28,8 +28,8 @@ const fold = (scenario: Scenario, input: Input, tag = /^$/, inspect = (_: readon
   return { result, whole }
 }
 
-const countOf = ({ board }: PartBoard, label: RegExp): number =>
-  board.tally.terms.reduce((sum, term) => sum + (label.test(String(term.label)) ? term.count : 0), 0)
+const countOf = ({ model }: RunBoard, label: RegExp): number =>
+  model.tally.terms.reduce((sum, term) => sum + (label.test(String(term.label)) ? term.count : 0), 0)
 
 describe("the tallies", () => {
   it("show no damage under the correct design, and count every confirmed order", () =>
@@ -71,10 +71,10 @@ describe("the tallies", () => {
       { ...input, operations: input.operations.filter(({ at }) => at < 3e6) },
       /./,
       ([whole, ...zooms]) => {
-        expect(JSON.stringify(whole?.board.tally)).not.toContain("p3")
+        expect(JSON.stringify(whole?.model.tally)).not.toContain("p3")
         const queue = zooms.find(({ title }) => title === "Queue") ?? expect.unreachable()
         const counts =
-          queue.board.columns[0]?.boxes?.map((box) => Number(/(\d+) ack/.exec(JSON.stringify(box))?.[1])) ?? []
+          queue.model.columns[0]?.boxes?.map((box) => Number(/(\d+) ack/.exec(JSON.stringify(box))?.[1])) ?? []
         // Each of the 3 views gets its own copy of an order.
         expect(3 * counts.reduce((sum, each) => sum + each)).toBe(countOf(queue, /done|waiting|progress|running/))
       },
@@ -85,9 +85,9 @@ describe("the tallies", () => {
     const states: string[] = []
     fold(named("view-rebuilt"), named("view-rebuilt").script(1), /EventApplied/, (all) => {
       const zoom = all.find(({ title }) => title === "Projection in us-east") ?? expect.unreachable()
-      expect(zoom.board.columns[0]).toMatchObject({ title: "The queue", boxes: [{ title: "brokers" }] })
+      expect(zoom.model.columns[0]).toMatchObject({ title: "The queue", boxes: [{ title: "brokers" }] })
       if (zoom.cluster.state.health.get("p1") === "down") expect(countOf(zoom, /match|behind/)).toBe(0)
-      const state = countOf(zoom, /match|behind/) === 0 ? "empty" : String(zoom.board.columns[2]?.boxes?.[0]?.note)
+      const state = countOf(zoom, /match|behind/) === 0 ? "empty" : String(zoom.model.columns[2]?.boxes?.[0]?.note)
       if (state !== states.at(-1)) states.push(state)
     })
     expect(states.slice(-4)).toEqual(["projector", "empty", "rebuilding", "projector"])

@@ -14,7 +14,7 @@ testFlawedScenarios(projection)
 /** The size and node list of a scenario with other parameters. */
 const sized = (name: string, size: Input["size"]): Partial<Input> => ({
   size,
-  core: projection.nodes({ ...named(name).parts[""]?.parameters, ...size }).map(({ id }) => id),
+  core: projection.nodes({ ...named(name).parameters, ...size }).map(({ id }) => id),
 })
 
 describe("a view", () => {

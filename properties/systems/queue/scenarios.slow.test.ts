@@ -55,12 +55,11 @@ describe("the uploads", () => {
 
 describe("an upload", () => {
   it("takes the article's 200 ms on a fast link, and 2 s on a typical one", () => {
-    const publishLatency = (part: string, size: Input["size"] = {}) =>
-      figure(runScript("slow-upload", { size }), `${part}: publish p50`)
-    expect(Math.abs(publishLatency("fast") - 205)).toBeLessThan(10)
-    expect(Math.abs(publishLatency("usual") - 2005)).toBeLessThan(10)
-    expect(Math.abs(publishLatency("usual", { "usual.picture": 1000 }) - 405)).toBeLessThan(10)
-    expect(figure(runScript("slow-upload"), "usual: end-to-end latency p50")).toBeGreaterThan(5000)
+    const publishLatency = (size: Input["size"] = {}) => figure(runScript("slow-upload", { size }), "publish p50")
+    expect(Math.abs(publishLatency({ uplink: 200 }) - 205)).toBeLessThan(10)
+    expect(Math.abs(publishLatency() - 2005)).toBeLessThan(10)
+    expect(Math.abs(publishLatency({ picture: 1000 }) - 405)).toBeLessThan(10)
+    expect(figure(runScript("slow-upload"), "end-to-end latency p50")).toBeGreaterThan(5000)
   })
 })
 

@@ -7,16 +7,7 @@ import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { expect, test } from "vitest"
 import { declarationOf, violatedBy } from "#simulator/kit"
-import {
-  decodeToken,
-  findByName,
-  inPart,
-  type ResolvedPart,
-  readSaved,
-  resolveParts,
-  run,
-  type Scenario,
-} from "#simulator/run"
+import { decodeToken, findByName, readSaved, resolveSetup, run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
@@ -113,10 +104,6 @@ test.for(Object.entries(excused))("%s is no violation", ([, [invariant, token]])
 
 const folder = fileURLToPath(new URL("./", import.meta.url))
 
-/** The invariants that a part's design is known to violate. */
-const declared = ({ as, system, design }: ResolvedPart): readonly string[] =>
-  violatedBy(declarationOf(system, design)).map((name) => inPart(as, name))
-
 test.for(readdirSync(folder).filter((file) => file.endsWith(".json")))(
   "%s violates only the invariants that its design declares",
   (file) => {
@@ -124,10 +111,8 @@ test.for(readdirSync(folder).filter((file) => file.endsWith(".json")))(
     const scenario = scenarios.find(({ name }) => name === input.scenario)
     if (scenario === undefined) throw new Error(`The catalogue has lost ${input.scenario}.`)
     const { invariants, outcome } = run(scenario, input)
-    const broken = invariants
-      .filter(({ verdict }) => verdict === "violated")
-      .map(({ part, name }) => inPart(part, name))
-    const may = resolveParts(scenario, input).flatMap(declared)
+    const broken = invariants.filter(({ verdict }) => verdict === "violated").map(({ name }) => name)
+    const may = violatedBy(declarationOf(scenario.system, resolveSetup(scenario, input).design))
     expect(broken.filter((name) => !may.includes(name))).toEqual([])
     expect(outcome).toBe("done")
   },

@@ -6,7 +6,7 @@ import { successes } from "#simulator/kit"
 import { collect, formatFaults, type Input, normaliseInput, Run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 import { replication } from "#systems/replication"
-import { Boards } from "#ui/board"
+import { RunBoard } from "#ui/board"
 import { AllCalls } from "../../../src/systems/replication/messages.ts"
 import { Raft } from "../../../src/systems/replication/raft.ts"
 import { faults, playing, withoutStacks } from "../play.ts"
@@ -51,17 +51,17 @@ it("a row has the role, epoch, commit index and entries that its node has in mem
   const property = fc.property(inputs, (input) => {
     recover.mockClear()
     const run = new Run(failover, input, { only: "", digest: false })
-    const [part = expect.unreachable()] = Boards.of(run).parts
+    const board = RunBoard.of(run)
     /** A node enters an epoch after a disk write, so a row may differ for a moment, but not in 2 samples in a row. */
     const differing = new Set<string>()
     // No sample falls on the start or end of a fault.
     for (let [at, index] = [75_000, 0]; at < input.calmAt; at += 50_000) {
       run.advance(at)
-      while (index < run.trace.length) part.see(run.trace.entry(index++))
-      const { rows = [], indexes = [] } = part.board.columns[0]?.logs ?? {}
-      for (const node of differing) if (!part.cluster.isUp(node)) differing.delete(node)
+      while (index < run.trace.length) board.see(run.trace.entry(index++))
+      const { rows = [], indexes = [] } = board.model.columns[0]?.logs ?? {}
+      for (const node of differing) if (!board.cluster.isUp(node)) differing.delete(node)
       expect(rows).toHaveLength(input.size.nodes ?? 0)
-      for (const { node, role, epoch, commit, entries } of rows.filter(({ node }) => part.cluster.isUp(node))) {
+      for (const { node, role, epoch, commit, entries } of rows.filter(({ node }) => board.cluster.isUp(node))) {
         const raft = (recover.mock.contexts as Raft[]).findLast(({ host }) => host.id === node) ?? expect.unreachable()
         const kept = indexes.filter((lsn) => lsn > raft.log.offset)
         const labelAt = (lsn: number) =>
@@ -87,16 +87,16 @@ it("a row has the role, epoch, commit index and entries that its node has in mem
 const expectSafeStays = (scenario: Scenario, input: Input): void => {
   const run = new Run(scenario, input, { only: "", digest: false })
   const result = run.runToEnd()
-  const [part = expect.unreachable()] = Boards.of(run).parts
+  const board = RunBoard.of(run)
   const writes = successes(AllCalls).map(({ response }, { entry }) => response.wrote && entry)
   const acknowledgedAt = collect(writes, result)
   let mostSafe = 0
   for (const entry of result.trace) {
-    part.see(entry)
+    board.see(entry)
     const isElection =
       entry.kind === Kind.fact && /Elected|Followed/.test((entry.value as { readonly _tag: string })._tag)
     if (!isElection && entry.kind !== Kind.return && entry.kind !== Kind.fault) continue
-    const { of, terms } = part.board.tally
+    const { of, terms } = board.model.tally
     const [safe = 0, atRisk = 0, lost = 0] = of === "acknowledged" ? terms.map(({ count }) => count) : []
     expect(safe + atRisk + lost).toBe(acknowledgedAt.filter((index) => index <= entry.index).length)
     expect(safe, `safe at ${entry.at} µs`).toBeGreaterThanOrEqual(mostSafe)

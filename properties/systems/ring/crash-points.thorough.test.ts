@@ -15,14 +15,10 @@ withoutStacks()
 
 const small: Scenario = {
   ...named("storm"),
-  parts: {
-    "": {
-      system: ring,
-      design: {},
-      parameters: { shards: 2, spare: 1, keys: 6, clients: 3, pace: 0 },
-      topology: defaultTopology,
-    },
-  },
+  system: ring,
+  design: {},
+  parameters: { shards: 2, spare: 1, keys: 6, clients: 3, pace: 0 },
+  topology: defaultTopology,
 }
 
 /** An input with `many` writes and as many reads, and the operator's requests in the middle. */

@@ -9,14 +9,14 @@ import { fourTo } from "../../../src/systems/ring/scenarios.ts"
 import { faults, figure, named, play, violated } from "./play.ts"
 
 describe("resharding from 4 shards", () => {
-  const moved = (shards: number, part: string) =>
-    figure(play("four-to-eight", {}, fourTo(shards)), `${part}: 4 to ${shards}: keys moved`)
+  const moved = (shards: number, placement: string) =>
+    figure(play("four-to-eight", { design: { placement } }, fourTo(shards)), `4 to ${shards}: keys moved`)
 
   it("to 8 moves 50 % with both modulo and the ring, not the article's 75 % and 25 %", () => {
-    const result = play("four-to-eight")
-    for (const part of ["modulo", "ring"]) {
-      expect(Math.abs(figure(result, `${part}: 4 to 8: keys moved`) - 50), part).toBeLessThan(5)
-      expect(figure(result, `${part}: 4 to 8: donors`), part).toBe(4)
+    for (const placement of ["modulo", "ring"]) {
+      const result = play("four-to-eight", { design: { placement } })
+      expect(Math.abs(figure(result, "4 to 8: keys moved") - 50), placement).toBeLessThan(5)
+      expect(figure(result, "4 to 8: donors"), placement).toBe(4)
     }
   })
 
@@ -32,8 +32,12 @@ describe("resharding from 4 shards", () => {
 })
 
 describe("a reshard without faults", () => {
-  it.each(["join-under-load", "four-to-eight"])("rejects no request: %s", (name) => {
-    const result = play(name, { faults: [] })
+  it.each([
+    ["join-under-load", "ring"],
+    ["four-to-eight", "modulo"],
+    ["four-to-eight", "ring"],
+  ])("rejects no request: %s with placement=%s", (name, placement) => {
+    const result = play(name, { design: { placement }, faults: [] })
     const refused = result.metrics.filter(({ name }) => /refused|unknown/.test(name))
     expect(refused.map(({ value }) => value)).toEqual(refused.map(() => 0))
     expect(violated(result)).toEqual([])
@@ -50,8 +54,8 @@ describe("a reshard without faults", () => {
 
 describe("a shard of three nodes", () => {
   const withFault = (replicas: number, faultText: string, more: Partial<Input> = {}) => {
-    const [part] = Object.values(named("join-under-load").parts)
-    const core = part?.system.nodes({ ...part.parameters, replicas }).map(({ id }) => id) ?? []
+    const { system, parameters } = named("join-under-load")
+    const core = system.nodes({ ...parameters, replicas }).map(({ id }) => id)
     return play("join-under-load", { size: { replicas }, faults: faults(faultText), core, ...more })
   }
 
@@ -184,8 +188,7 @@ describe("a scenario with a flawed design", () => {
   ])("violates its target invariants, and passes with the correct design: %s", (name) => {
     const scenario = named(name)
     expect(violated(play(name)).filter((each) => scenario.about.includes(each))).not.toEqual([])
-    const [part] = Object.values(scenario.parts)
-    const correct = Object.keys(part?.design ?? {}).map((choice) => [choice, part?.system.designs[choice]?.default])
+    const correct = Object.keys(scenario.design).map((choice) => [choice, scenario.system.designs[choice]?.default])
     expect(violated(play(name, { design: Object.fromEntries(correct) }))).toEqual([])
   })
 

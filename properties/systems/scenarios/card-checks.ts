@@ -2,7 +2,7 @@
 
 import { expect } from "vitest"
 import { isCorrect, parseDesign } from "#simulator/kit"
-import { type Card, type CardView, type Input, inPart, parseFaults, run, type Scenario } from "#simulator/run"
+import { type Card, type CardView, type Input, parseFaults, run, type Scenario } from "#simulator/run"
 import { finish } from "#simulator/util"
 import { cardInSteps, pinsOf } from "../../../src/search/report/card/card.ts"
 import { neededFaults } from "../../../src/search/report/card/cause.ts"
@@ -116,9 +116,9 @@ export const expectTrueCard = (rerunner: Rerunner): void => {
   if (isTaught(scenario)) expect(stepDefectsOf(result, card)).toEqual([])
   if (scenario.expects === "holds") return
   const violated = result.invariants
-    .filter(({ part, name, verdict }) => verdict === "violated" && scenario.about.includes(inPart(part, name)))
+    .filter(({ name, verdict }) => verdict === "violated" && scenario.about.includes(name))
     .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))
-  const { part, name } = violated[0] ?? expect.fail("The script does not violate what the scenario is about.")
+  const { name } = violated[0] ?? expect.fail("The script does not violate what the scenario is about.")
   expectFixPasses(scenario, input, card.fix?.setting ?? "")
-  expectFaultsAreNeeded(rerunner, input, inPart(part, name))
+  expectFaultsAreNeeded(rerunner, input, name)
 }

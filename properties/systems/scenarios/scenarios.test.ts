@@ -4,7 +4,7 @@
  */
 import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
-import { Input, inPart, parseFaults, type RunResult, type Scenario, validateDesignAndSize } from "#simulator/run"
+import { Input, parseFaults, type RunResult, type Scenario, validateDesignAndSize } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { scenarios } from "#systems"
 import { committed } from "./committed-fingerprints.ts"
@@ -22,32 +22,28 @@ const seeds = [1, 2, 3]
 const broken = (scenario: Scenario, { invariants }: RunResult): readonly string[] =>
   invariants
     .filter(({ verdict }) => verdict === "violated")
-    .map(({ part, name }) => inPart(part, name))
+    .map(({ name }) => name)
     .filter((name) => scenario.about.includes(name))
 
 describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))("%s", (name, scenario) => {
   it("has a name and a one-sentence summary, and tests invariants that exist", () => {
     expect(name).toMatch(/^[a-z-]+\/[a-z][a-z\d-]+$/)
-    const systems = Object.values(scenario.parts).map(({ system }) => system.name)
     // Related systems share a prefix for their scenarios, as cache and cache-load do.
-    if (systems.length === 1) expect(`${systems[0]}-`).toMatch(new RegExp(`^${name.split("/")[0]}-`))
+    expect(`${scenario.system.name}-`).toMatch(new RegExp(`^${name.split("/")[0]}-`))
     expect(scenario.summary).toMatch(/^[^\n.]{20,119}\.$/)
-    const invariants = Object.entries(scenario.parts).flatMap(([as, { system }]) =>
-      system.invariants.map((each) => inPart(as, each.name)),
-    )
+    const invariants = scenario.system.invariants.map((each) => each.name)
     expect(scenario.about.length).toBeGreaterThan(0)
     for (const each of scenario.about) expect(invariants).toContain(each)
   })
 
-  it("uses designs and parameters that its systems declare", () => {
-    for (const { system, design, parameters: size } of Object.values(scenario.parts)) {
-      for (const [choice, value] of Object.entries(design)) {
-        expect(Object.keys(system.designs[choice]?.values ?? {}), choice).toContain(value)
-      }
-      for (const [parameter, value] of Object.entries(size)) {
-        expect(value, parameter).toBeGreaterThanOrEqual(system.parameters[parameter]?.min ?? Number.NaN)
-        expect(value, parameter).toBeLessThanOrEqual(system.parameters[parameter]?.max ?? Number.NaN)
-      }
+  it("uses designs and parameters that its system declares", () => {
+    const { system, design, parameters: size } = scenario
+    for (const [choice, value] of Object.entries(design)) {
+      expect(Object.keys(system.designs[choice]?.values ?? {}), choice).toContain(value)
+    }
+    for (const [parameter, value] of Object.entries(size)) {
+      expect(value, parameter).toBeGreaterThanOrEqual(system.parameters[parameter]?.min ?? Number.NaN)
+      expect(value, parameter).toBeLessThanOrEqual(system.parameters[parameter]?.max ?? Number.NaN)
     }
   })
 
@@ -97,8 +93,8 @@ describe("a script", () => {
   it.each(["lost-write", "read-your-writes", "staleness", "split-brain", "torn-tail"])(
     "of a flawed design holds under the correct design: %s",
     (name) => {
-      const [part] = Object.values(named(name).parts)
-      const defaults = Object.keys(part?.design ?? {}).map((choice) => [choice, part?.system.designs[choice]?.default])
+      const { system, design } = named(name)
+      const defaults = Object.keys(design).map((choice) => [choice, system.designs[choice]?.default])
       expect(defaults.length).toBeGreaterThan(0)
       const { invariants } = runWith(name, { design: Object.fromEntries(defaults) })
       expect(invariants.filter(({ verdict }) => verdict === "violated")).toEqual([])

@@ -44,8 +44,7 @@ describe("a mechanism that guards against a fault right after one step", () => {
 describe("the maximum number of tolerated faults, right after a step", () => {
   const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
   const correct = storms.flatMap((storm) =>
-    Object.values(storm.parts)
-      .flatMap(({ system }) => matrixRowsOf(system))
+    matrixRowsOf(storm.system)
       .filter(({ declared }) => !Object.values(declared).includes("violated"))
       .map(({ design, declared }) => ({
         name: `${storm.name} ${

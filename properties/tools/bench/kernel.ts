@@ -25,7 +25,6 @@ const worldOf = (ids: readonly string[], program: (nth: number) => ReturnType<Pr
       id,
       region: "east",
       client: false,
-      part: "",
       topology,
       program: () => program(nth),
     })),

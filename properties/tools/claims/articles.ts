@@ -217,7 +217,7 @@ const manyDataCenters: readonly Claim[] = [
   {
     at: "004:1137",
     claims: "Going from 4 shards to 8 moves about 75 % of the data with modulo hashing.",
-    measure: keysMoved("modulo: 4 to 8: keys moved"),
+    measure: keysMoved("4 to 8: keys moved"),
     expects: about(75, 10),
     asStated: { scenario: "ring/four-to-eight" },
     verdict: "wrong",
@@ -226,9 +226,9 @@ const manyDataCenters: readonly Claim[] = [
   {
     at: "004:1137",
     claims: "Going from 4 shards to 8 moves only about 25 % of the data with consistent hashing.",
-    measure: keysMoved("ring: 4 to 8: keys moved"),
+    measure: keysMoved("4 to 8: keys moved"),
     expects: about(25, 10),
-    asStated: { scenario: "ring/four-to-eight" },
+    asStated: { scenario: "ring/four-to-eight", design: { placement: "ring" } },
     verdict: "wrong",
     because: "The 4 new shards start empty, and must get half of the keys for an even distribution.",
   },

@@ -64,8 +64,7 @@ const designTable = async (system: System): Promise<string> => {
   ].join("\n\n")
 }
 
-const scenariosOf = ({ name }: System): readonly Scenario[] =>
-  scenarios.filter(({ parts }) => Object.values(parts)[0]?.system.name === name)
+const scenariosOf = ({ name }: System): readonly Scenario[] => scenarios.filter(({ system }) => system.name === name)
 
 const formatExpectation = ({ expects, about, needsFault }: Scenario): string =>
   expects === "holds" ? "holds" : `violates ${code(about)}${needsFault ? " after a fault that you inject" : ""}`

@@ -7,7 +7,7 @@ import { holds } from "#search/testing"
 import type { Scenario } from "#simulator/run"
 import { read, withSection } from "./sections.ts"
 
-type System = Scenario["parts"][string]["system"]
+type System = Scenario["system"]
 
 /** An edit of the tutorial's first version: the text to replace, and its replacement. */
 export type Edit = readonly [from: string, to: string]

@@ -13,7 +13,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { checkLinearizable, type HistoryEntry, ok, type RegisterInput, register } from "#simulator/consistency"
-import { applyDesign, resolveParts, scenarioOf } from "#simulator/run"
+import { applyDesign, resolveSetup, scenarioOf } from "#simulator/run"
 import { replication } from "#systems/replication"
 import { exit } from "../../../src/cli/process/ownership.ts"
 import type { Response } from "../../../src/systems/replication/messages.ts"
@@ -37,9 +37,8 @@ const scenario = scenarioOf(replication)
 // Reads that a majority confirms must be linearizable, so any anomaly is a bug.
 const chosen = { read: "confirmed", ...Object.fromEntries(values.design.map((each) => each.split("="))) }
 const applied = applyDesign(scenario, { ...scenario.script(1), size: { clients: 3 } }, chosen)
-const [part] = applied._tag === "bad" ? usageError(applied.line) : resolveParts(scenario, applied.input)
-if (part === undefined) throw new Error("The replicated log has no nodes.")
-const { parameters, design, nodes, clients } = part
+const { parameters, design, nodes, clients } =
+  applied._tag === "bad" ? usageError(applied.line) : resolveSetup(scenario, applied.input)
 const peers = nodes.map(({ id }) => id)
 
 const freePort = async (): Promise<number> => {

@@ -125,16 +125,13 @@ const scenarioTile = ({ scenario: { name, card, summary }, page }: ScenarioEntry
     `${pictureIn(page)}<span class="small">${escapeXml(name)}</span>`,
   )
 
-/** A scenario with several parts is listed under the system of its first part. */
-const systemOf = ({ scenario }: ScenarioEntry) => Object.values(scenario.parts)[0]?.system
-
 /** The scenarios of one system, or nothing if it has none among `entries`. */
 const systemSection = (name: string, entries: readonly ScenarioEntry[]): string => {
-  const own = entries.filter((entry) => systemOf(entry)?.name === name)
+  const own = entries.filter((entry) => entry.scenario.system.name === name)
   const [first] = own
   if (first === undefined) return ""
   const readme = linkOf(scenariosPath, documentPath(readmeOf(first.scenario.name)), "How it works")
-  return `<h3 id="${name}">${name}</h3><p>${escapeXml(systemOf(first)?.description ?? "")} ${readme}</p><div class="tiles">${own.map(scenarioTile).join("")}</div>`
+  return `<h3 id="${name}">${name}</h3><p>${escapeXml(first.scenario.system.description)} ${readme}</p><div class="tiles">${own.map(scenarioTile).join("")}</div>`
 }
 
 /** The index of scenarios, with the topics of `snowglobe list` and a thumbnail for each scenario. */
@@ -144,7 +141,7 @@ export const scenariosPage = (entries: readonly ScenarioEntry[]): SiteFile => {
       title: escapeXml(topic.title),
       names: topic.entries
         .map(({ system }) => system.name)
-        .filter((name) => entries.some((entry) => systemOf(entry)?.name === name)),
+        .filter((name) => entries.some((entry) => entry.scenario.system.name === name)),
     }))
     .filter(({ names }) => names.length > 0)
   const contents = groups.map(

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { declarationOf, isCorrect } from "#simulator/kit"
 import { drawValues, type Input, type Run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
-import { Boards, layOut, type Mark } from "#ui/board"
+import { layOut, type Mark, RunBoard } from "#ui/board"
 import { isMain, rotating, runs, seed } from "../../support/thorough/scale.ts"
 import { withoutStacks } from "../../systems/play.ts"
 import { defectsOf, designsOf, fold, improvised, runUpTo, sizes, violationBefore } from "./frames.ts"
@@ -19,23 +19,21 @@ const downfall = / (crashes|stops|is shut down .*)\.$/
 
 const expectSoundFrames = (run: Run, frames: number): void => {
   const { length } = run.trace
-  const isSound =
-    run.result().verdict === "holds" &&
-    run.parts.every(({ system, design }) => isCorrect(declarationOf(system, design)))
-  const boards = Boards.of(run)
-  const places = new Map<string, string>()
-  let [index, snapshot] = [0, boards.copy()]
+  const isSound = run.result().verdict === "holds" && isCorrect(declarationOf(run.scenario.system, run.setup.design))
+  const board = RunBoard.of(run)
+  const places = new Map<number, string>()
+  let [index, snapshot] = [0, board.copy()]
   for (let nth = 1; nth <= frames; nth++) {
     const next = Math.floor((nth * length) / frames)
     // A rewind continues from a copy, while the original has moved on.
-    fold(boards, run, index, next)
+    fold(board, run, index, next)
     const rewound = fold(snapshot, run, index, next)
     index = next
-    const selected = boards.order[(7 * nth) % boards.order.length]
+    const selected = board.order[(7 * nth) % board.order.length]
     const options = { selected, violation: violationBefore(run, index) }
     const where = `at ${run.trace.entry(index - 1).at} µs`
     for (const [width, height] of sizes) {
-      const layout = layOut(boards, width, height, options)
+      const layout = layOut(board, width, height, options)
       expect(defectsOf(layout, width, height), `${where}, ${width} wide`).toEqual([])
       expect(JSON.stringify(layOut(rewound, width, height, options)), where).toBe(JSON.stringify(layout))
       const isSelection = (mark: Mark) => mark.kind === "text" && mark.colour === "mark" && mark.text.includes("▸")
@@ -43,15 +41,14 @@ const expectSoundFrames = (run: Run, frames: number): void => {
       const boxes = layout.marks
         .flatMap((mark) => (mark.kind === "frame" ? [mark.x, mark.y, mark.width, mark.height] : []))
         .join()
-      const key = `${run.nodeInfos.find(({ id }) => id === selected)?.part} ${width}`
-      expect(boxes, `the boxes ${where}`).toBe(places.get(key) ?? boxes)
-      places.set(key, boxes)
+      expect(boxes, `the boxes ${where}`).toBe(places.get(width) ?? boxes)
+      places.set(width, boxes)
       const bar = layout.marks.find((mark) => mark.kind === "tally")
       const colours = bar && "shares" in bar ? bar.shares.flatMap(([share, colour]) => (share > 0 ? colour : [])) : []
       expect(colours, `the tally ${where}`).not.toEqual([])
       if (options.violation !== undefined) expect(colours, `the tally ${where}`).toContain("bad")
     }
-    const counted = boards.parts.flatMap(({ board }) => board.tally.terms).filter(({ count }) => count !== 0)
+    const counted = board.model.tally.terms.filter(({ count }) => count !== 0)
     expect(
       counted.filter(({ count }) => count < 0),
       where,
@@ -63,10 +60,10 @@ const expectSoundFrames = (run: Run, frames: number): void => {
       ).toEqual([])
     if (isSound)
       expect(
-        boards.captions.filter(({ text, colour }) => colour === "bad" && !downfall.test(text)),
+        board.captions.filter(({ text, colour }) => colour === "bad" && !downfall.test(text)),
         where,
       ).toEqual([])
-    snapshot = boards.copy()
+    snapshot = board.copy()
   }
 }
 
@@ -99,8 +96,8 @@ describe("frames have no overlap, cut word, moving box, empty tally or false ala
   })
 
   const others = scenarios.filter((scenario) => !storms.includes(scenario))
-  // These have several parts, or a view that reads a stream with state.
-  const special = others.filter(({ name, parts }) => Object.keys(parts).length > 1 || name === "list/storm")
+  // This one has a view that reads a stream with state.
+  const special = others.filter(({ name }) => name === "list/storm")
   it.for([...new Set([...rotating(others, 18), ...special])])(
     "in $name, with a failure and a partition",
     (scenario) => {

@@ -1,7 +1,7 @@
 /** Checks that a caption is true of the trace, and that it names only what its board shows. */
 import { expect } from "vitest"
 import { Kind } from "#simulator/kernel"
-import { type Boards, layOut, type PartBoard } from "#ui/board"
+import { layOut, type RunBoard } from "#ui/board"
 import { sizes } from "./frames.ts"
 import type { Frame } from "./readings.ts"
 
@@ -56,21 +56,21 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
 const wordsOf = (text: string): readonly string[] => text.match(/[a-z][a-z\d]*(?:-[a-z\d]+)*/gi) ?? []
 
 /** `frame` gives that of `board`, after all entries at the time of the caption. */
-export const expectTrueCaption = (text: string, frame: () => Frame, boards: Boards, board: PartBoard): void => {
+export const expectTrueCaption = (text: string, frame: () => Frame, whole: RunBoard, board: RunBoard): void => {
   for (const [pattern, isTrue] of claims) {
     const [found, ...groups] = pattern.exec(text) ?? []
     if (found !== undefined) expect(isTrue(frame(), ...groups), `“${text}” is true`).toBe(true)
   }
   // Regions and clients are exempt, because the caption of a fault must name its target even if the board does not draw that.
-  const named = wordsOf(text).filter((word) => boards.parts[0]?.cluster.members.get(word)?.client === false)
+  const named = wordsOf(text).filter((word) => whole.cluster.members.get(word)?.client === false)
   if (named.length === 0) return
-  const { marks, targets } = layOut(boards, ...sizes[0], { zoom: board.title ? board : undefined, hasCaptions: false })
+  const { marks, targets } = layOut(whole, ...sizes[0], { zoom: board.title ? board : undefined, hasCaptions: false })
   const shown = new Set([
     ...marks.flatMap((mark) => (mark.kind === "text" ? wordsOf(mark.text) : [])),
     ...targets.map(({ node }) => node),
   ])
   // The box of a group shows the faults of all its nodes.
-  const groups = board.board.columns.flatMap(({ boxes = [] }) => boxes.map(({ nodes = [] }) => nodes))
+  const groups = board.model.columns.flatMap(({ boxes = [] }) => boxes.map(({ nodes = [] }) => nodes))
   const isShown = (name: string) =>
     shown.has(name) || groups.some((all) => all.includes(name) && shown.has(all[0] ?? ""))
   expect(

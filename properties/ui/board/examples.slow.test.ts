@@ -9,11 +9,11 @@ import { layOut, layOutPage, layOutRing, nodeAt } from "#ui/board"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, playing, withoutStacks } from "../../systems/play.ts"
-import { boardsAt, defectsOf, runUpTo, textOf } from "./frames.ts"
+import { boardAt, defectsOf, runUpTo, textOf } from "./frames.ts"
 
 withoutStacks()
 
-/** The boards of a scenario's script at a time in seconds. */
+/** The board of a scenario's script at a time in seconds. */
 const at = (name: string, seconds: number, more: Partial<Input> = {}) => {
   const [system = "", rest = ""] = name.split("/")
   const scenario = playing(system).named(rest)
@@ -21,7 +21,7 @@ const at = (name: string, seconds: number, more: Partial<Input> = {}) => {
   const run = new Run(scenario, { ...scenario.script(1), ...more }, { only: "", digest: false, metrics: false })
   run.advance(micros)
   run.stop()
-  return boardsAt(run, micros)
+  return boardAt(run, micros)
 }
 
 describe("the board of replication", () => {
@@ -50,9 +50,9 @@ describe("the board of replication", () => {
     ["partition:n1|n2+n3+n4+n5", { n1: "PARTITIONED" }],
     ["partition:n1|n2+n3+n4+n5+c1+c2", { n1: "ISOLATED" }],
   ] as const)("calls a node isolated only if it reaches nothing: %s", ([fault, expected]) => {
-    const [part] = at("replication/failover", 0.2, { size: { nodes: 5 }, faults: faults(`${fault}@100+1s`) }).parts
-    const troubles = part?.cluster.nodes("replica").map((node) => [node, part.cluster.troubleOf(node)])
-    expect(Object.fromEntries(troubles ?? [])).toEqual(expected)
+    const { cluster } = at("replication/failover", 0.2, { size: { nodes: 5 }, faults: faults(`${fault}@100+1s`) })
+    const troubles = cluster.nodes("replica").map((node) => [node, cluster.troubleOf(node)])
+    expect(Object.fromEntries(troubles)).toEqual(expected)
   })
 
   it("names the writes that a failover loses, and the state of each node in words", () => {
@@ -99,7 +99,7 @@ describe("the board of replication", () => {
 })
 
 describe("the strip of requests", () => {
-  const stripOf = (boards: ReturnType<typeof at>) => /requests served (.*)/.exec(textOf(boards, 80, 21))?.[1]
+  const stripOf = (board: ReturnType<typeof at>) => /requests served (.*)/.exec(textOf(board, 80, 21))?.[1]
 
   it("has a dip during a failover, and none without a fault", () => {
     expect(stripOf(at("replication/failover", 2.9, { faults: faults("crash:n1@900+1s") }))).toMatch(/▆[▁-▅✗]+▆/)
@@ -112,8 +112,8 @@ describe("the strip of requests", () => {
   })
 
   it("shows calls that hang, and so does the time line", () => {
-    const boards = at("queue/broker-crash", 0.7, { faults: faults("isolate:c1@300+2s") })
-    expect([stripOf(boards), boards.health]).toEqual([expect.stringContaining("1 overdue"), "warn"])
+    const board = at("queue/broker-crash", 0.7, { faults: faults("isolate:c1@300+2s") })
+    expect([stripOf(board), board.health]).toEqual([expect.stringContaining("1 overdue"), "warn"])
   })
 })
 
@@ -127,7 +127,7 @@ it("the queue does not count a message as lost while it is on its way to a worke
   const { at, peer } = Array.from(quiet.trace).find(isDelivery) as Entry
   const pause = faults(`pause:${quiet.nodeInfos[peer]?.id}@${Math.floor(at / 1000)}+500`)
   const run = runUpTo(scenario, { ...input, faults: pause }, 6000)
-  for (const later of [1, 100_000, 400_000]) expect(textOf(boardsAt(run, at + later), 120, 37)).toContain("+ 0 lost")
+  for (const later of [1, 100_000, 400_000]) expect(textOf(boardAt(run, at + later), 120, 37)).toContain("+ 0 lost")
 })
 
 it("a message that has arrived is never drawn on its way", () => {
@@ -136,7 +136,7 @@ it("a message that has arrived is never drawn on its way", () => {
   const arrivals = new Map(Array.from(run.trace, ({ kind, n, at }) => [kind === Kind.deliver ? n : -1, at]))
   const resting = new Map<number, string>()
   for (let now = 500_000; now < 700_000; now += 20_000)
-    for (const mark of layOut(boardsAt(run, now), 120, 37).marks) {
+    for (const mark of layOut(boardAt(run, now), 120, 37).marks) {
       if (mark.kind !== "message" || (arrivals.get(mark.id) ?? Infinity) > now) continue
       expect(String(mark.exact)).toBe(resting.get(mark.id) ?? String(mark.exact))
       resting.set(mark.id, String(mark.exact))
@@ -145,11 +145,11 @@ it("a message that has arrived is never drawn on its way", () => {
 })
 
 describe("the board of the projections", () => {
-  const boards = at("projection/rebuild-live", 2, { faults: faults("crash:p1@500+3s,isolate:c1@1900+1s") })
+  const board = at("projection/rebuild-live", 2, { faults: faults("crash:p1@500+3s,isolate:c1@1900+1s") })
 
   it("accounts for every event between the first and the last that it shows, at any height", () => {
     for (let height = 21; height < 40; height++) {
-      const lines = [...textOf(boards, 120, height).matchAll(/(\d+) \w+ \d+ adds|… (\d+) not shown/g)]
+      const lines = [...textOf(board, 120, height).matchAll(/(\d+) \w+ \d+ adds|… (\d+) not shown/g)]
       const events = lines.flatMap(([, position]) => (position ? Number(position) : []))
       const hidden = lines.reduce((sum, [, , gap = 0]) => sum + Number(gap), 0)
       expect(hidden).toBeGreaterThan(0)
@@ -158,35 +158,30 @@ describe("the board of the projections", () => {
   })
 
   it("shows the same field of a row in a view that is behind and in one that is not", () => {
-    const rows = [...textOf(boards, 120, 37).matchAll(/user 0 (\w+) +\S+ +(\d+)/g)].map((each) => each.slice(1))
+    const rows = [...textOf(board, 120, 37).matchAll(/user 0 (\w+) +\S+ +(\d+)/g)].map((each) => each.slice(1))
     expect(rows).toEqual([["items", expect.any(String)], rows[0]])
   })
 
   it("keeps the title of a group while a member is selected, and reports its fault once", () => {
-    const text = textOf(boards, 120, 37, { selected: "c1" })
+    const text = textOf(board, 120, 37, { selected: "c1" })
     expect(text).toContain("▸ clients")
     expect(text.match(/ISOLATED/g)).toHaveLength(1)
   })
 })
 
-describe("a scenario with two clusters", () => {
-  it("has both tallies, and the columns of the selected node", () => {
-    const boards = at("ring/four-to-eight", 0.4)
-    const text = textOf(boards, 80, 21, { selected: "modulo.s2" })
-    expect(text).toMatch(/modulo +\d+ keys = .*\n +ring +\d+ keys = /)
-    // Without colours, the ring has the digit of each owner.
-    expect(text).toMatch(/[1-4][1-4·]{5}/)
-    expect(textOf(boards, 80, 21, { selected: "ring.s2" })).toContain("vnodes")
-    expect(text).not.toContain("vnodes")
-  })
+it("a dial without colours has the digit of each owner, and only a ring has virtual nodes", () => {
+  const textWith = (placement: string) => textOf(at("ring/four-to-eight", 0.4, { design: { placement } }), 80, 21)
+  expect(textWith("modulo")).toMatch(/[1-4][1-4·]{5}/)
+  expect(textWith("modulo")).not.toContain("vnodes")
+  expect(textWith("ring")).toContain("vnodes")
 })
 
 it.for([
   [80, 14],
   [75, 35],
 ] as const)("the ring of a lesson fills %i×%i, and names its arcs", ([width, height]) => {
-  const boards = at("ring/three-to-four", 1.3, { design: { placement: "bare-ring" } })
-  const { marks } = layOut(boards, width, height)
+  const board = at("ring/three-to-four", 1.3, { design: { placement: "bare-ring" } })
+  const { marks } = layOut(board, width, height)
   const ring = marks.find((mark) => mark.kind === "ring") ?? expect.fail("There is no ring.")
   const labels = marks.flatMap(
     (mark) => (mark.kind === "text" && mark.x >= ring.x - 4 && mark.text.match(/^s\d$/)) || [],
@@ -200,15 +195,13 @@ it("a card and the board show the same ring, in the same colours", () => {
   while (!step.done) step = steps.next()
   const view = step.value?.problem.views.find((each) => each.kind === "ring") ?? expect.fail("The card has no ring.")
   const [onCard] = layOutRing(view, { x: 0, y: 0, width: 60, height: 30 })
-  expect(onCard).toHaveProperty("segments", at("ring/join-under-load", 3).parts[0]?.board.columns.at(-1)?.dial?.items)
+  expect(onCard).toHaveProperty("segments", at("ring/join-under-load", 3).model.columns.at(-1)?.dial?.items)
 })
 
 it.for(["cache", "cdn", "list", "web", "checkout"])(
   "no box of a node is empty on the default board of %s",
   (system) => {
-    const boxes = at(`${system}/storm`, 0.3).parts.flatMap(({ board }) =>
-      board.columns.flatMap(({ boxes = [] }) => boxes),
-    )
+    const boxes = at(`${system}/storm`, 0.3).model.columns.flatMap(({ boxes = [] }) => boxes)
     const empty = boxes.filter(({ id, rows }) => id !== "clients" && rows.every(({ list }) => list?.length === 0))
     expect(empty.map(({ id }) => id)).toEqual([])
   },
@@ -231,7 +224,7 @@ it("a read that has R responses and fails in its read repair says so", () => {
 it("a system's own board replaces the default", () => {
   const scenario = scenarioOf(election)
   const run = runUpTo(scenario, { ...scenario.script(1), faults: [] }, 500)
-  expect(textOf(boardsAt(run, run.now), 80, 21)).toMatch(/(\d+) terms = \1 with one leader \+ 0 with several/)
+  expect(textOf(boardAt(run, run.now), 80, 21)).toMatch(/(\d+) terms = \1 with one leader \+ 0 with several/)
 })
 
 it("no size makes marks overlap or leave the frame", async () => {
@@ -243,8 +236,8 @@ it("no size makes marks overlap or leave the frame", async () => {
     at("dynamo/storm", 1),
     at("geodns/split-brain", 1),
   ]
-  const property = fc.property(fc.constantFrom(...all), fc.nat(200), fc.nat(60), (boards, width, height) => {
-    const layout = layOut(boards, width, height, { selected: boards.order.at(-1), question: "What happens next?" })
+  const property = fc.property(fc.constantFrom(...all), fc.nat(200), fc.nat(60), (board, width, height) => {
+    const layout = layOut(board, width, height, { selected: board.order.at(-1), question: "What happens next?" })
     // A screen below the supported size may have to cut a name.
     expect(defectsOf(layout, width, height).filter((defect) => !defect.endsWith("is cut"))).toEqual([])
   })
@@ -290,12 +283,12 @@ describe("a board on a page", () => {
       fc.integer({ min: 19, max: 36 }),
     )
     await fc.assert(
-      fc.property(fc.constantFrom(...all), size, (boards, [width, height]) => {
-        const layout = layOutPage(boards, width, height)
+      fc.property(fc.constantFrom(...all), size, (board, [width, height]) => {
+        const layout = layOutPage(board, width, height)
         // Titles are raised by a part of a row.
         const marks = layout.marks.map((mark) => (mark.kind === "text" ? { ...mark, y: Math.round(mark.y) } : mark))
         expect(defectsOf({ ...layout, marks }, width, layout.height)).toEqual([])
-        expect(nodesOf(layout)).toEqual(expect.arrayContaining(nodesOf(layOutPage(boards, 80, 19))))
+        expect(nodesOf(layout)).toEqual(expect.arrayContaining(nodesOf(layOutPage(board, 80, 19))))
       }),
       { numRuns: runs(60), seed },
     )

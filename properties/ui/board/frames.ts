@@ -1,7 +1,7 @@
-/** Draws the boards of a run, and finds what is wrong with a frame. */
+/** Draws the board of a run, and finds what is wrong with a frame. */
 import * as fc from "fast-check"
-import { type Input, inPart, normaliseInput, Run, resolveParts, type Scenario } from "#simulator/run"
-import { Boards, type Layout, type LayoutOptions, type Mark } from "#ui/board"
+import { type Input, normaliseInput, Run, type Scenario, targetsOf } from "#simulator/run"
+import { type Layout, type LayoutOptions, type Mark, RunBoard } from "#ui/board"
 import { faults } from "../../systems/play.ts"
 import { Board } from "../../tools/components.ts"
 import { canvasOf } from "../../tools/ink-frame.ts"
@@ -12,21 +12,19 @@ export const sizes = [
   [120, 37],
 ] as const
 
-/** One choice of one part is set to any of its values. */
-export const designsOf = ({ parts }: Scenario): fc.Arbitrary<Input["design"]> =>
+/** One choice is set to any of its values. */
+export const designsOf = ({ system }: Scenario): fc.Arbitrary<Input["design"]> =>
   fc.constantFrom(
     {},
-    ...Object.entries(parts).flatMap(([part, { system }]) =>
-      Object.entries(system.designs).flatMap(([choice, { values }]) =>
-        Object.keys(values).map((value) => ({ [inPart(part, choice)]: value })),
-      ),
+    ...Object.entries(system.designs).flatMap(([choice, { values }]) =>
+      Object.keys(values).map((value) => ({ [choice]: value })),
     ),
   )
 
 /** The script with what a speaker does: one server fails, and another is partitioned from the rest. Both begin before `early` µs. */
 export const improvised = (scenario: Scenario, early: number, ...moreKinds: readonly string[]): fc.Arbitrary<Input> => {
   const script = scenario.script(1)
-  const servers = resolveParts(scenario, script).flatMap(({ nodes }) => nodes.map(({ id }) => id))
+  const servers = targetsOf(scenario, script).nodes
   const [server, time] = [fc.constantFrom(...servers), fc.integer({ min: 1, max: Math.ceil(early / 1000) })]
   const kind = fc.constantFrom("crash", "pause", "isolate", "stop", ...moreKinds)
   return fc
@@ -51,28 +49,26 @@ export const runUpTo = (scenario: Scenario, input: Input, maxEntries = Number.PO
 }
 
 /** Applies the entries from the index `from` up to, but without, the index `to`. */
-export const fold = (boards: Boards, { trace }: Run, from: number, to: number): Boards => {
-  for (let index = from; index < to; index++) boards.see(trace.entry(index))
-  return boards
+export const fold = (board: RunBoard, { trace }: Run, from: number, to: number): RunBoard => {
+  for (let index = from; index < to; index++) board.see(trace.entry(index))
+  return board
 }
 
-/** The boards at a time in microseconds. */
-export const boardsAt = (run: Run, at: number): Boards => {
-  const boards = fold(Boards.of(run), run, 0, run.trace.since(at + 1))
-  boards.reach(at)
-  return boards
+/** The board at a time in microseconds. */
+export const boardAt = (run: Run, at: number): RunBoard => {
+  const board = fold(RunBoard.of(run), run, 0, run.trace.since(at + 1))
+  board.reach(at)
+  return board
 }
 
 /** The first violation among the entries before an index. */
 export const violationBefore = ({ invariants }: Run, index: number): LayoutOptions["violation"] =>
   invariants
-    .flatMap(({ part, name, violation }) =>
-      violation && violation.entry < index ? { ...violation, name: inPart(part, name) } : [],
-    )
+    .flatMap(({ name, violation }) => (violation && violation.entry < index ? { ...violation, name } : []))
     .sort((a, b) => a.entry - b.entry)[0]
 
-export const textOf = (boards: Boards, width: number, height: number, options: LayoutOptions = {}): string =>
-  canvasOf(Board, { boards, options, width, height }, "none").toString()
+export const textOf = (board: RunBoard, width: number, height: number, options: LayoutOptions = {}): string =>
+  canvasOf(Board, { board, options, width, height }, "none").toString()
 
 /** The cells that a mark covers. */
 const cellsOf = (mark: Mark): readonly (readonly [number, number])[] => {

@@ -5,9 +5,8 @@ import { Kind } from "#simulator/kernel"
 import { Run, type Scenario, targetsOf } from "#simulator/run"
 import { faultShape } from "#simulator/world"
 import { scenarios } from "#systems"
-import type { PartBoard } from "#ui/board"
 import { lastingFaults, lastingKinds } from "../../support/lasting-faults.ts"
-import { boardsAt } from "./frames.ts"
+import { boardAt } from "./frames.ts"
 
 const [start, end] = [1_000_000, 4_000_000]
 
@@ -31,11 +30,11 @@ describe.each(["replication/storm", "cluster/storm"])("the board of %s", (name) 
           regionOf(node) !== regionOf(peer) &&
           [node, peer].every((index) => run.nodeInfos[index]?.client === false),
       )
-      const { board, cluster } = boardsAt(run, end).parts[0] as PartBoard
+      const { model, cluster } = boardAt(run, end)
       const [one, ...others] = [...cluster.members.values()].filter(({ client }) => !client)
       const other = others.find(({ region }) => region !== one?.region)
       expect(cluster.isCut(one?.id ?? "", other?.id ?? "")).toBe(isSilent)
-      expect(/no majority/i.test(JSON.stringify(board.warning ?? ""))).toBe(isSilent)
+      expect(/no majority/i.test(JSON.stringify(model.warning ?? ""))).toBe(isSilent)
     },
   )
 })

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import type { Input, Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
-import { Boards } from "#ui/board"
+import { RunBoard } from "#ui/board"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, withoutStacks } from "../../systems/play.ts"
 import { expectTrueCaption } from "./caption-checks.ts"
@@ -18,12 +18,11 @@ const [maxEntries, frames] = [20_000, 25]
 
 const expectTrueBoards = (scenario: Scenario, input: Input): void => {
   const run = runUpTo(scenario, input, maxEntries)
-  const whole = Boards.of(run)
-  const [[part], [main]] = [run.parts, whole.parts]
-  if (part === undefined || main === undefined || main.isDefault) return
+  const whole = RunBoard.of(run)
+  if (whole.isDefault) return
   const boards = [
-    { board: main, read: readings[part.system.name as keyof typeof readings] },
-    ...main.zooms.map(({ column }, nth) => ({ board: main.zoom(nth) ?? main, read: zoomReadings[column] })),
+    { board: whole, read: readings[scenario.system.name as keyof typeof readings] },
+    ...whole.zooms.map(({ column }, nth) => ({ board: whole.zoom(nth) ?? whole, read: zoomReadings[column] })),
   ]
   const nameOf = (node: number) => run.nodeInfos[node]?.id ?? ""
   const past: Seen[] = []
@@ -33,7 +32,7 @@ const expectTrueBoards = (scenario: Scenario, input: Input): void => {
     for (const { board } of boards)
       for (const { at, text } of board.cluster.state.captions) {
         const key = at === now && `${board.title} ${text.replace(/\d\d+/g, "")}`
-        if (key && !checked.has(key)) expectTrueCaption(text, () => frameOf(board, past, part), whole, board)
+        if (key && !checked.has(key)) expectTrueCaption(text, () => frameOf(board, past, run.setup), whole, board)
         if (key) checked.add(key)
       }
   }
@@ -46,7 +45,7 @@ const expectTrueBoards = (scenario: Scenario, input: Input): void => {
       if (past.length === end || run.trace.entry(past.length).at > entry.at) checkCaptions(entry.at)
     }
     for (const { board, read } of boards) {
-      const frame = frameOf(board, past, part)
+      const frame = frameOf(board, past, run.setup)
       try {
         read?.(frame)
       } catch (cause) {

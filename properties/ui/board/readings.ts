@@ -5,9 +5,9 @@
 import { expect } from "vitest"
 import { type Entry, Kind } from "#simulator/kernel"
 import type { BoardRow, BoardText, Box } from "#simulator/kit"
-import type { ResolvedPart } from "#simulator/run"
+import type { ResolvedSetup } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
-import type { PartBoard } from "#ui/board"
+import type { RunBoard } from "#ui/board"
 
 /** A trace entry with the names of its nodes. */
 export interface Seen extends Omit<Entry, "node" | "peer"> {
@@ -29,7 +29,11 @@ const stated = (text: string, pattern: RegExp): number =>
   sum(Array.from(text.matchAll(new RegExp(pattern, "gm")), ([, number]) => Number(number)))
 
 /** A board, and the entries that it has seen. */
-export const frameOf = ({ board, cluster }: PartBoard, past: readonly Seen[], { design, parameters }: ResolvedPart) => {
+export const frameOf = (
+  { model: board, cluster }: RunBoard,
+  past: readonly Seen[],
+  { design, parameters }: ResolvedSetup,
+) => {
   const boxes = board.columns.flatMap((column) => column.boxes ?? [])
   const byKind = Map.groupBy(past, ({ kind }) => kind)
   const all = (kind: Kind) => byKind.get(kind) ?? []

@@ -2,8 +2,8 @@
 
 import { lessons } from "#lessons"
 import { pinsOf } from "#search/report"
-import { type Card, type RunResult, resolveParts, type Scenario } from "#simulator/run"
-import { Boards, type Layout, layOut, layOutPage } from "#ui/board"
+import { type Card, type RunResult, resolveSetup, type Scenario } from "#simulator/run"
+import { type Layout, layOut, layOutPage, RunBoard } from "#ui/board"
 import { isTimed, secondsOf, viewAt } from "../../../src/ui/diagrams/growing.ts"
 import { storyOf } from "../../../src/ui/film/story.ts"
 
@@ -28,8 +28,8 @@ const chipsOf = ({ marks }: Layout): number =>
 export const stepDefectsOf = ({ scenario, input, world, trace }: RunResult, card: Card): readonly string[] => {
   // The user's own fault leads straight to the card.
   if (scenario.needsFault) return []
-  const boards = Boards.of({ scenario, input, parts: resolveParts(scenario, input), nodeInfos: world.nodes })
-  const showsView = scenario.opening?.showsView ?? boards.parts.some(({ isDefault }) => isDefault)
+  const board = RunBoard.of({ scenario, input, setup: resolveSetup(scenario, input), nodeInfos: world.nodes })
+  const showsView = scenario.opening?.showsView ?? board.isDefault
   const { stops, written: views = [] } = storyOf(card, scenario.opening?.at ?? 0, input.calmAt)
   const steps = stops.filter(({ step }) => step !== undefined)
   const defects: string[] = []
@@ -49,12 +49,12 @@ export const stepDefectsOf = ({ scenario, input, world, trace }: RunResult, card
       check("in the views", JSON.stringify(shown), shown.flatMap(pinsOf).includes(stop.step))
       continue
     }
-    for (const end = trace.since(stop.at + 1); seen < end; seen++) boards.see(trace.entry(seen))
-    boards.reach(stop.at)
+    for (const end = trace.since(stop.at + 1); seen < end; seen++) board.see(trace.entry(seen))
+    board.reach(stop.at)
     const layouts = {
-      "at 80×24": (caption?: typeof stop) => layOut(boards, 80, 19, { caption, hasCaptions: false }),
-      "at 120×40": (caption?: typeof stop) => layOut(boards, 120, 34, { caption, hasCaptions: false }),
-      "on a page": (caption?: typeof stop) => layOutPage(boards, 112, 26, { caption }),
+      "at 80×24": (caption?: typeof stop) => layOut(board, 80, 19, { caption, hasCaptions: false }),
+      "at 120×40": (caption?: typeof stop) => layOut(board, 120, 34, { caption, hasCaptions: false }),
+      "on a page": (caption?: typeof stop) => layOutPage(board, 112, 26, { caption }),
     }
     for (const [where, draw] of Object.entries(layouts))
       check(where, stillOf(draw()), chipsOf(draw(stop)) > chipsOf(draw()))

@@ -1,7 +1,7 @@
 /** Compares the numbers of a card with the tally of the same run. */
 import { expect } from "vitest"
-import { type Card, type RunResult, resolveParts } from "#simulator/run"
-import { Boards } from "#ui/board"
+import { type Card, type RunResult, resolveSetup } from "#simulator/run"
+import { RunBoard } from "#ui/board"
 
 /** By scenario: where the card states a number, and the term of the tally that counts the same thing. */
 const shared: Readonly<Record<string, readonly [sentence: RegExp, term: string, when: "at the end" | "at most"]>> = {
@@ -19,13 +19,13 @@ const shared: Readonly<Record<string, readonly [sentence: RegExp, term: string, 
 export const expectTallyAgrees = ({ scenario, input, world, trace }: RunResult, card: Card): void => {
   const [sentence, term, when] = shared[scenario.name] ?? []
   if (sentence === undefined) return
-  const boards = Boards.of({ scenario, input, parts: resolveParts(scenario, input), nodeInfos: world.nodes })
-  const count = () => boards.parts[0]?.board.tally.terms.find(({ label }) => [label].flat()[0] === term)?.count ?? -1
+  const board = RunBoard.of({ scenario, input, setup: resolveSetup(scenario, input), nodeInfos: world.nodes })
+  const count = () => board.model.tally.terms.find(({ label }) => [label].flat()[0] === term)?.count ?? -1
   // The peaks coincide with captions, so the tally is read only there.
-  let [most, caption] = [-1, boards.parts[0]?.cluster.state.captions.at(-1)]
+  let [most, caption] = [-1, board.cluster.state.captions.at(-1)]
   for (const entry of trace) {
-    boards.see(entry)
-    const latest = boards.parts[0]?.cluster.state.captions.at(-1)
+    board.see(entry)
+    const latest = board.cluster.state.captions.at(-1)
     if (latest !== caption) [most, caption] = [Math.max(most, count()), latest]
   }
   const text = [card.answer, ...card.problem.lines.map((line) => line.text)].join(" ")

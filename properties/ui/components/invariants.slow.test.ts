@@ -11,7 +11,6 @@ const statusOf = (
   state: InvariantStatus["state"],
   more: Partial<InvariantStatus> = {},
 ): InvariantStatus => ({
-  part: "",
   name,
   kind: "always",
   description: `What ${name} invariants.`,

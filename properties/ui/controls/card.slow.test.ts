@@ -84,8 +84,7 @@ describe("a script", () => {
   it("drops its steps after a fault, and its card then describes the run on the screen", () => {
     const controller = settle(press(select(openScenario(name), "b1"), "x"))
     const { card } = controller.scene().card ?? {}
-    const leader =
-      controller.session.view.cast[controller.session.view.boards.parts[0]?.cluster.isLeader("b2") ? 1 : 2]?.id
+    const leader = controller.session.view.cast[controller.session.view.board.cluster.isLeader("b2") ? 1 : 2]?.id
     const texts = [...(card?.problem.lines ?? []), ...(card?.fix?.lines ?? [])].map(
       ({ label, text }) => `${label} ${text}`,
     )

@@ -72,7 +72,7 @@ const seen = (session: Session, entry: number, instant: number) => {
   const { trace } = run
   return {
     moment: { at, index, mode, length: trace.length },
-    view: { marks: layOut(view.boards, 120, 37).marks, flights: [...view.flights], faults: view.activeFaults },
+    view: { marks: layOut(view.board, 120, 37).marks, flights: [...view.flights], faults: view.activeFaults },
     timeline: [session.snapshots.moods, session.snapshots.captionTimes],
     entries: view.entries.map((each) => trace.entry(each)),
     rows: rowsOf(session),
@@ -156,7 +156,7 @@ it("a session copies a large board less often, and shows the same past", () => {
     const past = [0.9, 0.5, 0.1].map((share) => {
       session.seek(Math.round(share * session.head))
       settle(session)
-      return [rowsOf(session), session.view.boards.parts[0]?.board]
+      return [rowsOf(session), session.view.board.model]
     })
     return { copies, past }
   })

@@ -215,8 +215,8 @@ describe("a session", () => {
         const index = 2 + Math.floor(((session.run.trace.length - 3) * share) / 1000)
         const { at } = session.run.trace.entry(index - 1)
         const seen = () => {
-          const { index, boards, flights, activeFaults } = session.view
-          return { index, marks: layOut(boards, 120, 37).marks, flights: [...flights], activeFaults }
+          const { index, board, flights, activeFaults } = session.view
+          return { index, marks: layOut(board, 120, 37).marks, flights: [...flights], activeFaults }
         }
         session.step(index - session.run.trace.length)
         const stepped = seen()
@@ -230,7 +230,7 @@ describe("a session", () => {
         while (again.run.trace.length < index) again.step(1)
         // One simulation step may add several entries.
         again.step(index - again.index)
-        expect(layOut(again.view.boards, 120, 37).marks).toEqual(stepped.marks)
+        expect(layOut(again.view.board, 120, 37).marks).toEqual(stepped.marks)
       }),
       { numRuns: 6 },
     )

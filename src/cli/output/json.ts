@@ -3,7 +3,7 @@
 import type { ShakeResult, ViolationFound } from "#search"
 import type { InvariantKind, Verdict } from "#simulator/consistency"
 import { type Design, isCorrect, type System } from "#simulator/kit"
-import { endedWithoutVerdict, formatFault, inPart, type RunResult, resolveParts, type Scenario } from "#simulator/run"
+import { endedWithoutVerdict, formatFault, type RunResult, resolveSetup, type Scenario } from "#simulator/run"
 
 /** The exit code of a verdict. */
 export const exitCodes: Readonly<Record<Verdict, number>> = { holds: 0, violated: 1, unknown: 2 }
@@ -15,12 +15,7 @@ export const exitCodeOf = (result: Pick<RunResult, "verdict" | "outcome">): numb
   endedWithoutVerdict(result) ? internalErrorCode : exitCodes[result.verdict]
 
 /** The effective value of every design choice. The input overrides the scenario, which overrides the system's default. */
-export const designOf = (scenario: Scenario, design: Design): Design =>
-  Object.fromEntries(
-    resolveParts(scenario, { design, size: {} }).flatMap((part) =>
-      Object.entries(part.design).map(([choice, value]) => [inPart(part.as, choice), value]),
-    ),
-  )
+export const designOf = (scenario: Scenario, design: Design): Design => resolveSetup(scenario, { design }).design
 
 export interface InvariantListing {
   readonly name: string
@@ -30,12 +25,7 @@ export interface InvariantListing {
 
 /** Every invariant of a scenario, by the name that `--invariant` takes. */
 export const invariantsOf = (scenario: Scenario): readonly InvariantListing[] =>
-  Object.entries(scenario.parts).flatMap(([as, part]) =>
-    part.system.invariants.map(({ name, kind, description }) => ({ name: inPart(as, name), kind, description })),
-  )
-
-const systemsOf = (scenario: Scenario): string =>
-  [...new Set(Object.values(scenario.parts).map((part) => part.system.name))].join("+")
+  scenario.system.invariants.map(({ name, kind, description }) => ({ name, kind, description }))
 
 // biome-ignore lint/suspicious/noExplicitAny: systems of any vocabulary
 type AnySystem = System<any, any>
@@ -43,7 +33,7 @@ type AnySystem = System<any, any>
 export const listJson = (scenarios: readonly Scenario[], systems: readonly AnySystem[]) => ({
   scenarios: scenarios.map((scenario) => ({
     name: scenario.name,
-    system: systemsOf(scenario),
+    system: scenario.system.name,
     summary: scenario.summary,
     design: designOf(scenario, {}),
     expects: scenario.expects,
@@ -93,7 +83,7 @@ export const runJson = (result: RunResult, token: string | undefined) => ({
   wallMillis: Math.round(result.wallMillis * 1000) / 1000,
   verdict: result.verdict,
   invariants: result.invariants.map((each) => ({
-    name: inPart(each.part, each.name),
+    name: each.name,
     kind: each.kind,
     description: each.description,
     verdict: each.verdict,
@@ -122,7 +112,7 @@ const violationJson = (
   { result, token }: ReplayedViolation,
 ) => ({
   invariant,
-  because: result.invariants.find(({ part, name }) => inPart(part, name) === invariant)?.violation?.because,
+  because: result.invariants.find(({ name }) => name === invariant)?.violation?.because,
   run,
   how,
   token: token ?? null,

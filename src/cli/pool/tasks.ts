@@ -11,15 +11,7 @@ import {
   sweep,
 } from "#search"
 import { DefinitionError } from "#simulator/kit"
-import {
-  inPart,
-  replayCommand,
-  run,
-  type Scenario,
-  setUpServers,
-  withFaultLimits,
-  withParameters,
-} from "#simulator/run"
+import { replayCommand, run, type Scenario, setUpServers, withFaultLimits, withParameters } from "#simulator/run"
 import { loadScenarios } from "../load/catalogue.ts"
 import { OutcomeLog } from "./outcome-log.ts"
 import type { BatchRequest, FromWorker, SearchEvent, Task, WorkerSetup } from "./worker-process.ts"
@@ -67,9 +59,7 @@ const execute = (
   if (task._tag === "replay") {
     const { input, invariant } = task
     const result = run(named(task.scenario), input, { keep: "nothing", metrics: false })
-    const isBroken = result.invariants.some(
-      ({ part, name, violation }) => violation && inPart(part, name) === invariant,
-    )
+    const isBroken = result.invariants.some(({ name, violation }) => violation && name === invariant)
     return { _tag: "replayed", isBroken, digest: result.digest }
   }
   const scenario = named(batch?.scenario)

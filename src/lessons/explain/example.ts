@@ -17,10 +17,10 @@ export interface Example {
 export const exampleOf = (scenarios: readonly Scenario[], system: System, design: Design): Example => {
   const declared = declarationOf(system, design)
   const pairs = Object.entries(design)
-  const own = scenarios.filter(({ parts }) => parts[""]?.system === system)
-  const otherChoices = ({ parts }: Scenario) => Object.keys(parts[""]?.design ?? {}).length
+  const own = scenarios.filter((each) => each.system === system)
+  const otherChoices = (each: Scenario) => Object.keys(each.design).length
   const [scenario] = own
-    .filter(({ parts }) => pairs.every(([choice, value]) => parts[""]?.design[choice] === value))
+    .filter((each) => pairs.every(([choice, value]) => each.design[choice] === value))
     .filter(({ expects, about }) =>
       expects === "holds"
         ? violatedBy(declared).length === 0

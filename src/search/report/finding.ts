@@ -36,7 +36,7 @@ export interface Finding {
   readonly input: Input
   /** The input's run, with its full trace. */
   readonly result: RunResult
-  /** The violated invariant, as `part.name`. */
+  /** The violated invariant. */
   readonly invariant: string
   readonly batch?: BatchSummary
 }

@@ -11,13 +11,11 @@ import {
   type DeadlineCounts,
   formatDuration,
   formatInstant,
-  inPart,
   nameOfFault,
   nodesAllowing,
   randomKinds,
   type Scenario,
   targetsOf,
-  usesTcp,
 } from "#simulator/run"
 import { beside, listed, plural, printable } from "#simulator/text"
 import type { FaultKind } from "#simulator/world"
@@ -129,7 +127,7 @@ const uncheckedLines = ({ unchecked }: PassedBatch, name: string): readonly stri
 /** The text of the AIMED section: which types of events triggered faults, and which never did. */
 const targetedLines = ({ scenario, steps = {} }: PassedBatch): readonly string[] => {
   // Over TCP, the types of events are those of segments, which say nothing about the program.
-  if (usesTcp(scenario)) return []
+  if (scenario.system.usesTcp) return []
   const all = Object.entries(steps)
     .map(([step, times]) => [step.replace(/^records ~.*/, "changes its state"), times] as const)
     .sort(([, a], [, b]) => b - a)
@@ -144,22 +142,21 @@ const targetedLines = ({ scenario, steps = {} }: PassedBatch): readonly string[]
 
 /** Advice for the author of a system that seems to have a leader, if the search could not aim at it. */
 const hintOf = ({ scenario, every }: PassedBatch): string | undefined => {
-  const system = Object.values(scenario.parts)
-    .map((part) => part.system)
-    .find(({ file, mayHaveLeader, isTurningPoint }) => file !== undefined && mayHaveLeader && !isTurningPoint)
-  if (system === undefined || every !== undefined) return undefined
+  const { system } = scenario
+  if (system.file === undefined || !system.mayHaveLeader || system.isTurningPoint || every !== undefined)
+    return undefined
   return `If ${system.name} elects a leader, add \`leads\` to its definition. The search then aims faults at each new leader, and finds failover bugs much sooner.`
 }
 
 /** The kinds of faults that had no effect in a batch. It omits excluded kinds, faults on single messages, and kinds that cannot apply. */
 export const kindsNeverFired = (scenario: Scenario, fired: Readonly<Record<string, number>>): readonly FaultKind[] =>
-  randomKinds(targetsOf(scenario, { design: {}, size: {} }), scenario.faultLimits).filter((kind) => !fired[kind])
+  randomKinds(targetsOf(scenario), scenario.faultLimits).filter((kind) => !fired[kind])
 
 /** Says which kinds of faults the search left out, and how long the others lasted. A saved input can still have such a kind. */
 const limitLines = ({ scenario, faultsFired, every }: PassedBatch): readonly string[] => {
   const { excluded = [], duration } = scenario.faultLimits ?? {}
   const names = excluded
-    .filter((kind) => nodesAllowing(kind, targetsOf(scenario, { design: {}, size: {} })).length > 0)
+    .filter((kind) => nodesAllowing(kind, targetsOf(scenario)).length > 0)
     .map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (except in saved inputs)" : ""}`)
   const range = duration && [...new Set([duration.min, duration.max])].map(formatDuration).join(" to ")
   return [
@@ -175,9 +172,7 @@ export const formatPass = (batch: PassedBatch, { ascii, brief }: PassOptions = {
   const section = (heading: string, text: string, max?: number) => beside(` ${heading}`, text, width, left, max)
   const list = (heading: string, texts: readonly string[], max?: number) =>
     texts.flatMap((text, nth) => section(nth === 0 ? heading : "", text, max))
-  const all = Object.entries(scenario.parts).flatMap(([as, { system }]) =>
-    system.invariants.map(({ name, kind }) => ({ name: inPart(as, name), kind })),
-  )
+  const all = scenario.system.invariants
   // A run does not list the invariants that do not apply to its design, nor those that `--invariant` leaves out.
   const names = all.map(({ name }) => name).filter((name) => runs === 0 || Object.hasOwn(exercised, name))
   const rare = every === undefined ? rarelyChecked(scenario, batch, requiredIn(scenario, batch)) : []

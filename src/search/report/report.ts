@@ -14,12 +14,11 @@ import {
   formatUntolerated,
   type Input,
   ifBudgetAllows,
-  inPart,
   type OperationNames,
   operationNamesOf,
   type RunResult,
   replayCommand,
-  resolveParts,
+  resolveSetup,
   run,
   type Scenario,
   textSanitizer,
@@ -160,23 +159,21 @@ const maxRows = 32
 const maxErrorLines = 4
 
 const designChoicesOf = ({ scenario, input }: Finding): readonly DesignChoice[] =>
-  resolveParts(scenario, input).flatMap(({ as, system, design }) =>
-    Object.entries(design).flatMap(([choice, value]): readonly DesignChoice[] => {
-      const about = system.designs[choice]
-      const defaultValue = about?.default
-      if (about === undefined || defaultValue === undefined || defaultValue === value) return []
-      return [
-        {
-          choice: inPart(as, choice),
-          value,
-          description: about.values[value]?.description ?? "",
-          question: about.description,
-          defaultValue,
-          defaultDescription: about.values[defaultValue]?.description ?? "",
-        },
-      ]
-    }),
-  )
+  Object.entries(resolveSetup(scenario, input).design).flatMap(([choice, value]): readonly DesignChoice[] => {
+    const about = scenario.system.designs[choice]
+    const defaultValue = about?.default
+    if (about === undefined || defaultValue === undefined || defaultValue === value) return []
+    return [
+      {
+        choice,
+        value,
+        description: about.values[value]?.description ?? "",
+        question: about.description,
+        defaultValue,
+        defaultDescription: about.values[defaultValue]?.description ?? "",
+      },
+    ]
+  })
 
 /** The operations to list, in order of time, up to the violation. Of too many, only the `subjects` of the violation are listed, or else those in the diagram. */
 const operationsOf = (

@@ -11,14 +11,13 @@ import {
   formatUntolerated,
   type Input,
   type InvariantResult,
-  inPart,
   isManual,
   isNotable,
   nameOfFault,
   obstaclesOf,
   type RunResult,
   replayLine,
-  resolveParts,
+  resolveSetup,
   type Scenario,
   textSanitizer,
   withNamesOf,
@@ -54,11 +53,9 @@ const timeWidthOf = ({ virtualMicros }: RunResult): number =>
 
 /** The choices of a design that differ from the system's defaults. */
 export const designChangesOf = (scenario: Scenario, input: Pick<Input, "design" | "size">): readonly string[] =>
-  resolveParts(scenario, input).flatMap(({ as, system, design }) =>
-    Object.entries(design)
-      .filter(([choice, value]) => system.designs[choice]?.default !== value)
-      .map(([choice, value]) => `${inPart(as, choice)}=${value}`),
-  )
+  Object.entries(resolveSetup(scenario, input).design)
+    .filter(([choice, value]) => scenario.system.designs[choice]?.default !== value)
+    .map(([choice, value]) => `${choice}=${value}`)
 
 /** Whether a response arrived after its caller timed out. */
 const isLateResponse = ({ kind, detail }: Entry): boolean =>
@@ -132,9 +129,9 @@ const formatTimeline = (result: RunResult, isBrief: boolean, at = Number.POSITIV
       summary()
       line(`${formatInstant(entry.at)} ms`, result.world.nodes[entry.node]?.id ?? "", format(entry))
     }
-    for (const { part, name, violation } of violations.get(entry.index) ?? []) {
+    for (const { name, violation } of violations.get(entry.index) ?? []) {
       summary()
-      line(`${formatInstant(violation?.at ?? entry.at)} ms`, "✗", `${inPart(part, name)}: ${violation?.because}`)
+      line(`${formatInstant(violation?.at ?? entry.at)} ms`, "✗", `${name}: ${violation?.because}`)
     }
   }
   summary()
@@ -169,24 +166,22 @@ const invariantLines = ({ invariants, trace }: RunResult, { reported, brief }: F
     2 * late <= calls ? "" : `. ${plural(late, "response")} arrived too late; give client() a longer timeout`
   const isUnchecked = ({ verdict, waits, exercised }: InvariantResult) =>
     verdict === "unknown" && waits === undefined && exercised === 0
-  const unchecked = invariants.filter(isUnchecked).map(({ part, name }) => inPart(part, name))
+  const unchecked = invariants.filter(isUnchecked).map(({ name }) => name)
   const held = brief ? invariants.filter(({ verdict }) => verdict === "holds") : []
   const others = invariants.filter((each) => !isUnchecked(each) && !held.includes(each))
-  const width = Math.max(28, ...others.map(({ part, name }) => widthOf(inPart(part, name))))
-  const lines = others.flatMap(
-    ({ verdict, name, part, description, violation, exercised, waits, closest, untolerated }) => {
-      const times = exercised === 0 ? "" : `${exercised}×`
-      const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), width)} ${times.padStart(6)}  ${description}`
-      const excuse = untolerated === undefined ? [] : [`      ${formatUntolerated(untolerated)}`]
-      if (inPart(part, name) === reported) return [head, ...excuse]
-      if (violation !== undefined)
-        return [head, `      violated at ${formatInstant(violation.at)} ms: ${violation.because}`, ...excuse]
-      if (verdict === "unknown") return [head, `      ${waits ?? "unknown"}`]
-      return closest === undefined
-        ? [head]
-        : [head, `      closest to a violation at ${formatInstant(closest.at)} ms: ${closest.what}`]
-    },
-  )
+  const width = Math.max(28, ...others.map(({ name }) => widthOf(name)))
+  const lines = others.flatMap(({ verdict, name, description, violation, exercised, waits, closest, untolerated }) => {
+    const times = exercised === 0 ? "" : `${exercised}×`
+    const head = `  ${signs[verdict]} ${padEnd(name, width)} ${times.padStart(6)}  ${description}`
+    const excuse = untolerated === undefined ? [] : [`      ${formatUntolerated(untolerated)}`]
+    if (name === reported) return [head, ...excuse]
+    if (violation !== undefined)
+      return [head, `      violated at ${formatInstant(violation.at)} ms: ${violation.because}`, ...excuse]
+    if (verdict === "unknown") return [head, `      ${waits ?? "unknown"}`]
+    return closest === undefined
+      ? [head]
+      : [head, `      closest to a violation at ${formatInstant(closest.at)} ms: ${closest.what}`]
+  })
   return [
     ...(held.length === 0
       ? []

@@ -1,5 +1,5 @@
 /** Measures of faults, parameters and times. The passes and the order on inputs share them, so they agree on what is simpler. */
-import { type Input, inPart, resolveParts, type Scenario } from "#simulator/run"
+import { type Input, resolveSetup, type Scenario } from "#simulator/run"
 import { type Fault, type FaultKind, faultShape, groupsOf, linkEnds, nodesOf } from "#simulator/world"
 
 /** What the measures need from a `Reduction`. */
@@ -48,11 +48,13 @@ export const affectedNodes = (fault: Fault, { nodes, regionOf }: ClusterShape): 
 }
 
 export const clusterOf = ({ scenario, smallest }: ShrinkContext, input = smallest): ClusterShape => {
-  const parts = resolveParts(scenario, input)
-  const nodes = parts.flatMap((part) => part.nodes)
-  const clients = parts.flatMap((part) => part.clients.map(({ id }) => id))
+  const { nodes, clients } = resolveSetup(scenario, input)
   const regions = new Map(nodes.map(({ id, region }) => [id, region] as const))
-  return { nodes: nodes.map(({ id }) => id), clients, regionOf: (node) => regions.get(node) }
+  return {
+    nodes: nodes.map(({ id }) => id),
+    clients: clients.map(({ id }) => id),
+    regionOf: (node) => regions.get(node),
+  }
 }
 
 export const fullRate = 1000
@@ -72,17 +74,15 @@ export interface VariedParameter {
 
 /** The parameters that vary between random runs. Changing any other would change the scenario. */
 export const parametersOf = ({ scenario, parameters }: ShrinkContext): readonly VariedParameter[] =>
-  resolveParts(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters: size }) =>
-    Object.entries(system.parameters)
-      .map(([parameter, { min, max, isInterval = false }]) => ({
-        name: inPart(as, parameter),
-        min,
-        max,
-        defaultValue: size[parameter] ?? min,
-        isInterval,
-      }))
-      .filter(({ name }) => parameters.has(name)),
-  )
+  Object.entries(scenario.system.parameters)
+    .map(([name, { min, max, default: fallback, isInterval = false }]) => ({
+      name,
+      min,
+      max,
+      defaultValue: scenario.parameters[name] ?? fallback,
+      isInterval,
+    }))
+    .filter(({ name }) => parameters.has(name))
 
 export const valueIn = ({ size }: Input, { name, defaultValue }: VariedParameter): number => size[name] ?? defaultValue
 

@@ -1,6 +1,6 @@
 /** Shrinking passes that merge operations and simplify their calls. */
 import type * as fc from "fast-check"
-import { drawValues, type Input, type Operation, realServersOf, resolveParts } from "#simulator/run"
+import { drawValues, type Input, type Operation, realServersOf, resolveSetup } from "#simulator/run"
 import type { Reduction } from "./shrink-state.ts"
 
 /** The number of sample calls of each kind that are tried as replacements. */
@@ -8,10 +8,10 @@ const callsPerKind = 3
 
 /** A few sample calls of each kind that the system accepts. */
 export const callsOf = (reduction: Reduction, input: Input): readonly Operation["call"][] => {
-  const [part] = resolveParts(reduction.scenario, input)
-  if (part === undefined || part.clients.length === 0) return []
+  const { system, parameters, clients } = resolveSetup(reduction.scenario, input)
+  if (clients.length === 0) return []
   const kinds = new Map<string, Map<string, Operation["call"]>>()
-  const drawn = drawValues(part.system.calls(part.parameters) as fc.Arbitrary<Operation["call"]>, {
+  const drawn = drawValues(system.calls(parameters) as fc.Arbitrary<Operation["call"]>, {
     seed: 1,
     numRuns: 50,
   })
@@ -91,20 +91,16 @@ export const shortenCalls = (reduction: Reduction): void => {
 
 /** Simplifies calls with the shrinker of the system's arbitrary, and moves them to the first client. */
 export const simplifyCalls = (reduction: Reduction): void => {
-  const parts = resolveParts(reduction.scenario, reduction.smallest)
-  const arbitraries = new Map<string, fc.Arbitrary<unknown>>(
-    parts.flatMap(({ system, parameters: size, clients }) =>
-      clients.map(({ id }) => [id, system.calls(size) as fc.Arbitrary<unknown>] as const),
-    ),
-  )
-  const first = parts[0]?.clients[0]?.id
+  const { system, parameters, clients } = resolveSetup(reduction.scenario, reduction.smallest)
+  const first = clients[0]?.id
+  if (first === undefined) return
+  const arbitrary: fc.Arbitrary<unknown> = system.calls(parameters)
   for (let i = 0; i < reduction.smallest.operations.length; i++) {
     for (let simpler = true; simpler; ) {
       simpler = false
       const { operations } = reduction.smallest
       const operation = operations[i] as Operation
-      const arbitrary = arbitraries.get(operation.client)
-      if (arbitrary === undefined || !arbitrary.canShrinkWithoutContext(operation.call)) continue
+      if (!arbitrary.canShrinkWithoutContext(operation.call)) continue
       for (const { value } of arbitrary.shrink(operation.call, undefined)) {
         const call = value as Operation["call"]
         simpler = reduction.tryCandidate({
@@ -116,7 +112,7 @@ export const simplifyCalls = (reduction: Reduction): void => {
     }
     const { operations } = reduction.smallest
     const operation = operations[i] as Operation
-    if (first !== undefined && operation.client !== first && parts.length === 1) {
+    if (operation.client !== first) {
       reduction.tryCandidate({ ...reduction.smallest, operations: operations.with(i, { ...operation, client: first }) })
     }
   }

@@ -2,7 +2,7 @@
  * Shrinking passes that lower parameters (nodes, clients, keys), heal all nodes and remove forced yields. Only
  * parameters that vary between random runs change.
  */
-import { type Input, resolveParts } from "#simulator/run"
+import { type Input, resolveSetup, targetsOf } from "#simulator/run"
 import { parametersOf, type VariedParameter, valueIn } from "./measures.ts"
 import type { Reduction } from "./shrink-state.ts"
 
@@ -41,11 +41,10 @@ const fewLines = 6
  * counterexample.
  */
 const neutralParameters = (reduction: Reduction, input: Input): readonly VariedParameter[] => {
-  const cast = ({ size }: Input) =>
-    resolveParts(reduction.scenario, { design: {}, size }).reduce(
-      (sum, { nodes, clients }) => sum + nodes.length + clients.length,
-      0,
-    )
+  const cast = ({ size }: Input) => {
+    const { nodes, clients } = resolveSetup(reduction.scenario, { size })
+    return nodes.length + clients.length
+  }
   return amountsOf(reduction).filter(
     (parameter) => cast(sized(input, parameter, parameter.min)) === cast(sized(input, parameter, parameter.max)),
   )
@@ -85,7 +84,7 @@ export const tradeForParameters = (reduction: Reduction): void => {
 
 /** Tries to heal all nodes in the recovery phase, and to use the `fifo` scheduler. */
 export const simplifyRest = (reduction: Reduction): void => {
-  const nodes = resolveParts(reduction.scenario, reduction.smallest).flatMap((part) => part.nodes.map(({ id }) => id))
+  const { nodes } = targetsOf(reduction.scenario, reduction.smallest)
   if (reduction.smallest.core.length < nodes.length) reduction.tryCandidate({ ...reduction.smallest, core: nodes })
   if (reduction.smallest.strategy !== "fifo") reduction.tryCandidate({ ...reduction.smallest, strategy: "fifo" })
 }

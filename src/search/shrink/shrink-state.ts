@@ -11,7 +11,6 @@ import {
   builtInInvariants,
   exceedsLimits,
   type Input,
-  inPart,
   neverSucceeds,
   noLimits,
   normaliseInput,
@@ -95,7 +94,7 @@ export class NotViolated extends Error {}
 
 export class Reduction {
   readonly scenario: Scenario
-  /** The invariant that every candidate must violate, as `part.name`. */
+  /** The invariant that every candidate must violate. */
   readonly invariant: string
   /** The parameters that vary between the scenario's random inputs. Shrinking changes no others. */
   readonly parameters: ReadonlySet<string>
@@ -236,7 +235,7 @@ export class Reduction {
   /** Whether an input's run checks the invariant at all. */
   exercises(input: Input): boolean {
     const { invariants } = this.#run(input, {})
-    return invariants.some(({ part, name, exercised }) => inPart(part, name) === this.invariant && exercised > 0)
+    return invariants.some(({ name, exercised }) => name === this.invariant && exercised > 0)
   }
 
   /** Applies passes in order. It skips those that have already failed on the smallest input, because some replay it before they try anything. */
@@ -312,9 +311,7 @@ export class Reduction {
 
   #outcomeOf(result: RunResult): CandidateOutcome {
     const { events, outcome, invariants, input } = result
-    const found = invariants.find(
-      ({ part, name, verdict }) => inPart(part, name) === this.invariant && verdict === "violated",
-    )
+    const found = invariants.find(({ name, verdict }) => name === this.invariant && verdict === "violated")
     if (found === undefined || outcome === "escape") return { events }
     const { because = "", at = input.until, reason } = found.violation ?? {}
     const isEventual = found.kind === "eventually" || reason === neverSucceeds

@@ -113,8 +113,7 @@ const reduce = (reduction: Reduction, input: Input): void => {
 }
 
 /**
- * Shrinks an input that violates an invariant to a minimal counterexample. `invariant` is the invariant's name, or
- * `part.name` in a scenario with several systems.
+ * Shrinks an input that violates an invariant to a minimal counterexample. `invariant` is the invariant's name.
  *
  * @example
  * const { input } = shrink(scenarioOf(system), failingInput, "linearizable")

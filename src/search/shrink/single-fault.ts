@@ -4,7 +4,7 @@
  */
 
 import { Kind } from "#simulator/kernel"
-import { type Input, resolveParts, usesTcp } from "#simulator/run"
+import { type Input, resolveSetup } from "#simulator/run"
 import { type Fault, type FaultKind, faultShape } from "#simulator/world"
 import { affectedNodes, clusterOf } from "./measures.ts"
 import { callsOf } from "./operations.ts"
@@ -43,7 +43,7 @@ const faultFreeInputs = (reduction: Reduction): readonly Input[] => {
   const quiet: Input = { ...smallest, until, calmAt: isEventual ? smallest.calmAt : until, faults: [] }
   const silent = { ...quiet, operations: [] }
   const withOneCall = (input: Input): readonly Input[] => {
-    const [client] = resolveParts(reduction.scenario, input)[0]?.clients ?? []
+    const [client] = resolveSetup(reduction.scenario, input).clients
     const [first] = operations
     return first === undefined || client === undefined
       ? []
@@ -139,7 +139,7 @@ export const findSingleFault = (reduction: Reduction): boolean => {
   const lines = faults.length + operations.length
   if (lines < 2 || operations.length > maxOperations || (lines === 2 && faults.length === 0)) return false
   // Each run loads real programs, and may start a real server, so hundreds of guesses would take minutes.
-  if (usesTcp(reduction.scenario)) return false
+  if (reduction.scenario.system.usesTcp) return false
   const cluster = clusterOf(reduction)
   const targets = [
     ...new Set([...cluster.nodes.slice(0, 1), ...faults.flatMap((each) => affectedNodes(each, cluster))]),

@@ -17,7 +17,7 @@ import { callSchedulerOf } from "./nemesis-calls.ts"
 
 export const bareQuorums = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
   const { calmAt } = run.input
-  const roles = rolesOf(run.parts).map((role) => role.map(({ id }) => id))
+  const roles = rolesOf(run.setup.nodes)
   /** The time between two deliveries of a request: from about one sync to more than a restart. */
   const gap = prng.logUniform(calmAt / 400, calmAt / 25)
   const staggerShare = prng.pick([0.5, 1])

@@ -4,7 +4,8 @@
  */
 
 import type { Prng } from "#simulator/kernel"
-import type { Input, NodeInfo, ResolvedPart, Run } from "#simulator/run"
+import type { NodeSpec } from "#simulator/kit"
+import type { Input, NodeInfo, Run } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { byClass } from "./trace-analysis.ts"
 
@@ -24,9 +25,8 @@ export const participantsOf = (all: readonly NodeInfo[], { calmAt }: Pick<Input,
   pace: Math.max(1, Math.floor(calmAt / defaultStormMicros)),
 })
 
-/** The nodes of each role of each part. */
-export const rolesOf = (parts: readonly ResolvedPart[]) =>
-  parts.flatMap((part) => [...byClass(part.nodes.map(({ id, role }) => [role, { id, part }])).values()])
+/** The ids of the nodes of each role. */
+export const rolesOf = (nodes: readonly NodeSpec[]) => [...byClass(nodes.map(({ id, role }) => [role, id])).values()]
 
 /** Durations that are long enough for a failover, in milliseconds. */
 const absences = [600, 800, 1000, 1200]

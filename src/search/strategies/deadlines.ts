@@ -28,7 +28,7 @@ export const withTimeForDeadlines = (input: Input): Input => ({
 export const deadlines = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
   const { simulation, transport } = run.world
   const { calmAt } = run.input
-  const clients = run.parts.flatMap((part) => part.clients.map(({ id }) => id))
+  const clients = run.setup.clients.map(({ id }) => id)
   /** The number of writes to connections that each operation has caused. */
   const writes = new Map<string, number>()
   /** The write to delay, and the time at which it arrives. */
@@ -38,12 +38,10 @@ export const deadlines = (run: Run, prng: Prng, calls: readonly Operation[]): Ne
   /** Makes a call like `model` on an idle client, unless the calls are used up. Returns its id. */
   const call = (model: Operation | undefined, client: string, at: number) => {
     const { id } = calls[run.input.operations.length] ?? {}
-    if (!model || !id || !run.isIdle(client) || !peersOf(model).includes(client)) return undefined
+    if (!model || !id || !run.isIdle(client)) return undefined
     run.call({ ...model, id, client, at: Math.max(run.now + 10, Math.round(at)) })
     return id
   }
-  const peersOf = ({ client }: Operation) =>
-    run.parts.map((part) => part.clients.map(({ id }) => id)).find((ids) => ids.includes(client)) ?? []
 
   // These generators yield the time at which they continue at the latest. They also continue when a call ends.
   function* untilIdle(from = run.now) {

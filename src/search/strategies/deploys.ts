@@ -11,13 +11,8 @@ export const deploys = (run: Run, prng: Prng): Nemesis => {
   const { calmAt } = run.input
   const step = Math.ceil((calmAt - run.now) / 4)
   // Real servers are not deployed with the application.
-  const roles = rolesOf(
-    run.parts.map((part) => ({
-      ...part,
-      nodes: part.nodes.filter(({ server, crashes }) => !server && crashes !== false),
-    })),
-  )
-  const nodes = roles.flat().map(({ id }) => id)
+  const roles = rolesOf(run.setup.nodes.filter(({ server, crashes }) => !server && crashes !== false))
+  const nodes = roles.flat()
   let from = run.now + prng.below(step)
   let first: string | undefined
   return {
@@ -31,7 +26,7 @@ export const deploys = (run: Run, prng: Prng): Nemesis => {
     },
     nextFaults: (id) => {
       const node = first ?? prng.pick(nodes)
-      const peers = roles.find((role) => role.some((each) => each.id === node))?.map((each) => each.id)
+      const peers = roles.find((role) => role.includes(node))
       const at = run.now + prng.pick([1, prng.logUniform(100, 50_000)])
       const lasts = prng.logUniform(step / 8, 3 * step)
       first = undefined

@@ -19,9 +19,8 @@ export const earlyAcks = (run: Run, prng: Prng): Nemesis => {
   const writes = new Map<number, number>()
   const syncs = new Map<number, number>()
   let minUnsynced = prng.pick([1, 2, 2, 3])
-  const losesDisk =
-    run.parts.some(({ system, parameters, design }) => system.tolerates(parameters, design).damaged > 0) &&
-    prng.chance(0.4)
+  const { system, parameters, design } = run.setup
+  const losesDisk = system.tolerates(parameters, design).damaged > 0 && prng.chance(0.4)
   let skipped = 0
   let synced: readonly string[] = []
   let resumesAt = prng.below(run.input.calmAt / 4)

@@ -10,7 +10,7 @@ import {
   formatDuration,
   type Input,
   maxStartupWait,
-  resolveParts,
+  resolveSetup,
   run,
   type Scenario,
   withinBudget,
@@ -84,21 +84,17 @@ const crashes = (steps: readonly TraceStep[], calmAt: number): readonly Injectio
  * errors are at their maximum.
  */
 const burst = (scenario: Scenario, faultFree: Input, nodes: readonly string[], at: number, first: "crash" | "wipe") => {
-  const parts = resolveParts(scenario, faultFree)
-  const budgets = parts.map(({ system, parameters, design }) => system.tolerates(parameters, design))
-  const [drift, jump] = [
-    Math.max(...budgets.map((each) => each.drift)),
-    Math.max(...budgets.map((each) => each.jump * 1000)),
-  ]
+  const setup = resolveSetup(scenario, faultFree)
+  const { drift, jump } = scenario.system.tolerates(setup.parameters, setup.design)
   const faults = nodes.flatMap((target, nth): readonly Fault[] => {
     const sign = nth % 2 === 0 ? 1 : -1
     return [
       { id: `p${nth}`, kind: nth === 0 ? first : "crash", target, at, for: faultDuration },
       { id: `d${nth}`, kind: "drift", target, at, value: sign * drift },
-      { id: `j${nth}`, kind: "jump", target, at, value: sign * jump },
+      { id: `j${nth}`, kind: "jump", target, at, value: sign * jump * 1000 },
     ]
   })
-  return withinBudget(parts, { ...faultFree, faults }, "survivable")
+  return withinBudget(setup, { ...faultFree, faults }, "survivable")
 }
 
 /** The faults to inject right after step number `nth`. `node` took the step. */
@@ -138,9 +134,8 @@ const injectionPointsOf = (
     )
   }
   const own = steps.filter(({ isClient }) => !isClient)
-  const parts = resolveParts(scenario, faultFree)
-  const mayCrash = (target: string) =>
-    !parts.some((part) => endsExemptNode(part, { id: "f1", kind: "crash", target, at: 0 }))
+  const setup = resolveSetup(scenario, faultFree)
+  const mayCrash = (target: string) => !endsExemptNode(setup, { id: "f1", kind: "crash", target, at: 0 })
   if (kind === "crash")
     return crashes(
       serverSteps(steps).filter(({ node }) => mayCrash(node)),

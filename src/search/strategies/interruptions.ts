@@ -21,7 +21,7 @@ const [gap, maxWait] = [10_000, 500_000]
  */
 export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
   const follow = followStatements(run)
-  const clients = run.parts.flatMap((part) => part.clients)
+  const { clients } = run.setup
   // A delay is long enough for a few calls, and shorter than most timeouts.
   const [lasts, abortShare] = [prng.logUniform(100_000, 250_000), prng.pick([0, 0, 0.5, 1])]
   /** The steps that have been interrupted, such as `view 2` for the second response during a call `view`. */
@@ -34,8 +34,7 @@ export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[])
 
   /** Makes a call like `model` on an idle client, unless the calls or the time are used up. */
   const call = (model: Operation | undefined) => {
-    const part = run.parts.find(({ clients }) => clients.some(({ id }) => id === model?.client))
-    const client = prng.shuffle(part?.clients ?? []).find(({ id }) => run.isIdle(id))
+    const client = model && prng.shuffle(clients).find(({ id }) => run.isIdle(id))
     const { id } = calls[run.input.operations.length] ?? {}
     if (!model || !client || !id || run.now + gap >= run.input.calmAt) return undefined
     const operation = { ...model, id, client: client.id, at: run.now + gap }

@@ -1,7 +1,7 @@
 /** Steady calls during one long fault. Other runs change their faults too often for a system to fail over and serve calls again. */
 
 import { Kind, type Prng } from "#simulator/kernel"
-import { type Input, type NodeInfo, type Operation, type Run, resolveParts, type Scenario } from "#simulator/run"
+import { type Input, type NodeInfo, type Operation, type Run, resolveSetup, type Scenario } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import type { Nemesis } from "./nemesis.ts"
 
@@ -9,28 +9,27 @@ import type { Nemesis } from "./nemesis.ts"
 const [earliestStart, latestStart] = [0.05, 0.15]
 
 /** Whether a system promises that calls succeed while a fault lasts. */
-export const promisesAvailability = ({ parts }: Scenario): boolean =>
-  Object.values(parts).some(({ system }) => system.invariants.some(({ lastingMillis }) => lastingMillis !== undefined))
+export const promisesAvailability = ({ system }: Scenario): boolean =>
+  system.invariants.some(({ lastingMillis }) => lastingMillis !== undefined)
 
 /** Spreads the calls evenly over the clients, and over a run that is long enough for every promise of availability to fall due. */
 export const withSteadyCalls = (scenario: Scenario, input: Input, prng: Prng): Input => {
-  const parts = resolveParts(scenario, input)
-  const needed = parts.flatMap((part) => part.system.invariants.map(({ lastingMillis }) => lastingMillis?.(part) ?? 0))
+  const setup = resolveSetup(scenario, input)
+  const { system, clients } = setup
+  const needed = system.invariants.map(({ lastingMillis }) => lastingMillis?.(setup) ?? 0)
   const calmAt = Math.max(input.calmAt, Math.ceil(Math.max(...needed) / (1 - 2 * latestStart)) * 1000)
-  const operations = parts.flatMap(({ clients }) =>
-    input.operations
-      .filter(({ client }) => clients.some(({ id }) => id === client))
-      .map((operation, nth, { length }): Operation => {
-        const at = Math.floor((calmAt * (nth + 0.5)) / length / 1000) * 1000
-        return { ...operation, client: prng.pick(clients).id, at }
-      }),
-  )
+  const operations = input.operations
+    .filter(({ client }) => clients.some(({ id }) => id === client))
+    .map((operation, nth, { length }): Operation => {
+      const at = Math.floor((calmAt * (nth + 0.5)) / length / 1000) * 1000
+      return { ...operation, client: prng.pick(clients).id, at }
+    })
   return { ...input, operations, calmAt, until: calmAt + input.until - input.calmAt }
 }
 
 /** Takes down or isolates one whole region, from early in the run until the recovery phase. */
 export const withLostRegion = (scenario: Scenario, input: Input, prng: Prng): Input => {
-  const { region: target } = prng.pick(resolveParts(scenario, input).flatMap(({ nodes }) => nodes))
+  const { region: target } = prng.pick(resolveSetup(scenario, input).nodes)
   const kind = prng.pick(
     (["power", "sever"] as const).filter((each) => scenario.faultLimits?.excluded.includes(each) !== true),
   )
@@ -82,7 +81,7 @@ export const lastingFault = (run: Run, prng: Prng): Nemesis => {
       const [to, from] = [nodeInfos[node], nodeInfos[peer]]
       if (kind !== Kind.deliver || from === undefined || to === undefined || from === to) return false
       const [server, other] = from.client || (!to.client && prng.chance(0.5)) ? [to, from] : [from, to]
-      links.set(`${server.part} ${server.role} ${other.role}`, [server, other])
+      links.set(`${server.role} ${other.role}`, [server, other])
       received.set(to.id, (received.get(to.id) ?? 0) + 1)
       return at >= startsAt
     },

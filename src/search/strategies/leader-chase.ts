@@ -23,21 +23,15 @@ const delays = [2000, 30_000, 300_000]
  * Returns a predicate for entries at which a node becomes the leader. If a system shows no leader, every key event
  * counts.
  */
-const leaderDetector = ({ scenario, input, nodeInfos, parts }: Run): ((entry: Entry) => boolean) => {
-  const isTurningPoint = turningPointsOf({ scenario, input, world: { nodes: nodeInfos } })
-  const pictures = new Map(
-    parts.map(({ as, system, parameters }) => [
-      as,
-      system.picture?.({
-        name: (node) => nodeInfos[node]?.id ?? "",
-        isClient: (node) => nodeInfos[node]?.client === true,
-        parameters,
-        onlyLeaders: true,
-      }),
-    ]),
-  )
+const leaderDetector = ({ scenario, nodeInfos, setup }: Run): ((entry: Entry) => boolean) => {
+  const isTurningPoint = turningPointsOf(scenario)
+  const picture = scenario.system.picture?.({
+    name: (node) => nodeInfos[node]?.id ?? "",
+    isClient: (node) => nodeInfos[node]?.client === true,
+    parameters: setup.parameters,
+    onlyLeaders: true,
+  })
   return (entry) => {
-    const picture = pictures.get(nodeInfos[entry.node]?.part ?? "")
     picture?.see(entry)
     return isTurningPoint(entry) && picture?.node(entry.node)?.isLeader !== false
   }
@@ -173,9 +167,8 @@ const outlastTimeout = (run: Run, prng: Prng): Nemesis => {
   }
 }
 
-/** Whether any system of a scenario declares key events, such as a change of leader. */
-export const hasLeader = ({ parts }: Scenario): boolean =>
-  Object.values(parts).some(({ system }) => system.isTurningPoint !== undefined)
+/** Whether the system of a scenario declares key events, such as a change of leader. */
+export const hasLeader = ({ system }: Scenario): boolean => system.isTurningPoint !== undefined
 
 /** A random one of the strategies above that suit the system. */
 export const chase = (run: Run, prng: Prng): Nemesis =>
@@ -194,13 +187,14 @@ const outageStartShare = 1 / 4
  */
 export const longOutage = (run: Run, prng: Prng): Nemesis => {
   const { calmAt } = run.input
-  const peers = prng.pick(rolesOf(run.parts))
+  const { system, parameters, design, nodes } = run.setup
+  const peers = prng.pick(rolesOf(nodes))
   let from = prng.below(Math.ceil(calmAt * outageStartShare))
-  let server: (typeof peers)[number] | undefined
+  let server: string | undefined
   return {
     isTrigger: ({ at, kind, node, peer }) => {
       if (kind === Kind.send && run.nodeInfos[peer]?.client)
-        server = peers.find(({ id }) => id === run.nodeInfos[node]?.id) ?? server
+        server = peers.find((id) => id === run.nodeInfos[node]?.id) ?? server
       return at >= from
     },
     nextFaults: (id): readonly Fault[] => {
@@ -208,12 +202,12 @@ export const longOutage = (run: Run, prng: Prng): Nemesis => {
       const at = run.now + 1
       const base = { id, at, for: calmAt - at }
       if (server === undefined || peers.length === 1 || prng.below(4) === 0) {
-        return [{ ...base, kind: "crash", target: prng.pick(peers).id }]
+        return [{ ...base, kind: "crash", target: prng.pick(peers) }]
       }
-      const { id: target, part } = server
+      const target = server
       const others = participantsOf(run.nodeInfos, run.input).nodes.filter((each) => each !== target)
       const cut: Fault = { ...base, kind: "partition", target: `${target}|${others.join("+")}` }
-      const { jump } = part.system.tolerates(part.parameters, part.design)
+      const { jump } = system.tolerates(parameters, design)
       return jump === 0 ? [cut] : [cut, { id: `${id}j`, kind: "jump", target, at, value: -jump }]
     },
   }

@@ -22,14 +22,12 @@ export interface CallScheduler {
   readonly start: (all?: boolean) => void
 }
 
-/** Makes the calls of `pending` in order, a few at a time. A call may go to any client of its system. */
+/** Makes the calls of `pending` in order, a few at a time. A call may go to any client. */
 export const callSchedulerOf = (run: Run, prng: Prng, pending: readonly Operation[], spread: number): CallScheduler => {
   const { calmAt } = run.input
   const concurrency = prng.pick(concurrencies)
-  const clients = run.parts.flatMap((part) => {
-    const calls = pending.filter(({ client }) => part.clients.some(({ id }) => id === client))
-    return part.clients.map(({ id }) => ({ id, calls, calledAt: 0 }))
-  })
+  const clients = run.setup.clients.map(({ id }) => ({ id, calledAt: 0 }))
+  const calls = [...pending]
   let wakesAt = prng.logUniform(calmAt / divisors.earliestStart, calmAt / divisors.latestStart)
   return {
     wakesAt: () => wakesAt,
@@ -41,7 +39,7 @@ export const callSchedulerOf = (run: Run, prng: Prng, pending: readonly Operatio
       for (const client of prng.shuffle(idle).slice(0, all ? undefined : Math.max(0, concurrency - busy.length))) {
         const at = run.now + minDelay + prng.below(prng.pick([burstSpread, spread]))
         const allowed = pending.length * (initialShare + ((1 - initialShare) * run.now) / calmAt)
-        const next = at < calmAt && run.input.operations.length < allowed ? client.calls.shift() : undefined
+        const next = at < calmAt && run.input.operations.length < allowed ? calls.shift() : undefined
         if (next === undefined) continue
         client.calledAt = at
         run.call({ ...next, client: client.id, at })

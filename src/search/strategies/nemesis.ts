@@ -92,7 +92,7 @@ export const runWithNemesis = (
     const more = nextFaults?.(`p${nth++}`).flatMap((each) => (each.at < input.calmAt && limited(run, each)) || []) ?? []
     // Checking the budget is quadratic, so it leaves out the earlier faults that cannot matter.
     const earlier = run.input.faults.filter(({ kind }) => mode === "survivable" || faultShape(kind).class === "damage")
-    const allowed = withinBudget(run.parts, { ...input, faults: [...earlier, ...more] }, mode)
+    const allowed = withinBudget(run.setup, { ...input, faults: [...earlier, ...more] }, mode)
     for (const fault of more) if (allowed.includes(fault) && hasRoom()) run.inject(fault)
   }
   return run

@@ -38,9 +38,7 @@ type Place = keyof typeof places
 
 /** Returns a function that follows the connections to real servers in a trace. For an entry at one of the places, it also returns the two nodes. */
 export const followStatements = (run: Run) => {
-  const servers = new Map(
-    run.parts.flatMap(({ nodes }) => nodes.flatMap(({ id, server }) => (server ? [[id, server]] : []))),
-  )
+  const servers = new Map(run.setup.nodes.flatMap(({ id, server }) => (server ? [[id, server]] : [])))
   /** The connections that are in a transaction, or past the handshake of Redis. Both ends use one id, except for a final `'`. */
   const open = new Set<string>()
   /** The latest request on each connection. A response has only its result, which need not show a write. */

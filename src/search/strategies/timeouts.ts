@@ -36,10 +36,7 @@ export const timeouts = (run: Run, prng: Prng, calls: readonly Operation[]): Nem
   let wakesAt = run.now + 1000
 
   const call = () => {
-    const clients = run.parts.flatMap(({ clients }) =>
-      clients.some(({ id }) => id === pending[0]?.client) ? clients : [],
-    )
-    const client = prng.shuffle(clients).find(({ id }) => run.isIdle(id))
+    const client = pending[0] && prng.shuffle(run.setup.clients).find(({ id }) => run.isIdle(id))
     if (client !== undefined) run.call({ ...(pending.shift() as Operation), client: client.id, at: run.now + 10 })
   }
   const endOfHold = () => {

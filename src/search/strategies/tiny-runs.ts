@@ -5,7 +5,7 @@
  */
 
 import { Kind, type Prng } from "#simulator/kernel"
-import { type Input, type Run, resolveParts, type Scenario } from "#simulator/run"
+import { type Input, type Run, type Scenario, targetsOf } from "#simulator/run"
 import { restartOf, rolesOf } from "./correlated.ts"
 import type { Nemesis } from "./nemesis.ts"
 import { typeNameOf } from "./trace-analysis.ts"
@@ -15,12 +15,11 @@ export const tinyWorkload = (scenario: Scenario, pool: Input, prng: Prng): Input
   const calmAt = Math.ceil(pool.calmAt / 2)
   const spread = Math.ceil(calmAt / prng.pick([50, 50, 12, 3]))
   const count = prng.pick([3, 3, 6])
-  const groups = resolveParts(scenario, pool).map(({ clients }) => prng.shuffle(clients.map(({ id }) => id)))
+  const clients = prng.shuffle(targetsOf(scenario, pool).clients)
   const operations = prng
     .shuffle(pool.operations)
     .slice(0, count)
     .map((operation, nth) => {
-      const clients = groups.find((each) => each.includes(operation.client)) ?? []
       const at = Math.floor(calmAt / 50) + prng.below(spread)
       return { ...operation, client: clients[nth % clients.length] ?? operation.client, at }
     })
@@ -35,7 +34,7 @@ const maxFaults = 24
 /** `broadcasts` collects the types of messages that a node has sent several times in one step. Pass the same set to the next run. */
 export const partialBroadcasts = (run: Run, prng: Prng, broadcasts: Set<string>): Nemesis => {
   const { calmAt } = run.input
-  const roles = rolesOf(run.parts).map((role) => role.map(({ id }) => id))
+  const roles = rolesOf(run.setup.nodes)
   const longest = calmAt / prng.pick([8, 8, 8, 3])
   const lossChance = prng.pick([0.5, 1])
   const unicastChance = prng.pick([0, 0.4])

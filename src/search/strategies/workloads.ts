@@ -4,12 +4,12 @@ import type { Prng } from "#simulator/kernel"
 import {
   applyConstraints,
   type Input,
-  inPart,
   minSettleMillis,
   normaliseInput,
   type Operation,
-  resolveParts,
+  resolveSetup,
   type Scenario,
+  targetsOf,
 } from "#simulator/run"
 import { clamp } from "#simulator/util"
 import type { Fault } from "#simulator/world"
@@ -34,26 +34,20 @@ const withDefaults = (
   shortestIntervals = false,
 ): Input => {
   const varied = variedIn(scenario, drawn)
-  const size = Object.entries(scenario.parts).flatMap(([as, { system, parameters }]) =>
-    Object.entries(system.parameters)
-      .filter(([name]) => varied.includes(inPart(as, name)))
-      .map(([name, each]) => [
-        inPart(as, name),
-        (each.isInterval
-          ? shortestIntervals
-            ? each.min
-            : drawn.size[inPart(as, name)]
-          : choose(inPart(as, name), each.max, each.min)) ??
-          parameters[name] ??
-          each.default,
-      ]),
-  )
+  const size = Object.entries(scenario.system.parameters)
+    .filter(([name]) => varied.includes(name))
+    .map(([name, each]) => [
+      name,
+      (each.isInterval ? (shortestIntervals ? each.min : drawn.size[name]) : choose(name, each.max, each.min)) ??
+        scenario.parameters[name] ??
+        each.default,
+    ])
   return { ...drawn, size: applyConstraints(scenario, { ...Object.fromEntries(size), ...scenario.fixed }, varied) }
 }
 
 /** The number of nodes or clients of a scenario with these parameters. */
 export const countOf = (scenario: Scenario, which: "nodes" | "clients", size: Input["size"]): number =>
-  resolveParts(scenario, { design: {}, size }).reduce((sum, part) => sum + part[which].length, 0)
+  resolveSetup(scenario, { size })[which].length
 
 /** In 1 of 3 calls, returns the random value of a parameter, unless that value adds nodes, which mostly cost time. */
 const sometimesDrawn = (scenario: Scenario, { size }: Input, name: string, prng: Prng): number | undefined => {
@@ -166,25 +160,23 @@ export const denseWorkload = (scenario: Scenario, prng: Prng): Input => {
   const interval = prng.logUniform(input.calmAt / 40, input.calmAt / 8)
   // In half of the runs each client keeps to one type, so that calls that block do not hold up the other types.
   const isSpecialised = prng.chance(0.5)
-  const operations = resolveParts(scenario, input).flatMap(({ clients }) => {
-    const own = drawn.operations.filter(({ client }) => clients.some(({ id }) => id === client))
-    const types = [...byClass(own.map(({ call }) => [typeNameOf(call), call])).values()]
-    // Half of the picks follow the system's weights, and half give a rare type the same chance as a common one.
-    const pickType = () => {
-      const { call } = prng.pick(own)
-      return (prng.chance(0.5) && types.find((type) => type.includes(call))) || prng.pick(types)
-    }
-    if (own.length === 0) return []
-    const chosen = [pickType(), pickType(), pickType()]
-    const toHotKey = hotKeys(types, prng)
-    return own.map((operation, nth): Operation => {
-      if (prng.chance(backgroundShare))
-        return isSpecialised ? { ...operation, client: clients[0]?.id ?? "" } : operation
-      const client = nth % clients.length
-      const type = isSpecialised ? (chosen[client % chosen.length] as readonly Call[]) : prng.pick(chosen)
-      const call = toHotKey(prng.pick(type), type)
-      return { ...operation, call, client: clients[client]?.id ?? "", at: operation.at - (operation.at % interval) }
-    })
+  const { clients } = resolveSetup(scenario, input)
+  const own = drawn.operations.filter(({ client }) => clients.some(({ id }) => id === client))
+  const types = [...byClass(own.map(({ call }) => [typeNameOf(call), call])).values()]
+  // Half of the picks follow the system's weights, and half give a rare type the same chance as a common one.
+  const pickType = () => {
+    const { call } = prng.pick(own)
+    return (prng.chance(0.5) && types.find((type) => type.includes(call))) || prng.pick(types)
+  }
+  if (own.length === 0) return { ...input, operations: [] }
+  const chosen = [pickType(), pickType(), pickType()]
+  const toHotKey = hotKeys(types, prng)
+  const operations = own.map((operation, nth): Operation => {
+    if (prng.chance(backgroundShare)) return isSpecialised ? { ...operation, client: clients[0]?.id ?? "" } : operation
+    const client = nth % clients.length
+    const type = isSpecialised ? (chosen[client % chosen.length] as readonly Call[]) : prng.pick(chosen)
+    const call = toHotKey(prng.pick(type), type)
+    return { ...operation, call, client: clients[client]?.id ?? "", at: operation.at - (operation.at % interval) }
   })
   return { ...input, operations }
 }
@@ -216,17 +208,16 @@ export const smallWorkload = (scenario: Scenario, prng: Prng): Input => {
   )
   const typeShare = prng.pick([0.5, 1])
   const isWeighted = prng.chance(1 / 3)
-  const operations = resolveParts(scenario, input).flatMap(({ as, clients }) => {
-    const own = pool.filter(({ client }) => clients.some(({ id }) => id === client))
-    const all = [...byClass(own.map(({ call }) => [typeNameOf(call), call])).values()]
-    // A shared field may also choose a replica, and that must vary.
-    const toHotKey = hotKeys(all, prng, 0.6)
-    const some = all.filter(() => prng.chance(typeShare))
-    const types = (some.length < 2 ? all : some).flatMap((type) => (isWeighted ? type.map(() => type) : [type]))
-    return Array.from({ length: Math.min(maxSmallCalls, 2 * own.length) }, (_, nth): Operation => {
-      const type = prng.pick(types)
-      return { id: inPart(as, `o${nth}`), at: 0, client: clients[0]?.id ?? "", call: toHotKey(prng.pick(type), type) }
-    })
+  const { clients } = resolveSetup(scenario, input)
+  const own = pool.filter(({ client }) => clients.some(({ id }) => id === client))
+  const all = [...byClass(own.map(({ call }) => [typeNameOf(call), call])).values()]
+  // A shared field may also choose a replica, and that must vary.
+  const toHotKey = hotKeys(all, prng, 0.6)
+  const some = all.filter(() => prng.chance(typeShare))
+  const types = (some.length < 2 ? all : some).flatMap((type) => (isWeighted ? type.map(() => type) : [type]))
+  const operations = Array.from({ length: Math.min(maxSmallCalls, 2 * own.length) }, (_, nth): Operation => {
+    const type = prng.pick(types)
+    return { id: `o${nth}`, at: 0, client: clients[0]?.id ?? "", call: toHotKey(prng.pick(type), type) }
   })
   return { ...(prng.chance(0.5) ? withAllReturning(scenario, input) : input), operations }
 }
@@ -234,7 +225,7 @@ export const smallWorkload = (scenario: Scenario, prng: Prng): Input => {
 /** Lets all nodes return in the recovery phase. Only then may a nemesis damage a disk. */
 export const withAllReturning = (scenario: Scenario, input: Input): Input => ({
   ...input,
-  core: resolveParts(scenario, input).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
+  core: targetsOf(scenario, input).nodes,
 })
 
 /**
@@ -243,11 +234,11 @@ export const withAllReturning = (scenario: Scenario, input: Input): Input => ({
  */
 export const withSlowDisks = (scenario: Scenario, input: Input, prng: Prng): Input => {
   if (prng.below(3) === 0) return input
-  const slow = rolesOf(resolveParts(scenario, input)).flatMap((all) => {
+  const slow = rolesOf(resolveSetup(scenario, input).nodes).flatMap((all) => {
     const fast = prng.pick(all)
     return all.length === 1 && prng.below(2) === 0 ? all : all.filter((each) => each !== fast)
   })
-  const faults = slow.map(({ id: target }, nth): Fault => {
+  const faults = slow.map((target, nth): Fault => {
     return { id: `s${nth}`, kind: "slow", target, at: 0, for: input.calmAt, value: 10 }
   })
   return normaliseInput(scenario, { ...input, faults })

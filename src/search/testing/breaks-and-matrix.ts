@@ -44,7 +44,7 @@ const defaultRuns = 1000
 export interface BreaksOptions<Chosen = Design, Name = string> {
   /** The flawed design, such as `{ write: "in-memory" }`. */
   readonly design: Chosen
-  /** The invariant, as `part.name` if there are several parts. */
+  /** The name of the invariant. */
   readonly invariant: Name
   /** Narrows the system's `faults`, as in `holds`. */
   readonly faults?: FaultOptions

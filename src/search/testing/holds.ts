@@ -64,7 +64,7 @@ import { assertRemote, writePage } from "./subprocess.ts"
 export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   /** Overrides of the scenario's design. */
   readonly design?: Chosen
-  /** Checks only this invariant, given as `part.name`. */
+  /** Checks only this invariant. */
   readonly invariant?: string
   /** Narrows the system's `faults`. `include` and `duration` replace those of the system. */
   readonly faults?: FaultOptions

@@ -1,6 +1,6 @@
 /** The shapes of the options that the assertions, `run` and `shake` share. */
 import { Is } from "#simulator/kit"
-import { type AnySystem, builtInInvariants, inPart, type Scenario, scenarioOf, scenariosIn } from "#simulator/run"
+import { type AnySystem, builtInInvariants, type Scenario, scenarioOf, scenariosIn } from "#simulator/run"
 
 const subjectShape = Is.shape(
   "a system or a scenario",
@@ -9,10 +9,8 @@ const subjectShape = Is.shape(
 
 /** Throws unless the subject of the function `where` is a system or a scenario. */
 export const optionShapesOf = (where: string, subject: Scenario | AnySystem) => {
-  const { parts } = scenarioOf(Is.argument(where, subjectShape, subject, "the first argument"))
-  const names = Object.entries(parts).flatMap(([as, { system }]) =>
-    system.invariants.map(({ name }) => inPart(as, name)),
-  )
+  const { system } = scenarioOf(Is.argument(where, subjectShape, subject, "the first argument"))
+  const names = system.invariants.map(({ name }) => name)
   return {
     design: Is.record(Is.string),
     invariant: Is.oneOf(...names, ...Object.values(builtInInvariants).map(({ name }) => name)),

@@ -18,7 +18,7 @@ import { noteRun } from "./fast-check-plugin.ts"
 import { optionShapesOf } from "./options.ts"
 
 /**
- * Defines a scenario for one `system` or for several `parts`: a script for the first run, and random inputs for `shake`
+ * Defines a scenario for a `system`: a script for the first run, and random inputs for `shake`
  * and `holds`.
  *
  * A scenario with a script has latencies of up to 2 ms, syncs of 1 to 6 ms, and the default `StormOptions`. A scenario without one exists
@@ -47,7 +47,7 @@ export const defineScenario = <S extends AnySystem>(
 
 /** The options of `run`. */
 export interface RunOptions {
-  /** Checks only this invariant, given as `part.name`. */
+  /** Checks only this invariant. */
   readonly invariant?: string
   /** How much of the trace to keep: `"everything"` (the default), `"rows"` without their values, or `"nothing"`. */
   readonly keep?: "everything" | "rows" | "nothing"

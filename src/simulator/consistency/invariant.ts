@@ -61,7 +61,7 @@ export interface SafetyMargin {
   readonly at: number
 }
 
-/** The checker of one invariant, for one run of one part (a system within a scenario). */
+/** The checker of one invariant, for one run. */
 export interface Checker {
   /** The kinds of trace entries that the checker receives. Default: all. */
   readonly kinds?: readonly Kind[]

@@ -15,20 +15,19 @@ export const builtInInvariants = {
 } as const
 
 /** The defect that ended the run, as the violation of a built-in invariant. */
-export const builtInViolation = ({ defects, simulation, directory }: World): InvariantResult | undefined => {
+export const builtInViolation = ({ defects, simulation }: World): InvariantResult | undefined => {
   const [defect] = defects
   // A program that fails because the sandbox refused a call is an escape, not a defect.
   if (defect === undefined || simulation.sandbox.firstEscape !== undefined) return undefined
   const { kind, node, text, at, entry } = defect
   const invariant = builtInInvariants[kind]
-  const part = directory.node(node)?.part ?? ""
   const place = throwSiteIn(text)
   const remedy = text.includes("Service not found") ? "; provide it to the node's program" : ""
   const what = `${node}: ${withoutStack(text).replace(/\s+/g, " ")}${remedy}`
   const because = place === "" ? what : `${what} at ${place}`
   // A loop can be interrupted at any of its lines, so its reason omits the location.
   const violation = { because, reason: kind === "busy" ? what : because, evidence: [entry], at, entry }
-  return { ...invariant, part, verdict: "violated", exercised: 1, tested: { at, entry }, violation }
+  return { ...invariant, verdict: "violated", exercised: 1, tested: { at, entry }, violation }
 }
 
 /** Describes the first escape from the sandbox, if there was one. `formatEntry` is undefined if the trace is not kept. */

@@ -80,13 +80,11 @@ export type { RunSettings } from "./options.ts"
 export { postponeInput, readyAt, rolesWithoutFiles, whenReady } from "./readiness.ts"
 export {
   applyDesign,
-  inPart,
-  type ResolvedPart,
+  type ResolvedSetup,
   realServersOf,
-  resolveParts,
+  resolveSetup,
   setUpServers,
   targetsOf,
-  usesTcp,
   validateDesignAndSize,
 } from "./resolve.ts"
 export {
@@ -101,7 +99,7 @@ export {
 } from "./result.ts"
 export { Run, run, runInSteps } from "./run.ts"
 export { drawValues } from "./sample-arbitrary.ts"
-export { applyConstraints, unmetConstraints } from "./scenario/constraints.ts"
+export { applyConstraints, parametersOf, unmetConstraints } from "./scenario/constraints.ts"
 export {
   type AnySystem,
   type CallOf,
@@ -125,12 +123,11 @@ export {
 export {
   changedParametersOf,
   describeRanges,
-  parametersOf,
   resizeInput,
   withFaultLimits,
   withParameters,
 } from "./scenario/parameters.ts"
-export { findByName, type Scenario, type ScenarioOpening, type ScenarioPart } from "./scenario/scenario.ts"
+export { findByName, type Scenario, type ScenarioOpening, type ScenarioSetup } from "./scenario/scenario.ts"
 export { every, type Script, type ScriptCall, type ScriptFault } from "./scenario/script.ts"
 export { markKnownByName, scenarioOfSetup, withSetup } from "./scenario/setup.ts"
 export {

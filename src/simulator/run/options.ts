@@ -9,7 +9,7 @@ export interface RunSettings {
   readonly stopAtViolation?: boolean
   /** Interrupts `advance` at each violation of a selected invariant. The run can continue. */
   readonly haltAtViolation?: boolean
-  /** Checks only this invariant, given as `part.name`. */
+  /** Checks only this invariant. */
   readonly only?: string
   /**
    * Reports an invariant as unknown if the faults exceed what the design tolerates, unless it was violated before they did.

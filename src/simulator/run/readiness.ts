@@ -13,6 +13,7 @@ import { endedInError } from "./result.ts"
 import { Run } from "./run.ts"
 import { drawValues } from "./sample-arbitrary.ts"
 import type { Scenario } from "./scenario/scenario.ts"
+import { originalOf } from "./scenario/setup.ts"
 import type { SupervisedNode } from "./supervisor.ts"
 import { formatDuration } from "./text/format-fault.ts"
 
@@ -87,24 +88,22 @@ const measure = (
     }
   })
 
-const cache = new WeakMap<Scenario["parts"], Map<string, unknown>>()
+const cache = new WeakMap<Scenario, Map<string, unknown>>()
 
 /** Remembers a measurement for a design, unless it has failed. */
-const cached = <A>({ parts }: Scenario, key: readonly unknown[], measured: () => A | undefined): A | undefined => {
-  const known = cache.get(parts) ?? new Map<string, unknown>()
+const cached = <A>(scenario: Scenario, key: readonly unknown[], measured: () => A | undefined): A | undefined => {
+  const known = cache.get(originalOf(scenario)) ?? new Map<string, unknown>()
   const name = JSON.stringify(key)
-  cache.set(parts, known.set(name, known.get(name) ?? measured()))
+  cache.set(originalOf(scenario), known.set(name, known.get(name) ?? measured()))
   return known.get(name) as A | undefined
 }
-
-const isSupervised = ({ parts }: Scenario): boolean => Object.values(parts).some(({ system }) => system.needsPromises)
 
 /**
  * The time by which the nodes of an input are ready without faults, in microseconds. It is 0 for systems that are not plain Node programs.
  * Throws a `DefinitionError` if no trial gets ready. Call it only where `run` may be called.
  */
 export const readyAt = (scenario: Scenario, input: Input): number => {
-  if (!isSupervised(scenario)) return 0
+  if (!scenario.system.needsPromises) return 0
   const { design, size } = input
   const samples = cached(scenario, ["start", design], () => {
     const started: Startup[] = []
@@ -174,7 +173,8 @@ export const rolesWithoutFiles = (scenario: Scenario, { design }: Input): readon
     })
   }
   return (
-    (isSupervised(scenario) && cached(scenario, ["files", design, scenario.fixed, scenario.faultLimits], measured)) ||
+    (scenario.system.needsPromises &&
+      cached(scenario, ["files", design, scenario.fixed, scenario.faultLimits], measured)) ||
     []
   )
 }

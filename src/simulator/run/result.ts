@@ -10,7 +10,6 @@ import type { Scenario } from "./scenario/scenario.ts"
 /** The verdict of one invariant in one run. */
 export interface InvariantResult {
   readonly name: string
-  readonly part: string
   readonly kind: Invariant["kind"]
   readonly description: string
   readonly verdict: Verdict
@@ -142,5 +141,4 @@ export interface NodeInfo {
   readonly region: string
   readonly role: string
   readonly client: boolean
-  readonly part: string
 }

@@ -29,9 +29,8 @@ const formsOf = (text: BoardText = ""): BoardText => {
   return long === "" ? "" : [` ${long} `, ` ${short} `, short]
 }
 
-export const target = ({ sheet, cluster }: BoxContext, name: string | undefined, rect: Rect): void => {
-  const node = cluster.members.get(name ?? "")?.id
-  if (node !== undefined) sheet.targets.push({ ...rect, node })
+export const target = ({ sheet, cluster }: BoxContext, node: string | undefined, rect: Rect): void => {
+  if (node !== undefined && cluster.members.has(node)) sheet.targets.push({ ...rect, node })
 }
 
 const drawCells = (scene: BoxContext, { cells: given = [], order }: BoardRow, { x, y, width, height }: Rect): void => {

@@ -33,9 +33,8 @@ export interface SentMessage extends MessageStyle {
   arrivedAt?: number
 }
 
-/** A node of a part. `name` is its id without the part. */
+/** A node or client that a board shows, with its index in the run. */
 export interface Member extends NodeInfo {
-  readonly name: string
   readonly index: number
 }
 
@@ -108,7 +107,7 @@ export class LiveCluster implements ClusterState {
   }
 
   readonly nodes = (role: string): readonly string[] =>
-    [...this.members.values()].flatMap((each) => ((each.client ? "client" : each.role) === role ? each.name : []))
+    [...this.members.values()].flatMap((each) => ((each.client ? "client" : each.role) === role ? each.id : []))
 
   readonly isUp = (node: string): boolean =>
     this.state.health.get(node) === "up" || this.members.get(node)?.client === true
@@ -181,7 +180,7 @@ export class LiveCluster implements ClusterState {
   }
 
   #serversIn(region: string): readonly string[] {
-    return [...this.members.values()].flatMap((each) => (each.region === region && !each.client ? each.name : []))
+    return [...this.members.values()].flatMap((each) => (each.region === region && !each.client ? each.id : []))
   }
 
   /** What is wrong with all servers of a region, if it is the same. */
@@ -194,7 +193,7 @@ export class LiveCluster implements ClusterState {
   get tallies(): readonly [calls: BoardTally, servers: BoardTally] {
     const { started, succeeded, failed, areRequests } = this.state.calls
     const servers = [...this.members.values()].filter(({ client }) => !client)
-    const down = servers.filter(({ name }) => this.state.health.get(name) === "down").length
+    const down = servers.filter(({ id }) => this.state.health.get(id) === "down").length
     const calls: BoardTally["terms"] = [
       { count: succeeded, label: "succeeded", colour: "ok" },
       { count: started - succeeded - failed, label: "waiting", colour: "accent" },
@@ -237,7 +236,7 @@ export class LiveCluster implements ClusterState {
       if (at === micros && stillUnavailable.test(earlier))
         captions[nth] = Object.freeze({ at, text: earlier.replace(stillUnavailable, "."), colour: "plain" })
     const remaining = ["DOWN", "PAUSED", "ISOLATED", "PARTITIONED"].flatMap((trouble) => {
-      const ids = [...this.members.values()].flatMap(({ id, name }) => (this.troubleOf(name) === trouble ? id : []))
+      const ids = [...this.members.values()].flatMap(({ id }) => (this.troubleOf(id) === trouble ? id : []))
       return ids.length === 0
         ? []
         : `${subjectOf(ids)} ${ids.length === 1 ? "is" : "are"} still ${trouble.toLowerCase()}.`
@@ -255,7 +254,7 @@ export class LiveCluster implements ClusterState {
     }
   }
 
-  /** Applies an entry. `member` is undefined if the entry belongs to no node of this part. */
+  /** Applies an entry. `member` is undefined if the entry belongs to none of the `members`. */
   see(entry: Entry, member: Member | undefined): void {
     const { kind, n, index, cause, detail, value } = entry
     const { faults, sent } = this.state
@@ -291,7 +290,7 @@ export class LiveCluster implements ClusterState {
     } else if (kind === Kind.calm) this.state.shutdownEntry = index
     if ((kind === Kind.fault || kind === Kind.heal) && isRegional(value as Fault)) this.#seePower(entry)
     if (member === undefined) return
-    this.#seeCall(entry, member.name)
+    this.#seeCall(entry, member.id)
     if (!member.client) this.#seeHealth(entry, member)
     this.picture?.see(entry)
   }
@@ -304,35 +303,35 @@ export class LiveCluster implements ClusterState {
     else this.say(`The outage of the region ${target} ends.`)
   }
 
-  #seeHealth({ kind, cause, at }: Entry, { id, name, region }: Member): void {
+  #seeHealth({ kind, cause, at }: Entry, { id, region }: Member): void {
     const { health, shutdownEntry, powerChanges } = this.state
     const isNews = powerChanges.get(region) !== at || cause === shutdownEntry
     if (kind === Kind.boot || kind === Kind.resume) {
-      const isBack = health.has(name)
-      health.set(name, "up")
+      const isBack = health.has(id)
+      health.set(id, "up")
       if (isBack && isNews) this.#sayRecovery(kind === Kind.boot ? `${id} restarts.` : `${id} runs again.`)
     } else if (kind === Kind.crash || kind === Kind.stopped) {
       const what =
         cause === shutdownEntry ? "is shut down for the rest of the run" : kind === Kind.crash ? "crashes" : "stops"
       if (isNews) this.say(`${id} ${what}.`, "bad")
-      health.set(name, "down")
+      health.set(id, "down")
     } else if (kind === Kind.pause) {
       this.say(`${id} pauses.`, "warn")
-      health.set(name, "paused")
+      health.set(id, "paused")
     }
   }
 
-  #seeCall({ kind, at, n, value }: Entry, name: string): void {
+  #seeCall({ kind, at, n, value }: Entry, id: string): void {
     const { calls, clients, requests } = this.state
     if (kind === Kind.call) {
       calls.started++
       requests.pending.set(n, at)
-      clients.set(name, { succeeded: 0, ...clients.get(name), since: at })
+      clients.set(id, { succeeded: 0, ...clients.get(id), since: at })
     } else if (kind === Kind.return) {
       const isOk = (value as Completion).outcome._tag === "ok"
       calls[isOk ? "succeeded" : "failed"]++
       requests.end(at, Number(isOk), Number(!isOk), n)
-      clients.set(name, { succeeded: (clients.get(name)?.succeeded ?? 0) + Number(isOk), isOk })
+      clients.set(id, { succeeded: (clients.get(id)?.succeeded ?? 0) + Number(isOk), isOk })
     } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {
       // A group of simulated users records its results as facts.
       this.#count(value.inTime, value.first + value.again - value.inTime)

@@ -12,13 +12,13 @@ import {
   type ShownItem,
   type ShownState,
 } from "#simulator/kit"
-import { type Input, inPart, isManual, Run, type Scenario } from "#simulator/run"
+import { type Input, isManual, Run, type Scenario } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
 import type { LiveCluster, Member } from "./cluster.ts"
 
 /** What the start of a run without faults shows about a scenario. It fixes the columns in advance, so that boxes never move. */
 export interface BaselineSurvey {
-  /** The distance of each role from the clients, in requests. A role is qualified by its part. */
+  /** The distance of each role from the clients, in requests. */
   readonly depths: ReadonlyMap<string, number>
   /** For each role, the roles to which it sends requests. */
   readonly callees: ReadonlyMap<string, ReadonlySet<string>>
@@ -36,8 +36,6 @@ const maxColumns = 4
 const maxBoxes = 4
 const surveys = new WeakMap<Scenario, { readonly key: string; readonly survey: BaselineSurvey }>()
 
-const roleOf = ({ part, role, client }: Omit<Member, "name" | "index">) => inPart(part, client ? "client" : role)
-
 export const surveyOf = (scenario: Scenario, input: Input): BaselineSurvey => {
   const key = JSON.stringify([input.seed, input.size])
   const known = surveys.get(scenario)
@@ -47,30 +45,26 @@ export const surveyOf = (scenario: Scenario, input: Input): BaselineSurvey => {
   const run = new Run(scenario, { ...input, operations, faults: [] }, { only: "", digest: false, metrics: false })
   while (!run.ended && run.trace.length < surveyedEntries && run.now < input.calmAt) run.advance(input.calmAt, 200)
   run.stop()
-  const roles = run.nodeInfos.map(roleOf)
+  const roles = run.nodeInfos.map(({ role }) => role)
   /** For each role, the roles to which it has sent a request before it received one from them. */
   const callees = new Map(roles.map((role) => [role, new Set<string>()]))
   const context = { name: (node: number) => run.nodeInfos[node]?.id ?? "", isClient: () => false }
-  const pictures = new Map(
-    run.parts.map(({ as, system, parameters }) => [as, system.picture?.({ ...context, parameters })]),
-  )
-  const pictureOf = (node: number) => pictures.get(run.nodeInfos[node]?.part ?? "")
+  const picture = scenario.system.picture?.({ ...context, parameters: run.setup.parameters })
   for (const entry of run.trace) {
     const { kind, node, peer, detail } = entry
-    pictureOf(node)?.see(entry)
+    picture?.see(entry)
     const [from = "", to = ""] = [roles[node], roles[peer]]
-    const isLocal = run.nodeInfos[node]?.part === run.nodeInfos[peer]?.part && from !== to
-    if (kind === Kind.send && detail !== MessageKind.answer && isLocal && !callees.get(to)?.has(from))
+    if (kind === Kind.send && detail !== MessageKind.answer && peer >= 0 && from !== to && !callees.get(to)?.has(from))
       callees.get(from)?.add(to)
   }
   const isCalled = (role: string) => [...callees.values()].some((some) => some.has(role))
-  const clients = run.nodeInfos.filter(({ client }) => client).map(roleOf)
+  const clients = run.nodeInfos.filter(({ client }) => client).map(({ role }) => role)
   const senders = roles.filter((role) => callees.get(role)?.size && !isCalled(role))
   const depths = new Map([...clients, ...senders].map((role) => [role, 0]))
   // The iteration also visits the roles that it adds, so this is a breadth-first search.
   for (const [role, depth] of depths)
     for (const callee of callees.get(role) ?? []) if (!depths.has(callee)) depths.set(callee, depth + 1)
-  const stateful = new Set(roles.filter((_, node) => pictureOf(node)?.node(node)?.holds?.length))
+  const stateful = new Set(roles.filter((_, node) => picture?.node(node)?.holds?.length))
   const callers = new Set(input.operations.map(({ client }) => client))
   const survey = { depths, callees, stateful, callers, duration: scenario.script(input.seed).calmAt / 1000 }
   surveys.set(scenario, { key, survey })
@@ -130,7 +124,7 @@ const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => b
 const dutiesOf = (role: string, { callees, stateful }: BaselineSurvey): readonly BoardRow[] => {
   const served = [...callees].flatMap(([caller, called]) => (called.has(role) ? caller : []))
   const lines = Object.entries({ calls: [...(callees.get(role) ?? [])], serves: served }).flatMap(([verb, roles]) => {
-    const names = roles.map((each) => each.replace(/^.*\./, "").replace(/^client$/, "clients"))
+    const names = roles.map((each) => each.replace(/^client$/, "clients"))
     return names.length === 0 ? [] : [[`${verb} ${names.join(", ")}`, `${verb} ${counted(names.length, "role")}`, verb]]
   })
   const texts = stateful.has(role) ? [["empty"]] : lines.length > 0 ? lines : [["no state to show", "–"]]
@@ -141,26 +135,25 @@ export const defaultBoard = (cluster: LiveCluster, survey: BaselineSurvey): Live
   const { depths, stateful, callers, duration } = survey
   const servers = [...cluster.members.values()].filter(({ client }) => !client)
   const hasClients = cluster.nodes("client").length > 0
-  const isActive = (name: string) =>
-    callers.has(cluster.members.get(name)?.id ?? name) || cluster.state.clients.has(name)
-  const deepest = Math.max(1, ...servers.map((each) => depths.get(roleOf(each)) ?? 0))
-  const byDepth = Map.groupBy(servers, (each) => Math.min(maxColumns - 1, depths.get(roleOf(each)) ?? deepest))
+  const isActive = (id: string) => callers.has(id) || cluster.state.clients.has(id)
+  const deepest = Math.max(1, ...servers.map((each) => depths.get(each.role) ?? 0))
+  const byDepth = Map.groupBy(servers, (each) => Math.min(maxColumns - 1, depths.get(each.role) ?? deepest))
   const stages = [...new Set([...(hasClients ? [0] : []), ...byDepth.keys()])].sort((a, b) => a - b)
 
   const draw = () => {
-    const models = new Map(servers.map(({ name, index }) => [name, cluster.picture?.node(index)]))
+    const models = new Map(servers.map(({ id, index }) => [id, cluster.picture?.node(index)]))
     /** The newest value of each key on any node. */
     const newest = new Map<string, ShownItem & { readonly role: string }>()
-    for (const { name, role } of servers)
+    for (const { id, role } of servers)
       for (const item of models
-        .get(name)
+        .get(id)
         ?.holds?.flatMap(({ as, items }) => (as === "list" || as === "pile" ? items : [])) ?? []) {
         const known = newest.get(item.key)
         if (known === undefined || (item.version ?? item.since) > (known.version ?? known.since))
           newest.set(item.key, { ...item, role })
       }
     const boxOf = (member: Member): Box => {
-      const id = member.name
+      const { id } = member
       const { holds = [], role = "" } = models.get(id) ?? {}
       // Without versions, only a copy in another role is compared, such as a cache's. The nodes of one role may rightly differ.
       const isStale = (item: ShownItem) => {
@@ -170,11 +163,11 @@ export const defaultBoard = (cluster: LiveCluster, survey: BaselineSurvey): Live
           : item.version < version
       }
       const state = holds.flatMap((each) => (each.items.length === 0 ? [] : rowsOf(each, isStale)))
-      const lines = stateful.has(roleOf(member)) || depths.get(roleOf(member)) !== 0 ? 7 : 2
-      return { id, note: role, rows: [{ list: state.length > 0 ? state : dutiesOf(roleOf(member), survey), lines }] }
+      const lines = stateful.has(member.role) || depths.get(member.role) !== 0 ? 7 : 2
+      return { id, note: role, rows: [{ list: state.length > 0 ? state : dutiesOf(member.role, survey), lines }] }
     }
     const groupOf = (role: string, members: readonly Member[]): Box => {
-      const nodes = members.map(({ name }) => name)
+      const nodes = members.map(({ id }) => id)
       const cells = nodes.map((node): BoardCell => ({ node, glyph: node.replace(role, "") || node, colour: "dim" }))
       return { id: role, nodes, rows: [{ cells, lines: Math.ceil(nodes.length / 4) }] }
     }
@@ -184,7 +177,7 @@ export const defaultBoard = (cluster: LiveCluster, survey: BaselineSurvey): Live
       const byRole = [...Map.groupBy(own, ({ role }) => role)]
       const isCrowded = own.length + clients.length > maxBoxes && byRole.length + clients.length > 1
       const isMinor = ([, members]: (typeof byRole)[number]) =>
-        isCrowded && members.length > 1 && !members.some((each) => stateful.has(roleOf(each)))
+        isCrowded && members.length > 1 && !members.some((each) => stateful.has(each.role))
       const columnOf = (roles: typeof byRole, first: readonly Box[]): BoardColumn => {
         // A role such as `n` only names its nodes.
         const names = [...first.map(({ id }) => id), ...roles.map(([role]) => (role.length > 1 ? role : "servers"))]

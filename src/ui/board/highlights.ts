@@ -1,5 +1,5 @@
 /** Highlights the items that a sentence names. It reads only the text of marks, so it works on every board. */
-import type { PartBoard } from "./fold.ts"
+import type { RunBoard } from "./fold.ts"
 import type { Mark } from "./marks.ts"
 
 /** A word. Hyphens are part of it, as in `us-east`. */
@@ -9,10 +9,10 @@ const word = /[a-z][a-z\d]*(?:-[a-z\d]+)*/gi
 const itemName = /^([x-z]|[a-z]+\d+[a-z]?)$/
 
 /** Returns the marks with a chip for each node, region, key or numbered item of `sentence`. An item keeps its colour, unless it is grey. */
-export const withNamedMarked = (marks: readonly Mark[], sentence: string, part: PartBoard): readonly Mark[] => {
-  const places = new Set([...part.cluster.members.values()].flatMap(({ name, region }) => [name, region]))
+export const withNamedMarked = (marks: readonly Mark[], sentence: string, board: RunBoard): readonly Mark[] => {
+  const places = new Set([...board.cluster.members.values()].flatMap(({ id, region }) => [id, region]))
   // In a table of logs, an entry with a chip would look committed.
-  const marksItems = part.board.columns.every(({ logs }) => logs === undefined)
+  const marksItems = board.model.columns.every(({ logs }) => logs === undefined)
   const names = new Set(sentence.match(word)?.filter((each) => places.has(each) || (marksItems && itemName.test(each))))
   return marks.flatMap((mark): readonly Mark[] => {
     if (mark.kind !== "text" || mark.look === "chip") return [mark]

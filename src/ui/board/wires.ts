@@ -3,7 +3,7 @@
 import type { Colour } from "#simulator/kit"
 import { clamp } from "#simulator/util"
 import { crossingsRemembered, type SentMessage } from "./cluster.ts"
-import type { PartBoard } from "./fold.ts"
+import type { RunBoard } from "./fold.ts"
 import { cellsAlong, type MarkSheet, type Point, type Rect } from "./marks.ts"
 
 /** The rectangle of a box, and the index of its column. */
@@ -35,7 +35,7 @@ const maxMessagesOnWire = 3
 const lastShareInFlight = 0.8
 
 /** The wires of the board's links and of its recent messages, from top to bottom. */
-const wiresOf = ({ board, cluster, crossing }: PartBoard, places: ReadonlyMap<string, Place>, gutters: Gutters) => {
+const wiresOf = ({ model, cluster, crossing }: RunBoard, places: ReadonlyMap<string, Place>, gutters: Gutters) => {
   const wires = new Map<string, Wire>()
   const wireOf = (a: string, b: string): Wire | undefined => {
     const [from, to] = [places.get(a), places.get(b)]
@@ -46,7 +46,7 @@ const wiresOf = ({ board, cluster, crossing }: PartBoard, places: ReadonlyMap<st
     if (!wires.has(key)) wires.set(key, { from, to, isBroken: false, drops: 0, moving: [] })
     return wires.get(key)
   }
-  for (const [from, to] of board.links ?? [])
+  for (const [from, to] of model.links ?? [])
     Object.assign(wireOf(from, to) ?? {}, { isBroken: cluster.isCut(from, to) })
   for (const [id, message] of cluster.state.sent) {
     const { from, to, at, arrivedAt, latency, fate, colour = "dim" } = message
@@ -96,12 +96,12 @@ const cornersOf = ({ from, to }: Wire, { width, channel = 0 }: Gutters): readonl
 
 export const drawWires = (
   sheet: MarkSheet,
-  part: PartBoard,
+  board: RunBoard,
   places: ReadonlyMap<string, Place>,
   gutters: Gutters,
 ): void => {
   const rank = ({ isBroken, colour }: Wire) => (isBroken ? 2 : colour === undefined ? 0 : 1)
-  const wires = wiresOf(part, places, gutters)
+  const wires = wiresOf(board, places, gutters)
     .sort((a, b) => rank(a) - rank(b))
     .map((wire) => ({ ...wire, path: cellsAlong(cornersOf(wire, gutters)) }))
   for (const { path, isBroken, colour = "border" } of wires)

@@ -3,7 +3,7 @@
 import { Box, type BoxProps } from "ink"
 import { memo } from "react"
 import { deepEqual } from "#simulator/util"
-import { type Boards, type LayoutOptions, layOut, type Mark, nodeAt, type Rect } from "#ui/board"
+import { type LayoutOptions, layOut, type Mark, nodeAt, type Rect, type RunBoard } from "#ui/board"
 import { isDrawing, paintDrawings, type ShapeMark } from "../diagrams/board-marks.ts"
 import { useMouse } from "../hooks/use-mouse.ts"
 import { useBorder } from "../hooks/use-theme.ts"
@@ -101,14 +101,14 @@ export const Marks = ({ marks }: { readonly marks: readonly Mark[] }) => {
 }
 
 export interface BoardProps extends Size {
-  readonly boards: Boards
+  readonly board: RunBoard
   readonly options: LayoutOptions
   /** Receives the node or region under a click. */
   readonly onSelect?: ((node: string | undefined) => void) | undefined
 }
 
-export const Board = ({ boards, options, width, height, onSelect }: BoardProps) => {
-  const layout = layOut(boards, width, height, options)
+export const Board = ({ board, options, width, height, onSelect }: BoardProps) => {
+  const layout = layOut(board, width, height, options)
   const ref = useMouse(({ what, x, y }) => what === "press" && onSelect?.(nodeAt(layout, x, y)))
   return (
     <Box ref={ref} width={width} height={height} flexShrink={0} overflowY="hidden">

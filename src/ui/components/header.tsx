@@ -16,9 +16,7 @@ const verdictOf = ({
   const [more, plus] = others.length === 0 ? ["is", ""] : [`and ${others.length} more are`, ` +${others.length}`]
   if (first !== undefined) return [[`✗ ${first.name} ${more} violated`, `✗ ${first.name}${plus}`], "bad"]
   // A tally can count a loss long before the invariant about it is decided.
-  const isDamaged = view.boards.parts.some(({ board }) =>
-    board.tally.terms.some((term) => term.explains && term.count > 0),
-  )
+  const isDamaged = view.board.model.tally.terms.some((term) => term.explains && term.count > 0)
   if (isDamaged && mode !== "over") return [["… no verdict yet"], "warn"]
   if (!statuses.some(({ state }) => state === "holds")) return [["… not checked yet"], "dim"]
   // Before the end, a violation may be only one step away.

@@ -40,7 +40,7 @@ export const OverlayBody = ({ overlay, scene, width, height }: SceneProps & { re
   const options = { ...scene.board, hasCaptions: false }
   return (
     <>
-      <Board boards={scene.view.boards} options={options} width={width} height={height - rows} />
+      <Board board={scene.view.board} options={options} width={width} height={height - rows} />
       <Menu menu={overlay} width={width} height={rows} />
     </>
   )

@@ -18,8 +18,8 @@ const pages = { view: Views, trace: Trace, invariants: Invariants }
 const Page = ({ scene, width, height, onSelect }: StageProps) => {
   const { page, view, board } = scene
   if (page === "board")
-    return <Board boards={view.boards} options={board} width={width} height={height} onSelect={onSelect} />
-  const captions = layOutCaptions(view.boards, width, height, board)
+    return <Board board={view.board} options={board} width={width} height={height} onSelect={onSelect} />
+  const captions = layOutCaptions(view.board, width, height, board)
   const Content = pages[page]
   return (
     <Box flexDirection="column" height={height}>

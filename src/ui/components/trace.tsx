@@ -5,7 +5,7 @@ import { memo } from "react"
 import type { NodeInfo } from "#simulator/run"
 import { formatInteger, formatSeconds } from "#simulator/text"
 import { widest } from "../diagrams/sheet.ts"
-import { shortName, truncate } from "../format.ts"
+import { truncate } from "../format.ts"
 import type { Scene, SceneProps, TraceRow } from "../scene.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type ColourRole, hue } from "../terminal/theme.ts"
@@ -23,10 +23,9 @@ const badgeOf = (scene: Scene): string => {
 /** The node column takes at most a quarter of the panel's width, but may always take this many columns. */
 const minActorWidth = 12
 
-/** `n1` or `n1→n2`, with each node in its own colour. The second name may omit its part. */
+/** `n1` or `n1→n2`, with each node in its own colour. */
 const Actor = ({ who, cast }: { readonly who: string; readonly cast: readonly NodeInfo[] }) => {
   const [from = "", to] = who.split(glyphs.sent)
-  const part = from.slice(0, from.indexOf(".") + 1)
   const toneOf = (name: string): ColourRole => {
     const index = cast.findIndex(({ id }) => id === name)
     return index < 0 ? "dim" : hue(index)
@@ -35,7 +34,7 @@ const Actor = ({ who, cast }: { readonly who: string; readonly cast: readonly No
     <>
       <Span tone={toneOf(from)}>{from}</Span>
       {to && <Span tone="dim">{glyphs.sent}</Span>}
-      {to && <Span tone={toneOf(to.includes(".") ? to : part + to)}>{to}</Span>}
+      {to && <Span tone={toneOf(to)}>{to}</Span>}
     </>
   )
 }
@@ -68,7 +67,7 @@ const Event = memo((props: EventProps) => {
 export const Trace = ({ scene, width, height }: SceneProps) => {
   const rows = scene.rows(height - 2)
   const { cast } = scene.view
-  const longestLink = widest(cast.map(({ id }) => id)) + 1 + widest(cast.map(shortName))
+  const longestLink = 2 * widest(cast.map(({ id }) => id)) + 1
   const columns = {
     timeWidth: Math.max(6, formatSeconds(scene.head).length),
     actorWidth: Math.min(longestLink, Math.max(minActorWidth, Math.floor((width - 2) / 4))),

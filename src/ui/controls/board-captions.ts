@@ -1,6 +1,6 @@
 /** Chooses the caption, the question and the violation that the board shows at the displayed time. */
 import type { Entry } from "#simulator/kernel"
-import type { PartBoard } from "#ui/board"
+import type { RunBoard } from "#ui/board"
 import type { CaptionStop } from "../film/story.ts"
 import type { Scene } from "../scene.ts"
 import { openingOf } from "../session/opening.ts"
@@ -10,7 +10,7 @@ import { hopCaption, requestLines } from "./request-follower.ts"
 interface ScreenState {
   /** The selected node or region. */
   readonly selected: string
-  readonly zoom: PartBoard | undefined
+  readonly zoom: RunBoard | undefined
   /** The time at which the session first paused, in microseconds. */
   readonly opensAt: number
   readonly stops: readonly CaptionStop[]
@@ -43,7 +43,7 @@ export const boardCaptions = (session: Session, screen: ScreenState): Scene["boa
   // A violation before the question of a lesson would give its answer away.
   const since = isLesson ? opensAt : -1
   const past = violations.filter((each) => each.entry < index && each.at > since)
-  const times = [...(zoom?.cluster.state.captions ?? view.boards.captions), ...(isScripted ? [] : past)].map(
+  const times = [...(zoom?.cluster.state.captions ?? view.board.captions), ...(isScripted ? [] : past)].map(
     (each) => each.at,
   )
   const isCurrent = stop !== undefined && (isOver || !times.some((each) => each > stop.at))

@@ -5,7 +5,7 @@
 import { isObject } from "effect/Predicate"
 import type * as Schema from "effect/Schema"
 import { selectorsField } from "#simulator/kit"
-import { drawValues, type ResolvedPart } from "#simulator/run"
+import { drawValues, type ResolvedSetup } from "#simulator/run"
 
 export type Call = { readonly _tag: string; readonly [field: string]: Schema.Json }
 
@@ -62,7 +62,7 @@ const fieldsOf = (all: readonly unknown[], path: readonly string[] = []): readon
 const reads = /^(get|read|show|look|list|fetch|find|query|search|view|visit|browse|count|balance|status)/i
 const writes = /^(put|write|set|add|create|insert|update|change|publish|send|post|order|buy)/i
 
-const deriveForms = ({ system, parameters }: ResolvedPart) => {
+const deriveForms = ({ system, parameters }: ResolvedSetup) => {
   const { write, read } = system.manual ?? {}
   const all = (system.callKinds?.(parameters) ?? []).map((kind): CallForm => {
     const calls: Call[] = drawValues(kind, { seed: 1, numRuns: samples })
@@ -81,12 +81,12 @@ const deriveForms = ({ system, parameters }: ResolvedPart) => {
   }
 }
 
-const known = new WeakMap<ResolvedPart, ReturnType<typeof deriveForms>>()
+const known = new WeakMap<ResolvedSetup, ReturnType<typeof deriveForms>>()
 
-/** The forms of all calls of a part, and those that the keys for writing and reading send. */
-export const formsOf = (part: ResolvedPart): ReturnType<typeof deriveForms> => {
-  const forms = known.get(part) ?? deriveForms(part)
-  known.set(part, forms)
+/** The forms of all calls of a system, and those that the keys for writing and reading send. */
+export const formsOf = (setup: ResolvedSetup): ReturnType<typeof deriveForms> => {
+  const forms = known.get(setup) ?? deriveForms(setup)
+  known.set(setup, forms)
   return forms
 }
 

@@ -1,6 +1,6 @@
 /** What the user looks at on a board: the selected node or region, and the zoom that is open in place of the board. */
 import type { NodeInfo } from "#simulator/run"
-import type { PartBoard } from "#ui/board"
+import type { RunBoard } from "#ui/board"
 import type { Session } from "../session/session.ts"
 
 export class Focus {
@@ -12,7 +12,7 @@ export class Focus {
   /** The index of the open zoom among those of the board. */
   #zoom: number | undefined
   /** A zoom reads the trace only while it is open, so that the others cost nothing. It has seen the entries before `index`. */
-  #fold: { readonly run: Session["run"]; readonly board: PartBoard; index: number } | undefined
+  #fold: { readonly run: Session["run"]; readonly board: RunBoard; index: number } | undefined
 
   /** Selects the node or region `name`, or else the first region or the leader. */
   constructor(session: Session, name: string | undefined) {
@@ -29,7 +29,7 @@ export class Focus {
 
   /** The regions that can be selected, which are the rows of a grid. */
   get #regions(): readonly string[] {
-    return this.#session.view.boards.parts[0]?.board.regions ?? []
+    return this.#session.view.board.model.regions ?? []
   }
 
   /** Selects the node or the region with a name, if there is one. */
@@ -45,8 +45,8 @@ export class Focus {
 
   /** Selects the next or the previous node, in the order of the board or else among all servers. */
   move(direction: number, isOnBoard: boolean): void {
-    const { cast, boards } = this.#session.view
-    const ids = isOnBoard ? (this.zoom() ?? boards).order : cast.flatMap(({ id, client }) => (client ? [] : id))
+    const { cast, board } = this.#session.view
+    const ids = isOnBoard ? (this.zoom() ?? board).order : cast.flatMap(({ id, client }) => (client ? [] : id))
     const current = ids.includes(this.node.id) ? this.node.id : this.node.region
     this.select(ids.at((ids.indexOf(current) + Math.sign(direction)) % ids.length))
   }
@@ -57,9 +57,9 @@ export class Focus {
 
   /** Opens a zoom of a column, or the next one if one is open. The selection stays in its region. Returns false if there is none. */
   zoomIn(column: number): boolean {
-    const { boards, cast } = this.#session.view
+    const { board, cast } = this.#session.view
     const near = [this.node, ...cast.filter(({ region }) => region === this.node.region)].map(({ id }) => id)
-    const zooms = boards.parts[0]?.zooms ?? []
+    const { zooms } = board
     const own = zooms.filter((zoom) => zoom.column === column)
     const open = own.findIndex((zoom) => zoom === zooms[this.#zoom ?? -1])
     const next =
@@ -79,11 +79,11 @@ export class Focus {
   }
 
   /** The open zoom at the displayed time. After a rewind or a rerun, it reads the trace from its start. */
-  zoom(): PartBoard | undefined {
+  zoom(): RunBoard | undefined {
     if (this.#zoom === undefined) return undefined
     const { run, index, at, view } = this.#session
     if (this.#fold?.run !== run || this.#fold.index > index) {
-      const board = view.boards.parts[0]?.zoom(this.#zoom)
+      const board = view.board.zoom(this.#zoom)
       this.#fold = board && { run, board, index: 0 }
     }
     const fold = this.#fold

@@ -5,7 +5,7 @@ import { formsOf } from "./call-forms.ts"
 import { callMenu, memberMenu, partitionMenu, sizeParameters } from "./cluster-menus.ts"
 import type { Commands } from "./commands.ts"
 import { commandMenu, designMenu, faultKeys, faultMenu, scenarioMenu } from "./menus.ts"
-import { partOf, sendDefault, switchTraffic } from "./request-actions.ts"
+import { sendDefault, switchTraffic } from "./request-actions.ts"
 
 export interface Binding {
   readonly group: "time" | "requests" | "faults" | "look" | "session"
@@ -58,10 +58,10 @@ const byHand = (key: string, hint: string, more: Pick<Binding, "act" | "descript
 
 const withoutCall =
   (kind: "write" | "read" | "all") =>
-  (controller: Commands): string | undefined => {
-    const part = partOf(controller)
-    if (part.clients.length === 0) return `${part.system.name} has no clients. Its nodes work on their own.`
-    return formsOf(part)[kind] ? undefined : `${part.system.name} has no call to ${kind} with. Press e for its calls.`
+  ({ session }: Commands): string | undefined => {
+    const { setup } = session.run
+    if (setup.clients.length === 0) return `${setup.system.name} has no clients. Its nodes work on their own.`
+    return formsOf(setup)[kind] ? undefined : `${setup.system.name} has no call to ${kind} with. Press e for its calls.`
   }
 
 /** All bindings, in the order of the help. */
@@ -118,7 +118,7 @@ export const bindings: readonly Binding[] = [
     hint: "tier",
     description: "open a tier of the cluster; again: its next shard or view",
     disabledReason: ({ session }) =>
-      session.view.boards.parts[0]?.zooms.length ? undefined : "Only the board of the cluster has tiers to open.",
+      session.view.board.zooms.length ? undefined : "Only the board of the cluster has tiers to open.",
     act: (controller, key) => controller.zoomIn(Number(key) - 1),
   },
   byHand("w", "write", {
@@ -136,7 +136,7 @@ export const bindings: readonly Binding[] = [
   byHand("m", "members", {
     description: "add or remove a member; choose the sides of a partition",
     disabledReason: (controller) => {
-      const { name, manual } = partOf(controller).system
+      const { name, manual } = controller.session.scenario.system
       return manual?.membership || sizeParameters(controller).length > 0
         ? undefined
         : `${name} has a fixed set of nodes.`

@@ -38,7 +38,7 @@ export class Pager {
   get #pages(): readonly PageName[] {
     const { scenario, view } = this.#session
     if (scenario.card === undefined) return ["board", "trace", "invariants"]
-    const isViewFirst = scenario.opening?.showsView ?? view.boards.parts.some(({ isDefault }) => isDefault)
+    const isViewFirst = scenario.opening?.showsView ?? view.board.isDefault
     return [isViewFirst ? "view" : "board", isViewFirst ? "board" : "view", "trace", "invariants"]
   }
 

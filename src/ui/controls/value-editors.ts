@@ -1,6 +1,5 @@
 /** Menu rows that edit a value, and those of a scenario's parameters. */
 
-import { inPart } from "#simulator/run"
 import { clamp } from "#simulator/util"
 import type { Commands } from "./commands.ts"
 import type { MenuRow } from "./overlays.ts"
@@ -61,14 +60,9 @@ export const stepsIn = (
 /** Returns a function that lists a row for each parameter. Choosing any of them replays the run with all edited values. */
 export const parameterRows = (controller: Commands, isWanted = (_name: string) => true): (() => readonly MenuRow[]) => {
   const { session } = controller
-  const all = session.run.parts
-    .flatMap(({ as, system, parameters }) =>
-      Object.entries(system.parameters).map(([key, range]) => ({
-        ...range,
-        name: inPart(as, key),
-        current: parameters[key] ?? range.default,
-      })),
-    )
+  const { system, parameters } = session.run.setup
+  const all = Object.entries(system.parameters)
+    .map(([name, range]) => ({ ...range, name, current: parameters[name] ?? range.default }))
     .filter(({ name }) => isWanted(name))
     .map((each) => ({ ...each, input: new Editable(each.current, stepsIn(each, each.current), parseInteger) }))
   const act = () => {

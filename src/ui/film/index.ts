@@ -1,5 +1,5 @@
 /** A run for exported pages. It is simulated in slices, and its board can be shown at any time that it has reached. */
-import { type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#simulator/run"
+import { type Input, type InvariantResult, Run, type RunResult, type Scenario } from "#simulator/run"
 import type { ClusterView } from "../session/cluster-view.ts"
 import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts"
 import { type FaultMarker, Snapshots } from "../session/snapshots.ts"
@@ -52,9 +52,9 @@ export class Film {
     return this.#snapshots.pace
   }
 
-  /** Whether every part has a board that was written for it. */
-  get hasOwnBoards(): boolean {
-    return this.#snapshots.head.boards.parts.every(({ isDefault }) => !isDefault)
+  /** Whether the system has a board that was written for it. */
+  get hasOwnBoard(): boolean {
+    return !this.#snapshots.head.board.isDefault
   }
 
   /** The starts and ends of the faults so far. */
@@ -80,7 +80,7 @@ export class Film {
   }
 
   #notice(matters: (name: string) => boolean): void {
-    const violated = ({ verdict, part, name }: InvariantResult) => verdict === "violated" && matters(inPart(part, name))
+    const violated = ({ verdict, name }: InvariantResult) => verdict === "violated" && matters(name)
     const broken = this.#run.invariants.filter(violated)
     if (broken.length === 0) return
     this.violation = violationsOf(broken, this.#run.trace, this.#snapshots.faultEntries)[0]

@@ -97,7 +97,7 @@ export const eventPage = ({ describable: run, index: end }: Session, describe: D
   return { title: `event ${event.index + 1} of ${trace.length}`, lines }
 }
 
-/** The messages on the critical path of the request that caused an entry, if one did. Each other system that it calls is one actor. */
+/** The messages on the critical path of the request that caused an entry, if one did. */
 export const requestPath = (
   { run, index: end }: Session,
   describe: Describe,
@@ -108,8 +108,7 @@ export const requestPath = (
   if (call === undefined) return undefined
   const names: string[] = []
   const actorOf = (node: number): number => {
-    const { id = "", part = "" } = nodeInfos[node] ?? {}
-    const name = part === nodeInfos[call.node]?.part ? id : part
+    const name = nodeInfos[node]?.id ?? ""
     return names.includes(name) ? names.indexOf(name) : names.push(name) - 1
   }
   const rows = steps.flatMap(({ entry, awaited }): readonly SequenceRow[] => {

@@ -2,7 +2,6 @@
 
 import { formatReport, reportOf } from "#search/report"
 import type { InvariantKind } from "#simulator/consistency"
-import { inPart } from "#simulator/run"
 import { formatInteger, formatSeconds } from "#simulator/text"
 import type { DetailPage } from "../controls/overlays.ts"
 import type { StyledLine } from "../scene.ts"
@@ -39,7 +38,7 @@ const historyOf = ({
 
 /** Formats an invariant's verdict under one design. */
 const formatVerdict = ({ results }: DesignRun, invariant: string): string => {
-  const result = results.find(({ part, name }) => inPart(part, name) === invariant)
+  const result = results.find(({ name }) => name === invariant)
   if (result?.violation !== undefined) return `${glyphs.violated} violated at ${formatSeconds(result.violation.at)} s`
   if (result?.tested !== undefined) return `${glyphs.holds} holds`
   return `${glyphs.unknown} ${result === undefined || result.exercised === 0 ? "never checked" : "no verdict"}`

@@ -1,7 +1,7 @@
 /** The page that shows the source code of the design values that a card compares, as `snowglobe explain` prints it. */
 import { formatDesign, type ListingLine, type ListingStyle, loadSource } from "#lessons/explain"
 import { parseDesign } from "#simulator/kit"
-import { type Card, inPart, type Scenario } from "#simulator/run"
+import type { Card, Scenario } from "#simulator/run"
 import { systems } from "#systems"
 import type { DetailPage } from "../controls/overlays.ts"
 import type { ColourRole } from "../terminal/theme.ts"
@@ -18,15 +18,13 @@ const looks: Readonly<Record<ListingStyle, ColourRole>> = {
 }
 
 /** Returns the values of a card that differ from the default design, because only those have code of their own. */
-const variantsOf = ({ parts }: Scenario, { problem, fix }: Card) =>
+const variantsOf = ({ system }: Scenario, { problem, fix }: Card) =>
   [problem.setting, fix?.setting ?? ""].flatMap((setting) => {
     const design = parseDesign(setting)
-    return Object.entries(parts).flatMap(([as, { system }]) =>
-      Object.entries(system.designs).flatMap(([choice, { values, default: usual }]) => {
-        const value = design[inPart(as, choice)] ?? usual
-        return value !== usual && Object.hasOwn(values, value) ? [{ system, choice, value }] : []
-      }),
-    )
+    return Object.entries(system.designs).flatMap(([choice, { values, default: usual }]) => {
+      const value = design[choice] ?? usual
+      return value !== usual && Object.hasOwn(values, value) ? [{ system, choice, value }] : []
+    })
   })
 
 /** The page opens at the heading of its first listing. */

@@ -7,7 +7,7 @@ import {
   formatDuration,
   type Input,
   type Operation,
-  resolveParts,
+  resolveSetup,
   type Scenario,
   textSanitizer,
 } from "#simulator/run"
@@ -20,10 +20,9 @@ export const formatSize = ({ operations, faults }: Input): string =>
   `${plural(operations.length, "call")}, ${plural(faults.length, "fault")}`
 
 /** A call in the words of its system. If it refers to an earlier response, only a run knows its payload. */
-export const formatCall = (scenario: Scenario, input: Input, { client, call }: Operation): string => {
+export const formatCall = (scenario: Scenario, input: Input, { call }: Operation): string => {
   if (isUnresolved(call)) return textSanitizer(input)(call._tag)
-  const part = resolveParts(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
-  return textSanitizer(input)(part?.system.format(call, undefined, part.parameters) ?? "")
+  return textSanitizer(input)(scenario.system.format(call, undefined, resolveSetup(scenario, input).parameters))
 }
 
 /** The calls or faults of `list` that `other` does not have. */

@@ -5,8 +5,8 @@ import {
   formatDuration,
   type Input,
   nameOfFault,
-  type ResolvedPart,
-  resolveParts,
+  type ResolvedSetup,
+  resolveSetup,
   type Scenario,
 } from "#simulator/run"
 import { clamp } from "#simulator/util"
@@ -53,7 +53,7 @@ const colours: Readonly<Record<FaultFamily, ColourRole>> = {
 const few = 8
 
 /** Where a fault is drawn: on its targets, on the smaller side of a partition, or on the sender. `*` is the whole cluster. */
-const placesOf = ({ kind, target }: Fault, nodes: ResolvedPart["nodes"]): readonly string[] => {
+const placesOf = ({ kind, target }: Fault, nodes: ResolvedSetup["nodes"]): readonly string[] => {
   const { targetKind } = faultShape(kind)
   if (targetKind === "region") {
     const inRegion = nodes.filter(({ region }) => region === target).map(({ id }) => id)
@@ -116,9 +116,9 @@ const paintItems = (canvas: Canvas, items: readonly Item[]): void => {
 
 /** The last row of the canvas is the time axis. */
 export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input, violatedAt }: Timeline): void => {
-  const parts = [fading, input].flatMap((each) => resolveParts(scenario, each))
-  const nodes = parts.flatMap((part) => part.nodes)
-  const clients = parts.flatMap((part) => part.clients)
+  const setups = [fading, input].map((each) => resolveSetup(scenario, each))
+  const nodes = setups.flatMap((each) => each.nodes)
+  const clients = setups.flatMap((each) => each.clients)
   const calls = [...missingIn(input.operations, fading.operations), ...input.operations]
   const faults = [...missingIn(input.faults, fading.faults), ...input.faults].map((fault) => {
     const { calmAt } = input.faults.includes(fault) ? input : fading

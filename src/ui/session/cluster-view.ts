@@ -6,7 +6,7 @@
 import { type Entry, Kind } from "#simulator/kernel"
 import type { NodeInfo } from "#simulator/run"
 import { type Fault, faultShape, parseMessageTarget, type Transport, targetsOneMessage } from "#simulator/world"
-import type { Boards } from "#ui/board"
+import type { RunBoard } from "#ui/board"
 import { noRequests, requestsAfter } from "./requests.ts"
 
 export type NodeStatus = "up" | "paused" | "stopping" | "down"
@@ -46,7 +46,7 @@ export class ClusterView {
   at = 0
   /** All nodes and clients. */
   readonly cast: readonly NodeInfo[]
-  readonly boards: Boards
+  readonly board: RunBoard
   /** The active faults, oldest first. */
   activeFaults: readonly ActiveFault[] = []
   faultsStopped = false
@@ -56,15 +56,15 @@ export class ClusterView {
   #flights = new Map<number, Flight>()
   #lastMessage = 0
 
-  constructor(cast: readonly NodeInfo[], boards: Boards, messages: Messages) {
+  constructor(cast: readonly NodeInfo[], board: RunBoard, messages: Messages) {
     this.cast = cast
-    this.boards = boards
+    this.board = board
     this.#messages = messages
   }
 
   copy(size?: { values: number }): ClusterView {
     const { index, at, activeFaults, faultsStopped, requests } = this
-    const copy = new ClusterView(this.cast, this.boards.copy(size), this.#messages)
+    const copy = new ClusterView(this.cast, this.board.copy(size), this.#messages)
     copy.#health = this.#health.slice()
     copy.#flights = new Map(this.#flights)
     copy.#lastMessage = this.#lastMessage
@@ -75,11 +75,11 @@ export class ClusterView {
     return this.#health[node] ?? "down"
   }
 
-  /** The index of the node that users most often want to crash: the leader of the first part, or else its first server that is up. */
+  /** The index of the node that users most often want to crash: the leader, or else the first server that is up. */
   get leader(): number {
-    const { cluster } = this.boards.parts[0] ?? {}
-    const servers = [...(cluster?.members.values() ?? [])].filter(({ client, name }) => !client && cluster?.isUp(name))
-    return (servers.find(({ name }) => cluster?.isLeader(name)) ?? servers[0])?.index ?? 0
+    const { cluster } = this.board
+    const servers = [...cluster.members.values()].filter(({ client, id }) => !client && cluster.isUp(id))
+    return (servers.find(({ id }) => cluster.isLeader(id)) ?? servers[0])?.index ?? 0
   }
 
   /** The messages in flight, in sending order. */
@@ -100,14 +100,14 @@ export class ClusterView {
   /** Advances the time without applying an entry. */
   reach(at: number): void {
     this.at = at
-    this.boards.reach(at)
+    this.board.reach(at)
   }
 
   see(entry: Entry): void {
     const { at, index, kind, node, peer, n, cause, value } = entry
     this.at = at
     this.index = index + 1
-    this.boards.see(entry)
+    this.board.see(entry)
     this.requests = requestsAfter(this.requests, entry, this.#messages)
     const health = healthAfter[kind]
     if (health !== undefined) this.#health[node] = health

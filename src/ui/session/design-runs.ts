@@ -1,20 +1,18 @@
 /** The designs with which a session's input has been run, and the labels that distinguish them. */
 
 import type { Design } from "#simulator/kit"
-import { type Input, type InvariantResult, inPart, resolveParts, type Scenario } from "#simulator/run"
+import { type Input, type InvariantResult, resolveSetup, type Scenario } from "#simulator/run"
 import { memoized } from "#simulator/util"
 
-/** Returns the values of all parameters and choices of an input, by `part.name`. A parameter with the name of a choice gets a suffix. */
-export const settingsOf = (scenario: Scenario, input: Input): Design =>
-  Object.fromEntries(
-    resolveParts(scenario, input).flatMap(({ as, parameters, design }) => [
-      ...Object.entries(parameters).map(([name, value]) => [
-        inPart(as, name in design ? `${name} (parameter)` : name),
-        String(value),
-      ]),
-      ...Object.entries(design).map(([name, value]) => [inPart(as, name), value]),
-    ]),
-  )
+/** Returns the values of all parameters and choices of an input, by name. A parameter with the name of a choice gets a suffix. */
+export const settingsOf = (scenario: Scenario, input: Input): Design => {
+  const { parameters, design } = resolveSetup(scenario, input)
+  const values = Object.entries(parameters).map(([name, value]) => [
+    name in design ? `${name} (parameter)` : name,
+    String(value),
+  ])
+  return { ...Object.fromEntries(values), ...design }
+}
 
 /** The result of running the session's input with one design. */
 export interface DesignRun {
@@ -41,14 +39,10 @@ export const sameDesign = (left: Design, right: Design): boolean => differingCho
 export const differingChoices = ([first = {}, ...others]: readonly Design[]): readonly string[] =>
   Object.keys(first).filter((choice) => others.some((design) => design[choice] !== first[choice]))
 
-/** The default choices of a scenario's systems, with the scenario's own parameters. */
+/** The default choices of a scenario's system, with the scenario's own parameters. */
 const defaultDesign = (scenario: Scenario): Design => ({
   ...settingsOf(scenario, scenario.script(1)),
-  ...Object.fromEntries(
-    Object.entries(scenario.parts).flatMap(([as, { system }]) =>
-      Object.entries(system.designs).map(([choice, { default: value }]) => [inPart(as, choice), value]),
-    ),
-  ),
+  ...Object.fromEntries(Object.entries(scenario.system.designs).map(([choice, { default: value }]) => [choice, value])),
 })
 
 /** Returns the choices that distinguish the designs. A single design is compared with the defaults. */

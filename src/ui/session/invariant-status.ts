@@ -1,10 +1,8 @@
 import type { Trace } from "#simulator/kernel"
-import { formatUntolerated, type InvariantResult, inPart } from "#simulator/run"
+import { formatUntolerated, type InvariantResult } from "#simulator/run"
 
 /** The status of an invariant at one point in a run. */
 export interface InvariantStatus {
-  readonly part: string
-  /** The name, qualified by its part. */
   readonly name: string
   readonly kind: InvariantResult["kind"]
   readonly description: string
@@ -46,14 +44,13 @@ export const statusesOf = (
   about: readonly string[],
 ): readonly InvariantStatus[] => {
   const statuses = results.map(
-    ({ part, name, kind, description, violation, tested, exercised, waits, untolerated }): InvariantStatus => {
+    ({ name, kind, description, violation, tested, exercised, waits, untolerated }): InvariantStatus => {
       const broken = violation !== undefined && violation.entry < index
       // A liveness invariant counts as unchecked while it is still waiting.
       const isTested =
         tested !== undefined && tested.entry < index && (kind !== "eventually" || (calm && waits === undefined))
       return {
-        part,
-        name: inPart(part, name),
+        name,
         kind,
         description,
         state: broken ? "broken" : isTested ? "holds" : "untested",
@@ -62,7 +59,7 @@ export const statusesOf = (
         violatedAt: broken ? violation.at : undefined,
         testedAt: isTested || broken ? (tested ?? violation)?.at : undefined,
         exercised,
-        isAbout: about.length < results.length && about.includes(inPart(part, name)),
+        isAbout: about.length < results.length && about.includes(name),
       }
     },
   )
@@ -77,7 +74,7 @@ export const violationsOf = (
   faultEntries: readonly number[],
 ): readonly ViolationInfo[] =>
   broken
-    .flatMap(({ part, name, violation, untolerated: faults }): readonly ViolationInfo[] => {
+    .flatMap(({ name, violation, untolerated: faults }): readonly ViolationInfo[] => {
       if (violation === undefined) return []
       const chain = new Set<number>()
       // Visit entries in ascending order, because reading a dropped entry reruns the input.
@@ -89,6 +86,6 @@ export const violationsOf = (
       const first = Math.min(...violation.evidence, entry)
       for (const each of faultEntries) if (each >= first && each < entry) chain.add(each)
       const untolerated = faults && formatUntolerated(faults)
-      return [{ name: inPart(part, name), because, untolerated, at, entry, evidence, chain }]
+      return [{ name, because, untolerated, at, entry, evidence, chain }]
     })
     .sort((a, b) => a.entry - b.entry)

@@ -2,7 +2,7 @@
  * The time at which a session first pauses, the question that it shows there, and whether its violation appears only
  * after the script ends.
  */
-import { inPart, type Scenario, type ScenarioOpening, type Traffic } from "#simulator/run"
+import type { Scenario, ScenarioOpening, Traffic } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 
 /** By default, a scenario opens this many microseconds before its first fault. */
@@ -18,13 +18,9 @@ export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Scen
   }
 
 /** Whether the scenario's violation can be detected only after faults have stopped. */
-export const isViolatedOnlyAtEnd = ({ parts, expects, about }: Scenario): boolean =>
+export const isViolatedOnlyAtEnd = ({ system, expects, about }: Scenario): boolean =>
   expects === "violated" &&
-  Object.entries(parts).some(([as, { system }]) =>
-    system.invariants.some(
-      (each) => about.includes(inPart(as, each.name)) && (each.kind === "eventually" || "atEnd" in each),
-    ),
-  )
+  system.invariants.some((each) => about.includes(each.name) && (each.kind === "eventually" || "atEnd" in each))
 
 /** By this time in microseconds, the nodes of a quiet system have started and have elected their leaders. */
 const quietOpening = 500_000
@@ -40,7 +36,7 @@ export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => (
 })
 
 /** The traffic of a quiet session is off at first. It has only writes and reads, so that it leaves the members to the user. */
-export const quietTraffic = ({ parts }: Scenario): Traffic => {
-  const { write, read } = Object.values(parts)[0]?.system.manual ?? {}
+export const quietTraffic = ({ system }: Scenario): Traffic => {
+  const { write, read } = system.manual ?? {}
   return { switches: [0], tags: write && read && [write._tag, read._tag] }
 }

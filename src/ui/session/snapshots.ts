@@ -5,7 +5,7 @@
 
 import { chunkRows, type Entry, Kind, type Trace, type TraceRecovery } from "#simulator/kernel"
 import { type Input, Run } from "#simulator/run"
-import { Boards } from "#ui/board"
+import { RunBoard } from "#ui/board"
 import { ClusterView } from "./cluster-view.ts"
 
 /**
@@ -116,7 +116,7 @@ export interface FaultMarker {
 /** The colour of the tally's worst term, from a time in microseconds on. */
 export interface TallyColour {
   readonly at: number
-  readonly tone: Boards["health"]
+  readonly tone: RunBoard["health"]
 }
 
 /** How often the tally is sampled within the length of the timeline. */
@@ -132,7 +132,7 @@ export class Snapshots {
   readonly #kept: ClusterView[] = []
   readonly #marks: FaultMarker[] = []
   readonly #faultEntries: number[] = []
-  /** The entries between two snapshots. It grows with the boards, so that snapshots cost a bounded time and space for each entry. */
+  /** The entries between two snapshots. It grows with the board, so that snapshots cost a bounded time and space for each entry. */
   #interval = minInterval
   #head: ClusterView
   #lastView: ClusterView | undefined
@@ -150,13 +150,13 @@ export class Snapshots {
     this.#history = new HistoryRerun(run, (again) => new Snapshots(again, scriptEnd, window))
     run.trace.recall = this.#history
     run.world.transport.details.recall = () => this.#history.run?.world.transport.details
-    this.#head = new ClusterView(run.nodeInfos, Boards.of(run), run.world.transport)
+    this.#head = new ClusterView(run.nodeInfos, RunBoard.of(run), run.world.transport)
     this.#kept.push(this.#head.copy())
   }
 
   /** The normal speed, in virtual microseconds per wall second. */
   get pace(): number {
-    const crossing = Math.min(...this.#head.boards.parts.map((part) => part.crossing))
+    const { crossing } = this.#head.board
     return Math.max(crossing / crossingSeconds, this.#scriptEnd / maxScriptSeconds)
   }
 
@@ -255,7 +255,7 @@ export class Snapshots {
   #sample(until: number): void {
     for (let at = this.#nextSample; at < until; at += Math.ceil(this.horizon(at) / samples)) {
       this.#head.reach(Math.max(at, this.#head.at))
-      const tone = this.#head.boards.health
+      const tone = this.#head.board.health
       if (tone !== this.moods.at(-1)?.tone) this.moods.push({ at, tone })
       this.#nextSample = at + Math.ceil(this.horizon(at) / samples)
     }
@@ -265,9 +265,7 @@ export class Snapshots {
     if (kind === Kind.fault || kind === Kind.heal)
       this.#marks.push({ what: kind === Kind.fault ? "fault" : "heal", at })
     if (faultEntryKinds.has(kind)) this.#faultEntries.push(index)
-    const isNews =
-      this.#head.requests.step?.index === index ||
-      this.#head.boards.parts.some(({ cluster }) => cluster.state.captions.at(-1)?.at === at)
+    const isNews = this.#head.requests.step?.index === index || this.#head.board.captions.at(-1)?.at === at
     if (isNews && this.captionTimes.at(-1) !== at) this.captionTimes.push(at)
   }
 }

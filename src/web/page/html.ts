@@ -27,7 +27,7 @@ const stillSize = [112, 24] as const
 /** The board of a film at a time in microseconds. */
 const boardOf = (film: Film, at: number, [width, height]: readonly [number, number] = stillSize): PageLayout => {
   while (!film.has(at)) film.make(1000)
-  return layOutPage(film.viewAt(at).boards, width, height)
+  return layOutPage(film.viewAt(at).board, width, height)
 }
 
 /** The board of a run at a time in microseconds, in a size in cells. */

@@ -1,5 +1,5 @@
 /** The contents of a page's menus: the faults that a click on a node injects, and the design choices. */
-import { type Input, inPart, type Scenario } from "#simulator/run"
+import type { Input, Scenario } from "#simulator/run"
 import type { FaultKind } from "#simulator/world"
 import { escapeXml } from "../svg/xml.ts"
 
@@ -24,10 +24,11 @@ export const tools: readonly [Tool, ...Tool[]] = [
 
 /** A button for each value of each choice. The choices that are not at their default in either input come first. */
 export const renderDesigns = (scenario: Scenario, original: Input, current: Input): string => {
-  const rows = Object.entries(scenario.parts).flatMap(([as, part]) =>
-    Object.entries(part.system.designs).map(([name, { description, values, default: defaultValue }]) => {
-      const choice = inPart(as, name)
-      const [before, now] = [original, current].map(({ design }) => design[choice] ?? part.design[name] ?? defaultValue)
+  const rows = Object.entries(scenario.system.designs).map(
+    ([choice, { description, values, default: defaultValue }]) => {
+      const [before, now] = [original, current].map(
+        ({ design }) => design[choice] ?? scenario.design[choice] ?? defaultValue,
+      )
       const buttons = Object.entries(values).map(
         ([value, { description: tooltip }]) =>
           `<button data-choice="${escapeXml(choice)}" data-value="${escapeXml(value)}" aria-pressed="${value === now}" title="${escapeXml(tooltip)}">${escapeXml(value)}</button>`,
@@ -37,7 +38,7 @@ export const renderDesigns = (scenario: Scenario, original: Input, current: Inpu
         isChosen: before !== defaultValue || now !== defaultValue,
         html: `<div role="group" aria-label="${question}"><p><b>${escapeXml(choice)}</b> ${question}</p>${buttons.join("")}</div>`,
       }
-    }),
+    },
   )
   const [chosen = "", others = ""] = [true, false].map((is) =>
     rows.flatMap(({ isChosen, html }) => (isChosen === is ? html : [])).join(""),

@@ -63,7 +63,6 @@ it.each<[string, (more: object) => unknown]>([
   ["tolerates", (tolerates) => define({ tolerates })],
   ["weights", (weights) => define({ weights })],
   ["a scenario", (more) => defineScenario({ system, ...more })],
-  ["a part", (more) => defineScenario({ parts: { a: { system, ...more } } })],
   ["a scenario's design", (design) => defineScenario({ system, design })],
   ["a scenario's parameters", (parameters) => defineScenario({ system, parameters })],
   ["storm", (storm) => defineScenario({ system, storm })],

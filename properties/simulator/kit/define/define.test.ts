@@ -5,7 +5,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { matrixRowsOf } from "#search"
 import { client, defineSystem, facts, intBelow, labels, type SystemSpec, serve, sometimes } from "#simulator/kit"
-import { drawValues, faultsOverBudget, type Input, type ResolvedPart, resolveParts, scenarioOf } from "#simulator/run"
+import { drawValues, faultsOverBudget, type Input, resolveSetup, scenarioOf } from "#simulator/run"
 import { Kind } from "#simulator/world"
 
 const Group = RpcGroup.make(Rpc.make("ask", { payload: { key: intBelow("keys") } }))
@@ -154,9 +154,7 @@ describe("a system definition", () => {
     const isTolerated = (kind: "wipe" | "lie", target: string) => {
       const fault: Input["faults"][number] = { id: "f", kind, target, at: 1000, for: 1000 }
       const input = { ...scenario.script(1), faults: [fault] }
-      return !faultsOverBudget(resolveParts(scenario, input)[0] as ResolvedPart, input.faults, input.calmAt).has(
-        "damage",
-      )
+      return !faultsOverBudget(resolveSetup(scenario, input), input.faults, input.calmAt).has("damage")
     }
     expect([isTolerated("wipe", "copy1"), isTolerated("wipe", "server"), isTolerated("lie", "copy2")]).toEqual([
       true,

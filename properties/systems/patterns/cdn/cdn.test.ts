@@ -11,7 +11,7 @@ describe("the designs", () => {
   it.each(["purge-race", "stale-origin", "leaked-page", "outage"])(
     "violate a scenario's target invariants when flawed, and none when correct: %s",
     (name) => {
-      const [choice = ""] = Object.keys(scenario(name).parts[""]?.design ?? {})
+      const [choice = ""] = Object.keys(scenario(name).design)
       expect(violated(play(name))).toEqual(scenario(name).about)
       expect(violated(play(name, { design: { [choice]: cdn.designs[choice]?.default ?? "" } }))).toEqual([])
     },

@@ -11,7 +11,7 @@ withoutStacks()
 describe("a flush with LRANGE and LTRIM", () => {
   it("stores duplicates at once with two jobs, or if a flush outlasts the interval", () => {
     const again = (size: Input["size"]) => {
-      const core = list.nodes({ ...scenario("trim-race").parts[""]?.parameters, ...size }).map(({ id }) => id)
+      const core = list.nodes({ ...scenario("trim-race").parameters, ...size }).map(({ id }) => id)
       return figure(play("trim-race", { operations: pushes(8, 1, 1, 100), size, core }), "stored again")
     }
     expect(again({})).toBe(0)

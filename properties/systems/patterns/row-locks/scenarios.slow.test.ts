@@ -20,9 +20,7 @@ describe("a hot counter", () => {
       expect(rate({ hold })).toBeGreaterThan(850 / hold)
     }
     const scenario = named("hot-counter")
-    const part = scenario.parts[""]
-    if (part === undefined) throw new Error("The scenario has no part.")
-    const quick = { ...scenario, parts: { "": { ...part, topology: { ...part.topology, sync: [1, 2] as const } } } }
+    const quick = { ...scenario, topology: { ...scenario.topology, sync: [1, 2] as const } }
     expect(figure(play("hot-counter", {}, quick), "actions")).toBeLessThanOrEqual(1000 / 6)
   })
 

@@ -1,7 +1,7 @@
 /** Finds out whether a violation depends on the model of the disk, by repeating the run with the other model. */
 
 import { Kind } from "#simulator/kernel"
-import { ifBudgetAllows, inPart, run } from "#simulator/run"
+import { ifBudgetAllows, run } from "#simulator/run"
 import type { DiskModel } from "#simulator/world"
 import type { Finding } from "../finding.ts"
 import type { ReportRow } from "./diagram-rows.ts"
@@ -27,15 +27,13 @@ export const diskDependenceOf = (
       drawn === "down" && kind === Kind.crash ? (value as { readonly paths: readonly string[] }) : {}
     return paths.length === 0 ? [] : { node, paths }
   })
-  const as = result.world.nodes[losses[0]?.node ?? -1]?.part
-  const part = as === undefined ? undefined : scenario.parts[as]
-  if (as === undefined || part === undefined) return undefined
-  const model = part.system.disk ?? "posix"
-  const system = { ...part.system, disk: model === "posix" ? "ext4" : "posix" } as const
-  const other = { ...scenario, parts: { ...scenario.parts, [as]: { ...part, system } } }
+  if (losses.length === 0) return undefined
+  const { system } = scenario
+  const model = system.disk ?? "posix"
+  const other = { ...scenario, system: { ...system, disk: model === "posix" ? "ext4" : "posix" } } as const
   const rerun = mayRerun ? ifBudgetAllows(() => run(other, input, { keep: "nothing", only: invariant })) : undefined
-  const passes = rerun?.invariants.every((each) => inPart(each.part, each.name) !== invariant || !each.violation)
-  if (part.system.disk === undefined && !passes) return undefined
+  const passes = rerun?.invariants.every((each) => each.name !== invariant || !each.violation)
+  if (system.disk === undefined && !passes) return undefined
   const paths = [...new Set(losses.flatMap((loss) => loss.paths))]
   return { model, paths, ...(passes !== undefined && { passesOnOther: passes }) }
 }

@@ -3,7 +3,7 @@
  */
 
 import { formatLikelyCause } from "#search"
-import { formatInstant, ifBudgetAllows, inPart, type RunResult, run } from "#simulator/run"
+import { formatInstant, ifBudgetAllows, type RunResult, run } from "#simulator/run"
 import { diff } from "../diff/diff.ts"
 import { formatSharedEntry } from "../diff/format.ts"
 import { diffRowsOf, firstSignificantRow } from "../diff/rows.ts"
@@ -22,16 +22,16 @@ const maxExtraEvents = 1_000_000
 
 export const livenessCutoffOf = (
   result: RunResult,
-  { part, name, violation }: ViolatedInvariant,
+  { name, violation }: ViolatedInvariant,
   alone: boolean,
 ): LivenessCutoff => {
   const { scenario, input, outcome, events } = result
-  const invariant = scenario.parts[part]?.system.invariants.find((each) => each.name === name)
+  const invariant = scenario.system.invariants.find((each) => each.name === name)
   if (invariant?.within !== undefined && violation.at >= input.calmAt + invariant.within) return { ended: "deadline" }
   if (outcome !== "horizon") return { ended: "silence" }
   if (alone) return { ended: "time" }
   const until = input.calmAt + extensionFactor * (input.until - input.calmAt)
-  const options = { keep: "nothing", digest: false, only: inPart(part, name), budget: events + maxExtraEvents } as const
+  const options = { keep: "nothing", digest: false, only: name, budget: events + maxExtraEvents } as const
   const longerRun = ifBudgetAllows(() => run(scenario, { ...input, until }, options))
   if (longerRun === undefined) return { ended: "time" }
   const { invariants, virtualMicros: at } = longerRun

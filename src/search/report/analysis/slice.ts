@@ -247,7 +247,7 @@ export class Slice {
 
   /** The last key events, such as elections, from the one before the first fault. Every later step depends on who leads. */
   #turningPoints(): readonly Edge[] {
-    const all = this.steps.all.filter(turningPointsOf(this.#result))
+    const all = this.steps.all.filter(turningPointsOf(this.#result.scenario))
     const start = Math.min(...this.#result.input.faults.map(({ at }) => at))
     const first = all.findIndex(({ at }) => at >= start)
     return latest(all.slice(Math.max(0, first - 1)), 6, first < 0 ? 3 : 1.2, 0.05)

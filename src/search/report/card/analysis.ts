@@ -2,7 +2,7 @@
 
 import { Kind } from "#simulator/kernel"
 import { isUnevenRead } from "#simulator/kit"
-import { type CardSpec, type Input, inPart, type Operation, type RunResult } from "#simulator/run"
+import type { CardSpec, Input, Operation, RunResult } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
 import { causalPastOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
 import { Slice } from "../analysis/slice.ts"
@@ -28,11 +28,9 @@ export interface Analysis extends FixSearch {
 }
 
 export const violationOf = ({ invariants }: RunResult, invariant: string | undefined): ViolatedInvariant | undefined =>
-  invariants.find(
-    (each): each is ViolatedInvariant => inPart(each.part, each.name) === invariant && each.violation !== undefined,
-  )
+  invariants.find((each): each is ViolatedInvariant => each.name === invariant && each.violation !== undefined)
 
-/** The first violated invariant that the scenario is `about`, or else the first violated one, as `part.name`. */
+/** The first violated invariant that the scenario is `about`, or else the first violated one. */
 export const invariantToExplain = (result: RunResult): string | undefined => {
   const violations = violationsOf(result)
   return violations.find((name) => result.scenario.about.includes(name)) ?? violations[0]

@@ -15,7 +15,7 @@ import {
   parametersOf,
   parseFaults,
   type RunResult,
-  resolveParts,
+  resolveSetup,
   type Scenario,
   statesDuration,
   toSeconds,
@@ -30,7 +30,7 @@ import { Rerunner, read, type Traced } from "./rerunner.ts"
 
 /** The options of `cardOf`. */
 interface CardOptions {
-  /** The invariant to explain, as `part.name`. The default is the first violated one that the scenario is `about`, or else the first. */
+  /** The invariant to explain. The default is the first violated one that the scenario is `about`, or else the first. */
   readonly invariant?: string
   /** Throws if the scenario's written card does not fit the run, instead of returning the default card. */
   readonly isStrict?: boolean
@@ -50,7 +50,10 @@ const addedFaults = ({ card }: Scenario): Input["faults"] =>
 const followsScript = (scenario: Scenario, input: Input): boolean => {
   if (scenario.fixed !== undefined) return false
   const script = scenario.script(input.seed)
-  const settingsOf = (each: Input) => resolveParts(scenario, each).map(({ design, parameters }) => [design, parameters])
+  const settingsOf = (each: Input) => {
+    const { design, parameters } = resolveSetup(scenario, each)
+    return [design, parameters]
+  }
   const { length } = script.operations
   return (
     input.strategy === script.strategy &&

@@ -6,7 +6,7 @@
 import { removalCandidates } from "#search"
 import type { Invocation } from "#simulator/consistency"
 import { type Entry, Kind } from "#simulator/kernel"
-import { describeFault, type Input, type Operation, type RunResult, resolveParts, textSanitizer } from "#simulator/run"
+import { describeFault, type Input, type Operation, type RunResult, resolveSetup, textSanitizer } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
 import { type Fault, targetsOneMessage } from "#simulator/world"
 import { faultWordsOf } from "../analysis/fault-attribution.ts"
@@ -87,11 +87,10 @@ export function* hiddenCauses(
 }
 
 /** An operation's call, in the words of its system. It is read from the trace, where its references are resolved. */
-export const formatCall = ({ scenario, input, trace }: RunResult, { id, client, call: stored }: Operation): string => {
+export const formatCall = ({ scenario, input, trace }: RunResult, { id, call: stored }: Operation): string => {
   const isCalled = ({ kind, value }: Entry) => kind === Kind.call && (value as Invocation).id === id
   const { call = stored } = (trace.filter(isCalled)[0]?.value ?? {}) as Partial<Invocation>
-  const part = resolveParts(scenario, input).find(({ clients }) => clients.some(({ id }) => id === client))
-  return textSanitizer(input)(part?.system.format(call, undefined, part.parameters) ?? "")
+  return textSanitizer(input)(scenario.system.format(call, undefined, resolveSetup(scenario, input).parameters))
 }
 
 const quoted = (text: string): string => `“${text}”`

@@ -6,7 +6,6 @@ import {
   type Card,
   type CardLine,
   entryFormatter,
-  inPart,
   mentionsOperation,
   type Operation,
   parametersOf,
@@ -220,7 +219,7 @@ export const stepLines = (steps: readonly Pick<CardLine, "at" | "text">[]): read
 export const defaultCard = (analysis: Analysis): Card => {
   const { violated, problem, fixed, fix = {}, others, rerun } = analysis
   const { scenario, input, trace } = problem.result
-  const invariant = inPart(violated.part, violated.name)
+  const invariant = violated.name
   const concept = scenario.about.includes(invariant) ? scenario.card?.concept : undefined
   const steps = defaultSteps(analysis)
   const [left, right] = defaultViews(analysis, steps)

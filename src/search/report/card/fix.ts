@@ -5,11 +5,10 @@ import {
   applyConstraints,
   type CardLine,
   type Input,
-  inPart,
   parametersOf,
   type RunResult,
   resizeInput,
-  resolveParts,
+  resolveSetup,
   type Scenario,
   unmetConstraints,
   validateDesignAndSize,
@@ -29,7 +28,7 @@ import { type Rerunner, violationsOf } from "./rerunner.ts"
 type Outcome = "passes" | "lucky" | "flawed" | "trades" | "unchecked" | "fails"
 
 export interface Attempt {
-  /** Design values or parameters, by `part.name`. */
+  /** Design values or parameters, by name. */
   readonly change: Design
   readonly outcome: Outcome
   /** The first invariant that the run violates, if any. */
@@ -59,15 +58,15 @@ export const withChange = (scenario: Scenario, input: Input, change: Design): In
   return changed
 }
 
-/** Every design choice of an input, with its `part.name` and its value. */
-export const choicesOf = (scenario: Scenario, input: Input) =>
-  resolveParts(scenario, input).flatMap(({ as, system, design }) =>
-    Object.entries(system.designs).map(([name, choice]) => ({
-      ...choice,
-      name: inPart(as, name),
-      value: design[name] ?? choice.default,
-    })),
-  )
+/** Every design choice of an input, with its name and its value. */
+export const choicesOf = (scenario: Scenario, input: Input) => {
+  const { system, design } = resolveSetup(scenario, input)
+  return Object.entries(system.designs).map(([name, choice]) => ({
+    ...choice,
+    name,
+    value: design[name] ?? choice.default,
+  }))
+}
 
 /** The change that resets every choice to its default. */
 const defaultsOf = (scenario: Scenario, input: Input): Design =>
@@ -93,16 +92,12 @@ const hasCorrectValues = (scenario: Scenario, input: Input, change: Design): boo
 
 /** Whether the design as a whole is declared to violate an invariant. */
 const isKnownToViolate = (scenario: Scenario, input: Input, invariant: string): boolean =>
-  resolveParts(scenario, input).some(({ as, system, design }) =>
-    violatedBy(declarationOf(system, design)).some((name) => inPart(as, name) === invariant),
-  )
+  violatedBy(declarationOf(scenario.system, resolveSetup(scenario, input).design)).includes(invariant)
 
 const outcomeOf = (result: RunResult, invariant: string, ifItHolds: Outcome): Outcome => {
   const violations = violationsOf(result)
   if (violations.length > 0) return violations.includes(invariant) ? "fails" : "trades"
-  const holds = result.invariants.some(
-    ({ part, name, verdict }) => inPart(part, name) === invariant && verdict === "holds",
-  )
+  const holds = result.invariants.some(({ name, verdict }) => name === invariant && verdict === "holds")
   return holds ? ifItHolds : "unchecked"
 }
 

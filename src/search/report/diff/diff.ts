@@ -8,10 +8,9 @@ import {
   firstViolated,
   formatFault,
   formatTime,
-  inPart,
   type Operation,
   type RunResult,
-  resolveParts,
+  resolveSetup,
   tokenOfRun,
 } from "#simulator/run"
 import { plural } from "#simulator/text"
@@ -60,7 +59,7 @@ const sideOf = (result: RunResult): Side => {
     verdict,
     ...(violated?.violation !== undefined && {
       violation: {
-        invariant: inPart(violated.part, violated.name),
+        invariant: violated.name,
         at: violated.violation.at,
         because: violated.violation.because,
       },
@@ -174,11 +173,7 @@ type Settings = Readonly<Record<string, string | number>>
 
 /** The design and the parameters of a run, including those that its input leaves to the scenario or the system. */
 const settingsOf = ({ scenario, input }: RunInput, kind: "design" | "parameters"): Settings =>
-  Object.fromEntries(
-    resolveParts(scenario, input).flatMap((part) =>
-      Object.entries(part[kind]).map(([name, value]) => [inPart(part.as, name), value]),
-    ),
-  )
+  resolveSetup(scenario, input)[kind]
 
 /** Describes the settings that both runs have, with different values. */
 const diffSettings = (noun: string, a: Settings, b: Settings): readonly string[] =>

@@ -102,7 +102,7 @@ export interface NodeSpec {
 /** The identity and configuration that a node receives when it starts. */
 export interface BootContext {
   readonly id: string
-  /** The ids of all nodes of the part, in order, including this one. */
+  /** The ids of all nodes of the system, in order, including this one. */
   readonly peers: readonly string[]
   /**
    * Whether this is the cluster's first start, when disks are empty and no data has been lost. It models an operator's
@@ -216,7 +216,7 @@ export interface NodeViewModel {
   readonly holds?: readonly ShownState[]
 }
 
-/** The information about a part that a view model gets in addition to the trace. */
+/** The information about a run that a view model gets in addition to the trace. */
 export interface ViewModelContext {
   readonly name: (node: number) => string
   readonly isClient: (node: number) => boolean
@@ -225,7 +225,7 @@ export interface ViewModelContext {
   readonly onlyLeaders?: boolean
 }
 
-/** The view model of a part, updated with each trace entry. Copies serve as snapshots for drawing earlier moments. */
+/** The view model of a system, updated with each trace entry. Copies serve as snapshots for drawing earlier moments. */
 export interface ClusterViewModel {
   see(entry: Entry): void
   /** The view model of a node, or undefined if there is nothing to show. */

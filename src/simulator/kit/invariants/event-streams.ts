@@ -27,7 +27,7 @@ export interface EventOrigin {
 }
 
 /**
- * The current entry of a trace, shared by the checkers of a part. Entry objects are reused, so copy any data that you
+ * The current entry of a trace, shared by the checkers of a run. Entry objects are reused, so copy any data that you
  * keep.
  */
 export class TraceCursor {
@@ -57,7 +57,7 @@ export class TraceCursor {
 let latest: TraceCursor | undefined
 
 /**
- * The cursor that the checkers of a part share, so that `at` is computed once per entry. They are created
+ * The cursor that the checkers of a run share, so that `at` is computed once per entry. They are created
  * consecutively, so caching the last cursor is enough. (A `WeakMap` would delay the garbage collection of whole runs.)
  */
 export const sharedCursor = (context: CheckerContext): TraceCursor => {

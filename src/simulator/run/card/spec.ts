@@ -53,7 +53,7 @@ export interface CardSpec {
   readonly prefer?: string
   /**
    * For a scenario that holds: the parameters or design values that the right side changes, such as `"ttl=10000"`. Without it, both
-   * sides show the same run, for example its 2 parts.
+   * sides show the same run.
    */
   readonly change?: string
   /**

@@ -18,7 +18,7 @@ import {
   plannedLength,
   targetsNode,
 } from "#simulator/world"
-import type { ResolvedPart } from "../resolve.ts"
+import type { ResolvedSetup } from "../resolve.ts"
 import { hasQuorum } from "./healed-core.ts"
 import type { Input } from "./input.ts"
 
@@ -53,10 +53,10 @@ const isSevere = (fault: Fault): boolean => {
   return process !== undefined || disk === "blocked" || isDamage(fault) || blockedShare(fault) >= outageLossRate
 }
 
-/** The nodes of one system that a fault makes unavailable to a quorum. */
-const unavailableNodes = (fault: Fault, part: ResolvedPart): readonly string[] => {
+/** The nodes that a fault makes unavailable to a quorum. */
+const unavailableNodes = (fault: Fault, setup: ResolvedSetup): readonly string[] => {
   if (!isSevere(fault)) return []
-  const ids = part.nodes.map(({ id }) => id)
+  const ids = setup.nodes.map(({ id }) => id)
   const own = (names: readonly string[]) => names.filter((id) => ids.includes(id))
   switch (faultShape(fault.kind).targetKind) {
     case "groups": {
@@ -67,16 +67,16 @@ const unavailableNodes = (fault: Fault, part: ResolvedPart): readonly string[] =
     case "message":
       return linkAbsence(fault, ids)
     case "region":
-      return part.nodes.flatMap((node) => (targetsNode(fault, node) ? node.id : []))
+      return setup.nodes.flatMap((node) => (targetsNode(fault, node) ? node.id : []))
     case "node":
     case "nodes":
       return own(nodesOf(fault.target, ids))
   }
 }
 
-const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number): readonly Absence[] =>
+const absences = (faults: readonly Fault[], setup: ResolvedSetup, calmAt: number): readonly Absence[] =>
   faults.flatMap((fault): readonly Absence[] => {
-    const nodes = unavailableNodes(fault, part)
+    const nodes = unavailableNodes(fault, setup)
     const { scheduled, process } = faultShape(fault.kind)
     // A rolling fault takes one process at a time.
     if (scheduled && process !== undefined) {
@@ -107,75 +107,72 @@ const tooManyAbsent = (all: readonly Absence[], max: number): readonly Fault[] =
 }
 
 /** The kinds of disk damage that a node tolerates. */
-const toleratedDamage = ({ damages }: FaultBudget, as: string, node: string): readonly FaultKind[] =>
-  isEverywhere(damages) ? damages : (damages[as === "" ? node : node.slice(as.length + 1)] ?? [])
+const toleratedDamage = ({ damages }: FaultBudget, node: string): readonly FaultKind[] =>
+  isEverywhere(damages) ? damages : (damages[node] ?? [])
 
 const isEverywhere = (damages: FaultBudget["damages"]): damages is readonly FaultKind[] => Array.isArray(damages)
 
-const damagesIn = ({ nodes }: ResolvedPart, faults: readonly Fault[]): readonly Fault[] =>
+const damagesIn = ({ nodes }: ResolvedSetup, faults: readonly Fault[]): readonly Fault[] =>
   faults.filter((fault) => isDamage(fault) && nodes.some(({ id }) => id === fault.target))
 
 /** Whether a fault ends the process of a node that is declared with `crashes: false`. */
-export const endsExemptNode = ({ nodes }: ResolvedPart, fault: Fault): boolean =>
+export const endsExemptNode = ({ nodes }: ResolvedSetup, fault: Fault): boolean =>
   faultShape(fault.kind).process === "ended" && nodes.some((node) => node.crashes === false && targetsNode(fault, node))
 
-/** For each class of faults in which a part's budget is exceeded, the faults that exceed it. */
+/** For each class of faults in which the system's budget is exceeded, the faults that exceed it. */
 export const faultsOverBudget = (
-  part: ResolvedPart,
+  setup: ResolvedSetup,
   faults: readonly Fault[],
   calmAt: number,
 ): ReadonlyMap<FaultAssumption, readonly Fault[]> => {
-  const budget = part.system.tolerates(part.parameters, part.design)
-  const damages = damagesIn(part, faults)
+  const budget = setup.system.tolerates(setup.parameters, setup.design)
+  const damages = damagesIn(setup, faults)
   const isWrongTime = ({ kind, value = 0, target }: Fault): boolean =>
     faultShape(kind).class === "time" &&
     Math.abs(value) > (faultShape(kind).unit === "ppm" ? budget.drift : budget.jump * 1000) &&
-    part.nodes.some(({ id }) => id === target)
+    setup.nodes.some(({ id }) => id === target)
   const byClass: readonly (readonly [FaultAssumption, readonly Fault[]])[] = [
     [
       "damage",
       new Set(damages.map(({ target }) => target)).size > budget.damaged
         ? damages
-        : damages.filter(({ kind, target }) => !toleratedDamage(budget, part.as, target).includes(kind)),
+        : damages.filter(({ kind, target }) => !toleratedDamage(budget, target).includes(kind)),
     ],
-    ["amnesia", faults.filter((fault) => endsExemptNode(part, fault))],
+    ["amnesia", faults.filter((fault) => endsExemptNode(setup, fault))],
     ["time", faults.filter(isWrongTime)],
-    ["absence", tooManyAbsent(absences(faults, part, calmAt), budget.absent)],
+    ["absence", tooManyAbsent(absences(faults, setup, calmAt), budget.absent)],
   ]
   return new Map(byClass.filter(([, excess]) => excess.length > 0))
 }
 
 /**
- * Whether a part has enough healthy nodes to make progress after the faults end. Nodes outside the input's `core` never return.
+ * Whether the system has enough healthy nodes to make progress after the faults end. Nodes outside the input's `core` never return.
  * A node with a damaged disk does not count as a substitute for them, because it needs the others to rebuild it.
  */
-export const canRecover = (part: ResolvedPart, { faults, core }: Pick<Input, "faults" | "core">): boolean => {
-  const gone = part.nodes.map(({ id }) => id).filter((id) => !core.includes(id))
+export const canRecover = (setup: ResolvedSetup, { faults, core }: Pick<Input, "faults" | "core">): boolean => {
+  const gone = setup.nodes.map(({ id }) => id).filter((id) => !core.includes(id))
   if (gone.length === 0) return true
   // The promoted replica may be one of them.
   if (faults.some(({ kind, target }) => kind === "promote" && gone.includes(target))) return false
-  const unhealthy = new Set([...gone, ...damagesIn(part, faults).map(({ target }) => target)])
-  if (unhealthy.size > part.system.tolerates(part.parameters, part.design).absent) return false
+  const unhealthy = new Set([...gone, ...damagesIn(setup, faults).map(({ target }) => target)])
+  if (unhealthy.size > setup.system.tolerates(setup.parameters, setup.design).absent) return false
   // The budget counts all nodes together, but a replica group needs its own quorum.
-  return hasQuorum(part, unhealthy)
+  return hasQuorum(setup, unhealthy)
 }
 
 /** Whether random faults may take down more nodes at a time than the budget allows. All other faults always stay within it. */
 export type StormMode = "survivable" | "any-outage"
 
 /**
- * Drops the faults that exceed the budget of any part. Earlier faults take precedence. A disk may be damaged only if all nodes
- * of its part return in the recovery phase, because the damaged node needs them to rebuild it.
+ * Drops the faults that exceed the budget. Earlier faults take precedence. A disk may be damaged only if all nodes
+ * return in the recovery phase, because the damaged node needs them to rebuild it.
  */
-export const withinBudget = (parts: readonly ResolvedPart[], input: Input, mode: StormMode): readonly Fault[] => {
+export const withinBudget = (setup: ResolvedSetup, input: Input, mode: StormMode): readonly Fault[] => {
   const kept: Fault[] = []
   for (const fault of [...input.faults].sort((a, b) => a.at - b.at)) {
-    const fits = parts.every((part) => {
-      if (damagesIn(part, [fault]).length > 0 && part.nodes.some(({ id }) => !input.core.includes(id))) return false
-      const excess = faultsOverBudget(part, [...kept, fault], input.calmAt)
-      return [...excess.keys()].every((exceeded) => exceeded === "absence" && mode === "any-outage")
-    })
-    if (fits) kept.push(fault)
+    if (damagesIn(setup, [fault]).length > 0 && setup.nodes.some(({ id }) => !input.core.includes(id))) continue
+    const excess = faultsOverBudget(setup, [...kept, fault], input.calmAt)
+    if ([...excess.keys()].every((exceeded) => exceeded === "absence" && mode === "any-outage")) kept.push(fault)
   }
   return input.faults.filter((fault) => kept.includes(fault))
 }

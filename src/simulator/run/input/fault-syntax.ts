@@ -29,7 +29,7 @@ export interface FaultTargets {
   readonly regions: readonly string[]
   /** The nodes with simulated CPU work. Only these are valid targets of `slow-cpu`. */
   readonly workers: readonly string[]
-  /** Whether any system has TCP connections, which `reset` needs. */
+  /** Whether the system has TCP connections, which `reset` needs. */
   readonly usesTcp: boolean
   /** The nodes whose data is not on the simulated disk, because they are real servers. */
   readonly diskless: readonly string[]

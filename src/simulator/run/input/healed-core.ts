@@ -2,34 +2,33 @@
 
 import { Prng } from "#simulator/kernel"
 import type { Quorum } from "#simulator/kit"
-import { inPart, type ResolvedPart } from "../resolve.ts"
+import type { ResolvedSetup } from "../resolve.ts"
 
-/** The quorum of a part, with qualified names. It has no members if no node may stay down. */
-const quorumOf = ({ as, system, parameters }: ResolvedPart): Quorum => {
+/** The system's quorum. It has no members if no node may stay down. */
+const quorumOf = ({ system, parameters }: ResolvedSetup): Quorum => {
   const { members = [], needed = 0 } = system.quorum?.(parameters) ?? {}
-  if (needed >= members.length) return { members: [], needed: 0 }
-  return { members: members.map((nodes) => nodes.map((id) => inPart(as, id))), needed }
+  return needed < members.length ? { members, needed } : { members: [], needed: 0 }
 }
 
-/** Whether enough members of a part's quorum have none of their nodes among the `lost` ones. */
-export const hasQuorum = (part: ResolvedPart, lost: ReadonlySet<string>): boolean => {
-  const { members, needed } = quorumOf(part)
+/** Whether enough members of the quorum have none of their nodes among the `lost` ones. */
+export const hasQuorum = (setup: ResolvedSetup, lost: ReadonlySet<string>): boolean => {
+  const { members, needed } = quorumOf(setup)
   return members.filter((nodes) => !nodes.some((id) => lost.has(id))).length >= needed
 }
 
 /** Whether these nodes suffice for progress: they include a quorum, and every node that is not a member of it. */
-export const isCore = (part: ResolvedPart, core: readonly string[]): boolean => {
-  const [healed, optional] = [new Set(core), new Set(quorumOf(part).members.flat())]
-  const lost = part.nodes.flatMap(({ id }) => (healed.has(id) ? [] : id))
-  return lost.every((id) => optional.has(id)) && hasQuorum(part, new Set(lost))
+export const isCore = (setup: ResolvedSetup, core: readonly string[]): boolean => {
+  const [healed, optional] = [new Set(core), new Set(quorumOf(setup).members.flat())]
+  const lost = setup.nodes.flatMap(({ id }) => (healed.has(id) ? [] : id))
+  return lost.every((id) => optional.has(id)) && hasQuorum(setup, new Set(lost))
 }
 
 /** With up to this many members, all cores are listed, and are equally likely. Each member doubles that list. */
 const maxListed = 9
 
-/** A random core of a part. `draw` and `seed` are random natural numbers, and only a large quorum needs both. */
-export const drawCore = (part: ResolvedPart, draw: number, seed: number): readonly string[] => {
-  const { members, needed } = quorumOf(part)
+/** A random core. `draw` and `seed` are random natural numbers, and only a large quorum needs both. */
+export const drawCore = (setup: ResolvedSetup, draw: number, seed: number): readonly string[] => {
+  const { members, needed } = quorumOf(setup)
   const spare = members.length - needed
   const fromList = () => {
     const subsets = Array.from({ length: 1 << members.length }, (_, up) =>
@@ -43,5 +42,5 @@ export const drawCore = (part: ResolvedPart, draw: number, seed: number): readon
     return Array.from({ length: draw % (spare + 1) }, () => rest.splice(prng.below(rest.length), 1).flat())
   }
   const down = new Set((members.length <= maxListed ? fromList() : oneByOne()).flat())
-  return part.nodes.flatMap(({ id }) => (down.has(id) ? [] : id))
+  return setup.nodes.flatMap(({ id }) => (down.has(id) ? [] : id))
 }

@@ -22,7 +22,7 @@ export const Operation = Schema.Struct({
    * The earliest start, in microseconds. A client is sequential, so it may still be waiting for an earlier operation.
    */
   at: Micros,
-  /** The call, encoded by the `call` Schema of the client's system. */
+  /** The call, encoded by the `call` Schema of the system. */
   call: Schema.Json,
 })
 export type Operation = typeof Operation.Type
@@ -30,8 +30,8 @@ export type Operation = typeof Operation.Type
 const Range = Schema.Tuple([Micros, Micros])
 const Place = Schema.Struct({ latitude: Schema.Finite, longitude: Schema.Finite })
 
-/** A `ScenarioPart` as plain data. */
-const PartSetup = Schema.Struct({
+/** A `ScenarioSetup` as plain data. */
+const Setup = Schema.Struct({
   system: Schema.String,
   design: Schema.Record(Schema.String, Schema.String),
   parameters: Schema.Record(Schema.String, Schema.Int),
@@ -59,9 +59,9 @@ export const Input = Schema.Struct({
   scenario: Schema.String,
   /** The seed of all random draws: an unsigned 32-bit integer that is never shrunk. */
   seed: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff })),
-  /** Overrides of the scenario's design. Keys are `part.choice` if there are several parts. */
+  /** Overrides of the scenario's design. */
   design: Schema.Record(Schema.String, Schema.String),
-  /** Overrides of the scenario's parameters. Keys are `part.parameter` if there are several parts. */
+  /** Overrides of the scenario's parameters. */
   size: Schema.Record(Schema.String, Schema.Int),
   strategy: Schema.Literals(schedulingStrategies),
   /** The calls of the clients, each as `{ id, client, at, call }`. */
@@ -81,8 +81,8 @@ export const Input = Schema.Struct({
    * affect the run.
    */
   node: Schema.optionalKey(Schema.Int),
-  /** The parts of the scenario. A saved input has them if another process cannot look up the scenario by its name. @internal */
-  setup: Schema.optionalKey(Schema.Record(Schema.String, PartSetup)),
+  /** The setup of the scenario. A saved input has it if another process cannot look up the scenario by its name. @internal */
+  setup: Schema.optionalKey(Setup),
 })
 export type Input = typeof Input.Type
 

@@ -18,7 +18,6 @@ import * as Schema from "effect/Schema"
 import { hashText } from "#simulator/kernel"
 import { launcher, quote } from "#simulator/text"
 import type { Fault } from "#simulator/world"
-import { inPart } from "../resolve.ts"
 import { firstViolated, type RunResult } from "../result.ts"
 import { findByName, type Scenario } from "../scenario/scenario.ts"
 import { isKnownByName, withSetup } from "../scenario/setup.ts"
@@ -34,7 +33,7 @@ export interface SavedInput {
   readonly digest: string
   /** The versions that recorded the run. Older tokens and files have none. */
   readonly versions?: Versions
-  /** The invariant that the run violated, as `part.name`. */
+  /** The invariant that the run violated. */
   readonly invariant?: string
 }
 
@@ -95,11 +94,14 @@ export const canonicalJson = (value: unknown, indent?: number): string => {
   return JSON.stringify(value, (_, each) => (Object.is(each, -0) ? rawJSON("-0") : each), indent)
 }
 
-const decodeInput = (value: unknown): Result.Result<Input, string> =>
-  Result.mapError(
-    Schema.decodeUnknownResult(Input)(value),
+const decodeInput = (value: unknown): Result.Result<Input, string> => {
+  // Older tokens and files have the setup under an empty key.
+  const setup = (value as { readonly setup?: Record<string, unknown> | null }).setup?.[""]
+  return Result.mapError(
+    Schema.decodeUnknownResult(Input)(setup === undefined ? value : { ...(value as object), setup }),
     (error) => `invalid input: ${quote(String(error.message)).slice(1, -1)}`,
   )
+}
 
 /**
  * Packs generated ids (a common letter and up to 24 bits in base 36) into 4 characters each; undefined if any id has
@@ -303,11 +305,8 @@ export const encodeToken = (
   return body.length + 4 > maxTokenLength ? undefined : `${body}${checksum(body)}`
 }
 
-/** The first invariant that a run violated, as `part.name`. */
-export const violatedIn = (result: RunResult): string | undefined => {
-  const first = firstViolated(result)
-  return first && inPart(first.part, first.name)
-}
+/** The first invariant that a run violated. */
+export const violatedIn = (result: RunResult): string | undefined => firstViolated(result)?.name
 
 /** The token of a run. A report passes its `invariant`, which may not be the first one that the run violated. */
 export const tokenOfRun = (result: RunResult, invariant = violatedIn(result)): string | undefined =>

@@ -5,7 +5,7 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { formatUnknownName, quote } from "#simulator/text"
 import { explicitEndOf, type Fault } from "#simulator/world"
-import { resolveParts, targetsOf, validateDesignAndSize } from "../resolve.ts"
+import { targetsOf, validateDesignAndSize } from "../resolve.ts"
 import type { Scenario } from "../scenario/scenario.ts"
 import { checkFault, formatFault, formatTime, nextOrdinal, parseFaults } from "./fault-syntax.ts"
 import { type Input, maxRunMicros } from "./input.ts"
@@ -27,14 +27,10 @@ export const validateInput = (scenario: Scenario, input: Input): string | undefi
   const unknownNode = input.core.find((node) => !targets.nodes.includes(node))
   if (unknownNode !== undefined)
     return formatUnknownName(unknownNode, targets.nodes, "node", " in the input's core (the nodes that recover)")
-  const calls = new Map(
-    resolveParts(scenario, input).flatMap(({ system, clients }) =>
-      clients.map(({ id }) => [id, Schema.decodeUnknownOption(system.call)] as const),
-    ),
-  )
+  const read = Schema.decodeUnknownOption(scenario.system.call)
   for (const { id, client, call } of input.operations) {
-    const read = calls.get(client)
-    if (read === undefined) return formatUnknownName(client, [...calls.keys()], "client", ` in operation ${quote(id)}`)
+    if (!targets.clients.includes(client))
+      return formatUnknownName(client, targets.clients, "client", ` in operation ${quote(id)}`)
     if (Option.isNone(read(call))) return `operation ${quote(id)} is not a valid call for ${scenario.name}`
   }
   return input.until > maxRunMicros

@@ -1,46 +1,37 @@
-/** Applies the `constraints` of systems, such as R + W > N, to the parameter values of an input (its `size`). */
+/** Applies the `constraints` of a system, such as R + W > N, to the parameter values of an input (its `size`). */
 import { Prng } from "#simulator/kernel"
 import type { ParameterConstraint, ParameterValues } from "#simulator/kit"
-import { inPart } from "../resolve.ts"
-import type { Scenario } from "./scenario.ts"
+import type { ScenarioSetup } from "./scenario.ts"
 
-type Parts = Pick<Scenario, "parts">
+/** A parameter that can be set for a scenario. */
+export interface SettableParameter {
+  readonly name: string
+  /** The scenario's own value. */
+  readonly value: number
+  /** The range, including both ends. */
+  readonly min: number
+  readonly max: number
+}
 
-/** The parameters of all parts by `part.name`, with their ranges and the scenario's own values. */
-const rangesOf = ({ parts }: Parts) =>
-  Object.entries(parts).flatMap(([as, { system, parameters }]) =>
-    Object.entries(system.parameters).map(([name, { min, max, default: fallback }]) => {
-      return { as, own: name, name: inPart(as, name), min, max, value: parameters[name] ?? fallback }
-    }),
-  )
-
-type Range = ReturnType<typeof rangesOf>[number]
-
-/** The constraints of all parts. They name parameters as `part.name`, and take the `size` of an input. */
-const constraintsOf = (scenario: Parts): readonly ParameterConstraint[] =>
-  Object.entries(scenario.parts).flatMap(([as, { system }]) =>
-    (system.constraints ?? []).map((constraint): ParameterConstraint => {
-      const ranges = rangesOf(scenario).filter((range) => range.as === as)
-      return {
-        ...constraint,
-        on: constraint.on.map((name) => inPart(as, name)),
-        holds: (size) =>
-          constraint.holds(Object.fromEntries(ranges.map(({ own, name, value }) => [own, size[name] ?? value]))),
-      }
-    }),
-  )
+/** The parameters of a scenario, with the ranges that its system declares. */
+export const parametersOf = ({ system, parameters }: ScenarioSetup): readonly SettableParameter[] =>
+  Object.entries(system.parameters).map(([name, { min, max, default: fallback }]) => {
+    return { name, value: parameters[name] ?? fallback, min, max }
+  })
 
 /** The constraints that these parameter values violate. */
-export const unmetConstraints = (scenario: Parts, size: ParameterValues): readonly ParameterConstraint[] =>
-  constraintsOf(scenario).filter(({ holds }) => !holds(size))
+export const unmetConstraints = (scenario: ScenarioSetup, size: ParameterValues): readonly ParameterConstraint[] => {
+  const values = Object.fromEntries(parametersOf(scenario).map(({ name, value }) => [name, size[name] ?? value]))
+  return scenario.system.constraints?.filter(({ holds }) => !holds(values)) ?? []
+}
 
 const maxChoices = 20_000
 
 /**
- * All combinations of values in these ranges, or a fixed sample if there are too many. Their number grows exponentially with the parts of
- * a scenario. The sample has `size` and the scenario's own values, and its other choices change about half of the parameters.
+ * All combinations of values in these ranges, or a fixed sample if there are too many. The sample has `size` and the scenario's own
+ * values, and its other choices change about half of the parameters.
  */
-const choicesOf = (ranges: readonly Range[], size: ParameterValues): readonly ParameterValues[] => {
+const choicesOf = (ranges: readonly SettableParameter[], size: ParameterValues): readonly ParameterValues[] => {
   if (ranges.reduce((count, { min, max }) => count * (max - min + 1), 1) <= maxChoices)
     return ranges.reduce<readonly ParameterValues[]>(
       (all, { name, min, max }) =>
@@ -48,9 +39,10 @@ const choicesOf = (ranges: readonly Range[], size: ParameterValues): readonly Pa
       [{}],
     )
   const prng = new Prng(0)
-  const choose = (pick: (range: Range) => number) => Object.fromEntries(ranges.map((each) => [each.name, pick(each)]))
-  const current = ({ name, value }: Range) => size[name] ?? value
-  const drawn = (range: Range) =>
+  const choose = (pick: (range: SettableParameter) => number) =>
+    Object.fromEntries(ranges.map((each) => [each.name, pick(each)]))
+  const current = ({ name, value }: SettableParameter) => size[name] ?? value
+  const drawn = (range: SettableParameter) =>
     prng.chance(0.5) ? current(range) : range.min + prng.below(range.max - range.min + 1)
   return [choose(current), choose(({ value }) => value), ...Array.from({ length: maxChoices }, () => choose(drawn))]
 }
@@ -60,16 +52,16 @@ const choicesOf = (ranges: readonly Range[], size: ParameterValues): readonly Pa
  * violates as few constraints as the other parameters allow. The result is empty if no choice is valid.
  */
 export const allowedValues = (
-  scenario: Parts,
+  scenario: ScenarioSetup,
   size: ParameterValues,
   free: readonly string[],
 ): readonly ParameterValues[] => {
-  const constraints = constraintsOf(scenario)
-  const ranges = rangesOf(scenario).filter(
+  const { constraints = [] } = scenario.system
+  const ranges = parametersOf(scenario).filter(
     ({ name }) => free.includes(name) && constraints.some(({ on }) => on.includes(name)),
   )
   const valid = choicesOf(ranges, size).flatMap((values) => {
-    const unmet = constraints.filter(({ holds }) => !holds({ ...size, ...values }))
+    const unmet = unmetConstraints(scenario, { ...size, ...values })
     if (unmet.some(({ otherwise }) => otherwise === undefined)) return []
     // Squares favour small changes of several parameters over a large change of one.
     const distance = ranges.reduce(
@@ -86,5 +78,9 @@ export const allowedValues = (
 }
 
 /** Changes the `free` parameters of `size` as little as possible, so that it meets as many constraints as possible. */
-export const applyConstraints = (scenario: Parts, size: ParameterValues, free: readonly string[]): ParameterValues =>
+export const applyConstraints = (
+  scenario: ScenarioSetup,
+  size: ParameterValues,
+  free: readonly string[],
+): ParameterValues =>
   unmetConstraints(scenario, size).length === 0 ? size : { ...size, ...allowedValues(scenario, size, free)[0] }

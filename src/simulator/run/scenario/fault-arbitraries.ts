@@ -4,7 +4,7 @@ import { DefinitionError, Is } from "#simulator/kit"
 import { allKinds, type FaultKind, faultShape } from "#simulator/world"
 import { faultsOverBudget } from "../input/fault-budget.ts"
 import { checkFault } from "../input/fault-syntax.ts"
-import { resolveParts, targetsOf } from "../resolve.ts"
+import { resolveSetup, targetsOf } from "../resolve.ts"
 import { type AnySystem, scenarioOf } from "./define.ts"
 import type { Scenario } from "./scenario.ts"
 import { faultOf, type ScriptFault, valueScaleOf } from "./script.ts"
@@ -27,12 +27,10 @@ const constraintsShape = Is.struct<FaultConstraints>(
   "until",
 )
 
-const unchanged = { design: {}, size: {} }
-
 const toleranceOf = (scenario: Scenario, until: number) => {
-  const parts = resolveParts(scenario, unchanged)
+  const setup = resolveSetup(scenario)
   return (faults: readonly ScriptFault[]): boolean =>
-    parts.every((part) => faultsOverBudget(part, faults.map(faultOf), 1000 * until).size === 0)
+    faultsOverBudget(setup, faults.map(faultOf), 1000 * until).size === 0
 }
 
 /** The draws for which `amountOf` gives its smallest amounts, without and with a sign. */
@@ -50,7 +48,7 @@ export const anyFault = (subject: Scenario | AnySystem, constraints: FaultConstr
   const { from = 0, until, kinds, targets } = Is.argument("anyFault", constraintsShape, constraints)
   const invalid = (problem: string) => new DefinitionError(`${subject.name}: ${problem}`)
   if (until <= from) throw invalid(`faults cannot start at ${from} ms and end by ${until} ms; raise until`)
-  const known = targetsOf(scenario, unchanged)
+  const known = targetsOf(scenario)
   const tolerates = toleranceOf(scenario, until)
   const isAllowed = (fault: ScriptFault) => checkFault(faultOf(fault, 0), known) === undefined && tolerates([fault])
   const build = (kind: FaultKind, target: string, at: number, length: number, draw: number): ScriptFault => {

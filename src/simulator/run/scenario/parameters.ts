@@ -5,23 +5,12 @@ import type { ParameterValues } from "#simulator/kit"
 import { closestName, quote } from "#simulator/text"
 import { checkFault, formatFault } from "../input/fault-syntax.ts"
 import { type Input, maxRunMicros } from "../input/input.ts"
-import { inPart, resolveParts, targetsOf, validateDesignAndSize } from "../resolve.ts"
+import { resolveSetup, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import { drawValues } from "../sample-arbitrary.ts"
-import { applyConstraints, unmetConstraints } from "./constraints.ts"
+import { applyConstraints, parametersOf, unmetConstraints } from "./constraints.ts"
 import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
 import type { Scenario } from "./scenario.ts"
 import { defaultStormOptions, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
-
-/** A parameter that can be set for a scenario. */
-export interface SettableParameter {
-  /** `part.parameter` if there are several parts. */
-  readonly name: string
-  /** The scenario's own value. */
-  readonly value: number
-  /** The range, including both ends. */
-  readonly min: number
-  readonly max: number
-}
 
 /**
  * Applies the scenario's fixed parameters to an input. Added nodes join `core` (the nodes that are healed), and removed nodes leave it.
@@ -46,16 +35,13 @@ export const changedParametersOf = (scenario: Scenario, size: ParameterValues = 
 
 /**
  * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones, the recovery
- * phase lasts at least the default time plus the `recoveryMillis` of its systems. After a long run, a backlog gets that time too, but
+ * phase lasts at least the default time plus the `recoveryMillis` of its system. After a long run, a backlog gets that time too, but
  * no longer than it took to build up.
  */
 export const horizonOf = (scenario: Scenario, { size, operations, calmAt, until }: Input): number => {
   const calls = operations.map(({ call }) => call as { readonly _tag: string })
   const millisWith = (size: ParameterValues) =>
-    resolveParts(scenario, { design: {}, size }).reduce(
-      (sum, { system, parameters }) => sum + (system.recoveryMillis?.(parameters, calls) ?? 0),
-      0,
-    )
+    scenario.system.recoveryMillis?.(resolveSetup(scenario, { size }).parameters, calls) ?? 0
   const millis = millisWith(size)
   const needed = calmAt + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
   const isLong = calmAt > 1000 * defaultStormOptions.settleMillis
@@ -97,17 +83,6 @@ const withRequiredValues = (scenario: Scenario, fixed: ParameterValues): Paramet
   const free = varied.filter((name) => !Object.hasOwn(fixed, name))
   return applyConstraints(scenario, fixed, free)
 }
-
-/** The parameters of a scenario, with the ranges that its systems declare. */
-export const parametersOf = (scenario: Scenario): readonly SettableParameter[] =>
-  resolveParts(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters }) =>
-    Object.entries(system.parameters).map(([name, { min, max }]) => ({
-      name: inPart(as, name),
-      value: parameters[name] ?? min,
-      min,
-      max,
-    })),
-  )
 
 /** The valid names and ranges, for an error message. */
 export const describeRanges = (scenario: Scenario): string => {

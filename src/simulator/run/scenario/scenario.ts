@@ -1,4 +1,4 @@
-/** The `Scenario` type: one or more systems with their designs, a scripted run, and an arbitrary for random runs. */
+/** The `Scenario` type: a system with its design, a scripted run, and an arbitrary for random runs. */
 import type { Arbitrary } from "fast-check"
 import type { Design, ParameterValues, System } from "#simulator/kit"
 import type { Topology } from "#simulator/world"
@@ -6,13 +6,14 @@ import type { CardSpec } from "../card/spec.ts"
 import type { Input } from "../input/input.ts"
 import type { FaultLimits } from "./fault-limits.ts"
 
-/** One system in a scenario. */
-export interface ScenarioPart {
-  // A scenario holds systems of any vocabulary; each call passes its own system's Schema before it is performed.
+/** A system and its configuration. */
+export interface ScenarioSetup {
+  // A scenario holds a system of any vocabulary; each call passes the system's Schema before it is performed.
   // biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session
   readonly system: System<any, any>
   /** Overrides of the system's default parameters. */
   readonly parameters: ParameterValues
+  /** Overrides of the system's default design. */
   readonly design: Design
   readonly topology: Topology
 }
@@ -33,11 +34,8 @@ export interface ScenarioOpening {
   readonly afterMiss?: string
 }
 
-/**
- * One or more systems with their designs, a scripted run, and a generator of random runs. Create one with
- * `defineScenario`.
- */
-export interface Scenario {
+/** A system with its design, a scripted run, and a generator of random runs. Create one with `defineScenario`. */
+export interface Scenario extends ScenarioSetup {
   /** The name, as `system/scenario`. */
   readonly name: string
   readonly summary: string
@@ -45,8 +43,6 @@ export interface Scenario {
   readonly isListed?: false
   /** The file that defines it, if it is a user's scenario. */
   readonly file?: string | undefined
-  /** The parts by name. A single part has the empty name, so its nodes need no prefix. */
-  readonly parts: Readonly<Record<string, ScenarioPart>>
   /** The expected verdict of `shake` under the scenario's own design. */
   readonly expects: "holds" | "violated"
   /** Set if the scripted run violates nothing by itself: the violation needs a fault that the user or `shake` injects. */
@@ -55,7 +51,7 @@ export interface Scenario {
   readonly fixed?: ParameterValues
   /** The faults that searches may generate, if a system or `withFaultLimits` restricts them. @internal */
   readonly faultLimits?: FaultLimits
-  /** The invariants that the scenario tests; `part.name` if there are several parts. */
+  /** The invariants that the scenario tests. */
   readonly about: readonly string[]
   /**
    * The input of the scripted run. With `heldUntil` (microseconds), the script is extended or truncated to that time.

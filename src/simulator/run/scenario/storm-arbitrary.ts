@@ -12,9 +12,9 @@ import { type StormMode, withinBudget } from "../input/fault-budget.ts"
 import { checkFault, type FaultTargets, nodesAllowing } from "../input/fault-syntax.ts"
 import { drawCore, isCore } from "../input/healed-core.ts"
 import { type Input, inputFormat } from "../input/input.ts"
-import { inPart, resolveParts, targetsOf } from "../resolve.ts"
+import { resolveSetup, targetsOf } from "../resolve.ts"
 import { allowedValues, applyConstraints } from "./constraints.ts"
-import type { Scenario } from "./scenario.ts"
+import type { Scenario, ScenarioSetup } from "./scenario.ts"
 
 /** The limits of a scenario's generated runs. Only a `script` that you write may exceed them. */
 export interface StormOptions {
@@ -206,22 +206,18 @@ const withoutSomeCalls = (operations: Input["operations"], draw: number): Input[
     return uniformBelow(hashPair(draw, hashText(kind)), 5) !== 0
   })
 
-const largest = (scenario: Scenario, options: StormOptions): Record<string, number> =>
+const largest = ({ system }: ScenarioSetup, options: StormOptions): Record<string, number> =>
   Object.fromEntries(
-    Object.entries(scenario.parts).flatMap(([as, { system }]) =>
-      Object.entries(system.parameters)
-        .filter(([name]) => options.parameters === "all" || options.parameters.includes(name))
-        .map(([name, { max }]) => [inPart(as, name), max]),
-    ),
+    Object.entries(system.parameters)
+      .filter(([name]) => options.parameters === "all" || options.parameters.includes(name))
+      .map(([name, { max }]) => [name, max]),
   )
 
 /**
  * Makes an input valid: drops operations and faults with unknown targets, after `calmAt`, or with a repeated id. If
- * `core` (the nodes that are healed) has too few of a system's nodes to make progress, or a disk is damaged, all nodes
- * of that system are added to it.
+ * `core` (the nodes that are healed) has too few nodes to make progress, or a disk is damaged, all nodes are added to it.
  */
-export const normaliseInput = (scenario: Scenario, input: Input): Input => {
-  const parts = resolveParts(scenario, input)
+export const normaliseInput = (scenario: ScenarioSetup, input: Input): Input => {
   const targets = targetsOf(scenario, input)
   const once = <A extends { readonly id: string }>(all: readonly A[]) => {
     const seen = new Set<string>()
@@ -233,16 +229,15 @@ export const normaliseInput = (scenario: Scenario, input: Input): Input => {
   const faults = once(input.faults).filter(
     (fault) => checkFault(fault, targets) === undefined && fault.at < input.calmAt,
   )
-  const core = parts.flatMap((part) => {
-    const ids = part.nodes.map(({ id }) => id)
-    const chosen = ids.filter((each) => input.core.includes(each))
-    const damaged = faults.some((fault) => faultShape(fault.kind).class === "damage" && ids.includes(fault.target))
-    return isCore(part, chosen) && !damaged ? chosen : ids
-  })
+  const chosen = targets.nodes.filter((each) => input.core.includes(each))
+  const isDamaged = faults.some(
+    ({ kind, target }) => faultShape(kind).class === "damage" && targets.nodes.includes(target),
+  )
+  const core = isCore(resolveSetup(scenario, input), chosen) && !isDamaged ? chosen : targets.nodes
   return { ...input, operations, faults, core }
 }
 
-type Subject = Pick<Scenario, "name" | "parts" | "faultLimits">
+type Subject = ScenarioSetup & Pick<Scenario, "name" | "faultLimits">
 
 /** What a search changes about a scenario's random inputs: the parameters that it fixes, and the limits on faults. */
 type Variation = Pick<Scenario, "fixed" | "faultLimits">
@@ -295,36 +290,33 @@ const stormsOf = (
   options: StormOptions,
   { fixed = {}, faultLimits = scenario.faultLimits }: Variation,
 ): fc.Arbitrary<Input> => {
-  const whole = scenario as Scenario
-  const biggest = { ...largest(whole, options), ...fixed }
-  const parts = resolveParts(whole, { design: {}, size: biggest })
-  const targets = targetsOf(whole, { design: {}, size: biggest } as unknown as Input)
+  const biggest = { ...largest(scenario, options), ...fixed }
+  const { system, parameters, clients } = resolveSetup(scenario, { size: biggest })
+  const targets = targetsOf(scenario, { size: biggest })
   const calmAt = options.millis * thousand
   const allowed = randomKinds(targets, faultLimits)
   const kinds = weights.flatMap(([kind, weight]) => Array<FaultKind>(allowed.includes(kind) ? weight : 0).fill(kind))
   const unlisted = allowed.filter((kind) => !kinds.includes(kind))
 
-  const operations = parts
-    .filter(({ clients }) => clients.length > 0)
-    .map((part) =>
+  const operation = () =>
+    // `oneof` draws a random number, so every seed would give other runs without it.
+    fc.oneof(
       fc.record({
-        call: part.system.calls(part.parameters),
-        client: fc.nat({ max: part.clients.length - 1 }).map((i) => part.clients[i]?.id ?? ""),
+        call: system.calls(parameters),
+        client: fc.nat({ max: clients.length - 1 }).map((i) => clients[i]?.id ?? ""),
         at: fc.nat({ max: options.millis - 1 }).map((ms) => ms * thousand),
         id: id("o"),
       }),
     )
   const drawnSize = fc.record(
     Object.fromEntries(
-      Object.entries(whole.parts).flatMap(([as, { system }]) =>
-        Object.entries(system.parameters)
-          .filter(([name]) => inPart(as, name) in biggest && !(inPart(as, name) in fixed))
-          .map(([name, parameter]) => [inPart(as, name), parameterArbitrary(parameter)]),
-      ),
+      Object.entries(system.parameters)
+        .filter(([name]) => name in biggest && !(name in fixed))
+        .map(([name, parameter]) => [name, parameterArbitrary(parameter)]),
     ),
   )
   const varied = Object.keys(biggest).filter((name) => !(name in fixed))
-  const [nearest = {}, ...others] = allowedValues(whole, fixed, varied)
+  const [nearest = {}, ...others] = allowedValues(scenario, fixed, varied)
   // Parameters with a constraint are drawn together. Half of the runs keep the values that are nearest to the scenario's.
   const size =
     others.length === 0
@@ -337,11 +329,11 @@ const stormsOf = (
     .noBias(
       fc.record({
         operations:
-          operations.length === 0
+          clients.length === 0
             ? fc.constant([])
-            : fc.array(fc.oneof(...operations), { maxLength: options.operations, size: "max" }),
+            : fc.array(operation(), { maxLength: options.operations, size: "max" }),
         // A constraint can also read parameters that it is not `on`, and those are drawn separately.
-        size: size.map((drawn) => applyConstraints(whole, drawn, varied)),
+        size: size.map((drawn) => applyConstraints(scenario, drawn, varied)),
         faults: fc.array(faultArbitrary(kinds, targets, options), {
           maxLength: allowed.length === 0 ? 0 : Math.min(options.faults, options.randomFaults),
           size: "max",
@@ -358,14 +350,12 @@ const stormsOf = (
       }),
     )
     .map((drawn): Input => {
-      const core = resolveParts(whole, { design: {}, size: drawn.size }).flatMap((part) =>
-        drawCore(part, drawn.core, drawn.seed),
-      )
+      const core = drawCore(resolveSetup(scenario, { size: drawn.size }), drawn.core, drawn.seed)
       const inputWith = (rivals: readonly FaultKind[]): Input => {
         const enabled = drawn.faults
           .flatMap((faultOf) => faultOf(drawn.victim, rivals) ?? [])
           .filter(({ kind }) => ((drawn.families >> families.indexOf(faultShape(kind).family)) & 1) === 1)
-        const input = normaliseInput(whole, {
+        const input = normaliseInput(scenario, {
           format: inputFormat,
           scenario: scenario.name,
           seed: drawn.seed,
@@ -378,7 +368,7 @@ const stormsOf = (
           core,
           until: calmAt + options.settleMillis * thousand,
         })
-        return { ...input, faults: withinBudget(resolveParts(whole, input), input, drawn.mode) }
+        return { ...input, faults: withinBudget(resolveSetup(scenario, input), input, drawn.mode) }
       }
       // An unlisted kind of which no fault would remain, as when its family is disabled, must not displace other faults.
       return inputWith(unlisted.filter((rival) => inputWith([rival]).faults.some(({ kind }) => kind === rival)))

@@ -4,10 +4,11 @@ import { type Completion, type Invocation, operationName } from "#simulator/cons
 import { type DropReason, dropReasons, type Entry, epochMillis, Kind } from "#simulator/kernel"
 import { isCheck } from "#simulator/kit"
 import { cellsOf, escapeControls, firstFew, plural, printable } from "#simulator/text"
-import { DefectKind, type Fault, faultShape, MessageKind } from "#simulator/world"
+import { DefectKind, type Fault, faultShape } from "#simulator/world"
 import type { Input } from "../input/input.ts"
-import { resolveParts } from "../resolve.ts"
+import { resolveSetup } from "../resolve.ts"
 import type { RunResult } from "../result.ts"
+import type { Scenario } from "../scenario/scenario.ts"
 import { describeFault, nameOfFault } from "./format-fault.ts"
 
 const reasonLabels: Readonly<Record<string, string>> = {
@@ -61,36 +62,28 @@ export const textSanitizer =
 
 /** Returns a function that formats the trace entries of one run. */
 export const entryFormatter = (result: FormattableRun): ((entry: Entry) => string) => {
-  const parts = new Map(resolveParts(result.scenario, result.input).map((part) => [part.as, part]))
+  const { system, parameters } = resolveSetup(result.scenario, result.input)
   const sanitize = textSanitizer(result.input)
-  const label = (node: number, value: unknown, call?: unknown): string => {
-    const part = parts.get(result.world.nodes[node]?.part ?? "")
-    return part === undefined ? "" : sanitize(part.system.format(value, call, part.parameters))
-  }
-  /** Formats a message with the labels of the system that is called. */
-  const formatMessage = (from: number, to: number, { detail, value }: Entry): string =>
-    label(detail === MessageKind.answer || to < 0 ? from : to, value)
+  const label = (value: unknown, call?: unknown): string => sanitize(system.format(value, call, parameters))
   const format = (entry: Entry): string => {
-    const { kind, node, value } = entry
+    const { kind, value } = entry
     const fileOperation = fileOperationOf(entry)
     if (fileOperation !== undefined || kind === Kind.read) return sanitize(fileOperation ?? "")
     switch (kind) {
       case Kind.send:
-        return formatMessage(node, entry.peer, entry)
       case Kind.deliver:
-        return formatMessage(entry.peer, node, entry)
       case Kind.fact:
-        return label(node, value)
+        return label(value)
       case Kind.call: {
         const { id, call } = value as Invocation
-        return `${operationName(id)}: ${label(node, call)}`
+        return `${operationName(id)}: ${label(call)}`
       }
       case Kind.return: {
         const { id, call, outcome } = value as Completion
         // A final check that keeps failing has this outcome, although no node need have refused anything.
         if (isCheck(call) && outcome._tag === "refused") return `${operationName(id)}: ${outcome.reason}`
         return outcome._tag === "ok"
-          ? `${operationName(id)}: ${label(node, outcome, call)}`
+          ? `${operationName(id)}: ${label(outcome, call)}`
           : `${operationName(id)}: ${outcome._tag}, ${outcome.reason}`
       }
       case Kind.fault:
@@ -204,18 +197,15 @@ export const escapeMessages = (error: unknown): void => {
   }
 }
 
-type RunContext = Pick<RunResult, "scenario" | "input" | "world">
-
 /** Returns a predicate for the facts that a system marks as key events, such as an election. */
-export const turningPointsOf = ({ scenario, input, world }: RunContext): ((entry: Entry) => boolean) => {
-  const systems = new Map(resolveParts(scenario, input).map(({ as, system }) => [as, system]))
-  return ({ kind, node, value }) =>
-    kind === Kind.fact && systems.get(world.nodes[node]?.part ?? "")?.isTurningPoint?.(value) === true
-}
+export const turningPointsOf =
+  ({ system }: Scenario) =>
+  ({ kind, value }: Entry): boolean =>
+    kind === Kind.fact && system.isTurningPoint?.(value) === true
 
 /** Returns a predicate for the entries that get their own line in a timeline. */
-export const isNotable = (result: RunContext): ((entry: Entry) => boolean) => {
-  const isTurningPoint = turningPointsOf(result)
+export const isNotable = ({ scenario }: Pick<RunResult, "scenario">): ((entry: Entry) => boolean) => {
+  const isTurningPoint = turningPointsOf(scenario)
   const notable = new Set<number>([
     Kind.crash,
     Kind.pause,

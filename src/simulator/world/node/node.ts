@@ -22,8 +22,6 @@ export interface NodeOptions {
   readonly region: string
   /** Whether the node is a client. Node faults never affect clients. */
   readonly client: boolean
-  /** The name of the part (a system within a scenario) that the node belongs to. */
-  readonly part: string
   readonly topology: Topology
   /** Default: `posix`. */
   readonly disk?: DiskModel | undefined
@@ -41,7 +39,6 @@ export class Machine<Running extends ConnectionEnd = ConnectionEnd> {
   readonly hosts: readonly string[]
   readonly region: string
   readonly client: boolean
-  readonly part: string
   readonly topology: Topology
   readonly program: Program
   readonly survivesDefects: boolean
@@ -76,7 +73,6 @@ export class Machine<Running extends ConnectionEnd = ConnectionEnd> {
     this.hosts = options.hosts ?? []
     this.region = options.region
     this.client = options.client
-    this.part = options.part
     this.topology = options.topology
     this.program = options.program
     this.survivesDefects = options.survivesDefects === true
