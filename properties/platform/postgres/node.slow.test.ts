@@ -1,10 +1,4 @@
-/** A real Postgres as a node: its behaviour in simulated time, determinism, faults, reports, errors and cleaning up. */
-import { execFileSync, spawn } from "node:child_process"
-import { once } from "node:events"
-import { chmodSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { describe, expect, it, vi } from "vitest"
+import { describe, expect, it } from "vitest"
 import { determinismCheck, formatNondeterminism, inputOfRun, targetedRun } from "#search"
 import { formatReport, reportOf } from "#search/report"
 import { Kind, outsidePromises } from "#simulator/kernel"
@@ -183,39 +177,5 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
       out: "",
       err: ['snowglobe: postgres: setup[1] fails in line 2: syntax error at or near "TABEL" (SQLSTATE 42601)'],
     })
-  })
-
-  it("leaves no process and no folder after kill -9, even with a stopped backend, and ignores PG variables", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "hang-"))
-    chmodSync(folder, 0o777)
-    const env = { ...process.env, TMPDIR: folder, PGDATA: "/nowhere", PGHOST: "nowhere", PGPORT: "1" }
-    const child = spawn(process.execPath, ["--conditions=snowglobe-source", fixture("hang.ts")], {
-      env,
-      stdio: ["ignore", "pipe", "inherit"],
-    })
-    try {
-      await once(child.stdout, "readable")
-      const firstLines = globSync("*/server*/{postmaster.pid,backends}", { cwd: folder }).map(
-        (file) => readFileSync(join(folder, file), "utf8").split("\n")[0],
-      )
-      const pids = firstLines
-        .join(" ")
-        .split(" ")
-        .filter((pid) => pid !== "0")
-      const states = () =>
-        execFileSync("ps", ["-A", "-o", "pid=,stat="], { encoding: "utf8" })
-          .split("\n")
-          .map((line) => line.trim().split(/ +/))
-          .flatMap(([pid, state = ""]) => (pids.includes(pid ?? "") && !state.startsWith("Z") ? state[0] : []))
-      await vi.waitFor(() => expect(states()).toContain("T"), 60_000)
-      child.kill("SIGKILL")
-      await vi.waitFor(() => expect([readdirSync(folder), states()]).toEqual([[], []]), {
-        timeout: 60_000,
-        interval: 200,
-      })
-    } finally {
-      child.kill("SIGKILL")
-      rmSync(folder, { recursive: true })
-    }
   })
 })

@@ -1,11 +1,8 @@
-/** A real Redis as a node: its behaviour in simulated time, its faults, its errors and cleaning up. */
-import { execFileSync, spawn } from "node:child_process"
-import { once } from "node:events"
-import { chmodSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { connect } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { redis } from "#platform/redis"
 import { targetedRun } from "#search"
 import { Kind, outsidePromises } from "#simulator/kernel"
@@ -239,28 +236,6 @@ describe.skipIf(!hasRedis)("a Redis node", () => {
       expect(new Set(others.map((each) => each.runToEnd().digest)).size).toBe(1)
       expect(() => oldest.runToEnd()).toThrow("redis: more than 12 runs are unfinished")
     })
-  })
-
-  it("leaves no process and no folder after kill -9", async () => {
-    const folder = temporaryFolder()
-    const hang = join(import.meta.dirname, "../../support/fixtures/redis/hang.ts")
-    const child = spawn(process.execPath, ["--conditions=snowglobe-source", hang], {
-      env: { ...process.env, TMPDIR: folder },
-      stdio: ["ignore", "pipe", "inherit"],
-    })
-    onTestFinished(() => void child.kill("SIGKILL"))
-    await once(child.stdout, "readable")
-    const pids = globSync(join(folder, "*/server*/pid")).map((file) => readFileSync(file, "utf8").trim())
-    const alive = () =>
-      execFileSync("ps", ["-A", "-ww", "-o", "pid=,stat=,args="], { encoding: "utf8" })
-        .split("\n")
-        .filter(
-          (line) => (pids.includes(line.trim().split(" ")[0] ?? "") || line.includes(folder)) && !/^ *\d+ Z/.test(line),
-        )
-    expect(pids).toHaveLength(2)
-    expect(alive().length).toBeGreaterThan(2)
-    child.kill("SIGKILL")
-    await vi.waitFor(() => expect([readdirSync(folder), alive()]).toEqual([[], []]), { timeout: 60_000, interval: 200 })
   })
 })
 

@@ -3,7 +3,7 @@ import { PostgresWire } from "#simulator/kit"
 import { SyncSocket } from "../server/socket.ts"
 import { signal } from "../server/supervisor.ts"
 import { type StartupParameters, startupMessage } from "./messages.ts"
-import { poll, postgresError } from "./supervisor.ts"
+import { PostgresSupervisor, poll, postgresError } from "./supervisor.ts"
 
 const { encode, fieldsOf, Frames, MessageReader, typeOf } = PostgresWire
 
@@ -51,6 +51,7 @@ export class Backend {
       if (message !== undefined || !this.isOpen) return message ?? "closed"
       const bytes = this.#socket.transfer()
       if (bytes === undefined) return undefined
+      if (!this.isOpen) PostgresSupervisor.shared.expectRunning()
       this.#frames.add(bytes)
     }
   }

@@ -3,9 +3,9 @@
  * rows therefore do not depend on earlier runs, and several runs can be open at once.
  */
 import fs from "node:fs"
+import { clearTimeout, setTimeout } from "node:timers"
 import { PostgresWire } from "#simulator/kit"
 import { epochMillis } from "#simulator/world"
-import { signal } from "../server/supervisor.ts"
 import { Backend, SqlError } from "./backend.ts"
 import { scriptOf } from "./dump.ts"
 import type { StartupParameters } from "./messages.ts"
@@ -44,8 +44,7 @@ export class PostgresServer {
     poll("starting the server", () => {
       if (supervisor.has(`${name}.ended`))
         throw postgresError(`the server does not start: ${supervisor.firstLineOf(`${name}.ended`)}`)
-      const status = supervisor.has(`${name}/postmaster.pid`) && fs.readFileSync(this.path("postmaster.pid"), "utf8")
-      return (status && /^ready/m.test(status)) || undefined
+      return supervisor.isReady(name) || undefined
     })
     this.#stepFile = fs.openSync(this.path("step"), "w")
     fs.fchmodSync(this.#stepFile, 0o644)
@@ -189,7 +188,7 @@ export class PostgresServer {
   /** Ends the server, after which the supervisor removes its folder. SIGINT shuts it down cleanly. */
   stop(how: "SIGQUIT" | "SIGINT" = "SIGQUIT"): void {
     if (!open.delete(this)) return
-    signal(Number(this.#supervisor.firstLineOf(`${this.#name}/postmaster.pid`)), how)
+    this.#supervisor.signal(this.#name, how)
     for (const backend of [...this.#backends, this.#control]) {
       backend.signal(how, "SIGCONT")
       backend.close()
@@ -270,13 +269,40 @@ const keepForReplication = (first: PostgresServer): string => {
   }
 }
 
+/** A spare server ends if no run has needed it for this many real milliseconds. */
+const spareMillis = 2000
+
+/** A server for the next run, which starts in the background while the current run proceeds. */
+class Spare {
+  #name: string | undefined
+  readonly #expiry = setTimeout(() => this.#expire(), spareMillis).unref()
+
+  constructor(folder: string, role: Role) {
+    this.#name = PostgresSupervisor.shared.start(folder, role)
+  }
+
+  /** Returns the name of the server, unless it has expired. */
+  take(): string | undefined {
+    clearTimeout(this.#expiry)
+    return this.#name
+  }
+
+  #expire(): void {
+    const [supervisor, name] = [PostgresSupervisor.shared, this.#name]
+    if (name === undefined || !supervisor.isRunning || supervisor.has(`${name}.ended`)) return
+    if (supervisor.isReady(name)) {
+      supervisor.signal(name, "SIGQUIT")
+      this.#name = undefined
+    } else this.#expiry.refresh()
+  }
+}
+
 /** A database in which `setup` has run, from which the server of each run starts. */
 export class Template {
   readonly #folder: string
   /** The latest part of a statement whose result may depend on the real machine. */
   suspect: string | undefined
-  /** The servers of the next run, which start in the background while the current run proceeds. */
-  readonly #spares: Record<Role, string[]> = { primary: [], standby: [] }
+  readonly #spares: Partial<Record<Role, Spare>> = {}
 
   constructor(
     setup: readonly string[],
@@ -311,8 +337,10 @@ export class Template {
 
   start(role: Role): PostgresServer {
     const supervisor = PostgresSupervisor.shared
-    const server = new PostgresServer(this.#spares[role].shift() ?? supervisor.start(this.#folder, role))
-    this.#spares[role].push(supervisor.start(this.#folder, role))
+    const name = this.#spares[role]?.take() ?? supervisor.start(this.#folder, role)
+    delete this.#spares[role]
+    const server = new PostgresServer(name)
+    this.#spares[role] = new Spare(this.#folder, role)
     server.query("select setseed(0)")
     server.nextGate()
     for (const abandoned of [...open].slice(0, -maxOpen)) abandoned.stop()

@@ -2,7 +2,7 @@
 import fs from "node:fs"
 import { dirname, join } from "node:path"
 import { DefinitionError } from "#simulator/kit"
-import { asWhom, findPrograms, poller, Shell } from "../server/supervisor.ts"
+import { asWhom, findPrograms, poller, Shell, signal } from "../server/supervisor.ts"
 import { timeouts } from "./overrides.ts"
 
 /** An error of the real server or of its installation. The command prints it as one line. */
@@ -32,23 +32,22 @@ export const findPostgres = ({ SNOWGLOBE_POSTGRES: chosen } = process.env): stri
     // Packages of the client library have `initdb` without a server.
     .find((folder) => fs.existsSync(join(folder, "postgres")))
 
-/**
- * Each line of input starts a server on a copy of a folder. When the server ends, the copy becomes a template if it has a file
- * `keep`, and is removed otherwise. A stopped backend must continue before it can quit. Only the database `postgres` is kept,
- * because copying takes much of the time of a run.
- */
-const script = `
-quit() { kill -s QUIT $(head -n 1 $1/postmaster.pid); kill -s CONT $(cat $1/backends); }
-if "$bin/initdb" -D new -U postgres -A trust -E UTF8 --no-locale --no-sync --wal-segsize=1 >/dev/null 2>log
-then rm -rf new/base/1 $(ls -d new/base/* | sort -t / -k 3 -n | sed -n 2p); mv new empty
-else mv log failed; fi
-while read -r from role name; do
-  mkdir -m 700 $name
-  {
-    cp -R $from/. $name && : >$name/$role.signal && "$bin/postgres" -D $name -k "$root/$name"
-    if [ -e $name/keep ]; then rm $name/keep; mv $name template-$name; else mv $name.log $name.ended; rm -rf $name; fi
-  } >$name.log 2>&1 &
-done`
+const scripts = {
+  // Only the database `postgres` is kept, because copying takes much of the time of a run.
+  prepare: `
+    if "$bin/initdb" -D new -U postgres -A trust -E UTF8 --no-locale --no-sync --wal-segsize=1 >/dev/null 2>log
+    then rm -rf new/base/1 $(ls -d new/base/* | sort -t / -k 3 -n | sed -n 2p); mv new empty
+    else mv log failed; fi`,
+  // A server runs on a copy of a folder. When it ends, the copy becomes a template if it has a file `keep`.
+  serve: `
+    cp -R $1/. $name && : >$name/$2.signal && "$bin/postgres" -D $name -k "$root/$name"
+    if [ -e $name/keep ]; then rm $name/keep; mv $name template-$name; else mv $name.log $name.ended; rm -rf $name; fi`,
+  // Each backend has its own session, so it would outlive a killed server. A stopped one must continue before it can quit.
+  quit: `
+    for pid in $(head -n 1 $1/postmaster.pid) $(cat $1/backends); do
+      [ $pid -gt 0 ] && kill -s QUIT $pid && kill -s CONT $pid
+    done`,
+}
 
 /** Nothing happens in the background or by the real clock, plans are serial, and nothing needs to survive the run. */
 const settings = `listen_addresses='' fsync=off full_page_writes=off wal_level=minimal max_wal_senders=0 restart_after_crash=off
@@ -80,7 +79,7 @@ export class PostgresSupervisor extends Shell {
       throw postgresError(
         `initdb was not found${chosen ? ` in ${chosen}` : ""}; install Postgres (apt install postgresql, or brew install postgresql@17), or set SNOWGLOBE_POSTGRES to its bin folder`,
       )
-    super({ name: "pg", bin, script, error: postgresError })
+    super({ name: "pg", bin, ...scripts, error: postgresError })
     this.bin = bin
     poll("initdb", () => {
       if (this.has("failed")) throw postgresError(`${bin}/initdb failed${asWhom}: ${this.firstLineOf("failed")}`)
@@ -95,5 +94,16 @@ export class PostgresSupervisor extends Shell {
   /** Starts a server on a copy of a folder. Postgres looks for the file `standby.signal`. */
   override start(folder: string, role: Role = "primary"): string {
     return super.start(`${folder} ${role}`)
+  }
+
+  /** Whether a server accepts connections. Only then does it handle signals. */
+  isReady(name: string): boolean {
+    const file = `${name}/postmaster.pid`
+    return this.has(file) && /^ready/m.test(fs.readFileSync(this.path(file), "utf8"))
+  }
+
+  /** Sends a signal to a server, unless it has ended with the supervisor. */
+  signal(name: string, how: NodeJS.Signals): void {
+    if (this.isRunning) signal(Number(this.firstLineOf(`${name}/postmaster.pid`)), how)
   }
 }

@@ -40,22 +40,19 @@ const settings = `--port 0 --unixsocket socket --pidfile pid --hz 1 --dynamic-hz
 /** The server logs this text after a script has run for 5 s of real time. */
 const slowScriptMark = "Slow script detected"
 
-/** Each line of input starts a server. The node cannot time out while it waits for a reply, so the script is its watchdog. */
-const script = `
-quit() { kill -s KILL $(cat $1/pid); }
-while read -r name; do
-  mkdir -m 700 $name
-  {
+const scripts = {
+  // The node cannot time out while it waits for a reply, so the script is its watchdog.
+  serve: `
     (cd $name && exec "$bin" ${settings.replace(/\s+/g, " ")}) 2>&1 | while read -r line; do
       printf '%s\\n' "$line"
       case $line in
         *[Rr]"eady to accept"*) : >$name/ready ;;
-        *"${slowScriptMark}"*) quit $name ;;
+        *"${slowScriptMark}"*) kill -s KILL $(cat $name/pid) ;;
       esac
-    done >$name.log
-    mv $name.log $name.ended; rm -rf $name
-  } &
-done`
+    done
+    mv $name.log $name.ended; rm -rf $name`,
+  quit: "kill -s KILL $(cat $1/pid)",
+}
 
 /** The argument of the PING that follows each command. Its echo marks the end of the replies and pushes, however many there are. */
 const marker = "~snowglobe-end~"
@@ -143,7 +140,7 @@ export class RedisServer {
   #failure: Error | undefined
 
   private constructor(shell: Shell) {
-    const name = shell.start("")
+    const name = shell.start()
     this.#shell = shell
     this.#name = name
     poll("starting the server", () => {
@@ -167,8 +164,9 @@ export class RedisServer {
       if (supervisor === undefined) {
         const bin = findRedis()
         if (bin instanceof Error) throw bin
-        supervisor = new Shell({ name: "redis", bin, script, error: redisError })
+        supervisor = new Shell({ name: "redis", bin, ...scripts, error: redisError })
       }
+      supervisor.expectRunning()
       const server = idle.pop() ?? new RedisServer(supervisor)
       for (const abandoned of [...lent.add(server)].slice(0, -maxLent)) {
         signal(Number(supervisor.firstLineOf(`${abandoned.#name}/pid`)), "SIGKILL")

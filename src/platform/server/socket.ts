@@ -29,7 +29,7 @@ const chunk = Buffer.alloc(2 ** 16)
 const closedCodes = ["EPIPE", "ECONNRESET", "ENOTCONN", "EINVAL"]
 
 /** The number of bytes that a call has transferred: undefined if it would block, and 0 if the connection is closed. */
-const unlessBusy = (transfer: () => number): number | undefined => {
+export const unlessBusy = (transfer: () => number): number | undefined => {
   try {
     return transfer()
   } catch (error) {
