@@ -127,6 +127,26 @@ describe("a step", () => {
     expect(returns.map((entry) => entry.at > 490_000 && entry.at < 700_000)).toEqual([true, true])
   })
 
+  it("records and sends the values that its objects had in the call", () => {
+    const Batch = Schema.TaggedStruct("Batch", { items: Schema.Array(Int) })
+    const Sink = RpcGroup.make(Rpc.make("flush", { payload: { items: Schema.Array(Int) } }))
+    const batcher = Effect.gen(function* () {
+      const steps = yield* makeSteps
+      yield* steps.every(300, () => {
+        const items = [1, 2]
+        steps.record(Batch, { items })
+        steps.sender(Sink)("sink").flush({ items })
+        items.length = 0
+      })
+      yield* Effect.never
+    })
+    const nodes = { batcher, sink: serve(Sink, { flush: () => Effect.void }) }
+    const batches = defineSystem({ name: "batches", description: "A node flushes a batch.", nodes, invariants: {} })
+    const values = [...runScript(batches, { calmAt: 450 }).trace].map(({ value }) => value)
+    expect(values).toContainEqual({ _tag: "Batch", items: [1, 2] })
+    expect(values).toContainEqual({ _tag: "flush", payload: { items: [1, 2] } })
+  })
+
   it("is the only place for a write", () => {
     expect(defectOf(runScript(system, { calls: [[200, { _tag: "misuse" }]] }))).toContain(
       '"append" was called outside a step',

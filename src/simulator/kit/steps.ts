@@ -50,7 +50,7 @@ export interface Steps {
   readonly log: <A, R>(file: Effect.Effect<Journal<A>, never, R>) => Effect.Effect<StepLog<A>, never, R>
   /** Returns a function that sends the requests of a group as one-way messages. */
   readonly sender: <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>) => StepSender<R>
-  /** Records a fact after the current step's sync. */
+  /** Records a fact after the current step's sync, with the values that its fields have now. */
   readonly record: <F extends Fact>(fact: F, fields: Omit<F["Type"], "_tag">) => void
   /** Runs `change` as a new step, `delay` after the current step ends. A plain number is in milliseconds. */
   readonly after: (delay: Duration.Input, change: () => void) => void

@@ -221,20 +221,20 @@ const wireOfFact = (fact: Fact): WireCodec => {
 
 type Recorder = <F extends Fact>(fact: F, fields: Omit<F["Type"], "_tag">) => void
 
-const recording =
-  (facts: Facts["Service"]): Recorder =>
-  (fact, fields) =>
-    facts.record(wireOfFact(fact).out({ _tag: tagOf(fact), ...fields }) as object)
+const encodeFact = (fact: Fact, fields: object): object =>
+  wireOfFact(fact).out({ _tag: tagOf(fact), ...fields }) as object
 
 /**
- * Records a fact in the trace, like a structured log line. Invariants read it with `facts`. Fields that do not match
- * the Schema are a defect.
+ * Records a fact in the trace, like a structured log line. Invariants read it with `facts`. The fields are copied in this call,
+ * and not when its Effect runs. It throws if they do not match the Schema.
  *
  * @example
  * yield* record(Written, { token: 7 })
  */
-export const record = <F extends Fact>(fact: F, fields: Omit<F["Type"], "_tag">): Effect.Effect<void, never, Facts> =>
-  Effect.map(Facts, (facts) => recording(facts)(fact, fields))
+export const record = <F extends Fact>(fact: F, fields: Omit<F["Type"], "_tag">): Effect.Effect<void, never, Facts> => {
+  const encoded = encodeFact(fact, fields)
+  return Effect.map(Facts, (facts) => facts.record(encoded))
+}
 
 /**
  * Provides a synchronous `record`. Other fibers may run between two effects, so use it when a fact must be recorded
@@ -244,7 +244,10 @@ export const record = <F extends Fact>(fact: F, fields: Omit<F["Type"], "_tag">)
  * const recordNow = yield* recorder
  * recordNow(Written, { token: 7 })
  */
-export const recorder: Effect.Effect<Recorder, never, Facts> = Effect.map(Facts, recording)
+export const recorder: Effect.Effect<Recorder, never, Facts> = Effect.map(
+  Facts,
+  (facts) => (fact, fields) => facts.record(encodeFact(fact, fields)),
+)
 
 /**
  * The facts of the given Schemas, as nodes record them with `record`. For data on disk prefer `Events.stored`, because
