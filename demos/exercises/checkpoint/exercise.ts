@@ -11,9 +11,8 @@
  * - few-writes: of any 3 consecutive calls of `apply`, at most 1 writes to disk. That call may write several files.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake checkpoint/storm --load checkpoint/exercise.ts
+ *   npx snowglobe shake checkpoint/storm --load checkpoint/check.ts
  */
-import { check } from "./system.ts"
 
 export interface Sale {
   /** The position of the event in the log, from 1. */
@@ -42,5 +41,3 @@ export interface Projection {
 export function startProjection(disk: Disk): Projection {
   throw new Error("TODO: load the last checkpoint, and return a projection that saves new ones")
 }
-
-export default check(startProjection)

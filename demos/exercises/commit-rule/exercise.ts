@@ -15,9 +15,8 @@
  * - commits-advance: while a majority of the nodes is up, the leader commits its whole log.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake commit-rule/storm --load commit-rule/exercise.ts
+ *   npx snowglobe shake commit-rule/storm --load commit-rule/check.ts
  */
-import { check } from "./system.ts"
 
 export interface Leader {
   /** The term in which this leader was elected. */
@@ -35,5 +34,3 @@ export interface Leader {
 export function commitIndex({ term, log, matched }: Leader): number {
   throw new Error("TODO: return the number of the last entry that is safe to commit")
 }
-
-export default check(commitIndex)

@@ -14,9 +14,8 @@
  * - fails-back: traffic is on the primary whenever the last 12 probes all succeeded.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake failover/storm --load failover/exercise.ts
+ *   npx snowglobe shake failover/storm --load failover/check.ts
  */
-import { check } from "./system.ts"
 
 export type Region = "primary" | "standby"
 
@@ -30,5 +29,3 @@ export type Monitor = (isHealthy: boolean) => Region
 export function startMonitor(initial: Region): Monitor {
   throw new Error("TODO: return a function that chooses a region after each probe")
 }
-
-export default check(startMonitor)

@@ -14,9 +14,8 @@
  * - queue-drains: the queue receives an acknowledgement for every message.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake idempotent-consumer/storm --load idempotent-consumer/exercise.ts
+ *   npx snowglobe shake idempotent-consumer/storm --load idempotent-consumer/check.ts
  */
-import { check } from "./system.ts"
 
 export interface Deposit {
   /** The queue numbers its messages from 1. A repeated message has the same id. Different deposits may have equal amounts. */
@@ -36,5 +35,3 @@ export interface Database {
 export function consume(deposit: Deposit, database: Database, acknowledge: () => void): void {
   throw new Error("TODO: add the deposit to its balance exactly once, and acknowledge the message")
 }
-
-export default check(consume)

@@ -14,9 +14,8 @@
  * - balanced: no server owns more than 1.5× its fair share of the keys.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake ring-lookup/storm --load ring-lookup/exercise.ts
+ *   npx snowglobe shake ring-lookup/storm --load ring-lookup/check.ts
  */
-import { check } from "./system.ts"
 
 /** Maps any text to an evenly distributed integer from 0 to 2³² − 1. The same text always gives the same integer. */
 export type Hash = (text: string) => number
@@ -28,5 +27,3 @@ export type Lookup = (key: string) => string
 export function createRing(servers: readonly string[], hash: Hash): Lookup {
   throw new Error("TODO: place the virtual nodes on the ring, and return a function that finds the owner of a key")
 }
-
-export default check(createRing)

@@ -1,8 +1,9 @@
 /** Tests the solutions, the wrong attempts and the checks of demos/exercises. It never loads an `exercise.ts`, which a student may edit. */
-import { readFileSync } from "node:fs"
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { inputOfRun, shake } from "#search"
 import { decodeToken, run, type Scenario, violatedIn } from "#simulator/run"
 import { check as checkpoint } from "../../../demos/exercises/checkpoint/system.ts"
@@ -10,6 +11,7 @@ import { check as commitRule } from "../../../demos/exercises/commit-rule/system
 import { check as failover } from "../../../demos/exercises/failover/system.ts"
 import { check as consumer } from "../../../demos/exercises/idempotent-consumer/system.ts"
 import { check as ring } from "../../../demos/exercises/ring-lookup/system.ts"
+import { runCliInline } from "../../cli/run-cli.ts"
 import { filesMatching } from "../../support/glob.ts"
 import { counterexamples } from "./exercise-counterexamples.ts"
 
@@ -57,10 +59,30 @@ it("reports an unsolved exercise in one line", () => {
   )
 })
 
-it("imports only types from the student's files", () => {
-  const sources = filesLike("**/*.ts").filter((file) => !file.endsWith("exercise.ts"))
+it("lets only `check.ts` load a student's file", () => {
   const loadsExercise = /^import (?!type ).*exercise\.ts"/m
-  expect(sources.filter((file) => loadsExercise.test(readFileSync(folder + file, "utf8")))).toEqual([])
+  const loaders = filesLike("**/*.ts").filter((file) => loadsExercise.test(readFileSync(folder + file, "utf8")))
+  expect(loaders).toEqual(filesLike("*/exercise.ts").map((file) => file.replace("exercise.ts", "check.ts")))
+})
+
+it("grades the student's function, even if the file exports a scenario that holds", async () => {
+  // The copy must be inside the package, so that it finds `snowglobe`.
+  const scratch = join(folder, "../../.snowglobe")
+  mkdirSync(scratch, { recursive: true })
+  const copy = mkdtempSync(join(scratch, "exercises-"))
+  onTestFinished(() => rmSync(copy, { recursive: true }))
+  cpSync(folder, copy, { recursive: true })
+  const answer = 'export const startMonitor = () => () => "primary"\nexport { default } from "./solution.ts"\n'
+  writeFileSync(join(copy, "failover/exercise.ts"), answer)
+  const { code, out } = await runCliInline(
+    "shake",
+    "failover/storm",
+    "--load",
+    join(copy, "failover/check.ts"),
+    "--shrink",
+    "0",
+  )
+  expect([code, out]).toEqual([1, expect.stringContaining("fails-over")])
 })
 
 const ringWith = (points: number, wraps = true) =>
