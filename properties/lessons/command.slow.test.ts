@@ -56,12 +56,22 @@ describe("without a terminal", () => {
   it("grades the answers, faults and repair given as flags", async () => {
     const number = String(lessons.findIndex(({ name }) => name === "quorums") + 1)
     const { code, out } = await runLesson(number, "--answers", "a", "--faults", "isolate:n1@880+60", "--repair", "c")
-    expect(code).toBe(0)
+    expect(code).toBe(1)
     expect(out).toContain("The answer is: the old value")
     expect(out).toContain("“the new value” is right with R = 2 and W = 2")
     expect(out).toContain("✔ isolate:n1@880ms+60ms")
     expect(out).toContain("Par: 1 fault, 20 ms")
     expect(out).toContain("c  ✔ ✔")
+  })
+
+  it.each([
+    [0, "b", "isolate:n1@880+60", "c"],
+    [1, "a", "isolate:n1@880+60", "c"],
+    [1, "b", "pause:n1@0+1", "c"],
+    [1, "b", "isolate:n1@880+60", "a"],
+  ])("exits with %i for the answer %s, the faults %s and the fix %s", async (expected, answers, faults, repair) => {
+    const { code, out } = await runLesson("quorums", "--answers", answers, "--faults", faults, "--repair", repair)
+    expect([code, out.includes("✗")]).toEqual([expected, expected === 1])
   })
 
   it("does not accept faults that reach the goal without the lesson's mechanism", async () => {

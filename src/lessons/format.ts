@@ -181,22 +181,23 @@ export const formatRepairs = (lesson: Lesson): Lines => [
   ...formatOptions(lesson.repairs.map(({ text }) => text)),
 ]
 
-/** The results of a repair's trials, and its cost. */
-export const formatRepairResult = (runner: LessonRunner, lesson: Lesson, nth: number): Lines => {
+/** The results of a repair's trials and its cost, and whether it has passed them all. */
+export const gradeRepair = (runner: LessonRunner, lesson: Lesson, nth: number) => {
   const repair = lesson.repairs[nth]
-  if (repair === undefined) return []
+  if (repair === undefined) return { lines: [], isRight: false }
   const results = runner.trials(lesson, repair).map((trial) => runner.runTrial(lesson, trial))
   const cost = costOf(runner, lesson, repair)
   const failure = firstFailedTrial(lesson, results)
   const lead = `  ${letterOf(nth)}  ${formatTrialMarks(lesson, results)}`
-  return [
+  const lines: Lines = [
     ...beside(lead, cost ? `${repair.text} (${cost.text})` : repair.text, width, 12),
     ...(failure ? beside("", failure.text, width, 12) : []),
   ]
+  return { lines, isRight: failure === undefined }
 }
 
 export const formatRepairResults = (runner: LessonRunner, lesson: Lesson): Lines =>
-  lesson.repairs.flatMap((_, nth) => formatRepairResult(runner, lesson, nth))
+  lesson.repairs.flatMap((_, nth) => gradeRepair(runner, lesson, nth).lines)
 
 const stepFormatters = (runner: LessonRunner, lesson: Lesson): Readonly<Record<LessonStep, () => Lines>> => ({
   predict: () => lesson.questions.flatMap(formatQuestion),

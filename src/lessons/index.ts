@@ -11,12 +11,12 @@ export {
   formatLessonProgress,
   formatLessonTitle,
   formatQuestion,
-  formatRepairResult,
   formatRepairResults,
   formatRepairs,
   formatStepHeading,
   formatSummary,
   formatTimeSpent,
+  gradeRepair,
   wrapLessonText,
 } from "./format.ts"
 export {

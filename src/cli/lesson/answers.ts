@@ -8,10 +8,10 @@ import {
   formatAttempt,
   formatGradedAnswer,
   formatLessonTitle,
-  formatRepairResult,
   formatScore,
   gradeAnswer,
   gradeAttempt,
+  gradeRepair,
   indexOfLetter,
   isValidSubmission,
   type Lesson,
@@ -46,33 +46,38 @@ const validateAnswers = (lesson: Lesson, given: Submission): string | undefined 
   return `--repair ${given.repair} must be one of ${lettersOf(repairs).join(", ")}`
 }
 
-/** Grades the predictions, the solution and the fix. Returns the lines to print, or an error message. */
+interface Grade {
+  readonly lines: readonly string[]
+  /** Whether all that was submitted is right. */
+  readonly isRight: boolean
+}
+
+/** Grades the predictions, the solution and the fix. Fails with a one-line error if the submission is invalid. */
 export const gradeAnswers = (
   runner: LessonRunner,
   number: number,
   lesson: Lesson,
   given: Submission,
-): Result.Result<readonly string[], string> => {
-  const wrong = validateAnswers(lesson, given)
-  if (wrong !== undefined) return Result.fail(wrong)
-  const { answers = "", solution, repair } = given
-  const [title = ""] = formatLessonTitle(number, lesson)
-  const replies = [...answers].flatMap((letter, nth) => {
-    const question = lesson.questions[nth]
-    return question === undefined
-      ? []
-      : formatGradedAnswer(gradeAnswer(runner, lesson, question, indexOfLetter(letter)))
+): Result.Result<Grade, string> =>
+  Result.gen(function* () {
+    const wrong = validateAnswers(lesson, given)
+    if (wrong !== undefined) return yield* Result.fail(wrong)
+    const { answers = "", solution, repair } = given
+    const [title = ""] = formatLessonTitle(number, lesson)
+    const grades = [...answers].flatMap((letter, nth): Grade | [] => {
+      const question = lesson.questions[nth]
+      if (question === undefined) return []
+      const answer = gradeAnswer(runner, lesson, question, indexOfLetter(letter))
+      return { lines: formatGradedAnswer(answer), isRight: answer.isRight === true }
+    })
+    if (solution !== undefined) {
+      const tried = yield* gradeAttempt(runner, lesson, solution)
+      const lines = [...formatAttempt(tried), `  Par: ${formatScore(parOf(runner, lesson))}`]
+      grades.push({ lines, isRight: tried.isMet })
+    }
+    if (repair !== undefined) grades.push(gradeRepair(runner, lesson, indexOfLetter(repair)))
+    return { lines: [title, ...grades.flatMap(({ lines }) => lines)], isRight: grades.every(({ isRight }) => isRight) }
   })
-  const fates = repair === undefined ? [] : formatRepairResult(runner, lesson, indexOfLetter(repair))
-  if (solution === undefined) return Result.succeed([title, ...replies, ...fates])
-  return Result.map(gradeAttempt(runner, lesson, solution), (tried) => [
-    title,
-    ...replies,
-    ...formatAttempt(tried),
-    `  Par: ${formatScore(parOf(runner, lesson))}`,
-    ...fates,
-  ])
-}
 
 const Entry = Schema.Struct({
   next: Schema.optionalKey(Schema.Literals(lessonSteps)),
