@@ -6,6 +6,7 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs"
 import { basename, relative } from "node:path"
 import * as Result from "effect/Result"
+import { DefinitionError } from "#simulator/kit"
 import {
   type Input,
   type RunResult,
@@ -190,15 +191,19 @@ export const portableCommand = (result: RunResult, invariant?: string): string |
   return command && load && withLoadFlags(command, load)
 }
 
-/** Runs an input, and returns a function that runs it again and reports whether the result is unchanged. */
+/**
+ * Runs an input, and returns a function that runs it again and reports whether the result is unchanged. Throws a `DefinitionError` if
+ * only its first run leaves the sandbox. A client from outside the run may be broken after that, so the search would never see the cause.
+ */
 export const determinismCheck = (scenario: Scenario, input: Input): (() => boolean) => {
-  const play = () => {
-    const { digest, invariants } = run(scenario, input, { keep: "nothing" })
-    // Compare the verdicts too, because state that an invariant keeps between runs does not change the trace.
-    return [digest, ...invariants.map(({ verdict }) => verdict)].join()
-  }
+  const play = () => run(scenario, input, { keep: "nothing" })
+  // Compare the verdicts too, because state that an invariant keeps between runs does not change the trace.
+  const summaryOf = ({ digest, invariants }: RunResult) => [digest, ...invariants.map(({ verdict }) => verdict)].join()
   const first = play()
-  return () => play() === first
+  if (first.outcome === "escape" && play().outcome !== "escape")
+    throw new DefinitionError(`${scenario.name}: ${first.defect}`)
+  const expected = summaryOf(first)
+  return () => summaryOf(play()) === expected
 }
 
 /** The likely cause of a run that does not repeat, if one is known: a statement for a real server, or leaking variables. */

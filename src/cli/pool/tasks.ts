@@ -4,6 +4,7 @@ import {
   type CheckedRun,
   checkMatrixRow,
   determinismCheck,
+  emptyTally,
   inputOfBatch,
   type ShrinkStep,
   scriptsOfMatrixRow,
@@ -107,7 +108,10 @@ export const taskExecutor = async (setup: WorkerSetup, alive: Heartbeat): Promis
       return execute(task, scenarios, named, setup, alive)
     } catch (error) {
       if (!(error instanceof DefinitionError)) throw error
-      return { _tag: "mistaken", line: error.message }
+      if (task._tag !== "sweep") return { _tag: "mistaken", line: error.message }
+      // A lost worker would count as a run that hangs.
+      const defect = { _tag: "defect", run: task.from, line: error.message, hung: false } as const
+      return { _tag: "swept", swept: { tally: emptyTally, findings: [defect] } }
     }
   }
 }

@@ -9,6 +9,7 @@ import {
   portableCommand,
   sweep,
 } from "#search"
+import { settleConnections } from "#simulator/kernel"
 import { type Design, type FaultOptions, Is, spellDesign } from "#simulator/kit"
 import {
   type AnySystem,
@@ -33,6 +34,7 @@ const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
 
 /** Like `simulate`, once the real servers of a subject are set up. */
 const simulateWith = async (subject: Scenario | AnySystem, work: () => void): Promise<void> => {
+  await settleConnections()
   await setUpServers(scenarioOf(subject))
   return simulate(work)
 }

@@ -33,7 +33,7 @@ import {
   withBatchDesign,
 } from "#search"
 import { type Finding, formatReport, reportOf, withLoadFlagsInReport } from "#search/report"
-import { inBatch, outsidePromises, withStackTraces } from "#simulator/kernel"
+import { inBatch, outsidePromises, settleConnections, withStackTraces } from "#simulator/kernel"
 import { type Design, type FaultOptions, Is } from "#simulator/kit"
 import {
   type AnySystem,
@@ -406,6 +406,7 @@ const assertHolds = async (scenario: Scenario, options: HoldsOptions): Promise<v
     if (local !== undefined) throw new Error(`queue and ${local} cannot be combined; pass only one of them`)
     return assertRemote(scenario, queue, options)
   }
+  await settleConnections()
   await setUpServers(scenario)
   if (every !== undefined) return simulate(() => assertExhaustive(scenario, every, options))
   const state = await simulate(() => new PropertyState(scenario, options))

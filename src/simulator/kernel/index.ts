@@ -34,6 +34,7 @@ export {
   withProbability,
 } from "./prng.ts"
 export { notSimulatedCode } from "./sandbox/node-builtins.ts"
+export { ownHandle, settleConnections } from "./sandbox/open-handles.ts"
 export {
   inBatch,
   makeGlobalPerProcess,

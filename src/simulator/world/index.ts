@@ -20,6 +20,7 @@ export {
   notSimulated,
   notSimulatedCode,
   outsideSandbox,
+  ownHandle,
   type Process,
   random,
   refuse,

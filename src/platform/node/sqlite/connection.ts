@@ -5,9 +5,9 @@
  * of earlier incarnations before it starts a transaction. As in WAL mode, a transaction reads a snapshot, and only one can write.
  */
 import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite"
-import { outsideSandbox, refuse } from "#simulator/world"
+import { refuse } from "#simulator/world"
 import type { OperatingSystem } from "../os.ts"
-import type { Functions } from "./functions.ts"
+import { type Functions, nativeStatement } from "./functions.ts"
 import { type LoggedStatement, sqliteError, type Transaction, type TransactionLog } from "./transaction-log.ts"
 
 const commits = /^(commit|end|release)\b/i
@@ -57,7 +57,7 @@ export class FileConnection {
 
   /** Runs a statement, and returns the first value of its result. */
   #query(sql: string, params: readonly unknown[] = []): unknown {
-    const statement = this.#prepared.get(sql) ?? outsideSandbox(() => this.#database.prepare(sql))
+    const statement = this.#prepared.get(sql) ?? nativeStatement(this.#database, sql)
     // A pragma takes effect when it is prepared.
     if (!/^pragma/i.test(sql)) this.#prepared.set(sql, statement)
     statement.setReadBigInts(true)

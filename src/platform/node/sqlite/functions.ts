@@ -10,14 +10,18 @@ import type {
   SQLOutputValue,
   StatementSync,
 } from "node:sqlite"
-import { outsideSandbox } from "#simulator/world"
+import { outsideSandbox, ownHandle } from "#simulator/world"
 
 export type SqlFunction = (...args: SQLOutputValue[]) => SQLInputValue
 export type FunctionCall = readonly [name: string, result: SQLInputValue]
 
 /** Creates a real database in memory. `node:sqlite` is loaded on first use, because loading it prints a warning on Node 22. */
 export const nativeDatabase = (options: DatabaseSyncOptions): DatabaseSync =>
-  outsideSandbox(() => new (process.getBuiltinModule("node:sqlite").DatabaseSync)(":memory:", options))
+  ownHandle(outsideSandbox(() => new (process.getBuiltinModule("node:sqlite").DatabaseSync)(":memory:", options)))
+
+/** Prepares a statement of such a database, which the sandbox then lets the run execute. */
+export const nativeStatement = (database: DatabaseSync, ...given: Parameters<DatabaseSync["prepare"]>): StatementSync =>
+  ownHandle(outsideSandbox(() => database.prepare(...given)))
 
 /** SQLite's date functions, with the position of the argument that defaults to the current time. */
 const dateFunctions = { date: 0, time: 0, datetime: 0, julianday: 0, unixepoch: 0, strftime: 1, timediff: 1 }

@@ -2,12 +2,12 @@
 import type * as NodeFs from "node:fs"
 import { posix } from "node:path"
 import type * as Sqlite from "node:sqlite"
-import { outsideSandbox, refuse } from "#simulator/world"
+import { refuse } from "#simulator/world"
 import { simulatedFs } from "../fs.ts"
 import { currentOs, type OperatingSystem } from "../os.ts"
 import { posixUrl, withSlashes } from "../posix.ts"
 import { FileConnection } from "./connection.ts"
-import { Functions, nativeDatabase, type SqlFunction } from "./functions.ts"
+import { Functions, nativeDatabase, nativeStatement, type SqlFunction } from "./functions.ts"
 import { TransactionLog } from "./transaction-log.ts"
 
 /** Whitespace, comments and empty statements at the start of SQL text. */
@@ -111,7 +111,7 @@ class DatabaseSync {
 
   prepare(text: string, ...options: [Sqlite.PrepareOptions?]): Sqlite.StatementSync {
     this.#file?.catchUp()
-    const statement = outsideSandbox(() => this.#native.prepare(text, ...options))
+    const statement = nativeStatement(this.#native, text, ...options)
     const sql = statement.sourceSQL.replace(padding, "")
     const [refused] = usesOtherFile.exec(sql) ?? (this.#file && isTemporary.exec(sql)) ?? []
     if (refused !== undefined) refuse(`${refused.toUpperCase()} of SQLite`)

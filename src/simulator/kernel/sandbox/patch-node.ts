@@ -5,7 +5,7 @@
  * `wrapPlatform` wraps the functions once. Outside a simulation the wrappers call the real functions.
  */
 import { createRequire, syncBuiltinESMExports } from "node:module"
-import { portableStack } from "../call-site.ts"
+import { callSiteHere, portableStack } from "../call-site.ts"
 import { wrapLocale } from "./locale.ts"
 import {
   type AnyFunction,
@@ -35,10 +35,11 @@ import {
   timing,
   writing,
 } from "./node-builtins.ts"
+import { type HandleClass, handleClasses, isAllowedHandle, openHandleHint, publicMembers } from "./open-handles.ts"
 import { cryptoFunctions, cryptoMethods, exportKey } from "./seeded-crypto.ts"
 import { subtle, subtleHint } from "./subtle.ts"
 import { compressionStream, compressionStreams, threadPoolModules, viaSynchronous } from "./thread-pool.ts"
-import { fill, random, runningRuntime, uuid, VirtualDate } from "./virtual-globals.ts"
+import { fill, random, runningRuntime, siteOfImmediate, uuid, VirtualDate } from "./virtual-globals.ts"
 
 type Owner = Record<string, unknown>
 
@@ -161,8 +162,36 @@ const wrapContexts = ({ Script, runInContext }: Owner): void => {
   })
 }
 
+/** Makes the methods and getters of a class throw inside the sandbox, if their object holds a resource of the host. */
+const guardHandles = ({ noun, prototype, members = publicMembers, isReal = () => true }: HandleClass): void => {
+  if (prototype === undefined) return
+  const guarded = (real: AnyFunction, current = () => real) =>
+    new Proxy(real, {
+      apply: (_, self, args) => {
+        if (sandbox !== undefined && outsideSandbox(() => isReal(self, args) && !isAllowedHandle(self)))
+          refuse(`${noun} that was opened before the run`, openHandleHint, {
+            site: callSiteHere() || siteOfImmediate(),
+          })
+        return Reflect.apply(current(), self, args)
+      },
+    })
+  const seen = new Set<string>()
+  for (let from = prototype; from !== null && from !== Object.prototype; from = Object.getPrototypeOf(from))
+    for (const [name, member] of Object.entries(Object.getOwnPropertyDescriptors(from))) {
+      if (seen.has(name) || !members.test(name)) continue
+      seen.add(name)
+      const { get, value } = member
+      // Instrumentation may replace an inherited method later.
+      const current = from === prototype ? undefined : () => Object.getPrototypeOf(prototype)[name]
+      if (get !== undefined) Reflect.defineProperty(prototype, name, { ...member, get: guarded(get) })
+      else if (typeof value === "function")
+        Reflect.defineProperty(prototype, name, { ...member, value: guarded(value, current) })
+    }
+}
+
 const wrapModules = (): void => {
   const load = createRequire(import.meta.url) as (name: string) => Owner
+  for (const handles of withoutWarning(() => handleClasses(load))) guardHandles(handles)
   wrapCrypto(load("node:crypto"))
   wrapContexts(load("node:vm"))
   for (const [name, instead] of Object.entries(forbiddenModules)) {

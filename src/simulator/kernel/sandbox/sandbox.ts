@@ -68,7 +68,7 @@ const swaps = (): NonNullable<typeof made> => {
     swap(crypto, "randomUUID", uuid),
     swap(globalThis, "setTimeout", timers.setTimeout),
     swap(globalThis, "setInterval", timers.setInterval),
-    swap(globalThis, "setImmediate", timers.soon),
+    swap(globalThis, "setImmediate", timers.setImmediate),
     swap(globalThis, "clearTimeout", timers.clear),
     swap(globalThis, "clearInterval", timers.clear),
     swap(globalThis, "clearImmediate", timers.clear),

@@ -4,7 +4,7 @@
  */
 import { Console } from "node:console"
 import { inspect } from "node:util"
-import { withCallSite } from "../call-site.ts"
+import { callSiteIn, withCallSite } from "../call-site.ts"
 import type { Timer, TimerCallback } from "../event-queue.ts"
 import { epochMillis } from "../hardware-clock.ts"
 import type { Kernel, NodeRuntime } from "../interfaces.ts"
@@ -186,6 +186,25 @@ const clear = (given: Timeout | number | string | undefined): void => {
 
 const soon = (task: Task, ...args: readonly unknown[]) => set(new Timeout(), 0, bindCallback(task, args))
 
+/** The stack of the call that has scheduled the running immediate, if one is running. */
+let immediateOrigin: Error | undefined
+
+/** The line in user code that has scheduled the running immediate. It is empty if there is none. */
+export const siteOfImmediate = (): string => callSiteIn(immediateOrigin?.stack ?? "")
+
+/** Database clients send their commands from an immediate, whose own stack has no line of the user. */
+const immediate = (task: Task, ...args: readonly unknown[]) => {
+  const origin = new Error()
+  return soon(() => {
+    immediateOrigin = origin
+    try {
+      task(...args)
+    } finally {
+      immediateOrigin = undefined
+    }
+  })
+}
+
 const [realNextTick, realQueueMicrotask] = [process.nextTick, queueMicrotask]
 
 /** Node raises a timeout to at least 1 ms and drops its fraction, so timeouts run after immediates. */
@@ -219,7 +238,7 @@ export const timers = {
     return set(interval, period, next)
   },
   clear,
-  soon,
+  setImmediate: immediate,
 }
 
 // Console
