@@ -59,14 +59,16 @@ export const handleClasses = (load: (name: string) => Members): readonly HandleC
   const binding = (name: string): Members => Object(Object(process).binding?.(name))
   const { connect } = load("node:http2") as Partial<typeof import("node:http2")>
   const session = prototypeMadeBy(() => connect?.("http://unused", { createConnection: () => ({}) as never }))
-  const files = binding("fs")
+  const [sockets, files] = [exported("net", "Socket"), binding("fs")]
   return [
     // This covers TLS, HTTP, WebSocket, the terminal and the streams of a child process. A client that waits for its connection reads
     // `writable` before it queues a command.
     {
       noun: "a socket",
-      prototype: exported("net", "Socket"),
-      isReal: ({ _handle, connecting, destroyed }) => _handle || connecting || destroyed,
+      prototype: sockets,
+      // Node's HTTP server also calls these methods on simulated sockets.
+      isReal: (self) =>
+        Object.prototype.isPrototypeOf.call(sockets, self) && (self._handle || self.connecting || self.destroyed),
     },
     { noun: "a socket", prototype: exported("dgram", "Socket") },
     // Simulated servers extend this class, and have no handle.
