@@ -2,7 +2,7 @@ import { breaks, holds, matrix } from "snowglobe"
 import { test } from "vitest"
 import { oneNode } from "./register.ts"
 
-const options = { timeout: 60_000 }
+const options = { timeout: 0 }
 
 test("the register is linearizable under random faults", options, () => holds(oneNode))
 test("a crash loses a write that is only in memory", options, async () => {

@@ -1,19 +1,18 @@
 /** Resource limits and signals stop a run, and a stopped run has the verdict unknown. */
 import { spawn } from "node:child_process"
-import { setTimeout } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { quietDay } from "./hostile-tokens.ts"
 import { runCli, runCliJson } from "./run-cli.ts"
 
 /** Replays `quietDay` in a child process. */
-const start = (...limits: readonly string[]) => {
+const start = (limits: readonly string[], nodeFlags: readonly string[] = []) => {
   const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
-  const child = spawn(process.execPath, [bin, "replay", quietDay, ...limits], { stdio: ["ignore", "pipe", "pipe"] })
+  const child = spawn(process.execPath, [...nodeFlags, bin, "replay", quietDay, ...limits], { stdio: ["ignore", "pipe", "pipe"] })
   const output = { out: "", err: "" }
   child.stdout.on("data", (chunk) => (output.out += chunk))
   child.stderr.on("data", (chunk) => (output.err += chunk))
-  return { child, ended: new Promise((resolve) => child.on("close", (code) => resolve({ code, ...output }))) }
+  return new Promise((resolve) => child.on("close", (code) => resolve({ code, ...output })))
 }
 
 describe("a run with limits", () => {
@@ -37,7 +36,7 @@ describe("a run with limits", () => {
   })
 
   it("is stopped if it needs too much memory", async () => {
-    expect(await start("--max-memory", "1MB").ended).toMatchObject({
+    expect(await start(["--max-memory", "1MB"])).toMatchObject({
       code: 2,
       err: expect.stringMatching(
         /^snowglobe: stopped at .* of 24:00:00: the run needs more than 1 MB; raise the limit with --max-memory/,
@@ -66,15 +65,10 @@ describe("a run with limits", () => {
   })
 
   it("stops with a partial result after SIGINT", async () => {
-    const interruptAfter = async (millis: number): Promise<unknown> => {
-      const { child, ended } = start("--max-events", "100000000", "--max-memory", "100GB", "--max-time", "600s")
-      await setTimeout(millis)
-      child.kill("SIGINT")
-      await ended
-      // A signal kills the command while it is still loading, which takes about 1 s, and longer on a busy machine.
-      return child.signalCode === "SIGINT" && millis < 12_000 ? interruptAfter(2 * millis) : ended
-    }
-    expect(await interruptAfter(3000)).toEqual({
+    const limits = ["--max-events", "100000000", "--max-memory", "100GB", "--max-time", "600s"]
+    // An earlier signal would kill the command while it is still loading.
+    const interrupt = `process.on("newListener", (name) => name === "SIGINT" && setImmediate(() => process.kill(process.pid, name)))`
+    expect(await start(limits, ["--import", `data:text/javascript,${interrupt}`])).toEqual({
       code: 2,
       err: expect.stringMatching(/^snowglobe: stopped at [\d:]+ of 24:00:00\n$/),
       out: expect.stringMatching(/^\? unknown after/m),

@@ -50,7 +50,7 @@ describe("the terminal UI", () => {
     await screen.until("‖ 3.50 s")
     expect(screen.text()).toContain("DOWN")
     screen.press(" ")
-    await screen.until("The failover loses 4 of 34", 60_000)
+    await screen.until("The failover loses 4 of 34")
     screen.press("q")
     const { code } = await screen.ended
     expect(code).toBe(0)
@@ -62,9 +62,9 @@ describe("the terminal UI", () => {
     using screen = open(["replay", token, "--tui", "--at", "3500ms"])
     await screen.until("‖ 3.50 s")
     screen.press(" ")
-    await screen.until("The failover loses 4 of 34", 60_000)
+    await screen.until("The failover loses 4 of 34")
     screen.press("\r")
-    await screen.until("13 safe + 0 at risk + 0 lost", 60_000)
+    await screen.until("13 safe + 0 at risk + 0 lost")
     screen.press("q")
     await screen.ended
     expect(screen.text()).toMatch(/ s: violated with ack=local promote=\w+$/m)
@@ -92,7 +92,7 @@ describe("the terminal UI", () => {
 
   it("runs a service whose first promise comes after the screen has opened", async () => {
     using screen = open(["run", "bank/storm", "--load", "demos/services/bank/simulation.ts", "--tui"])
-    await screen.until("space play", 120_000)
+    await screen.until("space play")
     screen.press(" ")
     await screen.until("✔ holds so far")
     screen.press("q")

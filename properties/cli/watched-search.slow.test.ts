@@ -23,7 +23,7 @@ const start = (...args: readonly string[]) => {
   const pty = openPty([process.execPath, bin, ...args])
   /** Waits until the screen shows `expected`, and then presses `keys`. Returns that screen. */
   const at = async (expected: string, keys: string): Promise<string> => {
-    await pty.until(expected, 60_000)
+    await pty.until(expected)
     const shown = pty.text()
     pty.press(keys)
     return shown

@@ -31,9 +31,6 @@ const chosen = lessons.flatMap((lesson, nth) => {
   return shown.map((size) => ({ title: lesson.title, number: nth + 1, lesson, size, columns: size[0] }))
 })
 
-/** The timeout for one scripted run or its trials, in milliseconds. */
-const timeoutMillis = 240_000
-
 /** The letter of the first correct repair, or of the first flawed one. */
 const repairOf = (lesson: Lesson, isCorrect: boolean): string =>
   letterOf(lesson.repairs.findIndex((repair) => runner.passes(lesson, repair) === isCorrect))
@@ -43,7 +40,7 @@ describe.concurrent("in a terminal", () => {
     const notes = mkdtempSync(join(folder, "notes-"))
     const command = ["/bin/sh", "-c", `cd ${notes} && exec "$0" "$1" lesson ${number}`, process.execPath, bin]
     using terminal = openPty(command, { columns, rows })
-    const until = (text: string) => terminal.until(text, timeoutMillis)
+    const { until } = terminal
 
     await until("1 PREDICT")
     terminal.press(" ")

@@ -24,7 +24,6 @@ const root = fileURLToPath(new URL("../..", import.meta.url))
 const scratch = awkwardFolder("install")
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-const timeout = 900_000
 const readJson = (...path: readonly string[]) => JSON.parse(readFileSync(join(...path), "utf8"))
 const readme = readFileSync(join(root, "README.md"), "utf8")
 const { devDependencies: locked, exports, version } = readJson(root, "package.json")
@@ -88,7 +87,7 @@ beforeAll(async () => {
   for (const name of readdirSync(join(root, "node_modules")))
     if (!name.startsWith(".") || name === ".package-lock.json")
       symlinkSync(join(root, "node_modules", name), join(clone, "node_modules", name))
-}, timeout)
+})
 
 /** The path of the tarball. The first call packs it. */
 const tarball = async (): Promise<string> => {
@@ -172,7 +171,7 @@ const expectPrintedCommandsToWork = async (folder: string, manager: string): Pro
   expect(await attempt(folder, command, ...args)).toMatchObject({ code: 1, out: expect.stringContaining("✗") })
 }
 
-describe.concurrent("an install", { timeout }, () => {
+describe.concurrent("an install", () => {
   // npm installs all development dependencies to build the clone, which takes too long for the slow tier.
   if (isThorough)
     it("from a git URL has type declarations that check a user's code", async () => {

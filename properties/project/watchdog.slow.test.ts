@@ -7,22 +7,28 @@ import { awkwardFolder, writeFiles } from "../support/folders.ts"
 
 const vitest = fileURLToPath(new URL("../../node_modules/vitest/vitest.mjs", import.meta.url))
 
-const config = `import { Watchdog } from "${new URL("../support/watchdog.ts", import.meta.url)}"
-const timeouts = { testTimeout: 2000, hookTimeout: 2000, teardownTimeout: 500 }
-export default { test: { globals: true, maxWorkers: 2, ...timeouts, reporters: [new Watchdog()] } }`
+/** `setup` is code that creates `watchdog`. */
+const configWith = (setup: string) => `import { existsSync } from "node:fs"
+import { Watchdog } from "${new URL("../support/watchdog.ts", import.meta.url)}"
+${setup}
+export default { test: { globals: true, maxWorkers: 2, testTimeout: 0, teardownTimeout: 500, reporters: [watchdog] } }`
 
-const runVitest = (files: Readonly<Record<string, string>>) => {
+const runVitest = (setup: string, files: Readonly<Record<string, string>>) => {
   const cwd = awkwardFolder("watchdog")
   onTestFinished(() => rmSync(cwd, { recursive: true }))
-  writeFiles(cwd, { "vitest.config.mjs": config, ...files })
-  return spawnSync(process.execPath, [vitest, "run"], { cwd, encoding: "utf8", timeout: 120_000 })
+  writeFiles(cwd, { "vitest.config.mjs": configWith(setup), ...files })
+  return spawnSync(process.execPath, [vitest, "run"], { cwd, encoding: "utf8" })
 }
 
 it("names each file and child process that hangs, and ends the run", () => {
-  const { status, stderr } = runVitest({
-    "import.test.mjs": "await new Promise(() => {})",
+  // The interval reports progress until both files hang, however long they take to start.
+  const setup = `const watchdog = new Watchdog(500)
+    setInterval(() => ["import", "child"].every(existsSync) || watchdog.onTestModuleEnd({}), 10).unref()`
+  const { status, stderr } = runVitest(setup, {
+    "import.test.mjs": `import { writeFileSync } from "node:fs"
+      await new Promise(() => writeFileSync("import", ""))`,
     "child.test.mjs": `import { spawnSync } from "node:child_process"
-      it("waits", () => spawnSync("sleep", ["1234"]))`,
+      it("waits", () => spawnSync("sh", ["-c", ": > child; sleep 1234"]))`,
   })
   expect(stderr).toContain("import.test.mjs is stuck in or after its import.")
   expect(stderr).toContain("child.test.mjs is stuck in or after")
@@ -32,7 +38,7 @@ it("names each file and child process that hangs, and ends the run", () => {
 
 it.each([0, 1])("names a process that outlives its worker, and keeps the exit code %i of the tests", (code) => {
   // The loop ends when its output has no reader any more.
-  const { status, stderr } = runVitest({
+  const { status, stderr } = runVitest("const watchdog = new Watchdog()", {
     "orphan.test.mjs": `import { spawn } from "node:child_process"
       it("leaves a process", () => {
         spawn("sh", ["-c", "while echo; do sleep 1; done"], { stdio: "inherit" })

@@ -1,9 +1,9 @@
 /**
  * Ends a test run that has stopped making progress, and says where it stopped.
  *
- * Vitest's timeouts are timers in the worker, so they cannot interrupt a blocked thread, as in `spawnSync`, and they do not cover the
- * import of a file. After the last test, vitest also waits without a limit for every process that has inherited a worker's output.
- * A reporter runs in vitest's own process, which is never blocked.
+ * The tests have no timeouts, which would depend on the machine's speed. Vitest's timeouts also could not interrupt a blocked thread, as
+ * in `spawnSync`, and do not cover the import of a file. After the last test, vitest waits without a limit for every process that has
+ * inherited a worker's output. A reporter runs in vitest's own process, which is never blocked.
  */
 import { spawnSync } from "node:child_process"
 import type { ReportedHookContext, Reporter, TestCase, TestModule, Vitest } from "vitest/node"
@@ -47,13 +47,17 @@ const reportProcesses = (): void => {
 export class Watchdog implements Reporter {
   /** The last step that each unfinished file has reported. */
   readonly #steps = new Map<string, { readonly module: TestModule; readonly step: string }>()
-  #defaultTimeout = 0
+  readonly #limitMillis: number
   /** How long vitest may take to close, in milliseconds. In watch mode it does not close after a run. */
   #closeTimeout: number | undefined
   #timer: NodeJS.Timeout | undefined
 
+  /** `limitMillis` is the longest time without progress in any file. The default leaves room for the longest test on a busy machine. */
+  constructor(limitMillis = 20 * 60_000) {
+    this.#limitMillis = limitMillis
+  }
+
   onInit({ config }: Vitest): void {
-    this.#defaultTimeout = Math.max(config.testTimeout, config.hookTimeout)
     this.#closeTimeout = config.watch ? undefined : 3 * config.teardownTimeout
   }
 
@@ -87,12 +91,9 @@ export class Watchdog implements Reporter {
     this.#restart()
   }
 
-  /** Waits twice the longest timeout, so that vitest itself reports every test that it can interrupt. */
   #restart(): void {
-    const tests = [...this.#steps.values()].flatMap(({ module }) => [...module.children.allTests()])
-    const millis = 2 * Math.max(this.#defaultTimeout, ...tests.map(({ options }) => options.timeout ?? 0))
-    this.#after(millis, () => {
-      console.error(`No test has made progress for ${millis / 1000} s, so the run ends here.`)
+    this.#after(this.#limitMillis, () => {
+      console.error(`No test has made progress for ${this.#limitMillis / 1000} s, so the run ends here.`)
       for (const { module, step } of this.#steps.values())
         console.error(`${module.relativeModuleId} is stuck in or after ${step}.`)
       process.exitCode = 1

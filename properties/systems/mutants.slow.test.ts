@@ -11,7 +11,7 @@ it("a search for an unknown invariant is an error, not a surviving mutant", asyn
 })
 
 // One test, because one child process for all mutants is several times faster than one for each system.
-it("every blatant mutant violates an invariant of its system", { timeout: 600_000 }, async () => {
+it("every blatant mutant violates an invariant of its system", async () => {
   const blatant = sample(systems, 5).flatMap((system) =>
     mutantsOf(system.name)
       .filter(({ kind }) => kind === "blatant")

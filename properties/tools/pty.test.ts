@@ -18,12 +18,18 @@ describe("xterm's 256 colours", () => {
   })
 })
 
+it("a wait for a text fails with the screen as soon as the process has exited", async () => {
+  using pty = openPty(["echo", "goodbye"])
+  await expect(pty.until("hello")).rejects.toThrow("The screen does not show hello, but:\ngoodbye")
+})
+
 describe("a synchronized update", () => {
   const begun = String.raw`stty -echo; printf 'old old\033[?2026h\rnew'`
 
   it("appears only when it is complete", async () => {
     using pty = openPty(["sh", "-c", String.raw`${begun}; read _; printf ' new\033[?2026l'; read _`])
     await pty.until(() => pty.output().endsWith("new"))
+    await pty.until("old")
     expect(pty.text()).toBe("old old")
     pty.press("\r")
     await pty.until("new")

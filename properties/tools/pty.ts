@@ -5,6 +5,7 @@
 import { spawn } from "@lydell/node-pty"
 import type { IBufferCell, Terminal } from "@xterm/headless"
 import xterm from "@xterm/headless"
+import { eventually } from "../support/eventually.ts"
 
 /** One character cell. `colour` is 0xRRGGBB, or undefined for the terminal's default. */
 interface Cell {
@@ -81,8 +82,8 @@ interface ExitState extends Modes {
 }
 
 export interface Pty extends Disposable {
-  /** Waits until the screen contains the text or the predicate is true. Throws with the screen's text after `millis`. */
-  readonly until: (expected: string | (() => boolean), millis?: number) => Promise<void>
+  /** Waits until the screen contains the text or the predicate is true. Throws with the screen's text if the process exits first. */
+  readonly until: (expected: string | (() => boolean)) => Promise<void>
   /** Sends keys, given as the bytes that a terminal sends for them. */
   readonly press: (keys: string) => void
   readonly resize: (columns: number, rows: number) => void
@@ -108,9 +109,6 @@ const shell = `trap : INT TERM HUP; "$@"; code=$?; printf '\\033]777;%s\\007' "$
 
 /** Ink brackets each frame with these sequences (synchronized output, DEC mode 2026). */
 const [beginUpdate, endUpdate] = ["\u001b[?2026h", "\u001b[?2026l"]
-
-const pollMillis = 10
-const defaultTimeout = 30_000
 
 export const openPty = (command: readonly string[], options: PtyOptions = {}): Pty => {
   const { columns = 80, rows = 24, env = {} } = options
@@ -192,14 +190,17 @@ export const openPty = (command: readonly string[], options: PtyOptions = {}): P
     })
   })
   return {
-    until: async (expected, millis = defaultTimeout) => {
-      const met = typeof expected === "string" ? () => text().includes(expected) : expected
-      const deadline = performance.now() + millis
-      while (!met()) {
-        if (performance.now() > deadline) throw new Error(`waited in vain for ${expected}; the screen shows\n${text()}`)
-        await new Promise((resolve) => setTimeout(resolve, pollMillis))
+    until: async (expected) => {
+      const isMet = typeof expected === "string" ? () => text().includes(expected) : expected
+      const missing = () => new Error(`The screen does not show ${expected}, but:\n${text()}`)
+      let wasMet = false
+      await eventually(async () => {
+        const hasExited = gone
         await shown()
-      }
+        wasMet = isMet()
+        if (!wasMet && !hasExited) throw missing()
+      })
+      if (!wasMet) throw missing()
     },
     press: (keys) => pty.write(keys),
     resize: (columns, rows) => {

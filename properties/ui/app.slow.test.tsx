@@ -7,8 +7,9 @@ import { Span } from "../../src/ui/components/text.tsx"
 import type { SceneProps } from "../../src/ui/scene.ts"
 import { type ScreenModel, Store } from "../../src/ui/store.ts"
 import { FrameClock } from "../../src/ui/terminal/frame-clock.ts"
-import { withoutReports } from "../../src/ui/terminal/input.ts"
-import { eventually, fakeTerminal, settled } from "./terminal/fake.ts"
+import { mouseMode, withoutReports } from "../../src/ui/terminal/input.ts"
+import { fakeTerminal, settled } from "./terminal/fake.ts"
+import { eventually } from "../support/eventually.ts"
 
 /** Opens a screen that displays its size and the keys pressed. `q` quits. */
 const openFake = async (
@@ -37,6 +38,8 @@ const openFake = async (
   await settled()
   return { ...terminal, keys, paint, ended, store, quit: () => terminal.stdin.write("q") }
 }
+
+type Fake = Awaited<ReturnType<typeof openFake>>
 
 describe("an open screen", () => {
   it("switches the terminal's modes, paints once, and then writes nothing while idle", async () => {
@@ -166,7 +169,7 @@ describe("a resize", () => {
 
 describe("ctrl+z", () => {
   /** Presses ctrl+z on an animated screen, and records the output before and after the process stops. */
-  const suspension = async (platform: string) => {
+  const suspension = async (platform: string, whileStopped = (_: Fake) => {}) => {
     const frame = vi.fn(() => true)
     const fake = await openFake({ frame })
     fake.process.platform = platform
@@ -177,6 +180,7 @@ describe("ctrl+z", () => {
       at.stop = fake.written.length
       rawAtStop = fake.stdin.setRawMode.mock.lastCall?.[0]
       frames.atStop = frame.mock.calls.length
+      whileStopped(fake)
     })
     fake.stdin.write("\u001a")
     const until = (): string => fake.written.slice(at.key, at.stop).join("")
@@ -210,14 +214,13 @@ describe("ctrl+z", () => {
   })
 
   it("prevents painting while the process is stopped", async () => {
-    const { process, stdout, written, since, store } = await suspension("linux")
-    await eventually(() => expect(process.kill).toHaveBeenCalled())
-    const before = written.length
-    stdout.emit("resize")
-    store.update()
-    await new Promise(setImmediate)
-    expect(written.length).toBe(before)
+    const { since } = await suspension("linux", ({ stdout, store }) => {
+      stdout.emit("resize")
+      store.update()
+    })
     await eventually(() => expect(since()).toContain("80x24"))
+    // The UI switches the modes on again when the process resumes.
+    expect(since().slice(0, mouseMode(true).length)).toBe(mouseMode(true))
   })
 
   it("does nothing on Windows", async () => {
@@ -233,7 +236,6 @@ describe("a screen ends", () => {
   const fail = (): never => {
     throw lost
   }
-  type Fake = Awaited<ReturnType<typeof openFake>>
 
   it.each<readonly [string, object, (fake: Fake) => unknown]>([
     ["on quit", { by: "quit" }, ({ quit }) => quit()],

@@ -21,7 +21,8 @@ import { runs } from "../support/thorough/scale.ts"
 import { playbackOf } from "../tools/headless.ts"
 import { canvasOf } from "../tools/ink-frame.ts"
 import { lasts, openScenario } from "./scenes.ts"
-import { eventually, fakeTerminal } from "./terminal/fake.ts"
+import { fakeTerminal } from "./terminal/fake.ts"
+import { eventually } from "../support/eventually.ts"
 
 const scenario = scenarioNamed("replication/lost-write")
 const runner = new LessonRunner(scenarios)

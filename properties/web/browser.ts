@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
+import { eventually } from "../support/eventually.ts"
 
 /** The command that starts Chromium, or undefined if it is not installed. */
 export const chromium = [process.env.CHROMIUM, "chromium", "chromium-browser", "google-chrome"].find(
@@ -50,8 +51,6 @@ export interface Browser extends AsyncDisposable {
   /** Opens a file. `isStill` emulates `prefers-reduced-motion`. */
   readonly open: (file: string, isStill?: boolean) => Promise<Page>
 }
-
-const timeoutMillis = 100_000
 
 /** An expression that waits until the page has reacted to a change of its size. */
 const nextFrames = "(async () => { for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame) })()"
@@ -117,12 +116,10 @@ export const openBrowser = async (): Promise<Browser> => {
       )
       return result?.value
     }
-    const until = async (expression: string) => {
-      for (const end = performance.now() + timeoutMillis; (await evaluate(expression)) !== true; ) {
-        if (performance.now() > end) throw new Error(`it never came to ${expression}: ${problems().join("\n")}`)
-        await new Promise((resolve) => setTimeout(resolve, 50))
-      }
-    }
+    const until = (expression: string) =>
+      eventually(async () => {
+        if ((await evaluate(expression)) !== true) throw new Error(`${expression} is false. ${problems().join("\n")}`)
+      })
     const problems = () =>
       events
         .filter((event) => event.sessionId === sessionId)

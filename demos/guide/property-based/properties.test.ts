@@ -2,6 +2,6 @@ import * as fc from "fast-check"
 import { test } from "vitest"
 import { noViolation } from "./properties.ts"
 
-test("no input violates an invariant", { timeout: 60_000 }, async () => {
+test("no input violates an invariant", { timeout: 0 }, async () => {
   await fc.assert(noViolation, { numRuns: 50 })
 })

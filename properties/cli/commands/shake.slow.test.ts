@@ -14,6 +14,7 @@ import { type Progress, StartWorker, shakeInPool } from "../../../src/cli/pool/p
 import { emptyTally } from "../../../src/search/run-range.ts"
 import { startInlineWorker } from "../inline-worker.ts"
 import { runCli, runCliInline, runCliInlineJson, runCliJson } from "../run-cli.ts"
+import { eventually } from "../../support/eventually.ts"
 
 const register = scenarioOf(oneNode)
 
@@ -70,7 +71,7 @@ describe("shake", () => {
   it("prints the partial result after a signal", async () => {
     const before = process.listenerCount("SIGTERM")
     const answer = runCliJson("shake", storm, "--time", "100s", ...oneJob)
-    while (process.listenerCount("SIGTERM") === before) await new Promise((resolve) => setTimeout(resolve, 20))
+    await eventually(() => expect(process.listenerCount("SIGTERM")).toBeGreaterThan(before))
     const stop = process.listeners("SIGTERM").at(-1) as () => void
     stop()
     expect(await answer).toMatchObject({ code: 2, json: { verdict: "unknown", runs: expect.any(Number) } })
@@ -93,7 +94,7 @@ describe("shake", () => {
       load: [],
       sum: new SweepAggregator(batch, 0, 10),
       jobs: 1,
-      watchdogMillis: 60_000,
+      watchdogMillis: Number.POSITIVE_INFINITY,
       onProgress,
     }
     const pool = Effect.provideService(shakeInPool(scenario, options), StartWorker, startInlineWorker)

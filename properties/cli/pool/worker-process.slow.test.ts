@@ -9,6 +9,17 @@ import { StartWorker, shakeInPool } from "../../../src/cli/pool/pool.ts"
 import { WorkerProcess } from "../../../src/cli/pool/worker-process.ts"
 import { slowStart } from "../../support/fixtures/slow-start.ts"
 import { stuckAfterRestart } from "../../support/fixtures/stuck-after-restart.ts"
+import { eventually } from "../../support/eventually.ts"
+
+/** Gives a pool workers that time out as soon as they execute a matching input, and never earlier. */
+const killingAt = <A, E>(hangs: (input: Input) => boolean, pool: Effect.Effect<A, E>) => {
+  class Killed extends WorkerProcess {
+    override checkTimeout(): void {
+      if (this.executing?.input !== undefined && hangs(this.executing.input)) super.checkTimeout(0)
+    }
+  }
+  return Effect.provideService(pool, StartWorker, (...args) => new Killed(...args))
+}
 
 it("a worker times out after 60 s of silence, but not after the command was suspended for a day", async () => {
   const onLost = vi.fn()
@@ -18,7 +29,7 @@ it("a worker times out after 60 s of silence, but not after the command was susp
   )
   onTestFinished(() => worker.kill())
   worker.send({ _tag: "sweep", from: 0, to: 1 })
-  await vi.waitUntil(() => worker.executing !== undefined, { timeout: 60_000 })
+  await eventually(() => expect(worker.executing).toBeDefined())
 
   let now = performance.now()
   using _ = vi.spyOn(performance, "now").mockImplementation(() => now)
@@ -34,11 +45,6 @@ it("a worker times out after 60 s of silence, but not after the command was susp
 })
 
 it("a killed run of plain Node programs is reported with its input, whose calls wait for the nodes to be ready", async () => {
-  class KilledAfterTrials extends WorkerProcess {
-    override checkTimeout(): void {
-      if (this.executing?.input?.operations.length) super.checkTimeout(0)
-    }
-  }
   const scenario = scenarioOf(slowStart)
   const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
   const load = [join(import.meta.dirname, "../../support/fixtures/slow-start.ts")]
@@ -51,7 +57,7 @@ it("a killed run of plain Node programs is reported with its input, whose calls 
     onProgress: () => {},
   }
   const { result } = await Effect.runPromise(
-    Effect.provideService(shakeInPool(scenario, options), StartWorker, (...args) => new KilledAfterTrials(...args)),
+    killingAt(({ operations }) => operations.length > 0, shakeInPool(scenario, options)),
   )
   const input = await outsidePromises(() => inputOfBatch(scenario, batch, 0))
   expect(input.operations[0]?.at).toBeGreaterThan(3_000_000)
@@ -70,10 +76,10 @@ it("a killed run of Effect programs is reported with the faults that its strateg
     load,
     sum: new SweepAggregator(batch, 13, 14),
     jobs: 1,
-    watchdogMillis: 3000,
+    watchdogMillis: 200,
     onProgress: () => {},
   }
-  const { result } = await Effect.runPromise(shakeInPool(scenario, options))
+  const { result } = await Effect.runPromise(killingAt((input) => restartsIn(input).length > 0, shakeInPool(scenario, options)))
   expect(result.defect?.hung).toBe(true)
   expect(restartsIn(result.defect?.input)).not.toEqual([])
 })

@@ -97,10 +97,10 @@ describe.each<[string, System, Design, string, number]>([
   ["saga", saga, { release: "delete" }, "nothing-stays-held", 43],
   ["framing", framing, { message: "one-read" }, "whole", 1],
 ])("a search of %s", (_, system, design, invariant, knownRun) => {
-  it("finds the bug", { timeout: 300_000 }, async () => {
+  it("finds the bug", async () => {
     const search = () => findingWithin(scenarioOf(system), { seed: 1, design, invariant }, { numRuns: 200, knownRun })
     expect(await outsidePromises(search)).toMatchObject({ invariant })
   })
 
-  it("finds none in the correct design", { timeout: 600_000 }, () => holds(system, { seed: 1, numRuns: runs(5) }))
+  it("finds none in the correct design", () => holds(system, { seed: 1, numRuns: runs(5) }))
 })

@@ -90,7 +90,7 @@ describe.runIf(process.platform === "linux")("the simulator produces the outcome
   it.each([
     ["net", netPrograms],
     ["http and fetch", httpPrograms],
-  ])("for random programs that use %s", { timeout: 600_000 }, async (_, programs) => {
+  ])("for random programs that use %s", async (_, programs) => {
     await fc.assert(fc.asyncProperty(fc.noBias(programs), compare), { numRuns: runs(15) })
   })
 })

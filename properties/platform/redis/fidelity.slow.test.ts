@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node
 import { connect } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { expect, it, onTestFinished, vi } from "vitest"
+import { expect, it, onTestFinished } from "vitest"
 import { findRedis } from "../../../src/platform/redis/server.ts"
 import {
   clientOf,
@@ -15,6 +15,7 @@ import {
   type Words,
 } from "../../support/fixtures/redis/conversation.ts"
 import { seed } from "../../support/thorough/scale.ts"
+import { eventually } from "../../support/eventually.ts"
 
 const pick = <A>(...values: readonly A[]): A => values[Math.floor(Math.random() * values.length)] as A
 
@@ -103,7 +104,7 @@ it.runIf(hasRedis && canPreload).each([2, 3])("replies like a plain server, in R
     server.kill("SIGKILL")
     rmSync(folder, { recursive: true })
   })
-  await vi.waitFor(() => expect(existsSync(socket)).toBe(true), 60_000)
+  await eventually(() => expect(existsSync(socket)).toBe(true))
   await sleep(100)
   const send = clientOf(connect(socket))
   await send("HELLO", protocol)

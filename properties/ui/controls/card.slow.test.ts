@@ -1,7 +1,8 @@
 /** Tests of cards in the terminal UI: the pauses at their steps, when they appear, and what their keys do. */
-import { beforeAll, describe, expect, it, vi } from "vitest"
+import { beforeAll, describe, expect, it } from "vitest"
 import type { Controller } from "../../../src/ui/controls/controller.ts"
 import { openScenario, press, select, settle, startScenario, textOf, wait } from "../scenes.ts"
+import { eventually } from "../../support/eventually.ts"
 
 const stepOf = (controller: Controller) => controller.scene().board.caption?.label
 
@@ -43,7 +44,7 @@ describe("the card of a crash that the user injects", { shuffle: false }, () => 
 
   it("shows the source of the flawed design", async () => {
     press(controller, ":", ..."source", "enter")
-    await vi.waitFor(() => expect(textOf(controller)).toMatch(/`ack=local`.*override/s), 20_000)
+    await eventually(() => expect(textOf(controller)).toMatch(/`ack=local`.*override/s))
     press(controller, "escape")
   })
 

@@ -3,19 +3,21 @@ import { Console } from "node:console"
 import { EventEmitter } from "node:events"
 import { PassThrough } from "node:stream"
 import xterm from "@xterm/headless"
-import { onTestFinished, vi } from "vitest"
+import { expect, onTestFinished, vi } from "vitest"
 import type { TerminalIo } from "../../../src/ui/app.tsx"
+import { eventually } from "../../support/eventually.ts"
 // This turns on Ink's colours.
 import "../../tools/ink-frame.ts"
 
 // Vitest's console lacks Node's `Console` constructor.
 Object.assign(console, { Console })
 
-export const eventually = (so: () => unknown): Promise<unknown> => vi.waitFor(so, { interval: 5, timeout: 30_000 })
-
-/** Waits for pending effects, including the timeout that distinguishes the escape key from an escape sequence. */
+/**
+ * Waits for pending effects, including the timeout that distinguishes the escape key from an escape sequence. Timers fire in the order
+ * in which they are due, and each step ends a turn of the event loop, so the machine's speed does not matter.
+ */
 export const settled = async (): Promise<void> => {
-  for (const millis of [0, 30, 0, 0]) await new Promise((resolve) => setTimeout(resolve, millis))
+  for (const millis of [0, 30, 0, 0]) await new Promise((resolve) => setTimeout(() => setImmediate(resolve), millis))
 }
 
 /** A UI that is still open on it is closed after the test. */
@@ -35,7 +37,7 @@ export const fakeTerminal = (columns = 80, rows = 24, env: NodeJS.ProcessEnv = {
   const process = Object.assign(new EventEmitter(), { env, pid: 7, platform: "linux", kill: vi.fn() })
   onTestFinished(async () => {
     process.emit("SIGTERM")
-    await vi.waitUntil(() => process.eventNames().length === 0, { interval: 1, timeout: 30_000 })
+    await eventually(() => expect(process.eventNames()).toEqual([]))
   })
   return {
     ...{ written, stdin, stdout, process },

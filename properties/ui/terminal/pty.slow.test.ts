@@ -78,13 +78,11 @@ describe("an idle screen", () => {
   it.concurrent("writes nothing, and responds to a key", async () => {
     using pty = await openFixture(["still"])
     await pty.until("╯")
-    await pause(300)
     const before = pty.bytes()
     await pause(700)
     expect(pty.bytes()).toBe(before)
     pty.press("j")
     await pty.until("keys j.")
-    await pause(300)
     const after = pty.bytes()
     await pause(500)
     expect(pty.bytes()).toBe(after)

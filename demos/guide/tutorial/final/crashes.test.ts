@@ -18,8 +18,8 @@ const numbersAreUnique = (write: "synced" | "unsynced") =>
     },
   )
 
-test("no crash repeats a number", { timeout: 60_000 }, () => fc.assert(numbersAreUnique("synced")))
+test("no crash repeats a number", { timeout: 0 }, () => fc.assert(numbersAreUnique("synced")))
 
-test("flawed: an unsynced counter repeats a number", { timeout: 60_000 }, () =>
+test("flawed: an unsynced counter repeats a number", { timeout: 0 }, () =>
   expect(fc.assert(numbersAreUnique("unsynced"), { seed: 1 })).rejects.toThrow("Counterexample"),
 )

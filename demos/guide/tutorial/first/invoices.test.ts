@@ -2,4 +2,4 @@ import { holds } from "snowglobe"
 import { test } from "vitest"
 import { invoices } from "./invoices.ts"
 
-test("invoice numbers are unique", { timeout: 60_000 }, () => holds(invoices, { seed: 1 }))
+test("invoice numbers are unique", { timeout: 0 }, () => holds(invoices, { seed: 1 }))
