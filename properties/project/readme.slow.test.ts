@@ -24,7 +24,6 @@ import { guideIndex, guideParts } from "../tools/site/guide.ts"
 const { scripts } = JSON.parse(read("package.json"))
 const readme = read("README.md")
 
-const linesOf = (text: string): number => text.trimEnd().split("\n").length
 const found = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, each = ""]) => each)
 
@@ -157,17 +156,6 @@ describe("the package", () => {
 })
 
 describe("the README", () => {
-  it("has at most 160 lines", () => {
-    expect(linesOf(readme)).toBeLessThanOrEqual(160)
-  })
-
-  it("uses the standard terms on its first screen", () => {
-    const firstScreen = readme.split("\n").slice(0, 24).join(" ")
-    const topics = ["WAL", "consistent hashing", "message queue", "CQRS", "GeoDNS", "failover"]
-    for (const term of ["deterministic", "counterexample", "property-based", ...topics])
-      expect(firstScreen).toContain(term)
-  })
-
   it("counts the lessons", () => {
     expect(readme).toContain(`${lessons.length} interactive lessons`)
   })

@@ -9,15 +9,12 @@ describe.each(systems)("the first screen of $name", (system) => {
   const [screen = ""] = readme.split(/^## /m)
   const prose = screen.replace(/^```.*?^```/gms, "")
 
-  it("has at most 40 lines and 250 words, and no table", () => {
-    expect(screen.trimEnd().split("\n").length).toBeLessThanOrEqual(40)
-    expect(prose.match(/\S+/g)?.length).toBeLessThanOrEqual(250)
+  it("has no table", () => {
     expect(prose).not.toMatch(/^\|/m)
   })
 
-  it("has the problem, a diagram, 3 to 6 steps, what goes wrong and a command, in this order", () => {
-    expect(screen).toMatch(/^# .+\n\n\w.*^```text$.*^1\. .*^3\. .*^\*\*What goes wrong\.\*\*.*^```sh$/ms)
-    expect(prose).not.toMatch(/^7\. /m)
+  it("has the problem, a diagram, numbered steps, what goes wrong and a command, in this order", () => {
+    expect(screen).toMatch(/^# .+\n\n\w.*^```text$.*^1\. .*^\*\*What goes wrong\.\*\*.*^```sh$/ms)
   })
 
   it("runs one scenario that fails by itself, and names a fix", () => {

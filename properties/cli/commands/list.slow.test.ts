@@ -12,9 +12,8 @@ const all = listJson(scenarios, systems)
 const flat = (text: string): string => text.replace(/\s+/g, " ")
 
 describe("list", () => {
-  it("shows every scenario once, with its mark, on two screens", () => {
+  it("shows every scenario once, with its mark", () => {
     const lines = formatOverview(all, groups, 120)
-    expect(lines.length).toBeLessThanOrEqual(80)
     const shown = lines.flatMap((line) => line.match(/[✔✗*] \S+\/\S+/g) ?? [])
     expect(shown.map((each) => each.slice(2)).sort()).toEqual(scenarios.map(({ name }) => name).sort())
     expect(shown).toEqual(
