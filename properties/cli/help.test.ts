@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from "node:util"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { expect, it } from "vitest"
+import { expect, it, vi } from "vitest"
 import { scenarios } from "#systems"
 import { root } from "../../src/cli/commands/root.ts"
 import { commands } from "../../src/cli/main.ts"
@@ -28,7 +28,9 @@ it.each([[[]], ...commands.map(({ name }) => [[name]])])("the examples in %j --h
 })
 
 it("an example with an unknown flag would not parse", async () => {
+  using error = vi.spyOn(console, "error").mockReturnValue()
   expect(await parse(["run", "replication/failover", "--nodes", "5"])).toBe(3)
+  expect(error).toHaveBeenCalledWith(expect.stringContaining("unknown flag '--nodes'"))
 })
 
 it("the error for an unknown command lists all commands", async () => {

@@ -35,7 +35,7 @@ describe("holds", () => {
     expect(message).toContain("npx snowglobe replay sg1.")
     expect(message).toMatch(/fast-check \{ seed: 1, path: "[\d:]+", endOnFailure: true \}/)
     expect(cause).toMatchObject({ message: "register/storm violates linearizable" })
-    expect(/^ {4}at .*$/m.exec(stack ?? "")?.[0]).toContain("holds.slow.test.ts")
+    expect(/^ {4}at .*$/m.exec(stack ?? "")?.[0]).toContain("holds.fixtures.ts")
   })
 
   it("waits for asynchronous plugins, and rejects with their errors", async () => {
