@@ -8,7 +8,9 @@ import { runCli, runCliJson } from "./run-cli.ts"
 /** Replays `quietDay` in a child process. */
 const start = (limits: readonly string[], nodeFlags: readonly string[] = []) => {
   const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
-  const child = spawn(process.execPath, [...nodeFlags, bin, "replay", quietDay, ...limits], { stdio: ["ignore", "pipe", "pipe"] })
+  const child = spawn(process.execPath, [...nodeFlags, bin, "replay", quietDay, ...limits], {
+    stdio: ["ignore", "pipe", "pipe"],
+  })
   const output = { out: "", err: "" }
   child.stdout.on("data", (chunk) => (output.out += chunk))
   child.stderr.on("data", (chunk) => (output.err += chunk))

@@ -24,6 +24,8 @@ const root = fileURLToPath(new URL("../..", import.meta.url))
 const scratch = awkwardFolder("install")
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
+/** pnpm is fetched into this folder, because only the thorough tier needs it. */
+const pnpmFolder = join(scratch, "pnpm")
 const readJson = (...path: readonly string[]) => JSON.parse(readFileSync(join(...path), "utf8"))
 const readme = readFileSync(join(root, "README.md"), "utf8")
 const { devDependencies: locked, exports, version } = readJson(root, "package.json")
@@ -43,7 +45,8 @@ const env = {
 
 const attempt = (cwd: string, command: string, ...args: readonly string[]) =>
   new Promise<{ readonly code: number; readonly out: string; readonly err: string }>((resolve) => {
-    const [file, first] = command === "pnpm" ? ["node", [join(root, "node_modules/pnpm/bin/pnpm.mjs")]] : [command, []]
+    const [file, first] =
+      command === "pnpm" ? ["node", [join(pnpmFolder, "node_modules/pnpm/bin/pnpm.mjs")]] : [command, []]
     const child = execFile(file, [...first, ...args], { cwd, env }, (_, out, err) =>
       resolve({ code: child.exitCode ?? -1, out, err }),
     )
@@ -78,6 +81,7 @@ beforeAll(async () => {
   for (const file of files.split("\0"))
     if (file !== "" && existsSync(join(root, file))) cpSync(join(root, file), join(clone, file))
   if (isThorough) {
+    await run(scratch, "npm", "install", "--prefix", pnpmFolder, "--ignore-scripts", "pnpm@12.30.1")
     await run(clone, "git", "init")
     await run(clone, "git", "add", ".")
     await run(clone, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "-m", "Snapshot")

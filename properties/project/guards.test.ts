@@ -1,13 +1,13 @@
 /**
  * Tests the toolchain: the Node version, exact dependency versions, allowed install scripts, imports that resolve to
- * the sources, and the lint rules.
+ * the sources, and Biome's rules.
  */
 import { execFileSync } from "node:child_process"
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, describe, expect, it } from "vitest"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 const read = (file: string): unknown => JSON.parse(readFileSync(join(root, file), "utf8"))
@@ -48,6 +48,10 @@ describe("the toolchain", () => {
     }
   })
 
+  it("installs one version of Rolldown, which Vite uses too", () => {
+    expect(Object.keys(lock.packages).filter((path) => path.endsWith("/rolldown"))).toEqual(["node_modules/rolldown"])
+  })
+
   it("resolves subpath imports to the sources", () => {
     const { resolve } = import.meta
     for (const door of ["sim", "world", "invariants", "kit", "systems", "run", "scenarios"]) {
@@ -56,22 +60,21 @@ describe("the toolchain", () => {
   })
 })
 
-// On Windows, the linters are batch files, which only a shell can start.
+// On Windows, Biome's command is a batch file, which only a shell can start.
 describe.skipIf(process.platform === "win32")("the linters", () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-guards-"))
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
   mkdirSync(join(folder, "src/systems/planted"), { recursive: true })
   mkdirSync(join(folder, "node_modules"))
-  beforeAll(() => symlinkSync(join(root, "node_modules/effect"), join(folder, "node_modules/effect")))
   // Biome does not read types through a symbolic link.
   cpSync(join(root, "node_modules/fast-check"), join(folder, "node_modules/fast-check"), { recursive: true })
   writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module", devDependencies: expected }))
 
-  /** Runs a tool, and returns its exit code and output. */
-  const printed = (tool: string, ...args: readonly string[]): { readonly status: number; readonly text: string } => {
+  /** Runs Biome, and returns its exit code and output. */
+  const printed = (...args: readonly string[]): { readonly status: number; readonly text: string } => {
     const options = { cwd: folder, encoding: "utf8", stdio: "pipe" } as const
     try {
-      return { status: 0, text: execFileSync(join(root, "node_modules/.bin", tool), args, options) }
+      return { status: 0, text: execFileSync(join(root, "node_modules/.bin/biome"), args, options) }
     } catch (error) {
       const { status, stdout, stderr } = error as { status: number; stdout: string; stderr: string }
       return { status, text: stdout + stderr }
@@ -82,9 +85,9 @@ describe.skipIf(process.platform === "win32")("the linters", () => {
 
   it("Biome rejects a node that uses a real global, and accepts a harmless file", () => {
     writeFileSync(join(folder, ".biome.json"), JSON.stringify({ ...(read(".biome.json") as object), vcs: {} }))
-    expect(printed("biome", "check", "src/systems/planted/harmless.ts")).toMatchObject({ status: 0 })
+    expect(printed("check", "src/systems/planted/harmless.ts")).toMatchObject({ status: 0 })
     plant("roles.ts", "export const now = (): number => performance.now()\n")
-    const { status, text } = printed("biome", "check", "src")
+    const { status, text } = printed("check", "src")
     expect(text).toContain("noRestrictedGlobals")
     expect(text).not.toContain("harmless")
     expect(status).not.toBe(0)
@@ -93,19 +96,8 @@ describe.skipIf(process.platform === "win32")("the linters", () => {
   it("Biome rejects a fast-check assertion that is not awaited", () => {
     writeFileSync(join(folder, ".biome.json"), JSON.stringify({ ...(read(".biome.json") as object), vcs: {} }))
     plant("floating.ts", 'import * as fc from "fast-check"\n\nfc.assert(fc.property(fc.nat(), () => false))\n')
-    const { status, text } = printed("biome", "lint", "src/systems/planted/floating.ts")
+    const { status, text } = printed("lint", "src/systems/planted/floating.ts")
     expect(text).toContain("noFloatingPromises")
-    expect(status).not.toBe(0)
-  })
-
-  it("the Effect diagnostics reject a node that reads the real clock, and accept a harmless file", () => {
-    const { compilerOptions } = read("tsconfig.json") as { readonly compilerOptions: object }
-    const config = { compilerOptions: { ...compilerOptions, types: [] }, include: ["src"] }
-    writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config))
-    plant("roles.ts", "export const now = (): number => Date.now()\n")
-    const { status, text } = printed("effect-tsgo", "tsrs", "-p", ".")
-    expect(text).toContain("globalDate")
-    expect(text).not.toContain("harmless")
     expect(status).not.toBe(0)
   })
 })

@@ -8,8 +8,8 @@ import type { SceneProps } from "../../src/ui/scene.ts"
 import { type ScreenModel, Store } from "../../src/ui/store.ts"
 import { FrameClock } from "../../src/ui/terminal/frame-clock.ts"
 import { mouseMode, withoutReports } from "../../src/ui/terminal/input.ts"
-import { fakeTerminal, settled } from "./terminal/fake.ts"
 import { eventually } from "../support/eventually.ts"
+import { fakeTerminal, settled } from "./terminal/fake.ts"
 
 /** Opens a screen that displays its size and the keys pressed. `q` quits. */
 const openFake = async (

@@ -17,12 +17,12 @@ import { SearchScreen } from "../../src/ui/screens/search.tsx"
 import { TalkScreen } from "../../src/ui/screens/talk.tsx"
 import { show } from "../../src/ui/show.tsx"
 import { type ScreenModel, Store } from "../../src/ui/store.ts"
+import { eventually } from "../support/eventually.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { playbackOf } from "../tools/headless.ts"
 import { canvasOf } from "../tools/ink-frame.ts"
 import { lasts, openScenario } from "./scenes.ts"
 import { fakeTerminal } from "./terminal/fake.ts"
-import { eventually } from "../support/eventually.ts"
 
 const scenario = scenarioNamed("replication/lost-write")
 const runner = new LessonRunner(scenarios)

@@ -12,9 +12,9 @@ import { oneNode } from "../../../demos/register.ts"
 import { formatProgress } from "../../../src/cli/output/progress.ts"
 import { type Progress, StartWorker, shakeInPool } from "../../../src/cli/pool/pool.ts"
 import { emptyTally } from "../../../src/search/run-range.ts"
+import { eventually } from "../../support/eventually.ts"
 import { startInlineWorker } from "../inline-worker.ts"
 import { runCli, runCliInline, runCliInlineJson, runCliJson } from "../run-cli.ts"
-import { eventually } from "../../support/eventually.ts"
 
 const register = scenarioOf(oneNode)
 

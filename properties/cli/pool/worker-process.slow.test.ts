@@ -7,9 +7,9 @@ import { outsidePromises } from "#simulator/kernel"
 import { type Input, scenarioOf } from "#simulator/run"
 import { StartWorker, shakeInPool } from "../../../src/cli/pool/pool.ts"
 import { WorkerProcess } from "../../../src/cli/pool/worker-process.ts"
+import { eventually } from "../../support/eventually.ts"
 import { slowStart } from "../../support/fixtures/slow-start.ts"
 import { stuckAfterRestart } from "../../support/fixtures/stuck-after-restart.ts"
-import { eventually } from "../../support/eventually.ts"
 
 /** Gives a pool workers that time out as soon as they execute a matching input, and never earlier. */
 const killingAt = <A, E>(hangs: (input: Input) => boolean, pool: Effect.Effect<A, E>) => {
@@ -79,7 +79,9 @@ it("a killed run of Effect programs is reported with the faults that its strateg
     watchdogMillis: 200,
     onProgress: () => {},
   }
-  const { result } = await Effect.runPromise(killingAt((input) => restartsIn(input).length > 0, shakeInPool(scenario, options)))
+  const { result } = await Effect.runPromise(
+    killingAt((input) => restartsIn(input).length > 0, shakeInPool(scenario, options)),
+  )
   expect(result.defect?.hung).toBe(true)
   expect(restartsIn(result.defect?.input)).not.toEqual([])
 })

@@ -92,6 +92,5 @@ it("the process exits while V8 compiles in the background and the heap is over i
     exit(7)`
   const args = ["--conditions=snowglobe-source", "--input-type=module", "-e", program]
   // The deadlock is a race, so one attempt could miss it.
-  for (let attempt = 0; attempt < 3; attempt++)
-    expect(spawnSync(process.execPath, args).status).toBe(7)
+  for (let attempt = 0; attempt < 3; attempt++) expect(spawnSync(process.execPath, args).status).toBe(7)
 })

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { findRedis } from "../../../src/platform/redis/server.ts"
+import { eventually } from "../../support/eventually.ts"
 import {
   clientOf,
   converse,
@@ -15,7 +16,6 @@ import {
   type Words,
 } from "../../support/fixtures/redis/conversation.ts"
 import { seed } from "../../support/thorough/scale.ts"
-import { eventually } from "../../support/eventually.ts"
 
 const pick = <A>(...values: readonly A[]): A => values[Math.floor(Math.random() * values.length)] as A
 

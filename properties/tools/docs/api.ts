@@ -182,7 +182,9 @@ const signatureOf = (name: string, { source, declaration }: Declared): string | 
   const parameters = defined.params.map((parameter) => formatParameter(source, parameter))
   const withList = (list: string) => `function ${name}${generics}(${list})${result?.replace(".fn.Return", ".Effect")}`
   const oneLine = withList(parameters.join(", "))
-  return oneLine.length <= maxCodeWidth ? oneLine : withList(`\n${parameters.map((each) => `  ${each},\n`).join("")}`)
+  if (oneLine.length <= maxCodeWidth) return oneLine
+  // No comma may follow a rest parameter.
+  return withList(`\n${parameters.map((each) => `  ${each}${each.startsWith("...") ? "" : ","}\n`).join("")}`)
 }
 
 /** The members of an interface or of a `Schema.Struct`, each with its code. */
@@ -240,7 +242,10 @@ export const typesIn = ({
   const code = signature.startsWith("interface ")
     ? `${signature} {\n${fields.map((field) => field.signature).join("\n")}\n}`
     : signature
-  const { program, errors } = parseSync("entry.d.ts", code)
+  // A function may show default values, which only one with a body can have.
+  const { program, errors } = code.startsWith("function ")
+    ? parseSync("entry.ts", `${code} {}`)
+    : parseSync("entry.d.ts", code)
   if (errors.length > 0) throw new Error(`The signature of ${name} is not valid: ${errors[0]?.message}\n${code}`)
   const [used, parameters] = [new Set<string>(), new Set<string>()]
   const use = ({ start, end }: ESTree.Span) => used.add(code.slice(start, end).split(".")[0] ?? "")

@@ -1,8 +1,8 @@
 /** Tests of cards in the terminal UI: the pauses at their steps, when they appear, and what their keys do. */
 import { beforeAll, describe, expect, it } from "vitest"
 import type { Controller } from "../../../src/ui/controls/controller.ts"
-import { openScenario, press, select, settle, startScenario, textOf, wait } from "../scenes.ts"
 import { eventually } from "../../support/eventually.ts"
+import { openScenario, press, select, settle, startScenario, textOf, wait } from "../scenes.ts"
 
 const stepOf = (controller: Controller) => controller.scene().board.caption?.label
 
