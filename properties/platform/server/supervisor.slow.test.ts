@@ -5,11 +5,11 @@ import { chmodSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } f
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { text } from "node:stream/consumers"
-import { setTimeout } from "node:timers/promises"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { findRedis } from "../../../src/platform/redis/server.ts"
 import { signal } from "../../../src/platform/server/supervisor.ts"
+import { eventually } from "../../support/eventually.ts"
 
 const fixture = join(import.meta.dirname, "../../support/fixtures/servers.ts")
 
@@ -23,10 +23,6 @@ const processes = () =>
         ? []
         : { pid: Number(pid), parent: Number(parent), group: Number(group), state, command }
     })
-
-const until = async (condition: () => boolean): Promise<void> => {
-  while (!condition()) await setTimeout(100)
-}
 
 /** Starts the fixture, and finds the processes that it has started. */
 const start = async (server: string, then: "block" | "idle" | "search") => {
@@ -54,7 +50,7 @@ const start = async (server: string, then: "block" | "idle" | "search") => {
     for (const { pid } of started()) signal(pid, "SIGKILL")
     rmSync(folder, { recursive: true, force: true })
   })
-  return { child, folder, pids, started, hasLeftNothing: () => started().length + readdirSync(folder).length === 0 }
+  return { child, folder, pids, started, leftovers: () => [...started(), ...readdirSync(folder)] }
 }
 
 type Victim = "command" | "supervisor" | "supervisor's group" | "guard"
@@ -75,12 +71,16 @@ describe.each([
   ["postgres", findPostgres() !== undefined],
 ])("the servers of a %s node", (server, isInstalled) => {
   it.runIf(isInstalled).each(cases)("leave nothing behind after %s to %j (%s)", async (name, victims, then) => {
-    const { child, pids, started, hasLeftNothing } = await start(server, then)
-    await until(() => started().some(({ command }) => new RegExp(`^\\S*(${server}|valkey)`).test(command)))
+    const { child, pids, started, leftovers } = await start(server, then)
+    await eventually(() =>
+      expect(started()).toContainEqual(
+        expect.objectContaining({ command: expect.stringMatching(new RegExp(`^\\S*(${server}|valkey)`)) }),
+      ),
+    )
     if (server === "postgres" && then === "block")
-      await until(() => started().some(({ state }) => state.startsWith("T")))
+      await eventually(() => expect(started().map(({ state }) => state[0])).toContain("T"))
     for (const victim of victims) process.kill(victim === "supervisor's group" ? -pids.supervisor : pids[victim], name)
-    await until(hasLeftNothing)
+    await eventually(() => expect(leftovers()).toEqual([]))
     if (then === "search")
       expect(await text(child.stdout)).toBe(
         `started\n${server}: a signal has ended the supervisor of the servers; run the command again\n`,
@@ -90,6 +90,8 @@ describe.each([
 
 it.runIf(findPostgres() !== undefined)("the spare servers of Postgres end when no run needs them", async () => {
   const { child, folder } = await start("postgres", "idle")
-  await until(() => globSync(join(folder, "*/server*/")).every((path) => /\.(log|ended)$/.test(path)))
+  await eventually(() =>
+    expect(globSync(join(folder, "*/server*/")).every((path) => /\.(log|ended)$/.test(path))).toBe(true),
+  )
   expect(child.exitCode).toBeNull()
 })
