@@ -1,6 +1,8 @@
 /** Tests of `variant` and `withVariants`. */
+import * as Effect from "effect/Effect"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { variant, withVariants } from "#simulator/kit"
+import { always, defineSystem, variant, withVariants } from "#simulator/kit"
 
 class Server {
   steps(): string[] {
@@ -50,4 +52,26 @@ describe("withVariants", () => {
     const classOf = withVariants(Server, designs)
     expect(classOf({ log: "on", retry: "off" })).toBe(classOf({ retry: "off", log: "on" }))
   })
+})
+
+it("a system is rejected exactly if a variant matches none of the classes that were given to withVariants", () => {
+  const classes = [Server, CachingServer, Client]
+  return fc.assert(
+    fc.property(fc.subarray(classes), fc.subarray(classes), (varied, used) => {
+      const on = { description: "A flaw.", variant: varied.map((each) => adding(each, "flaw")) }
+      const designs = { flaw: { values: { off: "No flaw.", on } } }
+      for (const each of used) withVariants(each, designs)
+      const define = () =>
+        defineSystem({
+          name: "flawed",
+          description: "A node does nothing.",
+          designs,
+          nodes: { idle: Effect.never },
+          invariants: { none: always("It checks nothing.", () => {}) },
+        })
+      const isMatched = (of: (typeof classes)[number]) => used.some((Used) => new Used() instanceof of)
+      if (varied.every(isMatched)) expect(define).not.toThrow()
+      else expect(define).toThrow("designs.flaw.on has a variant that matches no class; pass its class to withVariants")
+    }),
+  )
 })

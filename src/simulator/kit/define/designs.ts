@@ -10,6 +10,7 @@ import type {
   ParameterRange,
   System,
 } from "./system.ts"
+import { hasClasses } from "./variant.ts"
 
 /** Every invariant that a design is known to violate. */
 export const violatedBy = ({ breaks, canBreak }: DesignDeclaration): readonly string[] => [
@@ -111,6 +112,10 @@ export const designsOf = (
     expectKnown(expect, `designs.${name}.default`, defaultValue, Object.keys(choice.values))
     const values = Object.entries(choice.values).map(([value, given]): [string, DesignValue] => {
       const own: DesignValueSpec = typeof given === "string" ? { description: given } : given
+      expect(
+        hasClasses(own),
+        `designs.${name}.${value} has a variant that matches no class; pass its class to withVariants before defineSystem`,
+      )
       const declaration = declared(`designs.${name}.${value}`, { [name]: value }, own)
       expect(
         value !== defaultValue || isCorrect(declaration),

@@ -35,23 +35,33 @@ type VariantTable = Readonly<
   >
 >
 
+const variantsOf = (value: VariantTable[string]["values"][string] | undefined): readonly Variant[] =>
+  typeof value === "object" ? [value.variant ?? []].flat() : []
+
+/** The variants that apply to a class that `withVariants` has been given. */
+const matched = new WeakSet<Variant>()
+
+/** Whether each variant of a design value applies to some class. Any other variant would silently leave the correct algorithm in place. */
+export const hasClasses = (value: VariantTable[string]["values"][string]): boolean =>
+  variantsOf(value).every((each) => matched.has(each))
+
 /**
  * Returns a function that maps a design to `Base` extended with that design's variants, in the order of the choices. Variants of
  * other classes are ignored. Each combination is built once, because a new class for every node would defeat V8's inline caches.
+ * Call it before `defineSystem`, which throws if a variant applies to none of the classes.
  */
 export const withVariants = <C extends Class>(Base: C, designs: VariantTable): ((design: Design) => C) => {
   const built = new Map<string, C>()
   const applies = ({ of }: Variant) => isMadeOf(Base, of)
   const choices = Object.entries(designs)
+  for (const [, { values }] of choices)
+    for (const each of Object.values(values).flatMap(variantsOf)) if (applies(each)) matched.add(each)
   return (design) => {
     const key = choices.map(([choice]) => design[choice]).join()
     const known = built.get(key)
     if (known !== undefined) return known
     const Derived = choices
-      .flatMap(([choice, { values }]) => {
-        const value = values[design[choice] ?? ""]
-        return typeof value === "object" ? (value.variant ?? []) : []
-      })
+      .flatMap(([choice, { values }]) => variantsOf(values[design[choice] ?? ""]))
       .filter(applies)
       .reduce((Parent, { extend }) => extend(Parent as never) as C, Base)
     built.set(key, Derived)
