@@ -1,9 +1,11 @@
 /** The 5 source articles, and those of their claims that a run can test. */
+
 import { readMetric } from "#lessons"
+import { formatInteger } from "#simulator/text"
 import { type Article, about, atLeast, atMost, type Claim, exactly } from "./claim.ts"
 
 /** Measures a metric, and puts its value in front of a text. */
-const counted = (name: string, text: string) => readMetric(name, (value) => `${value.toLocaleString("en")} ${text}`)
+const counted = (name: string, text: string) => readMetric(name, (value) => `${formatInteger(value)} ${text}`)
 /** Measures a metric that is a percentage. */
 const percent = (name: string, text: string) => readMetric(name, (value) => `${Math.round(value)} % ${text}`)
 

@@ -46,9 +46,9 @@ describe("the invariants", () => {
       expect.stringMatching(/^▸✗ mango +at 2\.866 s$/),
       "n1 lost it",
       expect.stringMatching(/^✗ lemon +at 2\.866 s$/),
-      expect.stringMatching(/^✔ zebra +1 284×$/),
+      expect.stringMatching(/^✔ zebra +1,284×$/),
       expect.stringMatching(/^… apple +not checked yet$/),
-      expect.stringMatching(/^✔ berry +1 284×$/),
+      expect.stringMatching(/^✔ berry +1,284×$/),
     ])
   })
 

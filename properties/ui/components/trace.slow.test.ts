@@ -60,7 +60,7 @@ describe("the trace", () => {
     const border = (scene: Scene) => rowsOf(paint(Trace, scene, 80, 8))[0]
     expect(border(opening)).toContain("/ filter: key events ╮")
     expect(border({ ...opening, showsAll: true })).toContain("/ filter: all ╮")
-    expect(border({ ...opening, filter: "append", matches: 1284 })).toContain("/ filter: append  1 284 found ╮")
+    expect(border({ ...opening, filter: "append", matches: 1284 })).toContain("/ filter: append  1,284 found ╮")
     expect(border({ ...opening, filter: "append", matches: 3, typing: true })).toContain("/ filter: append█  3 found ╮")
     expect(border({ ...opening, filter: "x".repeat(70), matches: 0, typing: true })).toMatch(
       /^╭ trace …x+█ {2}0 found ╮$/,

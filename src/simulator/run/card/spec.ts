@@ -1,4 +1,5 @@
 /** What a scenario writes for its explanation card. The cause and the fix are not written: the report computes them by reruns. */
+import { formatInteger } from "#simulator/text"
 import type { CardView } from "./model.ts"
 import type { Recording } from "./recording.ts"
 
@@ -66,8 +67,7 @@ export interface CardSpec {
 /** Formats a measured number: `4,480`, `52`, `1.5`, `0.25`. It keeps 2 significant digits below 10, and throws if it is not finite. */
 export const formatNumber = (value: number): string => {
   if (!Number.isFinite(value)) throw new RangeError(`A card cannot show the number ${value}.`)
-  const rounded = Math.abs(value) < 10 ? Number(value.toPrecision(2)) : Math.round(value)
-  return String(rounded).replace(/^-?\d{4,}$/, (digits) => digits.replace(/\B(?=(\d{3})+$)/g, ","))
+  return Math.abs(value) < 10 ? String(Number(value.toPrecision(2))) : formatInteger(value)
 }
 
 /**
