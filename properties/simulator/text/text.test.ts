@@ -17,6 +17,8 @@ describe("formatting", () => {
     [formatMillis(1_284_000), "1,284"],
     [plural(1, "node"), "1 node"],
     [plural(2, "node"), "2 nodes"],
+    [plural(0, "entry"), "0 entries"],
+    [plural(2, "key"), "2 keys"],
   ])("%s is %s", (written, expected) => {
     expect(written).toBe(expected)
   })

@@ -5,7 +5,7 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import { type SweepAggregator, type SweepFinding, toShakeResult } from "#search"
 import { canonicalJson, type Scenario } from "#simulator/run"
-import { printable } from "#simulator/text"
+import { plural, printable } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import { formatProgress, type SearchGoal, statusLine } from "../output/progress.ts"
 import {
@@ -281,7 +281,7 @@ const progressDisplay = () => {
 const formatWorkerCount = ({ workers, cores, others }: WorkerCount): string => {
   const other = others === 0 ? "" : `, and ${others} with different code or --load files`
   if (workers === 0) return `no worker yet${other}; start one with snowglobe work`
-  return `${workers} ${workers === 1 ? "worker" : "workers"} on ${cores} ${cores === 1 ? "core" : "cores"}${other}`
+  return `${plural(workers, "worker")} on ${plural(cores, "core")}${other}`
 }
 
 /** Formats the first findings, one per line. */

@@ -2,7 +2,7 @@
  * A primary and its replicas, under a failover manager that makes no mistakes. When the fault `promote` picks a replica, the manager
  * shuts the old primary down, moves its host names, and makes the other replicas follow the new one.
  */
-import { formatStatement, SqlLoss } from "#simulator/kit"
+import { formatStatement, plural, SqlLoss } from "#simulator/kit"
 import { type Cause, outsideSandbox } from "#simulator/world"
 import { listWrites } from "../server/stepper.ts"
 import type { Connections } from "../tcp.ts"
@@ -45,7 +45,7 @@ const formatCommit = ({ statements }: Shipment): string => {
 const formatLoss = (history: readonly Shipment[], kept: readonly Shipment[], why: string): string => {
   const lost = history.filter((shipment, nth) => shipment !== kept[nth] && shipment.statements.length > 0)
   if (lost.length === 0) return "has lost no commit"
-  return `has lost ${lost.length === 1 ? "1 commit" : `${lost.length} commits`} ${why}: ${listWrites(lost, formatCommit)}`
+  return `has lost ${plural(lost.length, "commit")} ${why}: ${listWrites(lost, formatCommit)}`
 }
 
 /** Restarts a replica that is ahead of its new primary, at the point where their histories fork. `pg_rewind` has the same effect. */

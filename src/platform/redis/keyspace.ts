@@ -2,7 +2,7 @@
 import type * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Scheduler from "effect/Scheduler"
-import { type NodeServices, RedisLoss, recorder } from "#simulator/kit"
+import { type NodeServices, plural, RedisLoss, recorder } from "#simulator/kit"
 import type { Process } from "#simulator/world"
 import { listWrites, Stepper } from "../server/stepper.ts"
 import { RedisServer } from "./server.ts"
@@ -131,7 +131,7 @@ export class Keyspace extends Stepper {
     this.#salt = String(Math.random())
     this.#draw = Math.random()
     const { why } = persistences[this.settings.persistence]
-    const writes = lost.length === 1 ? "1 write" : `${lost.length} writes`
+    const writes = plural(lost.length, "write")
     if (lost.length > 0)
       this.record(RedisLoss, { how: "crashed", text: `has lost ${writes} ${why}: ${this.formatWrites(lost)}` })
     this.server.restore(log.join(""))

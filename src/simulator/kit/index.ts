@@ -1,5 +1,6 @@
 /** The toolkit for writing a system: definitions, RPC, steps, storage, invariants, load and views. */
 
+export { plural } from "#simulator/text"
 export { monotonicClock } from "#simulator/world"
 export { assert } from "./assert.ts"
 export * as Is from "./define/argument-checks.ts"
@@ -56,7 +57,6 @@ export {
   type Colour,
   type ColouredShare,
   clientsBox,
-  counted,
   type Dial,
   entryOf,
   hueOf,

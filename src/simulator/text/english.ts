@@ -1,7 +1,8 @@
 /** Plurals and lists in English. */
 
-/** Formats a count with its noun: `1 node`, `2 nodes`. */
-export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`
+/** Formats a count with its noun, which must have a regular plural: `1 node`, `2 nodes`, `2 entries`. */
+export const plural = (count: number, noun: string): string =>
+  `${count} ${count === 1 ? noun : `${noun.replace(/(?<=[^aeiou])y$/, "ie")}s`}`
 
 /** Joins items as an English list: `a`, `a and b`, `a, b and c`. */
 export const listed = (text: readonly string[]): string =>

@@ -1,5 +1,5 @@
 /** The explanation cards of the cluster's scenarios. Times are in seconds. */
-import { counted, facts, responses } from "#simulator/kit"
+import { facts, plural, responses } from "#simulator/kit"
 import { type CardSpec, chart, type LayerSpec, lanes, mark, prose, type Recording, sequence } from "#simulator/run"
 import { GeoDns } from "#systems/geodns"
 import { Cqrs } from "#systems/projection"
@@ -133,7 +133,7 @@ export const lostOrder: CardSpec = {
     const isInView = run.events(savedPages).some(({ value }) => value.added === id)
     const inViews = isInView ? ` The shard loses ${id}, although the queue had copied it to the views.` : ""
     return {
-      answer: `The cluster loses ${counted(count, "confirmed order")}.`,
+      answer: `The cluster loses ${plural(count, "confirmed order")}.`,
       steps: [
         `${id} is confirmed, but only ${primary} has logged it.`,
         `${election.node} is elected as primary without ${id}.`,
@@ -305,7 +305,7 @@ export const deadLetter: CardSpec = {
   text: (run) => {
     const { id, group } = run.first(deadLetters).value
     return {
-      answer: `No. ${group} lacks ${counted(new Set(run.events(deadLetters).map(({ value }) => value.id)).size, "order")} forever.`,
+      answer: `No. ${group} lacks ${plural(new Set(run.events(deadLetters).map(({ value }) => value.id)).size, "order")} forever.`,
       steps: [
         `After ${maxDeliveries} tries for ${group}, ${id} is a dead letter.`,
         `The link works again, but ${group} never gets ${id}.`,

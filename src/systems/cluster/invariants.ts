@@ -2,7 +2,6 @@
 import {
   always,
   calls,
-  counted,
   type EventOrigin,
   type Events,
   entryOf,
@@ -10,6 +9,7 @@ import {
   facts,
   type InvariantSpec,
   merge,
+  plural,
   sometimes,
   successes,
 } from "#simulator/kit"
@@ -53,11 +53,8 @@ const countedOnce = always(
       const own = entryOf(placed, customer, new Set())
       const extra = ids.find((id, nth) => !own.has(id) || ids.indexOf(id) < nth)
       check(extra === undefined, () => `${node} lists ${extra} more often than ${customer} has placed it`)
-      check(
-        count <= own.size,
-        () => `${node} counts ${counted(count, "order")}, but ${customer} has placed ${own.size}`,
-      )
-      check(ids.length === Math.min(count, pageSize), () => `${node} lists ${ids.length} of ${counted(count, "order")}`)
+      check(count <= own.size, () => `${node} counts ${plural(count, "order")}, but ${customer} has placed ${own.size}`)
+      check(ids.length === Math.min(count, pageSize), () => `${node} lists ${ids.length} of ${plural(count, "order")}`)
     }
     on(calls(Calls, "order"), ({ id }, { node }) => void entryOf(placed, node, new Set()).add(id))
     on(viewResets, (_, { node }) => void saved.delete(node))
@@ -68,10 +65,10 @@ const countedOnce = always(
       check(count === own.size, () => ({
         because: before
           ? `${at.node} counts ${added} twice`
-          : `${at.node} counts ${count} of ${counted(own.size, "order")}`,
+          : `${at.node} counts ${count} of ${plural(own.size, "order")}`,
         steps: [
           [before, `${at.node} adds ${added}`],
-          [at, `${at.node} adds ${added}, and counts ${counted(count, "order")} for ${customer}`],
+          [at, `${at.node} adds ${added}, and counts ${plural(count, "order")} for ${customer}`],
         ],
       }))
       checkPage(
@@ -142,7 +139,7 @@ const readYourWrites = always(
       if (session.count > 0)
         check(
           count >= session.count,
-          () => `${at.node} knows of ${counted(session.count, "order")}, but its page counts ${count}`,
+          () => `${at.node} knows of ${plural(session.count, "order")}, but its page counts ${count}`,
         )
       session.count = count
       for (const id of orders) entryOf(session.known, id, at)

@@ -7,12 +7,12 @@ import {
   type BoardRow,
   type Box,
   clientsBox,
-  counted,
   type LiveBoard,
   type ShownItem,
   type ShownState,
 } from "#simulator/kit"
 import { type Input, isManual, Run, type Scenario } from "#simulator/run"
+import { plural } from "#simulator/text"
 import { MessageKind } from "#simulator/world"
 import type { LiveCluster, Member } from "./cluster.ts"
 
@@ -125,7 +125,7 @@ const dutiesOf = (role: string, { callees, stateful }: BaselineSurvey): readonly
   const served = [...callees].flatMap(([caller, called]) => (called.has(role) ? caller : []))
   const lines = Object.entries({ calls: [...(callees.get(role) ?? [])], serves: served }).flatMap(([verb, roles]) => {
     const names = roles.map((each) => each.replace(/^client$/, "clients"))
-    return names.length === 0 ? [] : [[`${verb} ${names.join(", ")}`, `${verb} ${counted(names.length, "role")}`, verb]]
+    return names.length === 0 ? [] : [[`${verb} ${names.join(", ")}`, `${verb} ${plural(names.length, "role")}`, verb]]
   })
   const texts = stateful.has(role) ? [["empty"]] : lines.length > 0 ? lines : [["no state to show", "–"]]
   return texts.map((text, nth) => ({ left: [[text, "dim"]], drop: nth }))

@@ -1,10 +1,12 @@
 /** Runs the final check of an invariant on a client: its attempts, their time limit, and the result. */
+
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Option from "effect/Option"
 import { type Outcome, ok, refused, unknown } from "#simulator/consistency"
+import { plural } from "#simulator/text"
 import { formatReason } from "../display/labels.ts"
 import { decodeOutcome } from "../invariants/event-streams.ts"
 import { type FinalCheckSpec, type InvariantSpec, Undecidable } from "../invariants/invariant.ts"
@@ -45,7 +47,7 @@ const retried = Effect.fnUntraced(function* (
     onError(lastError)
     const millis = (yield* Clock.currentTimeMillis) - startedAt
     if (attempts > maxRetries || millis >= retryWindowMillis) {
-      const effort = `${attempts === 1 ? "1 attempt" : `${attempts} attempts`} in ${Math.round(millis / 1000)} s`
+      const effort = `${plural(attempts, "attempt")} in ${Math.round(millis / 1000)} s`
       return refused(`the final check still fails after ${effort}: ${lastError}`)
     }
     yield* Effect.sleep(retryMillis)

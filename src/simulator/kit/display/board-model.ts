@@ -227,10 +227,6 @@ export const hueOf = (nth: number): Colour => `hue${([1, 3, 2, 4, 6, 5, 7, 8] as
 export const repeatCell = (count: number, glyph: string, colour: Colour): readonly BoardCell[] =>
   Array.from({ length: count }, () => ({ glyph, colour }))
 
-/** A count with its noun, as in `1 key` and `2 entries`. */
-export const counted = (count: number, noun: string): string =>
-  `${count} ${count === 1 ? noun : `${noun.replace(/(?<=[^aeiou])y$/, "ie")}s`}`
-
 /** The value of a key, which is set to `initial` first if there is none. */
 export const entryOf = <Key, Value>(map: Map<Key, Value>, key: Key, initial: NoInfer<Value>): Value => {
   if (!map.has(key)) map.set(key, initial)

@@ -1,4 +1,5 @@
 /** The interface of a protocol that traces can show, and the display of payloads. */
+import { plural } from "#simulator/text"
 
 /** A message as a trace shows it, such as `POST /deposit` with the text of its body. */
 export interface ProtocolMessage {
@@ -30,5 +31,5 @@ export const textOf = (bytes: Buffer): string => {
   const text = bytes.toString()
   const isText = 2 * text.replace(binary, "").length >= text.length
   const isRandom = (text.match(binary)?.length ?? 0) > 1 + text.length / 8
-  return isText && !isRandom ? text.replace(binary, "·") : `${bytes.length} ${bytes.length === 1 ? "byte" : "bytes"}`
+  return isText && !isRandom ? text.replace(binary, "·") : plural(bytes.length, "byte")
 }

@@ -8,6 +8,7 @@ import {
   entryOf,
   exits,
   facts,
+  plural,
   returns,
   sentRequests,
   type TextSpan,
@@ -38,7 +39,7 @@ const reflects = (values: readonly number[], write: Write): boolean => {
 
 export const board: BoardSpec = (watch) => {
   const { on, keep, say, cluster } = watch
-  const { n = 1, r, w } = watch.parameters
+  const { n = 1, r = 1, w = 1 } = watch.parameters
   const listOf = preferenceLists(cluster.nodes("replica"))
   const owners = new Map(keys.map((key) => [key, listOf(key).slice(0, n)]))
   const writes = new Writes(watch)
@@ -91,9 +92,9 @@ export const board: BoardSpec = (watch) => {
       const how = isSent ? "in doubt" : "failed"
       client.result = { left: [[[`${what} of ${key} ${how}`, `${what} ${how}`], "bad", "bold"]] }
       const phase = quorums.get(node)?.isWritingBack
-        ? `, after read repair has waited for W = ${w} ${w === 1 ? "copy" : "copies"}`
+        ? `, after read repair has waited for W = ${plural(w, "copy")}`
         : client.isUpdate
-          ? `, because it must first read ${key} from R = ${r} ${r === 1 ? "owner" : "owners"}`
+          ? `, because it must first read ${key} from R = ${plural(r, "owner")}`
           : ""
       const outcome = isSent ? "is not acknowledged, but may still take effect" : `fails${phase}`
       say(`${node}'s ${what} of ${key} ${outcome}.`, "warn")

@@ -6,7 +6,6 @@ import {
   type BoardWatch,
   type Box,
   type ColouredShare,
-  counted,
   type Events,
   entryOf,
   exits,
@@ -14,6 +13,7 @@ import {
   hueOf,
   type LiveBoard,
   merge,
+  plural,
   requests,
   responses,
   sends,
@@ -176,7 +176,7 @@ export const dnsBoard = ({ on, keep, say, countRequest, cluster, design }: Board
               "bold",
             ],
           ]
-        : [[[counted(live.length, "cached record"), `${live.length} cached`], "dim"]]
+        : [[[plural(live.length, "cached record"), `${live.length} cached`], "dim"]]
     return { id, rows: [{ levels, lines: 2, drop: 1 }, { left: summary }] }
   }
   const regionBox = (id: string, nth: number): Box => {
@@ -195,7 +195,7 @@ export const dnsBoard = ({ on, keep, say, countRequest, cluster, design }: Board
             meter: [[Math.min(1, load), colour]],
             right: [[`${Math.round(100 * load)} %`.padStart(6), load > 1 ? "warn" : "dim"]],
           },
-      { left: [[counted(own.length, "user"), own.some(({ subnet }) => isDead(subnet, id)) ? "bad" : "dim"]], drop: 1 },
+      { left: [[plural(own.length, "user"), own.some(({ subnet }) => isDead(subnet, id)) ? "bad" : "dim"]], drop: 1 },
       { drop: 3 },
     ]
     return { id, title: labelOf(id), colour: hue(id), rows }

@@ -5,12 +5,12 @@ import {
   atEnd,
   available,
   calls,
-  counted,
   type EventOrigin,
   exits,
   facts,
   faults,
   merge,
+  plural,
   RecentValues,
   returns,
   starts,
@@ -179,7 +179,7 @@ const restoresMatchTransfers = always(
           because: `${restore} lacks transfer ${transfer}, which was acknowledged before then as transaction ${transaction}`,
           steps: [
             [ack, `${ack.node} receives the acknowledgement of transfer ${transfer}`],
-            [at, `${restore} has ${counted(rows.length, "row")}, and none of ${transfer}`],
+            [at, `${restore} has ${plural(rows.length, "row")}, and none of ${transfer}`],
           ],
         }))
       }

@@ -1,5 +1,5 @@
 /** The definition of the `cache-eviction` system: its designs, parameters, nodes and metrics. */
-import { bars, counted, defineSystem, facts, labels, percentage, successes } from "#simulator/kit"
+import { bars, defineSystem, facts, labels, percentage, plural, successes } from "#simulator/kit"
 import { invariants } from "./invariants.ts"
 import { Cache, cacheNode, type Hits, Occupancy, Site, workloads } from "./nodes.ts"
 
@@ -21,7 +21,7 @@ const designs = {
 } as const
 
 const formatHits = ({ hits, requests }: typeof Hits.Type): string =>
-  `${counted(hits, "hit")} in ${counted(requests, "request")}`
+  `${plural(hits, "hit")} in ${plural(requests, "request")}`
 
 export const cacheEviction = defineSystem({
   name: "cache-eviction",
@@ -43,8 +43,8 @@ export const cacheEviction = defineSystem({
   },
   labels: labels(
     Cache.merge(Site),
-    { get: ({ keys }) => `get ${counted(keys.length, "key")}` },
-    { get: ({ hits }) => counted(hits, "hit"), browse: formatHits, scan: formatHits },
+    { get: ({ keys }) => `get ${plural(keys.length, "key")}` },
+    { get: ({ hits }) => plural(hits, "hit"), browse: formatHits, scan: formatHits },
   ),
   state: { occupancy: bars(facts(Occupancy).map(({ entries, capacity }) => ({ entries: entries / capacity }))) },
   tolerates: { drift: 200_000, jump: 3_600_000 },

@@ -1,7 +1,6 @@
 /** The definition of the `cdn` system: its designs, parameters, nodes and metrics. */
 import * as fc from "fast-check"
 import {
-  counted,
   defineSystem,
   type Events,
   facts,
@@ -9,6 +8,7 @@ import {
   labels,
   type MetricsByName,
   maximum,
+  plural,
   sliceResults,
   successes,
 } from "#simulator/kit"
@@ -143,7 +143,7 @@ export const cdn = defineSystem({
   metrics,
   labels: labels(
     Site,
-    { page: () => "get the page", images: ({ count, from }) => `${counted(count, "image")} from the ${from}` },
+    { page: () => "get the page", images: ({ count, from }) => `${plural(count, "image")} from the ${from}` },
     {
       page: ({ release, logo }) => `release ${release}, ${logo === null ? "no logo" : `with ${logo}`}`,
       account: ({ user }) => user,

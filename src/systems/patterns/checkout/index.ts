@@ -1,6 +1,6 @@
 /** The definition of the `checkout` system: its designs, parameters, nodes, client and metrics. See README.md. */
 import * as Effect from "effect/Effect"
-import { appended, client, defineSystem, labelFor, labels, Refused, record } from "#simulator/kit"
+import { appended, client, defineSystem, labelFor, labels, plural, Refused, record } from "#simulator/kit"
 import { queueLabels, queueState, runBroker } from "#systems/queue"
 import { leadership, snapshotParameter } from "#systems/replication"
 import { counterexamples } from "./counterexamples.ts"
@@ -129,7 +129,7 @@ export const checkout = defineSystem({
   leads: leadership,
   labels: [
     labels(ServicesApi, { do: ({ kind, op }) => `${kind} ${op}` }),
-    labels(CustomerApi, {}, { statement: (steps) => (steps.length === 1 ? "1 step" : `${steps.length} steps`) }),
+    labels(CustomerApi, {}, { statement: (steps) => plural(steps.length, "step") }),
     labelFor(Order, ({ isPending }) => (isPending ? "to be queued" : "written")),
     labelFor(Step, ({ kind, op }) => `${kind} ${op}`),
     ...queueLabels,

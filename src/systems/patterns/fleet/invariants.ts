@@ -5,7 +5,6 @@ import {
   always,
   available,
   calls,
-  counted,
   type EventOrigin,
   type Events,
   eventually,
@@ -15,6 +14,7 @@ import {
   latest,
   linearizable,
   merge,
+  plural,
   RecentValues,
   requests,
   responses,
@@ -47,7 +47,7 @@ import { imageLease } from "./services.ts"
 const accepted = responses(Machine, "handle").map((exchange) => (exchange.isOk ? exchange : undefined))
 
 const serversAre = (count: number): string =>
-  count === 0 ? "no server is" : `${counted(count, "server")} ${count === 1 ? "is" : "are"}`
+  count === 0 ? "no server is" : `${plural(count, "server")} ${count === 1 ? "is" : "are"}`
 
 const isNode = (role: string, { node }: EventOrigin): boolean => node === role || node.endsWith(`.${role}`)
 
@@ -418,19 +418,16 @@ export const invariants = {
       return () => {
         const forRequests = serversFor({ requests, images: 0 }, parameters)
         if (running < forRequests)
-          return `${requests} requests per second need ${counted(forRequests, "server")}, but have ${running}`
+          return `${requests} requests per second need ${plural(forRequests, "server")}, but have ${running}`
         const needed = serversFor({ requests: 0, images }, parameters)
         return images === 0 || running >= needed
           ? undefined
           : {
-              because: `a backlog of ${counted(images, "image")} needs ${counted(needed, "server")}, but has ${running}`,
+              because: `a backlog of ${plural(images, "image")} needs ${plural(needed, "server")}, but has ${running}`,
               steps: [
                 [assignedAt, `${serversAre(running)} running`],
-                [peakAt, `the backlog peaks at ${counted(peak, "image")}`],
-                [
-                  updatedAt,
-                  `the backlog still has ${counted(images, "image")}, and needs ${counted(needed, "server")}`,
-                ],
+                [peakAt, `the backlog peaks at ${plural(peak, "image")}`],
+                [updatedAt, `the backlog still has ${plural(images, "image")}, and needs ${plural(needed, "server")}`],
               ],
             }
       }

@@ -2,7 +2,6 @@
 
 import {
   client,
-  counted,
   defineSystem,
   facts,
   gauge,
@@ -10,6 +9,7 @@ import {
   labelFor,
   labels,
   memoryChanges,
+  plural,
   successes,
 } from "#simulator/kit"
 import { Alerted, Collector, collector, Dashboard, HealthChecked, Monitoring, type ServerRow } from "./collector.ts"
@@ -103,7 +103,7 @@ export const monitoring = defineSystem({
       {
         servers: (rows) => rows.map((row) => `${row.server} ${formatStatus(row)}`).join(" · "),
         p99: ({ millis }) => `${Math.round(millis)} ms`,
-        log: ({ lines, dropped }) => `${counted(lines.length, "line")}, ${sum(Object.values(dropped))} missing`,
+        log: ({ lines, dropped }) => `${plural(lines.length, "line")}, ${sum(Object.values(dropped))} missing`,
       },
     ),
   ],

@@ -1,5 +1,5 @@
 /** The labels and the metrics of the `row-locks` system. */
-import { type ComputedMetrics, counted, facts, labelFor, labels, traceEntries } from "#simulator/kit"
+import { type ComputedMetrics, facts, labelFor, labels, plural, traceEntries } from "#simulator/kit"
 import { Kind } from "#simulator/world"
 import { Aborted, Blocked, Calls, Counted, Granted, Recovered, Store } from "./row-locks.ts"
 
@@ -10,8 +10,8 @@ export const messageLabels = [
     { act: (counted) => `${counted} counted` },
   ),
   labels(Store, { increment: ({ id }) => `count ${id}` }),
-  labelFor(Recovered, ({ commits }) => `reads ${counted(commits.length, "record")} from its disk`),
-  labelFor(Counted, ({ id, rows }) => `counts ${id} in ${rows} ${rows === 1 ? "row" : "rows"}`),
+  labelFor(Recovered, ({ commits }) => `reads ${plural(commits.length, "record")} from its disk`),
+  labelFor(Counted, ({ id, rows }) => `counts ${id} in ${plural(rows, "row")}`),
   labelFor(Blocked, ({ id, row, holder }) => `${id} waits for row ${row}, locked by ${holder}`),
   labelFor(Granted, ({ id, row }) => `${id} locks row ${row}`),
   labelFor(Aborted, ({ id }) => `${id} is rolled back, and retries`),

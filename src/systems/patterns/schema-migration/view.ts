@@ -1,5 +1,5 @@
 /** The labels and the metrics of the `schema-migration` system. */
-import { type ComputedMetrics, calls, counted, facts, hundredths, labelFor, labels, successes } from "#simulator/kit"
+import { type ComputedMetrics, calls, facts, hundredths, labelFor, labels, plural, successes } from "#simulator/kit"
 import { Calls, Recovered, RowRead, RowWritten, type Step, StepDone, Store } from "./expand-contract.ts"
 
 const formatStep = (step: Step): string => {
@@ -38,7 +38,7 @@ export const messageLabels = [
     step: ({ nth }) => `run step ${nth + 1} of the migration`,
     fill: ({ from }) => `backfill from row ${from}`,
   }),
-  labelFor(Recovered, ({ changes }) => `reads ${counted(changes.length, "record")} from its disk`),
+  labelFor(Recovered, ({ changes }) => `reads ${plural(changes.length, "record")} from its disk`),
   labelFor(
     RowWritten,
     ({ order, row }) => `writes row ${order}: ${row.euros ?? "no"} euros, ${row.cents ?? "no"} cents`,

@@ -1,6 +1,6 @@
 /** The definition of the `table` system: its parameters, designs, nodes, labels and metrics. */
 import * as fc from "fast-check"
-import { client, counted, defineSystem, facts, gauge, keyValueList, labelFor, labels } from "#simulator/kit"
+import { client, defineSystem, facts, gauge, keyValueList, labelFor, labels, plural } from "#simulator/kit"
 import { invariants, pagesRead } from "./invariants.ts"
 import { database, PagesRead, PagesWritten, Table, UserActions } from "./secondary-index.ts"
 
@@ -72,10 +72,10 @@ export const table = defineSystem({
         act: ({ person }) => `action of user ${person}`,
         find: ({ person }) => `look up user ${person}`,
       },
-      { find: ({ length }) => counted(length, "action") },
+      { find: ({ length }) => plural(length, "action") },
     ),
-    labelFor(PagesRead, ({ pages }) => `reads ${counted(pages, "page")}`),
-    labelFor(PagesWritten, ({ id, pages }) => `writes ${counted(pages, "page")} for ${id}`),
+    labelFor(PagesRead, ({ pages }) => `reads ${plural(pages, "page")}`),
+    labelFor(PagesWritten, ({ id, pages }) => `writes ${plural(pages, "page")} for ${id}`),
   ],
   tolerates: { absent: 1, damages: [], drift: 200_000, jump: 10_000 },
 })

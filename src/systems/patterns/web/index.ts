@@ -1,5 +1,5 @@
 /** The definition of the `web` system: its designs, parameters, nodes and metrics. */
-import { client, counted, defineSystem, facts, labels, loadMetrics, maximum } from "#simulator/kit"
+import { client, defineSystem, facts, labels, loadMetrics, maximum, plural } from "#simulator/kit"
 import { counterexamples } from "./counterexamples.ts"
 import { invariants } from "./invariants.ts"
 import { backgroundLoad, clientTimeoutMillis, database, Server, Site, WorkerWait, webServer } from "./web-server.ts"
@@ -112,7 +112,7 @@ export const web = defineSystem({
     return { page: (_, path) => page({ path }), buy: (_, order) => buy({ order }), report }
   },
   invariants,
-  labels: labels(Site, { report: ({ parts }) => `run a report in ${counted(parts, "part")}` }),
+  labels: labels(Site, { report: ({ parts }) => `run a report in ${plural(parts, "part")}` }),
   metrics: {
     ...loadMetrics,
     "a page waited for": maximum(pageWaits, (millis) => millis, "ms"),

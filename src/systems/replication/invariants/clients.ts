@@ -7,6 +7,7 @@ import {
   type EventOrigin,
   facts,
   monotonicReads,
+  plural,
   readYourWrites,
   returns,
   type SessionGuaranteeOptions,
@@ -45,7 +46,7 @@ const servingNode = ({ on }: Watch) => {
   on(sends, ({ to, message }, at) => {
     if (!isReply(message) || message._tag !== "Value") return
     const [length, lsn] = [lengths.get(at.node) ?? 0, applied.get(at.node) ?? 0]
-    const has = `it has ${length} ${length === 1 ? "entry" : "entries"}${length > lsn ? ` and has applied ${lsn}` : ""}`
+    const has = `it has ${plural(length, "entry")}${length > lsn ? ` and has applied ${lsn}` : ""}`
     lastServed.set(to, [at, `${at.node} serves the read while ${has}`])
   })
   return (client: string) => lastServed.get(client)

@@ -2,12 +2,12 @@
 import { formatEntry } from "#simulator/consistency"
 import {
   always,
-  counted,
   type EventOrigin,
   type Explanation,
   exits,
   facts,
   type InvariantSpec,
+  plural,
   sends,
   sometimes,
   starts,
@@ -94,7 +94,7 @@ export const acknowledgedWritesSurviveOn = (
           `${formatSurvivors(write)}; ${node} became ${role} of epoch ${epoch} without it`,
         reason: "",
         required: `${request}, acknowledged as ${formatEntry(write)}, in the log of ${node}, ${role} of epoch ${epoch}`,
-        seen: `a log of ${counted(logs.of(node).length, "entry")} without it`,
+        seen: `a log of ${plural(logs.of(node).length, "entry")} without it`,
         // The violation begins with the election, although a majority follows the new primary only later.
         since: elected.entry > (ack?.at.entry ?? 0) ? elected : undefined,
         steps: [
@@ -162,7 +162,7 @@ export const acknowledgedWritesSurviveOn = (
         near(
           copies,
           "disks that have an acknowledged write when another node goes down",
-          () => `${write.request} was on ${copies} other ${copies === 1 ? "disk" : "disks"} when ${node} crashed`,
+          () => `${write.request} was on ${plural(copies, "other disk")} when ${node} crashed`,
         )
       }
     })
@@ -343,7 +343,7 @@ export const recoversTheDurablePrefix = always(
       const isComplete = damage !== undefined || entries.commonLength(log) >= synced.lsn
       if (log.length > 0 || !isWritten || !isComplete) {
         check(isWritten && isComplete, () => {
-          const got = `${node} recovered ${counted(entries.length, "entry")}`
+          const got = `${node} recovered ${plural(entries.length, "entry")}`
           const foreign = entries
             .entries()
             .findIndex((entry, nth) => !versions.some((version) => isSameEntry(version.entry(nth + 1), entry)))
@@ -355,15 +355,15 @@ export const recoversTheDurablePrefix = always(
               : `${got}, but it had synced ${synced.lsn}${entries.length >= synced.lsn ? " others" : ""}`,
             required: !isWritten
               ? `only entries in ${node}'s log that it wrote before (it had ${log.length})`
-              : `the ${counted(synced.lsn, "entry")} that ${node} had synced`,
+              : `the ${plural(synced.lsn, "entry")} that ${node} had synced`,
             seen:
-              wrong === undefined ? counted(entries.length, "entry") : `entry ${foreign + 1} ${formatRecovered(wrong)}`,
+              wrong === undefined ? plural(entries.length, "entry") : `entry ${foreign + 1} ${formatRecovered(wrong)}`,
             steps: [
               [synced.at, `${node} syncs its log up to entry ${synced.lsn}`],
               [compacted?.at, `${node} compacts its log up to entry ${compacted?.lsn}`],
               [stopped.get(node), `${node} goes down`],
               [damage?.[0], `${node}'s disk is ${damage?.[1]}`],
-              [at, `${node} reads ${counted(entries.length, "entry")} from its disk${end}`],
+              [at, `${node} reads ${plural(entries.length, "entry")} from its disk${end}`],
             ],
           }
         })

@@ -1,6 +1,6 @@
 /** Short labels for calls, messages and facts, as traces and reports print them. */
 import { formatEntry } from "#simulator/consistency"
-import { counted, type Labels, labels } from "#simulator/kit"
+import { type Labels, labels, plural } from "#simulator/kit"
 import { type Fact, isFact } from "../facts.ts"
 import {
   AllCalls,
@@ -106,7 +106,7 @@ const formatFact = (fact: Fact): string => {
     case "Truncated":
       return `deletes entries after ${fact.lsn}`
     case "Recovered":
-      return `recovers ${fact.snapshot ? `a snapshot of ${counted(fact.snapshot.lsn, "entry")} and ` : ""}${counted(fact.entries.length, "entry")} from disk${fact.tail === "whole" ? "" : `, the last record is ${fact.tail}`}`
+      return `recovers ${fact.snapshot ? `a snapshot of ${plural(fact.snapshot.lsn, "entry")} and ` : ""}${plural(fact.entries.length, "entry")} from disk${fact.tail === "whole" ? "" : `, the last record is ${fact.tail}`}`
     case "SnapshotTaken":
       return `takes a snapshot of entries 1–${fact.lsn}`
     case "SnapshotInstalled":
