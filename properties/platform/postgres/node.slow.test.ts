@@ -1,3 +1,4 @@
+/** A real Postgres as a node: its behaviour in simulated time, determinism, faults, reports and errors. */
 import { describe, expect, it } from "vitest"
 import { determinismCheck, formatNondeterminism, inputOfRun, targetedRun } from "#search"
 import { formatReport, reportOf } from "#search/report"

@@ -1,3 +1,4 @@
+/** A real Redis as a node: its behaviour in simulated time, its faults and its errors. */
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { connect } from "node:net"
 import { tmpdir } from "node:os"
