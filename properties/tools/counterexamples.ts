@@ -25,7 +25,7 @@ import {
 } from "#search"
 import { inBatch } from "#simulator/kernel"
 import { type Counterexamples, type Design, parseDesign, type System, spellDesign } from "#simulator/kit"
-import { decodeToken, type Input, type RunResult, resolveSetup, run, type Scenario, tokenOfRun } from "#simulator/run"
+import { type Input, openToken, type RunResult, resolveSetup, run, type Scenario, tokenOfRun } from "#simulator/run"
 import { folderOf, scenarios } from "#systems"
 import { parseArguments } from "./arguments.ts"
 
@@ -151,9 +151,9 @@ const update = async (name: string): Promise<void> => {
   inBatch(() => {
     const collection = new Collection(storm, system, counterexamples)
     for (const token of flags.add ?? []) {
-      const decoded = decodeToken(token, scenarios)
+      const decoded = openToken(token, scenarios)
       if (Result.isFailure(decoded)) fail(decoded.failure)
-      else if (decoded.success.input.scenario !== storm.name) fail(`--add needs a token of ${storm.name}`)
+      else if (decoded.success.scenario !== storm) fail(`--add needs a token of ${storm.name}`)
       else collection.add(executeBatchRun(storm, decoded.success))
     }
     const others = flags.add === undefined ? matrixRowsOf(system).slice(1) : []

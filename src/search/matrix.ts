@@ -8,15 +8,7 @@ import * as Result from "effect/Result"
 import type { Verdict } from "#simulator/consistency"
 import { inBatch, withStackTraces } from "#simulator/kernel"
 import { type Design, declarationOf, isCorrect, type System } from "#simulator/kit"
-import {
-  decodeToken,
-  endedInError,
-  firstViolated,
-  type Input,
-  resolveSetup,
-  type Scenario,
-  validateDesignAndSize,
-} from "#simulator/run"
+import { endedInError, firstViolated, type Input, openToken, resolveSetup, type Scenario } from "#simulator/run"
 import { executeBatchRun, runOfBatch, withBatchDesign } from "./batch.ts"
 import { minExercisedRuns } from "./run-range.ts"
 import { shrink } from "./shrink/shrink.ts"
@@ -87,8 +79,8 @@ export const matrixRowsOf = (system: AnySystem): readonly MatrixRow[] =>
 
 /** The input of a stored counterexample, if it still violates the invariant under faults that the design tolerates. */
 export const replayCounterexample = (storm: Scenario, token: string, invariant: string): Input | undefined => {
-  const input = Result.getOrUndefined(decodeToken(token, [storm]))?.input
-  if (input?.scenario !== storm.name || validateDesignAndSize(storm, input) !== undefined) return undefined
+  const { scenario, input } = Result.getOrUndefined(openToken(token, [storm])) ?? {}
+  if (scenario !== storm || input === undefined) return undefined
   const { verdict } = executeBatchRun(storm, { input }, { only: invariant, stopAtViolation: true })
   return verdict === "violated" ? input : undefined
 }

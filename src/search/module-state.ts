@@ -14,7 +14,7 @@ import {
   replayCommand,
   run,
   type Scenario,
-  scenarioOfSetup,
+  scenarioOfInput,
   withLoadFlags,
   withSetup,
 } from "#simulator/run"
@@ -146,47 +146,22 @@ const testFile = /\.(?:test|spec)\.\w+$/
 export const filesToLoad = ({ file }: Scenario): readonly string[] =>
   file === undefined || testFile.test(file) ? [] : [relative("", file)]
 
-/** Matches a top-level statement whose value is a system or a scenario, and captures which. */
-const definition = /^(?:export\s+default|[^=(]*=)\s*(?:\w+\.)?define(?:Node)?(System|Scenario)\b/
-/** Matches a statement that exports earlier declarations by their names, singly or in an array. */
-const exportList = /^(?:export\s*\{|export\s+default\s+[\w$[]|export\s+const\s[^=]+=\s*\[|module\.exports\s*=)[^(.]*$/
-
 /**
- * Whether a source file certainly exports the system with this name, by itself or in a scenario. A system that a function creates does not
- * count, because it may depend on the function's arguments.
+ * The `--load` arguments with which another process replays a run. Undefined if the system is in a test file or in this process's main
+ * script, which would run again. If the file exports another system of that name, the replay's digest shows that.
  */
-const exportsSystem = (source: string, name: string): boolean => {
-  const pieces = statementsOf(source)
-  const creators = pieces.filter(({ text }) => /\bdefine(?:Node)?System\s*[(<]/.test(text))
-  const [own, ...others] = creators.length === 1 ? creators : creators.filter(({ quoted }) => quoted.has(name))
-  const kindOf = ({ text }: Statement) => definition.exec(text)?.[1]
-  if (own === undefined || others.length > 0 || kindOf(own) !== "System") return false
-  const isIn = ({ declares }: Statement, { text }: Statement) => declares !== undefined && mentions(text, declares)
-  const lists = pieces.filter(({ text }) => exportList.test(text))
-  return [own, ...pieces.filter((each) => kindOf(each) === "Scenario" && isIn(own, each))].some(
-    (each) => /^(?:module\.)?exports?\b/.test(each.text) || lists.some((list) => isIn(each, list)),
-  )
-}
-
-/** Whether `--load` gets a system from its file. It would also run the tests of a test file, and of this process's main script. */
-const isLoadable = ({ name, file }: Pick<Scenario, "name" | "file">): boolean => {
-  if (file === undefined) return true
+export const filesToReplay = ({ system: { file } }: Scenario): readonly string[] | undefined => {
+  if (file === undefined) return []
   const [, main = ""] = process.argv
-  if (testFile.test(file) || !existsSync(file) || (existsSync(main) && realpathSync(main) === file)) return false
-  return exportsSystem(readFileSync(file, "utf8"), name)
-}
-
-/** The `--load` arguments with which another process replays a run. Undefined if no file provides the system. */
-export const filesToReplay = ({ system }: Scenario): readonly string[] | undefined => {
-  if (!isLoadable(system)) return undefined
-  return system.file === undefined ? [] : [relative("", system.file)]
+  if (testFile.test(file) || !existsSync(file) || (existsSync(main) && realpathSync(main) === file)) return undefined
+  return [relative("", file)]
 }
 
 /** The command, with its `--load` flags, that replays a run in another process. Undefined if there is none. */
 export const portableCommand = (result: RunResult, invariant?: string): string | undefined => {
   const { scenario } = result
   const input = withSetup(scenario, result.input)
-  if (input.setup && Result.isFailure(scenarioOfSetup(input, [{ ...scenario, name: "" }]))) return undefined
+  if (input.setup && Result.isFailure(scenarioOfInput(input, [{ ...scenario, name: "" }]))) return undefined
   const [command, load] = [replayCommand(result, invariant), filesToReplay(scenario)]
   return command && load && withLoadFlags(command, load)
 }

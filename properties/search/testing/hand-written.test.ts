@@ -1,17 +1,15 @@
 /** What a hand-written property relies on: typed calls, generated faults, and a command that shows its failure. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
 import { anyFault, defineScenario, defineSystem, Events, faultSchedule, run, scenarioOf } from "snowglobe"
 import { formatRun } from "snowglobe/report"
 import { systems } from "snowglobe/systems"
-import { expect, it, onTestFinished } from "vitest"
+import { expect, it } from "vitest"
 import { portableCommand } from "#search"
 import { faultsOverBudget, resolveSetup } from "#simulator/run"
 import { replication } from "#systems/replication"
-import { runCliInline } from "../../cli/run-cli.ts"
+import { runCliInline, runCliInlineJson } from "../../cli/run-cli.ts"
+import { exported, greeter } from "../../support/fixtures/created.ts"
 import { runs } from "../../support/thorough/scale.ts"
 import { replaysWith, simulate, times } from "./hand-written.fixtures.ts"
 
@@ -63,31 +61,14 @@ it("the events of a run that died throw its error, and a system in a test file g
   expect(portableCommand(result)).toBeUndefined()
 })
 
-const created = 'defineSystem({ name: "mine" })'
-
-it.for<[boolean, string]>([
-  [true, `export const mine = ${created}`],
-  [true, `export default ${created}`],
-  [true, `exports.mine = ${created}`],
-  [true, `const mine = ${created}\nexport { mine }`],
-  [true, `const mine = ${created}\nexport const all = [mine]`],
-  [true, `const mine = ${created}\nexport const crash = defineScenario({ system: mine })`],
-  [true, `export const mine = ${created}\nconst other = defineSystem({ name: "other" })`],
-  [false, `const mine = ${created}\nexport const other = defineSystem({ name: "other" })`],
-  [false, `const mine = ${created}\nconst crash = defineScenario({ system: mine })`],
-  [false, `const mine = ${created}\nexport const check = () => holds(mine)`],
-  [false, `const mine = ${created}\nexport const fixtures = { mine }`],
-  [false, `const mine = ${created}\nexport type Mine = typeof mine`],
-  [false, `export const create = (bug) => ${created}\nexport const mine = create(false)`],
-  [false, `export const mine = ${created}\nexport function create() {\n  return ${created}\n}`],
-])("there is a command only if `--load` gets the very same system: %s for %j", ([isPrinted, source]) => {
-  const folder = mkdtempSync(join(tmpdir(), "snowglobe-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const file = join(folder, "mine.ts")
-  writeFileSync(file, source)
-  const system = defineSystem({ name: "mine", description: "It is idle.", nodes: { n: Effect.void }, invariants: {} })
-  const scenario = scenarioOf({ ...system, file })
-  const result = run(scenario, scenario.script(1))
-  expect(portableCommand(result) !== undefined).toBe(isPrinted)
-  expect(formatRun(result).join().includes("--load")).toBe(isPrinted)
+it("a system that a function creates gets a command, whose digest detects another system of the same name", async () => {
+  const faults = "bounce:server@50"
+  const replay = async (system: typeof exported) => {
+    const scenario = defineScenario({ system, script: { calls: [], faults, calmAt: 100, until: 200 } })
+    const [command = ""] =
+      /replay sg1\.\S+ --load \S+/.exec(formatRun(run(scenario, scenario.script(1))).join("\n")) ?? []
+    return (await runCliInlineJson(...command.split(" "))).json
+  }
+  expect(await replay(exported)).toMatchObject({ changed: false })
+  expect(await replay(greeter("another word"))).toMatchObject({ changed: true })
 })

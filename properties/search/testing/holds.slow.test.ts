@@ -7,6 +7,8 @@ import { afterAll, describe, expect, it } from "vitest"
 import { holds } from "#search/testing"
 import type { Input, Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
+import { replication } from "#systems/replication"
+import { runCliInlineJson } from "../../cli/run-cli.ts"
 import { turnstile } from "../../support/fixtures/turnstile.ts"
 import { register, rejection, written } from "./holds.fixtures.ts"
 
@@ -68,6 +70,13 @@ describe("holds", () => {
     const again = (await rejection({ seed: 5, design: written, path: pathIn(first), endOnFailure: true })).message
     expect(sizeIn(again)).toBe(sizeIn(first))
     expect((await rejection({ seed: 6, design: written })).message).not.toBe(first)
+  })
+
+  it("runs a token of a command in the storm that the command has used", async () => {
+    const { json } = await runCliInlineJson("run", "replication/storm", "--design", "ack=local")
+    await expect(holds(replication, { token: json.token, shrink: 0 })).rejects.toThrow(
+      `digest ${json.digest.slice(0, 8)}`,
+    )
   })
 
   it("takes one token instead of seed and path", async () => {

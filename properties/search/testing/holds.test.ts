@@ -2,13 +2,13 @@
  * Tests `holds`: it adds a report to fast-check's `assert`, and options such as `seed`, `path` and `examples` keep
  * their meaning.
  */
-import { Effect } from "effect"
+import { Effect, Result } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
-import type * as fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { holds } from "#search/testing"
 import { always, client, defineSystem, serve, successes } from "#simulator/kit"
-import { encodeToken, type Input, versions } from "#simulator/run"
+import { decodeToken, defineScenario, encodeToken, type Input, run, tokenOfRun, versions } from "#simulator/run"
 import { oneNode } from "../../../demos/register.ts"
 import { guest } from "../../support/fixtures/guest.ts"
 import { register, rejection, written } from "./holds.fixtures.ts"
@@ -28,9 +28,9 @@ describe("holds", () => {
   it("executes numRuns runs, starting with the script and the examples, and applies plugins", async () => {
     const seen: Input[] = []
     const watch: fc.Plugin<[Input]> = () => ({
-      decorateRun: (run) => (value, context) => {
+      decorateRun: (next) => (value, context) => {
         seen.push(value[0])
-        return run(value, context)
+        return next(value, context)
       },
     })
     const mine = { ...register.script(9), calmAt: 1234 }
@@ -63,6 +63,26 @@ describe("holds", () => {
     expect(warn.mock.calls).toEqual([
       [`snowglobe: register/storm: the token was recorded with Effect 4.1.2, replayed with Effect ${effect}`],
     ])
+  })
+
+  it("repeats a token's run with the design and the topology of its own scenario, also if it gets the system", async () => {
+    const { message } = await rejection({ seed: 1, design: written })
+    const { input } = Result.getOrThrow(decodeToken(/sg1\.[\w-]+/.exec(message)?.[0] ?? "", [register]))
+    const property = fc.asyncProperty(fc.integer({ min: 1, max: 999 }), async (micros) => {
+      const topology = { local: [micros / 1000, 1] } as const
+      const scenario = defineScenario({ system: oneNode, design: { write: "in-memory" }, topology })
+      const result = run(scenario, { ...input, design: {} })
+      fc.pre(result.verdict === "violated")
+      await expect(holds(oneNode, { token: tokenOfRun(result) ?? "", shrink: 0 })).rejects.toThrow(
+        `digest ${result.digest.slice(0, 8)}`,
+      )
+    })
+    await fc.assert(property, { numRuns: 3, endOnFailure: true })
+  })
+
+  it("refuses a token of a scenario that it does not know", async () => {
+    const token = encodeToken({ ...register.script(1), scenario: "register/other" }, "00000000") ?? ""
+    await expect(holds(oneNode, { token })).rejects.toThrow(/^unknown scenario 'register\/other'/)
   })
 
   it("fails an inconclusive batch, unless that is allowed", async () => {

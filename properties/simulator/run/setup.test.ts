@@ -1,7 +1,7 @@
 /** The token of a scenario that no other process can look up has its setup, and replays with the built-in systems alone. */
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
-import { decodeToken, defineScenario, run, type Scenario, scenarioOfSetup, tokenOfRun, withSetup } from "#simulator/run"
+import { decodeToken, defineScenario, run, type Scenario, scenarioOfInput, tokenOfRun, withSetup } from "#simulator/run"
 import { scenarios } from "#systems"
 import { replication } from "#systems/replication"
 
@@ -22,7 +22,7 @@ it("a new token and an older one rebuild the scenario, and give the same run", (
   const original = run(own, own.script(1))
   for (const token of [tokenOfRun(original) ?? "", olderToken]) {
     const { input } = Result.getOrThrow(decodeToken(token))
-    const rebuilt = Result.getOrThrow(scenarioOfSetup(input, scenarios))
+    const rebuilt = Result.getOrThrow(scenarioOfInput(input, scenarios))
     expect(run(rebuilt, input).digest).toBe(original.digest)
   }
 })

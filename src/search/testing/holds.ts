@@ -39,12 +39,13 @@ import {
   type AnySystem,
   applyDesign,
   type DesignOf,
-  decodeToken,
   describeVersionChange,
   escapeMessages,
   faultLimitsOf,
   type Input,
   isInJest,
+  openToken,
+  ownStormOf,
   run,
   type Scenario,
   scenarioOf,
@@ -70,7 +71,7 @@ export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   readonly faults?: FaultOptions
   /** Passes even if an invariant was checked too rarely for a verdict. A check that could not finish still fails. */
   readonly unknown?: "allow"
-  /** Runs only the input in this token, as printed by a report. */
+  /** Runs only the input in this token, as printed by a report. It keeps the design, parameters and topology of its own scenario. */
   readonly token?: string
   /**
    * A folder of past counterexamples. Those that are still valid run first, and a new counterexample is saved there.
@@ -116,19 +117,16 @@ const scriptSeed = 1
 
 const orThrow = <A>(result: Result.Result<A, string>): A => Result.getOrThrowWith(result, (line) => new Error(line))
 
-/** Returns an input from a token or an example, or throws if it is invalid for the scenario. */
-const validated = (scenario: Scenario, input: Input): Input => {
-  const wrong = validateInput(scenario, input)
-  if (wrong !== undefined) throw new Error(`${scenario.name}: ${wrong}`)
-  return input
-}
-
-/** Decodes a token. Warns if another version recorded it, because the run may then pass only because its schedule has changed. */
-const inputOfToken = (scenario: Scenario, token: string): Input => {
-  const { input, versions } = orThrow(decodeToken(token, [scenario]))
+/**
+ * Opens a token, which may have been recorded in another scenario of the same system. Warns if another version recorded it, because the
+ * run may then pass only because its schedule has changed.
+ */
+const opened = (subject: Scenario | AnySystem, token: string) => {
+  const own = "boot" in subject ? ownStormOf(subject) : undefined
+  const { scenario, input, versions } = orThrow(openToken(token, [...(own ? [own] : []), scenarioOf(subject)]))
   const change = describeVersionChange(versions)
   if (change !== undefined) console.warn(`snowglobe: ${scenario.name}: the token was ${change}`)
-  return validated(scenario, input)
+  return { scenario, input }
 }
 
 /** The state of the fast-check property: it checks inputs, and keeps the tally and the first violation. */
@@ -169,7 +167,7 @@ class PropertyState {
   }
 }
 
-/** Throws if a batch without violations is not a pass, and warns if calls stopped succeeding. */
+/** Throws if a batch without violations is not a pass. Otherwise it prints the warnings, and the limits of a service's runs. */
 const expectPass = (scenario: Scenario, options: HoldsOptions, tally: SweepTally, seed: number): void => {
   const { invariant, unknown, token, path } = options
   // A single replayed input need not exercise every invariant.
@@ -320,9 +318,9 @@ export const holds = <Subject extends Scenario | AnySystem>(
 ): Promise<void> =>
   assertedBy(holds, () => {
     const valid = Is.argument("holds", shapeOf(subject), options as HoldsOptions)
-    return isInJest(subject)
-      ? assertInChild("holds", subject, valid)
-      : assertHolds(searchedScenario(subject, valid), valid)
+    if (isInJest(subject)) return assertInChild("holds", subject, valid)
+    const { scenario = subject, input } = valid.token === undefined ? {} : opened(subject, valid.token)
+    return assertHolds(searchedScenario(scenario, valid), valid, input)
   })
 
 /** The options of a random search, which conflict with `every`. */
@@ -353,20 +351,28 @@ const assertExhaustive = (scenario: Scenario, every: ExhaustiveKind, options: Ho
   expectPass(scenario, options, outcome, seed)
 }
 
-/** Runs the scenario's inputs as a fast-check property. */
-const check = async (scenario: Scenario, options: HoldsOptions, state: PropertyState): Promise<Checked> => {
+/** Runs the scenario's inputs as a fast-check property, or only `recorded`, the input of a token. */
+const check = async (
+  scenario: Scenario,
+  options: HoldsOptions,
+  state: PropertyState,
+  recorded?: Input,
+): Promise<Checked> => {
   const { design, invariant, faults, unknown, token, corpus, save, every, queue, shrink: _, ...parameters } = options
-  for (const [example] of parameters.examples ?? []) validated(scenario, example)
+  for (const [example] of parameters.examples ?? []) {
+    const wrong = validateInput(scenario, example)
+    if (wrong !== undefined) throw new Error(`${scenario.name}: ${wrong}`)
+  }
   const { seed = fc.readConfigureGlobal().seed ?? Math.floor(Math.random() * 0x7fff_ffff) } = options
   const under = (drawn: Input) => state.withDesign(drawn)
-  const recorded = corpus === undefined ? [] : orThrow(readCorpus(corpus, scenario))
+  const saved = corpus === undefined ? [] : orThrow(readCorpus(corpus, scenario))
   const first: Input[] =
-    token === undefined
+    recorded === undefined
       ? [
-          ...recorded.flatMap(({ input, wrong }) => (wrong === undefined ? input : [])),
+          ...saved.flatMap(({ input, wrong }) => (wrong === undefined ? input : [])),
           prepareScript(scenario, under(scenario.script(scriptSeed))),
         ]
-      : [inputOfToken(scenario, token)]
+      : [recorded]
   const examples = [...first.map((input): [Input] => [input]), ...(parameters.examples ?? [])]
   // These are the runs of `shake` with the same seed. fast-check does not generate those that a `path` skips.
   let nth = Math.max(0, Number.parseInt(options.path || "0", 10) - examples.length)
@@ -395,7 +401,7 @@ const check = async (scenario: Scenario, options: HoldsOptions, state: PropertyS
   return { details, error }
 }
 
-const assertHolds = async (scenario: Scenario, options: HoldsOptions): Promise<void> => {
+const assertHolds = async (scenario: Scenario, options: HoldsOptions, recorded?: Input): Promise<void> => {
   const { design, token, every, queue } = options
   expectDesign(scenario, design)
   shrinkLimitOf(options)
@@ -410,6 +416,6 @@ const assertHolds = async (scenario: Scenario, options: HoldsOptions): Promise<v
   await setUpServers(scenario)
   if (every !== undefined) return simulate(() => assertExhaustive(scenario, every, options))
   const state = await simulate(() => new PropertyState(scenario, options))
-  const checked = await simulate(() => check(scenario, options, state))
+  const checked = await simulate(() => check(scenario, options, state, recorded))
   await simulate(() => report(scenario, options, state, checked))
 }

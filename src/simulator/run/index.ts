@@ -59,6 +59,7 @@ export {
   versions,
 } from "./input/input.ts"
 export { isManual, isTrafficOn, mergeWorkload, nextManualId, type Traffic } from "./input/interactive-workload.ts"
+export { openSaved, openToken } from "./input/open.ts"
 export { checkOutput, formatFileError, writeOutput } from "./input/output-files.ts"
 export {
   canonicalJson,
@@ -107,6 +108,7 @@ export {
   defineScenario,
   type InvariantOf,
   minSettleMillis,
+  ownStormOf,
   type ScenarioSpec,
   scenarioOf,
   scenariosIn,
@@ -129,7 +131,7 @@ export {
 } from "./scenario/parameters.ts"
 export { findByName, type Scenario, type ScenarioOpening, type ScenarioSetup } from "./scenario/scenario.ts"
 export { every, type Script, type ScriptCall, type ScriptFault } from "./scenario/script.ts"
-export { markKnownByName, scenarioOfSetup, withSetup } from "./scenario/setup.ts"
+export { markKnownByName, scenarioOfInput, withSetup } from "./scenario/setup.ts"
 export {
   defaultStormOptions,
   normaliseInput,

@@ -2,7 +2,7 @@
 
 import * as Result from "effect/Result"
 import { type Lesson, LessonRunner } from "#lessons"
-import { markKnownByName, type Scenario, scenarioOfSetup } from "#simulator/run"
+import { markKnownByName, type Scenario, scenarioOfInput } from "#simulator/run"
 import { element } from "./dom.ts"
 import { type EmbeddedRun, expandInput } from "./embedded-run.ts"
 import { LessonPanel } from "./lesson.ts"
@@ -11,9 +11,7 @@ import { Viewer } from "./viewer.ts"
 const opened = (scenarios: readonly Scenario[]) => {
   const sent: EmbeddedRun = JSON.parse(element("embedded-run").textContent ?? "")
   for (const each of scenarios) markKnownByName(each)
-  const scenario = sent.input.setup
-    ? Result.getOrUndefined(scenarioOfSetup({ operations: [], ...sent.input }, scenarios))
-    : scenarios.find(({ name }) => name === sent.input.scenario)
+  const scenario = Result.getOrUndefined(scenarioOfInput({ operations: [], ...sent.input }, scenarios))
   if (scenario === undefined) throw new Error(`the page does not include the scenario ${sent.input.scenario}`)
   const line = element("replay").textContent ?? undefined
   const viewer = new Viewer({ ...sent, scenario, input: expandInput(scenario, sent), line }, sent)

@@ -39,12 +39,14 @@ const setupOf = ({ system, design, parameters, topology }: Scenario) => ({
 export const withSetup = (scenario: Scenario, input: Input): Input =>
   isKnownByName(scenario) ? input : { ...input, setup: setupOf(scenario) }
 
-/** Rebuilds the scenario of an input with a `setup`, from the systems of the known scenarios. Fails with a one-line error. */
-export const scenarioOfSetup = (input: Input, known: readonly Scenario[]): Result.Result<Scenario, string> => {
+/** The scenario in which an input was recorded: a known one, or one that its `setup` rebuilds from a known system. Fails with a one-line error. */
+export const scenarioOfInput = (input: Input, known: readonly Scenario[]): Result.Result<Scenario, string> => {
   const { scenario: name, setup } = input
-  if (setup === undefined) return Result.fail("the input names no system")
   const namesake = findByName(known, name)
-  if (namesake !== undefined && equals(setupOf(namesake), setup)) return Result.succeed(namesake)
+  if (namesake !== undefined && (setup === undefined || equals(setupOf(namesake), setup)))
+    return Result.succeed(namesake)
+  if (setup === undefined)
+    return Result.fail(`unknown scenario ${quote(name)}; add your own with --load FILE, or pass it to holds`)
   const system = known.findLast((each) => each.system.name === setup.system)?.system
   if (system === undefined) return Result.fail(`unknown system ${quote(setup.system)}; load your own with --load FILE`)
   const subject = { ...setup, name, system }
