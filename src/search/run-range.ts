@@ -20,6 +20,7 @@ import {
   resolveSetup,
   run,
   type Scenario,
+  ServiceLimits,
 } from "#simulator/run"
 import { type BatchOptions, executeBatchRun, runOfBatch, sizeOfBatch, unrecorded } from "./batch.ts"
 import { formatModuleState } from "./module-state.ts"
@@ -73,6 +74,8 @@ export const SweepTally = Schema.Struct({
   exits: Schema.optionalKey(Counts),
   /** For each owner of deadlines and each length in seconds, the number of runs in which a call met one. */
   deadlines: Schema.optionalKey(Schema.Record(Schema.String, Counts)),
+  /** How mild the runs were, if they had plain Node programs. */
+  limits: Schema.optionalKey(ServiceLimits),
   /** The total number of runs of an exhaustive batch. */
   planned: Schema.optionalKey(Schema.Int),
 })
@@ -160,9 +163,16 @@ const sumNested = (left: SweepTally["unchecked"], right: SweepTally["unchecked"]
   return sum
 }
 
+const addLimits = (left: ServiceLimits, right: ServiceLimits): ServiceLimits => ({
+  callsAtOnce: Math.max(left.callsAtOnce, right.callsAtOnce),
+  longestOutage: Math.max(left.longestOutage, right.longestOutage),
+  killedAfterGrace: sumCounts(left.killedAfterGrace, right.killedAfterGrace),
+})
+
 export const addTallies = (left: SweepTally, right: SweepTally): SweepTally => {
   const planned = left.planned ?? right.planned
   const calls = sumCounts(left.calls, right.calls)
+  const limits = left.limits && right.limits ? addLimits(left.limits, right.limits) : (left.limits ?? right.limits)
   const hasOnlyFailures = calls.succeeded === 0 && (left.failures ?? right.failures) !== undefined
   return {
     runs: left.runs + right.runs,
@@ -184,6 +194,7 @@ export const addTallies = (left: SweepTally, right: SweepTally): SweepTally => {
     steps: sumCounts(left.steps, right.steps),
     ...((left.exits ?? right.exits) && { exits: sumCounts(left.exits ?? {}, right.exits ?? {}) }),
     ...((left.deadlines ?? right.deadlines) && { deadlines: sumNested(left.deadlines ?? {}, right.deadlines ?? {}) }),
+    ...(limits && { limits }),
     ...(planned !== undefined && { planned }),
   }
 }
@@ -330,7 +341,7 @@ export const whyInconclusive = (
 const summarise = (error: string): string => (error.split("\n")[0] ?? "").replace(/\b\d+\b/g, "N").slice(0, 120)
 
 const tallyOf = (result: RunResult): SweepTally => {
-  const { calls, lastFailure, exits, deadlines } = result
+  const { calls, lastFailure, exits, deadlines, limits } = result
   const exercised: Record<string, number> = {}
   const closest: Record<string, SafetyMargin> = {}
   const undecided: Record<string, number> = {}
@@ -362,6 +373,7 @@ const tallyOf = (result: RunResult): SweepTally => {
     steps: {},
     ...(Object.keys(exits).length > 0 && { exits }),
     ...(Object.keys(deadlines).length > 0 && { deadlines }),
+    ...(limits && { limits }),
   }
 }
 

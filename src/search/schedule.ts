@@ -5,6 +5,7 @@ import { rolesOf } from "./strategies/correlated.ts"
 import { promisesAvailability } from "./strategies/lasting-fault.ts"
 import { hasLeader } from "./strategies/leader-chase.ts"
 import type { StrategyName } from "./strategies/targeted.ts"
+import { isService } from "./strategies/workloads.ts"
 
 /** The traits of a scenario that decide which strategies suit it. */
 const traitsOf = (scenario: Scenario) => {
@@ -30,7 +31,7 @@ const traitsOf = (scenario: Scenario) => {
     /** Several nodes share a real server, so one can take over from another. */
     sharedServer: servers.length > 0 && nodes.length - servers.length > 1,
     /** Clients call plain Node programs or real servers, whose deadlines are known. */
-    service: system.needsPromises && clients.length > 0,
+    service: isService(scenario),
     postgres: databases.some(({ promotable }) => !(promotable && mayPromote)),
     standby: databases.some(({ promotable }) => promotable),
     redis: servers.length > databases.length,

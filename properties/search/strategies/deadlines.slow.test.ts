@@ -80,6 +80,36 @@ describe("calls at deadlines", () => {
     ),
   )
 
+  const countsAt = (seconds: readonly number[], program: () => void) => {
+    const { system } = scenarioWith({ server: program }, keepingAlive(true))
+    const calls = seconds.map((at) => ({ at: 1000 * at, client: 1, call: { _tag: "call", input: null } }))
+    const scenario = defineScenario({ system, script: { calls, calmAt: 200_000, until: 201_000 } })
+    return outsidePromises(() => run(scenario, scenario.script(1)).deadlines)
+  }
+
+  it("meet a deadline only near its end", () => {
+    const timed = () => {
+      server()
+      setTimeout(() => {}, 60_000)
+    }
+    const property = fc.asyncProperty(
+      fc.oneof(fc.integer({ min: 2, max: 190 }), fc.constantFrom(59.5, 60.5)),
+      async (at) => {
+        fc.pre(Math.abs(at - 60) !== 1)
+        expect(await countsAt([1, at], timed)).toEqual({ "timer in server": { 60: Number(Math.abs(at - 60) < 1) } })
+      },
+    )
+    return fc.assert(property, { numRuns: 6, examples: [[59.5], [60.5], [120]] })
+  })
+
+  it("are not missed at the timers of Node's own HTTP server and client", async () => {
+    const fetching = () => {
+      server()
+      setTimeout(() => fetch("http://server/").then((response) => response.text()), 10)
+    }
+    expect(await countsAt([1], fetching)).toEqual({})
+  })
+
   it("give up on one that is too far away, and the pass names it", async () => {
     const busy = () => {
       server()
@@ -90,7 +120,7 @@ describe("calls at deadlines", () => {
     }
     const scenario = scenarioWith({ server: busy }, keepingAlive(true))
     const tallies = await outsidePromises(() =>
-      [1, 2].map((nth) => {
+      [1, 2, 3, 4].map((nth) => {
         const one = targetedRun(scenario, (drawn) => drawn, 1, nth, "deadlines")
         expect(one.input.calmAt).toBeLessThan(600_000_000)
         return checkOneRun(scenario, one, nth, undefined).tally

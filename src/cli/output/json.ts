@@ -154,6 +154,7 @@ export const shakeJson = (
     steps: result.steps,
     ...(result.exits && { exits: result.exits }),
     ...(result.deadlines && { deadlines: result.deadlines }),
+    ...(result.limits && { limits: result.limits }),
     ...(result.every && { every: result.every, after: result.after, planned: result.planned }),
     ...(result.defect === undefined ? {} : { defect: result.defect.line }),
     ...(violations[0] === undefined ? {} : { violation: violations[0], violations }),

@@ -7,6 +7,7 @@ import type * as Scope from "effect/Scope"
 import {
   type DefinitionCheck,
   type Designs,
+  killedAfterGrace,
   type NodeContext,
   type NodeServices,
   Refused,
@@ -133,7 +134,8 @@ export const runServer: (
       runtime.os.dispatch(() => void main(runtime, context).catch(throwUncaught))
       const terminate = Effect.suspend(() => {
         runtime.os.dispatch(() => runtime.signal("SIGTERM"))
-        return Effect.timeoutOption(exited, graceMillis)
+        const kill = () => Effect.sync(() => context.record(killedAfterGrace))
+        return Effect.timeoutOrElse(exited, { duration: graceMillis, orElse: kill })
       })
       const code = yield* Effect.onInterrupt(exited, () => Effect.map(terminate, () => runtime.close()))
       if (mains.length === 1) return yield* Effect.fail(`the process exited with code ${code}`)

@@ -11,10 +11,12 @@ import {
   type DeadlineCounts,
   formatDuration,
   formatInstant,
+  formatServiceLimits,
   nameOfFault,
   nodesAllowing,
   randomKinds,
   type Scenario,
+  type ServiceLimits,
   targetsOf,
 } from "#simulator/run"
 import { beside, listed, plural, printable } from "#simulator/text"
@@ -45,6 +47,8 @@ export interface PassedBatch {
   /** The exits before any fault, and the deadlines with the number of runs in which a call met them. */
   readonly exits?: Readonly<Record<string, number>>
   readonly deadlines?: DeadlineCounts
+  /** How mild the runs of a service were. */
+  readonly limits?: ServiceLimits
   /** Why the verdict is unknown. */
   readonly inconclusive?: string
   /** The number of runs that checked each invariant. */
@@ -152,14 +156,15 @@ const hintOf = ({ scenario, every }: PassedBatch): string | undefined => {
 export const kindsNeverFired = (scenario: Scenario, fired: Readonly<Record<string, number>>): readonly FaultKind[] =>
   randomKinds(targetsOf(scenario), scenario.faultLimits).filter((kind) => !fired[kind])
 
-/** Says which kinds of faults the search left out, and how long the others lasted. A saved input can still have such a kind. */
-const limitLines = ({ scenario, faultsFired, every }: PassedBatch): readonly string[] => {
+/** Says how mild a service's runs were, which kinds of faults the search left out, and how long the others lasted. A saved input can still have such a kind. */
+const limitLines = ({ scenario, faultsFired, every, limits }: PassedBatch): readonly string[] => {
   const { excluded = [], duration } = scenario.faultLimits ?? {}
   const names = excluded
     .filter((kind) => nodesAllowing(kind, targetsOf(scenario)).length > 0)
     .map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (except in saved inputs)" : ""}`)
   const range = duration && [...new Set([duration.min, duration.max])].map(formatDuration).join(" to ")
   return [
+    ...(limits === undefined ? [] : [formatServiceLimits(scenario, limits)]),
     ...(names.length === 0 ? [] : [`left out: ${names.join(", ")}`]),
     ...(range === undefined || every !== undefined ? [] : [`each generated fault lasted ${range}`]),
   ]

@@ -134,7 +134,10 @@ export class Reduction {
   ) {
     this.scenario = scenario
     this.invariant = invariant
-    this.parameters = new Set(variedIn(scenario, inputOfRun(scenario, 0, 1)))
+    this.parameters = new Set([
+      ...variedIn(scenario, inputOfRun(scenario, 0, 1)),
+      ...variedIn(scenario, input).filter((name) => scenario.system.parameters[name]?.isRare),
+    ])
     this.earliest =
       input.operations.length === 0 ? 0 : Math.min(readyAt(scenario, input), ...input.operations.map(({ at }) => at))
     this.#smallest = input

@@ -4,7 +4,7 @@
  */
 
 import { canRetryWithPromises, hashText, Prng } from "#simulator/kernel"
-import { calmAfter, type Input, type Run, type Scenario, type StormMode } from "#simulator/run"
+import { calmAfter, type Input, type Run, type RunResult, type Scenario, type StormMode } from "#simulator/run"
 import { prepareInput, withinCounts } from "../adapt-input.ts"
 import { cachedInputOfRun, inputOfRun } from "../random-input.ts"
 import { bareQuorums } from "./bare-quorums.ts"
@@ -25,9 +25,11 @@ import { staleMessages } from "./stale-messages.ts"
 import { timeouts, withTimeToWait } from "./timeouts.ts"
 import { partialBroadcasts, tinyWorkload } from "./tiny-runs.ts"
 import {
+  crowdWorkloads,
   denseWorkload,
   extremeWorkload,
   fullWorkload,
+  isService,
   scriptWorkload,
   smallWorkload,
   sparseWorkload,
@@ -76,6 +78,9 @@ const withLiveCalls =
 /** One run of a batch makes up to this many tiny runs, but starts none after this many events. A large system gets one. */
 const [maxTinyRuns, maxTinyEvents] = [8, 1500]
 
+const hasPassed = (result: RunResult | undefined): boolean =>
+  result?.outcome === "done" && result.verdict !== "violated"
+
 /** Makes several tiny runs, and returns the first that does not pass, or else the last. */
 const tiny = ({ scenario, draw, attack, prng }: Context): BatchRun => {
   const pool = withAllReturning(scenario, draw(smallWorkload))
@@ -84,15 +89,32 @@ const tiny = ({ scenario, draw, attack, prng }: Context): BatchRun => {
     const one = attack(tinyWorkload(scenario, pool, prng), (run) => partialBroadcasts(run, prng, broadcasts))
     const result = one.begun?.runToEnd()
     events += result?.events ?? 0
-    if (result?.outcome !== "done" || result.verdict === "violated" || runs === maxTinyRuns || events >= maxTinyEvents)
+    if (!hasPassed(result) || runs === maxTinyRuns || events >= maxTinyEvents)
       return { ...one, how: "a few competing calls, with late and partial broadcasts" }
   }
+}
+
+/** Runs a crowd of clients for each type of call, and returns the first run that does not pass, or else the last. */
+const crowds = ({ scenario, draw, attack, prng }: Context): BatchRun => {
+  const [first, ...others] = crowdWorkloads(scenario, prng) as [Input, ...Input[]]
+  const begin = (input: Input) =>
+    attack(
+      draw(() => input),
+      () => ({}),
+    )
+  let one = begin(first)
+  for (const next of others) {
+    if (!hasPassed(one.begun?.runToEnd())) break
+    one = begin(next)
+  }
+  return { ...one, how: "many calls at once, without faults" }
 }
 
 const strategies = {
   random: ({ draw, random }) => ({ input: draw(random), how: "random faults" }),
   // Some invariants apply only to a healthy cluster.
-  healthy: ({ draw }) => ({ input: draw(extremeWorkload), how: "no faults" }),
+  healthy: (context) =>
+    isService(context.scenario) ? crowds(context) : { input: context.draw(extremeWorkload), how: "no faults" },
   dense: ({ draw, prng }) => ({
     input: withSlowLinks(draw(denseWorkload), prng),
     how: "concurrent calls over slow links",

@@ -3,6 +3,8 @@
 import type { Prng } from "#simulator/kernel"
 import {
   applyConstraints,
+  defaultStormOptions,
+  drawValues,
   type Input,
   minSettleMillis,
   normaliseInput,
@@ -48,6 +50,10 @@ const withDefaults = (
 /** The number of nodes or clients of a scenario with these parameters. */
 export const countOf = (scenario: Scenario, which: "nodes" | "clients", size: Input["size"]): number =>
   resolveSetup(scenario, { size })[which].length
+
+/** Whether clients call plain Node programs or real servers. */
+export const isService = (scenario: Scenario): boolean =>
+  scenario.system.needsPromises === true && countOf(scenario, "clients", {}) > 0
 
 /** In 1 of 3 calls, returns the random value of a parameter, unless that value adds nodes, which mostly cost time. */
 const sometimesDrawn = (scenario: Scenario, { size }: Input, name: string, prng: Prng): number | undefined => {
@@ -179,6 +185,43 @@ export const denseWorkload = (scenario: Scenario, prng: Prng): Input => {
     return { ...operation, call, client: clients[client]?.id ?? "", at: operation.at - (operation.at % interval) }
   })
   return { ...input, operations }
+}
+
+/** A crowd's bursts follow this many single calls, whose responses they can refer to. */
+const callsBeforeBursts = 6
+
+/**
+ * Workloads in which as many clients as possible make the same type of call at the same time, which exhausts a connection pool. Each
+ * type gets one burst. They are spread over several inputs if the scenario limits the calls of a run.
+ */
+export const crowdWorkloads = (scenario: Scenario, prng: Prng): readonly Input[] => {
+  const drawn = extremeWorkload(scenario, prng)
+  const { system, fixed = {}, storm = defaultStormOptions } = scenario
+  const raised = Object.entries(system.parameters).flatMap(([name, { max, isRare }]) =>
+    (isRare || name in drawn.size) && countOf(scenario, "clients", { [name]: max }) > countOf(scenario, "clients", {})
+      ? [[name, max]]
+      : [],
+  )
+  const size = applyConstraints(
+    scenario,
+    { ...drawn.size, ...Object.fromEntries(raised), ...fixed },
+    variedIn(scenario, drawn),
+  )
+  const { clients, parameters } = resolveSetup(scenario, { size })
+  const calls = drawValues(system.calls(parameters), { seed: prng.below(2 ** 31), numRuns: 2 * minPoolSize })
+  const types = [...byClass(calls.map((call): [string, Call] => [typeNameOf(call), call])).values()]
+  const singles = clamp(storm.operations - clients.length, 0, callsBeforeBursts)
+  const bursts = Math.max(1, Math.floor((storm.operations - singles) / clients.length))
+  const step = Math.floor(drawn.calmAt / (singles + bursts))
+  return [...Map.groupBy(types, (_, nth) => Math.floor(nth / bursts)).values()].map((own) => {
+    const operations = [
+      ...Array.from({ length: singles }, (_, nth) => [
+        { client: clients[0]?.id ?? "", call: prng.pick(types[nth % types.length] ?? []) },
+      ]),
+      ...own.map((type) => clients.map(({ id }) => ({ client: id, call: prng.pick(type) }))),
+    ].flatMap((group, nth) => group.map((each) => ({ ...each, at: nth * step })))
+    return { ...drawn, size, operations: operations.map((each, nth) => ({ ...each, id: `o${nth}` })) }
+  })
 }
 
 /** A small workload combines up to 4 random inputs, until it has this many calls to choose from. */

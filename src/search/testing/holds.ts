@@ -42,6 +42,7 @@ import {
   describeVersionChange,
   escapeMessages,
   faultLimitsOf,
+  formatServiceLimits,
   type Input,
   isInJest,
   openToken,
@@ -54,6 +55,7 @@ import {
   validateInput,
   withFaultLimits,
 } from "#simulator/run"
+import { plural } from "#simulator/text"
 import { assertInChild } from "./jest.ts"
 import { optionShapesOf } from "./options.ts"
 import { assertRemote, writePage } from "./subprocess.ts"
@@ -179,6 +181,10 @@ const expectPass = (scenario: Scenario, options: HoldsOptions, tally: SweepTally
   }
   const { design } = withBatchDesign(scenario, scenario.script(scriptSeed), options.design ?? {})
   for (const warning of warningsOf(scenario, tally, design)) console.warn(`snowglobe: ${scenario.name}: ${warning}`)
+  if (tally.limits !== undefined && token === undefined)
+    console.info(
+      `snowglobe: ${scenario.name} holds in ${plural(tally.runs, "run")}. ${formatServiceLimits(scenario, tally.limits)}`,
+    )
 }
 
 /** The lines of a finding's report. With `save`, it also writes the replay page. */

@@ -102,6 +102,17 @@ export const packageHere = (): string | undefined => {
   return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/s.exec(sites.at(user < 0 ? -1 : Math.max(0, user - 1)) ?? "")?.[1]
 }
 
+/** Whether the nearest caller outside Snowglobe is Node's own code. It does not format the stack, which would be slow. */
+export const isCalledByNode = (): boolean => {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  Error.prepareStackTrace = (_, frames) => frames.map((frame) => frame.getFileName())
+  Error.stackTraceLimit = 12
+  const files = new Error().stack as unknown as readonly (string | null | undefined)[]
+  Error.prepareStackTrace = prepareStackTrace
+  Error.stackTraceLimit = stackTraceLimit
+  return files.find((file) => file && !decodeLocation(file).startsWith(ownFolder))?.startsWith("node:") ?? true
+}
+
 /** The file of the nearest caller in user code, or undefined if only libraries are on the stack. The importer of a module is not its caller. */
 export const callingFile = (): string | undefined =>
   fileOf(callSiteIn(withStackTraces(() => new Error().stack ?? "").replace(/\n\s+at ModuleJob.*/s, ""))) || undefined

@@ -61,6 +61,8 @@ export interface Deadline {
   /** Its length in milliseconds, and its end in microseconds of the simulation. */
   readonly millis: number
   readonly at: number
+  /** Whether Node itself has set it, as its HTTP server does for idle connections. */
+  readonly isBuiltIn?: boolean
   /** It returns false once the deadline is known to be cancelled. */
   readonly isPending: () => boolean
 }

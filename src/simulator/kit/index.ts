@@ -41,6 +41,7 @@ export type {
   ShownState,
   System,
 } from "./define/system.ts"
+export { killedAfterGrace } from "./define/system.ts"
 export type { Membership } from "./define/ui-options.ts"
 export { type Variant, variant, withVariants } from "./define/variant.ts"
 export {

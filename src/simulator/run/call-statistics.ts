@@ -28,6 +28,8 @@ export class CallStatistics {
   readonly #fallible = new Set<string>()
   started = 0
   succeeded = 0
+  /** The most calls that were in progress at the same time. */
+  mostAtOnce = 0
   lastFailure: string | undefined
 
   constructor(world: World) {
@@ -40,6 +42,7 @@ export class CallStatistics {
     const call = { at: simulation.now, faults: faults.hasActive ? undefined : faults.begun }
     this.started++
     this.#pending.add(call)
+    this.mostAtOnce = Math.max(this.mostAtOnce, this.#pending.size)
     return (outcome) => {
       this.#pending.delete(call)
       if (outcome._tag === "ok") {

@@ -12,11 +12,17 @@ export type SetDeadline = Deadline & { readonly owner: string; readonly operatio
 interface Group {
   readonly owner: string
   readonly seconds: number
+  readonly isBuiltIn: boolean
   waiting: SetDeadline[]
+  /** Whether one of them has passed without being cancelled, and the latest end of any, in microseconds. */
   hasPassed: boolean
-  /** Whether a call has ended after one of them. */
+  lastEnd: number
+  /** Whether a call has started or ended near the end of one of them. */
   isMet: boolean
 }
+
+/** How close to the end of a deadline a call must start or end, in microseconds: within a tenth of its length, and at most 1 s. */
+const marginOf = ({ seconds }: Group): number => Math.min(seconds / 10, 1) * 1_000_000
 
 export class Deadlines {
   readonly #world: World
@@ -28,8 +34,10 @@ export class Deadlines {
     const add = (deadline: Deadline) => {
       const owner = `${deadline.kind} in ${roleOf(simulation.runningNode())}`
       const seconds = Math.round(deadline.millis / 1000)
-      const key = `${owner} ${seconds}`
-      const group = this.#groups.get(key) ?? { owner, seconds, waiting: [], hasPassed: false, isMet: false }
+      const { isBuiltIn = false } = deadline
+      const key = `${owner} ${seconds} ${isBuiltIn}`
+      const unused = { waiting: [], hasPassed: false, lastEnd: Number.NEGATIVE_INFINITY, isMet: false }
+      const group = this.#groups.get(key) ?? { owner, seconds, isBuiltIn, ...unused }
       this.#groups.set(key, group)
       this.#update(group).push({ ...deadline, owner, operation: simulation.runningCause().operation })
     }
@@ -38,15 +46,21 @@ export class Deadlines {
 
   #update(group: Group): SetDeadline[] {
     const { now } = this.#world.simulation
-    group.hasPassed ||= group.waiting.some(({ at }) => at <= now)
+    for (const { at, isPending } of group.waiting) {
+      if (at > now) continue
+      group.hasPassed ||= isPending()
+      group.lastEnd = Math.max(group.lastEnd, at)
+    }
     group.waiting = group.waiting.filter(({ at, isPending }) => at > now && isPending())
     return group.waiting
   }
 
-  onCallEnd(): void {
+  /** Sees that a call starts or ends now. */
+  onCall(): void {
+    const { now } = this.#world.simulation
     for (const group of this.#groups.values()) {
-      this.#update(group)
-      group.isMet = group.hasPassed
+      const isNear = (at: number) => Math.abs(at - now) <= marginOf(group)
+      group.isMet = this.#update(group).some(({ at }) => isNear(at)) || isNear(group.lastEnd) || group.isMet
     }
   }
 
@@ -58,11 +72,11 @@ export class Deadlines {
     )
   }
 
-  /** It omits the timers that their program has always cancelled, such as the timeout of a request. */
+  /** It omits Node's own timers, and those that their program has always cancelled, such as the timeout of a request. */
   get counts(): DeadlineCounts {
     const counts: Record<string, Record<string, number>> = {}
-    for (const { owner, seconds, waiting, hasPassed, isMet } of this.#groups.values())
-      if (seconds > 0 && (hasPassed || waiting.some(({ isPending }) => isPending())))
+    for (const { owner, seconds, isBuiltIn, waiting, hasPassed, isMet } of this.#groups.values())
+      if (seconds > 0 && !isBuiltIn && (hasPassed || isMet || waiting.some(({ isPending }) => isPending())))
         counts[owner] = { ...counts[owner], [seconds]: Number(isMet) }
     return counts
   }

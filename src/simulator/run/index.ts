@@ -139,6 +139,7 @@ export {
   type StormOptions,
   storm,
 } from "./scenario/storm-arbitrary.ts"
+export { formatServiceLimits, ServiceLimits } from "./service-limits.ts"
 export {
   asciiOnly,
   entryFormatter,

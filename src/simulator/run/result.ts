@@ -6,6 +6,7 @@ import type { Fault } from "#simulator/world"
 import type { DeadlineCounts } from "./deadlines.ts"
 import type { Input } from "./input/input.ts"
 import type { Scenario } from "./scenario/scenario.ts"
+import type { ServiceLimits } from "./service-limits.ts"
 
 /** The verdict of one invariant in one run. */
 export interface InvariantResult {
@@ -126,8 +127,10 @@ export interface RunResult {
   readonly warnings: readonly string[]
   /** How often plain Node programs exited by themselves before the first fault, by role and reason. */
   readonly exits: Readonly<Record<string, number>>
-  /** The timers and TTLs that they set, by owner and length in seconds: 1 if a call ended after one had passed, and otherwise 0. @internal */
+  /** The timers and TTLs that they set, by owner and length in seconds: 1 if a call was near the end of one, and otherwise 0. @internal */
   readonly deadlines: DeadlineCounts
+  /** How mild the run was, if it has plain Node programs. @internal */
+  readonly limits: ServiceLimits | undefined
   readonly metrics: readonly Metric[]
   readonly trace: Trace
   /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). @internal */

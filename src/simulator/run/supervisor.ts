@@ -4,7 +4,7 @@
  */
 import * as Cause from "effect/Cause"
 import { type Entry, Kind } from "#simulator/kernel"
-import type { NodeSpec, TcpSegment } from "#simulator/kit"
+import { killedAfterGrace, type NodeSpec, type TcpSegment } from "#simulator/kit"
 import { type Fault, messageDelayOf, type World } from "#simulator/world"
 import { Deadlines } from "./deadlines.ts"
 
@@ -60,6 +60,8 @@ export class StartupSupervisor {
   readonly deadlines: Deadlines
   /** How often each role has exited by itself before the first fault, by a text such as `app: the process exited with code 1`. */
   readonly exits: Record<string, number> = {}
+  /** How often a process of each role was killed after its grace period. */
+  readonly killedAfterGrace: Record<string, number> = {}
   readonly #world: World
   readonly #nodes: ReadonlyMap<number, SupervisedNode>
 
@@ -84,13 +86,15 @@ export class StartupSupervisor {
         Object.assign(start, { isDisturbed: true, quietSince: Math.max(start.quietSince, end) })
       return
     }
-    if (kind === Kind.return) this.deadlines.onCallEnd()
+    if (kind === Kind.call || kind === Kind.return) this.deadlines.onCall()
     const node = this.#nodes.get(index)
     if (node === undefined) return
+    const { name: fact = "" } = kind === Kind.fact ? (value as { readonly name?: string }) : {}
     // One of several processes of a node restarts alone, and leaves only this fact.
-    const code =
-      kind === Kind.fact && /^process \d+ (exited with code \d+)$/.exec((value as { name?: string }).name ?? "")
-    if (code) this.#countExit(node, `a process ${code[1]}`)
+    const [, exit] = /^process \d+ (exited with code \d+)$/.exec(fact) ?? []
+    if (exit !== undefined) this.#countExit(node, `a process ${exit}`)
+    if (fact === killedAfterGrace)
+      this.killedAfterGrace[node.spec.role] = (this.killedAfterGrace[node.spec.role] ?? 0) + 1
     if (kind === Kind.boot)
       node.start = Object.assign(new Start(), { at, quietSince: at, isDisturbed: this.#world.faults.hasActive })
     const { start, spec } = node

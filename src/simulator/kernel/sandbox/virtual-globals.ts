@@ -4,7 +4,7 @@
  */
 import { Console } from "node:console"
 import { inspect } from "node:util"
-import { callSiteIn, withCallSite } from "../call-site.ts"
+import { callSiteIn, isCalledByNode, withCallSite } from "../call-site.ts"
 import type { Timer, TimerCallback } from "../event-queue.ts"
 import { epochMillis } from "../hardware-clock.ts"
 import type { Kernel, NodeRuntime } from "../interfaces.ts"
@@ -92,6 +92,8 @@ class Timeout {
   restart = (): void => {}
   seq = 0
   isOver = false
+  /** Whether Node itself has created it. It is known only for a deadline. */
+  isBuiltIn: boolean | undefined = undefined
   readonly #handles = runningRuntime()?.activeHandles
   #hasRef = true
 
@@ -171,7 +173,8 @@ const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
   if (millis >= minDeadline && millis < maxDeadline && runningRuntime() !== undefined) {
     const owner = last.runningProcess()
     const isPending = () => !timeout.isOver && timeout.seq === seq && owner?.alive === true
-    last.onDeadline?.({ kind: "timer", millis: Number(millis), at, isPending })
+    timeout.isBuiltIn ??= isCalledByNode()
+    last.onDeadline?.({ kind: "timer", millis: Number(millis), at, isBuiltIn: timeout.isBuiltIn, isPending })
   }
   return timeout
 }

@@ -54,6 +54,8 @@ export interface ParameterRange {
   readonly max: number
   readonly default: number
   readonly isInterval?: boolean
+  /** Whether random inputs keep its default, so that only a few targeted runs raise it. @internal */
+  readonly isRare?: boolean
 }
 
 /**
@@ -79,6 +81,9 @@ export interface ParameterConstraint<Name extends string = string> {
 export interface DesignCombination extends DesignDeclaration {
   readonly values: Design
 }
+
+/** The fact that a node records when one of its processes has not exited in time after SIGTERM. @internal */
+export const killedAfterGrace = "SIGKILL after the grace period"
 
 /** A node that the simulator must create for a system. */
 export interface NodeSpec {

@@ -209,7 +209,7 @@ const withoutSomeCalls = (operations: Input["operations"], draw: number): Input[
 const largest = ({ system }: ScenarioSetup, options: StormOptions): Record<string, number> =>
   Object.fromEntries(
     Object.entries(system.parameters)
-      .filter(([name]) => options.parameters === "all" || options.parameters.includes(name))
+      .filter(([name, { isRare }]) => (options.parameters === "all" ? !isRare : options.parameters.includes(name)))
       .map(([name, { max }]) => [name, max]),
   )
 

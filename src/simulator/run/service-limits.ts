@@ -1,0 +1,42 @@
+/** How mild the runs of a service were. A pass states that, because a bug may need more than its runs had. */
+import * as Schema from "effect/Schema"
+import { listed, plural } from "#simulator/text"
+import { endOf, type Fault, faultShape, isOutage } from "#simulator/world"
+import { realServersOf } from "./resolve.ts"
+import type { Scenario } from "./scenario/scenario.ts"
+import { formatDuration } from "./text/format-fault.ts"
+
+/** The extremes of one run, or of several. */
+export const ServiceLimits = Schema.Struct({
+  /** The most calls that were in progress at the same time. */
+  callsAtOnce: Schema.Int,
+  /** The longest time for which one fault kept a node down or unreachable, in microseconds. */
+  longestOutage: Schema.Int,
+  /** For each role, how often a process was killed because it had not exited within its grace period. */
+  killedAfterGrace: Schema.Record(Schema.String, Schema.Int),
+})
+export type ServiceLimits = typeof ServiceLimits.Type
+
+/** The longest outage among faults, up to the time `end`. A link that only holds its messages does not count, because it breaks no connection. */
+export const longestOutageOf = (faults: Iterable<Fault>, end: number): number =>
+  [...faults]
+    .filter((fault) => isOutage(fault) && faultShape(fault.kind).messages !== "held")
+    .reduce((longest, fault) => Math.max(longest, Math.min(endOf(fault, end), end) - fault.at), 0)
+
+/** The limits as one paragraph. */
+export const formatServiceLimits = (scenario: Scenario, limits: ServiceLimits): string => {
+  const { callsAtOnce, longestOutage, killedAfterGrace } = limits
+  const killed = Object.keys(killedAfterGrace)
+    .sort()
+    .map((role) => `${role} ${plural(killedAfterGrace[role] ?? 0, "time")}`)
+  const outage = formatDuration(Math.round(longestOutage / 100_000) * 100_000 || longestOutage)
+  return [
+    callsAtOnce > 0 && `At most ${plural(callsAtOnce, "call")} ran at once.`,
+    longestOutage === 0 ? "No run had an outage." : `The longest outage lasted ${outage}.`,
+    killed.length > 0 && `SIGKILL ended ${listed(killed)} after the grace period.`,
+    realServersOf(scenario).some(({ protocol }) => protocol !== "redis") &&
+      "Postgres executes each statement as one step, so statements do not interleave.",
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(" ")
+}
