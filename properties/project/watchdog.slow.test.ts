@@ -7,11 +7,9 @@ import { awkwardFolder, writeFiles } from "../support/folders.ts"
 
 const vitest = fileURLToPath(new URL("../../node_modules/vitest/vitest.mjs", import.meta.url))
 
-/** `setup` is code that creates `watchdog`. */
-const configWith = (setup: string) => `import { existsSync } from "node:fs"
-import { Watchdog } from "${new URL("../support/watchdog.ts", import.meta.url)}"
-${setup}
-export default { test: { globals: true, maxWorkers: 2, testTimeout: 0, teardownTimeout: 500, reporters: [watchdog] } }`
+/** `setup` is code that defines `plugins` and `reporters`. */
+const configWith = (setup: string) => `${setup}
+export default { plugins, test: { globals: true, maxWorkers: 2, testTimeout: 0, teardownTimeout: 500, reporters } }`
 
 const runVitest = (setup: string, files: Readonly<Record<string, string>>) => {
   const cwd = awkwardFolder("watchdog")
@@ -22,7 +20,10 @@ const runVitest = (setup: string, files: Readonly<Record<string, string>>) => {
 
 it("names each file and child process that hangs, and ends the run", () => {
   // The interval reports progress until both files hang, however long they take to start.
-  const setup = `const watchdog = new Watchdog(500)
+  const setup = `import { existsSync } from "node:fs"
+    import { Watchdog } from "${new URL("../support/watchdog.ts", import.meta.url)}"
+    const watchdog = new Watchdog(500)
+    const [plugins, reporters] = [[], [watchdog]]
     setInterval(() => ["import", "child"].every(existsSync) || watchdog.onTestModuleEnd({}), 10).unref()`
   const { status, stderr } = runVitest(setup, {
     "import.test.mjs": `import { writeFileSync } from "node:fs"
@@ -37,8 +38,11 @@ it("names each file and child process that hangs, and ends the run", () => {
 })
 
 it.each([0, 1])("names a process that outlives its worker, and keeps the exit code %i of the tests", (code) => {
+  // The project's own configuration adds the watchdog to any reporters.
+  const setup = `import project from "${new URL("../vitest.config.ts", import.meta.url)}"
+    const [plugins, reporters] = [project.plugins, ["dot"]]`
   // The loop ends when its output has no reader any more.
-  const { status, stderr } = runVitest("const watchdog = new Watchdog()", {
+  const { status, stderr } = runVitest(setup, {
     "orphan.test.mjs": `import { spawn } from "node:child_process"
       it("leaves a process", () => {
         spawn("sh", ["-c", "while echo; do sleep 1; done"], { stdio: "inherit" })

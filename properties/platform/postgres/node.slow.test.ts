@@ -9,7 +9,6 @@ import { faultShape } from "#simulator/world"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { Slice } from "../../../src/search/report/analysis/slice.ts"
 import { runCli } from "../../cli/run-cli.ts"
-import { eventually } from "../../support/eventually.ts"
 import { probing } from "../../support/fixtures/postgres/system.ts"
 import { fixture, responsesOf, simulate, statementsOf } from "./runs.ts"
 

@@ -12,7 +12,6 @@ import { entryFormatter, Run, type RunResult } from "#simulator/run"
 import { findRedis, RedisServer } from "../../../src/platform/redis/server.ts"
 import { scheduleOf } from "../../../src/search/schedule.ts"
 import { runCliInline } from "../../cli/run-cli.ts"
-import { eventually } from "../../support/eventually.ts"
 import {
   clientOf,
   converse,

@@ -139,7 +139,9 @@ interface Choice {
   readonly node: ESTree.Node
 }
 
-const propertiesOf = (node: ESTree.Node | undefined): readonly (ESTree.ObjectProperty | ESTree.ObjectMethodProperty)[] =>
+const propertiesOf = (
+  node: ESTree.Node | undefined,
+): readonly (ESTree.ObjectProperty | ESTree.ObjectMethodProperty)[] =>
   node?.type === "ObjectExpression" ? node.properties.filter((each) => each.type === "Property") : []
 
 /** The design choice that a node declares, as in `ack: { description, values: { … } }`. */
