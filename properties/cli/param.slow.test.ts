@@ -133,7 +133,7 @@ it("the terminal UI keeps the value after a change of design, and in its token",
   session.inject({ kind: "crash", target: "n5" })
   session.pass(200_000)
   session.redesign({ ack: "quorum" })
-  while (session.mode === "working") session.pass(0)
+  while (session.isRerunning) session.pass(0)
   const { result } = session.end()
   const input = inputOf(tokenOfRun(result))
   expect(input).toMatchObject({ size: { nodes: 5 }, core: five, design: { ack: "quorum" }, faults: [{ target: "n5" }] })

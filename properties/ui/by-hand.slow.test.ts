@@ -168,7 +168,7 @@ describe("a quiet session", () => {
     const controller = wait(press(new Speaker("dynamo").controller, "x"), 10_000)
     press(controller, "h").redesign({ r: "3" })
     let frames = 0
-    for (; controller.session.mode === "working" || controller.session.at < 10_000_000; frames++) controller.frame(100)
+    for (; controller.session.isRerunning || controller.session.at < 10_000_000; frames++) controller.frame(100)
     expect(frames).toBeLessThan(60)
   })
 
@@ -231,7 +231,7 @@ describe("a quiet session", () => {
     const speaker = new Speaker(system).presses(keys)
     expect(speaker.screen).toContain(reason)
     // A paused screen keeps the reason until the next key.
-    if (!speaker.controller.session.playing) expect(textOf(settle(speaker.controller), 80, 24)).toContain(reason)
+    if (!speaker.controller.player.isPlaying) expect(textOf(settle(speaker.controller), 80, 24)).toContain(reason)
     expect(speaker.controller.session.run.input.operations).toEqual([])
   })
 

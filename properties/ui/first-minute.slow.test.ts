@@ -10,6 +10,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
+import { pausesAt } from "../../src/ui/controls/pause-rule.ts"
 import { Session } from "../../src/ui/session/session.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { openPty } from "../tools/pty.ts"
@@ -21,10 +22,12 @@ const survives = "acknowledged-writes-survive"
 
 const keys = { enter: "\r" }
 
-/** Runs until the session pauses by itself, for at most `seconds` of virtual time. */
+/** Runs for at most `seconds` of virtual time, and returns the violation at which playback would pause. */
 const passUntilStopped = (session: Session, seconds: number) => {
   const until = session.head + seconds * 1_000_000
-  while (session.playing && session.head < until) session.pass(until - session.head)
+  const pausing = () => session.violations.find((each) => pausesAt(session, each))
+  while (pausing() === undefined && session.head < until) session.pass(until - session.head)
+  return pausing()
 }
 
 describe("x on the primary", () => {
@@ -35,12 +38,10 @@ describe("x on the primary", () => {
         while (session.head < at) session.pass(at - session.head)
         expect(session.view.cast[session.view.leader]?.id).toBe("n1")
         session.inject({ kind: "crash", target: "n1" })
-        passUntilStopped(session, 10)
         // A client may see the loss a moment earlier, but the session pauses for the invariant that the scenario is about.
-        expect(session.takeNewViolation()?.name).toBe(survives)
-        expect(session.mode).toBe("paused")
+        expect(passUntilStopped(session, 10)?.name).toBe(survives)
         session.redesign({ ack: "quorum" })
-        while (session.mode === "working") session.pass(0)
+        while (session.isRerunning) session.pass(0)
         expect(session.violations).toEqual([])
         passUntilStopped(session, 10)
         expect(session.designRuns.map(({ design, verdict }) => [design.ack, verdict])).toEqual([
@@ -58,13 +59,13 @@ describe("the first minute", () => {
   const follow = (at: number, downs: number): void => {
     const controller = openScenario("cluster/first-minute", { lasts: 20_000_000 })
     const screen = () => textOf(settle(controller), 80, 24).replace(/\s+/g, " ")
-    controller.session.playing = true
+    controller.player.resume()
     controller.session.pass(Math.max(0, at - controller.session.at), Number.POSITIVE_INFINITY)
     controller.seek(at)
     press(controller, ...Array<string>(downs).fill("down"))
     expect(screen()).toContain(`take out ${controller.focus.region}.`)
     press(controller, "x")
-    controller.session.playing = true
+    controller.player.resume()
     if (screen().includes("No confirmed order is lost so far.")) {
       expect([controller.session.violations, screen()]).toEqual([
         [],

@@ -31,7 +31,7 @@ export const textOf = (controller: Controller, columns = 120, rows = 40): string
 
 /** Advances by `millis` of virtual time, or until a violation pauses the run. It does not pause at the steps of a card. */
 export const wait = (controller: Controller, millis: number): Controller => {
-  for (let passed = 0; passed < millis && controller.session.mode === "live"; passed += 10) {
+  for (let passed = 0; passed < millis && controller.player.mode === "live"; passed += 10) {
     controller.session.pass(10_000)
     controller.frame(0)
   }
@@ -42,7 +42,7 @@ export const wait = (controller: Controller, millis: number): Controller => {
 export const press = (controller: Controller, ...keys: readonly string[]): Controller => {
   for (const key of keys) {
     controller.press(key)
-    while (controller.session.mode === "working") controller.frame(10)
+    while (controller.session.isRerunning) controller.frame(10)
   }
   return controller
 }

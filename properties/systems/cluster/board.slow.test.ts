@@ -120,7 +120,7 @@ describe.for([
     const press = (...keys: readonly string[]): string => {
       for (const key of keys) {
         controller.press(key)
-        while (controller.session.mode === "working") controller.frame(0)
+        while (controller.session.isRerunning) controller.frame(0)
       }
       return frameOf(controller, width, height).toString()
     }

@@ -29,7 +29,7 @@ const playing = async (name: string): Promise<Workload & { readonly close: () =>
         ink.rerender(createElement(RunScreen, { scene: controller.scene(), width, height }))
         await ink.waitUntilRenderFlush()
       }
-      assertCount(`sessions of ${name} that still play`, Number(controller.session.mode === "live"), 1)
+      assertCount(`sessions of ${name} that still play`, Number(controller.player.mode === "live"), 1)
       return frames
     },
     close: () => ink.unmount(),

@@ -40,6 +40,25 @@ describe("time", () => {
     expect(press(controller, "x").scene().mode).toBe("live")
   })
 
+  it("resumes after a fault only if it has paused by itself, also if the user has rewound since", () => {
+    const modeAfter = (...keys: readonly string[]) => press(openScenario(first), ...keys, "x").scene().mode
+    expect([modeAfter("left"), modeAfter(",")]).toEqual(["live", "live"])
+    expect([modeAfter("space", "space"), modeAfter("space", "left")]).toEqual(["paused", "paused"])
+  })
+
+  it("pauses a replay at its violation, also after a rerun was cancelled", () => {
+    const controller = settle(press(openScenario(first), "x"))
+    const { violation } = controller.scene()
+    for (const ack of ["quorum", "local"]) {
+      controller.redesign({ ack })
+      while (controller.session.isRerunning) controller.frame(0)
+    }
+    controller.redesign({ ack: "quorum" })
+    expect(press(controller, "escape").scene().mode).toBe("replay")
+    expect(violation).toBeDefined()
+    expect(settle(controller).scene().violation).toEqual(violation)
+  })
+
   it("runs at the selected speed, from 1/16× to 64×, and by at most 100 ms of wall time in a frame", () => {
     const controller = startScenario(first)
     const passed = (millis = 80) => {
@@ -392,14 +411,11 @@ describe("random keys", () => {
           else controller.frame(each)
         }
         expect(textOf(controller, columns, rows).split("\n")).toHaveLength(rows)
-        while (controller.session.mode === "working") controller.frame(30)
+        while (controller.session.isRerunning) controller.frame(30)
         const { session } = controller
         const at = session.head
         session.live()
-        while (session.head <= at && !session.run.ended) {
-          session.playing = true
-          session.pass(1)
-        }
+        while (session.head <= at && !session.run.ended) session.pass(1)
         const again = new Run(session.scenario, session.inputAt((Math.floor(session.head / 1000) + 1) * 1000))
         again.advance(session.head)
         expect(again.trace.digest).toBe(session.run.trace.digest)

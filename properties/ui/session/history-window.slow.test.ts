@@ -26,7 +26,7 @@ type Press = (session: Session) => void
 const share = fc.nat({ max: 1000 })
 
 const settle = (session: Session) => {
-  while (session.mode === "working") session.pass(0)
+  while (session.isRerunning) session.pass(0)
 }
 
 /** Advances the run by 10 s, which is enough to drop earlier history. */
@@ -34,10 +34,7 @@ const advance = (session: Session) => {
   session.live()
   settle(session)
   const until = session.head + 10_000_000
-  while (session.head < until) {
-    session.playing = true
-    session.pass(until - session.head, Number.POSITIVE_INFINITY)
-  }
+  while (session.head < until) session.pass(until - session.head, Number.POSITIVE_INFINITY)
 }
 
 const seek =
@@ -68,10 +65,10 @@ const rowsOf = ({ describable, index }: Session) =>
 
 /** Collects everything that the UI shows at the current position, plus one lookup by index and one by time. */
 const seen = (session: Session, entry: number, instant: number) => {
-  const { at, index, mode, view, run, violations, invariantStatuses } = session
+  const { at, index, isInPast, view, run, violations, invariantStatuses } = session
   const { trace } = run
   return {
-    moment: { at, index, mode, length: trace.length },
+    moment: { at, index, isInPast, length: trace.length },
     view: { marks: layOut(view.board, 120, 37).marks, flights: [...view.flights], faults: view.activeFaults },
     timeline: [session.snapshots.moods, session.snapshots.captionTimes],
     entries: view.entries.map((each) => trace.entry(each)),

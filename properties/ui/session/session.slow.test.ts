@@ -60,12 +60,12 @@ const press: fc.Arbitrary<Press> = fc.oneof(
   { weight: 3, arbitrary: fc.record({ press: fc.constant("before" as const), share: fc.nat({ max: 1000 }) }) },
   {
     weight: 4,
-    arbitrary: fc.record({ press: fc.constantFrom("live", "play", "pause", "quorum", "local", "cancel", "runToEnd") }),
+    arbitrary: fc.record({ press: fc.constantFrom("live", "quorum", "local", "cancel", "runToEnd") }),
   },
 )
 
 const settle = (session: Session) => {
-  while (session.mode === "working") session.pass(0, 3000)
+  while (session.isRerunning) session.pass(0, 3000)
 }
 
 const act = (session: Session, action: Press): void => {
@@ -97,12 +97,6 @@ const act = (session: Session, action: Press): void => {
     }
     case "live":
       session.live()
-      return
-    case "play":
-      session.playing = true
-      return
-    case "pause":
-      session.playing = false
       return
     case "runToEnd":
       session.runToEnd()
@@ -147,12 +141,8 @@ describe("a session", () => {
           const session = sessionAfter(options, name)
           // If a violation paused the run, finish the remaining events of that time.
           session.live()
-          session.playing = true
           const { head } = session
-          while (session.head <= head && !session.run.ended) {
-            session.playing = true
-            session.pass(1)
-          }
+          while (session.head <= head && !session.run.ended) session.pass(1)
           expect(digestAt(session)).toBe(session.run.trace.digest)
         }),
         { numRuns: 25 },
@@ -194,17 +184,17 @@ describe("a session", () => {
       ["f2", "isolate", 2_500_003, undefined],
     ])
     session.seek(2_200_000)
-    expect([session.mode, session.view.activeFaults.map(({ fault }) => fault.kind)]).toEqual(["past", ["pause"]])
+    expect([session.isInPast, session.view.activeFaults.map(({ fault }) => fault.kind)]).toEqual([true, ["pause"]])
     // Rewinding alone does not change the input.
     expect(session.run.input.faults).toEqual(before)
     session.inject({ kind: "crash", target: "n1" })
-    expect(session.mode).toBe("working")
+    expect(session.isRerunning).toBe(true)
     settle(session)
     expect(session.run.input.faults.map(({ id, kind, at, for: lasts }) => [id, kind, at, lasts])).toEqual([
       ["f1", "pause", 2_000_001, undefined],
       ["f2", "crash", 2_200_001, undefined],
     ])
-    expect([session.head, session.mode]).toEqual([2_200_001, "paused"])
+    expect([session.head, session.isInPast]).toEqual([2_200_001, false])
   })
 
   it("shows the same view whether a position is reached live, by seeking or by stepping", async () => {

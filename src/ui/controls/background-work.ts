@@ -10,6 +10,8 @@ const sliceSteps = 10
 export class SlicedComputation<A> {
   /** Undefined until the computation has finished. */
   result: A | undefined
+  /** The wall time at which its first slice ended, in milliseconds. */
+  startedAt: number | undefined
   #steps: Interruptible<A> | undefined
 
   constructor(steps: Interruptible<A>) {
@@ -32,5 +34,6 @@ export class SlicedComputation<A> {
     const deadline = (now?.() ?? 0) + sliceMillis
     const hasTime = (steps: number) => (now === undefined ? steps < sliceSteps : now() < deadline)
     for (let steps = 0; this.isWorking && hasTime(steps); steps++) this.step()
+    this.startedAt ??= now?.()
   }
 }

@@ -57,7 +57,7 @@ export class FaultActions {
   /** Holds every message on a link until the user decides what happens to it. */
   intercept(from: string, to: string): void {
     this.#controller.change((session) => session.intercept(from, to))
-    this.#controller.session.playing = true
+    this.#controller.player.resume()
   }
 
   /** Opens the menu of the oldest intercepted message. Returns false if there is none. */
@@ -72,8 +72,9 @@ export class FaultActions {
 
   /** Applies the user's decision to the intercepted message. Without one, it stops intercepting. */
   decide(delivery: FaultRequest | undefined): void {
-    const { session } = this.#controller
-    this.#controller.change(() => (delivery === undefined ? session.stopIntercepting() : session.inject(delivery)))
-    session.playing = !this.offerDelivery()
+    this.#controller.change((session) =>
+      delivery === undefined ? session.stopIntercepting() : session.inject(delivery),
+    )
+    this.#controller.player[this.offerDelivery() ? "pause" : "resume"]()
   }
 }

@@ -87,7 +87,7 @@ export const bindings: readonly Binding[] = [
     keys: [",", "."],
     shown: ", .",
     description: "go one event back or forward",
-    act: ({ session }, key) => session.step(key === "," ? -1 : 1),
+    act: ({ player }, key) => player.step(key === "," ? -1 : 1),
   },
   {
     group: "time",

@@ -23,15 +23,14 @@ export class Follower {
     return this.#rest.at === at && this.#rest.millis > 0
   }
 
-  /** Advances by `micros` through `play`, or to the next step of a request, where it starts a rest. */
-  advance(session: Session, micros: number, play: (micros: number) => void): void {
+  /** Advances by `micros` through `play`, or to the next step of a request, where it starts a rest. `play` returns whether time still runs. */
+  advance(session: Session, micros: number, play: (micros: number) => boolean): void {
     const { step } = session.view.requests
     const until = session.at + micros
     // In a replay, the first request may be just ahead.
     const slices = session.snapshots.head.requests.step === undefined ? 1 : maxSlices
     for (let left = slices; left > 0 && session.at < until; left--) {
-      play(Math.max(1, Math.min(until, left > 1 ? session.nextEventAt : until) - session.at))
-      if (session.mode !== "live" && session.mode !== "replay") return
+      if (!play(Math.max(1, Math.min(until, left > 1 ? session.nextEventAt : until) - session.at))) return
       if (session.view.requests.step?.index === step?.index) continue
       this.#rest = { at: session.at, millis: restMillis }
       return

@@ -188,7 +188,7 @@ class LessonStage implements RunDisplay {
     const session = new Session(scenario, { input })
     const stops = pauses?.map((at) => ({ at, text: "", seconds: legSeconds }))
     this.#controller = new Controller({ ...this.#options, session, at: Math.max(1, at), ...(stops && { stops }) })
-    session.playing = plays
+    if (plays) this.#controller.player.resume()
   }
 
   /** Pauses at the violation. The controller then computes its card by itself. */
@@ -197,8 +197,9 @@ class LessonStage implements RunDisplay {
   }
 
   turn(isPlaying: boolean): void {
-    if (isPlaying && this.isBroken) this.controller.press("space")
-    else this.controller.session.playing = isPlaying
+    if (!isPlaying) this.controller.player.pause()
+    else if (this.isBroken) this.controller.press("space")
+    else this.controller.player.resume()
   }
 
   get isBroken(): boolean {
@@ -210,7 +211,7 @@ class LessonStage implements RunDisplay {
   }
 
   get isPlaying(): boolean {
-    return this.controller.session.playing
+    return this.controller.player.isPlaying
   }
 
   get head(): number {

@@ -103,7 +103,7 @@ export class Presenter {
       size: this.#size,
       ...live,
     })
-    controller.session.playing = true
+    controller.player.resume()
     return controller
   }
 
