@@ -53,6 +53,8 @@ interface Details {
 }
 
 interface Shape extends Details {
+  /** Its name in sentences and menus. */
+  readonly label: string
   readonly family: FaultFamily
   readonly class: FaultClass
   readonly targetKind: TargetKind
@@ -62,12 +64,13 @@ interface Shape extends Details {
 const defaults: Details = { unit: "none", modes: [], instant: false, scheduled: false }
 
 const row = <const More extends Partial<Details>>(
+  label: string,
   family: FaultFamily,
   faultClass: FaultClass,
   targetKind: TargetKind,
   description: string,
   more: More,
-): Shape & More => ({ ...defaults, family, class: faultClass, targetKind, description, ...more })
+): Shape & More => ({ ...defaults, label, family, class: faultClass, targetKind, description, ...more })
 
 const powerLoss = { process: "ended", modes: ["lost", "torn", "scattered", "kept"] } as const
 const latencies = ["constant", "uniform", "exponential", "tailed", "pair"]
@@ -75,42 +78,42 @@ const latencies = ["constant", "uniform", "exponential", "tailed", "pair"]
 /** Every kind of fault. */
 // biome-ignore format: a table
 export const faultKinds = {
-  latency:    row("network", "absence", "link",    "messages are delayed",                          { links: matching, messages: "delayed", unit: "micros", modes: latencies }),
-  loss:       row("network", "absence", "link",    "messages are lost",                             { links: matching, messages: "dropped", reason: "lost", unit: "permille" }),
-  duplicate:  row("network", "absence", "link",    "messages arrive twice",                         { links: matching, messages: "duplicated", unit: "permille" }),
-  reorder:    row("network", "absence", "link",    "messages arrive out of order",                  { links: matching, messages: "reordered", unit: "permille" }),
-  corrupt:    row("network", "absence", "link",    "messages fail their checksum",                  { links: matching, messages: "corrupted", reason: "corrupt", unit: "permille" }),
-  cut:        row("network", "absence", "link",    "the link is down in one direction",             { links: matching, messages: "dropped", reason: "cut" }),
-  partition:  row("network", "absence", "groups",  "two groups cannot reach each other",            { links: betweenGroups, messages: "dropped", reason: "partitioned" }),
-  isolate:    row("network", "absence", "node",    "all its network links are down",                { links: aroundNodes, messages: "dropped", reason: "isolated" }),
-  clog:       row("network", "absence", "link",    "messages queue until the stall ends",           { links: matching, messages: "held", reason: "clogged" }),
-  swizzle:    row("network", "absence", "nodes",   "links stall and resume in random order",        { links: aroundNodes, messages: "held", reason: "clogged", unit: "micros", scheduled: true }),
-  reset:      row("network", "absence", "link",    "TCP connections end while both processes live", { links: matching, needs: "tcp", modes: ["both", "one-sided"], instant: true }),
-  drop:       row("network", "absence", "message", "one message is lost",                           { links: matching, messages: "dropped", reason: "dropped", instant: true }),
-  late:       row("network", "absence", "message", "one message is delayed",                        { links: matching, messages: "delayed", unit: "micros", instant: true }),
-  twice:      row("network", "absence", "message", "one message arrives twice",                     { links: matching, messages: "duplicated", instant: true }),
-  crash:      row("node",    "amnesia", "node",    "power fails, unsynced data is lost",            powerLoss),
-  bounce:     row("node",    "amnesia", "node",    "the node crashes and restarts at once",         { ...powerLoss, instant: true }),
-  kill:       row("node",    "amnesia", "node",    "only the process dies, files are kept",         { process: "ended", needs: "program", modes: ["reset", "close"] }),
-  pause:      row("node",    "absence", "node",    "the process freezes, like a GC pause",          { process: "frozen" }),
-  stop:       row("node",    "absence", "node",    "the node stops cleanly, then restarts",         { process: "ended" }),
-  upgrade:    row("node",    "absence", "nodes",   "nodes restart one at a time",                   { process: "ended", unit: "micros", scheduled: true }),
-  "slow-cpu": row("node",    "absence", "node",    "the CPU runs slower",                           { needs: "work", unit: "factor" }),
-  evict:      row("node",    "absence", "node",    "a Redis server evicts keys",                    { needs: "eviction", modes: ["one", "all"], instant: true }),
-  promote:    row("node",    "amnesia", "node",    "a Postgres replica replaces its primary",       { needs: "promotion", instant: true }),
-  wipe:       row("node",    "damage",  "node",    "the node crashes and loses its disk",           { process: "ended", disk: "erased" }),
-  lie:        row("disk",    "damage",  "node",    "fsync succeeds but persists nothing",           { disk: "corrupted" }),
-  rot:        row("disk",    "damage",  "node",    "a bit on disk flips",                           { disk: "corrupted", instant: true }),
-  misdirect:  row("disk",    "damage",  "node",    "a write lands at the wrong offset",             { disk: "corrupted" }),
-  full:       row("disk",    "absence", "node",    "the disk has no space left",                    { disk: "blocked" }),
-  slow:       row("disk",    "absence", "node",    "disk I/O takes longer",                         { disk: "slowed", unit: "factor" }),
-  stall:      row("disk",    "absence", "node",    "disk I/O hangs until the stall ends",           { disk: "blocked" }),
-  skew:       row("clock",   "time",    "node",    "the wall clock is ahead or behind",             { unit: "signed micros" }),
-  drift:      row("clock",   "time",    "node",    "the clock runs fast or slow",                   { unit: "ppm" }),
-  jump:       row("clock",   "time",    "node",    "the wall clock jumps",                          { unit: "signed micros", instant: true }),
-  power:      row("region",  "amnesia", "region",  "all nodes in the region crash",                 powerLoss),
-  sever:      row("region",  "absence", "region",  "the region cannot reach the others",            { links: aroundRegion, messages: "dropped", reason: "region cut" }),
-  degrade:    row("region",  "absence", "region",  "cross-region messages are delayed",             { links: aroundRegion, messages: "delayed", unit: "micros" }),
+  latency:    row("latency",            "network", "absence", "link",    "messages are delayed",                          { links: matching, messages: "delayed", unit: "micros", modes: latencies }),
+  loss:       row("loss",               "network", "absence", "link",    "messages are lost",                             { links: matching, messages: "dropped", reason: "lost", unit: "permille" }),
+  duplicate:  row("duplicates",         "network", "absence", "link",    "messages arrive twice",                         { links: matching, messages: "duplicated", unit: "permille" }),
+  reorder:    row("reordering",         "network", "absence", "link",    "messages arrive out of order",                  { links: matching, messages: "reordered", unit: "permille" }),
+  corrupt:    row("corruption",         "network", "absence", "link",    "messages fail their checksum",                  { links: matching, messages: "corrupted", reason: "corrupt", unit: "permille" }),
+  cut:        row("one-way cut",        "network", "absence", "link",    "the link is down in one direction",             { links: matching, messages: "dropped", reason: "cut" }),
+  partition:  row("partition",          "network", "absence", "groups",  "two groups cannot reach each other",            { links: betweenGroups, messages: "dropped", reason: "partitioned" }),
+  isolate:    row("isolate",            "network", "absence", "node",    "all its network links are down",                { links: aroundNodes, messages: "dropped", reason: "isolated" }),
+  clog:       row("link stall",         "network", "absence", "link",    "messages queue until the stall ends",           { links: matching, messages: "held", reason: "clogged" }),
+  swizzle:    row("random stalls",      "network", "absence", "nodes",   "links stall and resume in random order",        { links: aroundNodes, messages: "held", reason: "clogged", unit: "micros", scheduled: true }),
+  reset:      row("connection reset",   "network", "absence", "link",    "TCP connections end while both processes live", { links: matching, needs: "tcp", modes: ["both", "one-sided"], instant: true }),
+  drop:       row("lost message",       "network", "absence", "message", "one message is lost",                           { links: matching, messages: "dropped", reason: "dropped", instant: true }),
+  late:       row("late message",       "network", "absence", "message", "one message is delayed",                        { links: matching, messages: "delayed", unit: "micros", instant: true }),
+  twice:      row("duplicated message", "network", "absence", "message", "one message arrives twice",                     { links: matching, messages: "duplicated", instant: true }),
+  crash:      row("crash",              "node",    "amnesia", "node",    "power fails, unsynced data is lost",            powerLoss),
+  bounce:     row("restart",            "node",    "amnesia", "node",    "the node crashes and restarts at once",         { ...powerLoss, instant: true }),
+  kill:       row("process kill",       "node",    "amnesia", "node",    "only the process dies, files are kept",         { process: "ended", needs: "program", modes: ["reset", "close"] }),
+  pause:      row("pause",              "node",    "absence", "node",    "the process freezes, like a GC pause",          { process: "frozen" }),
+  stop:       row("graceful stop",      "node",    "absence", "node",    "the node stops cleanly, then restarts",         { process: "ended" }),
+  upgrade:    row("rolling restart",    "node",    "absence", "nodes",   "nodes restart one at a time",                   { process: "ended", unit: "micros", scheduled: true }),
+  "slow-cpu": row("slow CPU",           "node",    "absence", "node",    "the CPU runs slower",                           { needs: "work", unit: "factor" }),
+  evict:      row("eviction",           "node",    "absence", "node",    "a Redis server evicts keys",                    { needs: "eviction", modes: ["one", "all"], instant: true }),
+  promote:    row("promotion",          "node",    "amnesia", "node",    "a Postgres replica replaces its primary",       { needs: "promotion", instant: true }),
+  wipe:       row("disk loss",          "node",    "damage",  "node",    "the node crashes and loses its disk",           { process: "ended", disk: "erased" }),
+  lie:        row("ignored sync",       "disk",    "damage",  "node",    "fsync succeeds but persists nothing",           { disk: "corrupted" }),
+  rot:        row("bit flip",           "disk",    "damage",  "node",    "a bit on disk flips",                           { disk: "corrupted", instant: true }),
+  misdirect:  row("misdirected write",  "disk",    "damage",  "node",    "a write lands at the wrong offset",             { disk: "corrupted" }),
+  full:       row("full disk",          "disk",    "absence", "node",    "the disk has no space left",                    { disk: "blocked" }),
+  slow:       row("slow disk",          "disk",    "absence", "node",    "disk I/O takes longer",                         { disk: "slowed", unit: "factor" }),
+  stall:      row("disk stall",         "disk",    "absence", "node",    "disk I/O hangs until the stall ends",           { disk: "blocked" }),
+  skew:       row("clock skew",         "clock",   "time",    "node",    "the wall clock is ahead or behind",             { unit: "signed micros" }),
+  drift:      row("clock drift",        "clock",   "time",    "node",    "the clock runs fast or slow",                   { unit: "ppm" }),
+  jump:       row("clock jump",         "clock",   "time",    "node",    "the wall clock jumps",                          { unit: "signed micros", instant: true }),
+  power:      row("region outage",      "region",  "amnesia", "region",  "all nodes in the region crash",                 powerLoss),
+  sever:      row("region partition",   "region",  "absence", "region",  "the region cannot reach the others",            { links: aroundRegion, messages: "dropped", reason: "region cut" }),
+  degrade:    row("slow region",        "region",  "absence", "region",  "cross-region messages are delayed",             { links: aroundRegion, messages: "delayed", unit: "micros" }),
 } as const satisfies Record<string, Shape>
 
 /** The name of a kind of fault, such as `crash` or `partition`. The guide's page on faults lists them all. */

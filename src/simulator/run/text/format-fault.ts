@@ -1,41 +1,7 @@
 /** Formats faults as prose, such as `crash n1 at 4.62 s`. The command-line syntax is in `input/fault-syntax.ts`. */
 import { type Fault, type FaultKind, type FaultUnit, faultShape, groupsOf, parseMessageTarget } from "#simulator/world"
 
-/** Labels for the kinds of fault whose keyword is not self-explanatory. */
-const faultLabels: Readonly<Record<string, string>> = {
-  duplicate: "duplicates",
-  reorder: "reordering",
-  corrupt: "corruption",
-  cut: "one-way cut",
-  clog: "link stall",
-  swizzle: "random stalls",
-  reset: "connection reset",
-  drop: "lost message",
-  late: "late message",
-  twice: "duplicated message",
-  bounce: "restart",
-  kill: "process kill",
-  stop: "graceful stop",
-  upgrade: "rolling restart",
-  "slow-cpu": "slow CPU",
-  evict: "eviction",
-  promote: "promotion",
-  wipe: "disk loss",
-  lie: "ignored sync",
-  rot: "bit flip",
-  misdirect: "misdirected write",
-  full: "full disk",
-  slow: "slow disk",
-  stall: "disk stall",
-  skew: "clock skew",
-  drift: "clock drift",
-  jump: "clock jump",
-  power: "region outage",
-  sever: "region partition",
-  degrade: "slow region",
-} satisfies Partial<Record<FaultKind, string>>
-
-export const nameOfFault = (kind: string): string => faultLabels[kind] ?? kind
+export const nameOfFault = (kind: string): string => faultShape(kind as FaultKind)?.label ?? kind
 
 const decimal = (value: number, places: number): string => String(Number(value.toFixed(places)))
 
