@@ -1,7 +1,7 @@
 /** The `--json` output of `list`, `run` and `shake`, and the exit codes of results. All functions are pure. */
 
 import type { ShakeResult, ViolationFound } from "#search"
-import type { InvariantKind, Verdict } from "#simulator/consistency"
+import type { Verdict } from "#simulator/consistency"
 import { type Design, isCorrect, type System } from "#simulator/kit"
 import { endedWithoutVerdict, formatFault, type RunResult, resolveSetup, type Scenario } from "#simulator/run"
 
@@ -16,16 +16,6 @@ export const exitCodeOf = (result: Pick<RunResult, "verdict" | "outcome">): numb
 
 /** The effective value of every design choice. The input overrides the scenario, which overrides the system's default. */
 export const designOf = (scenario: Scenario, design: Design): Design => resolveSetup(scenario, { design }).design
-
-export interface InvariantListing {
-  readonly name: string
-  readonly kind: InvariantKind
-  readonly description: string
-}
-
-/** Every invariant of a scenario, by the name that `--invariant` takes. */
-export const invariantsOf = (scenario: Scenario): readonly InvariantListing[] =>
-  scenario.system.invariants.map(({ name, kind, description }) => ({ name, kind, description }))
 
 // biome-ignore lint/suspicious/noExplicitAny: systems of any vocabulary
 type AnySystem = System<any, any>

@@ -48,7 +48,7 @@ const withDefaults = (
 }
 
 /** The number of nodes or clients of a scenario with these parameters. */
-export const countOf = (scenario: Scenario, which: "nodes" | "clients", size: Input["size"]): number =>
+const countOf = (scenario: Scenario, which: "nodes" | "clients", size: Input["size"]): number =>
   resolveSetup(scenario, { size })[which].length
 
 /** Whether clients call plain Node programs or real servers. */
