@@ -150,6 +150,18 @@ describe("available during faults", () => {
     expect(dueAt({ backlog: calls(Door).map((_, { time }) => (time === 1000 ? 200 : 0)) })).toBe(1_600_000)
   })
 
+  it("adds the rest of the work that began before the response to the deadline", () =>
+    fc.assert(
+      fc.property(fc.nat(8), (tenths) => {
+        const backlog = calls(Door).map((_, { time }) => (time === 1000 ? 100 * tenths : 0))
+        const system = doors(servers, { work: { within: 450, backlog, missing: () => "the door is closed" } })
+        const steady = Array.from({ length: 20 }, (_, nth) => [1000 + 100 * nth, { _tag: "open", key: true }] as const)
+        const { violation } = runScript(system, { calls: steady, calmAt: 3000 }).invariants[0] ?? {}
+        expect(violation?.at).toBe(1000 * (1500 + 100 * tenths))
+      }),
+      { numRuns: 10, examples: [[8]] },
+    ))
+
   it("finds a leader exactly if 2 servers reach each other, and each such server reaches the client", async () => {
     const ends = [...servers, "c1"]
     const links = ends.flatMap((from) => ends.filter((to) => to !== from).map((to) => `${from}->${to}`))

@@ -90,6 +90,9 @@ export const checkDuringFaults = <R extends Rpc.Any>(
   /** The calls in progress that must succeed, and the successful calls whose work is not due yet. The oldest comes first. */
   const open = new Map<string, { readonly operation: Parameters<typeof needs>[0]; readonly began: EventOrigin }>()
   const working = new Map<string, { readonly since: EventOrigin; extra: number }>()
+  /** When the work in progress ends. It can begin before the response, and then still delays that call's work. */
+  let ends: readonly number[] = []
+  const restOf = (end: number, now: number) => Math.max(0, end - Math.max(now, settledAt))
 
   const checkCall = (id: string, at: EventOrigin, failure: string | undefined, reason: string): void => {
     const { operation, began } = open.get(id) ?? {}
@@ -144,13 +147,15 @@ export const checkDuringFaults = <R extends Rpc.Any>(
   })
   on(returns(group), (operation, at) => {
     const { id, outcome } = operation as Completion
-    if (outcome._tag === "ok" && work !== undefined) working.set(id, { since: at, extra: 0 })
+    if (outcome._tag === "ok" && work !== undefined)
+      working.set(id, { since: at, extra: ends.reduce((sum, end) => sum + restOf(end, at.time), 0) })
     if (outcome._tag !== "ok" && open.has(id) && mayFail(operation)) open.delete(id)
     checkCall(id, at, outcome._tag === "ok" ? undefined : `fails: ${outcome.reason}`, "fails")
   })
   if (work?.backlog !== undefined) {
     on(work.backlog, (millis, { time }) => {
-      for (const each of working.values()) each.extra += Math.max(0, Math.min(millis, time + millis - settledAt))
+      for (const each of working.values()) each.extra += restOf(time + millis, time)
+      ends = [...ends.filter((end) => end > time), time + millis]
     })
   }
 }
