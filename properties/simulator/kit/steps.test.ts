@@ -138,7 +138,7 @@ describe("a step", () => {
         steps.sender(Sink)("sink").flush({ items })
         items.length = 0
       })
-      yield* Effect.never
+      return yield* Effect.never
     })
     const nodes = { batcher, sink: serve(Sink, { flush: () => Effect.void }) }
     const batches = defineSystem({ name: "batches", description: "A node flushes a batch.", nodes, invariants: {} })
