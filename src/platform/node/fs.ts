@@ -9,7 +9,7 @@ import { posix } from "node:path"
 import { createInterface } from "node:readline"
 import { Readable } from "node:stream"
 import { promisify } from "node:util"
-import { notSimulatedCode, random, refuse } from "#simulator/world"
+import { notSimulatedCode, ownHandle, random, refuse } from "#simulator/world"
 import { invalid, optionsOf, pathOf, throwIfAborted } from "./file-arguments.ts"
 import { type FileCall, fileCalls } from "./file-calls.ts"
 import { callbackIn, type OperatingSystem } from "./os.ts"
@@ -83,7 +83,7 @@ const runLater = (
 const streamOn = (module: object, { prototype }: { readonly prototype: object }) =>
   Object.assign(
     function fileStream(this: unknown, path: unknown, given?: unknown): fs.ReadStream {
-      const stream = this instanceof prototype.constructor ? this : Object.create(prototype)
+      const stream = ownHandle(this instanceof prototype.constructor ? this : Object.create(prototype))
       const options: { readonly fs: object; readonly fd?: unknown } = { fs: module, ...optionsOf(given) }
       const handle = options.fd instanceof FileHandle ? options.fd : undefined
       const close = (_: number, done: Callback) => handle?.close().then(() => done(null), done)

@@ -34,7 +34,7 @@ import {
 } from "#search"
 import { type Finding, formatReport, reportOf, withLoadFlagsInReport } from "#search/report"
 import { inBatch, outsidePromises, settleConnections, withStackTraces } from "#simulator/kernel"
-import { type Design, type FaultOptions, Is } from "#simulator/kit"
+import { type Design, type FaultOptions, Is, plural } from "#simulator/kit"
 import {
   type AnySystem,
   applyDesign,
@@ -55,7 +55,6 @@ import {
   validateInput,
   withFaultLimits,
 } from "#simulator/run"
-import { plural } from "#simulator/text"
 import { assertInChild } from "./jest.ts"
 import { optionShapesOf } from "./options.ts"
 import { assertRemote, writePage } from "./subprocess.ts"

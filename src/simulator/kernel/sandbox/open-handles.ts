@@ -3,7 +3,6 @@
  * was opened before its run, such as the connection of a module that its definition imports. Any use of such a handle is refused.
  */
 import { EventEmitter } from "node:events"
-import type { Socket } from "node:net"
 import { outsidePromises } from "./promises.ts"
 
 type Members = Record<string, unknown>
@@ -57,8 +56,8 @@ const prototypeMadeBy = (create: () => unknown): object | undefined => {
 export const handleClasses = (load: (name: string) => Members): readonly HandleClass[] => {
   const exported = (module: string, name: string): object | undefined => Object(load(`node:${module}`)[name]).prototype
   const binding = (name: string): Members => Object(Object(process).binding?.(name))
-  const { connect } = load("node:http2") as Partial<typeof import("node:http2")>
-  const session = prototypeMadeBy(() => connect?.("http://unused", { createConnection: () => ({}) as never }))
+  const { connect } = load("node:http2") as { connect?: (url: string, options: object) => unknown }
+  const session = prototypeMadeBy(() => connect?.("http://unused", { createConnection: () => ({}) }))
   const [sockets, files] = [exported("net", "Socket"), binding("fs")]
   return [
     // This covers TLS, HTTP, WebSocket, the terminal and the streams of a child process. A client that waits for its connection reads
@@ -105,6 +104,13 @@ const [silenceMillis, maxHandshakeMillis] = [250, 3000]
 /** A test may install fake timers later. */
 const realTimeout = setTimeout
 const ready = new WeakSet<Socket>()
+
+/** What a handle has if it is a socket. */
+interface Socket {
+  readonly connecting?: boolean
+  readonly remotePort?: number
+  readonly bytesRead?: number
+}
 
 /**
  * Waits until the new connections of this process have finished their handshakes. A client that is not ready queues a command in memory,
