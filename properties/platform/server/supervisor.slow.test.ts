@@ -25,7 +25,7 @@ const processes = () =>
     })
 
 /** Starts the fixture, and finds the processes that it has started. */
-const start = async (server: string, then: "block" | "idle" | "search") => {
+const start = async (server: string, then: "block" | "idle" | "finished" | "search") => {
   const folder = mkdtempSync(join(tmpdir(), "servers-"))
   chmodSync(folder, 0o777)
   // The servers must ignore these settings.
@@ -89,7 +89,7 @@ describe.each([
 })
 
 it.runIf(findPostgres() !== undefined)("the spare servers of Postgres end when no run needs them", async () => {
-  const { child, folder } = await start("postgres", "idle")
+  const { child, folder } = await start("postgres", "finished")
   await eventually(() =>
     expect(globSync(join(folder, "*/server*/")).every((path) => /\.(log|ended)$/.test(path))).toBe(true),
   )

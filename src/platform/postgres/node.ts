@@ -12,7 +12,7 @@ import { Lockstep } from "./lockstep.ts"
 import { Template } from "./server.ts"
 import { accept } from "./session.ts"
 import { resultOf } from "./setup.ts"
-import { postgresError } from "./supervisor.ts"
+import { PostgresSupervisor, postgresError } from "./supervisor.ts"
 
 /** The options of `postgres`. */
 export interface PostgresOptions {
@@ -93,7 +93,10 @@ const definitionOf = (own: Settings, primary: Settings, replicas: readonly Setti
         return own.scripts instanceof Error ? undefined : own.scripts[0]
       },
     }),
-    prepare: template,
+    prepare: () => {
+      template()
+      PostgresSupervisor.shared.expectRunning()
+    },
     nondeterminism: () => {
       const suspect = known?.suspect
       return suspect && `\`${suspect}\` in SQL is the likely cause, because its result depends on the real machine`

@@ -156,6 +156,7 @@ export class RedisServer {
 
   /** Throws unless a server can start. */
   static prepare(): void {
+    supervisor?.expectRunning()
     if (idle.length + lent.size === 0) RedisServer.borrow().release()
   }
 

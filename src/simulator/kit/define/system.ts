@@ -253,7 +253,7 @@ export interface RealServer {
    * the work. After a failure it returns nothing, and `prepare` throws.
    */
   readonly setUp?: (result?: string) => Promise<string | undefined>
-  /** Called before each run. It throws a `DefinitionError` if the server cannot start. */
+  /** Called before and after each run. It throws a `DefinitionError` if the server cannot start, or has been killed. */
   readonly prepare: () => void
   /** Names a statement of the runs so far whose result depends on the real machine, if there was one. */
   readonly nondeterminism?: () => string | undefined
