@@ -22,6 +22,7 @@ it.each([0, 4])("gives holds the generated runs of shake, from the path %i on", 
 
 it.each([
   ["cluster/storm", "region", 10],
+  ["cluster/storm", "tiers", 10],
   ["replication/storm", "lasting", 11],
   ["replication/storm", "quorums", 9],
   ["replication/storm", "rounds", 9],

@@ -93,7 +93,18 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
       how: "the scenario's scripted faults",
     }
   const cycle = scheduleOf(scenario)
-  return targetedRun(scenario, under, seed, nth, cycle[(nth - 1) % cycle.length] ?? "random", mayRun)
+  const [cycles, position] = [Math.floor((nth - 1) / cycle.length), (nth - 1) % cycle.length]
+  const strategy = cycle[position] ?? "random"
+  const turnsBefore = (end: number) => cycle.slice(0, end).filter((each) => each === strategy).length
+  return targetedRun(
+    scenario,
+    under,
+    seed,
+    nth,
+    strategy,
+    mayRun,
+    cycles * turnsBefore(cycle.length) + turnsBefore(position),
+  )
 }
 
 /** The options for the runs of a batch, whose traces are not needed. */

@@ -53,6 +53,7 @@ const table: readonly Row[] = [
   ["writes",        12, "sharedServer",  ["late"]],
   ["leader",         5, "any",           ["crash", "partition", "isolate", "pause"]],
   ["region",         7, "regions",       ["power", "sever"]],
+  ["tiers",          7, "regions",       ["crash"]],
   ["quorums",        5, "replicas",      ["bounce", "partition"]],
   ["timeouts",       7, "tcp",           ["clog"]],
   ["interruptions", 12, "serverStorage", ["late", "reset", "bounce"]],

@@ -1,7 +1,17 @@
 /** Steady calls during one long fault. Other runs change their faults too often for a system to fail over and serve calls again. */
 
 import { Kind, type Prng } from "#simulator/kernel"
-import { type Input, type NodeInfo, type Operation, type Run, resolveSetup, type Scenario } from "#simulator/run"
+import {
+  checkFault,
+  type Input,
+  type NodeInfo,
+  type Operation,
+  type Run,
+  resolveSetup,
+  type Scenario,
+  targetsOf,
+  withinBudget,
+} from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import type { Nemesis } from "./nemesis.ts"
 
@@ -27,15 +37,33 @@ export const withSteadyCalls = (scenario: Scenario, input: Input, prng: Prng): I
   return { ...input, operations, calmAt, until: calmAt + input.until - input.calmAt }
 }
 
+const untilRecovery = ({ calmAt }: Input, prng: Prng) => {
+  const at = Math.ceil(calmAt * earliestStart) + prng.below(Math.ceil(calmAt * (latestStart - earliestStart)))
+  return { at, for: calmAt - at }
+}
+
 /** Takes down or isolates one whole region, from early in the run until the recovery phase. */
 export const withLostRegion = (scenario: Scenario, input: Input, prng: Prng): Input => {
   const { region: target } = prng.pick(resolveSetup(scenario, input).nodes)
   const kind = prng.pick(
     (["power", "sever"] as const).filter((each) => scenario.faultLimits?.excluded.includes(each) !== true),
   )
-  const at =
-    Math.ceil(input.calmAt * earliestStart) + prng.below(Math.ceil(input.calmAt * (latestStart - earliestStart)))
-  return { ...input, faults: [{ id: "f1", kind, target, at, for: input.calmAt - at }] }
+  return { ...input, faults: [{ id: "f1", kind, target, ...untilRecovery(input, prng) }] }
+}
+
+/** Each role (a tier), and each replica group of a role that has several. A group has the nodes of the same rank in their regions. */
+const tiersOf = (scenario: Scenario, input: Input): readonly (readonly string[])[] =>
+  [...Map.groupBy(resolveSetup(scenario, input).nodes, ({ role }) => role).values()].flatMap((tier) => {
+    const regions = [...Map.groupBy(tier, ({ region }) => region).values()]
+    const groups = (regions[0] ?? []).map((_, rank) => regions.flatMap((own) => own[rank]?.id ?? []))
+    return groups.length === 1 ? groups : [tier.map(({ id }) => id), ...groups]
+  })
+
+/** Crashes the `nth` tier or replica group, from early in the run until the recovery phase. A call that does not need it must still succeed. */
+export const withLostTier = (scenario: Scenario, input: Input, prng: Prng, nth: number): Input => {
+  const [tiers, times] = [tiersOf(scenario, input), untilRecovery(input, prng)]
+  const nodes = tiers[nth % tiers.length] ?? []
+  return { ...input, faults: nodes.map((target, index) => ({ id: `f${index + 1}`, kind: "crash", target, ...times })) }
 }
 
 type Shape = readonly Pick<Fault, "kind" | "target">[]
@@ -65,10 +93,30 @@ const shapesOf = (
   ]
 }
 
+/** The share of the runs in which the fault hits a disk instead, and the time that replacing a disk takes, in microseconds. */
+const [diskShare, replacementTime] = [0.25, 100_000]
+
+/** The ways in which a node loses the use of its disk, as far as the scenario allows them and the design tolerates them. */
+const diskFaults = ({ scenario, setup, input }: Run, where: Pick<Fault, "id" | "target" | "at">): readonly Fault[] => {
+  const rest = input.calmAt - where.at
+  const all: readonly Fault[] = [
+    { ...where, kind: "full", for: rest },
+    { ...where, kind: "stall", for: rest },
+    { ...where, kind: "wipe", for: Math.min(replacementTime, rest) },
+  ]
+  return all.filter(
+    (fault) =>
+      scenario.faultLimits?.excluded.includes(fault.kind) !== true &&
+      checkFault(fault, targetsOf(scenario, input)) === undefined &&
+      withinBudget(setup, { ...input, faults: [fault] }, "any-outage").length > 0,
+  )
+}
+
 /**
  * Injects one fault that lasts until the recovery phase. It hits a link that has just been used, or one of its ends, so it favours leaders
  * and busy nodes. Each pair of roles has the same chance, however many messages it exchanges. But a third of the faults splits
  * a group of replicas at its busiest node, because a leader that still reaches its clients is the hardest to replace.
+ * Some faults hit the disk of the busier node instead.
  */
 export const lastingFault = (run: Run, prng: Prng): Nemesis => {
   const { nodeInfos, input, scenario } = run
@@ -96,9 +144,12 @@ export const lastingFault = (run: Run, prng: Prng): Nemesis => {
       )
       const onLinks = allowed.filter((shape) => shape.every(({ kind }) => kind === "partition" || kind === "cut"))
       const at = run.now + 1
-      return prng
-        .pick(splits && onLinks.length > 0 ? onLinks : allowed)
-        .map((fault, nth) => ({ ...fault, id: `${id}-${nth}`, at, for: input.calmAt - at }))
+      const lasting = (shape: Shape) =>
+        shape.map((fault, nth) => ({ ...fault, id: `${id}-${nth}`, at, for: input.calmAt - at }))
+      const shape = prng.pick(splits && onLinks.length > 0 ? onLinks : allowed)
+      const busier = (received.get(other.id) ?? 0) > (received.get(one.id) ?? 0) && !other.client ? other : one
+      const onDisk = diskFaults(run, { id: `${id}-0`, target: busier.id, at })
+      return onDisk.length > 0 && prng.chance(diskShare) ? [prng.pick(onDisk)] : lasting(shape)
     },
   }
 }

@@ -14,7 +14,7 @@ import { deploys } from "./deploys.ts"
 import { earlyAcks } from "./early-acks.ts"
 import { type EventCoverage, eventTriggers } from "./event-triggers.ts"
 import { interruptions } from "./interruptions.ts"
-import { lastingFault, withLostRegion, withSteadyCalls } from "./lasting-fault.ts"
+import { lastingFault, withLostRegion, withLostTier, withSteadyCalls } from "./lasting-fault.ts"
 import { chase, hasLeader, longOutage } from "./leader-chase.ts"
 import { linkPriorities } from "./link-priorities.ts"
 import { type Nemesis, runWithNemesis } from "./nemesis.ts"
@@ -53,6 +53,9 @@ export interface BatchRun {
 interface Context {
   readonly scenario: Scenario
   readonly prng: Prng
+  /** The seed of the batch, and how many earlier runs of the batch have used this strategy. */
+  readonly seed: number
+  readonly turn: number
   /** The random input with this run's number. */
   readonly random: () => Input
   /** Draws a workload, and applies the batch's design to it. */
@@ -134,6 +137,20 @@ const strategies = {
   region: ({ scenario, draw, prng }) => ({
     input: withLostRegion(scenario, withSteadyCalls(scenario, draw(fullWorkload), prng), prng),
     how: "steady calls while one region is lost",
+  }),
+  // The tiers take turns, because a needless dependency shows only when one particular tier is down.
+  tiers: ({ scenario, draw, prng, seed, turn }) => ({
+    input: withLostTier(
+      scenario,
+      withSteadyCalls(
+        scenario,
+        draw(() => fullWorkload(scenario, prng, 1)),
+        prng,
+      ),
+      prng,
+      seed + turn,
+    ),
+    how: "steady calls while one tier or replica group is down",
   }),
   leader: ({ scenario, draw, attack, prng }) => ({
     // Most runs may take down more nodes than the design tolerates, because few sequences of failovers fit within that limit.
@@ -225,12 +242,15 @@ export const targetedRun = (
   nth: number,
   strategy: StrategyName,
   mayRun = true,
+  turn = nth,
 ): BatchRun => {
   const prng = new Prng(seed, stream, nth)
   let isPrepared = false
   const generated: BatchRun = strategies[strategy]({
     scenario,
     prng,
+    seed: seed >>> 0,
+    turn,
     random: () => cachedInputOfRun(scenario, seed, nth),
     draw: (workload) => withinCounts(scenario, withDesign(workload(scenario, prng))),
     attack: (drawn, nemesis, mode) => {
@@ -252,5 +272,5 @@ export const targetedRun = (
   if (!isPrepared) return { ...generated, input: prepareInput(scenario, generated.input).input }
   // The first run of a process that awaits a promise is aborted, before the nemesis can choose any fault.
   const wasAborted = generated.begun?.ended === true && canRetryWithPromises()
-  return wasAborted ? targetedRun(scenario, withDesign, seed, nth, strategy) : generated
+  return wasAborted ? targetedRun(scenario, withDesign, seed, nth, strategy, mayRun, turn) : generated
 }

@@ -84,8 +84,8 @@ export const sparseWorkload = (scenario: Scenario, prng: Prng): Input => {
   return { ...sized, operations: drawn.operations.slice(0, maxOperations) }
 }
 
-/** Enough calls to continue throughout a long run. It often has 2 more nodes, so that a minority can have several. */
-export const fullWorkload = (scenario: Scenario, prng: Prng): Input => {
+/** Enough calls to continue throughout a long run. It often has 2 more nodes, so that a minority can have several. It has about `typeShare` of the types of calls. */
+export const fullWorkload = (scenario: Scenario, prng: Prng, typeShare = 2 / 3): Input => {
   const drawn = randomInput(scenario, prng)
   const input = withDefaults(scenario, drawn, (name, max) => {
     const added = countOf(scenario, "nodes", { [name]: max }) - countOf(scenario, "nodes", {})
@@ -93,7 +93,7 @@ export const fullWorkload = (scenario: Scenario, prng: Prng): Input => {
   })
   const all = [...input.operations, ...randomInput(scenario, prng).operations]
   // Some types of calls are left out, because one type can find the new leader for the others.
-  const types = [...new Set(all.map(({ call }) => typeNameOf(call)))].filter(() => prng.chance(2 / 3))
+  const types = [...new Set(all.map(({ call }) => typeNameOf(call)))].filter(() => prng.chance(typeShare))
   const pool = all.filter(({ call }) => types.length === 0 || types.includes(typeNameOf(call)))
   const operations = Array.from({ length: pool.length && maxOperations }, (_, nth): Operation => {
     const { client, ...operation } = pool[nth] ?? prng.pick(pool)
