@@ -73,7 +73,7 @@ export interface NodeSystemEvents<Inputs> {
    */
   readonly available: (
     description: string,
-    options?: Omit<AvailableOptions<Rpc.Any>, "mayFail" | "duringFaults"> & {
+    options?: Omit<AvailableOptions<Rpc.Any>, "mayFail" | "duringFaults" | "exempt"> & {
       readonly duringFaults?: DuringFaultsOf<Pick<NodeOperation<Inputs>, "id" | "name" | "input">>
       readonly mayFail?: (operation: NodeOperation<Inputs>) => boolean
     },

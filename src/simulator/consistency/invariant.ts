@@ -83,6 +83,8 @@ export interface Checker {
   waits?(): string | undefined
   /** For `eventually`: the evidence that the condition is still unmet. */
   pending?(): ViolationDetails
+  /** Whether an operation is exempt from the invariant, so that its final check must not repeat it. */
+  exempts?(id: string): boolean
   /** The indexes of the last trace entries that the checker has read, in order. A report starts from them. */
   read?(): readonly number[]
   /** The closest that the run came to a violation so far, if the checker measures that. */

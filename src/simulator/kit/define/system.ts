@@ -278,6 +278,8 @@ export interface FinalCheckContext {
   readonly generate: Effect.Effect<void>
   /** What the invariant still waits for, if it is a liveness invariant. */
   readonly waits: () => string | undefined
+  /** Whether the invariant exempts an operation, because of what has happened in the run. */
+  readonly isExempt: (id: string) => boolean
   /** Receives the error of each failed attempt. */
   readonly onError: (error: string) => void
 }

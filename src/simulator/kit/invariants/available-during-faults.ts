@@ -81,6 +81,7 @@ export const checkDuringFaults = <R extends Rpc.Any>(
   promise: DuringFaults<ClientOperation<R>>,
   startupMillis: number,
   mayFail: (operation: CompletedOperation<R>) => boolean,
+  isExempt: (id: string) => boolean,
 ): void => {
   const { on, check } = watch
   const { needs, work } = Is.checked(promiseShape, promise, "duringFaults")
@@ -97,7 +98,7 @@ export const checkDuringFaults = <R extends Rpc.Any>(
   const checkCall = (id: string, at: EventOrigin, failure: string | undefined, reason: string): void => {
     const { operation, began } = open.get(id) ?? {}
     open.delete(id)
-    if (operation === undefined || !needs(operation, health)) return
+    if (operation === undefined || isExempt(id) || !needs(operation, health)) return
     const tag = tagOf(operation)
     check(failure === undefined, () => ({
       because: `the ${tag} call of ${operation.client} has the nodes that it needs, but ${failure}`,
@@ -117,7 +118,7 @@ export const checkDuringFaults = <R extends Rpc.Any>(
     for (const [id, { since, extra }] of working) {
       if (at.time <= Math.max(since.time, settledAt) + bounds.work + extra) break
       working.delete(id)
-      const missing = work?.missing(id, health)
+      const missing = isExempt(id) ? undefined : work?.missing(id, health)
       if (missing === undefined) continue
       check(false, () => ({
         because: `${missing} after ${Math.round(at.time - since.time)} ms, although the nodes for that are healthy`,

@@ -35,6 +35,13 @@ export interface AvailableOptions<R extends Rpc.Any> {
   /** Whether a call may fail although nothing is wrong, for example because it withdraws more than an account has. */
   readonly mayFail?: (operation: CompletedOperation<R>, context: Pick<Watch, "design" | "parameters">) => boolean
   /**
+   * Like `mayFail`, for calls that cannot succeed because of an earlier event, such as a loss that another invariant reports. It is called
+   * once per run. An exempt call is not checked, and neither is the work that follows it.
+   */
+  readonly exempt?: (
+    run: Pick<Watch, "on" | "parameters">,
+  ) => (operation: ClientOperation<R> & { readonly client: string }) => boolean
+  /**
    * Also requires that the system recovers. After the faults, and after `recovery` if that is set, the clients repeat the last 5 calls
    * that failed or hang, as new operations. Each must succeed within the retries of `atEnd`. Default: false, and true for Node systems.
    */
@@ -47,6 +54,7 @@ const optionsShape = Is.struct<AvailableOptions<never>>({
   recovery: Is.duration,
   startup: Is.duration,
   mayFail: Is.callback,
+  exempt: Is.callback,
   recovers: Is.boolean,
   duringFaults: Is.callback,
 })
@@ -61,9 +69,11 @@ const repeatFailedCalls = <R extends Rpc.Any>(
   timeoutMillis: defaultAttemptMillis,
   delayMillis: Number.isFinite(recoveryMillis) ? recoveryMillis : 0,
   repeatsCalls: true,
-  plan: ({ history, repeat, design, parameters }) => {
+  plan: ({ history, repeat, design, parameters, isExempt }) => {
     const isFailure = (operation: Completion) =>
-      operation.outcome._tag !== "ok" && !mayFail(operation as CompletedOperation<R>, { design, parameters })
+      operation.outcome._tag !== "ok" &&
+      !isExempt(operation.id) &&
+      !mayFail(operation as CompletedOperation<R>, { design, parameters })
     const failed = history
       .filter(isFailure)
       .filter(({ call }, nth, all) => !all.slice(nth + 1).some((later) => Equal.equals(later.call, call)))
@@ -107,80 +117,110 @@ export const available = <R extends Rpc.Any>(
   )
 }
 
+/** Checks the calls of one run. Returns the function that says whether an operation is exempt. */
+const watchCalls = <R extends Rpc.Any>(
+  watch: Watch,
+  group: RpcGroup.RpcGroup<R>,
+  { recovery = Duration.infinity, startup = 0, recovers = false, duringFaults, exempt }: AvailableOptions<R>,
+  mayFail: NonNullable<AvailableOptions<R>["mayFail"]>,
+): ((id: string) => boolean) => {
+  const { on, check, aftermath, design, parameters } = watch
+  const exempts = exempt?.(watch)
+  const operations = new Map<string, Parameters<NonNullable<typeof exempts>>[0]>()
+  if (exempts !== undefined)
+    on(
+      calls(group),
+      (called, { node }) => void operations.set(called.id, { ...(called as ClientOperation<R>), client: node }),
+    )
+  const isExempt = (id: string): boolean => {
+    const operation = operations.get(id)
+    return operation !== undefined && exempts?.(operation) === true
+  }
+  const isAllowed = (operation: CompletedOperation<R>) =>
+    isExempt((operation as Completion).id) || mayFail(operation, { design, parameters })
+  const recoveryMillis = Duration.toMillis(recovery)
+  const inForce = new Set<number>()
+  let recoveredAt = Duration.toMillis(startup)
+  /** The calls in progress that began in a healthy system, and that no fault has overlapped since. */
+  const undisturbed = new Map<string, EventOrigin>()
+  on(traceEntries(Kind.fault, Kind.heal), ({ kind, n, value }, { time }) => {
+    if (kind === Kind.heal) inForce.delete(n)
+    else if (!faultShape((value as Fault).kind).instant) inForce.add(n)
+    recoveredAt = Math.max(recoveredAt, time + aftermath(value as Fault) + recoveryMillis)
+    undisturbed.clear()
+  })
+  // When the faults stop, the nodes that are not in the input's `core` go down permanently. The trace has no fault entry
+  // for that.
+  let haveFaultsStopped = false
+  on(traceEntries(Kind.calm, Kind.crash), ({ kind }) => {
+    if (kind === Kind.calm) haveFaultsStopped = true
+    else if (haveFaultsStopped) {
+      recoveredAt = Number.POSITIVE_INFINITY
+      undisturbed.clear()
+    }
+  })
+  on(calls(group), ({ id }, at) => {
+    if (inForce.size === 0 && at.time >= recoveredAt) undisturbed.set(id, at)
+  })
+  // A final check starts only when the calls in progress have had their time.
+  if (recovers) {
+    on(traceEntries(Kind.call), ({ value }, at) => {
+      const { id, call } = value as Invocation
+      const [began] = undisturbed.values()
+      if (!haveFaultsStopped || !isCheck(call) || began === undefined || undisturbed.has(id)) return
+      check(false, () => ({
+        because: `a call of ${began.node} never returns although no fault interferes`,
+        steps: [
+          [began, `${began.node} makes the call`],
+          [at, "the call has still not returned"],
+        ],
+      }))
+    })
+  }
+  on(returns(group), (operation, at) => {
+    const { id, call, outcome } = operation as Completion & { readonly call: { readonly _tag: string } }
+    const began = undisturbed.get(id)
+    undisturbed.delete(id)
+    if (began === undefined || (outcome._tag !== "ok" && isAllowed(operation))) return
+    check(outcome._tag === "ok", () => {
+      const why = outcome._tag === "ok" ? "" : outcome.reason
+      return {
+        because: `the ${call._tag} call of ${at.node} fails although no fault interferes: ${why}`,
+        reason: `${call._tag} fails`,
+        steps: [
+          [began, `${at.node} calls ${call._tag}`],
+          [at, `the call fails: ${why}`],
+        ],
+      }
+    })
+  })
+  if (duringFaults !== undefined)
+    checkDuringFaults(watch, group, duringFaults(watch), Duration.toMillis(startup), isAllowed, isExempt)
+  return isExempt
+}
+
 const availability = <R extends Rpc.Any>(
   description: string,
   group: RpcGroup.RpcGroup<R>,
-  { recovery = Duration.infinity, startup = 0, recovers = false, duringFaults }: AvailableOptions<R>,
+  options: AvailableOptions<R>,
   mayFail: NonNullable<AvailableOptions<R>["mayFail"]>,
-): InvariantSpec => ({
-  ...(recovers && { atEnd: repeatFailedCalls(Duration.toMillis(recovery), mayFail) }),
-  ...(duringFaults && {
-    lastingMillis: ({ design, parameters }) => {
-      const { settle, call, work } = boundsOf(duringFaults({ on: () => {}, design, parameters }))
-      return settle + Math.max(call, work)
+): InvariantSpec => {
+  const { recovery = Duration.infinity, recovers = false, duringFaults } = options
+  return {
+    ...always(description, () => {}),
+    ...(recovers && { atEnd: repeatFailedCalls(Duration.toMillis(recovery), mayFail) }),
+    ...(duringFaults && {
+      lastingMillis: ({ design, parameters }) => {
+        const { settle, call, work } = boundsOf(duringFaults({ on: () => {}, design, parameters }))
+        return settle + Math.max(call, work)
+      },
+    }),
+    checker: (context) => {
+      let exempts = (_id: string) => false
+      const { checker } = always(description, (watch) => {
+        exempts = watchCalls(watch, group, options, mayFail)
+      })
+      return { ...checker(context), exempts }
     },
-  }),
-  ...always(description, (watch) => {
-    const { on, check, aftermath, design, parameters } = watch
-    const recoveryMillis = Duration.toMillis(recovery)
-    const inForce = new Set<number>()
-    let recoveredAt = Duration.toMillis(startup)
-    /** The calls in progress that began in a healthy system, and that no fault has overlapped since. */
-    const undisturbed = new Map<string, EventOrigin>()
-    on(traceEntries(Kind.fault, Kind.heal), ({ kind, n, value }, { time }) => {
-      if (kind === Kind.heal) inForce.delete(n)
-      else if (!faultShape((value as Fault).kind).instant) inForce.add(n)
-      recoveredAt = Math.max(recoveredAt, time + aftermath(value as Fault) + recoveryMillis)
-      undisturbed.clear()
-    })
-    // When the faults stop, the nodes that are not in the input's `core` go down permanently. The trace has no fault entry
-    // for that.
-    let haveFaultsStopped = false
-    on(traceEntries(Kind.calm, Kind.crash), ({ kind }) => {
-      if (kind === Kind.calm) haveFaultsStopped = true
-      else if (haveFaultsStopped) {
-        recoveredAt = Number.POSITIVE_INFINITY
-        undisturbed.clear()
-      }
-    })
-    on(calls(group), ({ id }, at) => {
-      if (inForce.size === 0 && at.time >= recoveredAt) undisturbed.set(id, at)
-    })
-    // A final check starts only when the calls in progress have had their time.
-    if (recovers) {
-      on(traceEntries(Kind.call), ({ value }, at) => {
-        const { id, call } = value as Invocation
-        const [began] = undisturbed.values()
-        if (!haveFaultsStopped || !isCheck(call) || began === undefined || undisturbed.has(id)) return
-        check(false, () => ({
-          because: `a call of ${began.node} never returns although no fault interferes`,
-          steps: [
-            [began, `${began.node} makes the call`],
-            [at, "the call has still not returned"],
-          ],
-        }))
-      })
-    }
-    on(returns(group), (operation, at) => {
-      const { id, call, outcome } = operation as Completion & { readonly call: { readonly _tag: string } }
-      const began = undisturbed.get(id)
-      undisturbed.delete(id)
-      if (began === undefined || (outcome._tag !== "ok" && mayFail(operation, { design, parameters }))) return
-      check(outcome._tag === "ok", () => {
-        const why = outcome._tag === "ok" ? "" : outcome.reason
-        return {
-          because: `the ${call._tag} call of ${at.node} fails although no fault interferes: ${why}`,
-          reason: `${call._tag} fails`,
-          steps: [
-            [began, `${at.node} calls ${call._tag}`],
-            [at, `the call fails: ${why}`],
-          ],
-        }
-      })
-    })
-    if (duringFaults === undefined) return
-    checkDuringFaults(watch, group, duringFaults(watch), Duration.toMillis(startup), (operation) =>
-      mayFail(operation, { design, parameters }),
-    )
-  }),
-})
+  }
+}

@@ -16,7 +16,7 @@ export interface Health {
   readonly isCut: (from: string, to: string) => boolean
   /** The members that can lead a group: those that are not cut off from a majority. If `leads` shows a stable leader among them, only that one. */
   readonly leaders: (group: readonly string[]) => readonly string[]
-  /** Whether a group has `leaders`, and each of them is in a connected majority, and is connected to every caller. */
+  /** Whether a group has `leaders`, and each of them is connected to a healthy majority and to every caller. Its own disk may be full or stalled. */
   readonly reachesLeader: (group: readonly string[], ...callers: readonly string[]) => boolean
 }
 
@@ -99,11 +99,15 @@ export const observeHealth = (
     return gone.has(from) || gone.has(to) || [...among.values()].some((fault) => test(fault) && affects(fault))
   }
   const isCut: Health["isCut"] = (from, to) => hasFault(active, from, to, isOutage)
-  const isDisturbed = (from: string, to: string) =>
-    [active, remaining].some((among) =>
-      hasFault(among, from, to, ({ kind }) => faultShape(kind).messages !== "duplicated"),
+  /** Like `connected`, but it ignores a full or stalled disk of the node `diskless`. */
+  const connectedExcept = (diskless: string | undefined, ...all: readonly string[]): boolean => {
+    const matters = ({ kind, target }: Fault) =>
+      faultShape(kind).messages !== "duplicated" && !(faultShape(kind).disk === "blocked" && target === diskless)
+    return all.every((from) =>
+      all.every((to) => ![active, remaining].some((among) => hasFault(among, from, to, matters))),
     )
-  const connected: Health["connected"] = (...all) => all.every((from) => all.every((to) => !isDisturbed(from, to)))
+  }
+  const connected: Health["connected"] = (...all) => connectedExcept(undefined, ...all)
 
   const leaders: Health["leaders"] = (group) => {
     const electable = group.filter(
@@ -120,9 +124,10 @@ export const observeHealth = (
     nodes: (role) => nodes.filter((node) => node.role === role).map(({ id }) => id),
     reachesLeader: (group, ...callers) => {
       const serves = (leader: string) => {
-        const followers = group.filter((peer) => peer !== leader && connected(leader, peer))
-        const isReached = [leader, ...callers].every((caller) => connected(caller, leader))
-        return isReached && hasClique(followers, majorityOf(group) - 1, connected)
+        const followers = group.filter((peer) => peer !== leader && connectedExcept(leader, leader, peer))
+        const isReached = [leader, ...callers].every((caller) => connectedExcept(leader, caller, leader))
+        // A leader that cannot write to its disk still commits what a majority of its followers has stored.
+        return isReached && hasClique(followers, majorityOf(group) - Number(connected(leader)), connected)
       }
       const all = leaders(group)
       return all.length > 0 && all.every(serves)
