@@ -2,9 +2,9 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { sweep } from "#search"
-import { type Events, facts, requests, responses, successes } from "#simulator/kit"
+import { type Events, facts, requests, responses, returns, successes } from "#simulator/kit"
 import { collect, run } from "#simulator/run"
-import { Calls } from "#systems/cluster"
+import { Calls, savedPages } from "#systems/cluster"
 import { Cqrs } from "#systems/projection"
 import { Ring } from "#systems/ring"
 import { sourceOf } from "../../../src/lessons/explain/sources.ts"
@@ -88,3 +88,47 @@ it("both promises of availability apply to a view again after its rebuild", () =
     expect.arrayContaining(["available", "service-survives-a-region"]),
   )
 })
+
+describe("the final read", () => {
+  const wiping = (...nodes: readonly string[]) => {
+    const scenario = named("first-minute")
+    const input = { ...scenario.script(1), design: { ack: "quorum" } }
+    const wipes = faults(nodes.map((node) => `wipe:${node}@2s+100`).join())
+    return run(scenario, { ...input, faults: wipes }).invariants.find(({ name }) => name === "confirmed-orders-survive")
+  }
+
+  it.each(["s1", "s2"])(
+    "reports the orders of %s as lost if all its disks are, and that the design does not tolerate that",
+    (shard) => {
+      expect(wiping(...Ring.membersOf(shard, 3))).toMatchObject({
+        violation: { because: expect.stringContaining(`is lost: every replica of ${shard} has lost its disk`) },
+        untolerated: { length: 3 },
+      })
+    },
+  )
+
+  it("reports a shard that has no majority, without claiming a loss", () => {
+    expect(wiping("s1a", "s1b")?.violation?.because).toMatch(/^s1 does not respond to the final read/)
+    expect(wiping("s1a", "s2b")?.verdict).toBe("holds")
+  })
+})
+
+it.each([
+  ["first-minute", "power:us-east@1500+4s"],
+  ["lost-order", "power:us-east@3s+4s"],
+])(
+  "in %s, the lost order reaches no view, its customer's page fails, and only the loss is a violation",
+  (name, outage) => {
+    const result = run(named(name), { ...named(name).script(1), faults: faults(outage) })
+    const { because = "" } = result.invariants.find(({ violation }) => violation)?.violation ?? {}
+    const [, customer, id] = /^(c\d) gets a confirmation of (\w+),/.exec(because) ?? []
+    expect(violated(result)).toEqual(["confirmed-orders-survive"])
+    expect(result.invariants.find((each) => each.name === "available")?.verdict).toBe("holds")
+    expect(collect(savedPages, result).map(({ added }) => added)).not.toContain(id)
+    const pages = collect(
+      returns(Calls, "look").filter((_, { node }) => node === customer),
+      result,
+    )
+    expect(pages.at(-1)?.outcome._tag).toMatch(/^(refused|unknown)$/)
+  },
+)

@@ -4,6 +4,7 @@ import { type Design, type DesignDeclaration, type System, spellDesign, violated
 import type { Scenario } from "#simulator/run"
 import { folderOf, scenarios, systems, topics } from "#systems"
 import { targetedFaults } from "../../systems/scenarios/targeted-faults.ts"
+import { tierRows } from "./tiers.ts"
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ")
 
@@ -92,6 +93,14 @@ const scenarioTable = (system: System): string => {
   ].join("\n\n")
 }
 
+const tierHeader = [
+  "Down in all regions",
+  "New orders succeed",
+  "They reach a view",
+  "An unchanged page loads",
+  "A page with a new order loads",
+]
+
 /** The generators of the sections of every system's README, by page and section. */
 export const systemPages = Object.fromEntries(
   systems.map((system) => [
@@ -100,6 +109,7 @@ export const systemPages = Object.fromEntries(
       invariants: () => invariantTable(system),
       designs: () => designTable(system),
       scenarios: () => scenarioTable(system),
+      ...(system.name === "cluster" && { tiers: () => table(tierHeader, tierRows()) }),
     },
   ]),
 )

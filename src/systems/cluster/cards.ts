@@ -6,7 +6,7 @@ import { Cqrs } from "#systems/projection"
 import { Queue, StateChanged } from "#systems/queue"
 import { Elected } from "#systems/replication"
 import { Ring } from "#systems/ring"
-import { maxDeliveries } from "./config.ts"
+import { cityAt, maxDeliveries } from "./config.ts"
 import { confirmations, savedPages, viewResets } from "./ledger.ts"
 import { Calls } from "./messages.ts"
 
@@ -129,9 +129,12 @@ export const lostOrder: CardSpec = {
     ]
   },
   text: (run, fix) => {
-    const { id, primary, election, count } = lossOf(run)
-    const isInView = run.events(savedPages).some(({ value }) => value.added === id)
-    const inViews = isInView ? ` The shard loses ${id}, although the queue had copied it to the views.` : ""
+    const { id, customer, at, primary, election, count } = lossOf(run)
+    const page = run.operations(Calls, "look").find(({ client, from }) => client === customer && from > at)
+    const onPage =
+      page === undefined || page.outcome._tag === "ok"
+        ? ""
+        : prose` The next page of ${customer} waits ${page.millis / 1000} s for ${id}, and then fails.`
     return {
       answer: `The cluster loses ${plural(count, "confirmed order")}.`,
       steps: [
@@ -139,7 +142,7 @@ export const lostOrder: CardSpec = {
         `${election.node} is elected as primary without ${id}.`,
       ],
       times: { 1: faultOf(run).from },
-      why: `The log entry was only in the lost region, and the customer does not retry.${inViews}`,
+      why: `The log entry was only in the lost region, and the customer does not retry.${onPage}`,
       fix: "Confirm an order only when a quorum (2 of 3 regions) has it. Until then, the customer retries.",
       price: prose`The median order takes ${latenciesOf(fix).median} ms instead of ${latenciesOf(run).median} ms.`,
     }
@@ -350,4 +353,91 @@ export const boundedQueue: CardSpec = {
     price: prose`The brokers hold ${Math.max(...fix.events(facts(StateChanged)).map(({ value }) => value.counts[0] ?? 0))} orders for p3, and more in a longer outage.`,
   }),
   read: `${kleppmann}, chapter 11`,
+}
+
+/** The calls of one type that began while the run's fault lasted, and those of them that failed. */
+const duringFault = <Tag extends "order" | "look">(run: Recording, call: Tag) => {
+  const { from, to } = faultOf(run)
+  const all = run.operations(Calls, call).filter((each) => each.from >= from && each.from < to)
+  return { all, failed: all.filter(({ outcome }) => outcome._tag !== "ok") }
+}
+
+/** The calls of one type so far, by their outcome. */
+const outcomesOf = (run: Recording, call: "order" | "look"): readonly LayerSpec[] => {
+  const all = run.operations(Calls, call)
+  const count = (isOk: boolean) => (time: number) =>
+    all.filter(({ to, outcome }) => to <= time && (outcome._tag === "ok") === isOk).length
+  return [
+    { label: "succeeded", tone: "ok", level: count(true) },
+    { label: "failed", tone: "bad", level: count(false) },
+  ]
+}
+
+const firstFailure = (run: Recording, call: "order" | "look") =>
+  required(duringFault(run, call).failed.toSorted((a, b) => a.to - b.to)[0], "failed call")
+
+export const slowRegion: CardSpec = {
+  concept: "Grey failure",
+  hook: "slow is worse than dead",
+  headings: ["Timeouts suit healthy links", "Timeouts are 0.8 s longer"],
+  change: "slack=800",
+  views: (run, { problem }) => {
+    const pins = { 1: problem.first(markedDown).at, 2: firstFailure(problem, "order").to }
+    const frame = { title: "orders so far", to: problem.recoveryAt, bands: run.bands("us-west is slow"), pins }
+    return [chart(frame, ...outcomesOf(run, "order"))]
+  },
+  text: (run, patient) => {
+    const [own, other] = [duringFault(run, "order"), duringFault(patient, "order")]
+    const cities = new Set(own.failed.map(({ client }) => cityAt(Number(client.slice(1)) - 1)))
+    return {
+      answer: prose`No. ${own.failed.length} of ${own.all.length} orders fail, in ${plural(cities.size, "city")}.`,
+      steps: ["DNS moves the customers away from us-west.", "s2b stays primary there, and its orders time out."],
+      why: "The heartbeats of s2b still arrive, so no replica takes over. But its responses miss the gateway's timeout.",
+      fix: prose`Wait longer for a shard. Then ${other.all.length - other.failed.length} of ${other.all.length} orders succeed.`,
+      price: prose`Orders take up to ${latenciesOf(patient).slowest / 1000} s, and a request to a dead node waits longer too.`,
+    }
+  },
+  read: "Huang et al., Gray Failure: The Achilles' Heel of Cloud-Scale Systems (2017)",
+}
+
+/** The pages that loaded during the fault, and lack the latest confirmed order of their customer. */
+const stalePages = (run: Recording) =>
+  duringFault(run, "look").all.filter(({ client, from, outcome }) => {
+    const placed = run.events(confirmations).filter(({ node, at }) => node === client && at <= from)
+    return outcome._tag === "ok" && outcome.value.count < placed.length
+  })
+
+export const cutLink: CardSpec = {
+  concept: "CAP trade-off",
+  hook: "a stale page, or no page",
+  headings: ["Wait for the customer's orders", "Serve what the view has"],
+  change: "read=any",
+  views: (run, { problem }) => {
+    const frame = { to: problem.recoveryAt, bands: run.bands("the link is cut") }
+    const stuck = required(
+      problem.events(facts(Ring.Stored)).find(({ node, at }) => node === "s1a" && at > faultOf(problem).from),
+      "order on s1",
+    )
+    return [
+      chart({ title: "confirmed orders, and a view", ...frame, pins: { 1: stuck.at } }, ...ordersIn(run, "p1")),
+      chart(
+        { title: "pages so far", ...frame, pins: { 2: firstFailure(problem, "look").to } },
+        ...outcomesOf(run, "look"),
+      ),
+    ]
+  },
+  text: (run, stale) => {
+    const [orders, pages, others] = [duringFault(run, "order"), duringFault(run, "look"), duringFault(stale, "look")]
+    return {
+      answer: prose`${orders.all.length - orders.failed.length} of ${orders.all.length} orders succeed, but ${pages.failed.length} of ${pages.all.length} pages fail.`,
+      steps: [
+        "s1a commits an order, but cannot relay it.",
+        `The page of ${firstFailure(run, "look").client} waits for an order, and fails.`,
+      ],
+      why: "Both nodes stay leaders, so no failover helps. Read-your-writes allows no page without the customer's orders.",
+      fix: prose`Serve the page at once. Then ${others.all.length - others.failed.length} of ${others.all.length} pages load.`,
+      price: prose`${stalePages(stale).length} of those pages lack an order that their customer has placed.`,
+    }
+  },
+  read: "Gilbert and Lynch, Perspectives on the CAP Theorem (2012)",
 }

@@ -1,4 +1,4 @@
-/** The end-to-end invariants, which read responses and disks, and Raft's safety invariants for every replica group. */
+/** The end-to-end invariants, which read responses and what the nodes have stored, and Raft's safety invariants for every replica group. */
 import {
   always,
   calls,
@@ -18,13 +18,14 @@ import { Wal } from "#systems/replication"
 import { Ring } from "#systems/ring"
 import { callsSucceed, survivesARegion } from "./availability.ts"
 import { pageSize, replicaGroups, views } from "./config.ts"
+import { checkFinalRead, scanShards } from "./final-read.ts"
 import { confirmations, observeStore, observeViews, savedPages, viewResets } from "./ledger.ts"
 import { Calls } from "./messages.ts"
 
 const pages = successes(Calls, "look").map(({ response }) => response)
 
-/** Once an order has appeared in these events, the store has it forever. */
-const staysStored = (description: string, orders: Events<string>, verb: string) =>
+/** Once an order has appeared in these events, the store has it forever. `more` adds checks. */
+const staysStored = (description: string, orders: Events<string>, verb: string, more?: typeof checkFinalRead) =>
   always(description, (watch) => {
     const first = new Map<string, EventOrigin>()
     const expectStored = (id: string, seen: EventOrigin, at: EventOrigin, how: (id: string) => string) =>
@@ -41,6 +42,7 @@ const staysStored = (description: string, orders: Events<string>, verb: string) 
     watch.on(orders, (id, at) =>
       expectStored(id, entryOf(first, id, at), at, () => `its shard ${store.ownerOf(id)} does not have it`),
     )
+    more?.(watch, store.ownerOf)
   })
 
 const countedOnce = always(
@@ -189,11 +191,15 @@ export const raftInvariants = {
 }
 
 export const invariants = {
-  "confirmed-orders-survive": staysStored(
-    "The shard that owns a confirmed order has it, through every failover and resharding.",
-    confirmations,
-    "gets a confirmation of",
-  ),
+  "confirmed-orders-survive": {
+    ...staysStored(
+      "The shard that owns a confirmed order has it, through every failover and resharding, and returns it after the faults.",
+      confirmations,
+      "gets a confirmation of",
+      checkFinalRead,
+    ),
+    atEnd: scanShards,
+  },
   "orders-count-once": countedOnce,
   "views-show-only-stored-orders": staysStored(
     "No view and no page has an order that its shard lacks.",

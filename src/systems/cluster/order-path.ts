@@ -34,13 +34,16 @@ export class Customer {
   readonly resolver: GeoDns.StubResolver
   /** Its position is the number of orders that the customer knows of. */
   readonly session: Cqrs.Session
+  /** The milliseconds that it waits for a gateway beyond the usual timeout. */
+  readonly slack: number
   #known = emptyPage
   #placed = 0
 
-  constructor(name: string, resolver: GeoDns.StubResolver, session: Cqrs.Session) {
+  constructor(name: string, resolver: GeoDns.StubResolver, session: Cqrs.Session, slack: number) {
     this.name = name
     this.resolver = resolver
     this.session = session
+    this.slack = slack
   }
 
   /** Every attempt looks up the name again, so a retry follows a failover. */
@@ -48,7 +51,10 @@ export class Customer {
     return Effect.gen({ self: this }, function* () {
       const region = yield* this.resolver.lookup()
       if (region === "") return yield* new CallTimeout({ to: "DNS", millis: timing.lookup })
-      return { region, ...client(GatewayRpcs, gateways[regions.indexOf(region)], { timeout: timing.gateway }) }
+      return {
+        region,
+        ...client(GatewayRpcs, gateways[regions.indexOf(region)], { timeout: timing.gateway + this.slack }),
+      }
     })
   }
 
@@ -80,15 +86,18 @@ export class Gateway {
   readonly router: Ring.Router
   /** The view nodes, starting with the one in this region. */
   readonly views: readonly string[]
+  /** How long it tries to store an order, in milliseconds. */
+  readonly timeout: number
 
-  constructor(router: Ring.Router, views: readonly string[]) {
+  constructor(router: Ring.Router, views: readonly string[], slack: number) {
+    this.timeout = timing.store + slack
     this.router = router
     this.views = views
   }
 
   /** The only write. The order's id is its key and its idempotency key, so the customer may retry through another region. */
   place(order: Order) {
-    return Effect.asVoid(this.router.update(order.id, order.id, 1, put({ order, isSent: false }), timing.store))
+    return Effect.asVoid(this.router.update(order.id, order.id, 1, put({ order, isSent: false }), this.timeout))
   }
 
   /** If this region's view is down or behind, the next region's view serves the page. */
@@ -110,12 +119,15 @@ export class Gateway {
  */
 export class OrderShard extends Ring.BasicShard {
   readonly producer: Queue.Producer
+  /** An order leaves the primary this many milliseconds late, for the queue as for the replicas. */
+  readonly lag: number
   /** An index of the unsent orders. */
   readonly #outbox = new Map<string, Ring.Row>()
 
-  constructor(producer: Queue.Producer, ...shard: ConstructorParameters<typeof Ring.BasicShard>) {
+  constructor(producer: Queue.Producer, lag: number, ...shard: ConstructorParameters<typeof Ring.BasicShard>) {
     super(...shard)
     this.producer = producer
+    this.lag = lag
   }
 
   override store(key: string, row: Ring.Row): void {
@@ -135,6 +147,7 @@ export class OrderShard extends Ring.BasicShard {
   /** Publishes first and marks afterwards, so a crash between the two repeats a message and loses none. */
   relay(order: Order, epoch: number): Ring.Job["run"] {
     return Effect.gen({ self: this }, function* () {
+      if (this.lag > 0) yield* Effect.sleep(this.lag)
       yield* this.awaitHandover(order.id, epoch)
       if (yield* Effect.isFailure(this.producer.enqueue(messageOf(order), 0)))
         return yield* Effect.sleep(timing.backoff)

@@ -96,16 +96,16 @@ export const placementOf = (name: PlacementName, shards: number, without?: reado
 
 // RPC clients
 
-const oneAttempt = { timeout: timing.attempt, deadline: timing.attempt }
-
 /** The clients of all shards, for each list of nodes. They keep their state in the calling node, so all nodes and runs share them. */
 const clientCache = new Map<string, ReadonlyMap<string, ShardClient>>()
 
-/** Creates the RPC clients for the given nodes. */
+/** Creates the RPC clients for the given nodes. `slack` is added to the timeout of each attempt, in milliseconds. */
 export const connect = (
   nodes: Readonly<Record<"shard" | "coordinator", readonly string[]>>,
+  slack = 0,
 ): Pick<Cluster, "shard" | "coordinator"> => {
-  const id = nodes.shard.join()
+  const id = `${nodes.shard} ${slack}`
+  const oneAttempt = { timeout: timing.attempt + slack, deadline: timing.attempt + slack }
   const shards =
     clientCache.get(id) ??
     new Map([...Map.groupBy(nodes.shard, shardOf)].map(([name, group]) => [name, client(ShardRpcs, group, oneAttempt)]))
