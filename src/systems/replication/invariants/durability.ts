@@ -67,6 +67,7 @@ export const acknowledgedWritesSurviveOn = (
 ): InvariantSpec =>
   always(description, ({ on, check, near, parameters }) => {
     const quorumOf = observeQuorums(on, nodes ?? parameters.nodes ?? 1)
+    const lostDisks = observeLostDisks(on)
     const logs = new ObservedLogs()
     const writes = new AcknowledgedWrites<Acknowledgement>(on, logs)
     const down = new Set<string>()
@@ -103,6 +104,28 @@ export const acknowledgedWritesSurviveOn = (
           [accepted, `${node} is accepted by a majority, so ${request} is lost`],
         ],
       }
+    }
+
+    /** Without a majority of intact disks, no election will ever reveal a loss, and no node can be rebuilt. */
+    const checkIntactDisks = ({ node }: EventOrigin): void => {
+      if (lostDisks.size === 0) return
+      const intact = logs.nodes.filter((each) => !lostDisks.has(each))
+      if (quorumOf(node).isMetBy(intact)) return
+      const write = [...writes].find((each) => !intact.some((holder) => logs.of(holder).has(each)))
+      if (write === undefined) return
+      const { request } = write
+      const ack = "at" in write ? write : undefined
+      const lost = [...lostDisks].filter(([each]) => logs.nodes.includes(each))
+      check(false, () => ({
+        because:
+          `${ack?.at.node ?? "a client"} got an acknowledgement for ${request} as ${formatEntry(write)}, but it is lost: ` +
+          `the disks of ${formatNames(lost.map(([each]) => each))} have failed, and no other node has it`,
+        reason: "every copy is lost",
+        steps: [
+          [ack?.at, ack ? `${ack.at.node} gets an ack for ${request} while ${formatHolders(ack)}` : ""],
+          ...lost.map(([each, at]): ViolationStep => [at, `${each} loses the data on its disk`]),
+        ],
+      }))
     }
 
     on(acknowledgements, (placed, at) => {
@@ -151,8 +174,12 @@ export const acknowledgedWritesSurviveOn = (
       const how = fact._tag === "Truncated" ? "deletes" : "restarts without"
       for (const write of held)
         if (!logs.of(at.node).hasAt(write)) write.losses.push([at, `${at.node} ${how} ${write.request}`])
+      if (mayLose) checkIntactDisks(at)
     })
-    on(wipes, (_, { node }) => logs.wipe(node))
+    on(wipes, (_, at) => {
+      logs.wipe(at.node)
+      checkIntactDisks(at)
+    })
     on(starts, (_, { node }) => void down.delete(node))
     on(exits, ({ crashed }, { node }) => {
       down.add(node)
