@@ -92,5 +92,7 @@ it("a slow node gets the time to apply its log, unless the user sets the end of 
   const { play } = playing("replication")
   const slow = { size: { apply: 2000 }, until: 5_000_000 }
   expect(violated(play("storm", slow))).toEqual([])
-  expect(violated(play("storm", { ...slow, minEnd: slow.until }))).toEqual(["converges"])
+  const cutShort = play("storm", { ...slow, minEnd: slow.until })
+  expect(cutShort.verdict).toBe("unknown")
+  expect(cutShort.invariants.flatMap(({ name, undecided }) => (undecided ? name : []))).toEqual(["converges"])
 })
