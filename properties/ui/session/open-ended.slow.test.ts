@@ -11,7 +11,7 @@ it.each(rotating(scenarios, 12).map((scenario) => [scenario.name, scenario] as c
   for (let slices = 0; slices < 40; slices++) session.pass(100_000)
   // A violation pauses between entries of the same time. Advance slightly, so that all of them are included.
   const { head } = session
-  while (session.head <= head) session.pass(1)
+  while (session.head <= head && !session.run.ended) session.pass(1)
   const again = new Run(session.scenario, session.inputAt((Math.floor(session.head / 1000) + 1) * 1000))
   again.advance(session.head)
   expect(again.trace.digest).toBe(session.run.trace.digest)
