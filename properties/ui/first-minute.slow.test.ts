@@ -91,9 +91,9 @@ describe("the first minute", () => {
   it.each([
     [80, 24],
     [120, 40],
-  ])("says why the lost order is in the views, at %i×%i", (width, height) => {
+  ])("says what the customer of the lost order gets, at %i×%i", (width, height) => {
     const controller = settle(press(openScenario("cluster/first-minute", { lasts: 20_000_000 }), "x"))
-    expect(textOf(controller, width, height).replace(/\s+/g, " ")).toMatch(/loses.*although.*queue.*copied.*views/)
+    expect(textOf(controller, width, height).replace(/\s+/g, " ")).toMatch(/loses.*page.*waits.*o10.*fails/)
   })
 
   it("lists the fix only once among the designs", () => {

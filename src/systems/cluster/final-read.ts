@@ -20,6 +20,7 @@ import { FinalScan } from "./messages.ts"
 const finalChecks = traceEntries(Kind.call).filter(({ value }) => isCheck((value as { readonly call: unknown }).call))
 
 export const scanShards: NonNullable<InvariantSpec["atEnd"]> = {
+  isSecondCheck: true,
   timeoutMillis: 2 * timing.finalRead,
   plan:
     ({ parameters }) =>

@@ -2,6 +2,7 @@
  * The time at which a session first pauses, the question that it shows there, and whether its violation appears only
  * after the script ends.
  */
+import type { InvariantSpec } from "#simulator/kit"
 import type { Scenario, ScenarioOpening, Traffic } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 
@@ -20,7 +21,10 @@ export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Scen
 /** Whether the scenario's violation can be detected only after faults have stopped. */
 export const isViolatedOnlyAtEnd = ({ system, expects, about }: Scenario): boolean =>
   expects === "violated" &&
-  system.invariants.some((each) => about.includes(each.name) && (each.kind === "eventually" || "atEnd" in each))
+  system.invariants.some((each) => {
+    const { atEnd } = each as Pick<InvariantSpec, "atEnd">
+    return about.includes(each.name) && (each.kind === "eventually" || (atEnd !== undefined && !atEnd.isSecondCheck))
+  })
 
 /** By this time in microseconds, the nodes of a quiet system have started and have elected their leaders. */
 const quietOpening = 500_000

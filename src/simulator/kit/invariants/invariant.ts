@@ -432,6 +432,8 @@ export interface FinalCheckSpec {
   readonly delayMillis?: number
   /** Whether it requires that failed calls succeed when they are repeated. */
   readonly repeatsCalls?: boolean
+  /** Whether it only backs up a check that runs all the time, so that a violation usually shows before the faults stop. */
+  readonly isSecondCheck?: boolean
 }
 
 /** The failure of a final check whose result is neither a pass nor a violation. */
