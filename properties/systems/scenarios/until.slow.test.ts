@@ -37,5 +37,8 @@ it("a recovery that has no time is unknown", async () => {
 it("a recovery that has had the scenario's time is still violated", () => {
   const scenario = scenarios.find(({ name }) => name === "cluster/dead-letter") as Scenario
   const { until } = scenario.script(1)
-  expect([until - 1, until].map((end) => violatedIn(runUntil(scenario, end)))).toEqual([undefined, "orders-reach-every-view"])
+  expect([until - 1, until].map((end) => violatedIn(runUntil(scenario, end)))).toEqual([
+    undefined,
+    "orders-reach-every-view",
+  ])
 })
