@@ -71,8 +71,7 @@ describe("the board of replication", () => {
     const given = { faults: faults("crash:n1@900+1200,isolate:n2@1300+400") }
     const upTo = (seconds: number) => at("replication/failover", seconds, given)
     const [without, healed, whole] = [upTo(1.6), upTo(1.71), upTo(2.11)]
-    expect(textOf(without, 120, 37)).toContain("no majority: writes cannot be acknowledged")
-    expect(textOf(without, 80, 21)).toContain("no majority")
+    expect(textOf(without, 80, 21)).toContain("1 of 3 nodes is no majority")
     expect(textOf(without, 120, 37)).toMatch(/n1 +DOWN/)
     expect(textOf(healed, 120, 37)).not.toContain("no majority")
     expect(healed.captions).toContainEqual(
@@ -99,16 +98,37 @@ describe("the board of replication", () => {
 })
 
 describe("the strip of requests", () => {
-  const stripOf = (board: ReturnType<typeof at>) => /requests served (.*)/.exec(textOf(board, 80, 21))?.[1]
+  const stripOf = (board: ReturnType<typeof at>) =>
+    /(?:latency|time to confirm) (.*)/.exec(textOf(board, 80, 21))?.[1] ?? ""
+  const medianOf = (strip: string) => Number(/([\d.]+) ms/.exec(strip)?.[1])
+  /** The height of the median bar, in eighths. */
+  const heightOf = (strip: string) => {
+    const heights = Array.from(strip.match(/[▁-█]/g) ?? [], (bar) => "▁▂▃▄▅▆▇█".indexOf(bar) + 1).sort()
+    return heights[Math.floor(heights.length / 2)] ?? 0
+  }
 
-  it("has a dip during a failover, and none without a fault", () => {
-    expect(stripOf(at("replication/failover", 2.9, { faults: faults("crash:n1@900+1s") }))).toMatch(/▆[▁-▅✗]+▆/)
-    expect(stripOf(at("replication/failover", 2.9, { faults: [] }))).toMatch(/^[▆·]+ +0 overdue, 0 failed/)
+  it("has a peak during a failover, and none without a fault", () => {
+    expect(stripOf(at("replication/failover", 2.9, { faults: faults("crash:n1@900+1s") }))).toMatch(/[▁-▃]·*▇+[▁-▆]/)
+    expect(stripOf(at("replication/failover", 2.9, { faults: [] }))).toMatch(/^[▁-▃·]+ +median \d+ ms, 0 failed/)
+  })
+
+  it.for([
+    ["slow disks", "replication/failover", {}, { faults: faults("slow:n1=20x@1+9s,slow:n2=20x@1+9s") }],
+    ["quorum writes", "cluster/region-lost", { design: { ack: "local" } }, { design: { ack: "quorum" } }],
+  ] as const)("shows the price of %s as higher bars and a higher median", ([, name, ...inputs]) => {
+    const [before = "", after = ""] = inputs.map((more) => stripOf(at(name, 2.5, { faults: [], ...more })))
+    expect(heightOf(after), `${before}\n${after}`).toBeGreaterThan(heightOf(before))
+    expect(medianOf(after), `${before}\n${after}`).toBeGreaterThan(1.5 * medianOf(before))
   })
 
   it("counts the requests of simulated users, and not only the calls of clients", () => {
     const strip = stripOf(at("geodns/region-lost", 12, { faults: faults("crash:us-east@6s+60s") }))
-    expect(strip).toMatch(/▆[▁-▅]+ +0 overdue, [1-9]\d* failed/)
+    expect(strip).toMatch(/[▂-▅].* [1-9]\d* failed: no response from us-east/)
+  })
+
+  it("says that one region is no majority", () => {
+    const strip = stripOf(at("cluster/region-lost", 5, { faults: faults("power:us-east@1s+9s,power:us-west@1s+9s") }))
+    expect(strip).toMatch(/✗.* failed: 1 of 3 regions is no majority/)
   })
 
   it("shows calls that hang, and so does the time line", () => {

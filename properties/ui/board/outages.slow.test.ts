@@ -18,7 +18,7 @@ describe.each(["replication/storm", "cluster/storm"])("the board of %s", (name) 
   const targets = { link: ["*->*"], node: nodes, groups, region: regions }
 
   it.each(lastingKinds.filter((kind) => faultShape(kind).links))(
-    "warns of no majority exactly if %s keeps the regions from exchanging messages",
+    "reports no majority exactly if %s keeps the regions from exchanging messages",
     (kind) => {
       const run = new Run(scenario, { ...script, faults: lastingFaults(kind, targets, start) })
       while (run.now < end && !run.ended) run.advance(end)
@@ -30,11 +30,11 @@ describe.each(["replication/storm", "cluster/storm"])("the board of %s", (name) 
           regionOf(node) !== regionOf(peer) &&
           [node, peer].every((index) => run.nodeInfos[index]?.client === false),
       )
-      const { model, cluster } = boardAt(run, end)
+      const { strip, cluster } = boardAt(run, end)
       const [one, ...others] = [...cluster.members.values()].filter(({ client }) => !client)
       const other = others.find(({ region }) => region !== one?.region)
       expect(cluster.isCut(one?.id ?? "", other?.id ?? "")).toBe(isSilent)
-      expect(/no majority/i.test(JSON.stringify(model.warning ?? ""))).toBe(isSilent)
+      expect(strip.cause).toEqual(isSilent ? expect.stringMatching(/^1 of 3 \w+ is no majority$/) : undefined)
     },
   )
 })

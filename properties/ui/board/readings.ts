@@ -30,7 +30,7 @@ const stated = (text: string, pattern: RegExp): number =>
 
 /** A board, and the entries that it has seen. */
 export const frameOf = (
-  { model: board, cluster }: RunBoard,
+  { model: board, cluster, strip }: RunBoard,
   past: readonly Seen[],
   { design, parameters }: ResolvedSetup,
 ) => {
@@ -43,7 +43,7 @@ export const frameOf = (
   const wipedAt = (node: string) =>
     all(Kind.fault).findLast(({ value }) => value.kind === "wipe" && value.target === node)?.index ?? -1
   return {
-    ...{ board, past, design, parameters, all, facts, last, wipedAt, nodes: cluster.nodes },
+    ...{ board, strip, past, design, parameters, all, facts, last, wipedAt, nodes: cluster.nodes },
     /** The text of the boxes with these ids, or of all boxes. */
     text: (...ids: readonly string[]) =>
       boxes.flatMap((box) => (ids.length === 0 || ids.includes(box.id) ? textOf(box) : [])).join("\n"),
@@ -303,12 +303,12 @@ const geodns = (frame: Frame): void => {
 }
 
 const cluster = (frame: Frame): void => {
-  const { board, text, term, nodes, facts, isUp, succeeded, saved, design } = frame
+  const { board, strip, text, term, nodes, facts, isUp, succeeded, saved, design } = frame
   for (const [, node = ""] of text().matchAll(/^(\w+) ◆/gm)) expectLeads(frame, node)
   const confirmed = succeeded("order")
   if (confirmed.length === 0) return
   expect(term(), "confirmed").toBe(confirmed.length)
-  if (facts("Enqueued").length > 0 && nodes("broker").filter(isUp).length < 2) expect(board.warning).toBeDefined()
+  if (facts("Enqueued").length > 0 && nodes("broker").filter(isUp).length < 2) expect(strip.cause).toBeDefined()
   if (design.publish === "dual-write") expect(JSON.stringify(board)).not.toContain("outbox")
   if (term(/lost|twice|missing/) > 0) return
   const lacking = nodes("view").map((view) => {

@@ -1,19 +1,23 @@
 /** What the boards of all systems share: the health of nodes, faults, leaders, calls, recent messages and captions. */
-import type { Completion } from "#simulator/consistency"
+import type { Completion, Invocation } from "#simulator/consistency"
 import { dropReasons, type Entry, Kind } from "#simulator/kernel"
 import {
+  type Board,
   type BoardTally,
   type ClusterState,
   type ClusterViewModel,
   type Colour,
+  formatPlainData,
   isAnswered,
+  isCheck,
   type MessageStyle,
+  percentile,
   type TextSpan,
 } from "#simulator/kit"
 import { describeFault, type NodeInfo, nameOfFault } from "#simulator/run"
 import { formatSeconds, listed } from "#simulator/text"
 import { type Fault, type FaultKind, faultShape, groupsOf, isOutage, linkEnds, linksOf } from "#simulator/world"
-import { RequestHistory } from "./success-strip.ts"
+import { RequestHistory } from "./strip.ts"
 
 /** A sentence about a notable event, at a time in microseconds. */
 export interface Caption {
@@ -89,6 +93,8 @@ export class LiveCluster implements ClusterState {
   readonly picture: ClusterViewModel | undefined
   /** The ids of the nodes that a zoom leaves out. No caption names them. */
   readonly #hidden: ReadonlySet<string>
+  /** The tags of the calls that the strip counts, unless it counts all. */
+  countedCalls: readonly string[] | undefined
 
   constructor(
     members: ReadonlyMap<string, Member>,
@@ -189,6 +195,21 @@ export class LiveCluster implements ClusterState {
     return others.length === 0 ? first : undefined
   }
 
+  /** Describes the first of the groups in which no running member can exchange messages with a majority. */
+  lackOfMajority(groups: Board["majorities"] = []): string | undefined {
+    const isRunning = (node: string) => (this.state.health.get(node) ?? "up") === "up"
+    const runningIn = (name: string) => (this.members.has(name) ? [name] : this.#serversIn(name)).filter(isRunning)
+    const reaches = (one: readonly string[], other: readonly string[]) =>
+      one.some((a) => other.some((b) => !this.isCut(a, b) && !this.isCut(b, a)))
+    for (const { of, members } of groups) {
+      const running = members.map(runningIn)
+      const most = Math.max(...running.map((one) => running.filter((other) => reaches(one, other)).length))
+      if (2 * most <= members.length)
+        return `${most} of ${members.length} ${of} ${most === 1 ? "is" : "are"} no majority`
+    }
+    return undefined
+  }
+
   /** The tallies that any system has. A board falls back on them while its own counts nothing. */
   get tallies(): readonly [calls: BoardTally, servers: BoardTally] {
     const { started, succeeded, failed, areRequests } = this.state.calls
@@ -216,16 +237,14 @@ export class LiveCluster implements ClusterState {
     if (captions.length > maxCaptions) captions.shift()
   }
 
-  readonly countRequest = (isServed: boolean): void => this.#count(Number(isServed), Number(!isServed))
-
-  /** Counts requests of simulated users, which have ended just now. */
-  #count(succeeded: number, failed: number): void {
+  /** Counts requests of simulated users, which have ended just now. The result is their latency in milliseconds, or a reason. */
+  readonly countRequest = (result: number | string, count = 1): void => {
     const { calls, requests, micros } = this.state
+    const isOk = typeof result === "number"
+    requests.count(micros, isOk ? 1000 * result : result, count)
     calls.areRequests = true
-    requests.end(micros, succeeded, failed)
-    calls.started += succeeded + failed
-    calls.succeeded += succeeded
-    calls.failed += failed
+    calls.started += count
+    calls[isOk ? "succeeded" : "failed"] += count
   }
 
   /** Reports a recovery, and names the nodes that are still unavailable. It is green only if there are none. */
@@ -325,16 +344,19 @@ export class LiveCluster implements ClusterState {
     const { calls, clients, requests } = this.state
     if (kind === Kind.call) {
       calls.started++
-      requests.pending.set(n, at)
+      const call = (value as Invocation).call as { readonly _tag: string }
+      if (this.countedCalls?.includes(call._tag) ?? !isCheck(call)) requests.pending.set(n, at)
       clients.set(id, { succeeded: 0, ...clients.get(id), since: at })
     } else if (kind === Kind.return) {
-      const isOk = (value as Completion).outcome._tag === "ok"
+      const { outcome } = value as Completion
+      const isOk = outcome._tag === "ok"
       calls[isOk ? "succeeded" : "failed"]++
-      requests.end(at, Number(isOk), Number(!isOk), n)
+      requests.end(at, n, isOk ? undefined : formatPlainData({ _tag: outcome.reason }))
       clients.set(id, { succeeded: (clients.get(id)?.succeeded ?? 0) + Number(isOk), isOk })
     } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {
       // A group of simulated users records its results as facts.
-      this.#count(value.inTime, value.first + value.again - value.inTime)
+      this.countRequest("not served in time", value.first + value.again - value.inTime)
+      this.countRequest(percentile(value.took, 50), value.inTime)
     }
   }
 }

@@ -19,6 +19,7 @@ import { MessageKind } from "#simulator/world"
 import { type Caption, crossingsRemembered, initialState, LiveCluster, type Member } from "./cluster.ts"
 import { type BaselineSurvey, defaultBoard, surveyOf } from "./default-board.ts"
 import { sidesOf } from "./logs.ts"
+import type { StripText } from "./strip.ts"
 
 export const totalOf = ({ terms }: BoardTally): number => terms.reduce((sum, { count }) => sum + count, 0)
 
@@ -82,6 +83,7 @@ export class RunBoard {
     this.#live = own ?? defaultBoard(cluster, survey())
     const overdue = 1000 * (this.#live.overdue ?? Math.max(150, (1.5 * this.crossing) / 1000))
     cluster.state.requests.timing = { interval: 2 * this.crossing, overdue }
+    cluster.countedCalls = this.#live.strip?.calls
   }
 
   /** How long a message stays visible at its receiver, in simulated microseconds. */
@@ -155,6 +157,13 @@ export class RunBoard {
     const tally = [board.tally, ...this.cluster.tallies].find((each) => totalOf(each) > 0) ?? board.tally
     this.#drawn = withNamesOf(this.#setting.run.input, { ...board, tally })
     return this.#drawn
+  }
+
+  /** The words of the strip of requests. */
+  get strip(): StripText {
+    const { cluster, model } = this
+    const reason = withNamesOf(this.#setting.run.input, cluster.state.requests.reasonAt(cluster.state.micros))
+    return { label: this.#live.strip?.label ?? "latency", reason, cause: cluster.lackOfMajority(model.majorities) }
   }
 
   /** The most recent captions, oldest first. */

@@ -134,8 +134,11 @@ export interface BoardTally {
 /** The picture of a system at one moment. */
 export interface Board {
   readonly tally: BoardTally
-  /** What the system cannot do at the moment, such as "no majority". It is shown beside the tally. */
-  readonly warning?: BoardText | undefined
+  /**
+   * The groups that need a majority of their members, which are nodes or regions. The strip of requests reports the first group that
+   * has none, as in "1 of 3 brokers is no majority" for `{ of: "brokers", members: ["b1", "b2", "b3"] }`.
+   */
+  readonly majorities?: readonly { readonly of: string; readonly members: readonly string[] }[]
   /** At most 4 columns fit in 80 characters. */
   readonly columns: readonly BoardColumn[]
   /** Makes the board a grid, with a row for each of these regions and one box in each cell. Then 5 columns fit, and ↑↓ selects a region. */
@@ -183,8 +186,11 @@ export interface BoardWatch {
   readonly keep: <State extends object>(initial: State) => State
   /** Makes a sentence the caption. */
   readonly say: (sentence: string, colour?: Colour) => void
-  /** Adds a request that is not a client's call, such as a simulated user's, to the strip of requests. */
-  readonly countRequest: (isServed: boolean) => void
+  /**
+   * Adds a request that is not a client's call, such as a simulated user's, to the strip of requests. `result` is its latency in
+   * milliseconds, or the reason why it has failed.
+   */
+  readonly countRequest: (result: number | string) => void
   readonly cluster: ClusterState
 }
 
@@ -196,8 +202,13 @@ export interface LiveBoard {
   readonly flow?: (message: { readonly _tag?: string }, from: string, to: string) => MessageStyle | undefined
   /** How long a message stays visible at its receiver, in simulated milliseconds. Most latencies are too short to see. Default: 100. */
   readonly crossing?: number
-  /** The age at which a call is shown as overdue, in milliseconds. Default: 150, or 1.5× `crossing` if that is more. */
+  /**
+   * The age at which a call is shown as overdue, in milliseconds. It is also the latency of a full bar in the strip of requests.
+   * Default: 150, or 1.5× `crossing` if that is more.
+   */
   readonly overdue?: number
+  /** The label of the strip of requests, and the tags of the calls that it counts. Default: "latency", and all calls. */
+  readonly strip?: { readonly label: string; readonly calls?: readonly string[] }
   /** More detailed boards of the same run. */
   readonly zooms?: readonly Zoom[]
 }

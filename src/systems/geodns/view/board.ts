@@ -17,7 +17,9 @@ import {
   requests,
   responses,
   sends,
+  traceEntries,
 } from "#simulator/kit"
+import { Kind, MessageKind } from "#simulator/world"
 import { type DnsParameters, parametersOf } from "../config.ts"
 import { capacityOf } from "../extensions/admission-control.ts"
 import { Admission, StatusChanged, Visited } from "../facts.ts"
@@ -62,11 +64,39 @@ const sentVisits = sends.map(({ to, message }): Visit | undefined => {
   return _tag === "visit" ? { subnet: payload.subnet, region: to } : undefined
 })
 
+/** A board follows at most this many visits at once. A crashed region never ends its own. */
+const maxOpenVisits = 2000
+
+/** Reports the visits of the users to the strip of requests. */
+const countVisits = ({ on, keep, countRequest }: BoardWatch): void => {
+  /** When each visit was sent, by the latest entry of its round trip. */
+  const open = keep(new Map<number, number>())
+  const latest = keep({ millis: 0 })
+  on(traceEntries(Kind.send, Kind.deliver), ({ kind, index, cause, detail, value }, { time }) => {
+    const isSend = kind === Kind.send
+    const isResponse = detail === MessageKind.answer
+    const isVisit = (value as { readonly _tag?: string } | undefined)?._tag === "visit"
+    const sentAt = isSend && !isResponse ? (isVisit ? time : undefined) : open.get(cause)
+    if (sentAt === undefined) return
+    open.delete(cause)
+    // A user records the outcome as soon as the response arrives.
+    if (isResponse && !isSend) latest.millis = time - sentAt
+    else open.set(index, sentAt)
+    if (open.size > maxOpenVisits) open.delete(open.keys().next().value ?? 0)
+  })
+  on(facts(Visited), ({ region, outcome }) => {
+    if (outcome === "served") countRequest(latest.millis)
+    else if (outcome === "rejected") countRequest(`${region} is overloaded`)
+    else countRequest(region === "" ? "DNS gives no address" : `no response from ${region}`)
+  })
+}
+
 export const board: BoardSpec = (watch) => {
   const parameters = parametersOf(watch.parameters)
   // Without users, a run is about documents or orders, which the default board shows.
   if (parameters.users === 0) return undefined
   const { nodes } = watch.cluster
+  countVisits(watch)
   // Without the client's subnet, a resolver has one record, which is for its own city.
   const cacheKeyOf = (resolver: string, subnet: string) =>
     watch.design.locate === "resolver" ? (nodes("users")[nodes("resolver").indexOf(resolver)] ?? "") : subnet
@@ -83,7 +113,7 @@ export const board: BoardSpec = (watch) => {
   })
 }
 
-export const dnsBoard = ({ on, keep, say, countRequest, cluster, design }: BoardWatch, site: Site): LiveBoard => {
+export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: Site): LiveBoard => {
   const isAnycast = design.address === "anycast"
   const { loadWindow, serviceTime, hostOf } = site
   const { failures, ttl } = site.parameters
@@ -124,7 +154,6 @@ export const dnsBoard = ({ on, keep, say, countRequest, cluster, design }: Board
   on(site.cached, ({ resolver, subnet, region, ttl }, { time }) => {
     if (ttl > 0) entryOf(caches, resolver, new Map()).set(subnet, { region, until: time + ttl })
   })
-  on(facts(Visited), ({ outcome }) => countRequest(outcome === "served"))
   on(site.visits, (visit) => void users.set(visit.subnet, { ...users.get(visit.subnet), ...visit }))
   on(site.arrivals, ({ region, isRejected }, { time }) => {
     const times = entryOf(arrivals, region, [])
