@@ -82,9 +82,11 @@ describe("a script", () => {
     expect(press(controller, "h").session.isExtended).toBe(true)
   })
 
-  it("drops its steps after a fault, and its card then describes the run on the screen", () => {
+  it("drops its steps after a fault, and its computed card then opens only on request", () => {
     const controller = settle(press(select(openScenario(name), "b1"), "x"))
-    const { card } = controller.scene().card ?? {}
+    expect(controller.scene()).toMatchObject({ mode: "broken", card: undefined })
+    expect(textOf(controller)).toContain("enter card")
+    const { card } = press(controller, "enter").scene().card ?? {}
     const leader = controller.session.view.cast[controller.session.view.board.cluster.isLeader("b2") ? 1 : 2]?.id
     const texts = [...(card?.problem.lines ?? []), ...(card?.fix?.lines ?? [])].map(
       ({ label, text }) => `${label} ${text}`,

@@ -273,7 +273,8 @@ describe("a violation", () => {
   it("is played again with a design that does not fix it, and pauses when it is on the screen", () => {
     const controller = press(scenes["just broken"](), ":", ..."ack=memory", "enter")
     expect(controller.scene()).toMatchObject({ mode: "replay", violation: undefined })
-    expect(settle(controller).scene().card?.card.problem.setting).toContain("ack=memory")
+    expect(settle(controller).scene()).toMatchObject({ mode: "broken", card: undefined })
+    expect(press(controller, "enter").scene().card?.card.problem.setting).toContain("ack=memory")
     expect(controller.scene().designRuns.map(({ verdict }) => verdict)).toEqual(["violated", "violated"])
   })
 })

@@ -11,13 +11,8 @@ const violationMillis = 2500
 
 type State =
   | { readonly _tag: "closed" }
-  /** The run has paused at a violation. Its card opens at the wall time `from`, but with `isWrittenOnly` only if the scenario wrote it. */
-  | {
-      readonly _tag: "scheduled"
-      readonly violation: ViolationInfo
-      readonly from: number
-      readonly isWrittenOnly: boolean
-    }
+  /** The run has paused at a violation. If the scenario wrote its card, that opens at the wall time `from`. */
+  | { readonly _tag: "scheduled"; readonly violation: ViolationInfo; readonly from: number }
   /** The user or a stop has requested the card. */
   | { readonly _tag: "requested"; readonly violation: ViolationInfo | undefined }
 
@@ -33,10 +28,10 @@ export class CardDisplay {
     this.#wall = wall
   }
 
-  /** Starts to compute the card of a violation, which opens after a while. */
-  schedule(violation: ViolationInfo, isWrittenOnly: boolean): void {
+  /** Starts to compute the card of a violation. A written card opens after a while, and a computed one only on request. */
+  schedule(violation: ViolationInfo): void {
     this.#narrator.explain(violation.name)
-    this.#state = { _tag: "scheduled", violation, from: this.#wall() + violationMillis, isWrittenOnly }
+    this.#state = { _tag: "scheduled", violation, from: this.#wall() + violationMillis }
     this.#side = "problem"
   }
 
@@ -69,24 +64,17 @@ export class CardDisplay {
     return this.#state._tag === "scheduled" && this.#wall() < this.#state.from
   }
 
-  get #isDue(): boolean {
-    return !this.isClosed && !this.isDelayed
-  }
-
-  get #isWrittenOnly(): boolean {
-    return this.#state._tag === "scheduled" && this.#state.isWrittenOnly
-  }
-
-  /** Whether the card would be on the screen if it were computed. */
+  /** Whether the user waits for a card that is still being computed. */
   get isAwaited(): boolean {
-    return this.#isDue && !this.#isWrittenOnly && this.#narrator.isExplaining
+    return this.#state._tag === "requested" && this.#narrator.isExplaining
   }
 
   /** The card that is on the screen. */
   get shown(): Scene["card"] {
     const { card } = this.#narrator
-    if (!this.#isDue || card === undefined || (this.#isWrittenOnly && card.question === "")) return undefined
-    return { card, side: this.#side }
+    if (card === undefined || this.isClosed || this.isDelayed) return undefined
+    // A computed card has no question. It is made for debugging, so it never replaces the board by itself.
+    return card.question === "" && this.#state._tag === "scheduled" ? undefined : { card, side: this.#side }
   }
 
   /** Whether `d` flips between the sides of the card, because the screen has room for only one. */

@@ -81,7 +81,6 @@ export class Guide {
     this.#stage = new LessonStage({
       scenarios,
       isLesson: true,
-      hasAudience: true,
       ...(now && { now }),
       ...(size && { size }),
     })

@@ -96,7 +96,6 @@ export class Presenter {
     if (beat._tag !== "run") return undefined
     const { scenario, input } = beat
     const controller = new Controller({
-      hasAudience: true,
       // Only a session of the script pauses at the steps of its card.
       session: new Session(scenario, deepEqual(input, scenario.script(input.seed)) ? {} : { input }),
       scenarios,
