@@ -44,11 +44,13 @@ it("logs show a window of each log", () => {
 })
 
 it("a ring counts the keys of each owner, marks those that moved, and rejects an unknown owner", () => {
-  const options = { title: "", owners: ["a", "b", "c"], before: ["a", "b", "b", "a"] }
-  const { owners, keys } = ring(options, ["a", "c", "b", "a"])
+  const options = { title: "", owners: ["a", "b", "c"], ranges: ["c", undefined] }
+  const key = (owner: string, before = owner) => ({ at: 0.5, owner, before })
+  const { owners, ranges, keys } = ring(options, [key("a"), key("c", "b"), key("b"), key("a")])
   expect(owners.map(({ count }) => count)).toEqual([2, 1, 1])
-  expect(keys.filter(({ hasMoved }) => hasMoved)).toEqual([{ owner: 2, hasMoved: true }])
-  expect(() => ring(options, ["d"])).toThrow('"d"')
+  expect(ranges).toEqual([2, -1])
+  expect(keys.filter(({ hasMoved }) => hasMoved)).toEqual([{ at: 0.5, owner: 2, hasMoved: true }])
+  expect(() => ring(options, [key("d")])).toThrow('"d"')
 })
 
 it("numbers are rounded and grouped, and must be finite", () => {

@@ -189,9 +189,10 @@ describe("the board of the projections", () => {
   })
 })
 
-it("a dial without colours has the digit of each owner, and only a ring has virtual nodes", () => {
+it("a dial without colours has the digit of each owner, and only a ring has arcs and virtual nodes", () => {
   const textWith = (placement: string) => textOf(at("ring/four-to-eight", 0.4, { design: { placement } }), 80, 21)
-  expect(textWith("modulo")).toMatch(/[1-4][1-4·]{5}/)
+  expect(textWith("ring")).toMatch(/[1-4]{6}/)
+  expect(textWith("modulo")).not.toMatch(/[1-4]{6}/)
   expect(textWith("modulo")).not.toContain("vnodes")
   expect(textWith("ring")).toContain("vnodes")
 })
@@ -209,13 +210,24 @@ it.for([
   expect([ring.height >= 10, labels.sort()]).toEqual([true, ["s1", "s2", "s3"]])
 })
 
+it.for([0.15, 1.3, 3.9])("at %f s, the arcs of a ring are hash ranges, and its dots are the stored keys", (seconds) => {
+  const { model } = at("ring/three-to-four", seconds, { design: { placement: "bare-ring" } })
+  const { ranges = [], dots = [] } = model.columns.at(-1)?.dial ?? {}
+  const arcs = ranges.filter(({ label }, nth) => label !== ranges.at(nth - 1)?.label)
+  expect(arcs.map(({ label }) => label).sort()).toEqual(["s1", "s2", "s3", "s4"].slice(0, seconds < 1.4 ? 3 : 4))
+  expect(dots).toHaveLength(model.tally.terms.reduce((sum, { count }) => sum + count, 0))
+  // Only a dot within half a degree of a border can be beside its neighbour's arc.
+  const colourAt = (turn: number) => ranges.at(Math.floor(turn * ranges.length) % ranges.length)?.colour
+  for (const { at, colour } of dots) expect([colourAt(at - 1 / 720), colourAt(at + 1 / 720)]).toContain(colour)
+})
+
 it("a card and the board show the same ring, in the same colours", () => {
   const steps = scriptCardInSteps(playing("ring").named("join-under-load"), 1)
   let step = steps.next()
   while (!step.done) step = steps.next()
   const view = step.value?.problem.views.find((each) => each.kind === "ring") ?? expect.fail("The card has no ring.")
   const [onCard] = layOutRing(view, { x: 0, y: 0, width: 60, height: 30 })
-  expect(onCard).toHaveProperty("segments", at("ring/join-under-load", 3).model.columns.at(-1)?.dial?.items)
+  expect(onCard).toHaveProperty("segments", at("ring/join-under-load", 3).model.columns.at(-1)?.dial?.ranges)
 })
 
 it.for(["cache", "cdn", "list", "web", "checkout"])(

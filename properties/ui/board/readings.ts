@@ -4,7 +4,7 @@
  */
 import { expect } from "vitest"
 import { type Entry, Kind } from "#simulator/kernel"
-import type { BoardRow, BoardText, Box } from "#simulator/kit"
+import { type BoardRow, type BoardText, type Box, hueOf } from "#simulator/kit"
 import type { ResolvedSetup } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
 import type { RunBoard } from "#ui/board"
@@ -80,7 +80,7 @@ const expectLeads = ({ facts, all }: Frame, node: string): void => {
 const ring = (frame: Frame): void => {
   const { board, facts, text, term, nodes, isUp, last, design } = frame
   const shards = Map.groupBy(nodes("shard"), (node) => node.replace(/[abc]$/, ""))
-  const { items = [], centre = [] } = board.columns.at(-1)?.dial ?? {}
+  const { dots = [], centre = [] } = board.columns.at(-1)?.dial ?? {}
   const words = centre.flatMap((left) => linesOf({ left })).join("\n")
   if (design.placement === "modulo") expect(words).not.toContain("virtual")
   for (const node of nodes("coordinator")) if (text(node).startsWith("leader")) expectLeads(frame, node)
@@ -94,7 +94,7 @@ const ring = (frame: Frame): void => {
   expect(term(/stuck|offline|lost/), "keys for a shard that is down").toBeGreaterThanOrEqual(
     stated(text("", ...down), incoming),
   )
-  expect(items.filter(({ glyph }) => glyph === "✗")).toHaveLength(term(/offline|owner|lost/))
+  expect(dots.filter(({ glyph }) => glyph === "✗")).toHaveLength(term(/offline|owner|lost/))
   for (const [name, group] of shards) {
     const held = group.map((node) => {
       const [keys, start] = [new Set<string>(), last(node, Kind.boot)]
@@ -105,7 +105,7 @@ const ring = (frame: Frame): void => {
     })
     if (group.length === 1 && frame.wipedAt(name) >= 0 && facts("Moved").length === 0)
       expect(term(/lost/), `the keys of ${name}`).toBeGreaterThanOrEqual(stated(text(name), /^(\d+) keys?/))
-    const shown = items.filter(({ glyph, label }) => label === name && /\d/.test(glyph)).length
+    const shown = dots.filter(({ colour }) => colour === hueOf([...shards.keys()].indexOf(name))).length
     expect(shown - term(/moving|locked|stuck/), `keys in place on ${name}`).toBeLessThanOrEqual(Math.max(...held))
   }
 }

@@ -154,7 +154,8 @@ describe("any view", () => {
       ring: () => ({
         ...views.ring,
         owners: many(() => ({ name: label(), count: 1 })),
-        keys: many((nth) => ({ owner: nth, hasMoved: value(nth) > 0 })),
+        ranges: many((nth) => nth - 1),
+        keys: many((nth) => ({ at: nth / count, owner: nth, hasMoved: value(nth) > 0 })),
       }),
       sequence: () => ({
         kind: "sequence",

@@ -67,15 +67,18 @@ const logs: LogsView = {
   ],
 }
 
+const owners = "11222000000000001111"
+
 const ring: RingView = {
   kind: "ring",
-  title: "keys in hash order",
+  title: "keys by hash",
   owners: [
     { name: "s1", count: 11, step: 1 },
     { name: "s2", count: 6 },
     { name: "s3", count: 3 },
   ],
-  keys: Array.from("11222000000000001111", (owner) => ({ owner: Number(owner), hasMoved: owner === "2" })),
+  ranges: Array.from(owners, Number),
+  keys: Array.from(owners, (owner, nth) => ({ at: (nth + 0.5) / 20, owner: Number(owner), hasMoved: owner === "2" })),
 }
 
 const sequence: SequenceView = {

@@ -29,6 +29,7 @@ const ring = (radius: number): string =>
 
 const shapes: Readonly<Record<string, GlyphShape>> = {
   "·": single("speck", (x, y) => `M${x + cellWidth / 2} ${y + cellHeight / 2}h0`),
+  "•": filled(ring(2), 2.5, 9),
   "●": filled(ring(3.8), 0.7, 9),
   "○": drawn(ring(3.2), 1.3, 9),
   "■": filled("h7v7h-7", 1, 5.5),

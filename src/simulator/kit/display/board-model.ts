@@ -72,13 +72,12 @@ export interface Box {
   readonly rows: readonly BoardRow[]
 }
 
-/** Items in a circle, clockwise from the top. */
+/** A hash ring, clockwise from the top. */
 export interface Dial {
-  /** `glyph` replaces the colour where there is none. `mark` is drawn next to the item, and `label` once for a long arc. */
-  readonly items: readonly (BoardCell & {
-    readonly mark?: BoardCell | undefined
-    readonly label?: string | undefined
-  })[]
+  /** Equal ranges of the hash space. `glyph` replaces the colour where there is none, and `label` is drawn once for a long arc. */
+  readonly ranges: readonly (BoardCell & { readonly label?: string | undefined })[]
+  /** Dots beside the ring. `at` is a share of the turn, from 0 to 1. Of dots that fall on one cell, the first is drawn. */
+  readonly dots: readonly (BoardCell & { readonly at: number })[]
   readonly centre: readonly (readonly TextSpan[])[]
   readonly legend: readonly TextSpan[]
 }

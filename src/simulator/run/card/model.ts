@@ -94,8 +94,10 @@ export interface RingView {
   readonly title: string
   /** `count` is the number of keys. The index of an owner is its tone. */
   readonly owners: readonly (Numbered & { readonly name: string; readonly count: number })[]
-  /** In hash order. `owner` is an index into `owners`. */
-  readonly keys: readonly { readonly owner: number; readonly hasMoved: boolean }[]
+  /** The owner of each of some equal ranges of the hash space, as an index into `owners`, or -1 if a range has no single owner. */
+  readonly ranges: readonly number[]
+  /** `at` is a key's hash as a share of the turn, from 0 to 1. `owner` is an index into `owners`. */
+  readonly keys: readonly { readonly at: number; readonly owner: number; readonly hasMoved: boolean }[]
 }
 
 /** A message, a change of state (without `to`), or the start of a fault (also without `from`). */

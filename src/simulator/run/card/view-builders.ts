@@ -232,20 +232,28 @@ export interface RingOptions {
   readonly title: string
   /** All owners, in the order of their colours on the board. */
   readonly owners: readonly string[]
-  /** The owner of each key before a change. The keys that had another owner then are marked as moved. */
-  readonly before?: readonly string[]
+  /** The owner of each of some equal ranges of the hash space, if it has one. */
+  readonly ranges: readonly (string | undefined)[]
   /** The step to pin at an owner: `{ s5: 1 }`. */
   readonly steps?: Readonly<Record<string, number>>
 }
 
-/** A hash ring. `keys` has the owner of each key, in hash order. It throws if one of them is not in `owners`. */
-export const ring = ({ title, owners, before, steps = {} }: RingOptions, keys: readonly string[]): RingView => ({
+/** A key on a ring. `at` is its hash as a share of the turn. It has moved if its owner `before` a change was another one. */
+interface RingKey {
+  readonly at: number
+  readonly owner: string
+  readonly before: string
+}
+
+/** A hash ring with its keys. It throws if the owner of a key is not in `owners`. */
+export const ring = ({ title, owners, ranges, steps = {} }: RingOptions, keys: readonly RingKey[]): RingView => ({
   kind: "ring",
   title,
-  owners: owners.map((name) => ({ name, count: keys.filter((owner) => owner === name).length, step: steps[name] })),
-  keys: keys.map((owner, nth) => {
+  owners: owners.map((name) => ({ name, count: keys.filter(({ owner }) => owner === name).length, step: steps[name] })),
+  ranges: ranges.map((owner) => owners.indexOf(owner ?? "")),
+  keys: keys.map(({ at, owner, before }) => {
     if (!owners.includes(owner)) throw new Error(`A key belongs to "${owner}", which is not an owner on the ring.`)
-    return { owner: owners.indexOf(owner), hasMoved: owner !== (before?.[nth] ?? owner) }
+    return { at, owner: owners.indexOf(owner), hasMoved: owner !== before }
   }),
 })
 
