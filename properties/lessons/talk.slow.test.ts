@@ -86,5 +86,7 @@ it("space alone plays the cluster to its card, and the search to a shrunk counte
     presenter.press("space")
     return screen
   })
-  expect(screens.join()).toMatch(/1 GeoDNS.*is DOWN.*Why .*Shrinking reduced the input.*acknowledged-writes-survive/s)
+  expect(screens.join()).toMatch(
+    /1 GeoDNS.*us-east +DOWN.*Why .*Shrinking reduced the input.*acknowledged-writes-survive/s,
+  )
 })

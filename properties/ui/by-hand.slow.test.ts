@@ -155,8 +155,8 @@ describe("the tasks of a speaker", () => {
   it.each(["us-east", "eu-west"])("Cluster: an order from %s is read in another region", (region) => {
     const speaker = new Speaker("cluster").selects(region).presses("w")
     speaker.sees(new RegExp(`✔ confirmed by ${region}`))
-    speaker.sees(/1 in all views/)
-    speaker.presses("x").sees(/is DOWN/)
+    speaker.sees(/1 in 2 or 3 regions(?:.*my1.*1 order){3}/s)
+    speaker.presses("x").sees(new RegExp(`${region} +DOWN`))
     wait(speaker.controller, 2500)
     expect(speaker.presses("g").sees(/✔ 1 order: my1, from ([\w-]+)/)).not.toBe(region)
     expect(speaker.quits().verdict).not.toBe("violated")

@@ -10,8 +10,9 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
+import type { Controller } from "../../src/ui/controls/controller.ts"
 import { pausesAt } from "../../src/ui/controls/pause-rule.ts"
-import { Session } from "../../src/ui/session/session.ts"
+import { Session, type SessionOptions } from "../../src/ui/session/session.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { openPty } from "../tools/pty.ts"
 import { lasts, openScenario, press, settle, textOf } from "./scenes.ts"
@@ -55,49 +56,123 @@ describe("x on the primary", () => {
 })
 
 describe("the first minute", () => {
-  /** Presses x on a region at a time in microseconds, and follows the instructions on the screen until none is lost. */
-  const follow = (at: number, downs: number): void => {
-    const controller = openScenario("cluster/first-minute", { lasts: 20_000_000 })
-    const screen = () => textOf(settle(controller), 80, 24).replace(/\s+/g, " ")
-    controller.player.resume()
-    controller.session.pass(Math.max(0, at - controller.session.at), Number.POSITIVE_INFINITY)
-    controller.seek(at)
-    press(controller, ...Array<string>(downs).fill("down"))
-    expect(screen()).toContain(`take out ${controller.focus.region}.`)
-    press(controller, "x")
-    controller.player.resume()
-    if (screen().includes("No confirmed order is lost so far.")) {
-      expect([controller.session.violations, screen()]).toEqual([
-        [],
-        expect.stringMatching(/ 0 lost.*Press r .* then x/),
-      ])
-      press(controller, "r", "x")
+  const open = (options: SessionOptions = {}) => openScenario("cluster/first-minute", { lasts: 30_000_000, ...options })
+  /** The first minute at the pause of its second beat. */
+  const atChance = () => press(open(), "j")
+  const wordsOn = (controller: Controller, width = 80, height = 24) =>
+    textOf(controller, width, height).replace(/\s+/g, " ")
+  const keysOf = (controller: Controller) => controller.scene().hints.map(({ keys }) => keys)
+
+  /** Plays until the run pauses, and returns each caption with the wall milliseconds for which it was shown. */
+  const captionsOf = (controller: Controller): ReadonlyMap<string, number> => {
+    const shown = new Map<string, number>()
+    for (let frames = 0; controller.moving && frames < 600; frames++) {
+      controller.frame(100)
+      const { label = "", text = "" } = controller.scene().board.caption ?? {}
+      const key = `${label} ${text}`.trim()
+      shown.set(key, (shown.get(key) ?? 0) + 100)
     }
-    expect(screen()).toMatch(/loses \d+ confirmed order/)
-    press(controller, "enter")
-    expect(screen()).toMatch(/ack=quorum.* 0 lost.*is DOWN.*so none is lost. Press 1 to 5/)
+    return shown
   }
 
-  it("loses an order, or says how to, whenever and wherever x is pressed", async () => {
-    await fc.assert(fc.property(fc.noShrink(fc.integer({ min: 1, max: 8_000_000 })), fc.nat(2), follow), {
-      numRuns: runs(2),
-      examples: [
-        [1_500_000, 1],
-        [7_130_000, 0],
-      ],
-    })
+  it("begins with one sentence for each column, and then pauses at an order with 1 copy", () => {
+    const controller = open()
+    expect(keysOf(controller)).toEqual(["any key", "?", "q"])
+    const captions = [...captionsOf(controller)].filter(([text]) => /^\d /.test(text))
+    expect(captions.map(([text]) => /^(\d) .*\bo4\b/.exec(text)?.[1])).toEqual(["1", "2", "3", "4", "5"])
+    expect(Math.min(...captions.map(([, millis]) => millis))).toBeGreaterThanOrEqual(1800)
+    expect(wordsOn(controller)).toMatch(/1 only in us-east.*\[o10\].*___.*___.*Press x to take out us-east\./)
+    expect(keysOf(controller)).toEqual(["x", "space", "?", "q"])
+    expect(textOf(atChance()), "a key skips to the same screen").toBe(textOf(controller))
   })
 
   it.each([
-    [80, 24],
-    [120, 40],
-  ])("says what the customer of the lost order gets, at %i×%i", (width, height) => {
-    const controller = settle(press(openScenario("cluster/first-minute", { lasts: 20_000_000 }), "x"))
-    expect(textOf(controller, width, height).replace(/\s+/g, " ")).toMatch(/loses.*page.*waits.*o10.*fails/)
+    ["x", 80, 24],
+    ["c", 120, 40],
+  ])("explains the loss after %s on the board, and then the fix with its price, at %i×%i", (key, width, height) => {
+    const controller = press(atChance(), key)
+    const story = [...captionsOf(controller).keys()].join("\n")
+    expect(story).toMatch(
+      /^The region us-east .*takes over the shard s1.*o10 is lost.*page .* waits .* for o10, and then fails/s,
+    )
+    expect(story).toContain("GeoDNS now sends a customer in New York to us-west")
+    expect(controller.scene().card).toBeUndefined()
+    expect(wordsOn(controller, width, height)).toMatch(/\+ \d lost.*✗o10.*o10 is lost.*fails\. Press Enter to replay/)
+    const loss = textOf(controller)
+    expect(wordsOn(settle(press(controller, "tab")), width, height)).toContain("Asynchronous replication")
+    expect(textOf(press(controller, "escape"))).toBe(loss)
+
+    const fixed = wordsOn(settle(press(controller, "enter")), width, height)
+    expect(fixed).toMatch(/confirm after 2 of 3 regions \(before: (confirm )?after 1 disk ✗\)/)
+    expect(fixed).toMatch(/(\d+) orders confirmed = \1 in 2 or 3 regions.*loses nothing.*Press s /)
+    const [, after, before] = /median order took (\d+) ms instead of (\d+) ms/.exec(fixed) ?? []
+    expect(wordsOn(atChance())).toContain(`median ${before} ms`)
+    expect(Number(after)).toBeGreaterThan(2 * Number(before))
+    expect([controller.session.violations, controller.tour?.searchedDesign.ack]).toEqual([[], "local"])
+  })
+
+  it("loses the marked order at each of its pauses", () =>
+    fc.assert(
+      fc.property(fc.noShrink(fc.nat()), fc.nat(12), fc.constantFrom("x", "c"), (seed, skipped, key) => {
+        const controller = settle(press(open({ seed }), "j"))
+        for (let nth = 0; nth < skipped; nth++) settle(press(controller, "space"))
+        const [, id, region] = /"(\w+) is confirmed", but only (\S+) has/.exec(wordsOn(controller)) ?? []
+        expect(wordsOn(controller)).toMatch(new RegExp(`\\[${id}\\].*Press x to take out ${region}\\.`))
+        press(controller, key)
+        while (controller.session.violations.length === 0 && controller.moving) controller.frame(100)
+        expect(controller.session.view.board.tracker?.lost()).toContain(id)
+      }),
+      { numRuns: runs(4), endOnFailure: true },
+    ))
+
+  it("says why an outage of another region loses nothing, and offers the next chance", () => {
+    const controller = settle(press(atChance(), "down", "x"))
+    expect(wordsOn(controller)).toMatch(/0 lost.*every confirmed order has a copy outside us-west\. Press space/)
+    expect(wordsOn(settle(press(controller, "space")))).toMatch(/is confirmed", but only .* Press x to take out/)
+    expect(controller.session.view.activeFaults).toEqual([])
+    expect(wordsOn(settle(press(controller, "x")))).toMatch(/is lost.*Press Enter/)
+    expect(wordsOn(settle(press(controller, "enter")))).toMatch(/ 0 lost.*Press s /)
+  })
+
+  it("has an instruction on the screen after any sequence of keys", () => {
+    const keys = [
+      "x",
+      "c",
+      "space",
+      "enter",
+      "escape",
+      "down",
+      "left",
+      "right",
+      "h",
+      "r",
+      "w",
+      "g",
+      "t",
+      "3",
+      "tab",
+      "z",
+      ".",
+    ]
+    const step = fc.tuple(fc.constantFrom(...keys), fc.constantFrom(0, 3, 40))
+    return fc.assert(
+      fc.property(fc.array(step, { minLength: 2, maxLength: 6 }), (steps) => {
+        const controller = open()
+        for (const [key, frames] of steps) {
+          press(controller, key)
+          for (let nth = 0; nth < frames; nth++) controller.frame(100)
+        }
+        const isGuided = () => controller.scene().card !== undefined || /Press \w/.test(wordsOn(controller))
+        for (let frames = 0; frames < 30 && !isGuided(); frames++)
+          for (let nth = 0; nth < 10; nth++) controller.frame(100)
+        expect(isGuided(), textOf(controller, 80, 24)).toBe(true)
+      }),
+      { numRuns: runs(8), endOnFailure: true },
+    )
   })
 
   it("lists the fix only once among the designs", () => {
-    const controller = settle(press(openScenario("cluster/first-minute", { lasts: 20_000_000 }), "x"))
+    const controller = settle(press(atChance(), "x"))
     expect(textOf(controller, 120, 40)).toContain("d designs")
     expect(textOf(press(controller, "d"), 120, 40).match(/│ [▸ ] ack=\w+/g)).toEqual([
       "│ ▸ ack=quorum",
@@ -106,18 +181,35 @@ describe("the first minute", () => {
     ])
   })
 
+  /** Plays the first 4 beats in a real terminal. */
+  const playToFix = async (screen: ReturnType<typeof openPty>) => {
+    await screen.until("skip the introduction")
+    screen.press("j")
+    await screen.until("Press x to take out us-east.")
+    screen.press("x")
+    await screen.until("replay with the fix")
+    screen.press(keys.enter)
+    await screen.until("Press s to")
+  }
+
+  it("ends with a search that finds a lost order without the user's fault, and plays it on the board", async () => {
+    using screen = openPty([process.execPath, bin], { columns: 80, rows: 24 })
+    await playToFix(screen)
+    screen.press("s")
+    await screen.until("SEARCHING  cluster/first-minute")
+    screen.press(keys.enter)
+    await screen.until("✗ confirmed-orders-survive")
+    screen.press(keys.enter)
+    await screen.until("COUNTEREXAMPLE")
+    screen.press(keys.enter)
+    await screen.until("Press Enter to replay the same fault")
+    expect(screen.text()).toMatch(/1 order confirmed = .*1 lost.*✗.*is lost/s)
+  })
+
   it("leads from a running cluster to a replay token, in a real terminal", async () => {
     using screen = openPty([process.execPath, bin], { columns: 120, rows: 40 })
-    await screen.until("Press x to take out us-east.")
-    expect(screen.text()).toMatch(/\d+ orders confirmed = /)
-    screen.press("x")
-    await screen.until("Asynchronous replication")
-    expect(screen.text()).toMatch(/loses \d+ confirmed order/)
-    screen.press("d")
-    await screen.until("The same input passes with it.")
-    screen.press(keys.enter)
-    await screen.until("Press 1 to 5")
-    expect(screen.text()).toMatch(/ack=quorum .*ack=local ✗.* 0 lost/s)
+    await playToFix(screen)
+    expect(screen.text()).toMatch(/2 of 3 regions .*1 disk ✗.* 0 lost/s)
     screen.press("q")
     const left = await screen.ended
     expect(left).toEqual({ code: 0, mainScreen: true, cursor: true, bracketedPaste: false, mouse: false, sane: true })

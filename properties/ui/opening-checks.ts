@@ -16,6 +16,8 @@ const wordsOf = (text: string): string => text.replace(/\s+/g, " ")
  */
 export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => {
   const { name, opening, expects, about, needsFault } = scenario
+  // The first minute opens with a tour, which has its own tests.
+  if (opening?.tourFrom !== undefined) return
   // A session generates all its calls when it opens, so a short one opens faster. Without a clock, the card is not awaited.
   const lasts = Math.max(180_000_000, 2 * scenario.script(1).calmAt)
   const controller = openScenario(name, { lasts }, isRunToEnd ? {} : { now: undefined })
@@ -45,8 +47,6 @@ export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => 
   expect(controller.session.violations.some((each) => about.includes(each.name))).toBe(expects === "violated")
   if (!card?.fix?.setting) return
   settle(press(controller, "enter"))
-  // An opening may have its own sentence for the result of the fix.
-  const sentences = opening?.afterFix === undefined ? card.fix.lines.slice(0, 2) : [{ text: opening.afterFix }]
-  for (const { text } of sentences) expectShown(text)
+  for (const { text } of card.fix.lines.slice(0, 2)) expectShown(text)
   if (card.fix.tone !== "bad") expect(controller.session.violations).toEqual([])
 }

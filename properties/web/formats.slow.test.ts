@@ -202,7 +202,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(line).toContain("power:eu-west@2800ms")
     expect(await digestOf(line)).toBe(digest)
     await page.evaluate(`${byId("at")}.value = 2900000; ${byId("at")}.dispatchEvent(new Event("input"))`)
-    await untilShows(page, "still", /is DOWN/)
+    await untilShows(page, "still", /DOWN/)
     expect(page.problems()).toEqual([])
   })
 

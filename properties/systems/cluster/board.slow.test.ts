@@ -6,7 +6,7 @@ import { Kind } from "#simulator/kernel"
 import { successes } from "#simulator/kit"
 import { collect, type Input, Run, type Scenario } from "#simulator/run"
 import { Calls } from "#systems/cluster"
-import { RunBoard } from "#ui/board"
+import { layOut, RunBoard } from "#ui/board"
 import { Controller } from "../../../src/ui/controls/controller.ts"
 import { Session } from "../../../src/ui/session/session.ts"
 import { runs } from "../../support/thorough/scale.ts"
@@ -31,6 +31,145 @@ const fold = (scenario: Scenario, input: Input, tag = /^$/, inspect = (_: readon
 const countOf = ({ model }: RunBoard, label: RegExp): number =>
   model.tally.terms.reduce((sum, term) => sum + (label.test(String(term.label)) ? term.count : 0), 0)
 
+/** The texts of the board at 80×24, in the order in which they are drawn. */
+const textOf = (board: RunBoard): string =>
+  layOut(board, 80, 21, { hasCaptions: false })
+    .marks.flatMap((mark) => (mark.kind === "text" ? mark.text : []))
+    .join(" ")
+
+const regions = ["us-east", "us-west", "eu-west"]
+
+/** Plays a script with a board beside it. `visit` runs every `millis` ms, between two events. */
+const watch = (scenario: Scenario, input: Input, millis: number, visit: (board: RunBoard, run: Run) => void) => {
+  const run = new Run(scenario, input)
+  const board = RunBoard.of(run)
+  for (let [at, seen] = [millis * 1000, 0]; at <= input.calmAt; at += millis * 1000) {
+    while (run.now < at && !run.ended) run.advance(at)
+    while (seen < run.trace.length) board.see(run.trace.entry(seen++))
+    board.reach(at)
+    visit(board, run)
+  }
+  return { board, run }
+}
+
+describe("the copies of an order", () => {
+  const scenario = named("first-minute")
+  const replicas = ["s1", "s2"].flatMap((shard) => ["a", "b", "c"].map((letter) => `${shard}${letter}`))
+  const faultOn = (kinds: readonly string[], targets: readonly string[]) =>
+    fc
+      .tuple(
+        fc.constantFrom(...kinds),
+        fc.constantFrom(...targets),
+        fc.integer({ min: 500, max: 2000 }),
+        fc.integer({ min: 100, max: 1500 }),
+      )
+      .map(([kind, target, at, millis]) => `${kind}:${target}@${at}+${millis}`)
+  const anyFault = fc.oneof(
+    faultOn(["power", "sever"], regions),
+    faultOn(["crash", "isolate", "wipe", "stall"], replicas),
+  )
+
+  it("are counted in the tally as the bytes on the disks have them, at every moment", () =>
+    fc.assert(
+      fc.property(
+        fc.constantFrom("local", "quorum"),
+        fc.array(anyFault, { minLength: 1, maxLength: 3 }),
+        (ack, spelled) => {
+          const script = scenario.script(1, 3_000_000)
+          const input = { ...script, design: { ...script.design, ack }, faults: faults(spelled.join()) }
+          watch(scenario, input, 13, (board, run) => {
+            const disks = replicas.map((id) => {
+              const files = run.world.directory.node(id)?.disk.durable().values() ?? []
+              return Array.from(files, (bytes) => Buffer.from(bytes).toString("latin1")).join()
+            })
+            const lost = board.tracker?.lost() ?? []
+            const confirmed = collect(successes(Calls, "order"), run.result()).map(({ id }) => id)
+            const copies = confirmed
+              .filter((id) => !lost.includes(id))
+              .map((id) =>
+                regions.filter((_, row) => disks.some((text, nth) => nth % 3 === row && text.includes(`"${id} 1 for`))),
+              )
+            if (confirmed.length === 0) return
+            const having = (isCounted: (count: number) => boolean) => copies.filter(({ length }) => isCounted(length))
+            expect(
+              [countOf(board, /2 or 3/), countOf(board, /only/), countOf(board, /no disk/), countOf(board, /lost/)],
+              `at ${run.now} µs`,
+            ).toEqual([
+              having((n) => n > 1).length,
+              having((n) => n === 1).length,
+              having((n) => n === 0).length,
+              lost.length,
+            ])
+            const [named] = /(?<=only in )[a-z-]+/.exec(JSON.stringify(board.model.tally)) ?? []
+            if (named !== undefined) expect(new Set(having((n) => n === 1).flat())).toEqual(new Set([named]))
+          })
+        },
+      ),
+      {
+        numRuns: runs(6),
+        endOnFailure: true,
+        examples: [["quorum", ["wipe:s1a@1s+500", "wipe:s1b@1s+500", "wipe:s1c@1s+500"]]],
+      },
+    ))
+
+  it("show beforehand which confirmed orders an outage can lose", () =>
+    fc.assert(
+      fc.property(
+        fc.constantFrom("power", "sever"),
+        fc.constantFrom(...regions),
+        fc.integer({ min: 60, max: 250 }),
+        (kind, region, step) => {
+          const at = 10 * step
+          const input = { ...scenario.script(1, 1000 * at + 2e6), faults: faults(`${kind}:${region}@${at + 1}+2s`) }
+          const before = { confirmed: [""], alone: [""] }
+          const { board } = watch(scenario, input, 10, ({ model }, run) => {
+            if (run.now !== 1000 * at) return
+            const rows = model.columns[2]?.boxes?.[regions.indexOf(region)]?.rows ?? []
+            before.confirmed = collect(successes(Calls, "order"), run.result()).map(({ id }) => id)
+            before.alone = rows.flatMap(({ cells = [] }) =>
+              cells.flatMap(({ glyph, isMissing }) => (isMissing ? [] : (/(?<=\[).*(?=\])/.exec(glyph) ?? []))),
+            )
+          })
+          expect(before.alone).toEqual(
+            expect.arrayContaining(board.tracker?.lost().filter((id) => before.confirmed.includes(id)) ?? []),
+          )
+          if (at === 1500 && region === "us-east")
+            expect([before.alone, board.tracker?.lost()[0]]).toEqual([["o10"], "o10"])
+        },
+      ),
+      { numRuns: runs(6), endOnFailure: true, examples: [["power", "us-east", 150]] },
+    ))
+})
+
+describe("the board", () => {
+  const at = (name: string, seconds: number, spelled?: string) => {
+    const script = named(name).script(1)
+    const input = { ...script, calmAt: seconds * 1e6 + 1000, ...(spelled && { faults: faults(spelled) }) }
+    let text = ""
+    watch(named(name), input, seconds * 1000, (board) => (text = textOf(board)))
+    return text
+  }
+  const nodeNames = /\b(?:ns\d|[gmbpc]\d|s\d[abc])\b/g
+
+  it("names a node only while that node alone is in trouble, and gives a lost region one badge", () => {
+    expect(at("region-lost", 2).match(nodeNames)).toBeNull()
+    const outage = at("region-lost", 4)
+    expect([outage.match(nodeNames), outage.match(/DOWN/g)]).toEqual([null, ["DOWN"]])
+    expect(at("region-lost", 2, "crash:s1b@1s+2s,pause:g3@1s+2s").match(/\w+ [A-Z]{4,}/g)).toEqual([
+      "s1b DOWN",
+      "g3 PAUSED",
+    ])
+  })
+
+  it.for([
+    ["a backlog", "region-lost", 6, /\d+ queued for us-east.*\d+ behind/],
+    ["a full queue", "bounded-queue", 7, /8, full/],
+    ["a backlog in an outbox", "cut-link", 8, /\d+ in outbox/],
+    ["a rebuild", "view-rebuilt", 4.6, /rebuilding/],
+    ["a joining shard", "shard-joins", 3.5, /reshard.*s3/],
+  ] as const)("shows %s", ([, name, seconds, pattern]) => expect(at(name, seconds)).toMatch(pattern))
+})
+
 describe("the tallies", () => {
   it("show no damage under the correct design, and count every confirmed order", () =>
     fc.assert(
@@ -45,7 +184,7 @@ describe("the tallies", () => {
             ).toEqual([])
           },
         )
-        expect(countOf(whole, /in all views|waiting/)).toBe(collect(successes(Calls, "order"), result).length)
+        expect(countOf(whole, /region|only in/)).toBe(collect(successes(Calls, "order"), result).length)
       }),
       { numRuns: runs(8) },
     ))
@@ -63,22 +202,16 @@ describe("the tallies", () => {
     expect(countOf(whole, /lost/)).toBeGreaterThan(0)
   })
 
-  it("name only the views that an order waits for, and count a retried order once", () => {
+  it("count a retried order once", () => {
     const scenario = named("shard-joins")
     const input = { ...scenario.script(1), faults: faults("crash:p2@1s+6s,cut:b1->s2b@2s+1s,crash:p3@6990+10") }
-    fold(
-      scenario,
-      { ...input, operations: input.operations.filter(({ at }) => at < 3e6) },
-      /./,
-      ([whole, ...zooms]) => {
-        expect(JSON.stringify(whole?.model.tally)).not.toContain("p3")
-        const queue = zooms.find(({ title }) => title === "Queue") ?? expect.unreachable()
-        const counts =
-          queue.model.columns[0]?.boxes?.map((box) => Number(/(\d+) ack/.exec(JSON.stringify(box))?.[1])) ?? []
-        // Each of the 3 views gets its own copy of an order.
-        expect(3 * counts.reduce((sum, each) => sum + each)).toBe(countOf(queue, /done|waiting|progress|running/))
-      },
-    )
+    fold(scenario, { ...input, operations: input.operations.filter(({ at }) => at < 3e6) }, /./, (zooms) => {
+      const queue = zooms.find(({ title }) => title === "Queue") ?? expect.unreachable()
+      const counts =
+        queue.model.columns[0]?.boxes?.map((box) => Number(/(\d+) ack/.exec(JSON.stringify(box))?.[1])) ?? []
+      // Each of the 3 views gets its own copy of an order.
+      expect(3 * counts.reduce((sum, each) => sum + each)).toBe(countOf(queue, /done|waiting|progress|running/))
+    })
   })
 
   it("of a projection show the loss of its disk, and then its rebuild", () => {
@@ -107,7 +240,7 @@ describe("the tallies", () => {
     })
     expect(violated(result)).toContain("orders-reach-every-view")
     expect(countOf(whole, /missing/)).toBeGreaterThan(0)
-    expect(countOf(whole, /queue/)).toBe(0)
+    expect(textOf(whole)).toMatch(/◆ empty.*✗ (no o\d+|\d+ missing)|✗ (no o\d+|\d+ missing).*◆ empty/)
   })
 })
 
@@ -130,7 +263,7 @@ describe.for([
 
   it("crash, isolate and heal whole regions, and single nodes in a zoom", () => {
     const { press, active } = open()
-    expect(press("down", "x", "down", "c", "right")).toMatch(/us-west[ ─]+is DOWN.*eu-west[ ─]+is ISOLATED/s)
+    expect(press("down", "x", "down", "c", "right")).toMatch(/us-west +DOWN.*eu-west +ISOLATED/s)
     expect(active()).toEqual(["power:us-west", "sever:eu-west"])
     press("h", "right", "4", "x", "right")
     expect(active()).toEqual(["crash:b3"])

@@ -20,9 +20,14 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
   [/(\S+) (?:is|are) still (?:down|paused)/, ({ isUp }, node) => !isUp(node)],
   [/^(\S+) becomes (?:primary|the leader)/, isElected],
   [
-    // A shard that the cluster's board calls spare has no leader there.
-    /^(\S+) in \S+ now leads/,
-    (frame, node) => isElected(frame, node) && !new RegExp(`^${node} spare`, "m").test(frame.text()),
+    /^(\S+) now leads the (queue|shard map|shard s\d)/,
+    ({ board, facts, text }, region, what) => {
+      const nth = board.regions?.indexOf(region) ?? -1
+      const node = { queue: `b${nth + 1}`, "shard map": `m${nth + 1}` }[what] ?? `${what.slice(-2)}${"abc"[nth]}`
+      // The board has no row for a spare shard, so no caption may name one.
+      const isDrawn = !/s\d/.test(what) || new RegExp(`^${what.slice(-2)}`, "m").test(text())
+      return isDrawn && facts("Elected").some((each) => each.node === node)
+    },
   ],
   [
     /^(\S+) starts an election for epoch (\d+)/,
@@ -33,10 +38,12 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
   ],
   [
     /(\S+) marks (\S+) as (down|healthy)/,
-    ({ facts }, node, region, status) =>
-      (facts("StatusChanged").findLast((each) => each.node === node && each.value.region === region)?.value.status ===
-        "down") ===
-      (status === "down"),
+    ({ board, facts }, name, region, status) => {
+      // The cluster's board calls a name server by its region.
+      const node = board.regions === undefined ? name : `ns${board.regions.indexOf(name) + 1}`
+      const latest = facts("StatusChanged").findLast((each) => each.node === node && each.value.region === region)
+      return (latest?.value.status === "down") === (status === "down")
+    },
   ],
   [/(\d+) acknowledged writes? lost/, ({ term }, count) => term(/lost/) >= Number(count)],
   [

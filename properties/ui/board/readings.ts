@@ -304,7 +304,8 @@ const geodns = (frame: Frame): void => {
 
 const cluster = (frame: Frame): void => {
   const { board, strip, text, term, nodes, facts, isUp, succeeded, saved, design } = frame
-  for (const [, node = ""] of text().matchAll(/^(\w+) ◆/gm)) expectLeads(frame, node)
+  const rows = board.columns.flatMap(({ boxes = [] }) => boxes.flatMap((box) => box.rows))
+  for (const { node = "", left = [] } of rows) if (linesOf({ left }).join().includes("◆")) expectLeads(frame, node)
   const confirmed = succeeded("order")
   if (confirmed.length === 0) return
   expect(term(), "confirmed").toBe(confirmed.length)
@@ -313,20 +314,14 @@ const cluster = (frame: Frame): void => {
   if (term(/lost|twice|missing/) > 0) return
   const lacking = nodes("view").map((view) => {
     const pages = JSON.stringify(saved(view, view).map(({ changes }) => changes))
-    const absent = confirmed.filter((id) => !new RegExp(`\\b${id}\\b`).test(pages))
-    if (!/not in a shard|twice/.test(text(view)))
-      expect(text(view), view).toContain(absent.length > 0 ? `\n${absent.length} behind` : "up to date")
+    const has = (id: string) => new RegExp(`\\b${id}\\b`).test(pages)
+    const absent = confirmed.filter((id) => !has(id))
+    // A few orders are always on their way, so only a backlog of 6 is shown.
+    expect(stated(text(view), /(\d+) behind/), view).toBe(absent.length < 6 ? 0 : absent.length)
+    for (const id of text(view).match(/\bo\d+\b/g) ?? []) expect(has(id), `${view} has ${id}`).toBe(true)
     return absent
   })
-  expect(term(/all views/), "in all views").toBe(confirmed.length - new Set(lacking.flat()).size)
-  const awaited = board.tally.terms.flatMap(({ label }) => longest(label).match(/(?<=^waiting for .*)p\d/g) ?? [])
-  const lackedByOthers = new Set(nodes("view").flatMap((view, nth) => (awaited.includes(view) ? [] : lacking[nth])))
-  expect(term(/waiting/), "orders that only the awaited views lack").toBeLessThanOrEqual(
-    new Set(lacking.flat()).size - lackedByOthers.size,
-  )
-  if (nodes("view").every((view) => isUp(view) !== awaited.includes(view)))
-    expect(term(/queue|outbox|unpublished/), "orders that a running view lacks").toBe(lackedByOthers.size)
-  if (term(/waiting/) === 0) expect(stated(text(), /^outbox (\d+)/), "the outboxes").toBeLessThanOrEqual(term(/outbox/))
+  expect(stated(text(), /^(\d+) in an outbox/), "the outboxes").toBeLessThanOrEqual(new Set(lacking.flat()).size)
 }
 
 /** The reading of each system's board. */

@@ -34,14 +34,15 @@ const formatIntroduction = (result: RunResult): readonly string[] => {
     "  4 A queue delivers the order to every region.",
     '  5 A projection adds it to the page "my orders".',
     "",
-    "Now the region us-east goes down. Can a confirmed order be lost?",
+    "In this design, a shard confirms an order before it copies it to the other",
+    "regions. Now the region us-east goes down. Can a confirmed order be lost?",
     "",
     ...(card === undefined ? [] : formatCard(card, { width: 80 })),
     "",
     "Try it yourself:",
     `  ${launcher} run ${name} --faults ${spec?.faults}`,
     `  ${launcher} run ${name} --faults ${spec?.faults} --design ${spec?.prefer}`,
-    `  ${launcher} shake replication --design ack=local`,
+    `  ${launcher} shake ${name}`,
     `  ${launcher} list`,
   ]
 }

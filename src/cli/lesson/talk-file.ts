@@ -18,7 +18,7 @@ export const tenMinutes = `
 title Snowglobe | How 5 distributed systems fail, and what fixes them # Every slide is a live, deterministic simulation.
 
 section Cluster | What happens when a region fails?      # An order passes through 5 systems, in 3 regions.
-run cluster/region-lost      # Each row is a region, and each column is one of the next 5 sections.
+run cluster/region-lost      # Rows are regions, columns are the next 5 sections, and o7 is an order.
 
 section Replication | Is an acknowledged write safe?     # A primary copies its log to 2 replicas.
 async-replication predict    # Let the audience vote, and press the most popular answer.

@@ -61,14 +61,18 @@ export {
   type Dial,
   entryOf,
   hueOf,
+  type Journey,
   keptState,
+  type Leg,
   type LiveBoard,
   type LogTable,
   type LogTableRow,
   type MessageStyle,
+  type Milestone,
   repeatCell,
   type TextSpan,
   type TraceObserver,
+  type Tracker,
   type Zoom,
 } from "./display/board-model.ts"
 export { clone } from "./display/clone.ts"

@@ -6,7 +6,7 @@ import { Cqrs } from "#systems/projection"
 import { Queue, StateChanged } from "#systems/queue"
 import { Elected } from "#systems/replication"
 import { Ring } from "#systems/ring"
-import { cityAt, maxDeliveries } from "./config.ts"
+import { cityAt, maxDeliveries, regionAt, regionOf } from "./config.ts"
 import { confirmations, savedPages, viewResets } from "./ledger.ts"
 import { Calls } from "./messages.ts"
 
@@ -16,6 +16,9 @@ const required = <A>(value: A | undefined, what: string): A => {
   if (value === undefined) throw new Error(`The run has no ${what}.`)
   return value
 }
+
+/** The region that is nearest to a customer such as c4. */
+const regionOfCustomer = (customer: string): string => regionAt(Number(customer.slice(1)) - 1)
 
 const faultOf = (run: Recording) => required(run.bands()[0], "fault")
 
@@ -80,7 +83,7 @@ export const regionLost: CardSpec = {
       steps: [
         prose`DNS marks us-east as down after ${run.first(markedDown).at - faultOf(run).from} s.`,
         prose`Without us-east, retries succeed within ${latenciesOf(run).slowest / 1000} s.`,
-        "us-east is back, and p1 reads its backlog.",
+        "us-east is back, and its view catches up.",
       ],
       why: "Every log has a replica in each region, so any 2 regions are a quorum with all confirmed orders.",
       fix: prose`A shorter TTL moves customers sooner. The slowest order takes ${latenciesOf(short).slowest / 1000} s.`,
@@ -138,8 +141,8 @@ export const lostOrder: CardSpec = {
     return {
       answer: `The cluster loses ${plural(count, "confirmed order")}.`,
       steps: [
-        `${id} is confirmed, but only ${primary} has logged it.`,
-        `${election.node} is elected as primary without ${id}.`,
+        `${id} is confirmed, but only ${regionOf(primary)} has logged it.`,
+        `${regionOf(election.node)} takes over the shard without ${id}.`,
       ],
       times: { 1: faultOf(run).from },
       why: `The log entry was only in the lost region, and the customer does not retry.${onPage}`,
@@ -218,9 +221,9 @@ export const viewRebuilt: CardSpec = {
   text: (run, large) => ({
     answer: prose`No. p1 is rebuilt in ${rebuildOf(run).seconds} s, and ${failedCalls(run)} calls fail.`,
     steps: [
-      "p1 starts empty, so other views serve pages.",
-      "p1 scans the shards, and consumes the queue.",
-      "The scan has ended, and p1 serves again.",
+      "us-east has no view, so others serve pages.",
+      "us-east scans the shards to rebuild its view.",
+      "The scan has ended, and us-east serves again.",
     ],
     why: "The shards have every order. The inbox drops an order that both the scan and the queue deliver.",
     fix: prose`Larger batches need fewer round trips, so the rebuild takes ${rebuildOf(large).seconds} s.`,
@@ -276,8 +279,8 @@ export const phantomOrder: CardSpec = {
     return {
       answer: `No. The views show ${id}, which the cutover discards.`,
       steps: [
-        `${donor} commits ${id}, but cannot forward it.`,
-        `${donor} has published ${id}, and ${view} shows it.`,
+        `${Ring.shardOf(donor)} commits ${id}, but cannot forward it.`,
+        `${Ring.shardOf(donor)} has published ${id}, and ${regionOf(view)} shows it.`,
         `${owner} takes over the key without ${id}.`,
       ],
       why: `The ring may discard an unconfirmed write. Only the customer's retry stores ${id} again.`,
@@ -310,8 +313,8 @@ export const deadLetter: CardSpec = {
     return {
       answer: `No. ${group} lacks ${plural(new Set(run.events(deadLetters).map(({ value }) => value.id)).size, "order")} forever.`,
       steps: [
-        `After ${maxDeliveries} tries for ${group}, ${id} is a dead letter.`,
-        `The link works again, but ${group} never gets ${id}.`,
+        `After ${maxDeliveries} tries for ${regionOf(group)}, ${id} is a dead letter.`,
+        `The link works again, but ${regionOf(group)} never gets ${id}.`,
       ],
       why: "The broker cannot distinguish a poison message from a lost delivery, and a view needs every order.",
       fix: "Retry until the view acknowledges the order.",
@@ -345,8 +348,8 @@ export const boundedQueue: CardSpec = {
   text: (run, fix) => ({
     answer: prose`The healthy views stop too, and ${failedCalls(run)} calls fail.`,
     steps: [
-      prose`The queue is full, with ${run.parameter("depth")} orders for p3.`,
-      `No view has the order of ${failedPage(run).client}, so its page fails.`,
+      prose`The queue is full, with ${run.parameter("depth")} orders for eu-west.`,
+      `No view has the new orders, so a page in ${regionOfCustomer(failedPage(run).client)} fails.`,
     ],
     why: "Every view must get every order, so the slowest consumer sets the pace of all.",
     fix: "Keep the backlog of a lost region, however long it gets.",
@@ -391,7 +394,7 @@ export const slowRegion: CardSpec = {
     const cities = new Set(own.failed.map(({ client }) => cityAt(Number(client.slice(1)) - 1)))
     return {
       answer: prose`No. ${own.failed.length} of ${own.all.length} orders fail, in ${plural(cities.size, "city")}.`,
-      steps: ["DNS moves the customers away from us-west.", "s2b stays primary there, and its orders time out."],
+      steps: ["DNS moves the customers away from us-west.", "us-west still leads s2, whose orders time out."],
       why: "The heartbeats of s2b still arrive, so no replica takes over. But its responses miss the gateway's timeout.",
       fix: prose`Wait longer for a shard. Then ${other.all.length - other.failed.length} of ${other.all.length} orders succeed.`,
       price: prose`Orders take up to ${latenciesOf(patient).slowest / 1000} s, and a request to a dead node waits longer too.`,
@@ -431,8 +434,8 @@ export const cutLink: CardSpec = {
     return {
       answer: prose`${orders.all.length - orders.failed.length} of ${orders.all.length} orders succeed, but ${pages.failed.length} of ${pages.all.length} pages fail.`,
       steps: [
-        "s1a commits an order, but cannot relay it.",
-        `The page of ${firstFailure(run, "look").client} waits for an order, and fails.`,
+        "s1 commits an order, but cannot relay it.",
+        `A page in ${regionOfCustomer(firstFailure(run, "look").client)} waits for an order, and fails.`,
       ],
       why: "Both nodes stay leaders, so no failover helps. Read-your-writes allows no page without the customer's orders.",
       fix: prose`Serve the page at once. Then ${others.all.length - others.failed.length} of ${others.all.length} pages load.`,

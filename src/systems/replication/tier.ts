@@ -2,4 +2,7 @@
 export { designs } from "./designs.ts"
 export { logsAgree, onePrimaryPerEpoch, stateIsAPrefix } from "./invariants/consensus.ts"
 export { commitsSurviveAnyElection } from "./invariants/durability.ts"
+export type { Placed } from "./invariants/observed-logs.ts"
+export { isPeerMessage } from "./messages.ts"
+export { observeDisks } from "./view/disks.ts"
 export { board } from "./view/board.ts"

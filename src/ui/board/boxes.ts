@@ -11,10 +11,10 @@ export interface BoxContext {
   readonly selected: string | undefined
 }
 
-const nodesOf = ({ id, nodes }: Box, { members }: LiveCluster): readonly string[] =>
+export const nodesOf = ({ id, nodes }: Box, { members }: LiveCluster): readonly string[] =>
   nodes ?? (members.has(id) ? [id] : [])
 
-const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
+export const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
 const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "PAUSED" ? "‖" : "!")
 const shortFormOf = (trouble: string): string => (trouble === "PARTITIONED" ? "SPLIT" : trouble)
 export const badgeOf = (trouble: string, count = ""): TextSpan => [
@@ -68,6 +68,26 @@ const drawCells = (scene: BoxContext, { cells: given = [], order }: BoardRow, { 
   if (isOver) sheet.line(x, y + height - 1, width, order === "right" ? more : [], order === "right" ? [] : more)
 }
 
+/** Draws the pinned cells and the last others that fit. Rows with the same glyphs line up, so a missing item is a gap in a column. */
+const drawLatest = ({ sheet }: BoxContext, { left = [], cells = [] }: BoardRow, { x, y, width }: Rect): void => {
+  const spansOf = (shown: readonly BoardCell[]) =>
+    shown.flatMap((cell, nth): TextSpan[] => {
+      const { glyph, colour, isMarked, isMissing } = cell
+      const isApart = nth > 0 && cells.indexOf(cell) > cells.indexOf(shown[nth - 1] as BoardCell) + 1
+      const gap = glyph.replace(/[^\w#]/g, " ").replace(/\S/g, "_")
+      const own: TextSpan = isMissing ? [gap, colour] : isMarked ? [glyph, colour, "chip"] : [glyph, colour]
+      return nth === 0 ? [own] : [[isApart ? "…" : " ", "dim"], own]
+    })
+  const newestFirst = cells.toReversed()
+  let shown: readonly BoardCell[] = []
+  for (const cell of new Set([...newestFirst.filter(({ isPinned }) => isPinned), ...newestFirst])) {
+    const more = cells.filter((each) => each === cell || shown.includes(each))
+    if (widthOfSpans([...left, ...spansOf(more)]) <= width) shown = more
+    else if (!cell.isPinned) break
+  }
+  sheet.line(x, y, width, [...left, ...spansOf(shown)])
+}
+
 /** The right part of a line of text, wrapped beside the left part. */
 const linesOf = ({ left = [], right = [] }: BoardRow, width: number): readonly string[] => {
   const [text] = right[0] ?? []
@@ -101,7 +121,7 @@ const drawList = (scene: BoxContext, { list: all = [], isUncounted }: BoardRow, 
   if (fit < height) scene.sheet.line(x, y, width, [[[`+${rows.length - fit} more`, `+${rows.length - fit}`], "dim"]])
 }
 
-const drawRow = (scene: BoxContext, row: BoardRow, rect: Rect): void => {
+export const drawRow = (scene: BoxContext, row: BoardRow, rect: Rect): void => {
   const { sheet, cluster, selected } = scene
   const { x, y, width, height } = rect
   const { node, meter, levels, list } = row
@@ -113,7 +133,8 @@ const drawRow = (scene: BoxContext, row: BoardRow, rect: Rect): void => {
   const right = trouble === undefined ? (row.right ?? []) : [badgeOf(trouble)]
   const form = formFor([...left, ...right], width - 5) ?? formFor([...left, ...right], width - 2)
   target(scene, node, rect)
-  if (row.cells !== undefined) drawCells(scene, row, rect)
+  if (row.order === "latest") drawLatest(scene, row, rect)
+  else if (row.cells !== undefined) drawCells(scene, row, rect)
   else if (list !== undefined) drawList(scene, row, rect)
   else if (levels !== undefined) {
     const stride = Math.ceil(levels.length / width)
@@ -240,62 +261,5 @@ export const drawBoxes = (scene: BoxContext, boxes: readonly Box[], area: Rect):
     y += rect.height + gap
   }
   if (hidden.length > 0) sheet.line(area.x, y, area.width, [[`+${hidden.length} more`, "dim"]])
-  return places
-}
-
-/** A cell of a grid needs this many rows for a heading and a box with a border. */
-const minFramedHeight = 7
-
-/**
- * Draws one column of a grid, with a box for each region. The heading of a region has its name above the first column, and its trouble
- * above the second. Where borders would touch, the boxes have none, and a rule in the heading separates the regions.
- */
-export const drawGridColumn = (
-  scene: BoxContext,
-  boxes: readonly Box[],
-  regions: readonly string[],
-  column: number,
-  area: Rect,
-): ReadonlyMap<string, Rect> => {
-  const { sheet, cluster, selected } = scene
-  const { x, width } = area
-  const step = Math.floor(area.height / regions.length)
-  const places = new Map<string, Rect>()
-  for (const [nth, box] of step < 2 ? [] : boxes.entries()) {
-    const [region = "", y] = [regions[nth], area.y + nth * step]
-    const trouble = cluster.troubleOfRegion(region)
-    const title = step >= minFramedHeight ? `region ${region}` : region
-    const name: TextSpan =
-      region === selected
-        ? [[`▸ ${title}`, `▸${region}`], "mark", "chip"]
-        : [[title, region], trouble ? colourOf(trouble) : "strong", "bold"]
-    const heading: TextSpan[] =
-      column === 0
-        ? [name]
-        : column === 1 && trouble
-          ? [[[`is ${trouble}`, shortFormOf(trouble), signOf(trouble)], colourOf(trouble), "bold"]]
-          : []
-    sheet.line(x, y, width, heading)
-    if (column === 0) sheet.targets.push({ x, y, width, height: 1, node: region })
-    const rect = {
-      x,
-      y: y + 1,
-      width,
-      height: Math.min(
-        step - 1,
-        box.rows.reduce((sum, { lines = 1 }) => sum + lines, 2),
-      ),
-    }
-    if (step >= minFramedHeight) {
-      for (const [id, each] of drawBoxes(scene, [box], rect)) places.set(id, each)
-      continue
-    }
-    const used = heading.length === 0 ? 0 : Math.min(width, widthOfSpans(heading, formFor(heading, width)) + 1)
-    sheet.write(x + used, y, [["─".repeat(width - used), trouble ? colourOf(trouble) : "border"]])
-    sheet.isDimmed = nodesOf(box, cluster).every((node) => cluster.troubleOf(node) === "DOWN")
-    drawRow(scene, box.rows[0] ?? {}, rect)
-    sheet.isDimmed = false
-    for (const id of [...nodesOf(box, cluster), box.id]) places.set(id, rect)
-  }
   return places
 }

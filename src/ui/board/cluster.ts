@@ -112,6 +112,11 @@ export class LiveCluster implements ClusterState {
     return this.state.micros / 1000
   }
 
+  get latency(): number | undefined {
+    const { median } = this.state.requests
+    return median === undefined ? undefined : median / 1000
+  }
+
   readonly nodes = (role: string): readonly string[] =>
     [...this.members.values()].flatMap((each) => ((each.client ? "client" : each.role) === role ? each.id : []))
 

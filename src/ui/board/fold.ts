@@ -10,8 +10,10 @@ import {
   clone,
   isDataLoss,
   isTcpUpkeep,
+  type Journey,
   type LiveBoard,
   listen,
+  type Tracker,
   type Zoom,
 } from "#simulator/kit"
 import { type Run, withNamesOf } from "#simulator/run"
@@ -20,8 +22,11 @@ import { type Caption, crossingsRemembered, initialState, LiveCluster, type Memb
 import { type BaselineSurvey, defaultBoard, surveyOf } from "./default-board.ts"
 import { sidesOf } from "./logs.ts"
 import type { StripText } from "./strip.ts"
+import { type Hop, Trails } from "./trail.ts"
 
 export const totalOf = ({ terms }: BoardTally): number => terms.reduce((sum, { count }) => sum + count, 0)
+
+export type NamedJourney = Journey & { readonly name: string }
 
 /** What the copies of a fold share. */
 interface Setting {
@@ -48,6 +53,7 @@ export class RunBoard {
   readonly #kept: object[] = []
   readonly #listeners: ((entry: Entry) => void)[][] = []
   readonly #live: LiveBoard
+  readonly #trails: Trails
   #drawn: Board | undefined
 
   /** The board before the first entry of a run. */
@@ -75,6 +81,7 @@ export class RunBoard {
     const picture = saved?.picture ?? system.picture?.({ name, isClient, parameters })
     const hidden = new Set(run.nodeInfos.flatMap(({ id }) => (members.has(id) ? [] : id)))
     const cluster = new LiveCluster(members, keep(initialState()), picture, hidden)
+    this.#trails = keep(new Trails())
     const watch = { on, keep, say: cluster.say, countRequest: cluster.countRequest, cluster, parameters, design }
     const own = (setting.zoom ?? system).board?.(watch)
     this.#setting = setting
@@ -138,6 +145,7 @@ export class RunBoard {
     this.reach(at)
     this.#drawn = undefined
     this.cluster.see(entry, member)
+    if (kind === Kind.deliver || kind === Kind.drop) this.#trails.end(n, at, kind === Kind.deliver)
     if (member === undefined && node >= 0) return
     for (const see of this.#listeners[kind] ?? []) see(entry)
     if (kind === Kind.fact && isDataLoss(value) && value.how !== "expired")
@@ -147,15 +155,13 @@ export class RunBoard {
     const { flow } = this.#live
     const isRequest = detail !== MessageKind.answer && !isTcpUpkeep(value)
     const drawn = flow === undefined ? isRequest && {} : flow(value ?? {}, from, to)
+    if (drawn && drawn.leg) this.#trails.send(n, { from, to, at }, drawn.leg)
     if (drawn) this.cluster.send(n, { from, to, ...drawn, at }, crossingsRemembered * this.crossing)
   }
 
   /** What the board shows at the latest time. Its tally is never empty. */
   get model(): Board {
-    if (this.#drawn !== undefined) return this.#drawn
-    const board = this.#live.draw()
-    const tally = [board.tally, ...this.cluster.tallies].find((each) => totalOf(each) > 0) ?? board.tally
-    this.#drawn = withNamesOf(this.#setting.run.input, { ...board, tally })
+    this.#drawn ??= this.following(undefined)
     return this.#drawn
   }
 
@@ -164,6 +170,30 @@ export class RunBoard {
     const { cluster, model } = this
     const reason = withNamesOf(this.#setting.run.input, cluster.state.requests.reasonAt(cluster.state.micros))
     return { label: this.#live.strip?.label ?? "latency", reason, cause: cluster.lackOfMajority(model.majorities) }
+  }
+
+  /** The `model` with the wire of one request. Without an id, the board chooses the request. */
+  following(id: string | undefined): Board {
+    const board = this.#live.draw(id)
+    const tally = [board.tally, ...this.cluster.tallies].find((each) => totalOf(each) > 0) ?? board.tally
+    return { ...withNamesOf(this.#setting.run.input, { ...board, tally }), followed: board.followed }
+  }
+
+  /** The messages of the request that a model follows, in the order of its path. */
+  trailOf({ followed }: Board): readonly Hop[] {
+    if (followed === undefined) return []
+    const unsent = (followed.unsent ?? []).map(([from, to]): Hop => ({ from, to, state: "unsent" }))
+    return [...unsent, ...this.#trails.of(followed.id, this.cluster.state.micros)]
+  }
+
+  get tracker(): Tracker | undefined {
+    return this.#live.tracker
+  }
+
+  /** The `tracker`'s journey of a request, with the `name` that the request has on the screen. */
+  journeyOf(id: string | undefined): NamedJourney | undefined {
+    const journey = this.tracker?.journeyOf(id)
+    return journey && { ...withNamesOf(this.#setting.run.input, { ...journey, name: journey.id }), id: journey.id }
   }
 
   /** The most recent captions, oldest first. */

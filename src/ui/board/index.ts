@@ -1,6 +1,6 @@
 /** Boards: the fold of a trace into the live picture of a system, and its layout as marks that any painter can draw. */
 export { regionalFaults } from "./cluster.ts"
-export { RunBoard } from "./fold.ts"
+export { type NamedJourney, RunBoard } from "./fold.ts"
 export { layOutRing } from "./hash-ring.ts"
 export {
   formatBoardTime,

@@ -26,10 +26,13 @@ const verdictOf = ({
 export const Header = ({ scene, width }: Omit<SceneProps, "height">) => {
   const { scenario, designRuns } = scene
   const seed = scene.seed === 1 ? "" : `seed ${scene.seed}  `
-  const room = width - columnsOf(` SNOWGLOBE  ${scenario}  ${seed}`)
+  const name = scenario === "" ? " " : ` ${scenario}  `
+  const room = width - columnsOf(` SNOWGLOBE ${name}${seed}`)
   const [verdicts, tone] = verdictOf(scene)
   const [current, earlier] = [designRuns.at(-1)?.label ?? "", designRuns.at(-2)]
-  const compared = earlier ? [`${current}  (before: ${earlier.label} ${glyphs[earlier.verdict]})`] : []
+  // The earlier label may omit a first word that both have.
+  const labels = [earlier?.label, earlier?.label.replace(`${current.split(" ")[0]} `, "")]
+  const compared = earlier ? labels.map((label) => `${current}  (before: ${label} ${glyphs[earlier.verdict]})`) : []
   const [design = "", verdict = tone === "bad" ? "✗ violated" : verdicts.at(-1)] =
     [...compared, current, ""]
       .flatMap((each) => verdicts.map((text) => [each, text]))
@@ -37,8 +40,8 @@ export const Header = ({ scene, width }: Omit<SceneProps, "height">) => {
   return (
     <Row paddingRight={1}>
       <Chip>SNOWGLOBE</Chip>
-      <Span tone="strong">{` ${scenario}  `}</Span>
-      <Cell tone="dim">{seed + design}</Cell>
+      <Span tone="strong">{name}</Span>
+      <Cell tone={scenario === "" ? "strong" : "dim"}>{seed + design}</Cell>
       <Spacer />
       <Cell tone={tone} bold={tone === "bad"}>
         {verdict}

@@ -19,6 +19,8 @@ interface ScreenState {
   readonly violation: ViolationInfo | undefined
   /** What the UI is doing, or why it has refused a key. It replaces any other caption. */
   readonly status: string | undefined
+  /** What the tour of the first minute adds. Its caption replaces the question and the stops. */
+  readonly guided: Scene["board"] | undefined
   readonly isScripted: boolean
   readonly isLesson: boolean
   readonly describe: (entry: Entry) => string
@@ -26,10 +28,10 @@ interface ScreenState {
 
 /** The opening question and then each stop is the caption, until the board has a newer one. */
 export const boardCaptions = (session: Session, screen: ScreenState): Scene["board"] => {
-  const { selected, zoom, opensAt, stops, status, isScripted, isLesson, describe } = screen
+  const { selected, zoom, opensAt, stops, status, guided, isScripted, isLesson, describe } = screen
   const scenarioOpening = openingOf(session.scenario, session.originalFaults)
   const { at, index, head, run, actions, open, view, violations, scenario } = session
-  const isAsked = actions.length === 0 && !isLesson && (open || isScripted)
+  const isAsked = actions.length === 0 && !isLesson && !guided && (open || isScripted)
   // A session that opens after the first fault is past its question.
   const isPast = session.originalFaults.some((fault) => fault.at > scenarioOpening.at && fault.at < opensAt)
   // A question that asks for a fault names its target, which is the selection.
@@ -49,10 +51,11 @@ export const boardCaptions = (session: Session, screen: ScreenState): Scene["boa
   const isCurrent = stop !== undefined && (isOver || !times.some((each) => each > stop.at))
   const hop = screen.violation === undefined && !screen.isAtStop ? hopCaption(session, describe) : undefined
   const isHopCurrent = hop !== undefined && !times.some((each) => each > hop.at)
-  const story = isHopCurrent ? hop : isCurrent ? stop : undefined
+  const story = guided?.caption ?? (isHopCurrent ? hop : isCurrent ? stop : undefined)
   const caption = status === undefined ? story : { text: status, colour: "warn" as const }
   const violation = screen.violation ?? past.find(({ name }) => scenario.about.includes(name)) ?? past[0]
   return {
+    ...guided,
     selected,
     zoom,
     violation,

@@ -12,6 +12,7 @@ export const isDrawing = (mark: Mark): mark is ShapeMark => ["wire", "level", "r
 
 /** The glyph of a wire, by the directions that meet in its cell: left 1, right 2, up 4, down 8. */
 const joints = " ───│╯╰┴│╮╭┬│┤├┼"
+const dashedJoints = joints.replaceAll("─", "╌").replaceAll("│", "┊")
 
 const paintLevel = (canvas: Canvas, { x, y, height, share: [share, colour] }: Of<"level">): void => {
   for (let row = 0; row < height; row++) {
@@ -40,13 +41,13 @@ const paintRing = (canvas: Canvas, { x, y, width, height, thickness, segments }:
 }
 
 /** Paints a wire. `crossed` has the directions of the earlier wires in each cell. */
-const paintWire = (canvas: Canvas, { path, colour }: Of<"wire">, crossed: Map<number, number>): void => {
+const paintWire = (canvas: Canvas, { path, colour, isDashed }: Of<"wire">, crossed: Map<number, number>): void => {
   for (const [nth, [x, y]] of path.entries()) {
     let directions = (crossed.get(y * canvas.width + x) ?? 0) | (nth === 0 || nth === path.length - 1 ? 3 : 0)
     for (const [toX = x, toY = y] of [path[nth - 1] ?? [], path[nth + 1] ?? []])
       directions |= toX < x ? 1 : toX > x ? 2 : toY < y ? 4 : toY > y ? 8 : 0
     crossed.set(y * canvas.width + x, directions)
-    canvas.put(x, y, joints[directions] ?? "", colour)
+    canvas.put(x, y, (isDashed ? dashedJoints : joints)[directions] ?? "", colour)
   }
 }
 

@@ -120,15 +120,24 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   const nodes = setups.flatMap((each) => each.nodes)
   const clients = setups.flatMap((each) => each.clients)
   const calls = [...missingIn(input.operations, fading.operations), ...input.operations]
-  const faults = [...missingIn(input.faults, fading.faults), ...input.faults].map((fault) => {
+  const rows = canvas.height - 1
+  const all = [...missingIn(input.faults, fading.faults), ...input.faults]
+  const regions = [...new Set(nodes.map(({ region }) => region))]
+  // If the nodes do not fit and every fault hits a whole region, each region has one lane.
+  const isByRegion =
+    regions.length > 1 &&
+    setups.some((each) => each.nodes.length >= rows) &&
+    all.every(({ target }) => regions.includes(target))
+  const faults = all.map((fault) => {
     const { calmAt } = input.faults.includes(fault) ? input : fading
     const end = clamp(endOf(fault, calmAt), fault.at, calmAt)
-    return { fault, end, ids: placesOf(fault, nodes) }
+    return { fault, end, ids: isByRegion ? [fault.target] : placesOf(fault, nodes) }
   })
   const faulty = faults.flatMap(({ ids }) => ids)
   const callerIds = [...new Set(clients.map(({ id }) => id))]
-  const serverIds = [...new Set([...nodes.map(({ id }) => id), ...faulty])].filter((id) => !callerIds.includes(id))
-  const rows = canvas.height - 1
+  const serverIds = isByRegion
+    ? regions
+    : [...new Set([...nodes.map(({ id }) => id), ...faulty])].filter((id) => !callerIds.includes(id))
   const { servers, callers } = lanesOf(serverIds, callerIds, faulty, rows)
   const lanes = [...servers, ...callers]
 

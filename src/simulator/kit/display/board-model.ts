@@ -26,6 +26,10 @@ export interface BoardCell {
   readonly isMarked?: boolean
   /** The node that the item stands for, which can then be selected and shows its faults. */
   readonly node?: string
+  /** Whether a row of the `latest` items keeps it in preference to newer ones. */
+  readonly isPinned?: boolean
+  /** Whether such a row lacks the item. A gap of its width is drawn instead. */
+  readonly isMissing?: boolean
 }
 
 /** A row of a box. It is one of: `cells`, `levels`, a `list`, or a line of text with an optional `meter`. `{}` is a blank line. */
@@ -38,8 +42,11 @@ export interface BoardRow {
   readonly node?: string
   /** Items that wrap over `lines`. Those that do not fit become a count, such as "+62". */
   readonly cells?: readonly BoardCell[]
-  /** `right` starts at the right edge, like a queue. `log` scrolls to the end, so that the cells of equally long logs line up. */
-  readonly order?: "right" | "log"
+  /**
+   * `right` starts at the right edge, like a queue. `log` scrolls to the end, so that the cells of equally long logs line up. `latest`
+   * has one line, with `left` and then the last cells that fit.
+   */
+  readonly order?: "right" | "log" | "latest"
   /** Upright bars. */
   readonly levels?: readonly ColouredShare[]
   /** Any number of rows within `lines`. Those that do not fit become a count. */
@@ -107,6 +114,8 @@ export interface LogTable {
 /** It has one of `boxes`, a `dial` and `logs`. */
 export interface BoardColumn {
   readonly title: BoardText
+  /** In a grid: what the column does, below its title. */
+  readonly subtitle?: BoardText
   /** The width, relative to the other columns. Default: 1. */
   readonly weight?: number
   readonly boxes?: readonly Box[]
@@ -140,8 +149,15 @@ export interface Board {
   readonly majorities?: readonly { readonly of: string; readonly members: readonly string[] }[]
   /** At most 4 columns fit in 80 characters. */
   readonly columns: readonly BoardColumn[]
-  /** Makes the board a grid, with a row for each of these regions and one box in each cell. Then 5 columns fit, and ↑↓ selects a region. */
+  /**
+   * Makes the board a grid, with a row for each of these regions, and a box of up to 3 lines in each cell. Then 5 columns fit, and ↑↓
+   * selects a region.
+   */
   readonly regions?: readonly string[]
+  /** The request whose messages are drawn as a wire. `unsent` has the messages that a node has yet to send for it. */
+  readonly followed?:
+    | { readonly id: string; readonly unsent?: readonly (readonly [from: string, to: string])[] }
+    | undefined
   /** The links that are drawn even when they are idle, between the ids of nodes or boxes. */
   readonly links?: readonly (readonly [from: string, to: string])[]
   /** `any` also draws messages that skip a column, or stay in the last one. */
@@ -155,11 +171,63 @@ export interface MessageStyle {
   readonly label?: string
   /** Whether only the dot has the colour, and not the wire. */
   readonly isQuiet?: boolean
+  /** Makes the message a part of the wire of some requests. */
+  readonly leg?: Leg
+}
+
+/** One step on the path of a request. A retry of a step replaces that step, and discards the later ones. */
+export interface Leg {
+  /** The ids of the requests that the message carries. */
+  readonly of: readonly string[]
+  /** The position of the step in the path. */
+  readonly step: number
+  /** Whether the step has several receivers, such as the replicas of a log. */
+  readonly fansOut?: boolean
+}
+
+/** An event in the life of a request, at a time in milliseconds. @internal */
+export interface Milestone {
+  readonly at: number
+  readonly colour: Colour
+  /** Its text on a timeline. If a timeline is too long, those with the highest `drop` go first. */
+  readonly label?: string
+  readonly drop?: number
+  /** Its explanation, and the index of the column whose purpose that explains. */
+  readonly sentence?: string
+  readonly column?: number
+}
+
+/** What has happened to a request so far. @internal */
+export interface Journey {
+  readonly id: string
+  readonly milestones: readonly Milestone[]
+  readonly status: "pending" | "confirmed" | "failed" | "lost"
+  /** Whether nothing more will happen to it. */
+  readonly isOver: boolean
+  /** The median latency of all requests when a fault hit this one, in milliseconds. */
+  readonly usualMillis?: number | undefined
+}
+
+/** Follows single writes through a grid, for the first minute. @internal */
+export interface Tracker {
+  /** The journey of a recent or lost request. By default, it is that of the request that the board follows by itself. */
+  readonly journeyOf: (id?: string) => Journey | undefined
+  /** The recent writes that are on disk in only one region, oldest first. `isSent` is whether a copy has left that region. */
+  readonly onlyCopies: () => readonly {
+    readonly id: string
+    readonly region: string
+    readonly isConfirmed: boolean
+    readonly isSent: boolean
+  }[]
+  /** The confirmed writes that are lost. */
+  readonly lost: () => readonly string[]
 }
 
 /** What a board knows about every system, at the latest entry. Times are in milliseconds. */
 export interface ClusterState {
   readonly now: number
+  /** The median latency that the strip of requests shows, if it shows one. */
+  readonly latency: number | undefined
   /** The ids of the nodes of a role. Clients have the role `client`. */
   readonly nodes: (role: string) => readonly string[]
   /** Whether a node is running, which means that it is neither down nor frozen. */
@@ -195,8 +263,10 @@ export interface BoardWatch {
 
 /** What the function of a board returns. */
 export interface LiveBoard {
-  /** Describes the present moment. It must not change the state. */
-  readonly draw: () => Board
+  /** Describes the present moment. It must not change the state. `followed` is the id of a request that the user wants to follow. */
+  readonly draw: (followed?: string) => Board
+  /** @internal */
+  readonly tracker?: Tracker
   /** Chooses the messages that are drawn, by returning a `MessageStyle`. Default: every request. */
   readonly flow?: (message: { readonly _tag?: string }, from: string, to: string) => MessageStyle | undefined
   /** How long a message stays visible at its receiver, in simulated milliseconds. Most latencies are too short to see. Default: 100. */

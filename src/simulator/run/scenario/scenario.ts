@@ -28,10 +28,8 @@ export interface ScenarioOpening {
   readonly selects?: string
   /** Whether the scenario plays with its card's view instead of the board. By default, it does so if its system has no board of its own. */
   readonly showsView?: boolean
-  /** With this caption, the terminal UI plays the card's preferred fix for the length of the script, and then shows it. */
-  readonly afterFix?: string
-  /** The terminal UI pauses with this caption if the user's first fault has violated nothing after 2 s. */
-  readonly afterMiss?: string
+  /** Makes the session the guided first minute, which begins with the first order after this time in microseconds. @internal */
+  readonly tourFrom?: number
 }
 
 /** A system with its design, a scripted run, and a generator of random runs. Create one with `defineScenario`. */

@@ -1,0 +1,129 @@
+/** The wire of one request. Each of its messages is drawn from the row of its sender to the row of its receiver. */
+import type { Colour, Leg } from "#simulator/kit"
+import { cellsAlong, type MarkSheet, type Point } from "./marks.ts"
+
+/** A message between two nodes. A `moving` one has covered the share `progress` of its way. */
+export interface Hop {
+  readonly from: string
+  readonly to: string
+  readonly state: "unsent" | "moving" | "delivered" | "dropped"
+  readonly message?: number
+  readonly progress?: number
+}
+
+/** A message that was sent at the time `at`, in microseconds. */
+interface Sent extends Hop {
+  readonly at: number
+  readonly step: number
+}
+
+/** The paths of this many requests are kept. */
+const maxRequests = 100
+/** A message whose link has delivered nothing yet moves as if it took this many microseconds. */
+const unknownLatency = 40_000
+/** A moving message stays clear of the arrowhead. */
+const maxProgress = 0.9
+
+/** The latest path of each recent request. A board copies it, so it has no `#private` fields, and shares its frozen paths. */
+export class Trails {
+  private readonly paths = new Map<string, readonly Sent[]>()
+  /** By the number of a message in flight: the requests whose paths have it. */
+  private readonly moving = new Map<number, readonly string[]>()
+  /** By link: the latency of its latest message. */
+  private readonly latencies = new Map<string, number>()
+
+  send(message: number, { from, to, at }: Pick<Sent, "from" | "to" | "at">, { of, step, fansOut }: Leg): void {
+    for (const id of of) {
+      const path = this.paths.get(id) ?? []
+      const same = path.find((each) => each.step === step && each.from === from && each.to === to)
+      // Only the first step starts a path, so that the late messages of an old request displace no newer one.
+      if (same?.state === "delivered" || (path.length === 0 && step > 0)) continue
+      const isRerouted = !fansOut && same === undefined && path.some((each) => each.step === step)
+      const stays = (each: Sent) =>
+        each.step === step ? fansOut && each.from === from && each.to !== to : each.step < step || !isRerouted
+      this.paths.set(
+        id,
+        Object.freeze([...path.filter(stays), { from, to, at, step, message, state: "moving" } as const]),
+      )
+      this.moving.set(message, of)
+    }
+    for (const id of this.paths.keys()) {
+      if (this.paths.size <= maxRequests) break
+      this.paths.delete(id)
+    }
+  }
+
+  /** Notes that a message was delivered or dropped. */
+  end(message: number, at: number, isDelivered: boolean): void {
+    for (const id of this.moving.get(message) ?? []) {
+      const path = this.paths.get(id)
+      const hop = path?.find((each) => each.message === message)
+      if (path === undefined || hop === undefined) continue
+      if (isDelivered) this.latencies.set(`${hop.from} ${hop.to}`, Math.max(1, at - hop.at))
+      const ended = { ...hop, state: isDelivered ? "delivered" : "dropped" } as const
+      this.paths.set(id, Object.freeze(path.with(path.indexOf(hop), ended)))
+    }
+    this.moving.delete(message)
+  }
+
+  /** The path of a request at the time `now`, in microseconds. */
+  of(id: string, now: number): readonly Hop[] {
+    return (this.paths.get(id) ?? []).map((hop) => ({
+      ...hop,
+      progress: Math.min(maxProgress, (now - hop.at) / (this.latencies.get(`${hop.from} ${hop.to}`) ?? unknownLatency)),
+    }))
+  }
+}
+
+/** The row of a node. Its text covers the cells from `left` until before `right`. */
+export interface RowPlace {
+  /** Whether the node is down or isolated. A wire that has reached it earlier is then dimmed. */
+  readonly isDimmed?: boolean
+  readonly column: number
+  readonly y: number
+  readonly left: number
+  readonly right: number
+  /** The free cell on its right in which a wire runs up or down to another row of the same column. */
+  readonly lane: number
+}
+
+/** The corners of a wire within a column or to the next one. No other wire has a way that is free of text. */
+const cornersOf = (from: RowPlace, to: RowPlace): readonly Point[] | undefined => {
+  const isWithin = from.column === to.column
+  if (isWithin ? from.y === to.y : to.column !== from.column + 1) return undefined
+  const [lane, end] = isWithin ? [from.lane, Math.min(to.right + 1, from.lane - 1)] : [to.left - 3, to.left - 2]
+  return [
+    [Math.min(from.right + 1, lane - 1), from.y],
+    [lane, from.y],
+    [lane, to.y],
+    [end, to.y],
+  ]
+}
+
+/** Where wires share a cell, the later state in this list is on top. */
+const colours: Readonly<Record<Hop["state"], Colour>> = {
+  unsent: "warn",
+  dropped: "dim",
+  moving: "dim",
+  delivered: "accent",
+}
+
+/** Draws the hops whose nodes have a place. A dashed wire is yet to be sent, and one that ends in a cross was dropped. */
+export const drawTrail = (sheet: MarkSheet, hops: readonly Hop[], places: ReadonlyMap<string, RowPlace>): void => {
+  const rankOf = ({ state }: Hop) => Object.keys(colours).indexOf(state)
+  for (const { state, message = 0, progress = 0, ...ends } of hops.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const [from, to] = [places.get(ends.from), places.get(ends.to)]
+    const corners = from && to && cornersOf(from, to)
+    if (corners === undefined) continue
+    const path = cellsAlong(corners)
+    const colour = from?.isDimmed || to?.isDimmed ? "dim" : colours[state]
+    const [x, y] = path.at(-1) as Point
+    const head = from?.column === to?.column ? "◂" : "▸"
+    sheet.marks.push({ kind: "wire", path, colour, isDashed: state === "unsent" })
+    sheet.write(x, y, [state === "dropped" ? ["✗", "bad", "bold"] : [head, colour, "bold"]])
+    if (state !== "moving") continue
+    const exact = path[Math.floor(progress * (path.length - 1))] as Point
+    const dot = { x: exact[0], y: exact[1], width: 1, height: 1 }
+    sheet.marks.push({ kind: "message", id: message, ...dot, text: "●", colour: "accent", exact })
+  }
+}
