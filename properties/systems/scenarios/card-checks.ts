@@ -1,8 +1,8 @@
 /** Checks the card of a scenario against independent reruns. */
 
-import { expect } from "vitest"
+import { expect, vi } from "vitest"
 import { isCorrect, parseDesign } from "#simulator/kit"
-import { type Card, type CardView, type Input, parseFaults, run, type Scenario } from "#simulator/run"
+import { type Card, type CardSpec, type CardView, type Input, parseFaults, run, type Scenario } from "#simulator/run"
 import { finish } from "#simulator/util"
 import { cardInSteps, pinsOf } from "../../../src/search/report/card/card.ts"
 import { neededFaults } from "../../../src/search/report/card/cause.ts"
@@ -102,13 +102,30 @@ const expectFaultsAreNeeded = (rerunner: Rerunner, input: Input, invariant: stri
   }
 }
 
+const withoutTones = (views: readonly CardView[]): unknown =>
+  JSON.parse(JSON.stringify(views, (key, value: unknown) => (key === "tone" ? undefined : value)))
+
+/** The terminal UI draws views under any design, so the side of the card must not select their data or their labels. */
+const expectSideSelectsOnlyTones = ({ views }: CardSpec, calls: readonly Parameters<CardSpec["views"]>[]): void => {
+  expect(calls.length).toBeGreaterThan(0)
+  for (const [run, context] of calls) {
+    const [left, right] = [false, true].map((isFix) => withoutTones(views(run, { ...context, isFix })))
+    expect(left).toEqual(right)
+  }
+}
+
 /** Computes the card of the rerunner's scenario, and checks that it is complete, and has a true cause and a correct fix. */
 export const expectTrueCard = (rerunner: Rerunner): void => {
   const { scenario } = rerunner
   const input = inputOf(scenario)
   // The card reuses the rerunner's runs. The checks of its fix and its cause make their own.
   const result = finish(rerunner.traced(input)) ?? expect.fail("The run did not finish.")
+  const spec = scenario.card ?? expect.fail("The scenario has no card.")
+  const views = vi.spyOn(spec, "views")
   const card = finish(cardInSteps(result, { isStrict: true }, rerunner)) ?? expect.fail("There is no card.")
+  const calls = [...views.mock.calls]
+  views.mockRestore()
+  expectSideSelectsOnlyTones(spec, calls)
   expectWellFormed(card)
   expectNothingCut(card)
   expectTallyAgrees(result, card)

@@ -1,5 +1,10 @@
 /** Tests of the card's view as the picture of a run: when it is shown, how it grows, and that it survives faults and designs. */
 import { expect, it } from "vitest"
+import { viewsInSteps } from "#search/report"
+import { successes } from "#simulator/kit"
+import { collect, run } from "#simulator/run"
+import { finish } from "#simulator/util"
+import { Site } from "../../../src/systems/patterns/cache-eviction/nodes.ts"
 import { openScenario, press, select, settle, startScenario, textOf, wait } from "../scenes.ts"
 
 const name = "row-locks/hot-counter"
@@ -30,6 +35,17 @@ it("the view stays after a fault, with the same axes and the data of the new run
   expect(textOf(controller, 80, 24)).toContain(`${server} paused`)
   expect(after).toMatchObject({ kind: "chart", title: before?.kind === "chart" && before.title })
   expect(after?.kind === "chart" && after.layers).not.toEqual(before?.kind === "chart" && before.layers)
+})
+
+it.each(["lru", "fifo", "random", "lfu", "tinylfu"])("with evict=%s, the view shows the hits of the run", (evict) => {
+  const { scenario } = openScenario("cache-eviction/lru-thrashing").session
+  const input = { ...scenario.script(1), design: { evict } }
+  const [, view] = finish(viewsInSteps(scenario, input))?.views ?? []
+  const results = view?.kind === "logs" ? view.rows.find(({ name }) => name === "result")?.entries : []
+  const [, second] = collect(successes(Site, "scan"), run(scenario, input))
+  expect(results?.length).toBeGreaterThan(0)
+  // The view starts with the second pass, whose first keys random eviction mostly keeps.
+  expect(results?.some((each) => each?.label === "hit")).toBe((second?.response.hits ?? 0) > 0)
 })
 
 it("a fault of the user does not get the label of a scripted one", () => {

@@ -113,9 +113,10 @@ export const lostOrder: CardSpec = {
   hook: "confirmed, and then lost",
   headings: ["Confirm after 1 disk", "Confirm after 2 of 3 regions"],
   prefer: "ack=quorum",
-  views: (run, { problem, isFix }) => {
+  views: (run, { problem }) => {
     const { id, customer, primary, election } = lossOf(problem)
     const actors = { [customer]: "customer", [primary]: "old primary", [election.node]: "new primary" }
+    const isLost = !run.events(facts(Ring.Stored)).some(({ node, value }) => node === election.node && value.key === id)
     return [
       sequence(
         run,
@@ -127,7 +128,7 @@ export const lostOrder: CardSpec = {
         },
         facts(Ring.Stored).map(({ key, version }) => (key === id && version.lsn === 1 ? `commits ${id}` : undefined)),
         confirmations.map((each) => (each === id ? mark(`${id} confirmed`, "ok", 1) : undefined)),
-        facts(Elected).map(() => (isFix ? "is elected" : mark(`elected, no ${id}`, "bad", 2))),
+        facts(Elected).map(() => (isLost ? mark(`elected, no ${id}`, "bad", 2) : "is elected")),
       ),
     ]
   },

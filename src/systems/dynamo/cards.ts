@@ -239,12 +239,13 @@ export const resurrection: CardSpec = {
   concept: "Tombstones",
   hook: "a deleted value returns",
   headings: ["Forget it after a timeout", "Fold it into a version vector"],
-  views: (run, { isFix }) => {
+  views: (run) => {
     const deletedAt = run.first(successes(Calls, "delete")).at
     const [a, , c] = replicasOf(run)
     const label = (row: Row | null, { node, at }: { node: string; at: number }): Label => {
       const step = (number: number) => (node === a ? number : undefined)
-      if (row === null) return isFix ? mark("known deleted", "ok") : mark("forgotten", "plain", step(2))
+      if (row === null)
+        return run.uses("tombstones=horizon") ? mark("known deleted", "ok") : mark("forgotten", "plain", step(2))
       if (row.siblings.length === 0) return mark("tombstone", "info", step(1))
       return at > deletedAt && node !== c ? mark(formatX(row), "bad", step(3)) : mark(formatX(row), "dim")
     }

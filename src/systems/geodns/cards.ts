@@ -203,14 +203,14 @@ export const anycastBlackHole: CardSpec = {
   hook: "the route outlives the servers",
   headings: ["Routes are never withdrawn", "Routes expire with their region"],
   prefer: "address=anycast",
-  views: (run, { isFix }) => {
+  views: (run) => {
     const frame = { from: 2, to: 35, bands: run.bands("us-east is down") }
     const crash = run.first(faults).at
     const routes = routesOf(run).map(({ at, value: region }) => ({
       at,
       value:
         at > crash && region === "us-east"
-          ? mark(isFix ? "" : "still to us-east", "bad", 2)
+          ? mark(run.uses("address=static-anycast") ? "still to us-east" : "", "bad", 2)
           : mark(`to ${region}`, regionTone(region)),
     }))
     const servers = spansOf([
@@ -258,8 +258,8 @@ export const flapping: CardSpec = {
   hook: "health checks without hysteresis",
   headings: ["Every probe counts", "Only a streak of probes counts"],
   prefer: "health=quorum",
-  views: (run, { isFix }) => {
-    const [to, threshold] = [160, isFix ? run.parameter("failures") : 1]
+  views: (run) => {
+    const [to, threshold] = [160, run.uses("health=each-probe") ? 1 : run.parameter("failures")]
     // The steps are the first 3 changes of the status.
     const pins = statusChanges(run, "us-east")
       .slice(0, 3)
@@ -268,7 +268,7 @@ export const flapping: CardSpec = {
     return [
       chart(
         {
-          title: `probers (of ${everyCity.length}) whose last ${isFix ? `${threshold} probes` : "probe"} failed`,
+          title: `probers (of ${everyCity.length}) whose last ${threshold > 1 ? `${threshold} probes` : "probe"} failed`,
           to,
           every: 2.5,
           bands: run.bands(({ kind }) => (kind === "loss" ? "us-east loses packets" : "power loss")),
@@ -411,7 +411,8 @@ export const lastWriteWins: CardSpec = {
   hook: "a fast clock discards the later write",
   headings: ["The later timestamp wins", "A write replaces what it has seen"],
   prefer: "merge=crdt",
-  views: (run, { isFix, problem, subjects }) => {
+  views: (run, { problem, subjects }) => {
+    const isCausal = run.uses("merge=crdt")
     const { a, b } = conflictOf(problem, subjects)
     const nameOf = (operation: string | undefined) => (operation === a.operation ? "A" : "B")
     const actors = { c1: "writer", "us-east": "fast clock", "us-west": "true clock", c2: "writer" }
@@ -421,7 +422,7 @@ export const lastWriteWins: CardSpec = {
         { actors, from: a.at - 0.05, to: b.at + 0.1 },
         sentRequests(DocumentRpcs, "edit").map(({ request }) => `write ${nameOf(request.op)}`),
         facts(Edit).map(({ op }) => {
-          if (isFix) return op === a.operation ? undefined : "B replaces A"
+          if (isCausal) return op === a.operation ? undefined : "B replaces A"
           return op === a.operation
             ? mark(prose`A: time ${a.stamp}`, "plain", 1)
             : mark(prose`B: time ${b.stamp}`, "plain", 2)
@@ -429,12 +430,12 @@ export const lastWriteWins: CardSpec = {
         sentRequests(DocumentRpcs, "sync").map(({ from }, { time }) => {
           const isAfterB = time / 1000 > b.at
           if (from === "us-east") return isAfterB ? undefined : "copy A"
-          return isFix && isAfterB ? "copy B" : undefined
+          return isCausal && isAfterB ? "copy B" : undefined
         }),
         facts(Updated).map(({ value }, { time }) => {
           const label = `value = ${nameOf(value.ops[""]?.[0])}`
           if (time / 1000 < b.at) return label
-          return isFix ? mark(label, "ok") : mark(`${label}: B is lost`, "bad")
+          return value.ops[""]?.[0] === a.operation ? mark(`${label}: B is lost`, "bad") : mark(label, "ok")
         }),
         responses(DocumentRpcs, "edit").map((_, { node }) =>
           mark("saved", "plain", node === "us-west" ? 3 : undefined),
@@ -463,7 +464,7 @@ export const staleProfile: CardSpec = {
   concept: "Read-your-writes",
   hook: "a stale read after a failover",
   headings: ["A region returns its local copy", "A region checks the session token"],
-  views: (run, { isFix, subjects }) => [
+  views: (run, { subjects }) => [
     sequence(
       run,
       {
@@ -476,7 +477,7 @@ export const staleProfile: CardSpec = {
       sentRequests(DocumentRpcs, "sync").map(({ from }) => (from === "us-east" ? "copy" : undefined)),
       responses(DocumentRpcs, "edit").map(({ isOk }) => (isOk ? mark("saved", "plain", 1) : undefined)),
       sentRequests(DocumentRpcs, "read").map(({ request: { token } }) =>
-        mark(isFix ? `read, needs version ${token["us-east"]}` : "read the profile", "plain", 2),
+        mark(run.uses("session=token") ? `read, needs version ${token["us-east"]}` : "read the profile", "plain", 2),
       ),
       responses(DocumentRpcs, "read").map(({ isOk }) =>
         isOk ? mark("old name", "bad", 3) : mark("rejected: out of date", "ok"),

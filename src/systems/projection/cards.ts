@@ -35,7 +35,7 @@ export const countsTwice: CardSpec = {
   concept: "Idempotent projection",
   hook: "the view that counts twice",
   headings: ["Apply every delivery", "Apply only the next position"],
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
     const repeated = problem.first(repeats).value
     const { position } = repeated
     const copies = requests(Feed, "push")
@@ -61,7 +61,7 @@ export const countsTwice: CardSpec = {
     const dropped = { at, from: 1, label: `already has ${position}: dropped`, tone: "ok" } as const
     const excess = run.events(repeats).map(({ at }, nth) => ({ at, value: nth + 1 }))
     return [
-      isFix ? { ...diagram, rows: [...diagram.rows, dropped] } : diagram,
+      run.uses("order=on-arrival") ? diagram : { ...diagram, rows: [...diagram.rows, dropped] },
       chart(
         { title: "items in the view that no client added", to: 2.5, bands: run.bands("network duplicates") },
         { label: "counted twice", tone: "bad", level: excess },
@@ -104,7 +104,8 @@ export const rebuildLive: CardSpec = {
   hook: "replay the log without downtime",
   headings: ["Build a second view, then switch", "Empty the view, then refill it"],
   change: "rebuild=in-place",
-  views: (run, { isFix: isInPlace }) => {
+  views: (run) => {
+    const isInPlace = run.uses("rebuild=in-place")
     const { from, to, reads } = rebuildOf(run, isInPlace)
     const frame = { from: 1.8, to: 2.8 }
     const before = { from: 0, to: isInPlace ? from : to, label: mark("serves reads", "ok", 2) }
@@ -211,7 +212,7 @@ export const reportOnOltp: CardSpec = {
   concept: "OLTP and OLAP",
   hook: "a report slows down payments",
   headings: ["Report on the payments store", "Report on an analytical copy"],
-  views: (run, { isFix }) => {
+  views: (run) => {
     const frame = { from: 0.6, to: 2.2 }
     const reports = run.operations(Calls, "report")
     const payments = run.operations(Calls, "add")
@@ -237,7 +238,7 @@ export const reportOnOltp: CardSpec = {
         { title: "where the work runs", ...frame },
         {
           payments: [{ ...frame, label: onStore }],
-          report: reports.map(({ from, to }) => ({ from, to, label: isFix ? onCopy : onStore })),
+          report: reports.map(({ from, to }) => ({ from, to, label: run.uses("report=sink") ? onCopy : onStore })),
         },
       ),
     ]
@@ -372,7 +373,7 @@ export const dualWrite: CardSpec = {
         ),
         sentRequests(Feed, "push").map(({ request }) => {
           const names = request.events.flatMap((event) => (event.stream === product ? nameOf(event.request) : []))
-          return isFix && names.length > 0 ? `log: ${names.join(", ")}` : undefined
+          return run.uses("extract=one-log") && names.length > 0 ? `log: ${names.join(", ")}` : undefined
         }),
         saves.map(({ state: { label } }) =>
           label === final

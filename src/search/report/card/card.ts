@@ -158,7 +158,7 @@ function* writtenCard(
   const subjects = analysis?.subjects.map(({ id }) => id) ?? []
   const left = spec.views(problem, { isFix: false, problem, subjects })
   yield
-  const right = spec.views(fixed, { isFix: true, problem, subjects }).map(withoutSteps)
+  const right = (spec.otherViews ?? spec.views)(fixed, { isFix: true, problem, subjects }).map(withoutSteps)
   yield
   const { answer, steps, times = {}, why, fix, price } = spec.text(problem, fixed, { subjects })
   const pins = left.flatMap(pinsOf)

@@ -5,7 +5,10 @@ import type { Recording } from "./recording.ts"
 
 /** What both sides of a card know, so that they can draw the same operations in the same interval. */
 export interface ViewContext {
-  /** Whether the view is for the right side. */
+  /**
+   * Whether the view is for the right side, or of another design that avoids the violation. It may choose tones, and nothing else:
+   * data and labels come from the run, which can have any design.
+   */
   readonly isFix: boolean
   /** The run on the left side. */
   readonly problem: Recording
@@ -47,6 +50,8 @@ export interface CardSpec {
   readonly headings: readonly [problem: string, fix: string]
   /** 1 or 2 views of one side, the more important one first. Both sides get the same value axis, and only the left keeps its steps. */
   readonly views: (run: Recording, context: ViewContext) => readonly CardView[]
+  /** The views of the right side, if a card without a `change` shows another part of the same run there. */
+  readonly otherViews?: (run: Recording) => readonly CardView[]
   readonly text: (problem: Recording, fix: Recording, context: Pick<ViewContext, "subjects">) => CardText
   /** One paper or book, such as "Garcia-Molina and Salem, Sagas (1987)". */
   readonly read: string

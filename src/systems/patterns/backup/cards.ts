@@ -144,7 +144,7 @@ export const overlappingDumps: CardSpec = {
       backupLanes(run),
       chart(
         { title: "duration of the latest backup, in hours", ...month, pins: { 3: 0.95 * month.to } },
-        { label: isFix ? "alone" : "shares the disk", tone: isFix ? "ok" : "bad", level: durations },
+        { label: run.uses("overlap=skip") ? "alone" : "shares the disk", tone: isFix ? "ok" : "bad", level: durations },
       ),
     ]
   },

@@ -75,7 +75,8 @@ const race = (run: Recording, isFix: boolean) => {
   const { read, adds, format } = cartOf(run)
   const racing = adds.slice(-2).map(({ id }) => id)
   const lastSave = run.last(stored(Carts)).operation
-  const version = (cart: { readonly version: number }) => (isFix ? ` v${cart.version}` : "")
+  const isVersioned = run.uses("cart=versioned")
+  const version = (cart: { readonly version: number }) => (isVersioned ? ` v${cart.version}` : "")
   return sequence(
     run,
     {
@@ -89,7 +90,7 @@ const race = (run: Recording, isFix: boolean) => {
     ),
     sentRequests(Sessions, "put").map(({ request: { cart } }, { operation }) =>
       mark(
-        `${isFix ? "" : "save "}${format(cart.items)}${version(cart)}`,
+        `${isVersioned ? "" : "save "}${format(cart.items)}${version(cart)}`,
         "plain",
         operation === lastSave ? 2 : undefined,
       ),

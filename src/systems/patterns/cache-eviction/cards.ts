@@ -1,19 +1,28 @@
 /** The explanation cards of the `cache-eviction` scenarios. */
-import { calls, requests, successes } from "#simulator/kit"
+import { calls, facts, merge, starts, successes } from "#simulator/kit"
 import { type CardSpec, chart, logs, mark, prose, type Recording, type Sample } from "#simulator/run"
-import { BoundedCache } from "./eviction.ts"
-import { Cache, originValue, Site } from "./nodes.ts"
+import { Lookups, Site } from "./nodes.ts"
 
-/** The trace does not hold the cache's contents, so a card replays the requests. Neither policy uses random numbers. */
-const replayOf = (run: Recording, isFix: boolean) => {
-  const cache = new BoundedCache({ evict: isFix ? "tinylfu" : "lru" }, run.parameter("room"), () => 0)
-  const read = (key: number): boolean => {
-    const isHit = cache.get(key) !== undefined
-    if (!isHit) cache.fill(key, originValue(key))
-    return isHit
-  }
-  const cachedBelow = (length: number) => Array.from({ length }, (_, key) => key).filter((key) => cache.has(key))
-  return { cache, read, cachedBelow, batches: run.events(requests(Cache, "get").map(({ request }) => request.keys)) }
+/** The number of popular and of other entries after each request. The popular keys are the lowest ones that would fit. */
+const entriesOf = (run: Recording) => {
+  const room = run.parameter("room")
+  const empty = { popular: 0, rare: 0 }
+  const changes = merge(
+    facts(Lookups),
+    starts.map((_, { node }) => (node === "cache" ? null : undefined)),
+  )
+  return run.events(
+    changes.scan(empty, (before, lookups) => {
+      if (lookups === null) return empty
+      const counts = { ...before }
+      const kindOf = (key: number) => (key < room ? "popular" : "rare")
+      for (const [nth, result] of lookups.results.entries()) {
+        if (typeof result === "number") counts[kindOf(result)]--
+        if (typeof result === "number" || result === "added") counts[kindOf(lookups.keys[nth] as number)]++
+      }
+      return counts
+    }),
+  )
 }
 
 const hitRates = (tag: "browse" | "scan") =>
@@ -31,24 +40,16 @@ export const scanPollution: CardSpec = {
   hook: "a scan evicts the popular keys",
   headings,
   prefer: "evict=tinylfu",
-  views: (run, { isFix }) => {
+  views: (run) => {
     const [to, scan] = [1, run.first(calls(Site, "scan")).at]
-    const { cache, read, cachedBelow, batches } = replayOf(run, isFix)
-    const popular: Sample[] = []
-    const rare: Sample[] = []
-    for (const { at, value: keys } of batches.filter(({ at }) => at <= to)) {
-      keys.forEach(read)
-      // Lower keys are more popular.
-      const { length } = cachedBelow(run.parameter("room"))
-      popular.push({ at, value: length })
-      rare.push({ at, value: cache.size - length })
-    }
+    const entries = entriesOf(run).filter(({ at }) => at <= to)
+    const levelOf = (kind: "popular" | "rare") => smoothed(entries.map(({ at, value }) => ({ at, value: value[kind] })))
     const frame = { from: 0.1, to: 0.9, bands: [{ from: scan, to, label: "scans" }] }
     return [
       chart(
         { ...frame, title: "entries in the cache", pins: { 1: scan, 2: scan + 0.2 } },
-        { label: prose`top ${run.parameter("room")} keys`, tone: "ok", level: smoothed(popular) },
-        { label: "rarely read keys", tone: "bad", level: smoothed(rare) },
+        { label: prose`top ${run.parameter("room")} keys`, tone: "ok", level: levelOf("popular") },
+        { label: "rarely read keys", tone: "bad", level: levelOf("rare") },
       ),
       chart(
         { ...frame, title: "hit rate of the users, in %", pins: { 3: scan + 0.3 } },
@@ -80,16 +81,12 @@ export const lruThrashing: CardSpec = {
   hook: "a loop just larger than the cache",
   headings,
   change: "evict=tinylfu",
-  views: (run, { isFix }) => {
+  views: (run) => {
     const [keys, room] = [run.parameter("keys"), run.parameter("room")]
-    const { cache, read, cachedBelow, batches } = replayOf(run, isFix)
-    const reads = batches
-      .flatMap(({ value }) => value)
+    const reads = run
+      .events(facts(Lookups))
+      .flatMap(({ value }) => value.results.map((result, nth) => ({ key: value.keys[nth], result })))
       .slice(0, 2 * keys)
-      .map((key) => {
-        const [before, isHit] = [cachedBelow(keys), read(key)]
-        return { key, isHit, evicted: before.find((each) => !cache.has(each)) }
-      })
     const cell = (label: string, tone: "plain" | "ok" | "bad" | "warn") => ({ label, tone, isCommitted: true })
     const readsFrom = (first: number, title: string, steps: { readonly result?: number; readonly evicts?: number }) =>
       logs({ title, first, columns: 4 }, [
@@ -97,12 +94,12 @@ export const lruThrashing: CardSpec = {
         {
           name: "result",
           role: mark("", "plain", steps.result),
-          entries: reads.map(({ isHit }) => (isHit ? cell("hit", "ok") : cell("miss", "bad"))),
+          entries: reads.map(({ result }) => (result === "hit" ? cell("hit", "ok") : cell("miss", "bad"))),
         },
         {
           name: "evicts key",
           role: mark("", "plain", steps.evicts),
-          entries: reads.map(({ evicted }) => (evicted === undefined ? null : cell(`${evicted}`, "warn"))),
+          entries: reads.map(({ result }) => (typeof result === "number" ? cell(`${result}`, "warn") : null)),
         },
       ])
     return [

@@ -40,15 +40,17 @@ export class BoundedCache {
     return this.#values[key]
   }
 
-  /** Offers a value after a miss. The policy decides whether the cache admits it, and which entry it evicts. */
-  fill(key: number, value: number): void {
+  /** Offers a value after a miss. The policy decides whether the cache admits it. Returns the key that it evicts, if any. */
+  fill(key: number, value: number): number | undefined {
+    let victim: number | undefined
     if (this.size >= this.#capacity) {
-      const victim = this.#policy.victim()
-      if (victim === undefined || !this.#admits(key, victim)) return
+      victim = this.#policy.victim()
+      if (victim === undefined || !this.#admits(key, victim)) return undefined
       this.#evict(victim)
     }
     this.#policy.add(key)
     this.#store(key, value)
+    return victim
   }
 
   /** TinyLFU admits a new key only if it was requested more often than the entry that it would replace. */

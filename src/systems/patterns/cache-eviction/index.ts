@@ -1,7 +1,7 @@
 /** The definition of the `cache-eviction` system: its designs, parameters, nodes and metrics. */
-import { bars, defineSystem, facts, labels, percentage, plural, successes } from "#simulator/kit"
+import { bars, defineSystem, facts, labelFor, labels, percentage, plural, successes } from "#simulator/kit"
 import { invariants } from "./invariants.ts"
-import { Cache, cacheNode, type Hits, Occupancy, Site, workloads } from "./nodes.ts"
+import { Cache, cacheNode, type Hits, Lookups, Site, workloads } from "./nodes.ts"
 
 const designs = {
   evict: {
@@ -41,11 +41,17 @@ export const cacheEviction = defineSystem({
     ),
     "hit rate of scans": percentage(successes(Site, "scan").map(({ response }) => [response.hits, response.requests])),
   },
-  labels: labels(
-    Cache.merge(Site),
-    { get: ({ keys }) => `get ${plural(keys.length, "key")}` },
-    { get: ({ hits }) => plural(hits, "hit"), browse: formatHits, scan: formatHits },
-  ),
-  state: { occupancy: bars(facts(Occupancy).map(({ entries, capacity }) => ({ entries: entries / capacity }))) },
+  labels: [
+    labels(
+      Cache.merge(Site),
+      { get: ({ keys }) => `get ${plural(keys.length, "key")}` },
+      { get: ({ hits }) => plural(hits, "hit"), browse: formatHits, scan: formatHits },
+    ),
+    labelFor(
+      Lookups,
+      ({ results }) => `evicts ${plural(results.filter((each) => typeof each === "number").length, "key")}`,
+    ),
+  ],
+  state: { occupancy: bars(facts(Lookups).map(({ entries, capacity }) => ({ entries: entries / capacity }))) },
   tolerates: { drift: 200_000, jump: 3_600_000 },
 })

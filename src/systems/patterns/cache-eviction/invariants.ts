@@ -13,14 +13,14 @@ import {
   starts,
   successes,
 } from "#simulator/kit"
-import { Cache, Occupancy, originValue, Site } from "./nodes.ts"
+import { Cache, Lookups, originValue, Site } from "./nodes.ts"
 
 const percent = (share: number): string => `${Math.round(100 * share)} %`
 
 export const invariants = {
   "size-stays-within-capacity": bounded(
     "The cache never holds more entries than its capacity.",
-    facts(Occupancy).map(({ entries }) => entries),
+    facts(Lookups).map(({ entries }) => entries),
     ({ parameters: { room: capacity = 0 } }) => capacity,
     "the number of entries",
   ),

@@ -36,8 +36,14 @@ export const Cache = RpcGroup.make(
   }),
 )
 
-/** The number of entries after a request. */
-export const Occupancy = Schema.TaggedStruct("Occupancy", { entries: Schema.Int, capacity: Schema.Int })
+/** What a request has done, and the number of entries after it. */
+export const Lookups = Schema.TaggedStruct("Lookups", {
+  keys: Schema.Array(Schema.Int),
+  /** The result for each key. A number is the key that the cache has evicted to add this one. */
+  results: Schema.Array(Schema.Union([Schema.Literals(["hit", "added", "not admitted"]), Schema.Int])),
+  entries: Schema.Int,
+  capacity: Schema.Int,
+})
 
 interface Config {
   readonly design: EvictionDesign
@@ -51,21 +57,22 @@ export const cacheNode = ({ design, parameters: { room: capacity } }: Config) =>
     Effect.gen(function* () {
       const random = yield* Random.Random
       const cache = new BoundedCache(design, capacity, () => random.nextDoubleUnsafe())
-      const recordOccupancy = Effect.suspend(() => record(Occupancy, { entries: cache.size, capacity }))
       const read = (keys: readonly number[]) => {
+        const results: (typeof Lookups.Type)["results"][number][] = []
         let hits = 0
         const values = keys.map((key) => {
           const cached = cache.get(key)
-          if (cached === undefined) cache.fill(key, originValue(key))
-          else hits++
+          const evicted = cached === undefined ? cache.fill(key, originValue(key)) : undefined
+          if (cached !== undefined) hits++
+          results.push(cached !== undefined ? "hit" : (evicted ?? (cache.has(key) ? "added" : "not admitted")))
           return cached ?? originValue(key)
         })
-        return { hits, values }
+        return { results, hits, values }
       }
       return {
         get: Effect.fnUntraced(function* ({ keys }) {
-          const found = read(keys)
-          yield* recordOccupancy
+          const { results, ...found } = read(keys)
+          yield* record(Lookups, { keys, results, entries: cache.size, capacity })
           return found
         }),
       }

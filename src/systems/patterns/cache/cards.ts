@@ -63,7 +63,7 @@ export const staleFill: CardSpec = {
   hook: "a race in cache-aside",
   headings: ["The cache accepts any value", "The cache checks the version"],
   prefer: "fill=versioned",
-  views: (run, { isFix, subjects }) => [
+  views: (run, { subjects }) => [
     sequence(
       run,
       { actors: { c1: "reader", cache1: "cache", db: "database", c2: "writer" }, through: ["web1"], about: subjects },
@@ -73,14 +73,14 @@ export const staleFill: CardSpec = {
       sentRequests(Database, "save").map(({ request }) => `write ${request.value}`),
       stored(Rows).map(({ value: row }) => `score = ${row.value}`),
       sentRequests(Cache, "delete").map(({ request }) =>
-        mark(isFix ? `delete, v${request.version}` : "delete", "plain", 2),
+        mark(run.uses("fill=versioned") ? `delete, v${request.version}` : "delete", "plain", 2),
       ),
       responses(Database, "query").map((reply) => (reply.isOk ? `score = ${reply.response.value} (old)` : undefined)),
       sentRequests(Cache, "set").map(({ request: { row } }) =>
-        mark(`set ${row.value}${isFix ? `, v${row.version}` : ""}`, "plain", 3),
+        mark(`set ${row.value}${run.uses("fill=versioned") ? `, v${row.version}` : ""}`, "plain", 3),
       ),
       memoryChanges(CachedRows).map(({ value: row }) => (row ? mark(`score = ${row.value}: stale`, "bad") : "empty")),
-      responses(Cache, "set").map(() => (isFix ? mark("ignored", "ok") : undefined)),
+      responses(Cache, "set").map(() => (run.uses("fill=versioned") ? mark("ignored", "ok") : undefined)),
     ),
   ],
   text: (problem, fix) => ({
@@ -102,7 +102,8 @@ export const dualWrite: CardSpec = {
   hook: "the cache keeps the older value",
   headings: ["The last set to arrive wins", "The highest version wins"],
   prefer: "fill=versioned",
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
+    const isVersioned = run.uses("fill=versioned")
     const { cached, row } = staleEntryOf(problem)
     const [older, newer] = [cached.at.operation, row?.at.operation ?? ""]
     return [
@@ -119,13 +120,13 @@ export const dualWrite: CardSpec = {
           operation === older ? mark("ok (slow)", "warn", 1) : undefined,
         ),
         sentRequests(Cache, "set").map(({ request: { row } }, { operation }) =>
-          mark(`set ${row.value}${isFix ? `, v${row.version}` : ""}`, "plain", operation === older ? 3 : 2),
+          mark(`set ${row.value}${isVersioned ? `, v${row.version}` : ""}`, "plain", operation === older ? 3 : 2),
         ),
         memoryChanges(CachedRows).map(({ value: copy }, { operation }) =>
           operation === older ? mark(`score = ${copy?.value}: stale`, "bad") : `score = ${copy?.value}`,
         ),
         responses(Cache, "set").map((_, { operation }) =>
-          isFix && operation === older ? mark("ignored", "ok") : undefined,
+          isVersioned && operation === older ? mark("ignored", "ok") : undefined,
         ),
       ),
     ]
@@ -155,7 +156,7 @@ export const revokedPermission: CardSpec = {
   hook: "a revoked permission still works",
   headings: ["Entries only expire", "Changes invalidate entries"],
   prefer: "update=change-feed",
-  views: (run, { isFix }) => {
+  views: (run) => {
     const [revocation, entries] = [
       run.first(writesOf(permission)),
       successes(Site, "enter").filter(({ call }) => call.player === 0),
@@ -171,9 +172,10 @@ export const revokedPermission: CardSpec = {
         sentRequests(Database, "save").map(() => mark("revoke", "plain", 2)),
         writesOf(permission).map(() => "revoked"),
         feedOf("cache1").map(({ rows }) => (rows.length > 0 ? mark("changed", "ok") : undefined)),
-        responses(Cache, "get").map((_, { operation }) =>
-          operation === next.operation ? (isFix ? "miss" : "allowed") : undefined,
-        ),
+        responses(Cache, "get").map((reply, { operation }) => {
+          if (!reply.isOk || operation !== next.operation) return undefined
+          return reply.response === null ? "miss" : formatValue(permission, reply.response.value)
+        }),
         entries.map(({ id, response }) =>
           id !== next.operation ? undefined : response.allowed ? mark("gets in", "bad", 3) : mark("denied", "ok"),
         ),
@@ -264,7 +266,7 @@ export const missedWhileDown: CardSpec = {
           row ? mark(`restores ${formatValue(key, row.value)}`, isFix ? "plain" : "bad", 2) : mark("drops it", "ok"),
         ),
         sentRequests(Database, "changes").map(() =>
-          mark(isFix ? "changes since snapshot?" : "changes from now on?", "plain", 3),
+          mark(run.uses("restart=catch-up") ? "changes since snapshot?" : "changes from now on?", "plain", 3),
         ),
         feedOf("cache1").map(({ rows }) => (rows.length > 0 ? mark(`${rows.length} changed rows`, "ok") : "none")),
       ),

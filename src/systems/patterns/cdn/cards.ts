@@ -1,6 +1,6 @@
 /** The explanation cards of the `cdn` scenarios. */
 import { deliveries, facts, memoryChanges, responses, sentRequests, stationUsage, stored } from "#simulator/kit"
-import { type CardSpec, chart, lanes, mark, prose, type Recording, sequence } from "#simulator/run"
+import { type CardSpec, chart, lanes, mark, prose, type Recording, sequence, type Tone } from "#simulator/run"
 import { CachedContent, InstalledRelease, originCapacity, userTimeoutMillis } from "./cdn.ts"
 import { Edge, Origin, OriginLoad, Site } from "./messages.ts"
 
@@ -14,11 +14,17 @@ const receiverOf = ({ result: { trace, world } }: Recording, send: number) => wo
 
 const ageOf = (release: number) => (release === 1 ? "old" : "new")
 
+/** The note that an edge caches a text, which is from the old release or the new one. */
+const cachingOf = (run: Recording, name: string, text: string) => {
+  const { release } = run.first(contents.filter((each) => each.text === text)).value
+  return mark(`caches ${ageOf(release)} ${name}`, release > 1 ? "ok" : "bad", 3)
+}
+
 export const purgeRace: CardSpec = {
   concept: "Purge race",
   hook: "the old page arrives after the purge",
   headings: ["A purge only empties the cache", "A purge also voids open fetches"],
-  views: (run, { isFix }) => {
+  views: (run) => {
     const view = sequence(
       run,
       { actors: { c8: "user", edge4: "edge", origin2: "origin", c1: "publisher" }, from: 0.9, to: 2.5 },
@@ -32,10 +38,10 @@ export const purgeRace: CardSpec = {
       }),
       memoryChanges(CachedContent).map(({ key, value }) => {
         if (key !== "/" || value === undefined) return undefined
-        return isFix ? mark("caches new page", "ok") : mark("caches old page", "bad", 3)
+        return cachingOf(run, "page", value)
       }),
     )
-    if (!isFix) return [view]
+    if (!run.uses("purge=epoch")) return [view]
     // A response that is not cached leaves no event, so this note is placed where the edge passes the response on.
     const { at } = run.first(contents.filter((_, { node }) => node === "edge4"))
     const note = { at, from: 1, label: "does not cache it", tone: "ok" } as const
@@ -59,7 +65,7 @@ export const staleOrigin: CardSpec = {
   concept: "Cache busting",
   hook: "the new URL gets the old file",
   headings: ["Version in the query", "Hash in the file name"],
-  views: (run, { isFix }) => [
+  views: (run) => [
     sequence(
       run,
       { actors: { edge3: "edge", origin1: "origin", origin2: "origin" }, from: 1, to: 2 },
@@ -68,11 +74,11 @@ export const staleOrigin: CardSpec = {
       ),
       gets.map(({ request: { url } }) => (url === "/" ? "get page" : `get ${url}`)),
       contents.map(({ url, release }) =>
-        url === "/" ? "new page" : mark(`${ageOf(release)} logo`, isFix ? "ok" : "bad", 2),
+        url === "/" ? "new page" : mark(`${ageOf(release)} logo`, release > 1 ? "ok" : "bad", 2),
       ),
-      memoryChanges(CachedContent).map(({ key }) => {
-        if (key === "/") return undefined
-        return isFix ? mark("caches new logo", "ok") : mark("caches old logo", "bad", 3)
+      memoryChanges(CachedContent).map(({ key, value }) => {
+        if (key === "/" || value === undefined) return undefined
+        return cachingOf(run, "logo", value)
       }),
     ),
   ],
@@ -197,27 +203,31 @@ const imageLoad = (run: Recording, nth: number) => {
   return { ...load, whole: { from: 0, to: load.to - load.from }, roundTripsOf }
 }
 
+/** The load of one image by a user, beside a load without a CDN. */
+const imageViews = (run: Recording, nth: number, tone: Tone) => {
+  const [load, direct] = [imageLoad(run, nth), imageLoad(run, 2)]
+  const fetches = load.roundTripsOf("edge4").map((trip) => ({
+    ...trip,
+    label: mark(prose`to the US and back: ${(trip.to - trip.from) * 1000} ms`, "info", 1),
+  }))
+  return [
+    lanes(
+      { title: "one image for a user in Tokyo", to: 0.22, origin: load.from },
+      {
+        "user → edge": [{ ...load.whole, label: mark(prose`${load.millis} ms`, tone, 2) }],
+        "edge → origin": fetches,
+        "without a CDN": [{ ...direct.whole, label: mark(prose`${direct.millis} ms`, "dim", 3) }],
+      },
+    ),
+  ]
+}
+
 export const coldEdge: CardSpec = {
   concept: "Cold cache",
   hook: "a CDN does not help the first user",
   headings: ["The first user: a cache miss", "The next user: a cache hit"],
-  views: (run, { isFix }) => {
-    const [load, direct] = [imageLoad(run, isFix ? 1 : 0), imageLoad(run, 2)]
-    const fetches = load.roundTripsOf("edge4").map((trip) => ({
-      ...trip,
-      label: mark(prose`to the US and back: ${(trip.to - trip.from) * 1000} ms`, "info", 1),
-    }))
-    return [
-      lanes(
-        { title: "one image for a user in Tokyo", to: 0.22, origin: load.from },
-        {
-          "user → edge": [{ ...load.whole, label: mark(prose`${load.millis} ms`, isFix ? "ok" : "bad", 2) }],
-          "edge → origin": fetches,
-          "without a CDN": [{ ...direct.whole, label: mark(prose`${direct.millis} ms`, "dim", 3) }],
-        },
-      ),
-    ]
-  },
+  views: (run) => imageViews(run, 0, "bad"),
+  otherViews: (run) => imageViews(run, 1, "ok"),
   text: (run) => {
     const [cold, warm] = [run.metric("image from a cold edge"), run.metric("image from a warm edge")]
     const load = imageLoad(run, 0)
@@ -238,25 +248,29 @@ export const coldEdge: CardSpec = {
   read: "Nygren, Sitaraman and Sun, The Akamai Network (2010)",
 }
 
+/** The round trips of one load of a page, by connection. */
+const pageViews = (run: Recording, index: number, tone: Tone) => {
+  const { call, client, millis, from, whole, roundTripsOf } = imageLoad(run, index)
+  const trips = roundTripsOf(client).map((trip, nth) => {
+    const round = Math.floor(nth / call.connections)
+    return { ...trip, label: mark("", round % 2 === 0 ? "info" : "plain", nth === 0 ? 1 : undefined) }
+  })
+  const connections = Map.groupBy(trips, (_, nth) => `connection ${1 + (nth % call.connections)}`)
+  const total = mark(prose`${call.count} images: ${millis / 1000} s`, tone, 2)
+  return [
+    lanes(
+      { title: "round trips from Tokyo to the US", to: 10, origin: from },
+      { ...Object.fromEntries(connections), "whole page": [{ ...whole, label: total }] },
+    ),
+  ]
+}
+
 export const fiftyImages: CardSpec = {
   concept: "Round trips",
   hook: "latency adds up, one request at a time",
   headings: ["One connection", "Parallel connections"],
-  views: (run, { isFix }) => {
-    const { call, client, millis, from, whole, roundTripsOf } = imageLoad(run, isFix ? 1 : 0)
-    const trips = roundTripsOf(client).map((trip, nth) => {
-      const round = Math.floor(nth / call.connections)
-      return { ...trip, label: mark("", round % 2 === 0 ? "info" : "plain", nth === 0 ? 1 : undefined) }
-    })
-    const connections = Map.groupBy(trips, (_, nth) => `connection ${1 + (nth % call.connections)}`)
-    const total = mark(prose`${call.count} images: ${millis / 1000} s`, isFix ? "ok" : "bad", 2)
-    return [
-      lanes(
-        { title: "round trips from Tokyo to the US", to: 10, origin: from },
-        { ...Object.fromEntries(connections), "whole page": [{ ...whole, label: total }] },
-      ),
-    ]
-  },
+  views: (run) => pageViews(run, 0, "bad"),
+  otherViews: (run) => pageViews(run, 1, "ok"),
   text: (run) => {
     const [serial, parallel] = [imageLoad(run, 0), imageLoad(run, 1)]
     const [{ count, connections }, speedup] = [parallel.call, serial.millis / parallel.millis]

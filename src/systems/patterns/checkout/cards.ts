@@ -8,7 +8,7 @@ export const chargedTwice: CardSpec = {
   concept: "Idempotency key",
   hook: "a timeout is not a failure",
   headings: ["Retry as a new payment", "Retry with the same key"],
-  views: (run, { isFix, subjects }) => {
+  views: (run, { subjects }) => {
     const attempts = sentRequests(ServicesApi, "do").filter(({ request }) => subjects.includes(request.op))
     const [first] = run.events(attempts)
     const isRetry = (entry: number) => entry !== first?.entry
@@ -28,10 +28,10 @@ export const chargedTwice: CardSpec = {
           .filter(({ request }) => subjects.includes(request.op))
           .mapAccum(
             () => false,
-            (isRepeated) => [
-              true,
-              [!isRepeated ? mark("paid (too late)", "warn", 1) : isFix ? mark("key A is already paid", "ok") : "paid"],
-            ],
+            (isRepeated, { request: { key } }) => {
+              const again = key === first?.value.request.key ? mark("key A is already paid", "ok") : "paid"
+              return [true, [isRepeated ? again : mark("paid (too late)", "warn", 1)]]
+            },
           ),
       ),
     ]
@@ -69,6 +69,7 @@ export const outbox: CardSpec = {
   hook: "an order that is saved and never shipped",
   headings: ["Save, then publish (dual write)", "Save the event with the order"],
   views: (run, { isFix, problem }) => {
+    const hasOutbox = run.uses("outbox=relay")
     const [order] = lostOrders(problem)
     const call = run.first(calls(CustomerApi).filter(({ id }) => id === order))
     return [
@@ -78,7 +79,7 @@ export const outbox: CardSpec = {
         sentRequests(ShopApi, "order").map(({ request }) => (request.id === order ? "order" : undefined)),
         stored(Orders).map(({ key, value }) => {
           if (key !== order) return undefined
-          if (!isFix) return mark("saves the order", "plain", 1)
+          if (!hasOutbox) return mark("saves the order", "plain", 1)
           return value?.isPending ? "saves order and event" : undefined
         }),
         sentRequests(BrokerApi, "enqueue").map(({ request }, { entry }) =>
@@ -98,7 +99,7 @@ export const outbox: CardSpec = {
           bands: run.bands(({ kind }) => (kind === "loss" ? "messages are lost" : "crash")),
         },
         {
-          label: isFix ? "in the outbox" : "not queued",
+          label: hasOutbox ? "in the outbox" : "not queued",
           tone: isFix ? "info" : "bad",
           level: run.events(unqueued.map(({ length }) => length)),
         },

@@ -139,7 +139,7 @@ export const badRelease: CardSpec = {
   concept: "Canary release",
   hook: "a bug is rolled out everywhere",
   headings: ["Roll out without checking", "Try one server first"],
-  views: (run, { problem, isFix }) => {
+  views: (run, { problem }) => {
     const { old = [], bad = [] } = Object.groupBy(serversOf(run), (each) => (each.isNewRelease ? "bad" : "old"))
     const to = problem.end - 10
     const pins = { 1: addedServer(problem, 0).from + 10, 2: addedServer(problem, 2).from + 10 }
@@ -147,7 +147,7 @@ export const badRelease: CardSpec = {
       chart(
         { title: "servers, by release", to, every: 5, pins },
         { label: "old release", tone: "ok", level: serving(old) },
-        { label: isFix ? "canary" : "bad release", tone: "bad", level: serving(bad) },
+        { label: run.uses("rollout=canary") ? "canary" : "bad release", tone: "bad", level: serving(bad) },
       ),
       chart({ title: "requests per second", to, every: 10, pins: { 3: to } }, ...requestsByOutcome(run)),
     ]
@@ -172,7 +172,7 @@ export const autoscalerOvershoot: CardSpec = {
   concept: "Autoscaler overshoot",
   hook: "feedback that arrives late",
   headings: ["Count only serving servers", "Count booting servers too"],
-  views: (run, { problem, isFix }) => {
+  views: (run, { problem }) => {
     const { startedAt, from } = addedServer(problem, 0)
     const requests = requestRate(run, run.first(successes(Fleet, "demand")).value.call.percent)
     const needed = serversFor({ requests, images: 0 }, { machines: run.parameter("machines") })
@@ -184,7 +184,7 @@ export const autoscalerOvershoot: CardSpec = {
           pins: { 1: startedAt, 2: (startedAt + from) / 2, 3: addedServer(problem, -1).from },
           limit: { value: needed, label: prose`${needed} needed` },
         },
-        ...serverLayers(run, isFix ? "booting, counted" : "booting, not counted"),
+        ...serverLayers(run, run.uses("autoscale=count-booting") ? "booting, counted" : "booting, not counted"),
       ),
     ]
   },

@@ -39,11 +39,12 @@ export const trimRace: CardSpec = {
   concept: "Race condition",
   hook: "LTRIM removes by position",
   headings: ["Read, store, then trim", "Move, store, then remove"],
-  views: (run, { isFix }) => {
+  views: (run) => {
+    const moves = !run.uses("flush=lrange-ltrim")
     const [show, { start, push, insert, removal }] = [rangesOf(run), firstFlushOf(run)]
     const [batch, size] = [insert.value.request.events, push.value.length]
     const rowAt = (name: string, time: number) => {
-      const list = listAt(run, isFix ? processingKey(start.node) : eventsKey, time)
+      const list = listAt(run, moves ? processingKey(start.node) : eventsKey, time)
       const pushes = Array.from({ length: Math.min(3, list.length / size) }, (_, nth) =>
         list.slice(nth * size, (nth + 1) * size),
       )
@@ -68,12 +69,12 @@ export const trimRace: CardSpec = {
         },
         responses(RedisApi, "run").map((reply) => {
           if (!reply.isOk || !reply.response.includes(batch[0] ?? "")) return undefined
-          return mark(`${isFix ? "move" : "read"} ${show(batch)}`, "plain", 1)
+          return mark(`${moves ? "move" : "read"} ${show(batch)}`, "plain", 1)
         }),
         commands.map((_, { entry }) => {
           if (entry === push.entry) return mark(`push ${show(push.value)}`, "plain", 2)
           if (entry !== removal.entry) return undefined
-          return isFix ? mark(`remove ${show(batch)}`, "ok") : `trim first ${run.parameter("batch")}`
+          return moves ? mark(`remove ${show(batch)}`, "ok") : `trim first ${run.parameter("batch")}`
         }),
         sentRequests(TableApi, "insert").map(() => `store ${show(batch)}`),
         eventsIn("lost").map((event) =>
@@ -82,11 +83,11 @@ export const trimRace: CardSpec = {
       ),
       logs(
         {
-          title: `${isFix ? "the job's own list" : "the list"}, newest push first`,
-          legend: ["to be removed", isFix ? "" : "kept"],
+          title: `${moves ? "the job's own list" : "the list"}, newest push first`,
+          legend: ["to be removed", moves ? "" : "kept"],
         },
         [
-          rowAt("at the read", isFix ? insert.at : start.at),
+          rowAt("at the read", moves ? insert.at : start.at),
           rowAt("at the store", insert.at),
           rowAt("at the removal", removal.at),
         ],

@@ -46,7 +46,12 @@ export const slowServer: CardSpec = {
           server10: bar(p99Of(run, "server10"), ", waits for server1", "plain"),
           [`${fast.length} others`]: bar(Math.max(...fast), " at most", "plain", 2),
           "true p99": bar(p99Of(run), " over all requests", "info"),
-          dashboard: bar(dashboardP99(run), isFix ? ", merged" : ", the mean", isFix ? "ok" : "bad", 3),
+          dashboard: bar(
+            dashboardP99(run),
+            run.uses("aggregate=histogram-merge") ? ", merged" : ", the mean",
+            isFix ? "ok" : "bad",
+            3,
+          ),
         },
       ),
     ]
@@ -82,6 +87,7 @@ export const clockSkew: CardSpec = {
   hook: "the log shows an effect before its cause",
   headings: ["Sort by wall-clock time", "Sort by Lamport timestamp"],
   views: (run, { problem, isFix }) => {
+    const isLogical = run.uses("order=logical-clock")
     const { request, caller, callee } = firstInversion(problem)
     const servers = [caller, callee]
     const lines = logOf(run).filter((line) => line.request === request && servers.includes(serverOf(line)))
@@ -91,7 +97,7 @@ export const clockSkew: CardSpec = {
     const notes = lines.map((line) => {
       const written = isStart(line) ? run.events(requests(Server, "handle")) : run.events(responses(Server, "handle"))
       const event = written.find(({ node, operation }) => node === serverOf(line) && operation === request)
-      const stamp = isFix ? `counter = ${line.clock}` : prose`clock = ${line.time % 60_000} ms`
+      const stamp = isLogical ? `counter = ${line.clock}` : prose`clock = ${line.time % 60_000} ms`
       const from = servers.indexOf(serverOf(line))
       const step = isStart(line) ? from + 1 : undefined
       return { at: required(event, "such line").at, from, label: `${textOf(line)}, ${stamp}`, tone: toneOf(line), step }
@@ -100,7 +106,7 @@ export const clockSkew: CardSpec = {
       notes.find(({ step }) => step === 2),
       "call",
     ).at
-    const label = isFix ? "call, with the counter" : "call"
+    const label = isLogical ? "call, with the counter" : "call"
     const call = { at: calledAt, from: 0, to: 1, label, tone: "plain" } as const
     return [
       {
@@ -167,7 +173,7 @@ export const noisyAlert: CardSpec = {
           limit: { value: cpuLimit, label: "limit" },
         },
         { label: "normal", tone: "ok", level: where(false) },
-        { label: isFix ? "ignored spike" : "alert", tone: isFix ? "info" : "bad", level: where(true) },
+        { label: alerts.length === 0 ? "ignored spike" : "alert", tone: isFix ? "info" : "bad", level: where(true) },
       ),
       lanes(
         { title: prose`alerts for all ${run.parameter("servers")} servers`, to },

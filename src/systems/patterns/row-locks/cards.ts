@@ -60,12 +60,12 @@ const cycleOf = (run: Recording) => {
 }
 
 /** When a transaction requests each lock and gets it. Only waits are recorded, so the other times follow from the work on each row. */
-const locksOf = (run: Recording, id: string, isOrdered: boolean) => {
+const locksOf = (run: Recording, id: string) => {
   const { at: arrived, value } = run.first(requests(Store).filter(({ request }) => request.id === id))
   const { counters } = value.request
   const own = run.events(facts(Blocked, Granted).filter((fact) => fact.id === id))
   let time = arrived
-  return (isOrdered ? counters.toSorted() : counters).map(counterOf).map((counter) => {
+  return (run.uses("locks=ordered") ? counters.toSorted() : counters).map(counterOf).map((counter) => {
     const [blocked, granted] = own.filter((each) => counterOf(each.value.row) === counter)
     const lock = { counter, requested: time, granted: blocked === undefined ? time : (granted?.at ?? run.end) }
     time = lock.granted + run.parameter("hold") / counters.length / 1000
@@ -78,10 +78,10 @@ export const deadlock: CardSpec = {
   hook: "two locks in opposite order",
   headings: ["Lock rows in any order", "Lock rows in one global order"],
   prefer: "locks=ordered",
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
     const [cycle, commits] = [cycleOf(problem), commitTimesOf(run)]
     const spans = cycle.flatMap(({ id }, nth) =>
-      locksOf(run, id, isFix)
+      locksOf(run, id)
         .filter(({ counter }) => cycle.some(({ row }) => counterOf(row) === counter))
         .map(({ counter, requested, granted }) => {
           const stuck = { from: requested, to: granted, label: mark(`waits for ${"BA"[nth]}, forever`, "bad", 3) }

@@ -91,16 +91,17 @@ export const notNull: CardSpec = {
   concept: "Blocking schema change",
   hook: "NOT NULL locks the table",
   headings: ["Scan under the table lock", "Validate first, without the lock"],
-  views: (run, { isFix }) => {
+  views: (run) => {
+    const isValidated = run.uses("constraint=validated")
     const frame = { from: 3, to: 6.5 }
     const writes = run.operations(Calls, "price")
     const constraint = constraintOf(run)
     const batches = run
       .events(responses(Store, "fill"))
       .map(({ at, value }) => ({ from: value.arrived.time / 1000, to: at, label: mark("", "info") }))
-    const lock = isFix ? mark("locks, no scan", "ok") : mark("locks, scans all rows", "bad", 1)
+    const lock = isValidated ? mark("locks, no scan", "ok") : mark("locks, scans all rows", "bad", 1)
     const waits = writes.map(({ from, to, millis }) =>
-      !isFix && from < constraint.to && to > constraint.to
+      !isValidated && from < constraint.to && to > constraint.to
         ? { from, to, label: mark(prose`blocked for ${millis} ms`, "warn", 2) }
         : { from: to, label: mark("", "ok") },
     )
@@ -138,7 +139,7 @@ export const sharedTable: CardSpec = {
   concept: "Shared database",
   hook: "a migration breaks another team",
   headings: ["The other team reads the table", "The other team reads a view"],
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
     const [drop, read] = [run.first(done("contract")), problem.first(emptyReads)]
     const isRead = (_: unknown, { operation }: { readonly operation: string }) => operation === read.operation
     const results = foreignReads.map(({ euros }) => (euros === null ? mark("NULL", "bad") : mark("a price", "ok")))
@@ -153,7 +154,9 @@ export const sharedTable: CardSpec = {
         sentRequests(Store, "euros")
           .filter(isRead)
           .map(() => mark("read euros", "plain", 2)),
-        foreignReads.filter(isRead).map(() => (isFix ? mark("view: cents / 100", "ok") : undefined)),
+        foreignReads
+          .filter(isRead)
+          .map(() => (run.uses("neighbour=view") ? mark("view: cents / 100", "ok") : undefined)),
         responses(Store, "euros")
           .filter(isRead)
           .map((reply) => (reply.isOk && reply.response !== null ? `${reply.response} euros` : mark("NULL", "bad", 3))),

@@ -12,11 +12,12 @@ export const missingIndex: CardSpec = {
   headings: ["No index on the user column", "A B-tree index on the user column"],
   prefer: "index=searched",
   views: (run, { isFix }) => {
+    const scans = run.uses("index=none")
     const frame = { from: 0.8, to: 1.675 }
     const lookups = run.operations(UserActions, "find")
     const inserts = run.operations(UserActions, "act")
     const slowest = Math.max(...inserts.map(({ millis }) => millis))
-    const plan = prose`${isFix ? "index" : "scan"}: ${pagesRead(run)} pages`
+    const plan = prose`${scans ? "scan" : "index"}: ${pagesRead(run)} pages`
     const latencies = inserts.map(({ to: at, millis: value }) => ({ at, value }))
     return [
       lanes(
@@ -26,7 +27,7 @@ export const missingIndex: CardSpec = {
           inserts: inserts.map(({ from, to, millis }) => ({
             from,
             to,
-            label: !isFix && millis === slowest ? mark("waits for disk", "warn", 2) : mark("", "info"),
+            label: scans && millis === slowest ? mark("waits for disk", "warn", 2) : mark("", "info"),
           })),
         },
       ),
@@ -55,7 +56,9 @@ export const eightCounters: CardSpec = {
   headings: [`Update ${counters} counter tables`, "Append 1 row"],
   views: (run, { isFix }) => {
     const start = run.first(requests(Table, "insert")).at
-    const tables = isFix ? ["actions"] : Array.from({ length: counters }, (_, nth) => `counter ${nth + 1}`)
+    const tables = run.uses("action=append")
+      ? ["actions"]
+      : Array.from({ length: counters }, (_, nth) => `counter ${nth + 1}`)
     const page = pageTime.random / 1000
     const spans = tables.map((name, nth) => {
       const from = start + 2 * nth * page

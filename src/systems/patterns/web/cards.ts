@@ -71,13 +71,13 @@ export const tooManyConnections: CardSpec = {
   hook: "more connections, less throughput",
   headings: ["One connection per request", prose`A pool of ${poolSize} connections`],
   prefer: "pool=bounded",
-  views: (run, { isFix }) => {
+  views: (run) => {
     const frame = { to: 20, every: 0.5, bands: run.bands("db pauses") }
     return [
       chart(
         { ...frame, title: "database connections in use", pins: { 1: 5.5, 2: 9 } },
         {
-          label: isFix ? "the pool" : prose`contend for ${cores} cores`,
+          label: run.uses("pool=per-request") ? prose`contend for ${cores} cores` : "the pool",
           tone: "info",
           level: connections(run, "busy"),
         },
@@ -152,7 +152,7 @@ export const retryStorm: CardSpec = {
   concept: "Retry storm",
   hook: "recovered, and still down",
   headings: ["Retry at once, up to 3 times", "Retry within a budget"],
-  views: (run, { isFix }) => [
+  views: (run) => [
     chart(
       {
         title: "requests per second, including retries",
@@ -162,7 +162,10 @@ export const retryStorm: CardSpec = {
         pins: { 1: 10, 2: 14, 3: 22 },
         limit: { value: capacity, label: "normal capacity" },
       },
-      ...requestLayers(run, isFix ? "fail" : "time out, and are retried"),
+      ...requestLayers(
+        run,
+        run.uses("retry=immediate") && run.uses("overload=queue") ? "time out, and are retried" : "fail",
+      ),
     ),
   ],
   text: (problem, fix) => ({
@@ -187,7 +190,7 @@ export const heavyReport: CardSpec = {
   concept: "Bulkhead",
   hook: "one report stops the shop",
   headings: ["One pool of workers for all", "A separate pool for reports"],
-  views: (run, { isFix }) => [
+  views: (run) => [
     chart(
       {
         title: "workers that run the report",
@@ -197,9 +200,9 @@ export const heavyReport: CardSpec = {
         pins: { 1: 6 },
       },
       {
-        label: isFix ? prose`${reportWorkers} separate workers` : "the report",
+        label: run.uses("reports=bulkhead") ? prose`${reportWorkers} separate workers` : "the report",
         tone: "info",
-        level: run.events(reporting(isFix)),
+        level: run.events(reporting(run.uses("reports=bulkhead"))),
       },
     ),
     chart({ title: "customer requests per second", to: 20, every: 0.5, pins: { 2: 7, 3: 16 } }, ...requestLayers(run)),
@@ -225,8 +228,8 @@ export const liveAnalytics: CardSpec = {
   concept: "Graceful degradation",
   hook: "drop the optional work first",
   headings: ["Always compute analytics", "Skip analytics when busy"],
-  views: (run, { isFix }) => {
-    const limit = isFix
+  views: (run) => {
+    const limit = run.uses("analytics=degrade")
       ? { value: capacity, label: "capacity without analytics" }
       : { value: capacity / costFactor(run), label: "capacity with analytics" }
     return [
@@ -259,8 +262,8 @@ export const biggerServer: CardSpec = {
   hook: "a larger machine buys time",
   headings: ["A database with 4 cores", "A database with 8 cores"],
   prefer: "database=8-cores",
-  views: (run, { isFix }) => {
-    const limit = { value: isFix ? capacity : capacity / 2, label: "capacity" }
+  views: (run) => {
+    const limit = { value: run.uses("database=8-cores") ? capacity : capacity / 2, label: "capacity" }
     return [
       chart({ title: "requests per second", to: 20, every: 2, limit, pins: { 1: 0.5, 2: 12 } }, ...requestLayers(run)),
     ]

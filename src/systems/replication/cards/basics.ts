@@ -243,15 +243,18 @@ export const splitBrain: CardSpec = {
   concept: "Split brain",
   hook: "two primaries in one epoch",
   headings: ["A replica promotes itself", "A majority elects the primary"],
-  views: (run, { isFix }) => {
+  views: (run) => {
     const { observed, acknowledged, lost } = splitOf(run)
     const cell = ({ request, epoch }: EntryId) =>
       request === ""
         ? entry(`epoch ${epoch}`, "dim", false)
         : entry(request, lost.includes(request) ? "bad" : "plain", acknowledged.includes(request))
+    const [{ from = 0, to = 0 } = {}] = run.bands()
+    const elected = new Set(run.events(facts(Elected)).flatMap(({ node, at }) => (at > from && at < to ? node : [])))
     const rows = replicasOf(run).map((name, nth) => ({
       name,
-      role: name === "n1" ? mark("old primary", "plain", 3) : isFix ? "candidate" : mark("new primary", "bad"),
+      role:
+        name === "n1" ? mark("old primary", "plain", 3) : elected.has(name) ? mark("new primary", "bad") : "candidate",
       isCutBelow: nth < 2,
       entries: observed.of(name).entries().map(cell),
     }))
@@ -383,10 +386,16 @@ export const expiredLease: CardSpec = {
   hook: "the wall clock jumps back",
   headings: ["Time it by the wall clock", "Time it by a monotonic clock"],
   prefer: "read=lease",
-  views: (run, { isFix, subjects }) => {
-    const [{ write, read }, end, to] = [writeAndRead(run, subjects), leaseEnd(run), 3.4]
+  views: (run, { subjects }) => {
+    const [{ write, read, version }, end, to] = [writeAndRead(run, subjects), leaseEnd(run), 3.4]
     const { n1 = [], n2 = [] } = roleLanes(run, { n2: 2 })
     const jump = run.first(faults.filter(({ kind }) => kind === "jump"))
+    const isFooled = run.uses("read=wall-clock-lease")
+    const versionsRead = sends.map(({ message }, { operation }) =>
+      operation === read.id && isReply(message) && message._tag === "Value" ? message.lsn : undefined,
+    )
+    const { node: source, value: versionRead } = run.last(versionsRead, read.to)
+    const isNew = versionRead >= version
     return [
       lanes(
         { title: "two primaries, and one lease", from: 0.5, to, bands: run.bands("n1 is partitioned").slice(0, 1) },
@@ -395,14 +404,12 @@ export const expiredLease: CardSpec = {
           "its clock": [{ from: jump.at, label: mark("the wall clock jumps back", "warn") }],
           "its lease": [
             { from: 0, to: end, label: mark("valid", "ok") },
-            { from: end, to, label: isFix ? mark("expired", "dim") : mark("expired, but looks valid", "bad", 1) },
+            { from: end, to, label: isFooled ? mark("expired, but looks valid", "bad", 1) : mark("expired", "dim") },
           ],
           n2,
           write: [{ from: write.to, label: "new value, on n2" }],
           read: [
-            isFix
-              ? { from: read.to, label: mark("new value, from n2", "ok") }
-              : { from: read.to, label: mark("old, from n1", "bad", 3) },
+            { from: read.to, label: mark(`${isNew ? "new value" : "old"}, from ${source}`, isNew ? "ok" : "bad", 3) },
           ],
         },
       ),
@@ -482,13 +489,13 @@ export const tornTail: CardSpec = {
   concept: "Torn write",
   hook: "recovery replays half a record",
   headings: ["Check each record's length", "Check each record's checksum"],
-  views: (run, { isFix }) => {
+  views: (run) => {
     const { node, written, synced, recovery } = recoveryOf(run)
     const nameOf = ({ request }: EntryId) => (request ? request.replace("w", "write ") : "start")
     const compared = (log: readonly EntryId[]) =>
       log.map((each, nth) => (isSameEntry(each, written[nth]) ? nameOf(each) : entry("garbage", "bad")))
     const intact = written.slice(0, synced).map(nameOf)
-    const discarded = isFix ? [entry("dropped", "ok", false)] : []
+    const discarded = recovery.value.entries.length <= synced ? [entry("dropped", "ok", false)] : []
     return [
       logs(
         {

@@ -10,7 +10,7 @@ export const compareAndSet: CardSpec = {
   concept: "Compare-and-set",
   hook: "a lost update between the check and the write",
   headings: ["Compare when the request arrives", "Compare when the entry is applied"],
-  views: (run, { isFix }) => {
+  views: (run) => {
     const [first, second] = updatesOf(run).map(({ id }) => id)
     const nameOf = (value: string | null | undefined) => (value === first ? "A" : value === second ? "B" : "old")
     return [
@@ -26,7 +26,7 @@ export const compareAndSet: CardSpec = {
         }),
         facts(Appended).map(({ request }, { node }) => {
           if (node !== "n1") return undefined
-          if (isFix) return `logs "if old, set ${nameOf(request)}"`
+          if (run.uses("compare=on-apply")) return `logs "if old, set ${nameOf(request)}"`
           return request === first ? mark("sees old, logs A", "plain", 1) : mark("sees old, logs B", "bad", 2)
         }),
       ),

@@ -69,10 +69,10 @@ export const oneWayLinks: CardSpec = {
   hook: "a primary that can send but not receive",
   headings: ["Keep sending heartbeats", "Step down without a majority"],
   prefer: "guard=both",
-  views: (run, { isFix }) => {
+  views: (run) => {
     const [{ from, to } = { from: 0, to: 0 }] = run.bands()
     const net = [{ from, to, label: mark("no reply reaches n1", "warn", 1) }]
-    const roles = roleLanes(run, isFix ? {} : { n1: 2 })
+    const roles = roleLanes(run, { n1: 2 })
     return [
       lanes({ title: "the role of each node", from: 0.2, to: 5.5 }, { net, ...roles, writes: writesLane(run, 3) }),
     ]

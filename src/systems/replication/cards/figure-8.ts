@@ -20,10 +20,10 @@ export const figure8: CardSpec = {
     const { at, after } = stagesOf(run)
     const cell = ({ request, epoch }: EntryId) =>
       entry(`${request || "no-op"} e${epoch}`, request === "w1" ? "ok" : request ? (isFix ? "plain" : "bad") : "dim")
-    // With the fix, every log starts with the no-op entry of epoch 1.
+    // With `commit=own-epoch`, every log starts with the no-op entry of epoch 1.
     const logsOf = (title: string, time: number, roles: Readonly<Record<string, Label>>) =>
       logs(
-        { title, first: isFix ? 2 : 1, columns: 3 },
+        { title, first: run.uses("commit=own-epoch") ? 2 : 1, columns: 3 },
         replicasOf(run).map((name) => ({
           name,
           role: roles[name] ?? mark("replica", "dim"),

@@ -91,12 +91,26 @@ export const competingChanges: CardSpec = {
   read: "Ongaro, bug in single-server membership changes (raft-dev mailing list, 2015)",
 }
 
+const membershipFrame = { from: 0.3, to: 3.6 }
+
 export const membership: CardSpec = {
   concept: "Membership change",
   hook: "replacing a failed node",
   headings: ["Which nodes are up", "Which nodes are members"],
-  views: (run, { isFix }) => {
-    const frame = { from: 0.3, to: 3.6 }
+  views: (run) => {
+    const changes = run.events(configurationsOfN1)
+    const { n1 = [], n2 = [], n3 = [], n4 = [] } = roleLanes(run)
+    const pinned = (spans: typeof n1, step: number) =>
+      spans.map((span, nth) => (nth === 1 ? { ...span, label: mark("down", "warn", step) } : span))
+    const operator = [{ from: changes[1]?.at ?? 0, label: mark("replaces n3", "info", 2) }]
+    return [
+      lanes(
+        { title: "the role of each node", ...membershipFrame },
+        { n1, n2: pinned(n2, 3), n3: pinned(n3, 1), n4, operator },
+      ),
+    ]
+  },
+  otherViews: (run) => {
     const changes = run.events(configurationsOfN1)
     const laneOf = (node: string) =>
       spansOf(
@@ -105,17 +119,8 @@ export const membership: CardSpec = {
           value: value.includes(node) ? mark("member", "ok") : mark("learner", "dim"),
         })),
       )
-    if (isFix) {
-      const members = Object.fromEntries(replicasOf(run).map((node) => [node, laneOf(node)]))
-      return [lanes({ title: "the configuration in the primary's log", ...frame }, members)]
-    }
-    const { n1 = [], n2 = [], n3 = [], n4 = [] } = roleLanes(run)
-    const pinned = (spans: typeof n1, step: number) =>
-      spans.map((span, nth) => (nth === 1 ? { ...span, label: mark("down", "warn", step) } : span))
-    const operator = [{ from: changes[1]?.at ?? 0, label: mark("replaces n3", "info", 2) }]
-    return [
-      lanes({ title: "the role of each node", ...frame }, { n1, n2: pinned(n2, 3), n3: pinned(n3, 1), n4, operator }),
-    ]
+    const members = Object.fromEntries(replicasOf(run).map((node) => [node, laneOf(node)]))
+    return [lanes({ title: "the configuration in the primary's log", ...membershipFrame }, members)]
   },
   text: (run) => {
     const writes = run.operations(Calls, "write").filter(({ from }) => from > run.last(faults).at)

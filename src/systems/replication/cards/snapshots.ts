@@ -110,7 +110,7 @@ export const earlyCompaction: CardSpec = {
   concept: "Crash consistency",
   hook: "the log is deleted before the snapshot is durable",
   headings: ["Truncate the log first", "Save the snapshot first"],
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
     const changes = run.events(facts(Appended, Compacted, SnapshotSaved))
     const contentsOf = (name: string) => {
       let hasSnapshot = false
@@ -129,7 +129,7 @@ export const earlyCompaction: CardSpec = {
       .bands()
       .slice(0, 1)
       .map((band) => ({ ...band, label: mark("off", "warn", 2) }))
-    const outcome = isFix ? mark(`all ${acknowledged} kept`, "ok") : mark(`${lost} lost`, "bad", 3)
+    const outcome = lost === 0 ? mark(`all ${acknowledged} kept`, "ok") : mark(`${lost} lost`, "bad", 3)
     const writes = [
       { from: 0, to: at, label: mark(`${acknowledged} acked`, "plain") },
       { from: outageOf(run).election.at, to: run.end, label: outcome },

@@ -26,6 +26,7 @@ export const transfer: CardSpec = {
   hook: "half a transfer",
   headings: ["Two separate updates", "Two-phase commit"],
   views: (run, { isFix, problem }) => {
+    const isTwoPhase = run.uses("transfer=two-phase")
     const refusal = problem.first(responses(ShardRpcs, "update").filter(({ isOk }) => !isOk))
     // Two-phase commit continues after its client has the response, so the diagram shows an interval and not an operation.
     const from = problem.first(calls(Store).filter(({ id }) => id === refusal.operation)).at
@@ -48,17 +49,17 @@ export const transfer: CardSpec = {
               return content._tag === "transfer" && content.stage === "begun" ? "logs the transfer" : undefined
             const [reserved] = Object.values(content.pending)
             if (reserved !== undefined) return `reserves ${-reserved.amount}`
-            return isFix
+            return isTwoPhase
               ? mark(`released: balance = ${content.balance}`, "ok")
               : mark(`balance = ${content.balance}`, "plain", 1)
           })
           .filter((_, { node }) => node === payer),
         responses(ShardRpcs, "update").map(({ isOk }) => (isOk ? undefined : mark("refused", "warn", 2))),
-        returns(Store, "transfer").map(() => (isFix ? "aborted" : mark("no refund", "bad", 3))),
+        returns(Store, "transfer").map(() => (isTwoPhase ? "aborted" : mark("no refund", "bad", 3))),
       ),
       chart(
         { title: "money that is in no account", to: 1.5, every: 0.01 },
-        { label: isFix ? "in transit" : "lost", tone: isFix ? "info" : "bad", level: run.events(missingMoney) },
+        { label: isTwoPhase ? "in transit" : "lost", tone: isFix ? "info" : "bad", level: run.events(missingMoney) },
       ),
     ]
   },
@@ -90,7 +91,7 @@ export const readSkew: CardSpec = {
   concept: "Read skew",
   hook: "an audit sees half a transfer",
   headings: ["Read each balance once", "Read a consistent snapshot"],
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
     const { total, audit, transfer } = skewOf(problem)
     const shardWith = (key: string) => run.first(facts(Stored).filter((row) => row.key === key)).node
     const roles = { [transfer.from]: "payer", [transfer.to]: "payee" }
@@ -112,7 +113,7 @@ export const readSkew: CardSpec = {
           const { key } = reply.request
           if (key === transfer.key) return mark("it committed", "ok")
           const account = key in roles ? ofKind("account", reply.response.content) : undefined
-          const pending = isFix ? account?.pending[transfer.key]?.amount : undefined
+          const pending = run.uses("audit=snapshot") ? account?.pending[transfer.key]?.amount : undefined
           if (pending !== undefined) return `${account?.balance} (${pending < 0 ? "−" : "+"}${transfer.amount})`
           return account && mark(`${roles[key]} has ${account.balance}`, "plain", key === transfer.from ? 1 : 3)
         }),
@@ -290,11 +291,13 @@ export const migration: CardSpec = {
   concept: "Schema migration",
   hook: "the script misses a shard",
   headings: ["A script tries each shard once", "Wait until every shard is done"],
-  views: (run, { isFix }) => {
+  views: (run) => {
     const switchedAt = switchOf(run)
     const formats = run.events(
       merge(
-        starts.map(({ again }) => (again && !isFix ? mark("still old", "bad", 3) : mark("old", "dim"))),
+        starts.map(({ again }) =>
+          again && run.uses("migrate=one-script") ? mark("still old", "bad", 3) : mark("old", "dim"),
+        ),
         exits.map(() => mark("down", "warn", 1)),
         facts(Migrated).map(({ remaining }) => (remaining === 0 ? mark("new", "info") : undefined)),
       ),

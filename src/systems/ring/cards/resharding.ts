@@ -89,7 +89,9 @@ export const flipFirst: CardSpec = {
         ),
         readRequests(missed),
         readResponses(missed, 2),
-        copies(missed, (value, isBackfill) => (isBackfill === isFix ? undefined : mark(`copy ${value}`, "plain", 3))),
+        copies(missed, (value, isBackfill) =>
+          isBackfill === run.uses("reshard=flip-first") ? mark(`copy ${value}`, "plain", 3) : undefined,
+        ),
       ),
     ]
   },
@@ -118,7 +120,7 @@ export const staleCopy: CardSpec = {
   concept: "Backfill race",
   hook: "an old copy overwrites a new write",
   headings: ["The last row to arrive wins", "The newest version wins"],
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
     const missed = missedWriteOf(problem)
     const { key, write, read, show, written } = missed
     const { donor, recipient } = moveOf(run, key)
@@ -140,7 +142,7 @@ export const staleCopy: CardSpec = {
         return show(content) === written ? written : mark(`${show(content)} again`, "bad", 3)
       }),
       responses(ShardRpcs, "handOver").map(({ request }, { operation }) =>
-        isFix && operation === "" && request.rows.some((row) => row.key === key)
+        !run.uses("reshard=unversioned") && operation === "" && request.rows.some((row) => row.key === key)
           ? mark("older: ignored", "ok")
           : undefined,
       ),
@@ -167,13 +169,13 @@ export const cachedDirectory: CardSpec = {
   concept: "Stale routing",
   hook: "a cached map points to the old shard",
   headings: ["Shards serve any request", "Shards check the map's version"],
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
     const missed = missedWriteOf(problem)
     const { key, read } = missed
     const { donor, recipient } = moveOf(run, key)
     // The router gets the new map when a shard rejects its read of another key.
     const rejections = responses(ShardRpcs, "read").filter(({ from, isOk }) => from === read.node && !isOk)
-    const rejection = isFix ? run.last(rejections, read.at) : undefined
+    const rejection = run.uses("check=epoch") ? run.last(rejections, read.at) : undefined
     const rejected = sentRequests(ShardRpcs, "read").filter(
       ({ request }, { operation }) =>
         operation === rejection?.operation && request.epoch === rejection.value.request.epoch,
@@ -215,18 +217,20 @@ export const celebrityList: CardSpec = {
   concept: "Split ownership",
   hook: "two shards serve one celebrity key",
   headings: ["Each router has its own list", "One shard map for all routers"],
-  views: (run, { isFix, problem }) => {
+  views: (run, { problem }) => {
     const missed = missedWriteOf(problem)
     const { key, write, read, show } = missed
     const served = Map.groupBy(run.events(facts(Served).filter((each) => each.key === key)), ({ node }) => node)
     const [old = "", dedicated = ""] = served.keys()
-    const spanOf = (shard: string, tone: "info" | "bad") => [
+    const spanOf = (shard: string, label: Label) => [
       {
         from: served.get(shard)?.[0]?.at ?? 0,
         to: served.get(shard)?.at(-1)?.at ?? 0,
-        label: mark(tone === "bad" ? "serves x too" : "serves x", tone),
+        label,
       },
     ]
+    const alone = mark("serves x", "info")
+    const overlaps = (served.get(dedicated)?.[0]?.at ?? Infinity) < (served.get(old)?.at(-1)?.at ?? 0)
     // A request that is rejected for its stale map is left out, and its retry is shown.
     const writes = sentRequests(ShardRpcs, "update")
     const lastAttempts = new Map(run.events(writes).map(({ operation, entry }) => [operation, entry]))
@@ -238,7 +242,9 @@ export const celebrityList: CardSpec = {
           from: run.first(calls(Store, "route")).at,
           to: read.at,
         },
-        calls(Store, "route").map(() => mark(isFix ? "requests a move of x" : "adds x to its list", "plain", 1)),
+        calls(Store, "route").map(() =>
+          mark(run.uses("route=move-first") ? "requests a move of x" : "adds x to its list", "plain", 1),
+        ),
         writes.map(({ request: { change } }, { operation, entry }) =>
           change._tag === "put" && lastAttempts.get(operation) === entry
             ? mark(show({ _tag: "text", text: change.text }), "plain", operation === write.operation ? 2 : undefined)
@@ -250,7 +256,10 @@ export const celebrityList: CardSpec = {
       ),
       lanes(
         { title: "which shard serves x", from: 0.8, to: 2 },
-        { "old shard": spanOf(old, "info"), dedicated: spanOf(dedicated, isFix ? "info" : "bad") },
+        {
+          "old shard": spanOf(old, alone),
+          dedicated: spanOf(dedicated, overlaps ? mark("serves x too", "bad") : alone),
+        },
       ),
     ]
   },
@@ -279,7 +288,7 @@ export const offlineReshard: CardSpec = {
     const keys = batches.flatMap(({ value }) => value.keys).length
     const owners = published.map(({ map }) => {
       if (map.phase === "open") return mark(map.epoch === 1 ? "old shard" : "s3", "ok")
-      if (!isFix) return mark("unavailable", "bad", 1)
+      if (run.uses("reshard=offline")) return mark("unavailable", "bad", 1)
       return map.phase === "sealed" ? mark("cutover", "plain") : mark("old shard", "ok")
     })
     const { from, to, millis } = slowestRead(run)
