@@ -1,9 +1,11 @@
 /** Using a system by hand: the tasks of a speaker, and random keys. Every session must replay from its token. */
+
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { formatRun } from "#search/report"
-import { decodeToken, isManual, run, type Scenario, scenariosIn, tokenOfRun, validateInput } from "#simulator/run"
+import { isManual } from "#simulator/consistency"
+import { decodeToken, findByName, run, type Scenario, scenariosIn, tokenOfRun, validateInput } from "#simulator/run"
 import { scenarios } from "#systems"
 import * as register from "../../demos/register.ts"
 import { formsOf } from "../../src/ui/controls/call-forms.ts"
@@ -31,8 +33,8 @@ class Speaker {
   #keys = 0
 
   constructor(system: string) {
-    const storm = known.find(({ name }) => name === `${system}/storm`) as Scenario
-    const session = new Session(storm, { isQuiet: true, lasts: 60_000_000 })
+    const scenario = findByName(known, `${system}/by-hand`) ?? (findByName(known, `${system}/storm`) as Scenario)
+    const session = new Session(scenario, { isQuiet: true, lasts: 60_000_000 })
     this.controller = new Controller({ session, scenarios, now: () => 0 })
   }
 
@@ -65,7 +67,7 @@ class Speaker {
 
   quits() {
     this.presses("q")
-    expect(this.#keys).toBeLessThanOrEqual(25)
+    expect(this.#keys).toBeLessThanOrEqual(20)
     return replayed(this.controller)
   }
 }
@@ -102,21 +104,18 @@ describe("the tasks of a speaker", () => {
 
   it("Dynamo: a write that fails in its read phase says so", () => {
     const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("right enter")
-    expect(speaker.screen).toMatch(/dynamo\/storm +r=3/)
+    expect(speaker.screen).toMatch(/dynamo\/by-hand +r=3/)
     speaker
       .selects("n2")
       .presses("x down w")
       .sees(/write of x fails, because it must first read x from R = 3/)
-    expect(speaker.screen).toMatch(/dynamo\/storm +r=3/)
+    expect(speaker.screen).toMatch(/dynamo\/by-hand +r=3/)
     expect(formatRun(speaker.quits(), { trace: true }).join("\n")).toContain("error: no quorum (outcome unknown)")
   })
 
   it("Dynamo: a read is stale with R = 1, and fresh with R = 2", () => {
     const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("left enter")
-    speaker
-      .selects("n2")
-      .presses("c down w")
-      .sees(/my1 .*✔/)
+    speaker.presses("c down w").sees(/my1 .*✔/)
     speaker.presses("space h up g").sees(/✗ reads-are-fresh/)
     speaker
       .presses("d")
@@ -143,12 +142,41 @@ describe("the tasks of a speaker", () => {
     expect(speaker.quits().verdict).not.toBe("violated")
   })
 
+  it("Ring: a fourth shard takes a quarter of the keys, and no other key moves", () => {
+    const speaker = new Speaker("ring").presses("m").selects("add s4").presses("enter")
+    speaker.sees(/The change is complete/)
+    expect(speaker.screen).toMatch(/96 keys = 96 in place.* 24 of 96 keys moved.*s4\W+24 keys/s)
+    expect(speaker.quits().verdict).not.toBe("violated")
+  })
+
+  it("Queue: the backlog grows while the database is down, and then drains", () => {
+    const speaker = new Speaker("queue").presses("t").selects("db").presses("x")
+    speaker.sees(/ 2\d waiting \+ 0 lost/)
+    expect(speaker.screen).toMatch(/holds 2\d.* 0 failed/s)
+    speaker.presses("x").sees(/ 0 waiting \+ 0 lost/)
+    expect(speaker.screen).toMatch(/dead\W+0.* 0 failed/s)
+    expect(speaker.quits().verdict).not.toBe("violated")
+  })
+
+  it.each(["us-east", "us-west", "eu-west", "ap-se"])("GeoDNS: all users of %s are served after one TTL", (region) => {
+    const speaker = new Speaker("geodns")
+    wait(speaker.presses("space").controller, 2000)
+    speaker.selects(region).presses("x")
+    speaker.sees(/[1-9] sent to a dead region/)
+    const detectedAt = Number(speaker.sees(/([\d.]+) s +nameserver\d marks \S+ as down/))
+    // A request that is sent just before its record expires ends with a timeout of 1 s, and the next one follows within 1 s.
+    wait(speaker.controller, 1000 * (detectedAt + 5 + 2) - speaker.controller.session.at / 1000)
+    for (let seconds = 0; seconds < 5; seconds++, wait(speaker.controller, 1000))
+      expect(speaker.screen).toContain("20 users = 20 served")
+    expect(speaker.quits().verdict).not.toBe("violated")
+  })
+
   it("Queue: the message of a crashed worker is delivered again", () => {
     const speaker = new Speaker("queue").presses("w")
     const worker = speaker.sees(/→ (w\d) +my1 for g\d, attempt 1/)
     speaker.presses("space").selects(worker).presses("x space")
     expect(speaker.sees(/→ (w\d) +my1 for g\d, attempt 2/)).not.toBe(worker)
-    speaker.sees(/Message 1 for g\d is delivered again, to w\d/)
+    speaker.sees(/Message my1 is delivered again, to w\d/)
     expect(speaker.quits().verdict).not.toBe("violated")
   })
 
@@ -223,7 +251,7 @@ describe("a quiet session", () => {
     ["replication", "c w", "No client reaches n1."],
     ["replication", "d 9 enter", "it must be from 3 to 5."],
     ["dynamo", "d down down 4 enter", "R and W cannot exceed N"],
-    ["ring", "e w 9 9 enter", "key must be from 0 to"],
+    ["ring", "e w 9 9 9 9 enter", "key must be from 0 to"],
     ["ring", "d / = j u m p enter m enter", "jump hashing numbers its shards without gaps."],
     ["queue", "g", "queue has no call to read with."],
     ["register", "m", "register has a fixed set of nodes."],
@@ -232,7 +260,7 @@ describe("a quiet session", () => {
     expect(speaker.screen).toContain(reason)
     // A paused screen keeps the reason until the next key.
     if (!speaker.controller.player.isPlaying) expect(textOf(settle(speaker.controller), 80, 24)).toContain(reason)
-    expect(speaker.controller.session.run.input.operations).toEqual([])
+    expect(speaker.controller.session.run.input.operations.filter(({ id }) => isManual(id))).toEqual([])
   })
 
   it("is not available in a lesson", () => {

@@ -29,7 +29,7 @@ export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => 
   expect([mode, violations]).toEqual(["paused", []])
   expect(question).toMatch(/^.{10,75}\?$/)
   expectShown(question)
-  if (!name.endsWith("/storm")) expect(question).toBe(opening?.question)
+  if (!/\/(storm|by-hand)$/.test(name)) expect(question).toBe(opening?.question)
   if (opening?.selects !== undefined) {
     expect(controller.focus.region ?? controller.node.id).toBe(opening.selects)
     expect(question).toContain(opening.selects)

@@ -6,8 +6,8 @@ import { withoutStacks } from "../play.ts"
 
 withoutStacks()
 
-it("every scenario has a card, except the storms", () => {
-  const without = scenarios.filter(({ name, card }) => card === undefined && !name.endsWith("/storm"))
+it("every scenario has a card, except the storms and those for use by hand", () => {
+  const without = scenarios.filter(({ name, card }) => card === undefined && !/\/(storm|by-hand)$/.test(name))
   expect(without.map(({ name }) => name)).toEqual([])
 })
 

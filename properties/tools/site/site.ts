@@ -72,9 +72,9 @@ const scenarioEntry = async (scenario: Scenario): Promise<ScenarioEntry> => {
   return { scenario, page }
 }
 
-/** Yields the files of a site with the `selected` scenarios and their lessons. Storms have no page, because they are made for `shake`. */
+/** Yields the files of a site with the `selected` scenarios and their lessons. Storms and scenarios for use by hand have no card, and no page. */
 export async function* siteFiles(selected: readonly Scenario[]): AsyncGenerator<SiteFile> {
-  const played = selected.filter(({ name }) => !name.endsWith("/storm"))
+  const played = selected.filter(({ name }) => !/\/(storm|by-hand)$/.test(name))
   const names = new Set(played.map(({ name }) => name))
   const taught = lessons.filter(({ scenario }) => selected.some(({ name }) => name === scenario))
   // The documents come first, so that a dead link is reported before the slow part.

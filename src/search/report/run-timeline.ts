@@ -2,6 +2,7 @@
 
 import { filesToReplay } from "#search"
 import type { Invocation } from "#simulator/consistency"
+import { isManual } from "#simulator/consistency"
 import { dropReasons, type Entry, Kind } from "#simulator/kernel"
 import {
   asciiOnly,
@@ -11,7 +12,6 @@ import {
   formatUntolerated,
   type Input,
   type InvariantResult,
-  isManual,
   isNotable,
   nameOfFault,
   obstaclesOf,

@@ -22,6 +22,9 @@ export const unknown = (reason: string): Outcome => ({ _tag: "unknown", reason }
 /** The display name of an operation. The id `c1` becomes `call 1`, because `c1` is also the name of a client. */
 export const operationName = (id: string): string => id.replace(/^c(?=\d)/, "call ")
 
+/** Whether an operation was sent by hand. Such operations have the ids `my1`, `my2` and so on. */
+export const isManual = (id: string): boolean => /^my\d+$/.test(id)
+
 /** The value of a `call` entry in the trace. */
 export interface Invocation {
   readonly id: string

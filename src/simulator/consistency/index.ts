@@ -4,6 +4,7 @@ export {
   type History,
   type HistoryEntry,
   type Invocation,
+  isManual,
   type Outcome,
   ok,
   operationName,

@@ -58,7 +58,7 @@ export {
   Operation,
   versions,
 } from "./input/input.ts"
-export { isManual, isTrafficOn, mergeWorkload, nextManualId, type Traffic } from "./input/interactive-workload.ts"
+export { isTrafficOn, mergeWorkload, nextManualId, type Traffic } from "./input/interactive-workload.ts"
 export { openSaved, openToken } from "./input/open.ts"
 export { checkOutput, formatFileError, writeOutput } from "./input/output-files.ts"
 export {

@@ -175,6 +175,24 @@ const randomFaults = defineScenario({
   storm: { settleMillis: storm.settleMillis, parameters: ["nodes", "n", "r", "w", "clients"] },
 })
 
+/** `run dynamo --tui` opens this store. Every node is a replica, so that only R and W decide what a read returns. */
+const byHand = defineScenario({
+  system: dynamo,
+  name: "dynamo/by-hand",
+  summary: "A leaderless store has N = 3, R = 2 and W = 2, for your own requests and faults.",
+  parameters: { nodes },
+  about: ["reads-are-fresh"],
+  script: {
+    calls: [
+      every(400, 8, (at, nth) => put(at, 1, nth % 3, keyOf(nth)), 500),
+      every(400, 8, (at, nth) => get(at, 2, (nth + 1) % 3, keyOf(nth)), 700),
+    ],
+    calmAt: 4000,
+    until: 13_000,
+  },
+  storm,
+})
+
 export const scenarios: readonly Scenario[] = [
   staleRead,
   notLinearizable,
@@ -182,5 +200,6 @@ export const scenarios: readonly Scenario[] = [
   lastWriteWins,
   resurrection,
   merkleRepair,
+  byHand,
   randomFaults,
 ]

@@ -362,6 +362,27 @@ const geodnsStorm = defineScenario({
   storm: { millis: 2000, operations: 50, settleMillis: 9000, parameters: [] },
 })
 
+/**
+ * `run geodns --tui` opens these regions. Each has room for the users of a lost neighbour, and a failover takes seconds: 3 probes of 1 s each,
+ * and a TTL of 5 s.
+ */
+const byHand = defineScenario({
+  ...common,
+  name: "geodns/by-hand",
+  summary: "A shop runs in 4 regions with a TTL of 5 s, for your own requests and faults.",
+  parameters: { clients: 4, users: 20, timeout: 1000, room: 400, probe: 1000, ttl: 5000, warm: 5000 },
+  about: ["regions-converge"],
+  script: {
+    calls: [
+      every(2000, 10, (at, nth) => change(at, 1 + (nth % 4), "cart"), 600),
+      every(2000, 10, (at, nth) => look(at, 1 + (nth % 4), "cart"), 1600),
+    ],
+    calmAt: 20_000,
+    until: 120_000,
+  },
+  storm: { millis: 20_000, operations: 10, faults: 4, settleMillis: 100_000, parameters: ["clients"] },
+})
+
 export const scenarios: readonly Scenario[] = [
   regionLost,
   drill,
@@ -372,5 +393,6 @@ export const scenarios: readonly Scenario[] = [
   splitBrain,
   lastWriteWins,
   staleProfile,
+  byHand,
   { ...geodnsStorm, inputs: geodnsStorm.inputs.map(withFrequentSnapshots) },
 ]

@@ -1,5 +1,6 @@
 /** The board of a system that defines none: a column for each role in call order, the state of each node, and a tally of calls. */
 
+import { isManual } from "#simulator/consistency"
 import { Kind } from "#simulator/kernel"
 import {
   type BoardCell,
@@ -11,7 +12,7 @@ import {
   type ShownItem,
   type ShownState,
 } from "#simulator/kit"
-import { type Input, isManual, Run, type Scenario } from "#simulator/run"
+import { type Input, Run, type Scenario } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { MessageKind } from "#simulator/world"
 import type { LiveCluster, Member } from "./cluster.ts"

@@ -39,8 +39,11 @@ export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => (
   },
 })
 
-/** The traffic of a quiet session is off at first. It has only writes and reads, so that it leaves the members to the user. */
-export const quietTraffic = ({ system }: Scenario): Traffic => {
+/**
+ * The traffic of a quiet session is off when it opens, but `SYSTEM/by-hand` can store its data before that. It has only writes and reads,
+ * so that it leaves the members to the user.
+ */
+export const quietTraffic = ({ name, system }: Scenario): Traffic => {
   const { write, read } = system.manual ?? {}
-  return { switches: [0], tags: write && read && [write._tag, read._tag] }
+  return { switches: [name.endsWith("/by-hand") ? quietOpening : 0], tags: write && read && [write._tag, read._tag] }
 }

@@ -1,8 +1,6 @@
 /** The operations of an interactive session: a script as background traffic, and the calls that the user has sent by hand. */
+import { isManual } from "#simulator/consistency"
 import type { Operation } from "./input.ts"
-
-/** Whether an operation was sent by hand. Such operations have the ids `my1`, `my2` and so on. */
-export const isManual = (id: string): boolean => /^my\d+$/.test(id)
 
 export const nextManualId = (operations: readonly Operation[]): string =>
   `my${1 + Math.max(0, ...operations.flatMap(({ id }) => (isManual(id) ? Number(id.slice(2)) : [])))}`

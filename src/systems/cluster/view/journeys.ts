@@ -1,4 +1,5 @@
 /** What happens to each recent order, step by step. The board's timeline and the captions of the first minute both read it here. */
+import { isManual } from "#simulator/consistency"
 import {
   type BoardWatch,
   calls,
@@ -15,7 +16,7 @@ import {
   sentRequests,
   type Tracker,
 } from "#simulator/kit"
-import { describeFault, isManual } from "#simulator/run"
+import { describeFault } from "#simulator/run"
 import { formatSeconds } from "#simulator/text"
 import { faultShape, isOutage } from "#simulator/world"
 import type { Delivery } from "#systems/queue"
