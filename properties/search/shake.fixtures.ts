@@ -57,6 +57,7 @@ const coin = (
   tolerates: () => ({ absent: 1, damaged: 0, damages: [], drift: 0, jump: 0 }),
   collectMetrics: () => ({ see: () => {}, metrics: () => [] }),
   format: String,
+  summarize: String,
   isTurningPoint: () => false,
 })
 

@@ -149,7 +149,7 @@ export class RunBoard {
     if (member === undefined && node >= 0) return
     for (const see of this.#listeners[kind] ?? []) see(entry)
     if (kind === Kind.fact && isDataLoss(value) && value.how !== "expired")
-      this.cluster.say(withNamesOf(run.input, `${member?.id} ${value.text}.`), "warn")
+      this.cluster.say(`${member?.id} ${value.text}.`, "warn")
     if (kind !== Kind.send || member === undefined) return
     const [from, to] = [member.id, run.nodeInfos[peer]?.id ?? ""]
     const { flow } = this.#live
@@ -176,7 +176,7 @@ export class RunBoard {
   following(id: string | undefined): Board {
     const board = this.#live.draw(id)
     const tally = [board.tally, ...this.cluster.tallies].find((each) => totalOf(each) > 0) ?? board.tally
-    return { ...withNamesOf(this.#setting.run.input, { ...board, tally }), followed: board.followed }
+    return { ...this.withNames({ ...board, tally }), followed: board.followed }
   }
 
   /** The messages of the request that a model follows, in the order of its path. */
@@ -193,7 +193,12 @@ export class RunBoard {
   /** The `tracker`'s journey of a request, with the `name` that the request has on the screen. */
   journeyOf(id: string | undefined): NamedJourney | undefined {
     const journey = this.tracker?.journeyOf(id)
-    return journey && { ...withNamesOf(this.#setting.run.input, { ...journey, name: journey.id }), id: journey.id }
+    return journey && { ...this.withNames({ ...journey, name: journey.id }), id: journey.id }
+  }
+
+  /** Replaces the ids of generated operations in plain data by short names. */
+  withNames<A>(data: A): A {
+    return withNamesOf(this.#setting.run.input, data)
   }
 
   /** The most recent captions, oldest first. */

@@ -49,7 +49,7 @@ export const boardCaptions = (session: Session, screen: ScreenState): Scene["boa
     (each) => each.at,
   )
   const isCurrent = stop !== undefined && (isOver || !times.some((each) => each > stop.at))
-  const hop = screen.violation === undefined && !screen.isAtStop ? hopCaption(session, describe) : undefined
+  const hop = screen.violation === undefined && !screen.isAtStop ? hopCaption(session) : undefined
   const isHopCurrent = hop !== undefined && !times.some((each) => each > hop.at)
   const story = guided?.caption ?? (isHopCurrent ? hop : isCurrent ? stop : undefined)
   const caption = status === undefined ? story : { text: status, colour: "warn" as const }

@@ -2,6 +2,7 @@
 
 import type { Completion } from "#simulator/consistency"
 import { type Entry, Kind } from "#simulator/kernel"
+import { entryFormatter } from "#simulator/run"
 import type { CaptionStop } from "../film/story.ts"
 import { truncate } from "../format.ts"
 import type { Scene } from "../scene.ts"
@@ -41,7 +42,7 @@ export class Follower {
 type Describe = (entry: Entry) => string
 
 /** The caption of the hop that a request has just made, if any. */
-export const hopCaption = ({ view, at, pace, run }: Session, describe: Describe): CaptionStop | undefined => {
+export const hopCaption = ({ view, at, pace, run, describable }: Session): CaptionStop | undefined => {
   // An arrival comes before the drops of the messages that it causes.
   const step = view.requests.hops.find((hop) => hop.at === view.requests.step?.at)
   if (step === undefined || at > step.at + captionSeconds * pace) return undefined
@@ -49,7 +50,7 @@ export const hopCaption = ({ view, at, pace, run }: Session, describe: Describe)
   const [from, to] = [sent.node, sent.peer].map((node) => view.cast[node]?.id)
   const isDropped = step.kind === Kind.drop
   // It has one line on the smallest screen, which leaves the other to the request.
-  const text = truncate(describe(step) || "a response", 64 - `${from}${to}`.length)
+  const text = truncate(entryFormatter(describable, "summarize")(step) || "a response", 64 - `${from}${to}`.length)
   return { at: step.at, label: `${from} ${isDropped ? "✗" : "→"} ${to}`, text, colour: isDropped ? "warn" : "accent" }
 }
 

@@ -9,7 +9,7 @@ import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import * as fc from "fast-check"
 import { allKinds, callingFile, diskModels, Kind, withCausePerFiber } from "#simulator/world"
-import { combineLabels, formatterOf } from "../display/labels.ts"
+import { combineLabels, formatterOf, summarizerOf } from "../display/labels.ts"
 import { collectorOf } from "../display/metrics.ts"
 import { pictureOf } from "../display/view-model.ts"
 import { finalReadLabel } from "../invariants/after-faults.ts"
@@ -400,6 +400,7 @@ export const defineSystem = <
     }),
     board: spec.board,
     format: formatterOf(ownLabels),
+    summarize: summarizerOf(ownLabels),
     spansRegions: regions !== undefined,
     mayHaveLeader: spec.quorum !== undefined || [...wires.values()].some(redirects),
     ...(turningPoints && { isTurningPoint: factMatcher(turningPoints) }),

@@ -365,6 +365,8 @@ export interface System<Call = unknown, Session = unknown> {
   readonly board?: BoardSpec | undefined
   /** Formats a message, call, fact or response (an `ok` outcome, with its call) as a short label. */
   readonly format: (value: unknown, call?: unknown, size?: ParameterValues) => string
+  /** Like `format`, for captions: it names a record that has no label, and leaves out its fields. @internal */
+  readonly summarize: (value: unknown, call?: unknown, size?: ParameterValues) => string
   /** Whether a fact gets its own line in the summary of a run. If undefined, no fact does. */
   readonly isTurningPoint?: (fact: unknown) => boolean
   /** Whether its quorum consists of regions, so that it should survive the loss of one. */

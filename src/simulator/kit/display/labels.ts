@@ -73,6 +73,22 @@ export const formatPlainData = (value: unknown): string => {
   return isRecord(value) && Object.keys(value).length < 2 ? formatField(value) : formatWith(value, formatField)
 }
 
+const countValues = (value: unknown): number =>
+  typeof value === "object" && value !== null
+    ? Object.entries(value).reduce((sum, [name, each]) => sum + (name === "_tag" ? 0 : countValues(each)), 0)
+    : Number(value !== undefined)
+
+/** The name of a value whose default format is a raw record or a list of several values. It is undefined for any other value. */
+const nameOfRecord = (value: unknown): string | undefined => {
+  if (typeof value !== "object" || value === null || value instanceof Error || isFailed(value)) return undefined
+  if (isDataLoss(value) || isRedisCommand(value) || isSqlStatement(value)) return undefined
+  if (formatHttpOrTcp(value, formatPlainData) !== undefined) return undefined
+  const { _tag: tag, value: result } = value as { readonly _tag?: string; readonly value?: unknown }
+  if (tag === "ok") return nameOfRecord(result)
+  if (countValues(value) < 2 && !formatPlainData(value).includes("{")) return undefined
+  return tag === undefined ? "a response" : formatTag(tag)
+}
+
 /** Formats an error as the reason of a failed call. That is part of the trace, so a change of this format changes digests. */
 export const formatReason = (error: unknown): string => formatWith(error, formatReason)
 
@@ -105,6 +121,10 @@ export const formatterOf = (ownLabels: Labels) => {
         : formatPlainData(value))
   return format
 }
+
+/** Builds a system's formatter for captions. An audience cannot read a raw record, so a message without a label only gets its name. */
+export const summarizerOf = (ownLabels: Labels): ReturnType<typeof formatterOf> =>
+  formatterOf((value, call, size) => ownLabels(value, call, size) ?? nameOfRecord(value))
 
 type Requests<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (payload: Rpc.Payload<Request>, size: ParameterValues) => string

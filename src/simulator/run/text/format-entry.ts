@@ -60,11 +60,14 @@ export const textSanitizer =
       return Math.abs(millis) * 1000 <= until ? `${millis} ms` : digits
     })
 
-/** Returns a function that formats the trace entries of one run. */
-export const entryFormatter = (result: FormattableRun): ((entry: Entry) => string) => {
+/** Returns a function that formats the trace entries of one run. `how` names the system's formatter of values. */
+export const entryFormatter = (
+  result: FormattableRun,
+  how: "format" | "summarize" = "format",
+): ((entry: Entry) => string) => {
   const { system, parameters } = resolveSetup(result.scenario, result.input)
   const sanitize = textSanitizer(result.input)
-  const label = (value: unknown, call?: unknown): string => sanitize(system.format(value, call, parameters))
+  const label = (value: unknown, call?: unknown): string => sanitize(system[how](value, call, parameters))
   const format = (entry: Entry): string => {
     const { kind, value } = entry
     const fileOperation = fileOperationOf(entry)

@@ -1,6 +1,6 @@
 /** The definition of the `backup` system: its parameters, designs, nodes and metrics. */
 
-import { client, defineSystem, facts, gauge, labelFor, maximum } from "#simulator/kit"
+import { client, defineSystem, facts, gauge, labelFor, labels, maximum, plural } from "#simulator/kit"
 import { counterexamples } from "./counterexamples.ts"
 import { baseBackups, commits, invariants, outages, primaryLog } from "./invariants.ts"
 import {
@@ -116,6 +116,9 @@ export const backup = defineSystem({
     "last outage": gauge(outages, (hours) => Math.round(hours * 10) / 10, "hours"),
     "log missing before the target": gauge(facts(TargetMissed), ({ hours }) => Math.round(hours * 100) / 100, "hours"),
   },
-  labels: labelFor(Change, ({ transaction, kind }) => `${transaction} ${kind}`),
+  labels: [
+    labelFor(Change, ({ transaction, kind }) => `${transaction} ${kind}`),
+    labels(Ledger, {}, { restore: ({ rows }) => `${plural(rows.length, "row")} restored` }),
+  ],
   tolerates: { damages: ["wipe", "rot"], drift: 100_000, jump: 10_000 },
 })

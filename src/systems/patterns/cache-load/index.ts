@@ -1,6 +1,6 @@
 /** The definition of the `cache-load` system: its designs, parameters, nodes and metrics. */
 import * as fc from "fast-check"
-import { client, defineSystem, facts, loadMetrics, maximum, percentage, sliceResults } from "#simulator/kit"
+import { client, defineSystem, facts, labels, loadMetrics, maximum, percentage, sliceResults } from "#simulator/kit"
 import { cacheNode, clientTimeoutMillis, database, Lookups, Site, webServer } from "./cache-tier.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { invariants } from "./invariants.ts"
@@ -88,6 +88,7 @@ export const cacheLoad = defineSystem({
     "hits from 75 s on": hitRate(75_000),
     "most queries at once": maximum(facts(Lookups), ({ queries }) => queries, ""),
   },
+  labels: labels(Site, {}, { read: ({ value, hit }) => `${value}, from the ${hit ? "cache" : "database"}` }),
   hasWork: true,
   tolerates: { drift: 100_000, jump: 10_000 },
 })

@@ -207,11 +207,11 @@ export const CachedRows = memory<string, Entry, Row | undefined>("rows", ({ valu
 )
 
 /** The entries of a store as of database version `at`. */
-const Snapshot = Schema.Struct({
+export const Snapshot = Schema.Struct({
   at: Schema.Int,
   entries: Schema.Array(Schema.Struct({ key: Schema.String, value: Schema.NullOr(Schema.Int), version: Schema.Int })),
 })
-type Snapshot = typeof Snapshot.Type
+export type Snapshot = typeof Snapshot.Type
 const emptySnapshot: Snapshot = { at: 0, entries: [] }
 
 interface StoreOptions {

@@ -1,7 +1,18 @@
 /** The definition of the `cache` system: its designs, parameters, nodes and metrics. */
 import * as Effect from "effect/Effect"
-import { client, defineSystem, facts, gauge, labelFor, labels, maximum, percentage, staleness } from "#simulator/kit"
-import { cacheNode, openSession, webServer } from "./cache-aside.ts"
+import {
+  client,
+  defineSystem,
+  facts,
+  gauge,
+  labelFor,
+  labels,
+  maximum,
+  percentage,
+  plural,
+  staleness,
+} from "#simulator/kit"
+import { cacheNode, openSession, Snapshot, webServer } from "./cache-aside.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { database, replica } from "./database.ts"
 import { accesses, invariants, staleEntries } from "./invariants.ts"
@@ -183,7 +194,7 @@ export const cache = defineSystem({
   labels: [
     labels(
       Site,
-      {},
+      { score: ({ player, score }) => `set the score of player ${player} to ${score}` },
       {
         score: formatWrite,
         grant: formatWrite,
@@ -194,6 +205,7 @@ export const cache = defineSystem({
       },
     ),
     labelFor(Row, ({ value, version }) => `${value}, v${version}`),
+    labelFor(Snapshot, ({ at, entries }) => `${plural(entries.length, "row")}, as of v${at}`),
     labelFor(Query, ({ key, phase }) => (phase === "start" ? `queries the database for ${key}` : `has queried ${key}`)),
     labelFor(Served, ({ from }) => `responds from the ${from}`),
   ],

@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { client, defineSystem, facts, gauge, keyValueList, labelFor, labels, plural } from "#simulator/kit"
 import { invariants, pagesRead } from "./invariants.ts"
-import { database, PagesRead, PagesWritten, Table, UserActions } from "./secondary-index.ts"
+import { Action, database, PagesRead, PagesWritten, Table, UserActions } from "./secondary-index.ts"
 
 const arbitraryUser = () => fc.record({ person: fc.nat(4) })
 
@@ -74,6 +74,7 @@ export const table = defineSystem({
       },
       { find: ({ length }) => plural(length, "action") },
     ),
+    labelFor(Action, ({ id, person }) => `${id} of user ${person}`),
     labelFor(PagesRead, ({ pages }) => `reads ${plural(pages, "page")}`),
     labelFor(PagesWritten, ({ id, pages }) => `writes ${plural(pages, "page")} for ${id}`),
   ],

@@ -21,7 +21,7 @@ export const UserActions = RpcGroup.make(
   Rpc.make("find", { payload: { person }, success: ActionIds }),
 )
 
-const Action = Schema.Struct({ id: Schema.String, person })
+export const Action = Schema.Struct({ id: Schema.String, person })
 export const Table = RpcGroup.make(
   Rpc.make("insert", { payload: Action }),
   Rpc.make("select", { payload: { person }, success: ActionIds }),

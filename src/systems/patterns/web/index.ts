@@ -112,7 +112,14 @@ export const web = defineSystem({
     return { page: (_, path) => page({ path }), buy: (_, order) => buy({ order }), report }
   },
   invariants,
-  labels: labels(Site, { report: ({ parts }) => `run a report in ${plural(parts, "part")}` }),
+  labels: labels(
+    Site,
+    { report: ({ parts }) => `run a report in ${plural(parts, "part")}` },
+    {
+      buy: ({ number }) => `order number ${number}`,
+      report: ({ jobs }) => `${plural(jobs, "job")} to run`,
+    },
+  ),
   metrics: {
     ...loadMetrics,
     "a page waited for": maximum(pageWaits, (millis) => millis, "ms"),
