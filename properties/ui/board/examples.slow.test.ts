@@ -154,14 +154,14 @@ it("a message that has arrived is never drawn on its way", () => {
   const scenario = playing("cluster").named("region-lost")
   const run = runUpTo(scenario, scenario.script(1), 2500)
   const arrivals = new Map(Array.from(run.trace, ({ kind, n, at }) => [kind === Kind.deliver ? n : -1, at]))
-  const resting = new Map<number, string>()
-  for (let now = 500_000; now < 700_000; now += 20_000)
+  const moving = new Set<number>()
+  for (let now = 300_000; now < 700_000; now += 5000)
     for (const mark of layOut(boardAt(run, now), 120, 37).marks) {
-      if (mark.kind !== "message" || (arrivals.get(mark.id) ?? Infinity) > now) continue
-      expect(String(mark.exact)).toBe(resting.get(mark.id) ?? String(mark.exact))
-      resting.set(mark.id, String(mark.exact))
+      if (mark.kind !== "message") continue
+      expect(arrivals.get(mark.id)).toBeGreaterThan(now)
+      moving.add(mark.id)
     }
-  expect(resting.size).toBeGreaterThan(2)
+  expect(moving.size).toBeGreaterThan(2)
 })
 
 describe("the board of the projections", () => {

@@ -2,7 +2,7 @@
 import type { Board, Box, Milestone, TextSpan } from "#simulator/kit"
 import { formatSeconds } from "#simulator/text"
 import { clamp } from "#simulator/util"
-import { type BoxContext, badgeOf, colourOf, drawRow, nodesOf } from "./boxes.ts"
+import { type BoxContext, badgeOf, colourOf, drawRow, nodesOf, target } from "./boxes.ts"
 import type { LiveCluster } from "./cluster.ts"
 import type { NamedJourney, RunBoard } from "./fold.ts"
 import { type MarkSheet, type Rect, widthOfSpans } from "./marks.ts"
@@ -92,6 +92,7 @@ const drawHeading = (
 const drawCell = (scene: BoxContext, box: Box, rect: Rect, spacing: number) => {
   const { sheet, cluster } = scene
   const nodes = nodesOf(box, cluster)
+  target(scene, nodes[0], rect)
   const rows = box.rows.slice(0, Math.ceil(rect.height / spacing)).map(({ node, ...row }, nth) => {
     const line = { ...rect, y: rect.y + nth * spacing, height: 1 }
     const [first, trouble] = [sheet.marks.length, cluster.troubleOf(node ?? "")]
