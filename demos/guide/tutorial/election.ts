@@ -67,7 +67,6 @@ const board: View.BoardSpec = ({ on, keep, say, cluster }) => {
     return {
       tally: { of: "terms", terms },
       columns: [{ title: "The terms that each node has won", boxes }],
-      wires: "any",
     }
   }
   return { draw }

@@ -7,7 +7,7 @@ import { scenarios } from "#systems"
 import { layOut, type Mark, RunBoard } from "#ui/board"
 import { isMain, rotating, runs, seed } from "../../support/thorough/scale.ts"
 import { withoutStacks } from "../../systems/play.ts"
-import { defectsOf, designsOf, fold, improvised, runUpTo, sizes, violationBefore } from "./frames.ts"
+import { defectsOf, designsOf, fold, improvised, isPartition, runUpTo, sizes, violationBefore } from "./frames.ts"
 
 withoutStacks()
 
@@ -41,8 +41,11 @@ const expectSoundFrames = (run: Run, frames: number): void => {
       const boxes = layout.marks
         .flatMap((mark) => (mark.kind === "frame" ? [mark.x, mark.y, mark.width, mark.height] : []))
         .join()
-      expect(boxes, `the boxes ${where}`).toBe(places.get(width) ?? boxes)
-      places.set(width, boxes)
+      // A partition sorts the boxes by their side.
+      if (!layout.marks.some(isPartition)) {
+        expect(boxes, `the boxes ${where}`).toBe(places.get(width) ?? boxes)
+        places.set(width, boxes)
+      }
       const bar = layout.marks.find((mark) => mark.kind === "tally")
       const colours = bar && "shares" in bar ? bar.shares.flatMap(([share, colour]) => (share > 0 ? colour : [])) : []
       expect(colours, `the tally ${where}`).not.toEqual([])

@@ -31,7 +31,8 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
   ],
   [
     /^(\S+) starts an election for epoch (\d+)/,
-    ({ all }, node, epoch) =>
+    ({ all, board }, node, epoch) =>
+      board.columns[0]?.logs?.rows.find((row) => row.node === node)?.epoch[0] === epoch &&
       all(Kind.send).some(
         (each) => each.node === node && each.value?._tag === "RequestVote" && each.value.epoch === Number(epoch),
       ),
@@ -56,7 +57,10 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
     ({ facts }, node) => facts("AttemptStarted").findLast((each) => each.node === node)?.value.attempt > 1,
   ],
   [/becomes a dead letter/, ({ facts }) => facts("StateChanged").some(({ value }) => value.to === "dead")],
-  [/^(\S+) falls (\d+) events behind/, ({ text }, view) => text(view).includes("behind")],
+  [/^(\S+) falls (\d+) events behind/, ({ text }, view, count) => text(view).includes(` ${count} behind`)],
+  [/without (\d+) acknowledged messages?\./, ({ term }, count) => term(/lost/) >= Number(count)],
+  [/^A partition cuts off (\w+\d\w?)\./, ({ troubleOf }, node) => troubleOf(node) !== undefined],
+  [/(\w+\d\w?) (?:is|are) still (\w+)/, ({ troubleOf }, node, trouble) => troubleOf(node) === trouble.toUpperCase()],
   [/^(\S+) has caught up/, ({ text }, view) => !/\d behind/.test(text(view))],
 ]
 

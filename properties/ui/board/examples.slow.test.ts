@@ -9,7 +9,7 @@ import { layOut, layOutPage, layOutRing, nodeAt } from "#ui/board"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, playing, withoutStacks } from "../../systems/play.ts"
-import { boardAt, defectsOf, runUpTo, textOf } from "./frames.ts"
+import { boardAt, defectsOf, isPartition, runUpTo, textOf } from "./frames.ts"
 
 withoutStacks()
 
@@ -162,6 +162,19 @@ it("a message that has arrived is never drawn on its way", () => {
       moving.add(mark.id)
     }
   expect(moving.size).toBeGreaterThan(2)
+})
+
+it("a partition of leaderless replicas is one line, and the replicas that the clients reach are not unreachable", () => {
+  const board = at("dynamo/storm", 3, { faults: faults("partition:n2+n5+c1+c2|n1+n3+n4@1s+9s") })
+  const text = textOf(board, 80, 21)
+  expect(layOut(board, 80, 21).marks.filter(isPartition)).toHaveLength(1)
+  expect(text).toMatch(/ n2 .*\n[^\n]*up to date[^]*partition[^]* n3 .*\n.*unreachable/)
+})
+
+it("an isolated client leaves the wires of the others as they are", () => {
+  const board = at("queue/broker-crash", 0.6, { faults: faults("isolate:c2@300+2s") })
+  const wires = layOut(board, 120, 37, { selected: "c1" }).marks.filter((mark) => mark.kind === "wire")
+  expect(wires.map((mark) => isPartition(mark) || mark.colour)).toEqual([true, "plain"])
 })
 
 describe("the board of the projections", () => {

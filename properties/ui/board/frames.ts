@@ -40,6 +40,34 @@ export const improvised = (scenario: Scenario, early: number, ...moreKinds: read
     })
 }
 
+/** The script with what a hostile user does: up to 3 faults of any nodes, clients, links or regions, which begin before `early` µs. */
+export const hostile = (scenario: Scenario, early: number): fc.Arbitrary<Input> => {
+  const script = scenario.script(1)
+  const { nodes, regions } = targetsOf(scenario, script)
+  const all = runUpTo(scenario, script, 0).nodeInfos.map(({ id }) => id)
+  const [server, member] = [fc.constantFrom(...nodes), fc.constantFrom(...all)]
+  const time = fc.integer({ min: 1, max: Math.ceil(early / 1000) })
+  const pairs = (kinds: readonly string[], target: fc.Arbitrary<string>) =>
+    fc.tuple(fc.constantFrom(...kinds), target).map((each) => each.join(":"))
+  const some = fc.shuffledSubarray(all, { minLength: 2 })
+  const halves = (ids: readonly string[], size: number) => {
+    const count = 1 + (size % (ids.length - 1))
+    return `${ids.slice(0, count).join("+")}|${ids.slice(count).join("+")}`
+  }
+  const everyone = fc.shuffledSubarray(all, { minLength: all.length })
+  const fault = fc.oneof(
+    pairs(["crash", "pause"], server),
+    pairs(["isolate"], member),
+    pairs(["cut", "clog"], some.map(([from, to]) => `${from}->${to}`)),
+    pairs(["partition"], fc.tuple(fc.oneof(some, everyone), fc.nat()).map(([ids, size]) => halves(ids, size))),
+    ...(regions.length > 1 ? [pairs(["sever", "power"], fc.constantFrom(...regions))] : []),
+  )
+  const timed = fc.tuple(fault, time, time).map(([what, at, length]) => `${what}@${at}+${2 * length}`)
+  return fc
+    .tuple(fc.array(timed, { minLength: 1, maxLength: 3 }), designsOf(scenario))
+    .map(([added, design]) => normaliseInput(scenario, { ...script, design, faults: faults(added.join()) }))
+}
+
 /** Runs an input to its end, or until it has `maxEntries` entries. */
 export const runUpTo = (scenario: Scenario, input: Input, maxEntries = Number.POSITIVE_INFINITY): Run => {
   const run = new Run(scenario, input, { digest: false, metrics: false })
@@ -70,6 +98,8 @@ export const violationBefore = ({ invariants }: Run, index: number): LayoutOptio
 export const textOf = (board: RunBoard, width: number, height: number, options: LayoutOptions = {}): string =>
   canvasOf(Board, { board, options, width, height }, "none").toString()
 
+export const isPartition = (mark: Mark): boolean => mark.kind === "wire" && mark.isDashed === true && mark.colour === "bad"
+
 /** The cells that a mark covers. */
 const cellsOf = (mark: Mark): readonly (readonly [number, number])[] => {
   if (mark.kind === "wire") return mark.path
@@ -87,12 +117,12 @@ const cellsOf = (mark: Mark): readonly (readonly [number, number])[] => {
   )
 }
 
-/** Overlaps, marks outside the frame, and cut words. Only wires may cross, and only messages and arrowheads may lie on a wire. */
+/** Overlaps, marks outside the frame, and cut words. Only wires may cross, and only messages, arrowheads and the label of a partition may lie on a wire. */
 export const defectsOf = ({ marks }: Layout, width: number, height: number): readonly string[] => {
   const defects = new Set<string>()
   const nameOf = (mark: Mark) => ("text" in mark ? `"${mark.text}"` : `a ${mark.kind}`)
   const belongsOnWire = (mark: Mark) =>
-    mark.kind === "wire" || mark.kind === "message" || (mark.kind === "text" && /^(▸|◂|→|\d*✗\d*)$/.test(mark.text))
+    mark.kind === "wire" || mark.kind === "message" || (mark.kind === "text" && /^([▸◂→✗]| partition )$/.test(mark.text))
   const covered = new Map<number, Mark>()
   const frames = marks.filter((mark) => mark.kind === "frame")
   for (const mark of marks) {

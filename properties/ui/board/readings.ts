@@ -44,6 +44,7 @@ export const frameOf = (
     all(Kind.fault).findLast(({ value }) => value.kind === "wipe" && value.target === node)?.index ?? -1
   return {
     ...{ board, strip, past, design, parameters, all, facts, last, wipedAt, nodes: cluster.nodes },
+    troubleOf: (node: string) => cluster.troubleOf(node),
     /** The text of the boxes with these ids, or of all boxes. */
     text: (...ids: readonly string[]) =>
       boxes.flatMap((box) => (ids.length === 0 || ids.includes(box.id) ? textOf(box) : [])).join("\n"),

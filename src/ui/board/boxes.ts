@@ -3,16 +3,17 @@ import type { BoardCell, BoardRow, BoardText, Box, Colour, TextSpan } from "#sim
 import { wrap } from "#simulator/text"
 import type { LiveCluster } from "./cluster.ts"
 import { formFor, type MarkSheet, type Rect, shortened, widthOfSpans } from "./marks.ts"
+import { brokenLinks, type SidedBox } from "./partitions.ts"
+import type { Place } from "./trail.ts"
 
 /** What the boxes of a board are drawn with. `selected` is the name of a member or a region. */
 export interface BoxContext {
   readonly sheet: MarkSheet
   readonly cluster: LiveCluster
   readonly selected: string | undefined
+  /** The nodes to which a node shows its broken links. No line of a partition separates it from them. */
+  readonly peersOf?: (node: string) => readonly string[]
 }
-
-export const nodesOf = ({ id, nodes }: Box, { members }: LiveCluster): readonly string[] =>
-  nodes ?? (members.has(id) ? [id] : [])
 
 export const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
 const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "PAUSED" ? "‖" : "!")
@@ -159,7 +160,7 @@ export const drawRow = (scene: BoxContext, row: BoardRow, rect: Rect): void => {
 const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readonly [BoardRow, number])[]): void => {
   const { sheet, cluster, selected = "" } = scene
   const { x, y, width, height } = rect
-  const nodes = nodesOf(box, cluster)
+  const nodes = cluster.nodesOf(box)
   const troubles = nodes.flatMap((node) => cluster.troubleOf(node) ?? [])
   const worst = troubles.includes("DOWN") ? "DOWN" : troubles[0]
   const affected = troubles.filter((each) => each === worst).length
@@ -188,6 +189,7 @@ const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readon
   // Only the shortest form of a badge is not a word.
   const fits = (spans: readonly TextSpan[]) =>
     widthOfSpans([...title, ...spans], spans.some((each) => each !== note) ? 1 : 2) < width - 2
+  const links = brokenLinks(cluster, nodes, scene.peersOf ?? (() => []))
   target(scene, nodes[0], rect)
   const drawRows = (left: number, columns: number) => {
     let top = y + 1
@@ -199,7 +201,7 @@ const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readon
     sheet.isDimmed = false
   }
   if (!hasBorder) {
-    const right = badge.length > 0 ? badge : widthOfSpans([...title, note]) < width ? [note] : []
+    const right = badge.length > 0 ? badge : links ? [links] : widthOfSpans([...title, note]) < width ? [note] : []
     const shares = box.rows.find(({ meter }) => meter !== undefined)?.meter
     const indent = Math.max(5, widthOfSpans(title, 0) + 1)
     const spare = width - indent - Math.max(6, widthOfSpans(right, 0))
@@ -210,13 +212,14 @@ const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readon
     return
   }
   const colour = trouble !== undefined ? colourOf(trouble) : isLeader ? "leader" : "border"
-  const isCutOff = trouble === "ISOLATED" || trouble === "PARTITIONED"
-  const line = isCutOff ? "wall" : isLeader || trouble === "DOWN" ? "thick" : "thin"
+  const line = isLeader || trouble === "DOWN" ? "thick" : "thin"
   sheet.marks.push({ kind: "frame", ...rect, colour, line })
   // A badge that does not fit beside the title moves to the lower border, so that it stays a word.
   const corner = [[note, ...badge], badge, [note]].find(fits) ?? []
   sheet.line(x + 1, y, width - 2, title, corner)
-  if (badge.some((each) => !corner.includes(each))) sheet.line(x + 1, y + height - 1, width - 2, [], badge)
+  const below = badge.filter((each) => !corner.includes(each))
+  const hasLinks = links !== undefined && widthOfSpans([links]) + widthOfSpans(below, 1) < width - 2
+  sheet.line(x + 1, y + height - 1, width - 2, hasLinks ? [links] : [], below)
   const pad = width >= 24 ? 2 : 1
   drawRows(x + pad, width - 2 * pad)
 }
@@ -228,9 +231,17 @@ const shrinking = [
   [0, 1] as const,
 ]
 
-/** Draws boxes from top to bottom, and returns the rectangle of each box and of each of its nodes. */
-export const drawBoxes = (scene: BoxContext, boxes: readonly Box[], area: Rect): ReadonlyMap<string, Rect> => {
+/** A drawn column: the place of each node, and the row of the line above each side of a partition. */
+interface DrawnBoxes {
+  readonly places: readonly (readonly [node: string, place: Omit<Place, "column">])[]
+  readonly lines: ReadonlyMap<number, number>
+}
+
+/** Draws boxes from top to bottom. It leaves a row free above each of the `sides`. */
+export const drawBoxes = (scene: BoxContext, boxes: readonly SidedBox[], whole: Rect, sides: readonly number[]): DrawnBoxes => {
   const { sheet, cluster, selected = "" } = scene
+  const countAbove = (side: number, some: readonly SidedBox[]) => some.filter((box) => (box.side ?? 0) < side).length
+  const area = { ...whole, height: whole.height - new Set(sides.map((side) => countAbove(side, boxes))).size }
   const rowsAt = ([most, maxLines]: readonly [number, number]) =>
     boxes.map(({ rows }) =>
       rows.filter(({ drop = 0 }) => drop <= most).map((row) => [row, Math.min(row.lines ?? 1, maxLines)] as const),
@@ -249,17 +260,31 @@ export const drawBoxes = (scene: BoxContext, boxes: readonly Box[], area: Rect):
   const shown = boxes.length > area.height ? boxes.slice(0, area.height - 1) : [...boxes]
   // The last place goes to a hidden box that is selected or in trouble.
   const hidden = boxes.slice(shown.length)
-  const isTroubled = (box: Box) => nodesOf(box, cluster).some((node) => cluster.troubleOf(node) !== undefined)
-  const urgent = hidden.find((box) => nodesOf(box, cluster).includes(selected)) ?? hidden.find(isTroubled)
+  const isTroubled = (box: Box) => cluster.nodesOf(box).some((node) => cluster.troubleOf(node) !== undefined)
+  const urgent = hidden.find((box) => cluster.nodesOf(box).includes(selected)) ?? hidden.find(isTroubled)
   if (urgent !== undefined) shown.splice(-1, 1, urgent)
-  const places = new Map<string, Rect>()
+  const places: DrawnBoxes["places"][number][] = []
+  const lines = new Map<number, number>()
   let y = area.y + Math.floor((free - gap * (boxes.length - 1)) / 2)
-  for (const [nth, box] of shown.entries()) {
-    const rect = { ...area, y, height: heightOf(rows[nth] ?? [], border) }
-    for (const id of [...nodesOf(box, cluster), box.id]) places.set(id, rect)
-    drawBox(scene, box, rect, rows[nth] ?? [])
-    y += rect.height + gap
+  const leaveRow = (nth: number, room: number) => {
+    const own = sides.filter((side) => countAbove(side, shown) === nth)
+    for (const side of own) lines.set(side, y - Math.floor(room / 2))
+    y += Math.sign(own.length)
   }
+  for (const [nth, box] of shown.entries()) {
+    y += nth > 0 ? gap : 0
+    leaveRow(nth, nth > 0 ? gap : 0)
+    const rect = { ...area, y, height: heightOf(rows[nth] ?? [], border) }
+    const [nodes, known] = [cluster.nodesOf(box), sheet.targets.length]
+    drawBox(scene, box, rect, rows[nth] ?? [])
+    const inner = sheet.targets.slice(known).filter((each) => each.y > rect.y)
+    // In a group, a node without a row of its own has that of the title.
+    const usual = nodes.length > 1 ? y : y + Math.floor((rect.height - 1) / 2)
+    for (const id of nodes)
+      places.push([id, { left: area.x, right: area.x + area.width, y: inner.find(({ node }) => node === id)?.y ?? usual }])
+    y += rect.height
+  }
+  leaveRow(shown.length, 0)
   if (hidden.length > 0) sheet.line(area.x, y, area.width, [[`+${hidden.length} more`, "dim"]])
-  return places
+  return { places, lines }
 }

@@ -4,6 +4,7 @@ import { dropReasons, type Entry, Kind } from "#simulator/kernel"
 import {
   type Board,
   type BoardTally,
+  type Box,
   type ClusterState,
   type ClusterViewModel,
   type Colour,
@@ -31,10 +32,7 @@ export interface SentMessage extends MessageStyle {
   readonly from: string
   readonly to: string
   readonly at: number
-  /** The latency of the previous message on its link, which sets its speed. */
-  latency?: number | undefined
   fate?: "delivered" | "dropped"
-  arrivedAt?: number
 }
 
 /** A node or client that a board shows, with its index in the run. */
@@ -62,6 +60,12 @@ const cutsOff = (fault: Fault): boolean => {
   const { links, targetKind } = faultShape(fault.kind)
   return links !== undefined && targetKind !== "link" && isOutage(fault)
 }
+const cutLinks = new WeakMap<Fault, ReturnType<typeof linksOf> | undefined>()
+/** The links that a fault cuts, if any. A frame tests every pair of nodes, so the target is parsed only once. */
+const cutLinksOf = (fault: Fault) => {
+  if (!cutLinks.has(fault)) cutLinks.set(fault, isOutage(fault) && faultShape(fault.kind).links ? linksOf(fault) : undefined)
+  return cutLinks.get(fault)
+}
 const isRegional = ({ kind }: Fault): boolean => faultShape(kind).targetKind === "region"
 
 /** What the keys and clicks for a node do to a whole region. */
@@ -75,8 +79,6 @@ export const initialState = () => ({
   clients: new Map<string, { succeeded: number; since?: number | undefined; isOk?: boolean }>(),
   calls: { started: 0, succeeded: 0, failed: 0, areRequests: false },
   requests: new RequestHistory(),
-  /** By link: the latency of its latest drawn message. */
-  latencies: new Map<string, number>(),
   /** By message number, oldest first. */
   sent: new Map<number, SentMessage>(),
   captions: [] as Caption[],
@@ -128,8 +130,17 @@ export class LiveCluster implements ClusterState {
   readonly isCut = (from: string, to: string): boolean => {
     const [a, b] = [this.members.get(from), this.members.get(to)]
     if (a === undefined || b === undefined || a === b) return false
-    return [...this.state.faults.values()].some((fault) => isOutage(fault) && linksOf(fault)(a, b))
+    for (const fault of this.state.faults.values()) if (cutLinksOf(fault)?.(a, b)) return true
+    return false
   }
+
+  /** Whether any fault stops all messages on a link. */
+  get hasCuts(): boolean {
+    return [...this.state.faults.values()].some(cutLinksOf)
+  }
+
+  /** The nodes that a box stands for. */
+  readonly nodesOf = ({ id, nodes }: Box): readonly string[] => nodes ?? (this.members.has(id) ? [id] : [])
 
   readonly client = (id: string): { readonly succeeded: number; readonly status: TextSpan } => {
     const { succeeded = 0, since, isOk } = this.state.clients.get(id) ?? {}
@@ -270,8 +281,8 @@ export class LiveCluster implements ClusterState {
 
   /** Remembers a message until it is older than `memory` microseconds. */
   send(number: number, message: SentMessage, memory: number): void {
-    const { sent, latencies } = this.state
-    sent.set(number, { ...message, latency: latencies.get(`${message.from} ${message.to}`) })
+    const { sent } = this.state
+    sent.set(number, message)
     for (const [old, { at }] of sent) {
       if (at >= message.at - memory && sent.size <= maxMessages) break
       sent.delete(old)
@@ -286,10 +297,6 @@ export class LiveCluster implements ClusterState {
       const message = sent.get(n)
       if (message)
         message.fate = kind === Kind.drop && dropReasons[detail] !== "answer too late" ? "dropped" : "delivered"
-      if (message?.fate === "delivered") {
-        message.arrivedAt ??= entry.at
-        this.state.latencies.set(`${message.from} ${message.to}`, Math.max(1, message.arrivedAt - message.at))
-      }
     } else if (kind === Kind.fault) {
       const fault = value as Fault
       if (!faultShape(fault.kind).instant) faults.set(index, fault)

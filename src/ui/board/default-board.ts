@@ -193,7 +193,7 @@ export const defaultBoard = (cluster: LiveCluster, survey: BaselineSurvey): Live
       const isSplit = depth > 0 && stages.length < 3 && minor.length > 0 && major.length > 0
       return isSplit ? [columnOf(major, []), columnOf(minor, [])] : [columnOf(byRole, clients)]
     })
-    return { tally: cluster.tallies[0], columns, wires: "any" } as const
+    return { tally: cluster.tallies[0], columns }
   }
   return { draw, crossing: Math.max(100, duration / 100) }
 }

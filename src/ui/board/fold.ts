@@ -20,7 +20,8 @@ import { type Run, withNamesOf } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
 import { type Caption, crossingsRemembered, initialState, LiveCluster, type Member } from "./cluster.ts"
 import { type BaselineSurvey, defaultBoard, surveyOf } from "./default-board.ts"
-import { sidesOf } from "./logs.ts"
+import { rowsBySide } from "./logs.ts"
+import { arrange } from "./partitions.ts"
 import type { StripText } from "./strip.ts"
 import { type Hop, Trails } from "./trail.ts"
 
@@ -118,10 +119,11 @@ export class RunBoard {
   get order(): readonly string[] {
     const { model } = this
     const { members } = this.cluster
-    const drawn = model.columns.flatMap(({ boxes = [], logs }) =>
+    const { columns } = arrange(model.regions ? [] : model.columns.map(({ boxes = [] }) => boxes), this.cluster)
+    const drawn = model.columns.flatMap(({ logs }, nth) =>
       logs === undefined
-        ? boxes.flatMap(({ id, nodes = [id] }) => nodes)
-        : [...sidesOf(logs, this.cluster).flat(), ...logs.clients].map(({ node }) => node),
+        ? (columns[nth] ?? []).flatMap(this.cluster.nodesOf)
+        : [...rowsBySide(logs, this.cluster).flat(), ...logs.clients].map(({ node }) => node),
     )
     const servers = [...members.values()].flatMap(({ id, client }) => (client || this.title ? [] : id))
     return model.regions ?? [...new Set([...drawn, ...servers])].filter((id) => members.has(id))

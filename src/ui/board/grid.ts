@@ -2,7 +2,7 @@
 import type { Board, Box, Milestone, TextSpan } from "#simulator/kit"
 import { formatSeconds } from "#simulator/text"
 import { clamp } from "#simulator/util"
-import { type BoxContext, badgeOf, colourOf, drawRow, nodesOf, target } from "./boxes.ts"
+import { type BoxContext, badgeOf, colourOf, drawRow, target } from "./boxes.ts"
 import type { LiveCluster } from "./cluster.ts"
 import type { NamedJourney, RunBoard } from "./fold.ts"
 import { type MarkSheet, type Rect, widthOfSpans } from "./marks.ts"
@@ -41,7 +41,7 @@ type Label = readonly [x: number, span: TextSpan]
 /** A badge above each node that is in other trouble than its region. If these do not fit, one badge counts the nodes of each trouble. */
 const badgesOf = (scene: BoxContext, boxes: readonly Box[], lefts: readonly number[], shared: string | undefined) => {
   const { cluster, selected } = scene
-  const nodes = boxes.flatMap((box, column) => nodesOf(box, cluster).map((id) => ({ id, x: lefts[column] ?? 0 })))
+  const nodes = boxes.flatMap((box, column) => cluster.nodesOf(box).map((id) => ({ id, x: lefts[column] ?? 0 })))
   const troubled = nodes.flatMap(({ id, x }) => {
     const trouble = cluster.troubleOf(id)
     return trouble === undefined || trouble === shared ? [] : { id, x, trouble }
@@ -91,7 +91,7 @@ const drawHeading = (
 /** Draws the rows of a box, and returns the place of each of its nodes. A node without a row of its own has the first one. */
 const drawCell = (scene: BoxContext, box: Box, rect: Rect, spacing: number) => {
   const { sheet, cluster } = scene
-  const nodes = nodesOf(box, cluster)
+  const nodes = cluster.nodesOf(box)
   target(scene, nodes[0], rect)
   const rows = box.rows.slice(0, Math.ceil(rect.height / spacing)).map(({ node, ...row }, nth) => {
     const line = { ...rect, y: rect.y + nth * spacing, height: 1 }

@@ -2,7 +2,10 @@
 import type { LogTable, LogTableRow, TextSpan } from "#simulator/kit"
 import { type BoxContext, badgeOf, target } from "./boxes.ts"
 import type { LiveCluster } from "./cluster.ts"
-import { cellsAlong, formFor, type Rect } from "./marks.ts"
+import { formFor, type Rect } from "./marks.ts"
+import { brokenLinks, drawPartition, sidesOf } from "./partitions.ts"
+import type { Hop, Place } from "./trail.ts"
+import { drawHops } from "./wires.ts"
 
 /** The offsets of a row's fields from its left edge, and their total width. */
 const fields = { role: 5, epoch: 15, timer: 21, width: 28 } as const
@@ -10,18 +13,9 @@ const fields = { role: 5, epoch: 15, timer: 21, width: 28 } as const
 const minWidthBeside = 56
 const gapWidth = 2
 
-/** The rows, grouped into sides that exchange no messages. */
-export const sidesOf = ({ rows }: LogTable, { isCut }: LiveCluster): readonly (readonly LogTableRow[])[] => {
-  const sides: LogTableRow[][] = []
-  for (const first of rows) {
-    if (sides.some((side) => side.includes(first))) continue
-    const reached = new Set([first.node])
-    for (const from of reached)
-      for (const { node } of rows) if (!isCut(from, node) || !isCut(node, from)) reached.add(node)
-    sides.push(rows.filter(({ node }) => reached.has(node)))
-  }
-  return sides
-}
+/** The rows, grouped by the sides of a partition. */
+export const rowsBySide = ({ rows }: LogTable, cluster: LiveCluster): readonly (readonly LogTableRow[])[] =>
+  sidesOf(rows.map(({ node }) => node), cluster).map((side) => rows.filter(({ node }) => side.includes(node)))
 
 /** A column: its position in `LogTable.indexes`, its log index, and its offset in cells. */
 interface Column {
@@ -53,15 +47,6 @@ const columnsOf = ({ indexes, rows }: LogTable, room: number): readonly [readonl
 const nameOf = ({ selected }: BoxContext, node: string): TextSpan =>
   node === selected ? [`▸${node}`, "mark", "chip"] : [` ${node}`, "strong", "bold"]
 
-/** The links of a node that are cut although no line of a partition shows that. */
-const brokenLinks = ({ isCut }: LiveCluster, node: string, peers: readonly string[]): string =>
-  peers
-    .flatMap((peer) => {
-      const arrow = `${isCut(peer, node) ? "←" : ""}${isCut(node, peer) ? "→" : ""}`
-      return arrow === "" ? [] : `✗${arrow}${peer}`
-    })
-    .join(" ")
-
 const drawFields = (
   scene: BoxContext,
   row: LogTableRow,
@@ -77,14 +62,10 @@ const drawFields = (
   if (votes !== undefined) sheet.line(x + fields.timer, y, 5, [votes])
   else if (timer !== undefined)
     sheet.marks.push({ kind: "meter", x: x + fields.timer, y, width: 5, height: 1, shares: [timer] })
-  const links = brokenLinks(
-    cluster,
-    node,
-    side.map((each) => each.node),
-  )
+  const links = brokenLinks(cluster, [node], () => side.map((each) => each.node))
   const remarks: readonly TextSpan[] = [
-    ...(links === "" ? [] : [[links, "bad", "bold"] as const]),
-    ...(trouble === undefined || trouble === "DOWN" || (links !== "" && trouble !== "PAUSED")
+    ...(links === undefined ? [] : [links]),
+    ...(trouble === undefined || trouble === "DOWN" || (links && trouble !== "PAUSED")
       ? []
       : [badgeOf(trouble)]),
     ...(remark === undefined ? [] : [remark]),
@@ -120,55 +101,15 @@ const drawEntries = (
   }
 }
 
-/** Draws the latest message to each node as an arrow from its sender's row. Each sender has its own lane, left of `x`. */
-const drawArrows = (
-  { sheet, cluster }: BoxContext,
-  tops: ReadonlyMap<string, number>,
-  x: number,
-  since: number,
-): void => {
-  const recent = [...cluster.state.sent.values()].filter(
-    ({ from, arrivedAt = -Infinity }) => tops.has(from) && arrivedAt >= since,
-  )
-  const arrows = [...tops].flatMap(([node, y]) => {
-    const message = recent.findLast(({ from, to }) => to === node && !cluster.isCut(from, to))
-    return message === undefined ? [] : { ...message, y }
-  })
-  const senders = [...tops.keys()].filter((node) => arrows.some(({ from }) => from === node))
-  for (const { from, y, colour = "dim" } of arrows) {
-    const [start = y, lane] = [tops.get(from), x - 2 - (senders.indexOf(from) % 2)]
-    sheet.marks.push({
-      kind: "wire",
-      colour,
-      path: cellsAlong([
-        [x - 1, start],
-        [lane, start],
-        [lane, y],
-        [x - 1, y],
-      ]),
-    })
-  }
-  for (const { y, colour = "dim" } of arrows) sheet.write(x - 1, y, [["→", colour, "bold"]])
-}
-
 /** Draws the clients side by side. Each has its status, or the nodes that it cannot reach. */
 const drawClients = (scene: BoxContext, { clients, rows }: LogTable, { x, y, width }: Rect): void => {
   const step = Math.min(30, Math.floor(width / clients.length))
   for (const [nth, { node, status }] of clients.entries()) {
     const trouble = scene.cluster.troubleOf(node)
-    const links = brokenLinks(
-      scene.cluster,
-      node,
-      rows.map((row) => row.node),
-    )
+    const links = brokenLinks(scene.cluster, [node], () => rows.map((row) => row.node))
     const spans: TextSpan[] = [nameOf(scene, node), [" "], trouble === "DOWN" ? badgeOf(trouble) : status]
-    const whole = [...spans, [[` ${links}`, ` ${links.replace(/ ✗←?→?/g, ",")}`, " ✗"], "bad"] as const]
-    scene.sheet.line(
-      x + nth * step,
-      y,
-      step - 1,
-      links !== "" && formFor(whole, step - 1) !== undefined ? whole : spans,
-    )
+    const forms: TextSpan[][] = links === undefined ? [] : [[...spans, [" "], links], [...spans.slice(0, 2), links]]
+    scene.sheet.line(x + nth * step, y, step - 1, forms.find((form) => formFor(form, step - 1) !== undefined) ?? spans)
     target(scene, node, { x: x + nth * step, y, width: step - 1, height: 1 })
   }
 }
@@ -176,13 +117,13 @@ const drawClients = (scene: BoxContext, { clients, rows }: LogTable, { x, y, wid
 /** The number of lines that a table needs where its entries go under its fields. */
 export const stackedHeightOf = ({ rows }: LogTable): number => 5 * rows.length + 3
 
-/** Draws a table. Messages that have arrived since the time `since`, in microseconds, get an arrow. */
-export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, since: number): void => {
+/** Draws a table, with a wire on its left for the first of the hops to each row. */
+export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, hops: readonly Hop[]): void => {
   const { sheet, cluster } = scene
   const [x, width] = [area.x + 3, area.width - 3]
   const isBeside = width >= minWidthBeside
   const [left, headings] = isBeside ? [x + fields.width, 1] : [x + 2, 2]
-  const sides = sidesOf(table, cluster)
+  const sides = rowsBySide(table, cluster)
   const free = area.height - headings - 1
   // A row keeps its last line for a partition if there is room, so that rows do not move when one begins.
   const pitch = Math.min(6, Math.floor((free + 1) / table.rows.length))
@@ -192,15 +133,16 @@ export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, since: 
   const [columns, step] = columnsOf(table, x + width - left)
   sheet.write(x + fields.role, area.y, [["role      epoch timer", "dim"]])
   for (const { index, offset } of columns) sheet.write(left + offset, area.y + headings - 1, [[`${index}`, "dim"]])
-  const tops = new Map<string, number>()
+  const places = new Map<string, Place>()
   let y = area.y + headings
   for (const [nth, side] of sides.entries()) {
     if (nth > 0) {
       y += Number(isTight)
-      sheet.write(x, y - (isBeside && pitch > 4 ? 2 : 1), [["╌╌╌╌ partition ".padEnd(width, "╌"), "bad"]])
+      const line = y - (isBeside && pitch > 4 ? 2 : 1)
+      drawPartition(sheet, [[x, line], [x + width - 1, line]])
     }
     for (const row of side) {
-      tops.set(row.node, y)
+      places.set(row.node, { column: 0, y, left: x, right: x + width })
       target(scene, row.node, { x, y, width, height })
       drawFields(scene, row, side, { x, y, width, height: isBeside ? height : 2 })
       sheet.isDimmed = cluster.troubleOf(row.node) === "DOWN"
@@ -209,6 +151,8 @@ export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, since: 
       y += isTight ? height : pitch
     }
   }
-  drawArrows(scene, tops, x, since)
+  const latest = table.rows.flatMap(({ node }) => hops.find(({ from, to }) => to === node && places.has(from)) ?? [])
+  // A triangle would look like the mark of the selected node.
+  drawHops(sheet, latest.map((hop) => ({ ...hop, arrowhead: "→" })), places, 4, area)
   drawClients(scene, table, { x, y: Math.min(y, area.y + area.height - 1), width, height: 1 })
 }

@@ -1,6 +1,6 @@
 /** The wire of one request. Each of its messages is drawn from the row of its sender to the row of its receiver. */
 import type { Colour, Leg } from "#simulator/kit"
-import { cellsAlong, type MarkSheet, type Point } from "./marks.ts"
+import { cellsAlong, type Mark, type MarkSheet, type Point } from "./marks.ts"
 
 /** A message between two nodes. A `moving` one has covered the share `progress` of its way. */
 export interface Hop {
@@ -9,6 +9,15 @@ export interface Hop {
   readonly state: "unsent" | "moving" | "delivered" | "dropped"
   readonly message?: number
   readonly progress?: number
+  /** Default: that of its state. */
+  readonly colour?: Colour
+  /** Default: a triangle. */
+  readonly arrowhead?: string
+}
+
+/** A hop with the cells that it passes. */
+export interface Wire extends Hop {
+  readonly path: readonly Point[]
 }
 
 /** A message that was sent at the time `at`, in microseconds. */
@@ -22,7 +31,7 @@ const maxRequests = 100
 /** A message whose link has delivered nothing yet moves as if it took this many microseconds. */
 const unknownLatency = 40_000
 /** A moving message stays clear of the arrowhead. */
-const maxProgress = 0.9
+export const maxProgress = 0.9
 
 /** The latest path of each recent request. A board copies it, so it has no `#private` fields, and shares its frozen paths. */
 export class Trails {
@@ -76,13 +85,17 @@ export class Trails {
 }
 
 /** The row of a node. Its text covers the cells from `left` until before `right`. */
-export interface RowPlace {
-  /** Whether the node is down or isolated. A wire that has reached it earlier is then dimmed. */
-  readonly isDimmed?: boolean
+export interface Place {
   readonly column: number
   readonly y: number
   readonly left: number
   readonly right: number
+}
+
+/** The row of a node in a grid. */
+export interface RowPlace extends Place {
+  /** Whether the node is down or isolated. A wire that has reached it earlier is then dimmed. */
+  readonly isDimmed?: boolean
   /** The free cell on its right in which a wire runs up or down to another row of the same column. */
   readonly lane: number
 }
@@ -108,22 +121,32 @@ const colours: Readonly<Record<Hop["state"], Colour>> = {
   delivered: "accent",
 }
 
-/** Draws the hops whose nodes have a place. A dashed wire is yet to be sent, and one that ends in a cross was dropped. */
-export const drawTrail = (sheet: MarkSheet, hops: readonly Hop[], places: ReadonlyMap<string, RowPlace>): void => {
-  const rankOf = ({ state }: Hop) => Object.keys(colours).indexOf(state)
-  for (const { state, message = 0, progress = 0, ...ends } of hops.toSorted((a, b) => rankOf(a) - rankOf(b))) {
-    const [from, to] = [places.get(ends.from), places.get(ends.to)]
-    const corners = from && to && cornersOf(from, to)
-    if (corners === undefined) continue
-    const path = cellsAlong(corners)
-    const colour = from?.isDimmed || to?.isDimmed ? "dim" : colours[state]
-    const [x, y] = path.at(-1) as Point
-    const head = from?.column === to?.column ? "◂" : "▸"
+/** Draws wires. A dashed one is yet to be sent, and one that ends in a cross was dropped. */
+export const drawWires = (sheet: MarkSheet, wires: readonly Wire[]): void => {
+  const rankOf = ({ state, colour }: Hop) => (colour === "border" ? -1 : Object.keys(colours).indexOf(state))
+  /** By cell: the arrowhead or the message on top. */
+  const [heads, dots] = [new Map<string, Mark>(), new Map<string, Mark>()]
+  for (const wire of wires.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const { path, state, message: id = 0, progress = 0, colour = colours[state] } = wire
+    const cellAt = ([x, y]: Point) => ({ x, y, width: 1, height: 1 })
+    const [before, end] = path.slice(-2) as [Point, Point]
+    const [text, ink] = state === "dropped" ? ["✗", "bad" as const] : [wire.arrowhead ?? (before[0] < end[0] ? "▸" : "◂"), colour]
     sheet.marks.push({ kind: "wire", path, colour, isDashed: state === "unsent" })
-    sheet.write(x, y, [state === "dropped" ? ["✗", "bad", "bold"] : [head, colour, "bold"]])
-    if (state !== "moving") continue
+    heads.set(String(end), { kind: "text", ...cellAt(end), text, colour: ink, look: "bold" })
     const exact = path[Math.floor(progress * (path.length - 1))] as Point
-    const dot = { x: exact[0], y: exact[1], width: 1, height: 1 }
-    sheet.marks.push({ kind: "message", id: message, ...dot, text: "●", colour: "accent", exact })
+    if (state === "moving")
+      dots.set(String(exact), { kind: "message", id, ...cellAt(exact), text: "●", colour: "accent", exact })
   }
+  sheet.marks.push(...new Map([...dots, ...heads]).values())
+}
+
+/** Draws the hops whose nodes have a place in a grid. */
+export const drawTrail = (sheet: MarkSheet, hops: readonly Hop[], places: ReadonlyMap<string, RowPlace>): void => {
+  const wires = hops.flatMap((hop) => {
+    const [from, to] = [places.get(hop.from), places.get(hop.to)]
+    const corners = from && to && cornersOf(from, to)
+    const colour = from?.isDimmed || to?.isDimmed ? "dim" : colours[hop.state]
+    return corners === undefined ? [] : { ...hop, colour, path: cellsAlong(corners) }
+  })
+  drawWires(sheet, wires)
 }

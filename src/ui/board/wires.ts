@@ -1,138 +1,96 @@
-/** The layout of wires and messages. They use only the gutters between the columns, so they cannot touch a box or its text. */
-
-import type { Colour } from "#simulator/kit"
-import { clamp } from "#simulator/util"
+/** Chooses the wires of a board that is no grid, and finds a free way for each. A wire that has none is not drawn. */
 import { crossingsRemembered, type SentMessage } from "./cluster.ts"
 import type { RunBoard } from "./fold.ts"
 import { cellsAlong, type MarkSheet, type Point, type Rect } from "./marks.ts"
+import { drawWires, type Hop, maxProgress, type Place, type Wire } from "./trail.ts"
 
-/** The rectangle of a box, and the index of its column. */
-export interface Place {
-  readonly rect: Rect
-  readonly column: number
+/** A hop for each link that has recently carried a message, the latest first. A link that is cut has none. */
+export const trafficOf = ({ cluster, crossing }: RunBoard, crossings = crossingsRemembered): readonly Hop[] => {
+  const { sent, micros } = cluster.state
+  const recent = [...sent].filter(([, { at }]) => micros - at <= crossings * crossing).reverse()
+  return [...Map.groupBy(recent, ([, { from, to }]) => `${from} ${to}`).values()].flatMap((all): Hop[] => {
+    const [message, { from, to, at, fate, colour = "plain" }] = all[0] as [number, SentMessage]
+    const isDropped = all.find(([, each]) => each.fate !== undefined)?.[1].fate === "dropped"
+    if (cluster.isCut(from, to) || !cluster.isUp(from) || !(isDropped || cluster.isUp(to))) return []
+    if (isDropped) return [{ from, to, state: "dropped" }]
+    const [state, age] = [fate ?? "moving", (micros - at) / crossing] as const
+    return [{ from, to, state, message, progress: Math.min(maxProgress, age), colour: age < 1 ? colour : "border" }]
+  })
 }
 
-export interface Gutters {
-  readonly width: number
-  /** The number of gutters. Each column has one on its right, except perhaps the last. */
-  readonly count: number
-  /** The row below the boxes for wires that skip a column, if there is one. */
-  readonly channel: number | undefined
+/** The traffic of the selected node. Without a selection, it is that of a leader, or else of the node with the most links. */
+export const trafficAround = (board: RunBoard, selected: string | undefined): readonly Hop[] => {
+  const traffic = trafficOf(board)
+  const around = (node: string | undefined) => traffic.filter(({ from, to }) => from === node || to === node)
+  if (selected !== undefined) return around(selected)
+  const busiest = board.order.toSorted((a, b) => around(b).length - around(a).length)
+  return around(busiest.find((node) => board.cluster.isLeader(node) && around(node).length > 0) ?? busiest[0])
 }
 
-interface Wire {
-  readonly from: Place
-  readonly to: Place
-  /** It is undefined while the wire is idle. */
-  colour?: Colour
-  /** Whether the latest message was dropped, and how many recent ones were. */
-  isBroken: boolean
-  drops: number
-  readonly moving: (readonly [id: number, message: SentMessage, progress: number])[]
-}
-
-const maxMessagesOnWire = 3
-const lastShareInFlight = 0.8
-
-/** The wires of the board's links and of its recent messages, from top to bottom. */
-const wiresOf = ({ model, cluster, crossing }: RunBoard, places: ReadonlyMap<string, Place>, gutters: Gutters) => {
-  const wires = new Map<string, Wire>()
-  const wireOf = (a: string, b: string): Wire | undefined => {
-    const [from, to] = [places.get(a), places.get(b)]
-    if (from === undefined || to === undefined || from.rect === to.rect) return undefined
-    const distance = Math.abs(from.column - to.column)
-    if (distance === 0 ? from.column >= gutters.count : distance > 1 && gutters.channel === undefined) return undefined
-    const key = `${from.column} ${from.rect.y} ${to.column} ${to.rect.y}`
-    if (!wires.has(key)) wires.set(key, { from, to, isBroken: false, drops: 0, moving: [] })
-    return wires.get(key)
+/** The ways from one place to another, the best first. They leave the middle of a gutter to the line of a partition. */
+function* waysOf(from: Place, to: Place, gutter: number, area: Rect): Generator<readonly Point[]> {
+  const inset = gutter > 7 ? 2 : 1
+  /** The cell at which a wire meets a place, and the lanes of the gutter on that side, the nearest first. */
+  const sideOf = ({ left, right }: Place, direction: number) => {
+    const port = direction > 0 ? right : left - 1
+    return [port, [inset, gutter - 1 - inset].map((offset) => port + direction * offset)] as const
   }
-  for (const [from, to] of model.links ?? [])
-    Object.assign(wireOf(from, to) ?? {}, { isBroken: cluster.isCut(from, to) })
-  for (const [id, message] of cluster.state.sent) {
-    const { from, to, at, arrivedAt, latency, fate, colour = "dim" } = message
-    const { micros } = cluster.state
-    const wire = micros - at > crossingsRemembered * crossing ? undefined : wireOf(from, to)
-    if (wire === undefined) continue
-    if (!message.isQuiet) wire.colour = colour
-    if (fate !== undefined) wire.isBroken = fate === "dropped"
-    if (fate === "dropped") wire.drops++
-    // A box changes when a message arrives, so a message is at the end of its wire exactly from then on.
-    else if (arrivedAt === undefined)
-      wire.moving.push([id, message, lastShareInFlight * Math.min(1, (micros - at) / (latency ?? crossing))])
-    else if (micros - arrivedAt < crossing) wire.moving.push([id, message, 1])
-  }
-  return [...wires.values()].sort((a, b) => a.to.rect.y - b.to.rect.y || a.from.rect.y - b.from.rect.y)
-}
-
-const middleOf = ({ y, height }: Rect): number => y + Math.floor((height - 1) / 2)
-const rightOf = ({ x, width }: Rect): number => x + width
-
-/** The corners of a wire. They depend only on its two boxes, so a wire never moves. */
-const cornersOf = ({ from, to }: Wire, { width, channel = 0 }: Gutters): readonly Point[] => {
-  const [a, b] = [from.rect, to.rect]
-  const through = (x1: number, y1: number, lane: number, y2: number, x2: number): readonly Point[] => [
-    [x1, y1],
-    [lane, y1],
-    [lane, y2],
-    [x2, y2],
-  ]
-  if (from.column === to.column) {
-    // It uses the last row of each box, and a lane of its own, to stay apart from the wires to the next column.
-    const lastRowOf = ({ y, height }: Rect) => y + Math.max(0, height - 2)
-    return through(rightOf(a), lastRowOf(a), rightOf(a) + (width > 5 ? 3 : 1), lastRowOf(b), rightOf(b))
-  }
-  const isForward = from.column < to.column
-  const [x1, x2] = isForward ? [rightOf(a), b.x - 1] : [a.x - 1, rightOf(b)]
-  const [y1, y2] = [middleOf(a), middleOf(b)]
-  if (Math.abs(from.column - to.column) > 1) {
-    const [down, up] = isForward ? [x1 + 2, x2 - 2] : [x1 - 2, x2 + 2]
-    return [...through(x1, y1, down, channel, up), [up, y2], [x2, y2]]
-  }
-  const isLevel = Math.abs(y1 - y2) <= 1 && y2 > a.y && y2 < a.y + a.height - 1
-  // A wire that bends leaves a tall box on a row of its own, so that it is not mistaken for a straight one.
-  const exit = isLevel ? y2 : a.height > 4 || (a.height > 3 && y2 > y1) ? y1 + Math.sign(y2 - y1) : y1
-  return through(x1, exit, Math.max(x1, x2) - (width > 7 ? 3 : 1), y2, x2)
-}
-
-export const drawWires = (
-  sheet: MarkSheet,
-  board: RunBoard,
-  places: ReadonlyMap<string, Place>,
-  gutters: Gutters,
-): void => {
-  const rank = ({ isBroken, colour }: Wire) => (isBroken ? 2 : colour === undefined ? 0 : 1)
-  const wires = wiresOf(board, places, gutters)
-    .sort((a, b) => rank(a) - rank(b))
-    .map((wire) => ({ ...wire, path: cellsAlong(cornersOf(wire, gutters)) }))
-  for (const { path, isBroken, colour = "border" } of wires)
-    sheet.marks.push({ kind: "wire", path, colour: isBroken ? "badFill" : colour })
-  const taken = new Set<string>()
-  const claim = (x: number, y: number, width: number): boolean => {
-    const cells = Array.from({ length: width }, (_, offset) => `${x + offset} ${y}`)
-    if (cells.some((cell) => taken.has(cell))) return false
-    for (const cell of cells) taken.add(cell)
-    return true
-  }
-  // Wires that end in the same cell share the head of the most important one.
-  for (const { path, to, isBroken, drops, colour = "border" } of wires.toReversed()) {
-    const [x, y] = path.at(-1) as Point
-    const isForward = x < to.rect.x
-    const count = isBroken && gutters.width > 7 && drops > 1 ? String(Math.min(99, drops)) : ""
-    const text = isBroken ? (isForward ? `${count}✗` : `✗${count}`) : isForward ? "▸" : "◂"
-    const left = isForward ? x - count.length : x
-    if (claim(left, y, text.length)) sheet.write(left, y, [[text, isBroken ? "bad" : colour, "bold"]])
-  }
-  for (const { path, moving, from, to } of wires)
-    for (const [id, { label = "", colour = "strong" }, progress] of moving.slice(-maxMessagesOnWire).reverse()) {
-      const along = progress * (path.length - 2)
-      const [[x, y], [nextX, nextY]] = [path[Math.floor(along)], path[Math.floor(along) + 1]] as [Point, Point]
-      const gutter = rightOf((from.column < to.column ? from : to).rect)
-      const hasRoom = label !== "" && label.length <= gutters.width - 2 && Math.abs(from.column - to.column) < 2
-      const text = hasRoom ? label : "●"
-      const centred = x - Math.floor(text.length / 2)
-      const left = hasRoom ? clamp(centred, gutter + 1, gutter + gutters.width - 1 - text.length) : x
-      const exact: Point = [left + (left === centred ? (nextX - x) * (along % 1) : 0), y + (nextY - y) * (along % 1)]
-      if (claim(left, y, text.length))
-        sheet.marks.push({ kind: "message", id, x: left, y, width: text.length, height: 1, text, colour, exact })
+  const direction = Math.sign(to.column - from.column)
+  for (const side of direction === 0 ? [1, -1] : [direction]) {
+    const [[start, lanes], [end, last]] = [sideOf(from, side), sideOf(to, direction === 0 ? side : -side)]
+    const through = (...corners: readonly Point[]) => cellsAlong([[start, from.y], ...corners, [end, to.y]])
+    if (Math.abs(to.column - from.column) < 2) {
+      for (const lane of direction > 0 ? lanes.toReversed() : lanes) yield through([lane, from.y], [lane, to.y])
+      continue
     }
+    // It passes the columns in between on any free row.
+    const detourOf = (y: number) => Math.abs(y - from.y) + Math.abs(y - to.y)
+    const rows = Array.from({ length: area.height }, (_, nth) => area.y + nth).sort((a, b) => detourOf(a) - detourOf(b))
+    const [first = start, second = end] = [lanes[1], last[1]]
+    for (const y of rows) yield through([first, from.y], [first, y], [second, y], [second, to.y])
+  }
+}
+
+/** Whether a cell of an area is free of all that is drawn so far. */
+const freeCellsOf = ({ marks, targets }: MarkSheet, { x, y, width, height }: Rect) => {
+  const isTaken = new Uint8Array((x + width) * (y + height))
+  const rects = marks.flatMap((mark): readonly Rect[] =>
+    mark.kind === "wire" ? mark.path.map(([x, y]) => ({ x, y, width: 1, height: 1 })) : [mark],
+  )
+  for (const rect of [...rects, ...targets])
+    for (let row = Math.round(rect.y); row < Math.round(rect.y) + rect.height; row++)
+      isTaken.fill(1, row * (x + width) + rect.x, row * (x + width) + Math.min(x + width, rect.x + rect.width))
+  return ([column, row]: Point) => column >= x && column < x + width && isTaken[row * (x + width) + column] === 0
+}
+
+/** Two wires may touch only if they have a node in common, and if a cross at the end of one cannot be taken for the other's. */
+const areCompatible = (one: Wire, other: Wire): boolean => {
+  const touches = ([x, y]: Point, { path }: Wire) => path.some((cell) => cell[0] === x && cell[1] === y)
+  if (![one.from, one.to].some((node) => node === other.from || node === other.to))
+    return !one.path.some((cell) => touches(cell, other))
+  const [dropped, working] = one.state === "dropped" ? [one, other] : [other, one]
+  return dropped.state !== "dropped" || working.state === "dropped" || !touches(dropped.path.at(-1) as Point, working)
+}
+
+/** Draws hops between the places of their nodes, within an area whose columns are `gutter` cells apart. Earlier hops take precedence. */
+export const drawHops = (
+  sheet: MarkSheet,
+  hops: readonly Hop[],
+  places: ReadonlyMap<string, Place>,
+  gutter: number,
+  area: Rect,
+): void => {
+  if (hops.length === 0) return
+  const isFree = freeCellsOf(sheet, area)
+  const wires: Wire[] = []
+  for (const hop of hops) {
+    const [from, to] = [places.get(hop.from), places.get(hop.to)]
+    if (from === undefined || to === undefined || (from.column === to.column && from.y === to.y)) continue
+    for (const path of waysOf(from, to, gutter, area)) {
+      if (!path.every(isFree) || !wires.every((other) => areCompatible({ ...hop, path }, other))) continue
+      wires.push({ ...hop, path })
+      break
+    }
+  }
+  drawWires(sheet, wires)
 }

@@ -53,9 +53,7 @@ const joined = (items: readonly Item[]): readonly Item[] => {
 const Items = ({ items, x, y }: Pick<Rect, "x" | "y"> & { readonly items: readonly Item[] }) =>
   joined(items).map((item, nth) => <BoardItem key={nth} {...item} x={item.x - x} y={item.y - y} />)
 
-const corners = { topLeft: "░", topRight: "░", bottomLeft: "░", bottomRight: "░" }
-const wall = { ...corners, top: "░", bottom: "░", left: "░", right: "░" }
-const borders = { thin: "round", thick: "bold", wall } as const
+const borders = { thin: "round", thick: "bold" } as const
 
 /** Its title and its badges are items at row -1, on the border. */
 const NodeBox = memo(

@@ -5,7 +5,7 @@ import type { CaptionStop } from "../film/story.ts"
 import type { Scene } from "../scene.ts"
 import { openingOf } from "../session/opening.ts"
 import type { Session, ViolationInfo } from "../session/session.ts"
-import { hopCaption, requestLines } from "./request-follower.ts"
+import { followedHops, hopCaption, requestLines } from "./request-follower.ts"
 
 interface ScreenState {
   /** The selected node or region. */
@@ -61,6 +61,7 @@ export const boardCaptions = (session: Session, screen: ScreenState): Scene["boa
     violation,
     question: caption?.text === question ? undefined : question,
     caption,
+    hops: followedHops(session),
     requests: requestLines(session, describe),
   }
 }

@@ -14,6 +14,8 @@ const restMillis = 800
 const maxSlices = 100
 /** A hop stays the caption for this many wall seconds after its rest. */
 const captionSeconds = 1
+/** The wire of a request stays for this many wall seconds after its latest step. */
+const trailSeconds = 2
 
 export class Follower {
   #rest = { at: -1, millis: 0 }
@@ -52,6 +54,20 @@ export const hopCaption = ({ view, at, pace, run, describable }: Session): Capti
   // It has one line on the smallest screen, which leaves the other to the request.
   const text = truncate(entryFormatter(describable, "summarize")(step) || "a response", 64 - `${from}${to}`.length)
   return { at: step.at, label: `${from} ${isDropped ? "✗" : "→"} ${to}`, text, colour: isDropped ? "warn" : "accent" }
+}
+
+/** The hops of the request that has just made a step, the latest first. */
+export const followedHops = ({ view, at, pace, run }: Session): Scene["board"]["hops"] => {
+  const { step, hops } = view.requests
+  if (step === undefined || at > step.at + trailSeconds * pace) return undefined
+  return hops.toReversed().flatMap((hop) => {
+    const isDropped = hop.kind === Kind.drop
+    if (isDropped && hop.at < step.at) return []
+    // A message can be dropped at either end, so only its `send` entry has the direction.
+    const { node, peer } = isDropped ? run.trace.entry(hop.cause) : { node: hop.peer, peer: hop.node }
+    const [from = "", to = ""] = [node, peer].map((index) => view.cast[index]?.id)
+    return { from, to, state: isDropped ? "dropped" : "delivered" }
+  })
 }
 
 /** A line for each of the latest requests, with its response and its retries. */

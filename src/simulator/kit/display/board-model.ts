@@ -155,22 +155,12 @@ export interface Board {
    */
   readonly regions?: readonly string[]
   /** The request whose messages are drawn as a wire. `unsent` has the messages that a node has yet to send for it. */
-  readonly followed?:
-    | { readonly id: string; readonly unsent?: readonly (readonly [from: string, to: string])[] }
-    | undefined
-  /** The links that are drawn even when they are idle, between the ids of nodes or boxes. */
-  readonly links?: readonly (readonly [from: string, to: string])[]
-  /** `any` also draws messages that skip a column, or stay in the last one. */
-  readonly wires?: "any"
+  readonly followed?: { readonly id: string; readonly unsent?: readonly (readonly [from: string, to: string])[] } | undefined
 }
 
 /** How a message is drawn. */
 export interface MessageStyle {
   readonly colour?: Colour
-  /** A few characters that move in place of a dot. */
-  readonly label?: string
-  /** Whether only the dot has the colour, and not the wire. */
-  readonly isQuiet?: boolean
   /** Makes the message a part of the wire of some requests. */
   readonly leg?: Leg
 }

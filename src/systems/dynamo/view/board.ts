@@ -113,14 +113,16 @@ export const board: BoardSpec = (watch) => {
   })
 
   const nodes = cluster.nodes("replica")
-  const isInMinority = (id: string) =>
-    nodes.filter((other) => cluster.isCut(other, id) || cluster.isCut(id, other)).length > nodes.length / 2
+  const areLinked = (one: string, other: string) => !cluster.isCut(one, other) && !cluster.isCut(other, one)
+  /** Whether any client can reach a node, directly or through a coordinator. */
+  const isReachable = (id: string) =>
+    nodes.some((via) => cluster.isUp(via) && areLinked(via, id) && cluster.nodes("client").some((client) => areLinked(client, via)))
 
   const draw = () => {
     const used = keys.filter((key) => key === "x" || disks.has(key))
     const stateOf = (id: string, key: string): keyof typeof states => {
       if (isStale(valuesOn(id, id, key), writes.current(key))) return "stale"
-      if (!cluster.isUp(id) || isInMinority(id)) return "away"
+      if (!cluster.isUp(id) || !isReachable(id)) return "away"
       const values = valuesOn(id, id, key)
       const isAcknowledged =
         values.every((value) => writes.byValue.get(value)?.acknowledged !== undefined) &&
@@ -210,9 +212,6 @@ export const board: BoardSpec = (watch) => {
           isOptional: name !== "current" && name !== "stale",
         })),
       },
-      links: [...quorums]
-        .map(([id, { coordinator }]) => [id, coordinator] as const)
-        .concat(hints().map(([holder, owner]) => [holder, owner])),
       columns: [
         {
           title: [`Clients: R = ${r}, W = ${w}`, `R = ${r}, W = ${w}`],
@@ -239,9 +238,7 @@ export const board: BoardSpec = (watch) => {
 
   return {
     crossing: 120,
-    flow: (message) => {
-      const { _tag, payload } = message as { readonly _tag?: string; readonly payload?: { readonly key?: string } }
-      if (payload?.key !== "x") return undefined
+    flow: ({ _tag }) => {
       if (_tag === "read" || _tag === "fetch") return {}
       return _tag === "hint"
         ? { colour: "info" }

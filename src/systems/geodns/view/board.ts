@@ -179,7 +179,11 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
       const left: BoardRow["left"] = [[labelOf(region), hue(region)]]
       if (!cluster.isUp(id) && down === undefined) return { left }
       if (down?.has(region)) return { left, right: [["down", "bad", "bold"]] }
-      return { left, right: [missed.startsWith("0") ? ["up", "ok"] : [[`${missed} missed`, missed], "warn", "bold"]] }
+      if (!missed.startsWith("0")) return { left, right: [[[`${missed} missed`, missed], "warn", "bold"]] }
+      // Too few probers report the failure for a decision.
+      const doubts = counts.filter((count) => count >= failures).length
+      if (doubts === 0) return { left, right: [["up", "ok"]] }
+      return { left, right: [[[`up? ${doubts} of ${probers.length} probers fail`, "up?"], "warn", "bold"]] }
     })
     return { id, title: [id, id.replace("nameserver", "ns")], rows: [{ list: rows, lines: rows.length }] }
   }
@@ -271,10 +275,6 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
           { count: count("misled"), label: [`sent to ${target}`, `to ${target}`, "misled"], colour: "bad" },
         ],
       },
-      links: resolvers.flatMap((id, nth) => [
-        [isAnycast ? "" : (nameServers.find(cluster.isUp) ?? ""), id] as const,
-        [id, cities[nth] ?? ""] as const,
-      ]),
       columns: [
         {
           title: isAnycast ? "1 DNS is not used" : ["1 Name servers decide", "1 DNS decides"],
@@ -294,12 +294,10 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
 
   return {
     crossing: Math.max(250, loadWindow / 4),
-    flow: (message, from, to) => {
+    flow: (message, _from, to) => {
       const { region = "", ttl: left } = message as Partial<Answer>
       if (message._tag === "visit") return { colour: hue(to) }
-      // A resolver also serves other cities. Only its own city's wire is drawn, which keeps the gutter readable.
-      const isLocal = nameServers.includes(from) || resolvers.indexOf(from) === cities.indexOf(to)
-      return left !== undefined && isLocal ? { colour: hue(region), isQuiet: true } : undefined
+      return left === undefined ? undefined : { colour: region === "" ? "warn" : hue(region) }
     },
     draw,
   }

@@ -95,10 +95,6 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters }) => {
         { title: "Fleet", weight: 31, boxes: [{ id: "servers", nodes: machines, rows: [list] }] },
         { title: "Shared by all", weight: 15, boxes: shared },
       ],
-      links: [
-        ["orchestrator", "servers"],
-        ["servers", "database"],
-      ],
     }
   }
   return {
