@@ -102,6 +102,23 @@ describe("the tasks of a speaker", () => {
       )
   })
 
+  it("Raft: one slow disk costs nothing, and a second one is a step in the strip", () => {
+    const speaker = new Speaker("replication").presses("t")
+    speaker.sees(/time to write [·▁-▃]{8}/)
+    speaker.presses("f s").sees(/no write waits for that of n1/)
+    speaker.presses("down f s").sees(/Every majority now has a slow disk/)
+    speaker.sees(/time to write [·▁-▃]+[▄-▇][·▄-▇]{3}.* \d\d+ ms, 0 failed/)
+    speaker.quits()
+  })
+
+  it("Cluster: with two regions down, orders fail because one region is no majority", () => {
+    const speaker = new Speaker("cluster").presses("t x down x")
+    speaker.sees(/1 of 3 regions is no majority/)
+    wait(speaker.controller, 4000)
+    speaker.sees(/✗.* [1-9]\d* failed: 1 of 3 regions is no majority/)
+    speaker.quits()
+  })
+
   it("Dynamo: a write that fails in its read phase says so", () => {
     const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("right enter")
     expect(speaker.screen).toMatch(/dynamo\/by-hand +r=3/)

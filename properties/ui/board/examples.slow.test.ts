@@ -99,7 +99,7 @@ describe("the board of replication", () => {
 
 describe("the strip of requests", () => {
   const stripOf = (board: ReturnType<typeof at>) =>
-    /(?:latency|time to confirm) (.*)/.exec(textOf(board, 80, 21))?.[1] ?? ""
+    /(?:latency|time to \w+) (.*)/.exec(textOf(board, 80, 21))?.[1] ?? ""
   const medianOf = (strip: string) => Number(/([\d.]+) ms/.exec(strip)?.[1])
   /** The height of the median bar, in eighths. */
   const heightOf = (strip: string) => {

@@ -114,7 +114,7 @@ const expectTrueStrip = ({ marks, board, past }: Frame): void => {
   if (board.cluster.state.calls.areRequests) return
   const outcomes = past
     .flatMap(({ kind, value }) => (kind === Kind.return ? (value as Completion) : []))
-    .filter(({ call }) => !isCheck(call) && (!board.model.regions || (call as { _tag: string })._tag === "order"))
+    .filter(({ call }) => board.cluster.countedCalls?.includes((call as { _tag: string })._tag) ?? !isCheck(call))
     .map(({ outcome }) => outcome)
   const { y } = marks.find((mark) => mark.kind === "text" && mark.text === board.strip.label) as Rect
   const text = marks.flatMap((mark) => (mark.kind === "text" && mark.y === y ? mark.text : [])).join("")

@@ -171,6 +171,8 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
     !cluster.isUp(region) || (isCutOff(subnet, region) && !isOffline(subnet))
 
   const nameServerBox = (id: string): Box => {
+    // It marks a region as down only if a majority of the probers report that.
+    const canDecide = probers.filter((each) => cluster.isUp(each) && !cluster.isCut(each, id)).length > probers.length / 2
     const rows = regions.map((region): BoardRow => {
       const { down, misses } = opinions.get(id) ?? {}
       // The prober that completes a majority decides.
@@ -180,10 +182,7 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
       if (!cluster.isUp(id) && down === undefined) return { left }
       if (down?.has(region)) return { left, right: [["down", "bad", "bold"]] }
       if (!missed.startsWith("0")) return { left, right: [[[`${missed} missed`, missed], "warn", "bold"]] }
-      // Too few probers report the failure for a decision.
-      const doubts = counts.filter((count) => count >= failures).length
-      if (doubts === 0) return { left, right: [["up", "ok"]] }
-      return { left, right: [[[`up? ${doubts} of ${probers.length} probers fail`, "up?"], "warn", "bold"]] }
+      return { left, right: [canDecide ? ["up", "ok"] : [["up? too few probers", "up?"], "warn", "bold"]] }
     })
     return { id, title: [id, id.replace("nameserver", "ns")], rows: [{ list: rows, lines: rows.length }] }
   }
