@@ -5,11 +5,11 @@ import { scriptCardInSteps } from "#search/report"
 import { type Entry, Kind } from "#simulator/kernel"
 import { clone } from "#simulator/kit"
 import { type Input, Run, scenarioOf } from "#simulator/run"
-import { layOut, layOutPage, layOutRing, nodeAt } from "#ui/board"
+import { layOut, layOutPage, layOutRing, nodeAt, RunBoard } from "#ui/board"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, playing, withoutStacks } from "../../systems/play.ts"
-import { boardAt, defectsOf, isPartition, runUpTo, textOf } from "./frames.ts"
+import { boardAt, defectsOf, fold, isPartition, runUpTo, textOf } from "./frames.ts"
 
 withoutStacks()
 
@@ -168,13 +168,23 @@ it("a partition of leaderless replicas is one line, and the replicas that the cl
   const board = at("dynamo/storm", 3, { faults: faults("partition:n2+n5+c1+c2|n1+n3+n4@1s+9s") })
   const text = textOf(board, 80, 21)
   expect(layOut(board, 80, 21).marks.filter(isPartition)).toHaveLength(1)
-  expect(text).toMatch(/ n2 .*\n[^\n]*up to date[^]*partition[^]* n3 .*\n.*unreachable/)
+  expect(text).toMatch(/ n2 [^\n]*\n[^\n]*up to date.*partition.* n3 [^\n]*\n[^\n]*unreachable/s)
 })
 
 it("an isolated client leaves the wires of the others as they are", () => {
   const board = at("queue/broker-crash", 0.6, { faults: faults("isolate:c2@300+2s") })
   const wires = layOut(board, 120, 37, { selected: "c1" }).marks.filter((mark) => mark.kind === "wire")
   expect(wires.map((mark) => isPartition(mark) || mark.colour)).toEqual([true, "plain"])
+})
+
+it("the board of an isolated view is as far behind as the cluster's overview says", () => {
+  const scenario = playing("cluster").named("shard-joins")
+  const run = runUpTo(scenario, { ...scenario.script(1), faults: faults("sever:us-west@1s+9s") }, 12_000)
+  const whole = fold(RunBoard.of(run), run, 0, run.trace.length)
+  const index = whole.zooms.findIndex(({ title }) => title === "Projection in us-west")
+  const zoom = fold(whole.zoom(index) ?? expect.fail(), run, 0, run.trace.length)
+  const [behind] = /[1-9]\d* behind/.exec(textOf(whole, 80, 21)) ?? expect.fail(textOf(whole, 80, 21))
+  expect(textOf(whole, 80, 21, { zoom })).toContain(` ${behind}`)
 })
 
 describe("the board of the projections", () => {

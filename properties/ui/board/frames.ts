@@ -58,8 +58,14 @@ export const hostile = (scenario: Scenario, early: number): fc.Arbitrary<Input> 
   const fault = fc.oneof(
     pairs(["crash", "pause"], server),
     pairs(["isolate"], member),
-    pairs(["cut", "clog"], some.map(([from, to]) => `${from}->${to}`)),
-    pairs(["partition"], fc.tuple(fc.oneof(some, everyone), fc.nat()).map(([ids, size]) => halves(ids, size))),
+    pairs(
+      ["cut", "clog"],
+      some.map(([from, to]) => `${from}->${to}`),
+    ),
+    pairs(
+      ["partition"],
+      fc.tuple(fc.oneof(some, everyone), fc.nat()).map(([ids, size]) => halves(ids, size)),
+    ),
     ...(regions.length > 1 ? [pairs(["sever", "power"], fc.constantFrom(...regions))] : []),
   )
   const timed = fc.tuple(fault, time, time).map(([what, at, length]) => `${what}@${at}+${2 * length}`)
@@ -98,7 +104,8 @@ export const violationBefore = ({ invariants }: Run, index: number): LayoutOptio
 export const textOf = (board: RunBoard, width: number, height: number, options: LayoutOptions = {}): string =>
   canvasOf(Board, { board, options, width, height }, "none").toString()
 
-export const isPartition = (mark: Mark): boolean => mark.kind === "wire" && mark.isDashed === true && mark.colour === "bad"
+export const isPartition = (mark: Mark): boolean =>
+  mark.kind === "wire" && mark.isDashed === true && mark.colour === "bad"
 
 /** The cells that a mark covers. */
 const cellsOf = (mark: Mark): readonly (readonly [number, number])[] => {
@@ -117,12 +124,14 @@ const cellsOf = (mark: Mark): readonly (readonly [number, number])[] => {
   )
 }
 
-/** Overlaps, marks outside the frame, and cut words. Only wires may cross, and only messages, arrowheads and the label of a partition may lie on a wire. */
+/** Overlaps, marks outside the frame, and cut words. Only wires may cross, and only messages, arrowheads, badges and the label of a partition may lie on a wire. */
 export const defectsOf = ({ marks }: Layout, width: number, height: number): readonly string[] => {
   const defects = new Set<string>()
   const nameOf = (mark: Mark) => ("text" in mark ? `"${mark.text}"` : `a ${mark.kind}`)
   const belongsOnWire = (mark: Mark) =>
-    mark.kind === "wire" || mark.kind === "message" || (mark.kind === "text" && /^([▸◂→✗]| partition )$/.test(mark.text))
+    mark.kind === "wire" ||
+    mark.kind === "message" ||
+    (mark.kind === "text" && /^([▸◂→✗]| partition | [\w ]*[A-Z]{3,} )$/.test(mark.text))
   const covered = new Map<number, Mark>()
   const frames = marks.filter((mark) => mark.kind === "frame")
   for (const mark of marks) {

@@ -28,7 +28,8 @@ const boxesOf = ({ model }: RunBoard) => model.columns.flatMap(({ boxes = [] }) 
 /** The nodes on a row of the grid, in the column at `x`. A node without a row of its own is on every row of its box. */
 const nodesInGrid = ({ marks, targets, board }: Frame, x: number, y: number): readonly string[] => {
   const { columns, regions = [] } = board.model
-  const leftOf = (title: BoardText) => marks.find((mark) => "text" in mark && [title].flat().includes(mark.text)) as Rect
+  const leftOf = (title: BoardText) =>
+    marks.find((mark) => "text" in mark && [title].flat().includes(mark.text)) as Rect
   const { boxes = [] } = columns.findLast(({ title }) => leftOf(title).x <= x) ?? {}
   const box = boxes[targets.filter((each) => regions.includes(each.node) && each.y < y).length - 1]
   const rowsOf = (node: string) => targets.flatMap((each) => (each.node === node ? each.y : []))
@@ -44,7 +45,10 @@ const nodesAt = (frame: Frame, [x, y]: Point, [before]: Point): readonly string[
   if (box === undefined) return []
   const rows = targets.filter((each) => each.y === y && each.y > box.y && each.x >= box.x && each.x < box.x + box.width)
   if (rows.length > 0) return rows.map(({ node }) => node)
-  return [box.node, ...boxesOf(board).flatMap(({ nodes = [] }) => (nodes.includes(box.node) && y === box.y ? nodes : []))]
+  return [
+    box.node,
+    ...boxesOf(board).flatMap(({ nodes = [] }) => (nodes.includes(box.node) && y === box.y ? nodes : [])),
+  ]
 }
 
 /** Returns the number of wires. */
@@ -60,13 +64,23 @@ const expectTrueWires = (frame: Frame, selected: string | undefined): number => 
     const [from, to] = [nodesAt(frame, first, second), nodesAt(frame, last, before)]
     const what = `the wire from ${from} at ${first} to ${to} at ${last}`
     const own = sends.filter(({ node, peer }) => from.includes(nameOf(node)) && to.includes(nameOf(peer)))
-    const isCrossed = marks.some((mark) => mark.kind === "text" && mark.text === "✗" && `${mark.x},${mark.y}` === `${last}`)
+    const isCrossed = marks.some(
+      (mark) => mark.kind === "text" && mark.text === "✗" && `${mark.x},${mark.y}` === `${last}`,
+    )
     expect(own.length, `the messages of ${what}`).toBeGreaterThan(0)
     expect(colour, what).not.toMatch(/^bad/)
-    if (isCrossed) expect(own.some(({ n }) => dropped.has(n)), `${what} has dropped a message`).toBe(true)
+    if (isCrossed)
+      expect(
+        own.some(({ n }) => dropped.has(n)),
+        `${what} has dropped a message`,
+      ).toBe(true)
     if (isGrid) continue
-    expect(own.some(({ node, peer }) => !board.cluster.isCut(nameOf(node), nameOf(peer))), `${what} works`).toBe(true)
-    if (selected !== undefined && board.model.columns[0]?.logs === undefined) expect([...from, ...to], what).toContain(selected)
+    expect(
+      own.some(({ node, peer }) => !board.cluster.isCut(nameOf(node), nameOf(peer))),
+      `${what} works`,
+    ).toBe(true)
+    if (selected !== undefined && board.model.columns[0]?.logs === undefined)
+      expect([...from, ...to], what).toContain(selected)
   }
   return wires.length
 }
@@ -81,7 +95,10 @@ const expectTrueCuts = ({ marks, targets, board }: Frame): void => {
   for (const one of single)
     for (const other of single.filter(({ x, y, node }) => x === one.x && y > one.y && node !== one.node))
       if (line.some(([x, y]) => x === one.x + 1 && y > one.y && y < other.y))
-        expect([isCut(one.node, other.node), isCut(other.node, one.node)], `${one.node} | ${other.node}`).toEqual([true, true])
+        expect([isCut(one.node, other.node), isCut(other.node, one.node)], `${one.node} | ${other.node}`).toEqual([
+          true,
+          true,
+        ])
   for (const mark of marks.filter((each) => each.kind === "text"))
     for (const [text, name, back, forth, peer = ""] of mark.text.matchAll(/([\w-]*)✗(←?)(→?)([\w-]+)(?= |$)/g)) {
       if (!members.has(peer) || !(back || forth)) continue
@@ -125,6 +142,14 @@ const expectTrueStrip = ({ marks, board, past }: Frame): void => {
   expect(letters(text)).toContain(letters(`failed: ${board.strip.cause ?? latest.reason}`))
 }
 
+/** The board of a view is as many orders behind as the overview says. */
+const expectOneBacklog = (whole: RunBoard, zoom: RunBoard): void => {
+  const [view] = whole.zooms.find(({ title, column }) => title === zoom.title && column === 4)?.nodes ?? []
+  const [, behind] = /(\d+) behind/.exec(JSON.stringify(boxesOf(whole).find(({ id }) => id === view)) ?? "") ?? []
+  const [heading] = textOf(whole, ...sizes[0], { zoom }).split("\n")
+  if (behind !== undefined && !heading?.includes("wrong")) expect(heading).toContain(` ${behind} behind`)
+}
+
 const expectTrueBoards = (run: Run, pick: number, seen: { wires: number }): void => {
   const whole = RunBoard.of(run)
   const boards = [whole, ...whole.zooms.flatMap((_, nth) => whole.zoom(nth) ?? [])]
@@ -144,13 +169,17 @@ const expectTrueBoards = (run: Run, pick: number, seen: { wires: number }): void
         for (const each of [layout, layOutPage(board, nth % 2 === 0 ? 112 : 50, 26)]) {
           const frame = { ...each, board, past, nameOf }
           const isStacked = each !== layout && nth % 2 === 1
-          if (!isStacked || !board.model.regions) seen.wires += expectTrueWires(frame, each === layout ? selected : undefined)
+          if (!isStacked || !board.model.regions)
+            seen.wires += expectTrueWires(frame, each === layout ? selected : undefined)
           if (!isStacked) expectTrueCuts(frame)
           expectTroubleShows(frame)
         }
+        if (board.title?.startsWith("Projection")) expectOneBacklog(whole, board)
         if (board === whole && width > 80) expectTrueStrip({ ...layout, board, past, nameOf })
       } catch (cause) {
-        throw new Error(`${(cause as Error).message}, in or on the page of\n${textOf(whole, width, height, options)}`, { cause })
+        throw new Error(`${(cause as Error).message}, in or on the page of\n${textOf(whole, width, height, options)}`, {
+          cause,
+        })
       }
     }
   }
@@ -170,6 +199,10 @@ it.for([
   const early = Math.min(runUpTo(scenario, script, maxEntries / 2).now, script.calmAt / 2)
   const seen = { wires: 0 }
   const check = (input: Input, pick: number) => expectTrueBoards(runUpTo(scenario, input, maxEntries), pick, seen)
-  await fc.assert(fc.property(hostile(scenario, early), fc.nat(99), check), { seed, numRuns: runs(5), endOnFailure: true })
+  await fc.assert(fc.property(hostile(scenario, early), fc.nat(99), check), {
+    seed,
+    numRuns: runs(5),
+    endOnFailure: true,
+  })
   expect(seen.wires).toBeGreaterThan(0)
 })

@@ -238,7 +238,12 @@ interface DrawnBoxes {
 }
 
 /** Draws boxes from top to bottom. It leaves a row free above each of the `sides`. */
-export const drawBoxes = (scene: BoxContext, boxes: readonly SidedBox[], whole: Rect, sides: readonly number[]): DrawnBoxes => {
+export const drawBoxes = (
+  scene: BoxContext,
+  boxes: readonly SidedBox[],
+  whole: Rect,
+  sides: readonly number[],
+): DrawnBoxes => {
   const { sheet, cluster, selected = "" } = scene
   const countAbove = (side: number, some: readonly SidedBox[]) => some.filter((box) => (box.side ?? 0) < side).length
   const area = { ...whole, height: whole.height - new Set(sides.map((side) => countAbove(side, boxes))).size }
@@ -281,7 +286,10 @@ export const drawBoxes = (scene: BoxContext, boxes: readonly SidedBox[], whole: 
     // In a group, a node without a row of its own has that of the title.
     const usual = nodes.length > 1 ? y : y + Math.floor((rect.height - 1) / 2)
     for (const id of nodes)
-      places.push([id, { left: area.x, right: area.x + area.width, y: inner.find(({ node }) => node === id)?.y ?? usual }])
+      places.push([
+        id,
+        { left: area.x, right: area.x + area.width, y: inner.find(({ node }) => node === id)?.y ?? usual },
+      ])
     y += rect.height
   }
   leaveRow(shown.length, 0)

@@ -63,7 +63,8 @@ const cutsOff = (fault: Fault): boolean => {
 const cutLinks = new WeakMap<Fault, ReturnType<typeof linksOf> | undefined>()
 /** The links that a fault cuts, if any. A frame tests every pair of nodes, so the target is parsed only once. */
 const cutLinksOf = (fault: Fault) => {
-  if (!cutLinks.has(fault)) cutLinks.set(fault, isOutage(fault) && faultShape(fault.kind).links ? linksOf(fault) : undefined)
+  if (!cutLinks.has(fault))
+    cutLinks.set(fault, isOutage(fault) && faultShape(fault.kind).links ? linksOf(fault) : undefined)
   return cutLinks.get(fault)
 }
 const isRegional = ({ kind }: Fault): boolean => faultShape(kind).targetKind === "region"
@@ -209,6 +210,12 @@ export class LiveCluster implements ClusterState {
   troubleOfRegion(region: string): string | undefined {
     const [first, ...others] = new Set(this.#serversIn(region).map((node) => this.troubleOf(node)))
     return others.length === 0 ? first : undefined
+  }
+
+  /** Whether two regions exchange no messages. */
+  areApart(one: string, other: string): boolean {
+    const isCutOff = (a: string) => this.#serversIn(other).every((b) => this.isCut(a, b) && this.isCut(b, a))
+    return this.hasCuts && this.#serversIn(one).every(isCutOff)
   }
 
   /** Describes the first of the groups in which no running member can exchange messages with a majority. */

@@ -21,9 +21,11 @@ import { MessageKind } from "#simulator/world"
 import { type Caption, crossingsRemembered, initialState, LiveCluster, type Member } from "./cluster.ts"
 import { type BaselineSurvey, defaultBoard, surveyOf } from "./default-board.ts"
 import { rowsBySide } from "./logs.ts"
-import { arrange } from "./partitions.ts"
 import type { StripText } from "./strip.ts"
 import { type Hop, Trails } from "./trail.ts"
+
+export const isAlarming = ({ terms }: BoardTally): boolean =>
+  terms.some(({ count, colour }) => count > 0 && colour === "bad")
 
 export const totalOf = ({ terms }: BoardTally): number => terms.reduce((sum, { count }) => sum + count, 0)
 
@@ -119,10 +121,9 @@ export class RunBoard {
   get order(): readonly string[] {
     const { model } = this
     const { members } = this.cluster
-    const { columns } = arrange(model.regions ? [] : model.columns.map(({ boxes = [] }) => boxes), this.cluster)
-    const drawn = model.columns.flatMap(({ logs }, nth) =>
+    const drawn = model.columns.flatMap(({ boxes = [], logs }) =>
       logs === undefined
-        ? (columns[nth] ?? []).flatMap(this.cluster.nodesOf)
+        ? boxes.flatMap(this.cluster.nodesOf)
         : [...rowsBySide(logs, this.cluster).flat(), ...logs.clients].map(({ node }) => node),
     )
     const servers = [...members.values()].flatMap(({ id, client }) => (client || this.title ? [] : id))
@@ -201,6 +202,13 @@ export class RunBoard {
   /** Replaces the ids of generated operations in plain data by short names. */
   withNames<A>(data: A): A {
     return withNamesOf(this.#setting.run.input, data)
+  }
+
+  /** The tally of this board, or of one of its zooms at the same time. */
+  tallyOf(shown: RunBoard): BoardTally {
+    const shared = this.zooms.find(({ title }) => title === shown.title)?.tally?.()
+    const isShared = shared !== undefined && totalOf(shared) > 0 && !isAlarming(shown.#live.draw().tally)
+    return isShared ? shared : shown.model.tally
   }
 
   /** The most recent captions, oldest first. */

@@ -54,13 +54,14 @@ const badgesOf = (scene: BoxContext, boxes: readonly Box[], lefts: readonly numb
   return [each, counted].map((labels) => [...own, ...labels].sort(([a], [b]) => a - b))
 }
 
-/** Draws the name of a region and the badges of its nodes, on a rule that leaves gaps for the wires. */
+/** Draws the name of a region and the badges of its nodes, on a rule that leaves gaps for the wires. It may be the line of a partition. */
 const drawHeading = (
   scene: BoxContext,
   region: string,
   boxes: readonly Box[],
   lefts: readonly number[],
   line: Rect,
+  isBelowPartition: boolean,
 ) => {
   const { sheet, cluster, selected } = scene
   const { x, y, width } = line
@@ -82,8 +83,9 @@ const drawHeading = (
   const wires = new Set(sheet.marks.flatMap((mark) => (mark.kind === "wire" ? mark.path.map(String) : [])))
   const isFree = (at: number) =>
     !wires.has(`${at},${y}`) && labels.every(({ left, right }) => at < left - 1 || at > right)
-  const rule = Array.from({ length: width }, (_, nth) => (isFree(x + nth) ? "─" : " ")).join("")
-  for (const { index, 0: part } of rule.matchAll(/─+/g)) sheet.write(x + index, y, [[part, "border"]])
+  const [glyph, colour] = isBelowPartition ? (["╌", "bad"] as const) : (["─", "border"] as const)
+  const rule = Array.from({ length: width }, (_, nth) => (isFree(x + nth) ? glyph : " ")).join("")
+  for (const { index, 0: part } of rule.matchAll(/\S+/g)) sheet.write(x + index, y, [[part, colour]])
   for (const { left, span } of labels) sheet.write(left, y, [span])
   sheet.targets.push({ ...line, node: region })
 }
@@ -214,7 +216,14 @@ export const drawGrid = (sheet: MarkSheet, board: RunBoard, area: Rect, options:
   const lefts = columns.map(({ x }) => x)
   for (const [row, region] of regions.entries()) {
     const boxes = columns.flatMap((column) => column.boxes?.[row] ?? [])
-    drawHeading(scene, region, boxes, lefts, { ...area, y: topOf(row), height: 1 })
+    drawHeading(
+      scene,
+      region,
+      boxes,
+      lefts,
+      { ...area, y: topOf(row), height: 1 },
+      board.cluster.areApart(regions[row - 1] ?? region, region),
+    )
   }
 
   const [journey, top] = [board.journeyOf(followed), topOf(regions.length)]

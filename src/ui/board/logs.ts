@@ -15,7 +15,10 @@ const gapWidth = 2
 
 /** The rows, grouped by the sides of a partition. */
 export const rowsBySide = ({ rows }: LogTable, cluster: LiveCluster): readonly (readonly LogTableRow[])[] =>
-  sidesOf(rows.map(({ node }) => node), cluster).map((side) => rows.filter(({ node }) => side.includes(node)))
+  sidesOf(
+    rows.map(({ node }) => node),
+    cluster,
+  ).map((side) => rows.filter(({ node }) => side.includes(node)))
 
 /** A column: its position in `LogTable.indexes`, its log index, and its offset in cells. */
 interface Column {
@@ -65,9 +68,7 @@ const drawFields = (
   const links = brokenLinks(cluster, [node], () => side.map((each) => each.node))
   const remarks: readonly TextSpan[] = [
     ...(links === undefined ? [] : [links]),
-    ...(trouble === undefined || trouble === "DOWN" || (links && trouble !== "PAUSED")
-      ? []
-      : [badgeOf(trouble)]),
+    ...(trouble === undefined || trouble === "DOWN" || (links && trouble !== "PAUSED") ? [] : [badgeOf(trouble)]),
     ...(remark === undefined ? [] : [remark]),
   ]
   for (const [nth, span] of remarks.slice(0, height - 1).entries())
@@ -108,7 +109,13 @@ const drawClients = (scene: BoxContext, { clients, rows }: LogTable, { x, y, wid
     const trouble = scene.cluster.troubleOf(node)
     const links = brokenLinks(scene.cluster, [node], () => rows.map((row) => row.node))
     const spans: TextSpan[] = [nameOf(scene, node), [" "], trouble === "DOWN" ? badgeOf(trouble) : status]
-    const forms: TextSpan[][] = links === undefined ? [] : [[...spans, [" "], links], [...spans.slice(0, 2), links]]
+    const forms: TextSpan[][] =
+      links === undefined
+        ? []
+        : [
+            [...spans, [" "], links],
+            [...spans.slice(0, 2), links],
+          ]
     scene.sheet.line(x + nth * step, y, step - 1, forms.find((form) => formFor(form, step - 1) !== undefined) ?? spans)
     target(scene, node, { x: x + nth * step, y, width: step - 1, height: 1 })
   }
@@ -139,7 +146,10 @@ export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, hops: r
     if (nth > 0) {
       y += Number(isTight)
       const line = y - (isBeside && pitch > 4 ? 2 : 1)
-      drawPartition(sheet, [[x, line], [x + width - 1, line]])
+      drawPartition(sheet, [
+        [x, line],
+        [x + width - 1, line],
+      ])
     }
     for (const row of side) {
       places.set(row.node, { column: 0, y, left: x, right: x + width })
@@ -153,6 +163,12 @@ export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, hops: r
   }
   const latest = table.rows.flatMap(({ node }) => hops.find(({ from, to }) => to === node && places.has(from)) ?? [])
   // A triangle would look like the mark of the selected node.
-  drawHops(sheet, latest.map((hop) => ({ ...hop, arrowhead: "→" })), places, 4, area)
+  drawHops(
+    sheet,
+    latest.map((hop) => ({ ...hop, arrowhead: "→" })),
+    places,
+    4,
+    area,
+  )
   drawClients(scene, table, { x, y: Math.min(y, area.y + area.height - 1), width, height: 1 })
 }

@@ -130,7 +130,8 @@ export const drawWires = (sheet: MarkSheet, wires: readonly Wire[]): void => {
     const { path, state, message: id = 0, progress = 0, colour = colours[state] } = wire
     const cellAt = ([x, y]: Point) => ({ x, y, width: 1, height: 1 })
     const [before, end] = path.slice(-2) as [Point, Point]
-    const [text, ink] = state === "dropped" ? ["✗", "bad" as const] : [wire.arrowhead ?? (before[0] < end[0] ? "▸" : "◂"), colour]
+    const [text, ink] =
+      state === "dropped" ? ["✗", "bad" as const] : [wire.arrowhead ?? (before[0] < end[0] ? "▸" : "◂"), colour]
     sheet.marks.push({ kind: "wire", path, colour, isDashed: state === "unsent" })
     heads.set(String(end), { kind: "text", ...cellAt(end), text, colour: ink, look: "bold" })
     const exact = path[Math.floor(progress * (path.length - 1))] as Point

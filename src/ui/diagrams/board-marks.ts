@@ -43,7 +43,7 @@ const paintRing = (canvas: Canvas, { x, y, width, height, thickness, segments }:
 /** Paints a wire. `crossed` has the directions of the earlier wires in each cell. */
 const paintWire = (canvas: Canvas, { path, colour, isDashed }: Of<"wire">, crossed: Map<number, number>): void => {
   for (const [nth, [x, y]] of path.entries()) {
-    let directions = (crossed.get(y * canvas.width + x) ?? 0)
+    let directions = crossed.get(y * canvas.width + x) ?? 0
     for (const [toX = x, toY = y] of [path[nth - 1] ?? [], path[nth + 1] ?? []])
       directions |= toX < x ? 1 : toX > x ? 2 : toY < y ? 4 : toY > y ? 8 : 0
     crossed.set(y * canvas.width + x, directions)

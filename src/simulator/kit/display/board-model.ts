@@ -155,7 +155,9 @@ export interface Board {
    */
   readonly regions?: readonly string[]
   /** The request whose messages are drawn as a wire. `unsent` has the messages that a node has yet to send for it. */
-  readonly followed?: { readonly id: string; readonly unsent?: readonly (readonly [from: string, to: string])[] } | undefined
+  readonly followed?:
+    | { readonly id: string; readonly unsent?: readonly (readonly [from: string, to: string])[] }
+    | undefined
 }
 
 /** How a message is drawn. */
@@ -281,6 +283,8 @@ export interface Zoom {
   readonly nodes: readonly string[]
   readonly others: readonly string[]
   readonly board: BoardSpec
+  /** Replaces its tally while that counts nothing bad. It reads the state of the whole board, so that both give one value. */
+  readonly tally?: () => BoardTally
 }
 
 /** A board, as a function that subscribes to events. It returns undefined if the default board suits the parameters better. */

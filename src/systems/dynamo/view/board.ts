@@ -116,7 +116,10 @@ export const board: BoardSpec = (watch) => {
   const areLinked = (one: string, other: string) => !cluster.isCut(one, other) && !cluster.isCut(other, one)
   /** Whether any client can reach a node, directly or through a coordinator. */
   const isReachable = (id: string) =>
-    nodes.some((via) => cluster.isUp(via) && areLinked(via, id) && cluster.nodes("client").some((client) => areLinked(client, via)))
+    nodes.some(
+      (via) =>
+        cluster.isUp(via) && areLinked(via, id) && cluster.nodes("client").some((client) => areLinked(client, via)),
+    )
 
   const draw = () => {
     const used = keys.filter((key) => key === "x" || disks.has(key))

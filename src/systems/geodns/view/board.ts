@@ -172,7 +172,8 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
 
   const nameServerBox = (id: string): Box => {
     // It marks a region as down only if a majority of the probers report that.
-    const canDecide = probers.filter((each) => cluster.isUp(each) && !cluster.isCut(each, id)).length > probers.length / 2
+    const canDecide =
+      probers.filter((each) => cluster.isUp(each) && !cluster.isCut(each, id)).length > probers.length / 2
     const rows = regions.map((region): BoardRow => {
       const { down, misses } = opinions.get(id) ?? {}
       // The prober that completes a majority decides.
