@@ -32,7 +32,7 @@ const nodesInGrid = ({ marks, targets, board }: Frame, x: number, y: number): re
     marks.find((mark) => "text" in mark && [title].flat().includes(mark.text)) as Rect
   const { boxes = [] } = columns.findLast(({ title }) => leftOf(title).x <= x) ?? {}
   const box = boxes[targets.filter((each) => regions.includes(each.node) && each.y < y).length - 1]
-  const rowsOf = (node: string) => targets.flatMap((each) => (each.node === node ? each.y : []))
+  const rowsOf = (node: string) => targets.flatMap((each) => (each.node === node && each.height === 1 ? each.y : []))
   return (box ? board.cluster.nodesOf(box) : []).filter((node) => rowsOf(node).length === 0 || rowsOf(node).includes(y))
 }
 
