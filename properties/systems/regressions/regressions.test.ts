@@ -12,6 +12,10 @@ import { scenarios } from "#systems"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
 const found = {
+  "a primary that loses its disk before its late heartbeat wins it a majority has lost no write": [
+    "acknowledged-writes-survive",
+    "sg1.fVTLasMwEPwV4dxaG_ah5yFF0FNpT7mWHBw_QkmVGKtO8vlFKrhOCb3ooBktu6OZfS9eD5uvy_P15W3TiGXa6uZwPF0-u3bftVWuEKs4jeePc1fMDdwoSIYBBKajknVzLcriBFm_f6Ta_gY5m5DXLEnJKXotGWGKjyRBKTPFMof3h7TiVrW9kcojIMAtSitVyx71znkCtNr9Qa2muucGPNGdtzsgq-vaeQa2OqGzvRdxZgKp3BL0Eo3V8ubKIVtIrHlErp4e1o6IzBS9Uw5B5xGNIpwb4dxIq_pOmpm0wHBFndFUc-sRrNSpWJlX1ZE9EkjNSTic4v108Z3IpG_YZ9tAWg0BREARlAhaBCsGOYpBjWJAO4pAIAKhCERiIBqL7TcrCbM",
+  ],
   "a call that happens to draw fewer popular keys does not count against a scan": [
     "scans-do-not-flush-the-cache",
     "sg1.zZO9CgJBDIRfZUitkGT3bvEJrrK0EoubZVELFVzw5-3lDsS1sJekyTTD90G2MuSnr4e6eZz2aL5t4h7zoSzL7Zi_RCVXRVTFZ3y-QqcISWF9koUwgh3YgwlcgWagOWgBtIga5grDz_VWMK-Xey3SQP1bUvN4lsnt25zsXgx08F",

@@ -50,8 +50,10 @@ export const observePrimaries = (
     latest.primary = { epoch, elected, accepted: at }
     onAccepted(latest.primary)
   })
-  // A restarted node is no longer the primary. The writes are checked again at the next election.
+  // A restarted node is no longer the primary, even if its late messages still win it a follower. Its log is no longer the one with which
+  // it was elected, so the writes are checked at the next election.
   on(starts, (_, { node }) => {
+    for (const [leadership, elected] of elections) if (elected.node === node) elections.delete(leadership)
     if (node === latest.primary?.elected.node) latest.primary = undefined
   })
   return () => latest.primary
