@@ -228,5 +228,7 @@ export const drawGrid = (sheet: MarkSheet, board: RunBoard, area: Rect, options:
 
   const [journey, top] = [board.journeyOf(followed), topOf(regions.length)]
   if (journey !== undefined && panelRows > 1) drawJourneys(sheet, journey, compared, { ...area, y: top })
-  if (panelRows > 0) sheet.line(area.x, top + panelRows - 1, area.width, priceOf(journey, compared))
+  const price = priceOf(journey, compared)
+  if (panelRows > 0)
+    sheet.line(area.x, top + panelRows - 1, area.width, price.length > 0 ? price : (model.legend ?? []))
 }

@@ -154,6 +154,8 @@ export interface Board {
    * selects a region.
    */
   readonly regions?: readonly string[]
+  /** In a grid: what the marks of its items mean. */
+  readonly legend?: readonly TextSpan[]
   /** The request whose messages are drawn as a wire. `unsent` has the messages that a node has yet to send for it. */
   readonly followed?:
     | { readonly id: string; readonly unsent?: readonly (readonly [from: string, to: string])[] }
