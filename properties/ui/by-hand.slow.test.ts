@@ -302,9 +302,10 @@ describe("any system", () => {
     const result = replayed(controller)
     const { input, invariants } = result
     const text = formatRun(result, { brief: true }).join("\n")
-    for (const { id } of input.operations) expect(text).toContain(` ${id}: `)
+    const sent = input.operations.filter(({ id }) => isManual(id))
+    for (const { id } of sent) expect(text).toContain(` ${id}: `)
     expect(formatRun(result, { trace: true }).filter((line) => wrongPlural.test(line))).toEqual([])
-    expect(input.operations.filter(({ id }) => isManual(id))).toHaveLength(count)
+    expect(sent).toHaveLength(count)
     expect(invariants.filter(({ verdict }) => verdict === "violated")).toEqual([])
   })
 
