@@ -17,6 +17,7 @@ export const lostWrite: Lesson = {
     {
       prompt: "The server crashes and restarts. Does every read return the latest write?",
       at: "1s",
+      reveal: { at: "2s", marks: "✗" },
       measure: violations("linearizable"),
       answers: [
         { text: "yes", value: 0, rightIf: { design: { write: "durable" } }, because: "if it is on disk first" },

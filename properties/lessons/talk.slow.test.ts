@@ -64,11 +64,11 @@ describe.each([
   })
 })
 
-it("the built-in talk starts on the cluster, has a section on each of 5 systems, and ends with a search", () => {
+it("the built-in talk starts on the cluster, has a section on each of 5 systems and a slow region, and ends with a search", () => {
   const outline = parse(tenMinutes).map((beat) => (beat._tag === "step" ? folderOf(beat.lesson.scenario) : beat._tag))
   expect(outline.filter((each, nth) => each !== outline[nth - 1])).toEqual([
     "title",
-    ...["run", "replication", "ring", "queue", "projection", "geodns", "search"].flatMap((system) => [
+    ...["run", "replication", "ring", "queue", "projection", "geodns", "run", "search"].flatMap((system) => [
       "section",
       system,
     ]),
@@ -76,17 +76,45 @@ it("the built-in talk starts on the cluster, has a section on each of 5 systems,
   ])
 })
 
-it("space alone plays the cluster to its card, and the search to a shrunk counterexample", () => {
-  const presenter = present(
-    ...parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : [])),
-  )
-  const screens = Array.from({ length: 5 }, () => {
-    for (let frames = 0; frames < 2000 && (presenter.work() || presenter.frame(100)); ) frames++
-    const screen = screenOf(presenter)
-    presenter.press("space")
-    return screen
+/** Presses space until the talk ends, and returns each screen. The speaker waits for the animations, or for only one frame. */
+const screensOf = (presenter: Presenter, maxFrames: number): readonly string[] => {
+  const screens: string[] = []
+  do {
+    while (presenter.work());
+    for (let frames = 0; frames < maxFrames && presenter.frame(100); ) frames++
+    screens.push(screenOf(presenter))
+  } while (presenter.next() && screens.length < 200)
+  return screens
+}
+
+describe("space, even while a slide still plays,", () => {
+  it("shows each step of a run, and both sides of its card", () => {
+    const screens = screensOf(present("run replication/split-brain", "title End"), 1)
+    expect(screens.join()).toMatch(/ 1 +n3 promotes.* 2 +n2 promotes.* 3 +n1 reaches.*Why .*Price /s)
   })
+
+  it("shows the answer to a question, and both sides of a summary", () => {
+    const screens = screensOf(present("quorums watch", "quorums summary", "title End"), 1)
+    expect(screens.join()).toMatch(/The reason: .*Why .*Price /s)
+  })
+
+  it("shows the result of a search", () => {
+    const screens = screensOf(present("shake replication/lost-write --design promote=fenced", "title End"), 1)
+    expect(screens.join()).toContain("Shrinking reduced the input")
+  })
+})
+
+it("a talk names a later question by its number", () => {
+  expect(screenOf(present("consistent-hashing predict 2"))).toContain("Now the store uses consistent hashing.")
+  expect(parseTalk("quorums watch 2", lessons, scenarios)).toEqual(
+    Result.fail("line 1: quorums has 1 question, and no question 2"),
+  )
+})
+
+it("space alone plays the cluster to its card, and the search to a shrunk counterexample", () => {
+  const lines = parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : []))
+  const screens = screensOf(present(...lines), 2000)
   expect(screens.join()).toMatch(
-    /1 GeoDNS.*us-east +DOWN.*Why .*Shrinking reduced the input.*acknowledged-writes-survive/s,
+    /1 GeoDNS.*us-east +DOWN.*Why .*Grey failure.*Shrinking reduced the input.*acknowledged-writes-survive/s,
   )
 })

@@ -67,7 +67,10 @@ describe.concurrent("in a terminal", () => {
     await until(`✔  ${good} `)
 
     terminal.press(" ")
-    await until("6 SUMMARY")
+    await until("Why ")
+    // A small screen shows the fix on a second page.
+    if (columns === 80) terminal.press(" ")
+    await until("Price ")
     terminal.press(" ")
     await until("In practice")
     await until("To share")

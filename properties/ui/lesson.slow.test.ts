@@ -111,33 +111,35 @@ it("a lesson resumes at the saved step, and restarts if it was finished", () => 
 })
 
 describe("the picture of a lesson", () => {
-  it("is the board at first, then the problem without its fix, and at last the whole card", () => {
+  it("is the board until the answer, without its fix, and at last the whole card", () => {
     const lesson = named("async-replication")
     const learner = learnerOf(lesson, [80, 24])
     learner.press("space")
-    expect(learner.screen()).toMatch(/17 acknowledged = 14 safe/)
+    expect(learner.screen()).toMatch(/n1 +PRIMARY/)
+    expect(learner.screen()).not.toMatch(/only on n1|at risk/)
     learner.press("a")
     learner.until("Not in this run")
     while (learner.guide.frame(100)) learner.guide.work()
-    expect(learner.screen()).toContain("The failover discards w15, w16, w17.")
+    expect(learner.screen()).toMatch(/3 lost.*n1 deletes w15, w16, w17/s)
     expect(learner.screen()).not.toContain("quorum")
     const last = learnerOf(lesson, [120, 40], { ...noProgress, next: "summary" })
+    last.screen()
     last.guide.frame(100)
     expect(last.screen()).toMatch(/loses 3 of 17 .*ack=local.*ack=quorum/s)
     last.press("space")
     expect(last.screen()).toMatch(/In practice.*Read.*Code.*To share/s)
   })
 
-  it("stays on its board at a violation that has only a computed card", () => {
+  it("stays on its board at a violation", () => {
     const { guide, press, screen } = learnerOf(named("health-checks"), [80, 24])
     press("space", "c")
     for (let tenths = 0; tenths < 300; tenths++) guide.frame(100)
-    expect(guide.scene().scene).toMatchObject({ mode: "broken", card: undefined })
+    expect(guide.scene().scene).toMatchObject({ mode: "paused", card: undefined })
     expect(screen()).toMatch(/2 servers = 0 healthy .* 2 booting.*machine1 +booting/s)
   })
 
   it.each([
-    ["virtual-nodes", /92 keys = [^✗]*s1 .* 50 keys/s],
+    ["virtual-nodes", /96 keys = [^✗]*s1 .* 52 keys/s],
     ["retry-storm", /requests per second, including retries.*normal capacity/s],
   ])("is the board or the scenario's chart in lesson %s", (name, picture) => {
     const learner = learnerOf(named(name), [80, 24])

@@ -259,6 +259,8 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     await click("space", "How many acknowledged writes")
     await click("a", "The answer is: ")
     await click("space", "Paused at 2 s")
+    // The page suggests no fault, so the student chooses one.
+    await page.evaluate(`${byId("tool")}.value = "isolate"`)
     // A replica is the wrong node to isolate.
     await clickNode("n3", /ISOLATED/)
     expect(await accessibilityViolations(page)).toEqual([])
@@ -296,12 +298,10 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
     await press(page, `${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
     await untilLessonShows(page, "Not in this run. The answer is: ")
-    if (classroom.run(lesson, {}).verdict === "violated") {
-      await page.until(showsCard)
-      await expectFit(page, ["#text"], ["#card .view"])
-      // The fix is the subject of a later step.
-      expect(await page.evaluate(`document.querySelectorAll(".side").length`)).toBe(1)
-    }
+    await page.until(`document.querySelector(".marked")?.textContent.includes("${questions[0]?.reveal.marks}")`)
+    await expectFit(page, ["#text"], [".marked"])
+    // The card has the fix, which is the subject of a later step.
+    expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
     expect(await accessibilityViolations(page)).toEqual([])
     await press(page, "y")
     await untilLessonShows(page, "This is that run.")

@@ -19,7 +19,7 @@ import {
 } from "./grading.ts"
 import type { Lesson, Measurement, Question, Repair } from "./lesson.ts"
 import { formatStepName, type LessonProgress, type LessonStep, letterOf, noProgress } from "./progress.ts"
-import { isPassed, type LessonRunner, type TrialResult, withoutFaults } from "./runner.ts"
+import { isPassed, type LessonRunner, type TrialResult } from "./runner.ts"
 import type { TutorLine } from "./tutor/step.ts"
 
 /** Says whether an answer is right, and gives the reason. */
@@ -32,9 +32,9 @@ export const formatGrade = ({ isRight, right, reading }: GradedAnswer): string =
 export const formatAlternative = ({ refuted }: GradedAnswer): string | undefined =>
   refuted && `“${refuted.answer.text}” is right ${refuted.answer.because}: ${refuted.reading.text}.`
 
-/** Measures the cost of a repair in a run without faults. Returns undefined if the lesson defines no cost. */
+/** Measures the cost of a repair in the lesson's own run. Returns undefined if the lesson defines no cost. */
 export const costOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): Measurement | undefined =>
-  lesson.cost?.(runner.run(lesson, withoutFaults(lesson, repair)))
+  lesson.cost?.(runner.run(lesson, repair))
 
 /** The labels of the verify step. They depend on whether the repairs are designs or tests. */
 export const trialLabels = ({ repairsAreTests }: Lesson) =>

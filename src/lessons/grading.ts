@@ -102,14 +102,22 @@ export const withStudentFaults = (
   })
 }
 
+/** Parses times into microseconds. Throws unless there are several, and they are valid and ascending. */
+const ascending = ({ title }: Lesson, fields: string, times: readonly string[]): readonly number[] => {
+  const all = times.map((time) => parseTime(time) ?? Number.NaN)
+  if (all.length > 1 && all.every((at, nth) => at > (all[nth - 1] ?? 0))) return all
+  throw new DefinitionError(`${title}: ${fields} must be ascending times, such as 1s, 2s; got ${times.join(", ")}`)
+}
+
 /** The times at which a challenge pauses, in microseconds: its moments, and then its end. Throws unless they are valid and ascending. */
-export const pausesOf = ({ title }: Lesson, { moments, until }: Challenge): readonly number[] => {
-  const times = [...Object.keys(moments), until]
-  const pauses = times.map((time) => parseTime(time) ?? Number.NaN)
-  if (pauses.length > 1 && pauses.every((at, nth) => at > (pauses[nth - 1] ?? 0))) return pauses
-  throw new DefinitionError(
-    `${title}: moments and until must be ascending times, such as 1s, 2s; got ${times.join(", ")}`,
-  )
+export const pausesOf = (lesson: Lesson, { moments, until }: Challenge): readonly number[] =>
+  ascending(lesson, "moments and until", [...Object.keys(moments), until])
+
+/** The times at which a question is shown and answered, in microseconds. It is shown just before the events at its own time. */
+export const timesOf = (lesson: Lesson, question = lesson.questions[0]) => {
+  if (question === undefined) throw new DefinitionError(`${lesson.title} has no question.`)
+  const [asked = 0, answered = 0] = ascending(lesson, "at and reveal.at", [question.at, question.reveal.at])
+  return { asked: asked - 1, answered }
 }
 
 /** The run of a challenge with the changes of its control. */

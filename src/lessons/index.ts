@@ -49,5 +49,14 @@ export {
   proveTrials,
 } from "./prove.ts"
 export { LessonRunner, type RunnableInput, type TrialResult } from "./runner.ts"
-export { blankLine, hint, type KeyHint, legSeconds, type RunDisplay, type TutorLine } from "./tutor/step.ts"
+export {
+  blankLine,
+  type Excerpt,
+  hint,
+  type KeyHint,
+  legSeconds,
+  type RunDisplay,
+  type TutorLine,
+  watchSeconds,
+} from "./tutor/step.ts"
 export { Tutor, type TutorOptions } from "./tutor/tutor.ts"

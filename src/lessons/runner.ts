@@ -1,9 +1,10 @@
 /** Builds and executes the runs of lessons. It caches them, because several steps of a lesson need the same run. */
 
-import { cardInSteps, scriptCardInSteps } from "#search/report"
-import { DefinitionError, type Design, declarationOf, isCorrect } from "#simulator/kit"
+import { cardInSteps } from "#search/report"
+import { DefinitionError, type Design, declarationOf, isCorrect, spellDesign } from "#simulator/kit"
 import {
   type Card,
+  type CardSide,
   findByName,
   type Input,
   type RunResult,
@@ -66,13 +67,13 @@ function* inSlices(steps: Generator<unknown, RunResult>): Interruptible<RunResul
   }
 }
 
-/** The lesson's own run with a repair and without faults, which shows the cost of the repair. */
-export const withoutFaults = (lesson: Lesson, { design, parameters, operations }: Omit<Repair, "text">): RunSpec => ({
-  ...(operations !== undefined && { operations }),
-  design: { ...lesson.design, ...design },
-  parameters: { ...lesson.parameters, ...parameters },
-  faults: "none",
-})
+/** The labels of the lines that a summary leaves out. The lesson has tried its own repairs, and has its own reference. */
+const omittedLines = ["Rerun", "Tried", "Read"]
+
+const withoutOmitted = (side: CardSide): CardSide => {
+  const end = side.lines.findIndex(({ label }) => omittedLines.includes(label))
+  return end < 0 ? side : { ...side, lines: side.lines.slice(0, end) }
+}
 
 export class LessonRunner {
   readonly #scenarios: readonly Scenario[]
@@ -139,11 +140,19 @@ export class LessonRunner {
     return result
   }
 
-  /** The card that ends a lesson: that of its scenario. If the scenario leaves the fault to the user, it is about the lesson's fault. */
+  /**
+   * The card that ends a lesson: the written card of its scenario, filled in from the lesson's own run. A lesson has none if that card
+   * does not fit the run, or if its repairs are tests, because a card recommends a design.
+   */
   *summaryInSteps(lesson: Lesson): Interruptible<Card | undefined> {
-    const own = this.input(lesson, {})
-    if (own.scenario.needsFault !== true) return yield* scriptCardInSteps(own.scenario, own.input.seed)
-    return yield* cardInSteps(yield* this.executeInSlices(own))
+    if (lesson.repairsAreTests === true) return undefined
+    const { scenario, input } = this.input(lesson, {})
+    // If the lesson's design is the change that the card makes, its run is the card's right side.
+    const left = spellDesign(input.design) === scenario.card?.change ? { ...input, design: {} } : input
+    const card = yield* cardInSteps(yield* this.executeInSlices({ scenario, input: left }), { isWritten: true })
+    // Only a written card has a question. A computed one is made for debugging.
+    if (!card?.question || card.fix === undefined) return undefined
+    return { ...card, problem: withoutOmitted(card.problem), fix: withoutOmitted(card.fix) }
   }
 
   /** Executes all runs of a lesson ahead of time, in slices, so that the student does not wait for them later. */
@@ -153,7 +162,7 @@ export class LessonRunner {
     for (const spec of [{}, ...answers, challenge.on]) yield* this.executeInSlices(this.input(lesson, spec))
     for (const repair of repairs) {
       for (const trial of this.trials(lesson, repair)) yield* this.#runTrialInSlices(lesson, trial)
-      if (lesson.cost !== undefined) yield* this.executeInSlices(this.input(lesson, withoutFaults(lesson, repair)))
+      if (lesson.cost !== undefined) yield* this.executeInSlices(this.input(lesson, repair))
     }
   }
 

@@ -130,9 +130,8 @@ const pickLesson = Effect.fnUntraced(function* (
 /** A display that draws nothing and reports every run as finished, because line mode has no animation. */
 const noDisplay: RunDisplay = {
   show: () => {},
-  showBreak: () => {},
+  play: () => {},
   turn: () => {},
-  isBroken: false,
   isOver: true,
   isPlaying: false,
   head: 0,

@@ -7,13 +7,13 @@ import * as Result from "effect/Result"
 import { type Lesson, type LessonStep, lessonSteps } from "#lessons"
 import { shrinkFound, sweep, toShrink } from "#search"
 import { applyDesign, type Scenario, withFaults } from "#simulator/run"
-import { quote } from "#simulator/text"
+import { plural, quote } from "#simulator/text"
 import type { Interruptible } from "#simulator/util"
 import type { Playback, TalkStep } from "#ui"
 import { find, parseDesign } from "../usage.ts"
 import { findLesson } from "./answers.ts"
 
-/** The built-in 10-minute talk. It shows the cluster, one failure and its fix in each of its 5 systems, and a search. */
+/** The built-in 10-minute talk. It shows the cluster, one failure and its fix in each of its 5 systems, a slow region, and a search. */
 export const tenMinutes = `
 title Snowglobe | How 5 distributed systems fail, and what fixes them # Every slide is a live, deterministic simulation.
 
@@ -27,9 +27,13 @@ async-replication verify     # Ask which of these fixes they would have built.
 async-replication summary    # Ask how many disks have their last order.
 
 section Consistent hashing | How much data moves when you add a server? # One machine no longer holds all keys.
-consistent-hashing predict   # Let the audience point at a place on the ring for s4.
-consistent-hashing watch     # One arc is split, and the other 2 shards do nothing.
-consistent-hashing summary   # Without a ring, most keys move. In a cache, each is a miss.
+consistent-hashing predict   # The obvious way to place a key is its hash modulo the number of shards.
+consistent-hashing watch     # Most keys move between the old shards. In a cache, each is a miss.
+consistent-hashing predict 2 # Let the audience point at a place on the ring for s4.
+consistent-hashing watch 2   # Few keys move, but s1 still has over half of them.
+consistent-hashing predict 3 # Many small arcs average out.
+consistent-hashing watch 3   # Every shard gives a little, and only to s4.
+consistent-hashing summary   # Compare the first run with the last one.
 
 section Queues | Does each job run exactly once?         # A broker hands jobs to workers.
 duplicate-delivery predict   # Ask who has been promised exactly-once delivery.
@@ -38,13 +42,16 @@ duplicate-delivery summary   # Delivery still repeats. Only the effect happens o
 
 section CQRS | Does a view agree with its event log?     # Commands append events, and queries read views.
 projections predict          # This is the queue's problem again, but in a read model.
-projections watch            # Each duplicate raises the count, and nothing corrects it.
+projections watch            # Each duplicate raises a total, and nothing corrects it.
 projections summary          # The checkpoint and the view change in one write.
 
 section GeoDNS | How long does failover to another region take? # DNS sends each user to the nearest region.
 dns-failover predict         # DNS failover is often described as instant.
 dns-failover watch           # First the probes must fail, and then the caches must expire.
 dns-failover summary         # The outage is the detection time plus the rest of the TTL.
+
+section Grey failure | Is a slow region better than a dead one? # Back to the whole cluster, with every fix in place.
+run cluster/slow-region      # A dead region is replaced. A slow one keeps its job.
 
 section Testing | Can a test find such a failure by itself? # So far, a person has chosen every fault.
 shake replication/lost-write --design promote=fenced # Random runs find a lost write, and shrinking keeps only its cause.
@@ -120,11 +127,16 @@ const parseBeat = (lessons: readonly Lesson[], scenarios: readonly Scenario[], w
     if (first === "title" || first === "section")
       return { line, note: notes.join(" #"), ...(yield* parseHeading(first, words.join(" "))) }
     const lesson = yield* findLesson(lessons, first)
-    const step = stepOf(words.join(" "))
+    const [, named = words.join(" "), nth = "1"] = /^(predict|watch) (\d+)$/.exec(words.join(" ")) ?? []
+    const [step, question] = [stepOf(named), Number(nth) - 1]
     if (step === undefined)
-      return yield* Result.fail(`${quote(words.join(" "))} is not a lesson step; choose from ${lessonSteps.join(", ")}`)
+      return yield* Result.fail(`${quote(named)} is not a lesson step; choose from ${lessonSteps.join(", ")}`)
+    if (lesson.questions[question] === undefined)
+      return yield* Result.fail(
+        `${lesson.name} has ${plural(lesson.questions.length, "question")}, and no question ${nth}`,
+      )
     const note = notes.join(" #") || (lesson.notes?.[lessonSteps.indexOf(step)] ?? "")
-    return { _tag: "step", line, note, lesson, number: lessons.indexOf(lesson) + 1, step } as const
+    return { _tag: "step", line, note, lesson, number: lessons.indexOf(lesson) + 1, step, question } as const
   })
 
 /** Parses a talk. An error message starts with the line number. */

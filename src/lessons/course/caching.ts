@@ -18,24 +18,18 @@ export const cacheAside: Lesson = {
   invariant: "no-stale-entry-remains",
   questions: [
     {
-      prompt:
-        "The 4 steps can interleave in 6 orders, and this run tries each. How many leave an old row in the cache?",
+      prompt: "Slow links make these 4 steps interleave in every possible order. Can the old row stay in the cache?",
       at: "1.4s",
-      measure: readMetric("stale entries", (entries) => `${entries} of 6`),
+      reveal: { at: "1.7s", marks: "stale" },
+      measure: outcome("no-stale-entry-remains", "an old row stays in the cache", "no old row stays in the cache"),
       answers: [
         {
-          text: "none",
+          text: "no, the writer deletes it",
           value: 0,
           rightIf: { design: { fill: "versioned" } },
           because: "if the cache refuses a row that is older than the last invalidation",
         },
-        { text: "1", value: 1, because: "a row that is read before the write can be cached after the invalidation" },
-        {
-          text: "4",
-          value: 4,
-          rightIf: { design: { update: "delete-before" } },
-          because: "if the writer deletes the entry before it updates the row",
-        },
+        { text: "yes", value: 1, because: "a row that is read before the write can be cached after the invalidation" },
       ],
     },
   ],
@@ -100,9 +94,15 @@ export const coldCache: Lesson = {
     {
       prompt: "cache1 restarts now, and is empty. When do requests stop timing out?",
       at: "10s",
+      reveal: { at: "59s", marks: "query the database" },
       measure: readMetric(
         "late until",
-        (seconds) => (seconds === 0 ? "no response is late" : `responses are late until ${Math.round(seconds)} s`),
+        (seconds) =>
+          seconds < 1
+            ? "no response is late"
+            : seconds < 60
+              ? `responses are late until ${Math.round(seconds)} s`
+              : "responses stay late",
         10,
       ),
       answers: [
@@ -121,7 +121,7 @@ export const coldCache: Lesson = {
         {
           text: "never",
           value: 83,
-          because: "every query waits in db's queue until it times out, so no result ever fills the cache",
+          because: "db's queue is so long that its results come too late to be cached, so the misses continue",
         },
       ],
     },

@@ -24,6 +24,7 @@ export const quorums: Lesson = {
       prompt:
         "The link from n2 to n1 takes 150 ms. n2 acknowledges a new value of x. What does a read at n1 return 40 ms later?",
       at: "890ms",
+      reveal: { at: "960ms", marks: "read x = 1" },
       measure: staleRead,
       answers: [
         { text: "the new value", value: 0, rightIf: { parameters: { r: 2, w: 2 } }, because: "with R = 2 and W = 2" },
@@ -63,7 +64,6 @@ export const quorums: Lesson = {
     { text: "R = 2 and W = 2", parameters: { r: 2, w: 2 } },
   ],
   trials: [{ text: "the link from n2 to n1 is slow" }, { text: "n3 is down", faults: "crash:n3@500+1500" }],
-  cost: readMetric("put p50", (millis) => `a write takes ${Math.round(millis)} ms`),
   rule: "In leaderless replication, a read sees the last acknowledged write if R + W > N, because the 2 quorums then share a replica.",
   example: "In Apache Cassandra, QUORUM for both reads and writes gives R + W > N. The level ONE for both does not.",
   read: "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store (2007)",
@@ -91,7 +91,8 @@ export const sloppyQuorums: Lesson = {
     {
       prompt: "On the side of n2, c2 writes x. On the other side, c1 then reads x from n3 and n4. What happens?",
       at: "2.4s",
-      measure: staleRead,
+      reveal: { at: "3.5s", marks: "c1 reads x = 1" },
+      measure: outcome("reads-are-fresh", "the write succeeds, and the read is stale", "no read is stale"),
       answers: [
         {
           text: "c1 reads the old value",

@@ -1,12 +1,8 @@
 /** The lessons of the chapter "Multi-region and DNS". */
 import { formatDuration } from "#simulator/run"
-import { type Chapter, type Lesson, readMetric, recorded } from "../lesson.ts"
+import { type Chapter, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
 
-const meanOutage = readMetric(
-  "outage, mean",
-  (seconds) => `users get no page for ${Math.round(seconds)} s on average`,
-  0,
-)
+const longestOutage = readMetric("outage, longest", (seconds) => `a user gets no page for ${Math.round(seconds)} s`, 0)
 
 export const dnsFailover: Lesson = {
   name: "dns-failover",
@@ -18,14 +14,15 @@ export const dnsFailover: Lesson = {
   intro:
     "GeoDNS spreads users over 4 regions. Probes check each region every 10 s, and 3 failures in a row mark it as down. Resolvers cache an address for its TTL of 60 s.",
   scenario: "geodns/region-lost",
-  parameters: { users: 10, orders: 0 },
+  parameters: { users: 10, room: 600, orders: 0 },
   operations: [],
   invariant: "users-reach-a-live-region",
   questions: [
     {
-      prompt: "us-east loses power now. For how long do its users get no page, on average?",
-      at: "120.4s",
-      measure: meanOutage,
+      prompt: "us-east is about to lose power. How long does it take until the last of its users gets a page again?",
+      at: "120.2s",
+      reveal: { at: "215s", marks: "79 s after it went down" },
+      measure: longestOutage,
       answers: [
         {
           text: "about 10 s",
@@ -35,8 +32,8 @@ export const dnsFailover: Lesson = {
         },
         { text: "about 30 s", value: 33, rightIf: { parameters: { ttl: 1000 } }, because: "if the TTL is 1 s" },
         {
-          text: "about 60 s",
-          value: 57,
+          text: "60 to 90 s",
+          value: 75,
           because: "3 probes must fail first, and then each cached record lasts for the rest of its TTL",
         },
       ],
@@ -50,7 +47,7 @@ export const dnsFailover: Lesson = {
       "210s": "A region returns to DNS only after its probes succeed again.",
     },
     until: "230s",
-    reaches: [readMetric("outage, longest", (seconds) => `a user gets no page for ${Math.round(seconds)} s`, 0), 60],
+    reaches: [longestOutage, 60],
     whyMissed: (result) => {
       const [down] = recorded<{ readonly region: string }>(result, "StatusChanged")
       return down === undefined
@@ -64,7 +61,7 @@ export const dnsFailover: Lesson = {
       "Crash us-east between 118 s and 122 s, and restart it between 200 s and 225 s.",
     ],
   },
-  requirements: [{ text: "Users get no page for at most 20 s on average.", measure: meanOutage, max: 20 }],
+  requirements: [{ text: "Every user gets a page again within 20 s.", measure: longestOutage, max: 20 }],
   repairs: [
     { text: "probe every 2 s, and set the TTL to 10 s", parameters: { probe: 2000, ttl: 10_000 } },
     { text: "keep the probes, but lower the TTL to only 1 s", parameters: { ttl: 1000 } },
@@ -78,7 +75,7 @@ export const dnsFailover: Lesson = {
   file: "src/systems/geodns/name-server.ts",
   notes: [
     "DNS failover is often described as instant.",
-    "The chart is flat while the probes fail, and then falls as the caches expire.",
+    "First the probes must fail, and then the cached records must expire.",
     "The name servers have already failed over, but resolvers still use cached records.",
   ],
 }
@@ -102,21 +99,18 @@ export const lastWriteWins: Lesson = {
   invariant: "replaced-values-never-return",
   questions: [
     {
-      prompt: "The clock of us-east is 200 ms fast. All 20 changes are acknowledged. How many are silently lost?",
-      at: "1.6s",
-      measure: changesLost,
+      prompt: "The clock of us-east is 200 ms fast. c1 writes A, and then c2 reads it and writes B. Which value stays?",
+      at: "1.49s",
+      reveal: { at: "1.8s", marks: "B is lost" },
+      measure: outcome("replaced-values-never-return", "the later write is lost", "the later write stays"),
       answers: [
         {
-          text: "none",
+          text: "B",
           value: 0,
           rightIf: { faults: "skew:us-east=+100ms@0" },
-          because: "if the clock is 100 ms fast",
+          because: "if the clock is only 100 ms fast",
         },
-        {
-          text: "about half",
-          value: 9,
-          because: "c2 writes later, but the clock skew gives its change the earlier timestamp",
-        },
+        { text: "A", value: 1, because: "c2 writes later, but the clock skew gives B the earlier timestamp" },
       ],
     },
   ],

@@ -5,7 +5,7 @@
 
 import * as Result from "effect/Result"
 import { DefinitionError } from "#simulator/kit"
-import { formatDuration, formatFaults, parseTime } from "#simulator/run"
+import { formatDuration, formatFaults } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
 import type { Fault } from "#simulator/world"
 import {
@@ -19,6 +19,7 @@ import {
   type Score,
   scoreOf,
   scoreOfFaults,
+  timesOf,
   withStudentFaults,
 } from "../grading.ts"
 import type { Challenge, Puzzle } from "../lesson.ts"
@@ -36,7 +37,8 @@ const rounded = ({ at, for: lasting, ...fault }: Fault): Fault => ({
 })
 
 /** Makes a sentence of a measure's text. A name such as `c1` or `db` at its start keeps its case. */
-const sentence = (text: string): string => `${text.replace(/^(?=(?:an?|no|the) )./, (first) => first.toUpperCase())}.`
+const sentence = (text: string): string =>
+  text.replace(/^(?=(?:an?|no|the) )./, (first) => first.toUpperCase()).replace(/\.?$/, ".")
 
 /** The run waits at each moment of the challenge. At its end, the student's faults are graded as they are on the screen. */
 export class ChallengeStep implements StepHandler {
@@ -173,13 +175,15 @@ export class ChallengeStep implements StepHandler {
     const { goal, hints, family } = this.#challenge
     const isWon = this.#attempt?.isMet === true
     const shown = isWon ? undefined : hints[this.#hintsShown - 1]
+    const { text, shortcuts = text } = this.#context.display.faultHelp(family)
     return [
       { lead: "Goal", text: goal, look: "strong" },
       this.#scoreLine,
       ...this.#momentLines,
       ...(shown === undefined ? [] : [{ lead: "Hint", text: shown, look: "accent" } as const]),
       blankLine,
-      ...(this.#hasEnded ? [] : [{ text: this.#context.display.faultHelp(family).text, look: "dim" } as const]),
+      // A key names a fault, so it is part of the hint.
+      ...(this.#hasEnded ? [] : [{ text: shown === undefined ? text : shortcuts, look: "dim" } as const]),
     ]
   }
 
@@ -215,12 +219,16 @@ export class PuzzleStep implements StepHandler {
     this.#show()
   }
 
-  /** Shows the puzzle's run. If the chosen pieces change the run, this plays the changed run from its start. */
+  get isTextOnly(): boolean {
+    return this.#puzzle.runFor === undefined
+  }
+
+  /** Shows the puzzle's run at the time of the first question. If the chosen pieces change the run, this plays the changed run. */
   #show(): void {
     const { lesson, runner, display } = this.#context
-    const { on, at = "0", runFor } = this.#puzzle
+    const { on, runFor } = this.#puzzle
     const own = this.#chosen === "" ? undefined : runFor?.([...this.#chosen].map(indexOfLetter))
-    display.show(runner.input(lesson, own ?? on), own ? 0 : (parseTime(at) ?? 0), own !== undefined)
+    display.show(runner.input(lesson, own ?? on), timesOf(lesson).asked, own !== undefined)
   }
 
   get submission(): Submission {
@@ -262,22 +270,25 @@ export class PuzzleStep implements StepHandler {
     const { lesson, runner } = this.#context
     const { goal, hints, pieces } = this.#puzzle
     const graded = this.#attempt
+    const shown = graded?.isMet === true ? undefined : hints[this.#hintsShown - 1]
     const you =
       graded === undefined
         ? "nothing yet"
         : `${this.#chosen}, ${formatScore(graded.score)}  ${graded.isMet ? "✔ reached" : "not reached yet"}`
     return [
       { lead: "Goal", text: goal, look: "strong" },
-      { lead: "Par", text: formatScore(parOf(runner, lesson)) },
-      { lead: this.#isShown ? "Run" : "You", text: you, look: graded?.isMet === true ? "ok" : "warn" },
+      {
+        lead: this.#isShown ? "Run" : "You",
+        text: `${you}  (par: ${formatScore(parOf(runner, lesson))})`,
+        look: graded?.isMet === true ? "ok" : "warn",
+      },
+      ...(graded === undefined ? [] : [{ lead: graded.isMet ? "Won" : "Now", text: sentence(graded.reading.text) }]),
+      ...(shown === undefined ? [] : [{ lead: "Hint", text: shown, look: "accent" } as const]),
       blankLine,
       ...pieces.map((text, nth): TutorLine => {
         const letter = letterOf(nth)
         return { lead: letter, text, look: this.#chosen.includes(letter) ? "ok" : "plain" }
       }),
-      blankLine,
-      ...hints.slice(0, this.#hintsShown).map((text): TutorLine => ({ text, look: "accent" })),
-      ...(graded === undefined ? [] : [{ text: graded.reading.text, look: "dim" } as const]),
     ]
   }
 

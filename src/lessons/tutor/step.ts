@@ -2,7 +2,7 @@
 import type { Fault, FaultFamily } from "#simulator/world"
 import type { Lesson } from "../lesson.ts"
 import type { LessonStep, Submission } from "../progress.ts"
-import type { LessonRunner, RunnableInput, TrialResult } from "../runner.ts"
+import type { LessonRunner, RunnableInput } from "../runner.ts"
 
 /** A line of text beside the run. `lead` is a highlighted label to its left. */
 export interface TutorLine {
@@ -24,8 +24,18 @@ export interface KeyHint {
 
 export const hint = (keys: string, label: string): KeyHint => ({ keys, label })
 
-/** The wall seconds in which a challenge plays from one pause to the next. */
-export const legSeconds = 3
+/** The wall seconds in which a challenge plays from one pause to the next, and a question to its answer. */
+export const [legSeconds, watchSeconds] = [3, 7]
+
+/** The part of a run that a student watches. Times are in microseconds. */
+export interface Excerpt {
+  readonly from: number
+  readonly to: number
+  /** The only invariant whose violation is reported. */
+  readonly invariant: string
+  /** The text to highlight at the end. */
+  readonly marks?: string
+}
 
 /** A front end that shows runs: the terminal UI or a web page. Times are in virtual microseconds. */
 export interface RunDisplay {
@@ -34,20 +44,23 @@ export interface RunDisplay {
    * times instead of at violations. It then takes `legSeconds` from one to the next, and a fault does not resume it.
    */
   show(playable: RunnableInput, at: number, autoplay?: boolean, pauses?: readonly number[]): void
-  /** Shows a violation and the steps that lead to it. */
-  showBreak(playable: RunnableInput, broken: NonNullable<TrialResult["violation"]>): void
+  /** Plays a part of a run in `watchSeconds`. No violation interrupts it, and no card replaces it. */
+  play(playable: RunnableInput, excerpt: Excerpt): void
   /** Resumes or pauses the run. */
   turn(isPlaying: boolean): void
-  /** Whether a violation is on display. `isOver` is whether the run has nothing more to show. */
-  readonly isBroken: boolean
+  /** Whether the run has nothing more to show. */
   readonly isOver: boolean
   readonly isPlaying: boolean
   /** The displayed time. */
   readonly head: number
   /** The faults of the run, including the student's. */
   readonly faults: readonly Fault[]
-  /** The instructions and keys for injecting faults of one family, or of any family. */
-  readonly faultHelp: (family: FaultFamily | undefined) => { readonly text: string; readonly hints: readonly KeyHint[] }
+  /** How to inject faults of one family, or of any. `text` suggests no fault, and `shortcuts` names the keys of the common ones. */
+  readonly faultHelp: (family: FaultFamily | undefined) => {
+    readonly text: string
+    readonly shortcuts?: string
+    readonly hints: readonly KeyHint[]
+  }
 }
 
 /** The context that every step receives. */
@@ -67,6 +80,8 @@ export interface StepHandler {
   readonly isOver: boolean
   /** Whether the student may inject faults. */
   readonly isOpen: boolean
+  /** Whether the step is about no run, so that only its text is shown. */
+  readonly isTextOnly?: boolean
   /** A run that must finish before the step can continue. Each `next()` executes one slice. */
   readonly work?: Iterator<void> | undefined
   /** Handles a key. Returns false if the key has no meaning in this step. */

@@ -1,7 +1,6 @@
 /** Guides a student through the steps of a lesson, and records the submission. It never reads the wall clock. */
-import { parseTime } from "#simulator/run"
 import { definitionsOf, referencesOf } from "../format.ts"
-import { isPuzzle } from "../grading.ts"
+import { isPuzzle, timesOf } from "../grading.ts"
 import { completeStep, type LessonProgress, type LessonStep, type Submission, startingProgress } from "../progress.ts"
 import { ChallengeStep, PuzzleStep } from "./challenge.ts"
 import { QuestionStep, RepairStep } from "./multiple-choice.ts"
@@ -14,6 +13,8 @@ export interface TutorOptions extends StepContext {
   readonly share?: (notes: LessonProgress) => string
   /** A solution to replay. The lesson then starts at its challenge. */
   readonly shown?: string
+  /** The index of the question that a talk shows. Default: 0. */
+  readonly question?: number
 }
 
 export class Tutor {
@@ -34,20 +35,21 @@ export class Tutor {
     this.#isIntroduction = step === "predict" && options.shown === undefined && options.share !== undefined
     if (options.shown !== undefined) this.#act = this.#challenge(options.shown)
     else this.#act = options.share === undefined ? this.#audienceActOf(step) : this.#actOf(step)
-    if (this.#act === undefined) this.#showMoment()
+    if (this.#act === undefined) this.#showProblem()
   }
 
-  /** Shows the lesson's own run just before the time of its first question. */
-  #showMoment(): void {
+  /** Shows the lesson's own run at the answer to its first question. */
+  #showProblem(): void {
     const { lesson, runner, display } = this.#options
-    display.show(runner.input(lesson, {}), Math.max(0, (parseTime(lesson.questions[0]?.at ?? "") ?? 0) - 1))
+    const { answered } = timesOf(lesson)
+    display.play(runner.input(lesson, {}), { from: answered, to: answered, invariant: lesson.invariant })
   }
 
-  #question(nth: number, before: string): QuestionStep {
+  #question(nth: number, before: string, skipsQuestion = false): QuestionStep {
     const { lesson } = this.#options
     const question = lesson.questions[nth]
     if (question === undefined) throw new Error(`${lesson.title} has no question ${nth + 1}.`)
-    return new QuestionStep(this.#options, question, before)
+    return new QuestionStep(this.#options, question, before, skipsQuestion)
   }
 
   #challenge(shown?: string): StepHandler {
@@ -60,9 +62,7 @@ export class Tutor {
 
   /** The handler of a step in a talk, where "watch" and "verify" start without a prior choice. */
   #audienceActOf(step: LessonStep): StepHandler | undefined {
-    const { lesson } = this.#options
-    const [question] = lesson.questions
-    if (step === "watch" && question !== undefined) return new QuestionStep(this.#options, question, "", true)
+    if (step === "predict" || step === "watch") return this.#question(this.#options.question ?? 0, "", step === "watch")
     const act = this.#actOf(step)
     if (step === "verify") act?.press("a")
     return act
@@ -73,7 +73,7 @@ export class Tutor {
     if (step === "predict" || step === "watch") return this.#question(0, "")
     if (step === "break it") return this.#challenge()
     if (step === "summary") return undefined
-    this.#showMoment()
+    this.#showProblem()
     return new RepairStep(this.#options)
   }
 
@@ -135,6 +135,16 @@ export class Tutor {
   /** Whether the student may inject faults. */
   get isOpen(): boolean {
     return this.#act?.isOpen === true
+  }
+
+  /** Whether the step is about no run, so that only its text is shown. */
+  get isTextOnly(): boolean {
+    return this.#act?.isTextOnly === true
+  }
+
+  /** Whether a run is still on its way to the answer of a question. */
+  get isWatching(): boolean {
+    return this.#act instanceof QuestionStep && this.#act.isWatching
   }
 
   get lines(): readonly TutorLine[] {

@@ -80,6 +80,7 @@ export const regionLost: CardSpec = {
   text: (problem, fix) => {
     const [longest, detection] = [problem.metric("outage, longest"), problem.metric("us-east marked as down after")]
     const queries = (run: Recording) => run.events(facts(Routed)).filter(({ at }) => at <= run.recoveryAt).length
+    const isOverloaded = [problem, fix].every((run) => visitsWith(run, "rejected").length > 0)
     return {
       answer: prose`Up to ${longest} s.`,
       steps: [
@@ -88,7 +89,7 @@ export const regionLost: CardSpec = {
         prose`The last record of us-east expires ${longest - detection} s later.`,
       ],
       why: "DNS cannot revoke a cached record. Each user waits for the detection, and then for the rest of the record's TTL (time to live).",
-      fix: prose`With a TTL of ${ttlOf(fix)} s, the last user moves after ${fix.metric("outage, longest")} s instead of ${longest} s. In both runs, the moved users overload us-west (not drawn).`,
+      fix: prose`With a TTL of ${ttlOf(fix)} s, the last user moves after ${fix.metric("outage, longest")} s instead of ${longest} s.${isOverloaded ? " In both runs, the moved users overload us-west (not drawn)." : ""}`,
       price: prose`Name servers get ${queries(fix) / queries(problem)}× as many queries.`,
     }
   },

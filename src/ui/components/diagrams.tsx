@@ -1,4 +1,4 @@
-/** The scenario's views, as far as the run has got. The servers are in one row above them, so that one can still be crashed. */
+/** The scenario's views, as far as the run has got. If a node is selected, the servers are in one row above them, so that one can be crashed. */
 
 import { sumAll } from "effect/Number"
 import { Box } from "ink"
@@ -53,10 +53,11 @@ const Diagrams = memo(
 
 export const Views = ({ scene, width, height }: SceneProps) => {
   const gap = Number(height > 24)
+  const hasServers = scene.board.selected !== undefined
   return (
     <Box flexDirection="column" height={height} paddingX={1} gap={gap}>
-      <Servers scene={scene} width={width} />
-      <Diagrams moment={momentOf(scene)} width={width - 2} height={height - 1 - gap} />
+      {hasServers && <Servers scene={scene} width={width} />}
+      <Diagrams moment={momentOf(scene)} width={width - 2} height={hasServers ? height - 1 - gap : height} />
     </Box>
   )
 }

@@ -4,6 +4,7 @@ import { pinsOf } from "#search/report"
 import type { CardView } from "#simulator/run"
 import type { Scene } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
+import { style } from "../terminal/theme.ts"
 import { afterEffect, isTimed, lastChange, secondsOf, viewAt } from "./growing.ts"
 import { paintView, shareRows, viewHeight } from "./paint.ts"
 import { paintSequence } from "./sequence.ts"
@@ -15,9 +16,16 @@ export interface Moment {
   readonly times: readonly number[]
   /** The step that the caption shows. If only one view fits, it is the one that pins this step. */
   readonly step: number
+  /** A text to highlight wherever it appears. */
+  readonly marked?: string | undefined
 }
 
-export const paintViews = (canvas: Canvas, { views, times, step }: Moment): void => {
+const highlight = (canvas: Canvas, phrase: string): void => {
+  for (const [y, row] of canvas.toString().split("\n").entries())
+    if (row.includes(phrase)) canvas.text(row.indexOf(phrase), y, phrase, style("mark", "bold", "inverse"))
+}
+
+export const paintViews = (canvas: Canvas, { views, times, step, marked }: Moment): void => {
   const { width, height } = canvas
   const rowsOf = (some: readonly CardView[]) =>
     shareRows(
@@ -37,6 +45,7 @@ export const paintViews = (canvas: Canvas, { views, times, step }: Moment): void
     else paintView(sheet, viewAt(view, now), [view])
     y += rows + 1
   }
+  if (marked !== undefined) highlight(canvas, marked)
 }
 
 export const momentOf = (scene: Scene): Moment => {
@@ -52,5 +61,5 @@ export const momentOf = (scene: Scene): Moment => {
           ? afterEffect(each, now)
           : now,
   )
-  return { views, times, step: board.caption?.step ?? 0 }
+  return { views, times, step: board.caption?.step ?? 0, marked: board.marked }
 }

@@ -3,6 +3,8 @@
  * allows it.
  */
 import {
+  blankLine,
+  type Excerpt,
   hint,
   type KeyHint,
   type Lesson,
@@ -13,13 +15,14 @@ import {
   Tutor,
   type TutorLine,
   type TutorOptions,
+  watchSeconds,
 } from "#lessons"
 import type { Card, Scenario } from "#simulator/run"
 import type { FaultFamily } from "#simulator/world"
 import { SlicedComputation } from "../controls/background-work.ts"
 import { Controller, type ControllerOptions } from "../controls/controller.ts"
 import { bindingOf } from "../controls/key-bindings.ts"
-import { showsBothSides } from "../diagrams/card.ts"
+import { type SideName, showsBothSides } from "../diagrams/card.ts"
 import type { Scene } from "../scene.ts"
 import { Session } from "../session/session.ts"
 import type { Size } from "../terminal/canvas.ts"
@@ -43,9 +46,11 @@ export interface LessonScene {
   readonly scene: Scene
   /** The card of the lesson's scenario, which the last step shows. */
   readonly summary: Scene["card"]
-  /** Whether the frame has only text. That is the second page of the last step. */
+  /** Whether the frame has only text. That is a puzzle on paper, or the last page of the summary. */
   readonly isTextOnly: boolean
 }
+
+const rerunning: TutorLine = { text: "The run is being compared with its fix …", look: "dim" }
 
 /** The rows below the card of the last step: its text and the keys. */
 const summaryRows = 5
@@ -64,11 +69,10 @@ export class Guide {
   readonly #stage: LessonStage
   readonly #tutor: Tutor
   readonly #now: GuideOptions["now"]
-  /** The card of the last step, which is computed when that step is reached, and whether a small screen shows its worse side. */
+  /** The card of the last step, which is computed when that step is reached. */
   readonly #summary: SlicedComputation<Card | undefined>
-  #isFlipped = false
-  /** Whether the last step has turned from its card to its references. */
-  #isTextOnly = false
+  /** The index of the summary's page. */
+  #page = 0
   /** Whether the learner has quit, or asked for the next lesson. */
   exit: "no" | "quit" | "next" = "no"
 
@@ -78,7 +82,7 @@ export class Guide {
     this.#isInTalk = options.share === undefined
     this.#now = now
     this.#summary = new SlicedComputation(options.runner.summaryInSteps(options.lesson))
-    this.#stage = new LessonStage({
+    this.#stage = new LessonStage(options.lesson.invariant, {
       scenarios,
       isLesson: true,
       ...(now && { now }),
@@ -115,35 +119,52 @@ export class Guide {
     // Another scenario or a search would replace the run that the lesson describes.
     else if (this.#tutor.press(key) || key === "p" || key === "s") return
     else if (this.#tutor.step === "summary") {
-      const continues = key === "space" || key === "enter"
-      if (continues && this.#isTextOnly) this.exit = "next"
-      else if (continues) this.#isTextOnly = true
-      else if (key === "d" && this.#isTextOnly) this.#isTextOnly = false
-      else if (key === "d") this.#isFlipped = !this.#isFlipped
+      if ((key === "space" || key === "enter") && !this.advance()) this.exit = "next"
+      else if (key === "left") this.#page = Math.max(0, this.#page - 1)
     } else if (this.#tutor.isOpen || isNavigationKey(key)) controller.press(key)
+  }
+
+  /** Shows the next part of the step: the answer to its question, or the next page of the summary. Returns false if there is none. */
+  advance(): boolean {
+    if (this.#tutor.isWatching) return this.#tutor.press("space")
+    if (this.#tutor.step !== "summary") return false
+    if (this.#summary.isWorking) return true
+    if (this.#page >= this.#pages.length - 1) return false
+    this.#page++
+    return true
+  }
+
+  /** The pages of the summary. A small screen shows the card's worse side first, so that the lesson ends on the better one. */
+  get #pages(): readonly (SideName | "text")[] {
+    const card = this.#summary.result
+    if (card === undefined) return ["text"]
+    const sides = card.fix?.tone === "bad" ? (["fix", "problem"] as const) : (["problem", "fix"] as const)
+    return [...sides.slice(this.#stage.isLarge ? 1 : 0), ...(this.#isInTalk ? [] : (["text"] as const))]
   }
 
   scene(): LessonScene {
     const { step, lines, hints } = this.#tutor
-    const card = step === "summary" ? this.#summary.result : undefined
-    const scene = this.#stage.controller.scene()
-    const other = hint("tab", scene.card === undefined ? "next page" : "close")
-    const flip = hint("d", "flip the card")
-    const showsCard = step === "summary" && !this.#isTextOnly
-    const onCard = [
-      ...(this.#isInTalk ? [] : [hint("space", "continue")]),
-      ...(card && !this.#stage.isLarge ? [flip] : []),
-    ]
-    const own = showsCard ? onCard : [...hints, this.#isTextOnly ? hint("d", "back to the card") : other]
+    const scene = this.#stage.scene(this.#tutor.isOpen)
+    const card = this.#summary.result
+    const page = step === "summary" ? (this.#pages[this.#page] ?? this.#pages.at(-1)) : undefined
+    const summary = card && page !== undefined && page !== "text" ? { card, side: page } : undefined
+    const isTextOnly = page === "text" || this.#tutor.isTextOnly
+    // Until the card is computed, and below it, there is only the rule.
+    const isBrief = summary !== undefined || (step === "summary" && this.#summary.isWorking)
+    const other = page === undefined && !isTextOnly && hint("tab", scene.card === undefined ? "next page" : "close")
     return {
       step,
       title: `Lesson ${this.#number} ${glyphs.between} ${this.#lesson.title}`,
-      // The card leaves room only for the rule.
-      lines: showsCard ? lines.slice(0, 1) : lines,
-      hints: [...(this.#isInTalk ? [hint("space", "continue")] : []), ...own, hint("q", "quit")],
-      isTextOnly: this.#isTextOnly,
+      lines: isBrief ? [...lines.slice(0, 1), ...(summary ? [] : [blankLine, rerunning])] : lines,
+      hints: [
+        ...(this.#isInTalk || isBrief ? [hint("space", "continue")] : []),
+        ...(isBrief ? [] : hints),
+        ...(other ? [other] : this.#page > 0 ? [hint("←", "back")] : []),
+        hint("q", "quit"),
+      ],
+      isTextOnly,
       scene,
-      summary: card && { card, side: (card.fix?.tone === "bad") === this.#isFlipped ? "fix" : "problem" },
+      summary,
     }
   }
 }
@@ -161,10 +182,14 @@ const faultKeysOf = (
 
 /** The tutor's `RunDisplay`, implemented by a controller. */
 class LessonStage implements RunDisplay {
+  /** The invariant that the lesson is about. */
+  readonly #invariant: string
   #options: Omit<ControllerOptions, "session">
   #controller: Controller | undefined
+  #excerpt: Excerpt | undefined
 
-  constructor(options: Omit<ControllerOptions, "session">) {
+  constructor(invariant: string, options: Omit<ControllerOptions, "session">) {
+    this.#invariant = invariant
     this.#options = options
   }
 
@@ -182,27 +207,44 @@ class LessonStage implements RunDisplay {
     return this.#controller
   }
 
-  /** Shows a run at time `at`, but no earlier than the boot of its nodes. */
-  show({ scenario, input }: RunnableInput, at: number, plays = false, pauses?: readonly number[]): void {
-    const session = new Session(scenario, { input })
-    const stops = pauses?.map((at) => ({ at, text: "", seconds: legSeconds }))
-    this.#controller = new Controller({ ...this.#options, session, at: Math.max(1, at), ...(stops && { stops }) })
-    if (plays) this.#controller.player.resume()
+  /** The controller's scene. A diagram offers nodes to select only while the student may inject faults, and the end of an excerpt is marked. */
+  scene(isOpen: boolean): Scene {
+    const scene = this.controller.scene()
+    const { to = Infinity, marks, invariant = this.#invariant } = this.#excerpt ?? {}
+    const own = scene.violations.find(({ name, at }) => name === invariant && at <= this.head)
+    const board = {
+      ...scene.board,
+      ...(!isOpen && scene.page === "view" && { selected: undefined }),
+      ...((this.#excerpt || own) && { violation: own }),
+      ...((this.head >= to || this.isOver) && { marked: marks }),
+      // A sequence diagram has its own clock and its own names, which the captions would contradict.
+      ...(scene.views[0]?.kind === "sequence" && { hasCaptions: false }),
+    }
+    return { ...scene, board }
   }
 
-  /** Pauses at the violation. The controller then computes its card by itself. */
-  showBreak(playable: RunnableInput, { at }: { readonly at: number }): void {
-    this.show(playable, at)
+  /** Opens a run at time `at`, but no earlier than the boot of its nodes. */
+  #open({ scenario, input }: RunnableInput, at: number, pauses: readonly number[] | undefined, seconds: number): void {
+    const session = new Session(scenario, { input })
+    const stops = pauses?.map((at) => ({ at, text: "", seconds }))
+    this.#controller = new Controller({ ...this.#options, session, at: Math.max(1, at), ...(stops && { stops }) })
+    this.#excerpt = undefined
+  }
+
+  show(playable: RunnableInput, at: number, plays = false, pauses?: readonly number[]): void {
+    this.#open(playable, at, pauses, legSeconds)
+    if (plays) this.controller.player.resume()
+  }
+
+  play(playable: RunnableInput, excerpt: Excerpt): void {
+    this.#open(playable, excerpt.from, [excerpt.to], watchSeconds)
+    this.#excerpt = excerpt
+    this.controller.pager.openFirst()
+    if (excerpt.from < excerpt.to) this.controller.player.resume()
   }
 
   turn(isPlaying: boolean): void {
-    if (!isPlaying) this.controller.player.pause()
-    else if (this.isBroken) this.controller.press("space")
-    else this.controller.player.resume()
-  }
-
-  get isBroken(): boolean {
-    return this.controller.scene().mode === "broken"
+    this.controller.player[isPlaying ? "resume" : "pause"]()
   }
 
   get isOver(): boolean {
@@ -223,8 +265,9 @@ class LessonStage implements RunDisplay {
 
   faultHelp(family: FaultFamily | undefined) {
     return {
-      text: `${faultKeysOf(family, this.controller)}. The same key undoes that.`,
-      hints: [hint("↑↓", "select"), hint("f", "more faults")],
+      text: "Select a node with ↑↓. Its menu of faults starts a fault, and also ends it.",
+      shortcuts: `${faultKeysOf(family, this.controller)}. The same key undoes that.`,
+      hints: [hint("↑↓", "select"), hint("f", "faults")],
     }
   }
 }

@@ -3,7 +3,7 @@
  * advance to the next step or slide, as presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
  */
 
-import { type Lesson, type LessonRunner, type LessonStep, noProgress, type RunnableInput } from "#lessons"
+import { hint, type Lesson, type LessonRunner, type LessonStep, noProgress, type RunnableInput } from "#lessons"
 import type { Scenario } from "#simulator/run"
 import { deepEqual } from "#simulator/util"
 import { Controller } from "../controls/controller.ts"
@@ -35,7 +35,14 @@ export type TalkStep = {
   readonly note: string
 } & (
   | Heading
-  | { readonly _tag: "step"; readonly lesson: Lesson; readonly number: number; readonly step: LessonStep }
+  | {
+      readonly _tag: "step"
+      readonly lesson: Lesson
+      readonly number: number
+      readonly step: LessonStep
+      /** The index of the question that "predict" and "watch" show. */
+      readonly question: number
+    }
   | ({ readonly _tag: "run" } & RunnableInput)
   | ({ readonly _tag: "search"; readonly search: (playback: Playback) => Iterator<void> } & RunnableInput)
 )
@@ -49,8 +56,6 @@ export interface PresenterOptions {
   /** Called when a slide starts. */
   readonly begins: (nth: number) => void
 }
-
-const nextKeys = new Set(["space", "pagedown"])
 
 export class Presenter {
   readonly #options: PresenterOptions
@@ -79,6 +84,7 @@ export class Presenter {
       return new Guide({
         lesson: beat.lesson,
         number: beat.number,
+        question: beat.question,
         runner,
         scenarios,
         notes,
@@ -117,26 +123,44 @@ export class Presenter {
       beat.step === "predict" &&
       next?._tag === "step" &&
       next.step === "watch" &&
-      next.lesson === beat.lesson
+      next.lesson === beat.lesson &&
+      next.question === beat.question
     return this.#nth + (isShown ? 2 : 1)
   }
 
-  /** Whether the slide is a run that has paused at one of its steps. */
-  get isAtStep(): boolean {
-    return this.#shown instanceof Controller && this.#shown.isAtStop
+  /** The index of the current slide. */
+  get nth(): number {
+    return this.#nth
+  }
+
+  /** Shows the next part of the slide. Returns false if there is none. */
+  #advance(): boolean {
+    const shown = this.#shown
+    if (!(shown instanceof Playback)) return shown?.advance() === true
+    if (shown.isAtEnd) return false
+    shown.isPaused = false
+    shown.press("end")
+    return true
+  }
+
+  /** Shows a slide. Returns false if there is no such slide. */
+  #turnTo(nth: number): boolean {
+    if (this.#options.beats[nth] === undefined) return false
+    this.#shown = this.#begin(nth)
+    return true
+  }
+
+  /** Shows the next part of the slide, or else the next slide. Returns false at the end of the talk. */
+  next(): boolean {
+    return this.#advance() || this.#turnTo(this.#next)
   }
 
   press(key: string): void {
-    if (nextKeys.has(key) && this.isAtStep) {
-      this.#shown?.press("space")
-      return
-    }
-    const to = nextKeys.has(key) ? this.#next : this.#nth - (key === "pageup" ? 1 : 0)
-    if (to !== this.#nth) {
-      if (this.#options.beats[to] !== undefined) this.#shown = this.#begin(to)
-    } else if (key === ".") this.#isBlack = !this.#isBlack
+    if (key === "space" || key === "pagedown") this.next()
+    else if (key === "pageup") this.#turnTo(this.#nth - 1)
+    else if (key === ".") this.#isBlack = !this.#isBlack
     else if (key === "q" || key === "ctrl+c") this.hasQuit = true
-    else if (!nextKeys.has(key)) this.#shown?.press(key)
+    else this.#shown?.press(key)
   }
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */
@@ -166,7 +190,10 @@ export class Presenter {
       }
     if (this.#isBlack || shown === undefined) return { _tag: "black" }
     if (shown instanceof Playback) return { _tag: "search", scene: shown }
-    return shown instanceof Guide ? { _tag: "step", scene: shown.scene() } : { _tag: "run", scene: shown.scene() }
+    if (shown instanceof Guide) return { _tag: "step", scene: shown.scene() }
+    const scene = shown.scene()
+    const hints = [hint("space", "continue"), ...scene.hints.filter(({ keys }) => keys !== "space")]
+    return { _tag: "run", scene: { ...scene, hints } }
   }
 
   /** The names of the invariants violated so far on this slide. */
@@ -184,13 +211,13 @@ const maxBeatMillis = 60_000
 /** Runs a talk without a terminal. Yields each slide with its animation time in milliseconds and its violated invariants. */
 export function* rehearseTalk(options: PresenterOptions) {
   const presenter = new Presenter(options)
-  for (const beat of options.beats) {
+  for (const [nth, beat] of options.beats.entries()) {
     let millis = 0
+    let broken: readonly string[]
     do {
-      if (presenter.isAtStep) presenter.press("space")
       while ((presenter.frame(100) || presenter.work()) && millis < maxBeatMillis) millis += 100
-    } while (presenter.isAtStep)
-    yield { beat, millis, broken: presenter.broken }
-    presenter.press("space")
+      broken = presenter.broken
+    } while (presenter.next() && presenter.nth === nth)
+    yield { beat, millis, broken }
   }
 }

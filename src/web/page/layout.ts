@@ -67,6 +67,8 @@ body:not(.alive) :is(#save,#written){display:none}
 #lesson .bar{margin-top:6px}
 #options button{flex:1 1 100%;display:flex;align-items:center;text-align:left}
 #lesson .bar:empty{display:none}
+.marked{font-weight:700;text-decoration:underline 3px;outline:2px solid;outline-offset:2px}
+.text-only #pictures,.text-only #controls{display:none}
 [data-step="summary"] #middle{flex-direction:column}
 [data-step="summary"] #lesson{flex:none;align-self:stretch}
 @media(hover:none){#keys kbd{display:none}}

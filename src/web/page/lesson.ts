@@ -2,6 +2,7 @@
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
 import { capitalize } from "effect/String"
 import {
+  type Excerpt,
   formatStepName,
   type KeyHint,
   type Lesson,
@@ -13,12 +14,11 @@ import {
   type RunDisplay,
   type RunnableInput,
   submissionCommand,
-  type TrialResult,
   Tutor,
   type TutorLine,
+  watchSeconds,
 } from "#lessons"
 import { withLoadFlags } from "#simulator/run"
-import type { FaultFamily } from "#simulator/world"
 import { leadMicros } from "#ui/film"
 import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, onButton, render } from "./dom.ts"
@@ -43,7 +43,6 @@ export class LessonPanel {
   readonly #tutor: Tutor
   readonly #viewer: Viewer
   readonly #options: LessonOptions
-  #wasAnswered = false
 
   constructor(viewer: Viewer, options: LessonOptions) {
     const { lesson, load, runner } = options
@@ -66,7 +65,7 @@ export class LessonPanel {
   }
 
   #draw(): void {
-    const { step, lines, hints, isOpen } = this.#tutor
+    const { step, lines, hints, isOpen, isTextOnly } = this.#tutor
     const isLast = step === "summary"
     const { activeElement } = document
     const key = activeElement instanceof HTMLElement ? activeElement.dataset.key : undefined
@@ -77,26 +76,22 @@ export class LessonPanel {
     const linkOf = (text: string) => (text === file ? code : undefined)
     const now = panelOf(step, lines, isLast && next === undefined ? [] : hints, linkOf)
     for (const [id, html] of Object.entries(now)) render(id, html)
+    document.body.classList.toggle("text-only", isTextOnly)
     // During the challenge, a card would hide the nodes that the student is injecting faults into.
     this.#viewer.allows = { faults: isOpen || isLast, designs: isLast, opensCard: step !== "break it" }
-    this.#follow(step, hints)
+    this.#follow(step)
     // Redrawing may have removed the focused button. Focus its replacement, or else the panel.
     const lesson = element("lesson")
     if (key !== undefined && document.activeElement !== activeElement)
       (lesson.querySelector<HTMLElement>(`[data-key="${key}"]`) ?? lesson).focus()
   }
 
-  /** Ends the watched run as soon as its answer is shown, and ends the lesson with the whole card. */
-  #follow(step: LessonStep, hints: readonly KeyHint[]): void {
+  /** Resets the controls at each step, and ends the lesson with the whole card. */
+  #follow(step: LessonStep): void {
     const { lesson, runner } = this.#options
-    const isAnswered = step === "watch" && hints.some(({ keys }) => keys === "r")
-    // The end of the run could give away the answer to a later question.
-    if (isAnswered && !this.#wasAnswered && lesson.questions.length === 1) this.#viewer.skipToEnd()
-    this.#wasAnswered = isAnswered
     if (step === document.body.dataset.step) return
     document.body.dataset.step = step
-    const isNetwork = step === "break it" && "family" in lesson.challenge && lesson.challenge.family === "network"
-    elementOf(HTMLSelectElement, "tool").value = isNetwork ? "isolate" : "crash"
+    elementOf(HTMLSelectElement, "tool").value = "crash"
     if (step !== "summary") return
     const explain = () => runner.summaryInSteps(lesson)
     this.#viewer.show({ ...runner.input(lesson, {}), from: 0, about: [lesson.invariant], explain }, Infinity, false)
@@ -133,12 +128,6 @@ export class LessonPanel {
   }
 }
 
-/** The instructions for injecting a fault of this family with the page's controls. */
-const faultInstructions = (family: FaultFamily | undefined): string => {
-  if (family === "network") return "Click a node to isolate it, and again to reconnect it."
-  return "Click a node to crash it, and again to restart it. To isolate or pause it instead, use the menu below the cluster."
-}
-
 /** Adapts the viewer to the display interface that the tutor drives. */
 class PageDisplay implements RunDisplay {
   readonly #viewer: Viewer
@@ -155,22 +144,19 @@ class PageDisplay implements RunDisplay {
   show(playable: RunnableInput, at: number, plays = false, pauses?: readonly number[]): void {
     const from = pauses === undefined ? Math.max(0, at - leadMicros) : at
     const stops = pauses?.map((pause) => ({ at: pause, text: "", seconds: legSeconds }))
-    const held = plays || pauses !== undefined ? {} : { until: at, line: this.#line }
+    const held = plays || pauses !== undefined ? {} : { until: { at, text: "" }, line: this.#line }
     const shown = { ...playable, from, about: [this.#invariant], isSecret: true, pauses: stops, ...held }
     this.#viewer.show(shown, from, plays || pauses === undefined)
   }
 
-  showBreak(playable: RunnableInput, { invariant, at }: NonNullable<TrialResult["violation"]>): void {
-    const from = Math.max(0, at - leadMicros)
-    this.#viewer.show({ ...playable, from, about: [invariant], isSecret: true }, from, true)
+  play(playable: RunnableInput, { from, to, invariant, marks }: Excerpt): void {
+    const until = { at: to, text: "", seconds: watchSeconds }
+    const start = from < to ? from : Math.max(0, to - leadMicros)
+    this.#viewer.show({ ...playable, from: start, about: [invariant], isSecret: true, until, marks }, from, from < to)
   }
 
   turn(isPlaying: boolean): void {
     this.#viewer.setPlaying(isPlaying)
-  }
-
-  get isBroken(): boolean {
-    return this.#viewer.displayed.broken !== undefined
   }
 
   get isOver(): boolean {
@@ -194,8 +180,11 @@ class PageDisplay implements RunDisplay {
     })
   }
 
-  faultHelp(family: FaultFamily | undefined) {
-    return { text: faultInstructions(family), hints: [] }
+  faultHelp() {
+    return {
+      text: "Choose a fault below the cluster. A click on a node starts it, and another click ends it.",
+      hints: [],
+    }
   }
 }
 

@@ -36,6 +36,8 @@ interface CardOptions {
   readonly isStrict?: boolean
   /** Gives a violation the default card, with its sequence diagrams, even if the scenario has written one. */
   readonly isDefault?: boolean
+  /** Fills in the scenario's written card from this run, although its design, parameters or faults are not those of the script. */
+  readonly isWritten?: boolean
   /** The card of the scenario's script with the same seed, if it is known. That saves its reruns. */
   readonly scriptCard?: Card | undefined
 }
@@ -249,11 +251,11 @@ export function* explainViolation(
   const { scenario } = rerunner
   const { card, expects, about, needsFault } = scenario
   const isExpected = options.isDefault !== true && expects === "violated" && about.includes(invariant)
-  const spec = isExpected && followsScript(scenario, input) ? card : undefined
+  const spec = isExpected && (options.isWritten || followsScript(scenario, input)) ? card : undefined
   const kindsOf = (faults: Input["faults"]) => faults.map(({ kind }) => kind).sort()
-  const isWritten = needsFault
-    ? isSame(kindsOf(input.faults), kindsOf(addedFaults(scenario)))
-    : isScript(scenario, input)
+  const isWritten =
+    options.isWritten ||
+    (needsFault ? isSame(kindsOf(input.faults), kindsOf(addedFaults(scenario))) : isScript(scenario, input))
   // Other faults have the same cause as those of the script if its fix passes them too.
   const script =
     spec && !isWritten ? (options.scriptCard ?? (yield* scriptCardInSteps(scenario, input.seed))) : undefined
@@ -269,15 +271,19 @@ export function* explainViolation(
 }
 
 /** The card of a scenario's script. */
-function* cardOfScript(
+const cardOfScript = (rerunner: Rerunner, spec: CardSpec, script: Input, options: CardOptions) => {
+  const added = addedFaults(rerunner.scenario).map((fault) => ({ ...fault, id: `${fault.id}-card` }))
+  return cardOfInput(rerunner, spec, { ...script, faults: [...script.faults, ...added] }, options)
+}
+
+/** The card of an input that the scenario's written card describes. */
+function* cardOfInput(
   rerunner: Rerunner,
   spec: CardSpec,
-  script: Input,
+  input: Input,
   options: CardOptions,
 ): Interruptible<Card | undefined> {
   const { scenario } = rerunner
-  const added = addedFaults(scenario).map((fault) => ({ ...fault, id: `${fault.id}-card` }))
-  const input = { ...script, faults: [...script.faults, ...added] }
   const result = yield* rerunner.traced(input)
   if (result === undefined) return undefined
   const invariant = violationOf(result, options.invariant) ? options.invariant : invariantToExplain(result)
@@ -300,6 +306,7 @@ export function* cardInSteps(
 ): Interruptible<Card | undefined> {
   const { scenario, input } = result
   const { card: spec } = scenario
+  if (spec !== undefined && options.isWritten) return yield* cardOfInput(rerunner, spec, input, options)
   const invariant = options.invariant ?? invariantToExplain(result)
   const isExpected = invariant === undefined || (scenario.expects === "violated" && scenario.needsFault !== true)
   if (spec !== undefined && isExpected && followsScript(scenario, input) && hasScriptedFaults(scenario, input))

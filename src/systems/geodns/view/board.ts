@@ -91,12 +91,29 @@ const countVisits = ({ on, keep, countRequest }: BoardWatch): void => {
   })
 }
 
+/** Reports how long the failover from a crashed region has taken. */
+const reportFailovers = ({ on, keep, say, cluster }: BoardWatch): void => {
+  /** By subnet: the region that last responded to the user. */
+  const homes = keep(new Map<string, string>())
+  const crashes = keep(new Map<string, number>())
+  on(exits, (_, { node, time }) => void crashes.set(node, time))
+  on(facts(Visited), ({ subnet, region, outcome }, { time }) => {
+    if (outcome === "failed") return
+    const home = homes.get(subnet) ?? region
+    homes.set(subnet, region)
+    if (cluster.isUp(home) || [...homes.values()].includes(home)) return
+    const seconds = Math.round((time - (crashes.get(home) ?? time)) / 1000)
+    say(`The last user leaves ${home}, ${seconds} s after it went down.`, "ok")
+  })
+}
+
 export const board: BoardSpec = (watch) => {
   const parameters = parametersOf(watch.parameters)
   // Without users, a run is about documents or orders, which the default board shows.
   if (parameters.users === 0) return undefined
   const { nodes } = watch.cluster
   countVisits(watch)
+  reportFailovers(watch)
   // Without the client's subnet, a resolver has one record, which is for its own city.
   const cacheKeyOf = (resolver: string, subnet: string) =>
     watch.design.locate === "resolver" ? (nodes("users")[nodes("resolver").indexOf(resolver)] ?? "") : subnet

@@ -220,14 +220,14 @@ export const selfHealingOutage: CardSpec = {
     ]
   },
   text: (problem, fix) => ({
-    answer: prose`All ${replaced(problem)} are replaced at once.`,
+    answer: "All of them are replaced at once.",
     steps: [
       "A slow database makes all health checks fail.",
-      prose`The orchestrator restarts all ${replaced(problem)} servers.`,
+      prose`The orchestrator restarts ${replaced(problem)} servers at once.`,
       prose`They boot for ${problem.parameter("boot")} s: ${problem.metric("errors")} requests fail.`,
     ],
     why: "The health check tests a shared dependency, so all servers fail it together.",
-    fix: prose`Limit how many servers are replaced at a time (a disruption budget). Only ${replaced(fix)} restart.`,
+    fix: prose`Limit how many servers are replaced at a time (a disruption budget). It replaces only ${replaced(fix)}.`,
     price: prose`${fix.metric("errors")} requests still fail. If many servers really break, their repair takes several rounds.`,
   }),
   read: "Beyer et al., Site Reliability Engineering (2016), Addressing Cascading Failures",

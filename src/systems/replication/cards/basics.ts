@@ -302,7 +302,7 @@ const readAfterWrite = (run: Recording, { subjects }: ViewContext, band: string)
   const actors = { c1: "client", n2: "replica", n1: "primary" }
   return sequence(
     run,
-    { actors, about: subjects, to: read.to + 0.1, bands: run.bands(band) },
+    { actors, about: subjects, to: read.to + 0.1, bands: run.bands(band).slice(0, 1) },
     sends.map(({ message }, { operation }): Label | undefined => {
       if (!subjects.includes(operation)) return undefined
       if (isRequest(message)) {

@@ -1,0 +1,182 @@
+/** Reads every lesson and the built-in talk on an 80×24 screen, and compares their sentences with the run that is shown. */
+import * as Result from "effect/Result"
+import { describe, expect, it } from "vitest"
+import { gradeAnswer, isPuzzle, type Lesson, LessonRunner, type LessonStep, lessons, noProgress } from "#lessons"
+import { type Input, resolveSetup, type Scenario } from "#simulator/run"
+import { scenarios } from "#systems"
+import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
+import { Guide, type LessonScene } from "../../src/ui/lesson/lesson-controller.ts"
+import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
+import type { Canvas } from "../../src/ui/terminal/canvas.ts"
+import { has } from "../../src/ui/terminal/theme.ts"
+import { withoutStacks } from "../systems/play.ts"
+import { lessonFrameOf, talkFrameOf } from "../tools/headless.ts"
+
+withoutStacks()
+
+const [width, height] = [80, 24]
+const now = () => 0
+
+const settle = (model: Guide | Presenter): void => {
+  for (let frames = 0; model.frame(100); frames++) if (frames > 2000) expect.fail("The screen does not come to rest.")
+}
+
+/** The rows of the board or the diagram: their text, and the part of it that is highlighted. The time line does not count. */
+const pictureOf = (canvas: Canvas, isInTalk = false) => {
+  const rows = canvas.toString().split("\n")
+  const from = isInTalk ? rows.findIndex((row) => row.startsWith("╰")) + 1 : 1
+  const to = rows.findLastIndex((row) => /[‖■] +[\d.]+ s$/.test(row))
+  const highlighted = (row: string, y: number) =>
+    [...row].map((glyph, x) => (has(canvas.styles[(from + y) * width + x] ?? 0, "inverse") ? glyph : " ")).join("")
+  expect(to, String(canvas)).toBeGreaterThan(from)
+  return { text: rows.slice(from, to).join("\n"), marked: rows.slice(from, to).map(highlighted).join("\n") }
+}
+
+type Picture = ReturnType<typeof pictureOf>
+
+/** The numbers of a text, without those in names such as `n1`. */
+const numbersOf = (text: string): readonly string[] => text.match(/(?<![\w.,])\d+(?:[.,]\d+)*/g) ?? []
+
+/** Checks the screens before and after a question. */
+const checkQuestion = (runner: LessonRunner, lesson: Lesson, nth: number, before: Picture, after: Picture): void => {
+  const question = lesson.questions[nth] ?? expect.fail(`${lesson.name} has no question ${nth + 1}.`)
+  const { marks } = question.reveal
+  const { reading } = gradeAnswer(runner, lesson, question, undefined)
+  expect(after.marked, after.text).toContain(marks)
+  expect(numbersOf(after.text), `${reading.text}\n${after.text}`).toEqual(
+    expect.arrayContaining([...numbersOf(reading.text)]),
+  )
+  expect(before.text.split(marks).length, before.text).toBeLessThan(after.text.split(marks).length)
+  // A mark with a count has the count of the answer.
+  if (numbersOf(reading.text).includes(String(Math.round(reading.value))) && numbersOf(marks).length > 0)
+    expect(numbersOf(marks)).toContain(String(Math.round(reading.value)))
+}
+
+/** What distinguishes the runs of one scenario. */
+const settingsOf = (scenario: Scenario, input: Input) => {
+  const { design, parameters } = resolveSetup(scenario, input)
+  return { design, parameters, faults: input.faults, operations: input.operations }
+}
+
+/** The scenarios, with cards that report each run from which they take the numbers of their sentences. */
+const reporting = (report: (settings: ReturnType<typeof settingsOf>) => void): readonly Scenario[] =>
+  scenarios.map((scenario) => {
+    const { card } = scenario
+    if (card === undefined) return scenario
+    const text: typeof card.text = (problem, fix, context) => {
+      for (const { result } of [problem, fix]) report(settingsOf(scenario, result.input))
+      return card.text(problem, fix, context)
+    }
+    return { ...scenario, card: { ...card, text } }
+  })
+
+/** The lessons that start with a fault or a risk, and the words in which their text says so. */
+const unhealthyStarts: Readonly<Record<string, string>> = {
+  "replication-lag": "get each write 40 ms later",
+  "read-your-writes": "n2 cannot reach n1 or n3",
+  "figure-8": "is partitioned too",
+  "virtual-nodes": "is overloaded",
+  quorums: "takes 150 ms",
+  "sloppy-quorums": "A partition separates",
+  "idempotency-keys": "the response takes 1,001 ms",
+  "last-write-wins": "200 ms fast",
+}
+
+const isHealthy = ({ scene: { view, violations, page } }: LessonScene): boolean =>
+  view.activeFaults.length === 0 &&
+  violations.length === 0 &&
+  (page !== "board" ||
+    view.board.model.tally.terms.every(({ count, colour }) => count === 0 || (colour !== "warn" && colour !== "bad")))
+
+const textOf = ({ lines }: LessonScene): string => lines.map(({ text }) => text).join("\n")
+
+describe.each(lessons)("$name", (lesson) => {
+  const open = (next: LessonStep, runner = new LessonRunner(scenarios)) => {
+    const [notes, size] = [
+      { ...noProgress, next },
+      { width, height },
+    ]
+    return new Guide({ lesson, number: 1, runner, scenarios, notes, keep: () => {}, share: () => "", now, size })
+  }
+
+  it("starts healthy, shows each answer only after its question, and summarizes the run that it has shown", () => {
+    const summarized: unknown[] = []
+    const runner = new LessonRunner(reporting((settings) => summarized.push(settings)))
+    const guide = open("predict", runner)
+    const picture = () => {
+      settle(guide)
+      return pictureOf(lessonFrameOf(guide, width, height))
+    }
+    guide.press("space")
+    settle(guide)
+    const excuse = unhealthyStarts[lesson.name]
+    expect(isHealthy(guide.scene())).toBe(excuse === undefined)
+    expect(textOf(guide.scene())).toContain(excuse ?? "")
+    for (const [nth, { answers }] of lesson.questions.entries()) {
+      const before = picture()
+      // A wrong answer has the longest text, which leaves the least room for the picture.
+      for (const key of [answers[0]?.rightIf === undefined ? "b" : "a", "space"]) guide.press(key)
+      checkQuestion(runner, lesson, nth, before, picture())
+      guide.press("space")
+    }
+    const last = open("summary", runner)
+    summarized.length = 0
+    settle(last)
+    // The lessons about testing recommend no design, so they have no card.
+    if (["invariants", "shrinking"].includes(lesson.name)) return expect(last.scene().isTextOnly).toBe(true)
+    const { scenario, input } = runner.input(lesson, {})
+    expect(summarized).toContainEqual(settingsOf(scenario, input))
+    last.press("space")
+    const { card, side } = last.scene().summary ?? expect.fail("The summary has no second side.")
+    expect(card[side]?.tone).not.toBe("bad")
+  })
+
+  if (!isPuzzle(lesson.challenge))
+    it("names the key of a fault only with a hint", () => {
+      const guide = open("break it")
+      const shortcut = /\b[xzc] (crashes|pauses|isolates)/
+      expect(String(lessonFrameOf(guide, width, height))).not.toMatch(shortcut)
+      guide.press("?")
+      expect(textOf(guide.scene())).toMatch(shortcut)
+    })
+})
+
+describe("the built-in talk", () => {
+  const beats = Result.getOrThrow(parseTalk(tenMinutes, lessons, scenarios))
+
+  it("shows each answer, and introduces virtual nodes before a screen has them", () => {
+    const runner = new LessonRunner(scenarios)
+    const steps = beats.filter((beat) => beat._tag === "step" && ["predict", "watch"].includes(beat.step))
+    const presenter = new Presenter({
+      beats: steps,
+      scenarios,
+      runner,
+      begins: () => {},
+      live: { now, wake: () => {} },
+    })
+    const screens: Canvas[] = []
+    for (const beat of steps) {
+      // The first press skips to the answer.
+      if (beat._tag === "step" && beat.step === "watch") presenter.press("space")
+      settle(presenter)
+      screens.push(talkFrameOf(presenter, width, height))
+      const [before, after] = screens.slice(-2).map((canvas) => pictureOf(canvas, true))
+      if (beat._tag === "step" && beat.step === "watch" && before && after)
+        checkQuestion(runner, beat.lesson, beat.question, before, after)
+      presenter.press("space")
+    }
+    expect(screens.map(String).find((screen) => /virtual|vnode/.test(screen))).toMatch(/called[\s│]+virtual[\s│]+nodes/)
+  })
+
+  it("summarizes a lesson only after all of its questions", () => {
+    for (const [nth, beat] of beats.entries()) {
+      if (beat._tag !== "step" || beat.step !== "summary") continue
+      const watched = beats
+        .slice(0, nth)
+        .flatMap((each) =>
+          each._tag === "step" && each.lesson === beat.lesson && each.step === "watch" ? each.question : [],
+        )
+      expect(watched).toEqual([...beat.lesson.questions.keys()])
+    }
+  })
+})
