@@ -46,7 +46,7 @@ const badgesOf = (scene: BoxContext, boxes: readonly Box[], lefts: readonly numb
     const trouble = cluster.troubleOf(id)
     return trouble === undefined || trouble === shared ? [] : { id, x, trouble }
   })
-  const each = troubled.map(({ id, x, trouble }): Label => [x, badgeOf(trouble, `${id} `)])
+  const each = troubled.map(({ id, x, trouble }): Label => [x, badgeOf(trouble, id === selected ? "" : `${id} `)])
   const counted = [...Map.groupBy(troubled, ({ trouble }) => trouble)].map(
     ([trouble, all]): Label => [0, badgeOf(trouble, all.length > 1 ? `${all.length} nodes ` : `${all[0]?.id} `)],
   )
