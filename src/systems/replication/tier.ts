@@ -4,5 +4,5 @@ export { logsAgree, onePrimaryPerEpoch, stateIsAPrefix } from "./invariants/cons
 export { commitsSurviveAnyElection } from "./invariants/durability.ts"
 export type { Placed } from "./invariants/observed-logs.ts"
 export { isPeerMessage } from "./messages.ts"
-export { observeDisks } from "./view/disks.ts"
 export { board } from "./view/board.ts"
+export { observeDisks } from "./view/disks.ts"

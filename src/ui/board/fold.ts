@@ -13,6 +13,7 @@ import {
   type Journey,
   type LiveBoard,
   listen,
+  type MessageStyle,
   type Tracker,
   type Zoom,
 } from "#simulator/kit"
@@ -157,8 +158,9 @@ export class RunBoard {
     const [from, to] = [member.id, run.nodeInfos[peer]?.id ?? ""]
     const { flow } = this.#live
     const isRequest = detail !== MessageKind.answer && !isTcpUpkeep(value)
-    const drawn = flow === undefined ? isRequest && {} : flow(value ?? {}, from, to)
-    if (drawn && drawn.leg) this.#trails.send(n, { from, to, at }, drawn.leg)
+    const drawn: MessageStyle | undefined =
+      flow === undefined ? (isRequest ? {} : undefined) : flow(value ?? {}, from, to)
+    if (drawn?.leg) this.#trails.send(n, { from, to, at }, drawn.leg)
     if (drawn) this.cluster.send(n, { from, to, ...drawn, at }, crossingsRemembered * this.crossing)
   }
 

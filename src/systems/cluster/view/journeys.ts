@@ -16,8 +16,6 @@ import {
   sentRequests,
   type Tracker,
 } from "#simulator/kit"
-import { describeFault } from "#simulator/run"
-import { formatSeconds } from "#simulator/text"
 import { faultShape, isOutage } from "#simulator/world"
 import type { Delivery } from "#systems/queue"
 import { Elected, Synced, Wal } from "#systems/replication"
@@ -132,7 +130,7 @@ export const observeJourneys = (watch: BoardWatch, orders: Orders): Tracker => {
     if (journey === undefined) return
     const millis = time - timeOf(journey, "placed")
     if (outcome._tag !== "ok") {
-      const sentence = `The customer gets no confirmation of ${id}, and gives up after ${formatSeconds(millis * 1000, 1)} s.`
+      const sentence = `The customer gets no confirmation of ${id}, and gives up after ${(millis / 1000).toFixed(1)} s.`
       return pass(
         id,
         "failed",
@@ -171,7 +169,7 @@ export const observeJourneys = (watch: BoardWatch, orders: Orders): Tracker => {
     const { targetKind, process } = faultShape(fault.kind)
     const isRegional = targetKind === "region" && isOutage(fault)
     const label = isRegional ? `${fault.target} ${process === "ended" ? "goes down" : "is cut off"}` : "a fault"
-    const sentence = isRegional ? `The region ${label}.` : `A fault begins: ${describeFault(fault)}.`
+    const sentence = isRegional ? `The region ${label}.` : `A fault begins before the order is safe.`
     for (const { id, status } of open())
       if (status === "pending" || !has(id, "copied"))
         pass(
@@ -218,7 +216,7 @@ export const observeJourneys = (watch: BoardWatch, orders: Orders): Tracker => {
     for (const journey of open()) {
       const { id, customer, status } = journey
       if (customer !== node || status !== "lost" || since < timeOf(journey, "confirmed")) continue
-      const waited = formatSeconds((time - since) * 1000, 1)
+      const waited = ((time - since) / 1000).toFixed(1)
       const [label, result] =
         outcome._tag !== "ok"
           ? ["✗ page fails", `waits ${waited} s for ${id}, and then fails`]
