@@ -278,7 +278,7 @@ describe.for([
     expect(press("3")).toMatch(/WAL of shard s1 +\d+ acknowledged/)
     expect(press("3")).toContain("WAL of shard s2")
     expect(press("4")).toMatch(/Queue +\d+ copies/)
-    expect(press("5")).toMatch(/Projection in us-east +6 rows/)
+    expect(press("5")).toMatch(/Projection in us-east +13 orders confirmed = 13 in this view \+ 0 behind/)
     expect(press("escape")).toBe(whole)
   })
 
