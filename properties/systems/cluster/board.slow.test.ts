@@ -33,7 +33,7 @@ const countOf = ({ model }: RunBoard, label: RegExp): number =>
 
 /** The texts of the board at 80×24, in the order in which they are drawn. */
 const textOf = (board: RunBoard): string =>
-  layOut(board, 80, 21, { hasCaptions: false })
+  layOut(board, 80, 21, { caption: { text: "" } })
     .marks.flatMap((mark) => (mark.kind === "text" ? mark.text : []))
     .join(" ")
 
@@ -165,6 +165,7 @@ describe("the board", () => {
     ["a backlog", "region-lost", 6, /\d+ queued for us-east.*\d+ behind/],
     ["a full queue", "bounded-queue", 7, /8, full/],
     ["a backlog in an outbox", "cut-link", 8, /\d+ in outbox/],
+    ["pages that fail while orders succeed", "cut-link", 8, /[1-9]\d* failed/],
     ["a rebuild", "view-rebuilt", 4.6, /rebuilding/],
     ["a joining shard", "shard-joins", 3.5, /reshard.*s3/],
   ] as const)("shows %s", ([, name, seconds, pattern]) => expect(at(name, seconds)).toMatch(pattern))

@@ -80,6 +80,8 @@ export const initialState = () => ({
   clients: new Map<string, { succeeded: number; since?: number | undefined; isOk?: boolean }>(),
   calls: { started: 0, succeeded: 0, failed: 0, areRequests: false },
   requests: new RequestHistory(),
+  /** The numbers of the pending calls whose latency the strip leaves out. */
+  untimed: new Set<number>(),
   /** By message number, oldest first. */
   sent: new Map<number, SentMessage>(),
   captions: [] as Caption[],
@@ -360,17 +362,21 @@ export class LiveCluster implements ClusterState {
   }
 
   #seeCall({ kind, at, n, value }: Entry, id: string): void {
-    const { calls, clients, requests } = this.state
+    const { calls, clients, requests, untimed } = this.state
     if (kind === Kind.call) {
       calls.started++
       const call = (value as Invocation).call as { readonly _tag: string }
       if (this.countedCalls?.includes(call._tag) ?? !isCheck(call)) requests.pending.set(n, at)
+      else if (!isCheck(call)) untimed.add(n)
       clients.set(id, { succeeded: 0, ...clients.get(id), since: at })
     } else if (kind === Kind.return) {
       const { outcome } = value as Completion
       const isOk = outcome._tag === "ok"
       calls[isOk ? "succeeded" : "failed"]++
-      requests.end(at, n, isOk ? undefined : formatPlainData({ _tag: outcome.reason }))
+      const reason = isOk ? undefined : formatPlainData({ _tag: outcome.reason })
+      // The strip has the latency of only some calls, but the failures of all.
+      if (untimed.delete(n) && reason !== undefined) requests.count(at, reason)
+      requests.end(at, n, reason)
       clients.set(id, { succeeded: (clients.get(id)?.succeeded ?? 0) + Number(isOk), isOk })
     } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {
       // A group of simulated users records its results as facts.

@@ -145,7 +145,9 @@ export const drawWires = (sheet: MarkSheet, wires: readonly Wire[]): void => {
 export const drawTrail = (sheet: MarkSheet, hops: readonly Hop[], places: ReadonlyMap<string, RowPlace>): void => {
   const wires = hops.flatMap((hop) => {
     const [from, to] = [places.get(hop.from), places.get(hop.to)]
-    const corners = from && to && cornersOf(from, to)
+    // A cross beside the items of a replica that is down would say that the last of them is lost.
+    const isMoot = hop.state === "dropped" && to?.isDimmed === true && from?.column === to.column
+    const corners = from && to && !isMoot ? cornersOf(from, to) : undefined
     const colour = from?.isDimmed || to?.isDimmed ? "dim" : colours[hop.state]
     return corners === undefined ? [] : { ...hop, colour, path: cellsAlong(corners) }
   })

@@ -270,7 +270,7 @@ export interface LiveBoard {
    * Default: 150, or 1.5× `crossing` if that is more.
    */
   readonly overdue?: number
-  /** The label of the strip of requests, and the tags of the calls that it counts. Default: "latency", and all calls. */
+  /** The label of the strip of requests, and the tags of the calls whose latency it shows. Default: "latency", and all calls. */
   readonly strip?: { readonly label: string; readonly calls?: readonly string[] }
   /** More detailed boards of the same run. */
   readonly zooms?: readonly Zoom[]
