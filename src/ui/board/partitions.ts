@@ -110,7 +110,7 @@ export const drawPartition = (sheet: MarkSheet, corners: readonly Point[]): void
   const isTaken = sheet.marks.some(
     (mark) => mark.kind === "text" && mark.y === y && mark.x < left + label.length && mark.x + mark.width > left,
   )
-  if (left > x && !isTaken) sheet.write(left, y, [[label, "bad"]])
+  if (left > x && !isTaken) sheet.write(left, y, [[label, "bad", "chip"]])
 }
 
 /** Draws the lines of an arrangement. Each column has its rectangle, and the row of each line that crosses it, by side. */
