@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { gradeAnswer, isPuzzle, type Lesson, LessonRunner, type LessonStep, lessons, noProgress } from "#lessons"
 import { type Input, resolveSetup, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
+import { findPhrase } from "#ui/board"
 import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
 import { Guide, type LessonScene } from "../../src/ui/lesson/lesson-controller.ts"
 import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
@@ -46,7 +47,7 @@ const checkQuestion = (runner: LessonRunner, lesson: Lesson, nth: number, before
   expect(numbersOf(after.text), `${reading.text}\n${after.text}`).toEqual(
     expect.arrayContaining([...numbersOf(reading.text)]),
   )
-  expect(before.text.split(marks).length, before.text).toBeLessThan(after.text.split(marks).length)
+  expect(findPhrase(before.text, marks).length, before.text).toBeLessThan(findPhrase(after.text, marks).length)
   // A mark with a count has the count of the answer.
   if (numbersOf(reading.text).includes(String(Math.round(reading.value))) && numbersOf(marks).length > 0)
     expect(numbersOf(marks)).toContain(String(Math.round(reading.value)))

@@ -9,10 +9,7 @@ const word = /[a-z][a-z\d]*(?:-[a-z\d]+)*/gi
 const itemName = /^([x-z]|[a-z]+\d+[a-z]?)$/
 
 /** Turns the parts of texts that `find` returns into chips. A part keeps its colour, unless it is grey. */
-const withChips = (
-  marks: readonly Mark[],
-  find: (text: string) => readonly { readonly index: number; readonly 0: string }[],
-): readonly Mark[] =>
+const withChips = (marks: readonly Mark[], find: (text: string) => readonly RegExpExecArray[]): readonly Mark[] =>
   marks.flatMap((mark): readonly Mark[] => {
     if (mark.kind !== "text" || mark.look === "chip") return [mark]
     const cuts = [0, ...find(mark.text).flatMap(({ index, 0: part }) => [index, index + part.length])]
@@ -33,8 +30,11 @@ export const withNamedMarked = (marks: readonly Mark[], sentence: string, board:
   return withChips(marks, (text) => [...text.matchAll(word)].filter(([name]) => names.has(name)))
 }
 
-/** Returns the marks with a chip for `phrase`, in each text that has it. */
+/** Finds a phrase in a text, except where it is part of a longer word or number. */
+export const findPhrase = (text: string, phrase: string): readonly RegExpExecArray[] => [
+  ...text.matchAll(new RegExp(`(?<![\\w.+])${phrase.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&")}(?!\\w|\\.\\d)`, "g")),
+]
+
+/** Returns the marks with a chip for each occurrence of `phrase`. */
 export const withPhraseMarked = (marks: readonly Mark[], phrase: string | undefined): readonly Mark[] =>
-  phrase === undefined
-    ? marks
-    : withChips(marks, (text) => (text.includes(phrase) ? [{ index: text.indexOf(phrase), 0: phrase }] : []))
+  phrase === undefined ? marks : withChips(marks, (text) => findPhrase(text, phrase))

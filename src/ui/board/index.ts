@@ -2,6 +2,7 @@
 export { regionalFaults } from "./cluster.ts"
 export { type NamedJourney, RunBoard } from "./fold.ts"
 export { layOutRing } from "./hash-ring.ts"
+export { findPhrase } from "./highlights.ts"
 export {
   formatBoardTime,
   type Layout,

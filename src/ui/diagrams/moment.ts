@@ -2,6 +2,7 @@
 import { sumAll } from "effect/Number"
 import { pinsOf } from "#search/report"
 import type { CardView } from "#simulator/run"
+import { findPhrase } from "#ui/board"
 import type { Scene } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { style } from "../terminal/theme.ts"
@@ -22,7 +23,7 @@ export interface Moment {
 
 const highlight = (canvas: Canvas, phrase: string): void => {
   for (const [y, row] of canvas.toString().split("\n").entries())
-    if (row.includes(phrase)) canvas.text(row.indexOf(phrase), y, phrase, style("mark", "bold", "inverse"))
+    for (const { index } of findPhrase(row, phrase)) canvas.text(index, y, phrase, style("mark", "bold", "inverse"))
 }
 
 export const paintViews = (canvas: Canvas, { views, times, step, marked }: Moment): void => {
