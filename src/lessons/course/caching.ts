@@ -94,7 +94,7 @@ export const coldCache: Lesson = {
     {
       prompt: "cache1 restarts now, and is empty. When do requests stop timing out?",
       at: "10s",
-      reveal: { at: "59s", marks: "query the database" },
+      reveal: { at: "59s", marks: "441 of 1050 requests" },
       measure: readMetric(
         "late until",
         (seconds) =>
