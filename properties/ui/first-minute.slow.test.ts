@@ -15,7 +15,7 @@ import { pausesAt } from "../../src/ui/controls/pause-rule.ts"
 import { Session, type SessionOptions } from "../../src/ui/session/session.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { openPty } from "../tools/pty.ts"
-import { lasts, openScenario, press, settle, textOf } from "./scenes.ts"
+import { lasts, openScenario, press, select, settle, textOf } from "./scenes.ts"
 
 const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
 const invariant = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
@@ -132,6 +132,12 @@ describe("the first minute", () => {
     expect(controller.session.view.activeFaults).toEqual([])
     expect(wordsOn(settle(press(controller, "x")))).toMatch(/is lost.*Press Enter/)
     expect(wordsOn(settle(press(controller, "enter")))).toMatch(/ 0 lost.*Press s /)
+  })
+
+  it("keeps its sentence after Enter, and its region after a node was selected", () => {
+    const controller = select(press(atChance(), "enter"), "ns3")
+    expect(wordsOn(controller)).toMatch(/only us-east has that order.*Press x to take out us-east\./)
+    expect(wordsOn(settle(press(controller, "x")))).toContain("o10 is lost")
   })
 
   it("has an instruction on the screen after any sequence of keys", () => {

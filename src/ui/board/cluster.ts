@@ -229,6 +229,7 @@ export class LiveCluster implements ClusterState {
     for (const { of, members } of groups) {
       const running = members.map(runningIn)
       const most = Math.max(...running.map((one) => running.filter((other) => reaches(one, other)).length))
+      if (most === 0) return `none of the ${members.length} ${of} is running`
       if (2 * most <= members.length)
         return `${most} of ${members.length} ${of} ${most === 1 ? "is" : "are"} no majority`
     }

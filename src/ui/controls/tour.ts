@@ -124,7 +124,9 @@ export class Tour {
         others.length === 0 && faultShape(outage.fault.kind).targetKind === "region" && isOutage(outage.fault)
       return isRegional ? this.#outageBeat(outage.entry, outage.fault.target, outage.fault.at) : { name: "free" }
     }
-    const chance = board.tracker?.onlyCopies().find(({ isConfirmed, isSent }) => isConfirmed && !isSent)
+    // Before the opening, too few orders are confirmed for the price of the fix.
+    const onlyCopies = at < (scenario.opening?.at ?? 0) ? [] : (board.tracker?.onlyCopies() ?? [])
+    const chance = onlyCopies.find(({ isConfirmed, isSent }) => isConfirmed && !isSent)
     const journey = chance && board.journeyOf(chance.id)
     if (chance === undefined || journey === undefined) return { name: this.#has(this.#flawed) ? "waiting" : "free" }
     const text = `A customer has just read "${journey.name} is confirmed", but only ${chance.region} has that order. Its copies have not left yet.`
@@ -261,7 +263,11 @@ export class Tour {
   /** Handles the keys that have their own meaning in the current beat. Returns whether the key was one of them. */
   press(key: string): boolean {
     const controller = this.#controller
-    const { name, result } = this.#beat
+    const { focus } = controller
+    const { name, result, region } = this.#beat
+    // The instruction names a region, also if a node was selected on another page.
+    if ((key === "x" || key === "c") && (name === "chance" || name === "waiting") && !focus.isZoomed)
+      focus.select(this.#targetOf(region))
     if (name === "intro" && key !== "q" && key !== "?") this.#skipIntro()
     else if (controller.pager.shown !== "board") return false
     else if (name === "loss" && key === "enter" && !this.#has(this.#fix)) controller.redesign(this.#fix)
@@ -271,8 +277,13 @@ export class Tour {
     else if (result === undefined && (name === "outage" || name === "fix")) {
       this.#isHurried = true
       controller.player.resume()
-    } else controller.notify("No order is lost in this run, so there is nothing to explain.")
+    } else if (result === undefined) controller.notify("No order is lost so far, so there is nothing to explain.")
     return true
+  }
+
+  /** The region that x takes out: the selected one, or else the `suggested` one. */
+  #targetOf(suggested: string | undefined): string {
+    return this.#controller.focus.region ?? suggested ?? this.#controller.node.region
   }
 
   #skipIntro(): void {
@@ -304,7 +315,7 @@ export class Tour {
     const { player, focus, pager } = this.#controller
     const { open, view, scenario } = this.#session
     const play = hint("space", player.isPlaying ? "pause" : "play")
-    const target = focus.region ?? this.#controller.node.id
+    const target = beat.name === "free" ? (focus.region ?? this.#controller.node.id) : this.#targetOf(beat.region)
     if (beat.name === "intro") return ["", [hint("any key", "skip the introduction")]]
     if (pager.isList) return ["Press Esc to return to the board."]
     if (pager.shown === "view") return ["Press Tab for the next page."]
