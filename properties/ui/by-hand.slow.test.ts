@@ -76,7 +76,7 @@ describe("the tasks of a speaker", () => {
   it("Raft: of the writes on both sides of a partition, that of the majority survives", () => {
     const speaker = new Speaker("replication").presses("d right right enter")
     speaker.presses("| right down right up up up right")
-    speaker.sees(/│ n1 +replica, leads now/)
+    speaker.sees(/│ n1 +leader/)
     speaker.presses("enter w").sees(/n1 → n2 +sends entry 2/)
     speaker
       .selects("n3")
@@ -105,7 +105,7 @@ describe("the tasks of a speaker", () => {
   it("Raft: one slow disk costs nothing, and a second one is a step in the strip", () => {
     const speaker = new Speaker("replication").presses("t")
     speaker.sees(/time to write [·▁-▃]{8}/)
-    speaker.presses("f s").sees(/no write waits for that of n1/)
+    speaker.presses("f s").sees(/no write waits for the disk of n1/)
     speaker.presses("down f s").sees(/Every majority now has a slow disk/)
     speaker.sees(/time to write [·▁-▃]+[▄-▇][·▄-▇]{3}.* \d\d+ ms, 0 failed/)
     speaker.quits()
@@ -133,7 +133,7 @@ describe("the tasks of a speaker", () => {
   it("Dynamo: a read is stale with R = 1, and fresh with R = 2", () => {
     const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("left enter")
     speaker.presses("c down w").sees(/my1 .*✔/)
-    speaker.presses("space h up g").sees(/✗ reads-are-fresh/)
+    speaker.presses("space h up g").sees(/✗ reads-are-fresh.*a stale read, because\s+\w/s)
     speaker
       .presses("d")
       .selects("r=1 +R:")

@@ -76,8 +76,11 @@ export const initialState = () => ({
   health: new Map<string, "up" | "down" | "paused">(),
   /** The active faults, by the index of their entry. */
   faults: new Map<number, Fault>(),
-  /** By client: the start of the pending call, and whether the last call succeeded. */
-  clients: new Map<string, { succeeded: number; since?: number | undefined; isOk?: boolean }>(),
+  /** By client: the start of the pending call, and the outcome of the last one. */
+  clients: new Map<
+    string,
+    { succeeded: number; since?: number | undefined; outcome?: Completion["outcome"]["_tag"] }
+  >(),
   calls: { started: 0, succeeded: 0, failed: 0, areRequests: false },
   requests: new RequestHistory(),
   /** The numbers of the pending calls whose latency the strip leaves out. */
@@ -146,12 +149,14 @@ export class LiveCluster implements ClusterState {
   readonly nodesOf = ({ id, nodes }: Box): readonly string[] => nodes ?? (this.members.has(id) ? [id] : [])
 
   readonly client = (id: string): { readonly succeeded: number; readonly status: TextSpan } => {
-    const { succeeded = 0, since, isOk } = this.state.clients.get(id) ?? {}
+    const { succeeded = 0, since, outcome } = this.state.clients.get(id) ?? {}
     const waited = this.state.micros - (since ?? this.state.micros)
     if (waited > this.state.requests.timing.overdue)
       return { succeeded, status: [[`waits ${formatSeconds(waited, 1)} s`, "waits"], "warn"] }
-    if (isOk === undefined) return { succeeded, status: [since === undefined ? "idle" : "waits", "dim"] }
-    return { succeeded, status: isOk ? ["✔ ok", "ok"] : [["✗ failed", "✗"], "bad"] }
+    if (outcome === undefined) return { succeeded, status: [since === undefined ? "idle" : "waits", "dim"] }
+    // A call without a response may have taken effect.
+    const failure = outcome === "unknown" ? "✗ unknown" : "✗ failed"
+    return { succeeded, status: outcome === "ok" ? ["✔ ok", "ok"] : [[failure, "✗"], "bad"] }
   }
 
   /** The nodes that a fault isolates, or that are on the side of its partition with fewer servers. */
@@ -378,7 +383,7 @@ export class LiveCluster implements ClusterState {
       // The strip has the latency of only some calls, but the failures of all.
       if (untimed.delete(n) && reason !== undefined) requests.count(at, reason)
       requests.end(at, n, reason)
-      clients.set(id, { succeeded: (clients.get(id)?.succeeded ?? 0) + Number(isOk), isOk })
+      clients.set(id, { succeeded: (clients.get(id)?.succeeded ?? 0) + Number(isOk), outcome: outcome._tag })
     } else if (kind === Kind.fact && (value as { readonly _tag?: string })._tag === "Answered" && isAnswered(value)) {
       // A group of simulated users records its results as facts.
       this.countRequest("not served in time", value.first + value.again - value.inTime)
