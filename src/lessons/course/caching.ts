@@ -23,13 +23,13 @@ export const cacheAside: Lesson = {
       reveal: { at: "1.7s", marks: "stale" },
       measure: outcome("no-stale-entry-remains", "an old row stays in the cache", "no old row stays in the cache"),
       answers: [
+        { text: "yes", value: 1, because: "a row that is read before the write can be cached after the invalidation" },
         {
           text: "no, the writer deletes it",
           value: 0,
           rightIf: { design: { fill: "versioned" } },
           because: "if the cache refuses a row that is older than the last invalidation",
         },
-        { text: "yes", value: 1, because: "a row that is read before the write can be cached after the invalidation" },
       ],
     },
   ],

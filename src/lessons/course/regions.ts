@@ -104,13 +104,13 @@ export const lastWriteWins: Lesson = {
       reveal: { at: "1.8s", marks: "B is lost" },
       measure: outcome("replaced-values-never-return", "the later write is lost", "the later write stays"),
       answers: [
+        { text: "A", value: 1, because: "c2 writes later, but the clock skew gives B the earlier timestamp" },
         {
           text: "B",
           value: 0,
           rightIf: { faults: "skew:us-east=+100ms@0" },
           because: "if the clock is only 100 ms fast",
         },
-        { text: "A", value: 1, because: "c2 writes later, but the clock skew gives B the earlier timestamp" },
       ],
     },
   ],
