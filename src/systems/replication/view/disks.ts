@@ -1,13 +1,31 @@
 /** The logs of some replicas, and how much of each is on disk. Every board that shows copies reads them here. */
-import { type BoardWatch, facts, wipes } from "#simulator/kit"
-import { Synced } from "../facts.ts"
+import { type BoardWatch, facts, merge, traceEntries, wipes } from "#simulator/kit"
+import { Kind } from "#simulator/world"
+import { Recovered, Synced } from "../facts.ts"
 import { logChanges, ObservedLogs } from "../invariants/observed-logs.ts"
 
-/** Follows the logs of one replica group. The run may have other groups. */
+/**
+ * Follows the logs of one replica group. The run may have other groups. A node cannot know that its disk has failed it, so its `Synced`
+ * fact counts only if the disk has performed the sync, and is not damaged.
+ */
 export const observeDisks = ({ on, keep }: BoardWatch, replicas: readonly string[]): ObservedLogs => {
   const logs = keep(new ObservedLogs())
   on(logChanges, (fact, { node }) => void (replicas.includes(node) && logs.update(node, fact)))
-  on(facts(Synced), (fact, { node }) => void (replicas.includes(node) && logs.update(node, fact)))
-  on(wipes, (_, { node }) => void (replicas.includes(node) && logs.wipe(node)))
+  /** The nodes whose disk has ignored the latest sync. */
+  const ignored = keep(new Set<string>())
+  /** The nodes whose disk is lost or damaged. Only the next recovery shows what is left. */
+  const damaged = keep(new Set<string>())
+  on(traceEntries(Kind.sync), ({ value }, { node }) => {
+    ignored[(value as { readonly how?: string } | undefined)?.how === "lie" ? "add" : "delete"](node)
+  })
+  on(merge(wipes, traceEntries(Kind.damage)), (_, { node }) => {
+    if (!replicas.includes(node)) return
+    damaged.add(node)
+    logs.wipe(node)
+  })
+  on(facts(Recovered), (_, { node }) => void damaged.delete(node))
+  on(facts(Synced), (fact, { node }) => {
+    if (replicas.includes(node) && !ignored.has(node) && !damaged.has(node)) logs.update(node, fact)
+  })
   return logs
 }
