@@ -86,6 +86,7 @@ it.for([
   ["the effects on a lost disk are not done", "queue/broker-crash", "wipe:db@900+100"],
   ["a view can be ahead of a lost log", "projection/rebuild-live", "wipe:store@1500+100"],
   ["the queue of the cluster needs a majority", "cluster/shard-joins", "crash:b1@1s+4s,crash:b2@1s+4s"],
+  ["a customer whose order hangs is not served", "cluster/region-lost", "power:us-east@1s+9s,power:us-west@1s+9s"],
   ["the events after a gap are counted", "projection/storm", "none"],
   ["each consumer group has its own copy of a message", "queue/storm", "none"],
   ["a record is stale if its region is partitioned", "geodns/region-lost", "isolate:us-east@20s+60s"],

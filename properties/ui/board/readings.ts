@@ -251,10 +251,17 @@ const projection = ({ board, text, term, nodes, saved }: Frame): void => {
 }
 
 /** The rows that the cluster's zoom shares with the board of GeoDNS. */
-const dns = ({ board, facts, text, term, nodes, last }: Frame): void => {
+const dns = ({ board, past, all, facts, text, term, nodes, last }: Frame): void => {
   if (board.tally.of !== "users") return
-  expect(stated(text(), /^(\d+) of \d+ fail/), "failing users").toBe(term() - term(/served/))
-  expect(stated(text(), /^(\d+) users?$/), "the users of the regions").toBe(term() - term(/offline|address/))
+  expect(stated(text(), /^(\d+) of \d+ fail/), "failing users").toBe(term() - term(/served|new|waiting/))
+  expect(stated(text(), /^(\d+) users?$/), "the users of the regions").toBe(term() - term(/offline|address|new/))
+  if (nodes("gateway").length > 0) {
+    expect(term(), "all customers").toBe(nodes("client").length)
+    const isStuck = (client: string) =>
+      last(client, Kind.call) > last(client, Kind.return) &&
+      (all(Kind.call).findLast(({ node }) => node === client)?.at ?? 0) < (past.at(-1)?.at ?? 0) - 200_000
+    expect(term(/served/), "served").toBeLessThanOrEqual(nodes("client").filter((each) => !isStuck(each)).length)
+  }
   for (const server of [...nodes("nameserver"), ...nodes("dns")]) {
     const own = facts("StatusChanged").filter(
       ({ node, index }) => node === server && index > last(server, Kind.crash, Kind.stopped),

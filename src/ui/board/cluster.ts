@@ -148,11 +148,15 @@ export class LiveCluster implements ClusterState {
   /** The nodes that a box stands for. */
   readonly nodesOf = ({ id, nodes }: Box): readonly string[] => nodes ?? (this.members.has(id) ? [id] : [])
 
+  readonly isOverdue = (client: string): boolean => {
+    const { clients, micros, requests } = this.state
+    return micros - (clients.get(client)?.since ?? micros) > requests.timing.overdue
+  }
+
   readonly client = (id: string): { readonly succeeded: number; readonly status: TextSpan } => {
     const { succeeded = 0, since, outcome } = this.state.clients.get(id) ?? {}
     const waited = this.state.micros - (since ?? this.state.micros)
-    if (waited > this.state.requests.timing.overdue)
-      return { succeeded, status: [[`waits ${formatSeconds(waited, 1)} s`, "waits"], "warn"] }
+    if (this.isOverdue(id)) return { succeeded, status: [[`waits ${formatSeconds(waited, 1)} s`, "waits"], "warn"] }
     if (outcome === undefined) return { succeeded, status: [since === undefined ? "idle" : "waits", "dim"] }
     // A call without a response may have taken effect.
     const failure = outcome === "unknown" ? "✗ unknown" : "✗ failed"

@@ -230,6 +230,8 @@ export interface ClusterState {
   readonly isLeader: (node: string) => boolean
   /** Whether a fault stops all messages from one node to another. */
   readonly isCut: (from: string, to: string) => boolean
+  /** Whether the pending call of a client is one that the strip of requests would show as overdue. */
+  readonly isOverdue: (client: string) => boolean
   /** How many calls of a client have succeeded, and how it is doing now, such as "waits 1.2 s". */
   readonly client: (id: string) => { readonly succeeded: number; readonly status: TextSpan }
 }

@@ -31,6 +31,13 @@ const labelOf = (region: string) => [region, region.replace("southeast", "se")]
 /** A caption is not repeated within this many milliseconds. */
 const captionInterval = 20_000
 
+/** The cells of the users that are neither served nor failing outright, by state. */
+const userCells: Readonly<Record<string, BoardCell>> = {
+  new: { glyph: "·", colour: "dim" },
+  waiting: { glyph: "○", colour: "warn" },
+  rejected: { glyph: "!", colour: "warn" },
+}
+
 /** A user has sent a request to a region, or that request has ended. */
 type Visit = Pick<Visited, "subnet"> & Partial<Pick<Visited, "region" | "outcome">>
 
@@ -49,6 +56,8 @@ interface Site {
   readonly parameters: DnsParameters
   /** The node from which the user of a subnet sends requests. */
   readonly hostOf: (subnet: string) => string
+  /** The subnets of the users that exist from the start. Any other user appears with its first outcome. */
+  readonly subnets?: readonly string[]
   /** A resolver has returned a record. */
   readonly cached: Events<Answer & { readonly resolver: string; readonly subnet: string }>
   readonly visits: Events<Visit>
@@ -91,19 +100,29 @@ const countVisits = ({ on, keep, countRequest }: BoardWatch): void => {
   })
 }
 
-/** Reports how long the failover from a crashed region has taken. */
+/** Reports how long the failover from a region has taken, whatever the kind of its outage. */
 const reportFailovers = ({ on, keep, say, cluster }: BoardWatch): void => {
   /** By subnet: the region that last responded to the user. */
   const homes = keep(new Map<string, string>())
-  const crashes = keep(new Map<string, number>())
-  on(exits, (_, { node, time }) => void crashes.set(node, time))
+  /** By region and city: when and how the present outage began. One outage can turn into another. */
+  const outages = keep(new Map<string, { readonly since: number; readonly how: string }>())
+  const { boot, crash, stopped, pause, resume, fault, heal } = Kind
+  on(traceEntries(boot, crash, stopped, pause, resume, fault, heal), ({ kind }, { time }) => {
+    for (const region of cluster.nodes("region"))
+      for (const city of cluster.nodes("users")) {
+        const [key, isUp] = [`${region} ${city}`, cluster.isUp(region)]
+        const how = isUp ? "was cut off" : kind === pause ? "paused" : "went down"
+        if (isUp && !cluster.isCut(city, region) && !cluster.isCut(region, city)) outages.delete(key)
+        else entryOf(outages, key, { since: time, how })
+      }
+  })
   on(facts(Visited), ({ subnet, region, outcome }, { time }) => {
     if (outcome === "failed") return
     const home = homes.get(subnet) ?? region
     homes.set(subnet, region)
-    if (cluster.isUp(home) || [...homes.values()].includes(home)) return
-    const seconds = Math.round((time - (crashes.get(home) ?? time)) / 1000)
-    say(`The last user leaves ${home}, ${seconds} s after it went down.`, "ok")
+    const outage = outages.get(`${home} ${cityOf(subnet)}`)
+    if (outage === undefined || [...homes.values()].includes(home)) return
+    say(`The last user leaves ${home}, ${Math.round((time - outage.since) / 1000)} s after it ${outage.how}.`, "ok")
   })
 }
 
@@ -132,7 +151,7 @@ export const board: BoardSpec = (watch) => {
 
 export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: Site): LiveBoard => {
   const isAnycast = design.address === "anycast"
-  const { loadWindow, serviceTime, hostOf } = site
+  const { loadWindow, serviceTime, hostOf, subnets = [] } = site
   const { failures, ttl } = site.parameters
   const [regions, resolvers, cities] = [cluster.nodes("region"), cluster.nodes("resolver"), cluster.nodes("users")]
   const [nameServers, probers] = [cluster.nodes("nameserver"), cluster.nodes("prober")]
@@ -142,7 +161,7 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
   /** By resolver: its cached records, by subnet. */
   const caches = keep(new Map<string, Map<string, { readonly region: string; readonly until: number }>>())
   /** By subnet: the region of the user's latest request, and the outcome of the latest one that has ended. */
-  const users = keep(new Map<string, Visit>())
+  const users = keep(new Map<string, Visit>(subnets.map((subnet) => [subnet, { subnet }])))
   const arrivals = keep(new Map<string, number[]>())
   const said = keep(new Map<string, number>())
   const sayOnce: typeof say = (sentence, colour) => {
@@ -186,6 +205,16 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
   /** Whether a region is dead to a user, who cannot distinguish a crash from a partition. Records and users share this rule. */
   const isDead = (subnet: string, region: string) =>
     !cluster.isUp(region) || (isCutOff(subnet, region) && !isOffline(subnet))
+
+  /** A user is served only if its latest request has succeeded, and no later one is overdue. */
+  const stateOf = ({ subnet, region = "", outcome }: Visit) => {
+    const isWaiting = cluster.isOverdue(hostOf(subnet))
+    if (outcome === undefined && !isWaiting) return "new"
+    if (isOffline(subnet)) return "offline"
+    if (region === "") return "unresolved"
+    if (isDead(subnet, region)) return "misled"
+    return outcome === undefined || (isWaiting && outcome === "served") ? "waiting" : outcome
+  }
 
   const nameServerBox = (id: string): Box => {
     // It marks a region as down only if a majority of the probers report that.
@@ -233,9 +262,7 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
     const recent = arrivals.get(id)?.filter((time) => time > cluster.now - loadWindow).length ?? 0
     const load = cluster.isUp(id) ? (recent * (serviceTime?.(nth) ?? 0)) / loadWindow : 0
     const rate = Math.round((1000 * recent) / loadWindow)
-    const own = [...users.values()].filter(
-      ({ subnet, region, outcome }) => outcome && region === id && !isOffline(subnet),
-    )
+    const own = [...users.values()].filter((user) => user.region === id && !["new", "offline"].includes(stateOf(user)))
     const colour = load > 1 ? "warn" : hue(id)
     const rows: BoardRow[] = [
       serviceTime === undefined
@@ -252,29 +279,26 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
   }
 
   const draw = () => {
-    const states = [...users].flatMap(([subnet, { region = "", outcome }]) => {
-      if (outcome === undefined) return []
-      const city = cityOf(subnet)
-      const state = isOffline(subnet)
-        ? "offline"
-        : region === ""
-          ? "unresolved"
-          : isDead(subnet, region)
-            ? "misled"
-            : outcome
-      const failed: BoardCell = state === "rejected" ? { glyph: "!", colour: "warn" } : { glyph: "✗", colour: "bad" }
-      return { city, region, state, cell: state === "served" ? { glyph: "●", colour: hue(region) } : failed }
+    const states = [...users].flatMap(([subnet, user]) => {
+      const [region, state] = [user.region ?? "", stateOf(user)]
+      if (state === "new" && !subnets.includes(subnet)) return []
+      const cell: BoardCell =
+        state === "served" ? { glyph: "●", colour: hue(region) } : (userCells[state] ?? { glyph: "✗", colour: "bad" })
+      return { city: cityOf(subnet), region, state, cell }
     })
     const count = (state: (typeof states)[number]["state"]) => states.filter((user) => user.state === state).length
     const isPartition = states.some(({ state, region }) => state === "misled" && cluster.isUp(region))
     const target = isPartition ? "an unreachable region" : "a dead region"
     const cityBox = (id: string): Box => {
       const own = states.filter(({ city }) => city === id)
-      const failing = own.filter(({ state }) => state !== "served").length
+      const { served = [], waiting = [], new: unseen = [] } = Object.groupBy(own, ({ state }) => state)
+      const failing = own.length - served.length - waiting.length - unseen.length
       const summary: BoardRow["left"] = [
         failing > 0
           ? [[`${failing} of ${own.length} fail`, `${failing} fail`], "bad", "bold"]
-          : [`${own.length} served`, "dim"],
+          : waiting.length > 0
+            ? [`${waiting.length} waiting`, "warn", "bold"]
+            : [`${served.length} served`, "dim"],
       ]
       return { id, rows: [{ cells: own.map(({ cell }) => cell), lines: 2, drop: 1 }, { left: summary }] }
     }
@@ -285,6 +309,8 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
         of: "users",
         terms: [
           { count: count("served"), label: "served", colour: "ok" },
+          { count: count("new"), label: "new", colour: "dim", isOptional: true },
+          { count: count("waiting"), label: "waiting", colour: "warn", isOptional: true },
           { count: count("rejected"), label: "rejected", colour: "warn", isOptional: true },
           { count: count("failed"), label: ["without a response", "no response"], colour: "bad", isOptional: true },
           { count: count("offline"), label: "offline", colour: "info", isOptional: true },
