@@ -80,6 +80,30 @@ describe("the board of replication", () => {
     expect(whole.captions).toContainEqual(expect.objectContaining({ text: "n1 restarts.", colour: "ok" }))
   })
 
+  it.for(["lie:#@500+9s", "rot:#@1400", "misdirect:#@500+9s"])(
+    "calls a write safe only if sound disks have it: %s",
+    (fault) => {
+      const atRiskWith = (...nodes: readonly string[]) => {
+        const given = faults(nodes.map((node) => fault.replace("#", node)).join())
+        return at("replication/failover", 1.5, { faults: given }).model.tally.terms[1]?.count
+      }
+      expect(atRiskWith("n1", "n2", "n3")).toBeGreaterThan(3)
+      expect(atRiskWith("n3")).toBeLessThanOrEqual(1)
+    },
+  )
+
+  it("shows a rebuild without a deletion from the empty log, and without a second opening of the epoch", () => {
+    const board = at("replication/failover", 1.2, { faults: faults("wipe:n2@500+200") })
+    expect(board.captions.map(({ text }) => text).join("\n")).not.toContain("deletes")
+    for (const { entries } of board.model.columns[0]?.logs?.rows ?? expect.fail())
+      expect(entries.flatMap((each) => each?.glyph.match(/^e\d|noop/) ?? []).sort()).toEqual(["e1", "noop"])
+  })
+
+  it("explains why a primary with a full disk still commits", () => {
+    const { captions } = at("replication/failover", 1.5, { faults: faults("full:n1@500+9s") })
+    expect(captions.filter(({ text }) => text.startsWith("n1 cannot write to its disk, but commits"))).toHaveLength(1)
+  })
+
   it("does not look healthy during a violation that no term counts", () => {
     const options = { violation: { name: "linearizable", because: "c2 reads an old value", at: 0 } }
     const text = textOf(before, 80, 21, options)
@@ -148,6 +172,28 @@ it("the queue does not count a message as lost while it is on its way to a worke
   const pause = faults(`pause:${quiet.nodeInfos[peer]?.id}@${Math.floor(at / 1000)}+500`)
   const run = runUpTo(scenario, { ...input, faults: pause }, 6000)
   for (const later of [1, 100_000, 400_000]) expect(textOf(boardAt(run, at + later), 120, 37)).toContain("+ 0 lost")
+})
+
+it.for([
+  ["crash:us-east@6s+200s", "went down"],
+  ["pause:us-east@6s+200s", "paused"],
+  ["isolate:us-east@6s+200s", "was cut off"],
+  ["pause:us-east@6s+200s,crash:us-east@12s+200s", "paused"],
+] as const)("a failover of GeoDNS is timed from the start of the outage: %s", ([given, how]) => {
+  const { captions } = at("geodns/region-lost", 110, { faults: faults(given) })
+  const caption = captions.find(({ text }) => text.startsWith("The last user")) ?? expect.fail("No user has left.")
+  expect(caption.text).toBe(`The last user leaves us-east, ${Math.round(caption.at / 1e6 - 6)} s after it ${how}.`)
+})
+
+it("every form of a shard's note counts all of its dots", () => {
+  const { model } = at("ring/join-under-load", 2, { faults: faults("crash:s5@1600+2s") })
+  const boxes = model.columns[1]?.boxes ?? []
+  expect(boxes.map(({ note }) => note).join()).toContain("gets")
+  for (const { note = "", rows } of boxes)
+    for (const form of [note].flat()) {
+      const counts = form.replace(/(gives |−)\d+/, "").match(/\d+/g) ?? []
+      expect(rows[0]?.cells, form).toHaveLength(counts.reduce((sum, count) => sum + Number(count), 0))
+    }
 })
 
 it("a message that has arrived is never drawn on its way", () => {
