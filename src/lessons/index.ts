@@ -48,13 +48,13 @@ export {
   provePar,
   proveTrials,
 } from "./prove.ts"
-export { LessonRunner, type RunnableInput, type TrialResult } from "./runner.ts"
+export { LessonRunner, type RunnableInput } from "./runner.ts"
 export {
   blankLine,
-  type Excerpt,
   hint,
   type KeyHint,
   legSeconds,
+  type Passage,
   type RunDisplay,
   type TutorLine,
   watchSeconds,

@@ -28,7 +28,7 @@ export const hint = (keys: string, label: string): KeyHint => ({ keys, label })
 export const [legSeconds, watchSeconds] = [3, 7]
 
 /** The part of a run that a student watches. Times are in microseconds. */
-export interface Excerpt {
+export interface Passage {
   readonly from: number
   readonly to: number
   /** The only invariant whose violation is reported. */
@@ -45,7 +45,7 @@ export interface RunDisplay {
    */
   show(playable: RunnableInput, at: number, autoplay?: boolean, pauses?: readonly number[]): void
   /** Plays a part of a run in `watchSeconds`. No violation interrupts it, and no card replaces it. */
-  play(playable: RunnableInput, excerpt: Excerpt): void
+  play(playable: RunnableInput, excerpt: Passage): void
   /** Resumes or pauses the run. */
   turn(isPlaying: boolean): void
   /** Whether the run has nothing more to show. */

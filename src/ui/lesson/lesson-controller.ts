@@ -4,12 +4,12 @@
  */
 import {
   blankLine,
-  type Excerpt,
   hint,
   type KeyHint,
   type Lesson,
   type LessonStep,
   legSeconds,
+  type Passage,
   type RunDisplay,
   type RunnableInput,
   Tutor,
@@ -186,7 +186,7 @@ class LessonStage implements RunDisplay {
   readonly #invariant: string
   #options: Omit<ControllerOptions, "session">
   #controller: Controller | undefined
-  #excerpt: Excerpt | undefined
+  #excerpt: Passage | undefined
 
   constructor(invariant: string, options: Omit<ControllerOptions, "session">) {
     this.#invariant = invariant
@@ -236,7 +236,7 @@ class LessonStage implements RunDisplay {
     if (plays) this.controller.player.resume()
   }
 
-  play(playable: RunnableInput, excerpt: Excerpt): void {
+  play(playable: RunnableInput, excerpt: Passage): void {
     this.#open(playable, excerpt.from, [excerpt.to], watchSeconds)
     this.#excerpt = excerpt
     this.controller.pager.openFirst()

@@ -2,7 +2,6 @@
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
 import { capitalize } from "effect/String"
 import {
-  type Excerpt,
   formatStepName,
   type KeyHint,
   type Lesson,
@@ -11,6 +10,7 @@ import {
   type LessonStep,
   legSeconds,
   noProgress,
+  type Passage,
   type RunDisplay,
   type RunnableInput,
   submissionCommand,
@@ -149,7 +149,7 @@ class PageDisplay implements RunDisplay {
     this.#viewer.show(shown, from, plays || pauses === undefined)
   }
 
-  play(playable: RunnableInput, { from, to, invariant, marks }: Excerpt): void {
+  play(playable: RunnableInput, { from, to, invariant, marks }: Passage): void {
     const until = { at: to, text: "", seconds: watchSeconds }
     const start = from < to ? from : Math.max(0, to - leadMicros)
     this.#viewer.show({ ...playable, from: start, about: [invariant], isSecret: true, until, marks }, from, from < to)
