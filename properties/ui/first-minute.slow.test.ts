@@ -207,6 +207,7 @@ describe("the first minute", () => {
     await screen.until("✗ confirmed-orders-survive")
     screen.press(keys.enter)
     await screen.until("COUNTEREXAMPLE")
+    expect(screen.text().match(/^│ [a-z-]+ .*region outage/gm), "a region has one lane").toHaveLength(1)
     screen.press(keys.enter)
     await screen.until("Press Enter to replay the same fault")
     expect(screen.text()).toMatch(/1 order confirmed = .*1 lost.*✗.*is lost/s)

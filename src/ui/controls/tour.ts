@@ -5,7 +5,7 @@
  * 2. The run pauses while a confirmed order has only 1 copy.
  * 3. The user takes out its region, and the order is lost.
  * 4. The same outage is replayed with the fix.
- * 5. A search finds the loss by itself, and its counterexample is told like the third beat.
+ * 5. A search finds the loss by itself, and its counterexample is explained like the third beat.
  *
  * The beat is derived from the run at the displayed time, so no sequence of keys can leave the instruction behind.
  */
@@ -23,7 +23,7 @@ import type { Commands } from "./commands.ts"
 /** The run advances in slices of this many microseconds, so that its pauses do not depend on the frame rate. */
 const slice = 5000
 /** Speeds, in virtual microseconds per wall second. */
-const speeds = { intro: 250_000, story: 900_000, hurry: 5_000_000 }
+const speeds = { intro: 250_000, outage: 900_000, hurry: 5_000_000 }
 /** The wall milliseconds for which playback rests at a sentence: a fixed time, and more for each character. */
 const reading = { base: 500, each: 25 }
 /** An outage is watched for at least and at most this many microseconds, which is enough for an election. */
@@ -32,8 +32,8 @@ const watched = { least: 1_500_000, most: 5_000_000 }
 interface Beat {
   readonly name: "intro" | "waiting" | "chance" | "outage" | "miss" | "loss" | "fix" | "free"
   readonly journey?: NamedJourney | undefined
-  /** The milestones that are told, in order. */
-  readonly story?: readonly Milestone[]
+  /** The milestones that are explained, in order. */
+  readonly steps?: readonly Milestone[]
   /** If the beat has reached its end, the sentence at which the run pauses. */
   readonly result?: { readonly text: string; readonly colour: Colour } | undefined
   /** The region that the pause selects. */
@@ -63,8 +63,10 @@ export class Tour {
   /** The order at risk in the outage that began at the trace entry `fault`. */
   #atRisk: { readonly fault: number; readonly id: string | undefined } | undefined
   #loss: Loss | undefined
-  /** The latest milestone that was told, and the wall milliseconds that are left of its rest. */
-  #told: { readonly run: Session["run"]; readonly id: string | undefined; readonly milestone: Milestone } | undefined
+  /** The latest milestone that was explained, and the wall milliseconds that are left of its rest. */
+  #explained:
+    | { readonly run: Session["run"]; readonly id: string | undefined; readonly milestone: Milestone }
+    | undefined
   #rest = 0
   /** The end of a beat at which the run has paused last. */
   #pause: { readonly run: Session["run"]; readonly key: string; readonly at: number } | undefined
@@ -112,11 +114,11 @@ export class Tour {
     if (!open) {
       const journey = board.journeyOf(undefined)
       const result = this.#isOver ? ({ text: "The counterexample has ended.", colour: "strong" } as const) : undefined
-      return { name: "outage", journey, story: journey?.milestones.filter(isTrouble) ?? [], result }
+      return { name: "outage", journey, steps: journey?.milestones.filter(isTrouble) ?? [], result }
     }
     if (this.#introduces !== undefined && at < (scenario.opening?.at ?? 0)) {
       const journey = board.journeyOf(this.#introduces)
-      return { name: "intro", journey, story: journey?.milestones.filter(({ column }) => column !== undefined) ?? [] }
+      return { name: "intro", journey, steps: journey?.milestones.filter(({ column }) => column !== undefined) ?? [] }
     }
     const [outage, ...others] = activeFaults
     if (outage !== undefined) {
@@ -150,13 +152,13 @@ export class Tour {
     if (this.#atRisk?.fault !== fault)
       this.#atRisk = { fault, id: (exposed.find(({ isSent }) => !isSent) ?? exposed[0])?.id }
     const journey = this.#atRisk.id === undefined ? undefined : view.board.journeyOf(this.#atRisk.id)
-    const story = this.#sinceFault(journey)
-    if (at < since + watched[exposed.length === 0 ? "least" : "most"]) return { name: "outage", journey, story }
+    const steps = this.#sinceFault(journey)
+    if (at < since + watched[exposed.length === 0 ? "least" : "most"]) return { name: "outage", journey, steps }
     const text =
       exposed.length === 0
         ? `No order is lost, because every confirmed order has a copy outside ${region}.`
         : `No order is lost yet, because no other region has taken over from ${region}.`
-    return { name: "miss", journey, story, region, result: { text, colour: "accent" } }
+    return { name: "miss", journey, steps, region, result: { text, colour: "accent" } }
   }
 
   #lossBeat(lost: readonly string[]): Beat {
@@ -170,16 +172,16 @@ export class Tour {
     // In a counterexample, no customer opens a page afterwards.
     const result =
       journey.isOver || !this.#session.open || this.#isOver ? ({ text, colour: "bad" } as const) : undefined
-    return { name: "loss", journey, story: this.#sinceFault(journey), result }
+    return { name: "loss", journey, steps: this.#sinceFault(journey), result }
   }
 
   #fixBeat(loss: Loss): Beat {
     const { view, at, violations, run } = this.#session
     const journey = view.board.journeyOf(loss.journey.id)
-    const story = journey?.milestones.filter(isTrouble) ?? []
+    const steps = journey?.milestones.filter(isTrouble) ?? []
     const since = run.input.faults.at(-1)?.at ?? 0
     const isSettled = at >= since + watched.least && journey?.isOver === true
-    if (!isSettled && !this.#isOver && at < since + watched.most) return { name: "fix", journey, story }
+    if (!isSettled && !this.#isOver && at < since + watched.most) return { name: "fix", journey, steps }
     const violation = violations.find((each) => each.at <= at)
     const result: Beat["result"] =
       violation !== undefined
@@ -192,19 +194,19 @@ export class Tour {
                 colour: "ok",
               }
             : { text: "With this design, the same fault loses nothing.", colour: "ok" }
-    return { name: "fix", journey, story, result }
+    return { name: "fix", journey, steps, result }
   }
 
   // Playback
 
-  /** The index of the latest milestone of a beat's story that was told, or -1. */
-  #toldIn({ journey, story = [] }: Beat): number {
-    const told = this.#told
-    if (told?.run !== this.#session.run || told.id !== journey?.id) return -1
-    const index = story.findIndex(
-      ({ at, sentence }) => at === told.milestone.at && sentence === told.milestone.sentence,
+  /** The index of the latest milestone of a beat that was explained, or -1. */
+  #explainedIn({ journey, steps = [] }: Beat): number {
+    const explained = this.#explained
+    if (explained?.run !== this.#session.run || explained.id !== journey?.id) return -1
+    const index = steps.findIndex(
+      ({ at, sentence }) => at === explained.milestone.at && sentence === explained.milestone.sentence,
     )
-    return index >= 0 ? index : story.findLastIndex(({ at }) => at <= told.milestone.at)
+    return index >= 0 ? index : steps.findLastIndex(({ at }) => at <= explained.milestone.at)
   }
 
   #keyOf({ name, journey }: Beat): string {
@@ -221,7 +223,7 @@ export class Tour {
     return beat.name !== "free" && (beat.name === "chance" || !this.#hasPausedIn(beat) || beat.result === undefined)
   }
 
-  /** Plays for `millis` of wall time: it rests at each milestone of the story, and pauses at the end of a beat. */
+  /** Plays for `millis` of wall time: it rests at each milestone of the beat, and pauses at the end of a beat. */
   play(millis: number): void {
     const { player, focus } = this.#controller
     const session = this.#session
@@ -230,9 +232,9 @@ export class Tour {
     let beat = this.#beat
     this.#budget = Math.min(this.#budget, slice) + (this.#speedIn(beat) * millis) / 1000
     for (let runs = true; ; beat = this.#beat) {
-      const milestone = beat.story?.[this.#toldIn(beat) + 1]
+      const milestone = beat.steps?.[this.#explainedIn(beat) + 1]
       if (milestone !== undefined) {
-        this.#told = { run: session.run, id: beat.journey?.id, milestone }
+        this.#explained = { run: session.run, id: beat.journey?.id, milestone }
         if (this.#isHurried) continue
         this.#rest = reading.base + reading.each * (milestone.sentence?.length ?? 0)
         return
@@ -255,7 +257,7 @@ export class Tour {
     // A replay hurries to the order that it is about.
     if (this.#isHurried || (name === "fix" && journey === undefined)) return speeds.hurry
     if (name === "intro" && !journey?.isOver) return speeds.intro
-    return name === "waiting" || name === "chance" ? this.#session.pace : speeds.story
+    return name === "waiting" || name === "chance" ? this.#session.pace : speeds.outage
   }
 
   // Keys
@@ -311,7 +313,7 @@ export class Tour {
   }
 
   /** The instruction of a beat, and its keys. Without keys, the key bar is the usual one. */
-  #guidanceOf(beat: Beat, isTold: boolean): readonly [instruction: string, keys?: readonly KeyHint[]] {
+  #guidanceOf(beat: Beat, isExplained: boolean): readonly [instruction: string, keys?: readonly KeyHint[]] {
     const { player, focus, pager } = this.#controller
     const { open, view, scenario } = this.#session
     const play = hint("space", player.isPlaying ? "pause" : "play")
@@ -334,7 +336,7 @@ export class Tour {
       return view.activeFaults.length > 0
         ? ["Press h to heal every fault."]
         : [this.#loss ? "Press r to restart the first minute." : `Press x to take out ${target} with this design.`]
-    if (beat.result === undefined || !isTold) {
+    if (beat.result === undefined || !isExplained) {
       const next = beat.name === "loss" ? "replay with the fix" : "skip"
       return [player.isPlaying ? "" : "Press space to continue.", [play, hint("enter", next)]]
     }
@@ -366,20 +368,20 @@ export class Tour {
     const { player } = this.#controller
     const { at } = this.#session
     const beat = this.#beat
-    const { name, journey, story = [], result } = beat
-    const told = this.#toldIn(beat)
+    const { name, journey, steps = [], result } = beat
+    const explained = this.#explainedIn(beat)
     const hasPaused = this.#hasPausedIn(beat) && result !== undefined
     // A user who plays on after the end of a beat gets the board's own captions and wire.
     const isPast = name === "chance" ? player.isPlaying : hasPaused && at > (this.#pause?.at ?? at)
-    const isTold = hasPaused || (!player.isPlaying && (name === "chance" || told === story.length - 1))
-    const { sentence, column, colour } = story[player.isPlaying ? told : story.length - 1] ?? {}
+    const isExplained = hasPaused || (!player.isPlaying && (name === "chance" || explained === steps.length - 1))
+    const { sentence, column, colour } = steps[player.isPlaying ? explained : steps.length - 1] ?? {}
     const label = column === undefined ? undefined : `${column + 1}`
     const opening =
       name === "intro" ? ({ text: "Follow one order through an online shop.", colour: "strong" } as const) : undefined
     const step =
       sentence === undefined ? opening : { text: sentence, label, colour: label ? "accent" : (colour ?? "strong") }
-    const caption = isPast ? undefined : ((isTold ? result : undefined) ?? step)
-    const [instruction, keys] = this.#guidanceOf(beat, isTold)
+    const caption = isPast ? undefined : ((isExplained ? result : undefined) ?? step)
+    const [instruction, keys] = this.#guidanceOf(beat, isExplained)
     const loss = name === "fix" && !isPast ? this.#loss : undefined
     const [earlier, current] = labels.map(({ label }) => label).slice(-2)
     return {
