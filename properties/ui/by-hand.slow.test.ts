@@ -115,7 +115,7 @@ describe("the tasks of a speaker", () => {
     const speaker = new Speaker("cluster").presses("t x down x")
     speaker.sees(/1 of 3 regions is no majority/)
     wait(speaker.controller, 4000)
-    speaker.sees(/✗.* [1-9]\d* failed: 1 of 3 regions is no majority/)
+    speaker.sees(/✗.* [1-9]\d* failed, now: 1 of 3 regions is no majority/)
     speaker.quits()
   })
 

@@ -147,12 +147,12 @@ describe("the strip of requests", () => {
 
   it("counts the requests of simulated users, and not only the calls of clients", () => {
     const strip = stripOf(at("geodns/region-lost", 12, { faults: faults("crash:us-east@6s+60s") }))
-    expect(strip).toMatch(/[▂-▅].* [1-9]\d* failed: no response from us-east/)
+    expect(strip).toMatch(/[▂-▅].* [1-9]\d* failed, last: no response from us-east/)
   })
 
   it("says that one region is no majority", () => {
     const strip = stripOf(at("cluster/region-lost", 5, { faults: faults("power:us-east@1s+9s,power:us-west@1s+9s") }))
-    expect(strip).toMatch(/✗.* failed: 1 of 3 regions is no majority/)
+    expect(strip).toMatch(/✗.* failed, now: 1 of 3 regions is no majority/)
   })
 
   it("shows calls that hang, and so does the time line", () => {

@@ -131,7 +131,11 @@ const expectTrueStrip = ({ marks, board, past }: Frame): void => {
   if (board.cluster.state.calls.areRequests) return
   const outcomes = past
     .flatMap(({ kind, value }) => (kind === Kind.return ? (value as Completion) : []))
-    .filter(({ call }) => board.cluster.countedCalls?.includes((call as { _tag: string })._tag) ?? !isCheck(call))
+    .filter(({ call }) => !isCheck(call))
+    .filter(
+      ({ call, outcome }) =>
+        outcome._tag !== "ok" || (board.cluster.countedCalls?.includes((call as { _tag: string })._tag) ?? true),
+    )
     .map(({ outcome }) => outcome)
   const { y } = marks.find((mark) => mark.kind === "text" && mark.text === board.strip.label) as Rect
   const text = marks.flatMap((mark) => (mark.kind === "text" && mark.y === y ? mark.text : [])).join("")
@@ -139,7 +143,7 @@ const expectTrueStrip = ({ marks, board, past }: Frame): void => {
   const latest = outcomes.at(-1)
   if (latest === undefined || latest._tag === "ok") return
   const letters = (words: string) => words.toLowerCase().replaceAll(" ", "")
-  expect(letters(text)).toContain(letters(`failed: ${board.strip.cause ?? latest.reason}`))
+  expect(letters(text)).toContain(letters(board.strip.cause ? `now: ${board.strip.cause}` : `last: ${latest.reason}`))
 }
 
 /** The board of a view is as many orders behind as the overview says. */

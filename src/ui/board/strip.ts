@@ -148,7 +148,8 @@ export const drawRequests = (
     counts.push([[`median ${time}`, time, why ? "" : time], median > timing.overdue ? "warn" : "strong"])
   }
   counts.push([`${failed} failed`, why && failed > 0 ? "bad" : failed > 0 ? "warn" : "dim"])
-  const explanation = why === undefined ? "" : `${cause !== undefined && reason === undefined ? "," : ":"} ${why}`
+  // The count is that of the whole run, so the words must not claim all of it for one reason.
+  const explanation = why === undefined ? "" : `, ${cause === undefined ? "last" : "now"}: ${why}`
   // On a narrow page, the explanation takes the place of the label.
   const isLabelled = width >= label.length + minBars + widthOfSpans(counts) + Math.min(36, explanation.length) + 2
   const left = x + (isLabelled ? label.length + 1 : 0)
