@@ -93,11 +93,12 @@ const failoverOf = (run: Recording) => {
 /** The logs at the election, from the last write that the new primary has, and below them the fate of each write. */
 const logsAtFailover = (run: Recording, cutBelow?: string) => {
   const { old, election, observed, acknowledged, lost } = failoverOf(run)
+  // The no-op entries of earlier epochs keep their places, so that a write has the same index as on the board.
   const writesOf = (node: string) =>
     observed
       .of(node)
       .entries()
-      .flatMap(({ request }) => request || [])
+      .flatMap(({ request, epoch }) => request || (epoch < election.value.epoch ? `e${epoch}` : []))
   const [first, columns] = [Math.max(1, writesOf(election.node).length), 5]
   const roles = { [old]: mark("old primary", "plain", 1), [election.node]: mark("new primary", "plain", 2) }
   const rows = replicasOf(run).map((name) => ({
