@@ -73,10 +73,13 @@ export const missingSegment: CardSpec = {
       at,
       value: isArchived ? mark("archived", "info") : mark("deleted", "bad", 1),
     }))
-    const stop = lost[0]?.at ?? at
+    // With dumps alone, the archive ends at the last full backup.
+    const dumpedUntil = run.uses("method=dump") ? commits.at(-1)?.at : undefined
+    if (dumpedUntil !== undefined) archived.push({ at: dumpedUntil, value: mark("not archived", "bad") })
+    const stop = lost[0]?.at ?? dumpedUntil ?? at
     const restored = [
       { from: 0, to: stop, label: mark("replayed", "ok") },
-      ...(lost.length > 0 ? [{ from: stop, to: at, label: mark("cannot be replayed", "bad", 2) }] : []),
+      ...(stop < at ? [{ from: stop, to: at, label: mark("cannot be replayed", "bad", 2) }] : []),
     ]
     return [
       lanes(
@@ -95,7 +98,7 @@ export const missingSegment: CardSpec = {
     const [outage] = fix.bands()
     const deleted = commits.filter(({ isArchived }) => !isArchived)
     return {
-      answer: prose`The last ${at - (lost[0]?.at ?? at)} hours.`,
+      answer: prose`All since hour ${Math.round(lost[0]?.at ?? at)}.`,
       steps: [
         prose`The primary deletes ${deleted.length} unarchived transactions.`,
         prose`A restore stops there: ${lost.length} transactions are lost.`,

@@ -233,7 +233,7 @@ export const invariants = {
         for (const { change, at } of commits(entries)) {
           if (at.time >= safe) continue
           watch.check(isRestored(change), () => ({
-            because: `transaction ${change.transaction} is lost`,
+            because: `transaction ${change.transaction}, committed at ${(at.time / 1000).toFixed(1)} s, is lost`,
             steps: [
               [at, `transaction ${change.transaction} is committed`],
               fault,
