@@ -2,6 +2,7 @@
 import { calls, facts, requests, responses, sentRequests } from "#simulator/kit"
 import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence } from "#simulator/run"
 import { Captured, EventAppended, EventApplied, EventWithheld, GapOpened, ProductSaved, Switched } from "./facts.ts"
+import { centsOf } from "./invariants/model.ts"
 import { type Batch, Calls, Copies, Feed, Store, Timestamps } from "./messages.ts"
 
 const kleppmann = "Kleppmann, Designing Data-Intensive Applications (2017)"
@@ -28,8 +29,9 @@ const repeats = appliedToFirstView.mapAccum(
   (seen, applied) => (seen.has(applied.position) ? [seen, [applied]] : [seen.add(applied.position), []]),
 )
 
-const itemsOf = ({ changes }: typeof EventApplied.Type) =>
-  Object.values(changes).find((row) => row._tag === "payment")?.items ?? 0
+/** The total of the payment that an event has changed, in euros. */
+const totalOf = ({ changes }: typeof EventApplied.Type) =>
+  (Object.values(changes).find((row) => row._tag === "payment")?.cents ?? 0) / 100
 
 export const countsTwice: CardSpec = {
   concept: "Idempotent projection",
@@ -48,13 +50,13 @@ export const countsTwice: CardSpec = {
       run,
       { actors: { store: "event store", p1: "view" } },
       facts(EventAppended).map(({ event }) =>
-        event.position === position ? mark(`item ${event.version} added`, "plain", 1) : undefined,
+        event.position === position ? mark(`payment adds ${centsOf(event) / 100}`, "plain", 1) : undefined,
       ),
       copies,
       appliedToFirstView
         .filter((applied) => applied.position === position)
-        .map(itemsOf)
-        .map((items) => (items < itemsOf(repeated) ? `items = ${items}` : mark(`items = ${items}`, "bad", 3))),
+        .map(totalOf)
+        .map((total) => (total < totalOf(repeated) ? `total = ${total}` : mark(`total = ${total}`, "bad", 3))),
     )
     // The view records nothing when it drops an event.
     const at = Math.max(run.last(copies).at, ...diagram.rows.map((row) => row.at))
@@ -63,7 +65,7 @@ export const countsTwice: CardSpec = {
     return [
       run.uses("order=on-arrival") ? diagram : { ...diagram, rows: [...diagram.rows, dropped] },
       chart(
-        { title: "items in the view that no client added", to: 2.5, bands: run.bands("network duplicates") },
+        { title: "events that the view has added twice", to: 2.5, bands: run.bands("network duplicates") },
         { label: "counted twice", tone: "bad", level: excess },
       ),
     ]
@@ -71,15 +73,15 @@ export const countsTwice: CardSpec = {
   text: (problem, fix) => {
     const repeated = problem.first(repeats).value
     return {
-      answer: prose`Yes. It counts ${problem.events(appliedToFirstView).length} items instead of ${logOf(problem).length}.`,
+      answer: prose`Yes. It adds ${problem.events(appliedToFirstView).length} prices for ${logOf(problem).length} events.`,
       steps: [
         prose`The store logs a new item as event ${repeated.position}.`,
         "p1 receives it twice, and applies one copy.",
         "p1 applies the other, and its total is wrong.",
       ],
       times: { 2: problem.first(repeats).at - 0.0001 },
-      why: "Delivery is at least once, and adding 1 is not idempotent.",
-      fix: prose`Save the position of the last event with the view, and apply only the event after it. The view counts ${fix.events(appliedToFirstView).length} items.`,
+      why: "Delivery is at least once, and adding to a total is not idempotent.",
+      fix: prose`Save a checkpoint (the position of the last event) with the view, and apply only the event after it. The view adds ${fix.events(appliedToFirstView).length} prices.`,
       price: "Events need consecutive positions, and the view must apply them one at a time.",
     }
   },
