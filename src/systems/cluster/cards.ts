@@ -395,9 +395,9 @@ export const slowRegion: CardSpec = {
     const cities = new Set(own.failed.map(({ client }) => cityAt(Number(client.slice(1)) - 1)))
     return {
       answer: prose`No. ${own.failed.length} of ${own.all.length} orders fail, in ${plural(cities.size, "city")}.`,
-      steps: ["DNS moves the customers away from us-west.", "us-west still leads s2, whose orders time out."],
-      why: "The heartbeats of s2b still arrive, so no replica takes over. But its responses miss the gateway's timeout.",
-      fix: prose`Wait longer for a shard. Then ${other.all.length - other.failed.length} of ${other.all.length} orders succeed.`,
+      steps: ["DNS marks us-west as down. Customers will leave.", "us-west still leads s2, whose orders time out."],
+      why: "The primary of s2 still sends heartbeats, so no replica takes over. But its responses miss the gateway's timeout.",
+      fix: prose`Wait longer for a shard. Then ${other.all.length - other.failed.length} of ${other.all.length} orders succeed. There are more, because no customer waits for a failure.`,
       price: prose`Orders take up to ${latenciesOf(patient).slowest / 1000} s, and a request to a dead node waits longer too.`,
     }
   },

@@ -252,7 +252,8 @@ export class LiveCluster implements ClusterState {
     const down = servers.filter(({ id }) => this.state.health.get(id) === "down").length
     const calls: BoardTally["terms"] = [
       { count: succeeded, label: "succeeded", colour: "ok" },
-      { count: started - succeeded - failed, label: "waiting", colour: "accent" },
+      // A simulated user's request is counted only when it ends, so "0 waiting" would be false.
+      { count: started - succeeded - failed, label: "waiting", colour: "accent", isOptional: areRequests },
       { count: failed, label: "failed", colour: "bad" },
     ]
     const health: BoardTally["terms"] = [

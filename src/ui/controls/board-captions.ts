@@ -37,6 +37,10 @@ export const boardCaptions = (session: Session, screen: ScreenState): Scene["boa
   // A question that asks for a fault names its target, which is the selection.
   const { question: asked, selects = selected } = scenarioOpening
   const question = isAsked && !isPast ? asked.replace(scenario.needsFault ? selects : selected, selected) : undefined
+  // A question that announces a fault is false once that fault has begun.
+  const isOutdated =
+    /\b(will|about to)\b/.test(asked) &&
+    session.originalFaults.some((fault) => fault.at > scenarioOpening.at && fault.at <= at)
   const opening: readonly CaptionStop[] =
     question === undefined ? [] : [{ at: opensAt, text: question, colour: "accent" }]
   // A run may end before its last stop.
@@ -59,7 +63,7 @@ export const boardCaptions = (session: Session, screen: ScreenState): Scene["boa
     selected,
     zoom,
     violation,
-    question: caption?.text === question ? undefined : question,
+    question: isOutdated || caption?.text === question ? undefined : question,
     caption,
     hops: followedHops(session),
     requests: requestLines(session, describe),

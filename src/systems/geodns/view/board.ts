@@ -184,7 +184,7 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
   on(facts(StatusChanged), ({ region, status }, { node }) => {
     opinionOf(node).down[status === "down" ? "add" : "delete"](region)
     if (status === "down")
-      sayOnce(`${node} marks ${region} as down.${isAnycast ? "" : " Cached records stay until they expire."}`, "warn")
+      sayOnce(`${node} marks ${region} as down.${isAnycast ? "" : " Caches keep the old record."}`, "warn")
     else sayOnce(`${node} marks ${region} as healthy again.`, "ok")
   })
   on(site.cached, ({ resolver, subnet, region, ttl }, { time }) => {
