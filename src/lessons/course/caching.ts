@@ -130,7 +130,7 @@ export const coldCache: Lesson = {
     goal: "Bring the site down permanently, with as short a fault as you can. Faults must come in the first 11 s.",
     on: { faults: "none" },
     moments: {
-      "9s": "cache1 is warm, and serves 87 % of the requests.",
+      "9s": "cache1 is warm, and serves most of the requests.",
       "10s": "You can inject faults for 1 more second.",
     },
     until: "31s",
@@ -151,7 +151,10 @@ export const coldCache: Lesson = {
   },
   requirements: [{ text: "Requests succeed again within 20 s after a fault.", invariant: "recovers-after-faults" }],
   repairs: [
-    { text: "let concurrent misses for one key share a query (single flight)", design: { miss: "single-flight" } },
+    {
+      text: "change nothing: misses for one key already share a query (single flight)",
+      design: { miss: "single-flight" },
+    },
     { text: "reject queries that have waited 500 ms (load shedding)", design: { overload: "shed" } },
     { text: "save snapshots of the cache, and restore one at each start", design: { restart: "warm" } },
   ],
