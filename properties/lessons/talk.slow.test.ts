@@ -115,6 +115,6 @@ it("space alone plays the cluster to its card, and the search to a shrunk counte
   const lines = parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : []))
   const screens = screensOf(present(...lines), 2000)
   expect(screens.join()).toMatch(
-    /1 GeoDNS.*us-east +DOWN.*Why .*Grey failure.*Shrinking reduced the input.*acknowledged-writes-survive/s,
+    /1 GeoDNS.*us-east +DOWN.*Why .*Grey failure.*Shrinking reduced the input.*confirmed-orders-survive/s,
   )
 })

@@ -40,7 +40,7 @@ duplicate-delivery predict   # Ask who has been promised exactly-once delivery.
 duplicate-delivery watch     # The broker cannot distinguish a lost ack from a lost job.
 duplicate-delivery summary   # Delivery still repeats. Only the effect happens once.
 
-section CQRS | Does a view agree with its event log?     # Commands append events, and queries read views.
+section CQRS | In command query responsibility segregation, commands append events to a log, and queries read views. Does a view agree with its log? # A projection builds each view.
 projections predict          # This is the queue's problem again, but in a read model.
 projections watch            # Each duplicate raises a total, and nothing corrects it.
 projections summary          # The checkpoint and the view change in one write.
@@ -53,8 +53,8 @@ dns-failover summary         # The outage is the detection time plus the rest of
 section Grey failure | Is a slow region better than a dead one? # Back to the whole cluster, with every fix in place.
 run cluster/slow-region      # A dead region is replaced. A slow one keeps its job.
 
-section Testing | Can a test find such a failure by itself? # So far, a person has chosen every fault.
-shake replication/lost-write --design promote=fenced # Random runs find a lost write, and shrinking keeps only its cause.
+section Testing | A search tries random orders and outages until an invariant is violated. Shrinking then removes all that the failure does not need. Can they find the flaw in a cluster with asynchronous replication? # So far, a person has chosen every fault.
+shake cluster/first-minute   # Random runs find a lost order, and shrinking keeps only its cause.
 
 title Your turn | Break these systems yourself: npx snowglobe lesson # Each failure in this talk is also a lesson.
 `
