@@ -136,7 +136,7 @@ describe.skipIf(findPostgres() === undefined)("a promotion", () => {
     expect([result.verdict, ...input.faults.map(({ kind }) => kind)]).toEqual(["violated", "late", "promote"])
     const board = await outsidePromises(() => RunBoard.of(begun ?? expect.fail()))
     for (const entry of result.trace) board.see(entry)
-    expect(board.captions.map(({ text }) => text).slice(-3)).toEqual([
+    expect(board.captions.map(({ text }) => board.withNames(text)).slice(-3)).toEqual([
       "Fault: promotion replica.",
       "db is shut down for the rest of the run.",
       expect.stringMatching(
