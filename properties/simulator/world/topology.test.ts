@@ -45,15 +45,15 @@ describe("a great-circle distance", () => {
 describe("the speed of light in fibre, plus 10 ms for each last mile,", () => {
   const virginia = earth.places["us-east"] as Coordinates
   const sydney = { latitude: -33.9, longitude: 151.2 }
-  const article = [
+  const roundTrips = [
     ["new-york", earth.places["new-york"], 20],
     ["los-angeles", earth.places["los-angeles"], 70],
     ["tokyo", earth.places.tokyo, 180],
     ["sydney", sydney, 230],
   ] as const
 
-  // Source: article 004, lines 237 to 240. Real cable routes are up to 1/3 longer than the great circle.
-  it.each(article)("explains most of the article's round-trip time to %s", (_, city, reported) => {
+  // These are typical round-trip times, in milliseconds. Real cable routes are up to 1/3 longer than the great circle.
+  it.each(roundTrips)("explains most of the usual round-trip time to %s", (_, city, reported) => {
     const there = kilometresBetween(virginia, city as Coordinates) * fibreMicrosPerKilometre
     const millis = (2 * there) / 1000 + 20
     expect(millis / reported).toBeGreaterThan(0.7)

@@ -114,7 +114,7 @@ describe("a region failure", () => {
     expect(rejected("slow-start")).toBe(0)
   })
 
-  it("splits the traffic as in the articles, and according to the routing policy", () => {
+  it("splits the traffic by the regions' shares, and according to the routing policy", () => {
     const shares = ({ metrics }: RunResult) =>
       metrics.flatMap(({ name, value }) => (/^traffic/.test(name) ? [value] : []))
     const quiet = { operations: [], faults: [], calmAt: 130_000_000, until: 130_000_000 }

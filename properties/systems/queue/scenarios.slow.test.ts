@@ -31,7 +31,7 @@ describe("the uploads", () => {
     expect(figure(result, "tries")).toBe(1000)
   })
 
-  /** Runs with 10 % of the article's work per message and 10 % of its workers. */
+  /** Runs with 10 % of the scenario's work per message and 10 % of its workers. */
   const scaledDown = (workers: number, operations: Input["operations"], work = 400) => {
     const size = { workers, work }
     const core = queue.nodes(size).map(({ id }) => id)
@@ -54,7 +54,7 @@ describe("the uploads", () => {
 })
 
 describe("an upload", () => {
-  it("takes the article's 200 ms on a fast link, and 2 s on a typical one", () => {
+  it("takes 200 ms on a fast link, and 2 s on a typical one", () => {
     const publishLatency = (size: Input["size"] = {}) => figure(runScript("slow-upload", { size }), "publish p50")
     expect(Math.abs(publishLatency({ uplink: 200 }) - 205)).toBeLessThan(10)
     expect(Math.abs(publishLatency() - 2005)).toBeLessThan(10)

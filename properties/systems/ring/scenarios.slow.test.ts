@@ -12,7 +12,7 @@ describe("resharding from 4 shards", () => {
   const moved = (shards: number, placement: string) =>
     figure(play("four-to-eight", { design: { placement } }, fourTo(shards)), `4 to ${shards}: keys moved`)
 
-  it("to 8 moves 50 % with both modulo and the ring, not the article's 75 % and 25 %", () => {
+  it("to 8 moves 50 % with both modulo and the ring", () => {
     for (const placement of ["modulo", "ring"]) {
       const result = play("four-to-eight", { design: { placement } })
       expect(Math.abs(figure(result, "4 to 8: keys moved") - 50), placement).toBeLessThan(5)

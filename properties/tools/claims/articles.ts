@@ -17,7 +17,7 @@ const keysMoved = (metric: string) => percent(metric, "of the keys move")
 
 const firstArchitecture: readonly Claim[] = [
   {
-    at: "000:59",
+    section: "Symptom 3: deploys cause outages",
     claims: "If 2 instances are deployed one at a time, only the few requests in flight are affected.",
     measure: counted("errors", "requests fail"),
     expects: atMost(10),
@@ -27,7 +27,7 @@ const firstArchitecture: readonly Claim[] = [
     because: "While one instance restarts, the other must have the capacity for the whole load.",
   },
   {
-    at: "000:79",
+    section: "Symptom 5: one slow endpoint blocks the rest",
     claims: "Customer requests queue behind a heavy report that uses the same process and pools.",
     measure: pageWait,
     expects: atLeast(100),
@@ -39,7 +39,7 @@ const firstArchitecture: readonly Claim[] = [
 
 const postMortem: readonly Claim[] = [
   {
-    at: "001:51",
+    section: "Lock Contention",
     claims: "Processes that update the same row of statistics block each other.",
     measure: counted("longest queue for a row", "updates wait for one row at the peak"),
     expects: atLeast(1),
@@ -48,7 +48,7 @@ const postMortem: readonly Claim[] = [
     because: "Each update holds the row's lock until it commits, so the others queue.",
   },
   {
-    at: "001:78",
+    section: "The Weekend From Hell",
     claims: "While the replicas lag behind the primary, a failover would lose data.",
     measure: counted("RPO", "acknowledged writes are lost"),
     expects: atLeast(1),
@@ -60,7 +60,7 @@ const postMortem: readonly Claim[] = [
 
 const scalingData: readonly Claim[] = [
   {
-    at: "002:11",
+    section: "Stage 1: Single Primary Database",
     claims: "A report that runs on the production database slows down the application.",
     measure: paymentLatency,
     expects: atLeast(50),
@@ -69,7 +69,7 @@ const scalingData: readonly Claim[] = [
     because: "Payments queue behind the report for the CPU.",
   },
   {
-    at: "002:25",
+    section: "Stage 2: Read Replicas",
     claims: "Users see their own recent writes if those reads are routed to the primary.",
     measure: ownStaleReads,
     expects: exactly(0),
@@ -78,7 +78,7 @@ const scalingData: readonly Claim[] = [
     because: "The replicas lag by 40 ms, but the primary has every write that it has acknowledged.",
   },
   {
-    at: "002:48",
+    section: "Stage 3: Caching Layers",
     claims:
       "If a write goes to the database and invalidates or updates the cache simultaneously, the next read is fresh.",
     measure: counted("stale entries", "of 6 cache entries stay stale"),
@@ -95,7 +95,7 @@ const scalingData: readonly Claim[] = [
 
 const scalingTheDatabase: readonly Claim[] = [
   {
-    at: "003:12",
+    section: "Read replicas",
     claims: "With asynchronous replicas, a user who reloads right after a write can see the old data.",
     measure: ownStaleReads,
     expects: atLeast(1),
@@ -104,7 +104,7 @@ const scalingTheDatabase: readonly Claim[] = [
     because: "Each reload comes 20 ms after the write, and the replicas lag by 40 ms.",
   },
   {
-    at: "003:53",
+    section: "How to debug & inspect it",
     claims: "Synchronous replication fixes stale reads right after a write.",
     measure: ownStaleReads,
     expects: exactly(0),
@@ -118,7 +118,7 @@ const scalingTheDatabase: readonly Claim[] = [
     because: "A replica serves a write once it has applied it, which is later than storing it.",
   },
   {
-    at: "003:60",
+    section: "How to debug & inspect it",
     claims:
       "In a healthy cluster, reading from the primary for 2 s after a write almost always shows users their own writes.",
     measure: ownStaleReads,
@@ -128,7 +128,7 @@ const scalingTheDatabase: readonly Claim[] = [
     because: "The client reads from a replica after the 2 s, and a healthy replica has the write long before that.",
   },
   {
-    at: "003:88",
+    section: "Quick check",
     claims: "A node that joins a consistent-hash ring of N nodes takes about 1/(N+1) of the keys, on average.",
     measure: keysMoved("keys moved"),
     expects: about(20, 3),
@@ -137,7 +137,7 @@ const scalingTheDatabase: readonly Claim[] = [
     because: "A fifth shard joins 4 others, and only the keys that it now owns move.",
   },
   {
-    at: "003:92",
+    section: "Quick check",
     claims: "When slow queries exhaust the connection pool, even requests that need no database have to wait.",
     measure: pageWait,
     expects: atLeast(1000),
@@ -146,7 +146,7 @@ const scalingTheDatabase: readonly Claim[] = [
     because: "Requests that wait for a connection hold all workers, so static pages find none.",
   },
   {
-    at: "003:92",
+    section: "Quick check",
     claims: "A short checkout timeout, with load shedding, stops pool exhaustion from cascading.",
     measure: pageWait,
     expects: atMost(200),
@@ -162,7 +162,7 @@ const serverCrash = { scenario: "balancer/lost-session", faults: "crash:server1@
 
 const manyDataCenters: readonly Claim[] = [
   {
-    at: "004:349",
+    section: "Stateful Architecture",
     claims: "A session that is stored on one web server is missing when the next request goes to another.",
     measure: emptyCarts,
     expects: atLeast(1),
@@ -171,7 +171,7 @@ const manyDataCenters: readonly Claim[] = [
     because: "The load balancer alternates between 2 servers, and only one has the session.",
   },
   {
-    at: "004:360",
+    section: "Stateful Architecture",
     claims: "With sticky sessions, the users of a server that crashes lose their sessions.",
     measure: emptyCarts,
     expects: atLeast(1),
@@ -180,7 +180,7 @@ const manyDataCenters: readonly Claim[] = [
     because: "The only copy of the session was in the memory of the crashed server.",
   },
   {
-    at: "004:416",
+    section: "Benefits of Stateless Architecture",
     claims: "If sessions are in a shared store, the crash of a web server loses none.",
     measure: emptyCarts,
     expects: exactly(0),
@@ -189,7 +189,7 @@ const manyDataCenters: readonly Claim[] = [
     because: "The other server reads the same session from the store.",
   },
   {
-    at: "004:445",
+    section: "GeoDNS",
     claims: "GeoDNS detects where a user is, and returns the address of the nearest data center.",
     measure: percent("traffic to us-east", "of the traffic goes to us-east, which is nearest for 40 %"),
     expects: about(40, 1),
@@ -205,7 +205,7 @@ const manyDataCenters: readonly Claim[] = [
     because: "A name server sees the user's resolver, which can be far from the user.",
   },
   {
-    at: "004:469",
+    section: "Disaster Recovery and Failover",
     claims: "When US-East loses power and GeoDNS fails over, its users experience no downtime.",
     measure: readMetric(
       "outage, mean",
@@ -217,7 +217,7 @@ const manyDataCenters: readonly Claim[] = [
     because: "Users keep the old address until health checks fail and their cached record expires.",
   },
   {
-    at: "004:1137",
+    section: "Resharding Data",
     claims: "Going from 4 shards to 8 moves about 75 % of the data with modulo hashing.",
     measure: keysMoved("4 to 8: keys moved"),
     expects: about(75, 10),
@@ -226,7 +226,7 @@ const manyDataCenters: readonly Claim[] = [
     because: "Doubling splits each shard in 2, so half of the keys stay where they are.",
   },
   {
-    at: "004:1137",
+    section: "Resharding Data",
     claims: "Going from 4 shards to 8 moves only about 25 % of the data with consistent hashing.",
     measure: keysMoved("4 to 8: keys moved"),
     expects: about(25, 10),
@@ -237,9 +237,9 @@ const manyDataCenters: readonly Claim[] = [
 ]
 
 export const articles: readonly Article[] = [
-  { number: "000", title: "When the first architecture stops being enough", claims: firstArchitecture },
-  { number: "001", title: "Why architecture matters", claims: postMortem },
-  { number: "002", title: "Scaling data", claims: scalingData },
-  { number: "003", title: "Scaling the database", claims: scalingTheDatabase },
-  { number: "004", title: "From a single server to many data centers", claims: manyDataCenters },
+  { title: "When the first architecture stops being enough", claims: firstArchitecture },
+  { title: "Why Architecture Matters", claims: postMortem },
+  { title: "Scaling Data", claims: scalingData },
+  { title: "Scaling the database", claims: scalingTheDatabase },
+  { title: "Scaling from Single Server to Multi-Data Center Architecture", claims: manyDataCenters },
 ]

@@ -30,9 +30,9 @@ export interface Experiment extends RunSpec {
 type Verdict = "right" | "imprecise" | "wrong"
 
 export interface Claim {
-  /** The article and the line, such as `003:53`. */
-  readonly at: string
-  /** A faithful paraphrase of that line, with its conditions. */
+  /** The heading of the article's section that makes the claim. */
+  readonly section: string
+  /** A faithful paraphrase of the claim, with its conditions. */
   readonly claims: string
   readonly measure: LessonMeasure
   readonly expects: Expected
@@ -47,7 +47,6 @@ export interface Claim {
 }
 
 export interface Article {
-  readonly number: string
   readonly title: string
   readonly claims: readonly Claim[]
 }

@@ -10,14 +10,9 @@ const runner = new LessonRunner(scenarios)
 const claims = articles.flatMap((article) => article.claims)
 
 const measured = (claim: Claim, { measure = claim.measure, ...spec }: Experiment) =>
-  measure(runner.execute(runner.input({ title: claim.at, scenario: spec.scenario }, spec)))
+  measure(runner.execute(runner.input({ title: claim.section, scenario: spec.scenario }, spec)))
 
-it("every claim cites its article and a line", () => {
-  for (const { number, claims } of articles)
-    for (const { at } of claims) expect(at).toMatch(new RegExp(`^${number}:\\d+$`))
-})
-
-it.each(sample(claims, 6))("$at has its recorded verdict: $claims", (claim) => {
+it.each(sample(claims, 6))("the claim in $section has its recorded verdict: $claims", (claim) => {
   const readings = [claim.asStated, claim.variation].flatMap((each) => (each ? [measured(claim, each)] : []))
   const [asStated, varied = true] = readings.map(({ value }) => claim.expects.isMet(value))
   const verdict = !asStated ? "wrong" : varied ? "right" : "imprecise"

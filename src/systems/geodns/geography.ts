@@ -1,6 +1,6 @@
 /**
- * The world map: 4 regions (data centres) with their shares of the traffic (article 004, lines 433 to 458), and 4 cities
- * with users. Each city is nearest to the region with the same index.
+ * The world map: 4 regions (data centres) with their shares of the traffic, and 4 cities with users. Each city is
+ * nearest to the region with the same index.
  */
 import { type Coordinates, fibreMicrosPerKilometre, type Geography, kilometresBetween } from "#simulator/world"
 import type { Parameters } from "./config.ts"

@@ -33,10 +33,9 @@ const buy = (at: number, client: number) => ({ at, client, call: { _tag: "buy" }
 const common = { system: geodns, topology: worldwide } as const
 
 /**
- * "Scenario: US-East data center experiences a power outage" (article 004, line 462). The articles call the failover
- * instant. In fact, it takes 30 s until most probers have seen 3 failures, and up to 60 s more until a user's DNS cache
- * expires. The next region then has 2.33× its load. Orders resume after about 4 s for users who can still reach a
- * region.
+ * The data centre in us-east loses power. A DNS failover is not instant: it takes 30 s until most probers have seen 3
+ * failures, and up to 60 s more until a user's DNS cache expires. The next region then has 2.33× its load. Orders
+ * resume after about 4 s for users who can still reach a region.
  */
 const regionLost = defineScenario({
   ...common,
@@ -67,10 +66,8 @@ const regions = ["us-east", "us-west", "eu-west", "ap-southeast"]
 const [firstOutage, downtime, interval] = [20, 25, 55]
 
 /**
- * "Failover drills: intentionally fail a data center and verify automatic recovery" (article 004, line 516). Each
- * region is shut down in turn, at a planned time. As the article asks, the drill also checks that the data still match
- * (article 004, line 517) and that the other regions have enough capacity (article 004, line 518). All invariants must
- * hold.
+ * A failover drill: each region is shut down in turn, at a planned time. The drill also checks that the data still
+ * match, and that the other regions have enough capacity. All invariants must hold.
  */
 const drill = defineScenario({
   ...common,
@@ -184,9 +181,8 @@ const flapping = defineScenario({
 })
 
 /**
- * "All other traffic continues normally" (article 004, line 468). The surviving region gets 2.33× its load and sheds
- * none of it. Its pages and then its health probes time out, so it is marked down, and its load moves to the next
- * region.
+ * The loss of one region spreads to the others. The surviving region gets 2.33× its load and sheds none of it. Its
+ * pages and then its health probes time out, so it is marked down, and its load moves to the next region.
  */
 const cascadingFailure = defineScenario({
   ...common,
@@ -213,7 +209,7 @@ const cascadingFailure = defineScenario({
 })
 
 /**
- * "One master, slaves in each region" (article 004, line 497). The regions are partitioned, but all are up. Each region
+ * One region has the primary, and the others have replicas. The regions are partitioned, but all are up. Each region
  * that cannot reach the primary promotes itself, and all of them accept orders. After the partition heals, only one
  * history survives.
  */
@@ -241,8 +237,8 @@ const splitBrain = defineScenario({
 })
 
 /**
- * "Conflict resolution needed for master-master" (article 004, line 498). The clock of us-east is 200 ms fast. Its
- * writes silently overwrite writes that other regions make up to 200 ms later.
+ * Every region accepts writes, and the later timestamp wins a conflict. The clock of us-east is 200 ms fast. Its writes
+ * silently overwrite writes that other regions make up to 200 ms later.
  */
 const lastWriteWins = defineScenario({
   ...common,
@@ -271,9 +267,8 @@ const lastWriteWins = defineScenario({
 })
 
 /**
- * "User updates profile in US-East data center. Connection to US-East lost. User routed to EU-West data center. EU-West
- * needs the updated profile data" (article 004, lines 487 to 490). The new region does not have the update, and returns
- * the old profile.
+ * A user updates a profile in us-east, loses the connection, and is routed to another region. The new region does not
+ * have the update, and returns the old profile.
  */
 const staleProfile = defineScenario({
   ...common,

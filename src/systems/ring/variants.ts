@@ -59,10 +59,7 @@ export const noRefresh = variant(
 
 // Resharding
 
-/**
- * `reshard=flip-first`: the cutover comes before the copy (article 004, line 1112), so the new owners serve keys that
- * they do not have yet.
- */
+/** `reshard=flip-first`: the cutover comes before the copy, so the new owners serve keys that they do not have yet. */
 export const flipFirst = variant(
   Coordinator,
   (Base) =>
@@ -114,8 +111,8 @@ export const noDualWrites = variant(
 // Hot keys
 
 /**
- * `route=router-list`: a router keeps its own list of celebrity keys (article 004, line 1163). No data moves, and the
- * other routers are not informed.
+ * `route=router-list`: a router keeps its own list of celebrity keys. No data moves, and the other routers are not
+ * informed.
  */
 export const celebrityList = variant(
   CoalescingRouter,
@@ -165,8 +162,7 @@ export const noCoalescing = variant(
 )
 
 /**
- * `hot=more-vnodes`: the ring gets 10× the virtual nodes (article 003, line 54). That balances the keys, but a hot key
- * still has one owner.
+ * `hot=more-vnodes`: the ring gets 10× the virtual nodes. That balances the keys, but a hot key still has one owner.
  */
 export const placementIn = (design: { readonly placement: PlacementName; readonly hot: string }): PlacementName =>
   design.hot === "more-vnodes" && design.placement === "ring" ? "fine-ring" : design.placement

@@ -12,7 +12,7 @@ describe("a flush with LRANGE and LTRIM", () => {
   const times = 1025
   const flushed = (size: Input["size"]) => {
     const until = times * 20_000
-    // The event rate (10,000 per second in article 001) and the batch size are scaled down to 10 %.
+    // The event rate (10,000 per second) and the batch size are scaled down to 10 %.
     return play("trim-race", {
       operations: pushes(20, 20, times),
       size: { batch: 100, flush, ...size },

@@ -1,4 +1,4 @@
-/** The list system: the events that the article's flush loses depend on how long a flush takes. */
+/** The list system: the events that the flawed flush loses depend on how long a flush takes. */
 import { describe, expect, it } from "vitest"
 import { shake } from "#search"
 import type { Input } from "#simulator/run"

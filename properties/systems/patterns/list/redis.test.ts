@@ -75,10 +75,7 @@ describe("the lists", () => {
     )
   })
 
-  /**
-   * Runs the article's three steps (article 001, lines 92 to 98), interleaved with pushes. Returns the lost and the
-   * duplicated events.
-   */
+  /** Runs the 3 steps of the flawed flush, interleaved with pushes. Returns the lost and the duplicated events. */
   const readAndTrim = (steps: readonly ("push" | "read" | "store" | "trim")[], batch: number) => {
     const lists: Lists = new Map()
     const stored: string[] = []

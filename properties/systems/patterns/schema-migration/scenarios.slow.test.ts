@@ -14,7 +14,7 @@ describe("a backfill", () => {
   const filled = (size: Input["size"] = {}) =>
     play("backfill-behind-the-cursor", { size, design: { migrate: "dual-write-first" } })
 
-  /** The scenario has 0.1 % of the article's 20,000 batches. */
+  /** The scenario has 0.1 % of the 20,000 batches of a large table. */
   const scale = 1000
   const hour = 3_600_000
 

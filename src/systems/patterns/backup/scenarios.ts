@@ -1,7 +1,4 @@
-/**
- * Backup scenarios: data that is missing from the archive, and nightly backups that take too long (article 000, lines
- * 61 to 73).
- */
+/** Backup scenarios: data that is missing from the archive, and nightly backups that take too long. */
 import { defineScenario, every, type Scenario } from "#simulator/run"
 import * as cards from "./cards.ts"
 import { backup } from "./index.ts"
@@ -44,8 +41,8 @@ const missingSegment = defineScenario({
 })
 
 /**
- * "Two backups running simultaneously, fighting for IO" (article 000, line 65). Each overlap makes the next backup
- * slower. With `--param hours=14`, the article's duration, each backup ends before the next one starts.
+ * A backup is still running when the next one starts, and both compete for the disk. Each overlap makes the next backup
+ * slower. With `--param hours=14`, each backup ends before the next one starts.
  */
 const overlappingDumps = defineScenario({
   system: backup,
@@ -65,7 +62,7 @@ const overlappingDumps = defineScenario({
   storm: { operations: 200 },
 })
 
-/** "We have not actually tested a restore in six months" (article 000, line 71). */
+/** The team takes backups, but never tests a restore. */
 const untested = defineScenario({
   system: backup,
   name: "backup/untested",

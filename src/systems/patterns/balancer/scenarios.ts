@@ -12,9 +12,9 @@ const browsers = 40
 const common = { system: balancer, topology: slowDisks, storm: { operations: 200 } } as const
 
 /**
- * Article 004 (line 82) expects health checks to hide a crash from users. Three probes at 5 s intervals take 10 to 15
- * s. Until then, half of the requests try the dead server first, which delays each by 200 ms. The server restarts 12 s
- * later with cold caches.
+ * Health checks do not hide a crash from users at once. Three probes at 5 s intervals take 10 to 15 s. Until then, half
+ * of the requests try the dead server first, which delays each by 200 ms. The server restarts 12 s later with cold
+ * caches.
  */
 const deadServer = defineScenario({
   ...common,
@@ -68,7 +68,7 @@ const lostCartUpdate = defineScenario({
   },
 })
 
-/** The balancer routes a user's next request to a server that lacks the session (article 004, line 347). */
+/** The balancer routes a user's next request to a server that lacks the session. */
 const lostSession = defineScenario({
   ...common,
   name: "balancer/lost-session",

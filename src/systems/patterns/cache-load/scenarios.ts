@@ -7,7 +7,7 @@ const duration = { calmAt: 80_000, until: 83_000 }
 const stormOptions = { settleMillis: 40_000, operations: 3 }
 const about = ["recovers-after-faults"]
 
-/** A cache that restarts empty misses on every key, so its whole load goes to the database (article 002, line 51). */
+/** A cache that restarts empty misses on every key, so its whole load goes to the database. */
 const coldRestart = defineScenario({
   system: cacheLoad,
   name: "cache-load/cold-restart",

@@ -64,9 +64,8 @@ const writeOrders = [
 ]
 
 /**
- * Write-through as in article 002, line 48: a server writes to the database and then to the cache. Two clients write
- * the same row. Their 4 steps have 6 interleavings, one per player here, and 2 of them leave the two stores with
- * different rows.
+ * Write-through: a server writes to the database and then to the cache. Two clients write the same row. Their 4 steps
+ * have 6 interleavings, one per player here, and 2 of them leave the two stores with different rows.
  */
 const dualWrite = defineScenario({
   system: cache,
@@ -106,8 +105,8 @@ const second = 1000
 const common = { system: cache, topology: slowDisks, storm: { operations: 200, parameters: [] } } as const
 
 /**
- * A permission is cached for 300 s (article 002, lines 45 to 48) and revoked right afterwards. Another is revoked 1 minute before
- * its entry expires. If misses go to a lagging replica, that old permission is cached again.
+ * A permission is cached for 300 s and revoked right afterwards. Another is revoked 1 minute before its entry expires.
+ * If misses go to a lagging replica, that old permission is cached again.
  */
 const revokedPermission = defineScenario({
   ...common,
@@ -140,9 +139,8 @@ const pages = 10
 const readRow = { _tag: "read", player: 0 }
 
 /**
- * Ten servers cache rows locally (article 002, line 52). One server changes a row and broadcasts an invalidation, which two servers
- * miss. Requests go to any server, so 20 % of pages are stale, and a user who loads 10 pages usually sees both
- * versions.
+ * Ten servers cache rows locally. One server changes a row and broadcasts an invalidation, which two servers miss.
+ * Requests go to any server, so 20 % of pages are stale, and a user who loads 10 pages usually sees both versions.
  */
 const missedInvalidation = defineScenario({
   ...common,

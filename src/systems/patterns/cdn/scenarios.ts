@@ -9,8 +9,7 @@ const cities = ["new-york", "los-angeles", "london", "tokyo"] as const
 
 /**
  * Local latency is 10 ms one way. Cables are longer than the great-circle distance, so the latency per kilometer is
- * fitted to the round trips from Virginia in article 004 (lines 238 and 239): 70 ms to Los Angeles and 180 ms to
- * Tokyo.
+ * fitted to the round trips from Virginia: 70 ms to Los Angeles and 180 ms to Tokyo.
  */
 const worldwide: Partial<Topology> = {
   local: [9, 11],
@@ -33,8 +32,8 @@ const request = (
 const common = { system: cdn, topology: worldwide, storm: { operations: 200, parameters: [] } } as const
 
 /**
- * An old page is in flight to an edge during a purge, and is cached afterwards (article 004, line 312). Users in Tokyo
- * see it until its TTL expires. The TTL is 20 s here; the article uses 1 hour for pages and 30 days for images.
+ * An old page is in flight to an edge during a purge, and is cached afterwards. Users in Tokyo see it until its TTL
+ * expires. The TTL is 20 s here; a real site may use 1 hour for pages and 30 days for images.
  */
 const purgeRace = defineScenario({
   ...common,
@@ -63,8 +62,8 @@ const purgeRace = defineScenario({
 })
 
 /**
- * The query string carries the version of an asset (article 004, line 319). Only one origin has the new release. The
- * other returns the old file for the new URL, and the edge caches it.
+ * The query string carries the version of an asset. Only one origin has the new release. The other returns the old file
+ * for the new URL, and the edge caches it.
  */
 const staleOrigin = defineScenario({
   ...common,
@@ -86,9 +85,7 @@ const staleOrigin = defineScenario({
   },
 })
 
-/**
- * The cache key omits the user's session (article 004, line 279), so one user's personal page is cached for all users.
- */
+/** The cache key omits the user's session, so one user's personal page is cached for all users. */
 const leakedPage = defineScenario({
   ...common,
   name: "cdn/leaked-page",
@@ -110,9 +107,8 @@ const leakedPage = defineScenario({
 })
 
 /**
- * Users fall back to the origin when the CDN is unreachable (article 004, line 303). The edges serve 95 % of all
- * requests. Without them, an origin gets 20× its usual load, which is 8× its capacity. After a 2 s outage, the last
- * request waits for 15 s.
+ * Users fall back to the origin when the CDN is unreachable. The edges serve 95 % of all requests. Without them, an
+ * origin gets 20× its usual load, which is 8× its capacity. After a 2 s outage, the last request waits for 15 s.
  */
 const outage = defineScenario({
   ...common,
@@ -139,8 +135,8 @@ const outage = defineScenario({
 const image = { count: 1, connections: 1 }
 
 /**
- * Article 004 (line 263) expects an edge to cut the latency in Tokyo from 180 ms to 20 ms. The first user gets a cache
- * miss, so only the next user benefits.
+ * An edge cuts the latency in Tokyo from 180 ms to 20 ms, but only on a hit. The first user gets a cache miss, so only
+ * the next user benefits.
  */
 const coldEdge = defineScenario({
   ...common,
@@ -167,8 +163,8 @@ const coldEdge = defineScenario({
 const images = { count: 50, from: "origin" }
 
 /**
- * Article 004 (line 242) counts one round trip for each of 50 images. That holds only for serial loads, and a browser
- * opens 6 connections. The article uses Sydney, and this scenario uses Tokyo, which is on the map.
+ * A user in Tokyo loads a page with 50 images. That takes 50 round trips only if the loads are serial, and a browser
+ * opens 6 connections.
  */
 const fiftyImages = defineScenario({
   ...common,

@@ -5,8 +5,8 @@ import * as cards from "./cards.ts"
 import { checkout } from "./index.ts"
 
 /**
- * "Payment service timeout after 1000ms. Checkout failed for user 789" (article 004, lines 714 to 717). The payment
- * succeeded, and only the response is late. A customer who treats the timeout as a failure pays again.
+ * The call to the payment service times out, and the checkout reports a failure. The payment succeeded, and only the
+ * response is late. A customer who treats the timeout as a failure pays again.
  */
 const chargedTwice = defineScenario({
   system: checkout,
@@ -34,8 +34,8 @@ const chargedTwice = defineScenario({
 const order = (client: number) => (at: number) => ({ at, client, call: { _tag: "order", declines: "" } })
 
 /**
- * "Producer goes down ... no messages are lost" (article 004, line 617). The shop writes the order to its database,
- * then publishes it to the queue. A lost message or a crash can come between the two.
+ * A durable queue cannot keep a message that never reaches it. The shop writes the order to its database, then
+ * publishes it to the queue. A lost message or a crash can come between the two.
  */
 const outbox = defineScenario({
   system: checkout,

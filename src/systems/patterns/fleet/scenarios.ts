@@ -16,7 +16,7 @@ const stormOptions = { operations: 200, parameters: [] }
 
 const common = { system: fleet, topology: slowDisks, storm: stormOptions } as const
 
-/** "The restart took 28 seconds, during which the server returned 502s" (article 000, line 49). */
+/** The only server restarts for a deploy, and requests fail until it is back. */
 const restart = defineScenario({
   ...common,
   name: "fleet/restart",
@@ -34,10 +34,7 @@ const restart = defineScenario({
   card: cards.restart,
 })
 
-/**
- * "Take instances out of rotation one at a time" (article 000, line 51). The remaining server needs the capacity for
- * the whole load.
- */
+/** A rolling deploy restarts one server at a time. The remaining server needs the capacity for the whole load. */
 const noHeadroom = defineScenario({
   ...common,
   name: "fleet/no-headroom",
@@ -57,8 +54,7 @@ const noHeadroom = defineScenario({
 })
 
 /**
- * "Automatically rollback if error rate spikes" (article 004, line 886). Without a canary, the bad release reaches the
- * whole fleet.
+ * A bad release is rolled back once the error rate rises. Without a canary, the bad release reaches the whole fleet.
  */
 const badRelease = defineScenario({
   ...common,
@@ -79,8 +75,8 @@ const badRelease = defineScenario({
 })
 
 /**
- * `launch_new_server()` on every check that finds too few servers (article 004, line 405). The first new server is
- * still booting at the next check.
+ * The autoscaler launches a server on every check that finds too few. The first new server is still booting at the next
+ * check.
  */
 const overshoot = defineScenario({
   ...common,
@@ -103,8 +99,8 @@ const overshoot = defineScenario({
 })
 
 /**
- * `terminate_unhealthy_server()`, and launch a new one (article 004, line 963). All servers share a database that takes
- * 300 ms instead of 10 ms. Customers hardly notice, but the health check times out after 200 ms.
+ * The fleet replaces every server that fails its health check. All servers share a database that takes 300 ms instead
+ * of 10 ms. Customers hardly notice, but the health check times out after 200 ms.
  */
 const selfHealing = defineScenario({
   ...common,
@@ -123,10 +119,7 @@ const selfHealing = defineScenario({
   card: cards.selfHealingOutage,
 })
 
-/**
- * "Backlog of 10,000 images? Temporarily spin up 50 more" (article 004, line 629). The request rate does not reveal the
- * backlog.
- */
+/** A backlog of images needs more workers for a while. The request rate does not reveal the backlog. */
 const backlog = defineScenario({
   ...common,
   name: "fleet/backlog",

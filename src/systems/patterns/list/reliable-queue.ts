@@ -46,7 +46,7 @@ export const flushJob = (id: string, { batchSize, interval, insertDuration, desi
   const table = client(TableApi, "db", rpcOptions)
   const store = (events: readonly string[]) => Effect.andThen(Effect.sleep(insertDuration), table.insert({ events }))
 
-  /** The flawed flush of article 001 (lines 92 to 98). LTRIM removes by position, so it removes events pushed after LRANGE. */
+  /** The flawed flush. LTRIM removes by position, so it removes events pushed after LRANGE. */
   const readAndTrim = Effect.gen(function* () {
     const events = yield* run({ _tag: "LRANGE", key: eventsKey, start: 0, stop: batchSize })
     if (events.length === 0) return
@@ -69,7 +69,7 @@ export const flushJob = (id: string, { batchSize, interval, insertDuration, desi
     return events.length
   }).pipe(Effect.repeat({ while: (stored) => stored >= batchSize }))
 
-  // In the flawed design, as in article 001, the timer does not wait for the previous flush, so a slow flush overlaps with the next
+  // In the flawed design, the timer does not wait for the previous flush, so a slow flush overlaps with the next
   // one.
   const flush = design.flush === "lrange-ltrim" ? Effect.forkChild(Effect.ignore(readAndTrim)) : Effect.ignore(drain)
   return Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep(interval), flush)))

@@ -4,9 +4,10 @@ import * as cards from "./cards.ts"
 import { list } from "./index.ts"
 
 /**
- * The flawed flush of article 001 (lines 92 to 98). Events are pushed to the head of a list. Every 5 s, a job reads a
- * range from the head, stores it, and trims that many events from the head. The scale is 1 % of the article's: 100
- * events per second instead of 10,000, and 10 per read instead of 1,000.
+ * The flawed flush from the post-mortem "Why Architecture Matters", section "The Weekend From Hell"
+ * (https://www.raushanai.dev/writing/why-architecture-matters). Events are pushed to the head of a list. Every 5 s, a
+ * job reads a range from the head, stores it, and trims that many events from the head. The scale is 1 % of the
+ * original: 100 events per second instead of 10,000, and 10 per read instead of 1,000.
  */
 const trimRace = defineScenario({
   system: list,

@@ -9,7 +9,7 @@ const orders = (times: number) =>
 const query = (at: number, tag: string) => ({ at, client: 1, call: { _tag: tag } })
 const stormOptions = { parameters: [] }
 
-/** The mean of 10 percentiles is not a percentile (article 004, line 786). */
+/** The mean of 10 percentiles is not a percentile. */
 const slowServer = defineScenario({
   system: monitoring,
   name: "monitoring/slow-server",
@@ -59,7 +59,7 @@ const clockSkew = defineScenario({
   card: cards.clockSkew,
 })
 
-/** A brief CPU spike is not a failure: "alert if > 80% for 5 minutes" (article 004, line 744). */
+/** A brief CPU spike is not a failure, so an alert should wait until the load has stayed high for some time. */
 const noisyAlert = defineScenario({
   system: monitoring,
   name: "monitoring/noisy-alert",

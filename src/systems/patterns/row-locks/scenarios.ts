@@ -6,8 +6,8 @@ import { rowLocks } from "./index.ts"
 const act = (at: number, client: number, users: number): ScriptCall => ({ at, client, call: { _tag: "act", users } })
 
 /**
- * "UPDATE daily_metrics SET count = count + 1 WHERE date = ?" (article 001, line 39), for every action. A single row
- * allows one increment per lock hold time, on any hardware. With N rows, N increments run concurrently.
+ * Every action of every user increments the same counter. A single row allows one increment per lock hold time, on any
+ * hardware. With N rows, N increments run concurrently.
  */
 const hotCounter = defineScenario({
   system: rowLocks,
@@ -33,8 +33,8 @@ const hotCounter = defineScenario({
 })
 
 /**
- * "Deadlocks appear under normal Tuesday afternoon load" (article 000, line 20). Two code paths increment the same two
- * rows in opposite order, and each waits for the lock that the other holds.
+ * A deadlock needs no unusual load. Two code paths increment the same two rows in opposite order, and each waits for
+ * the lock that the other holds.
  */
 const deadlock = defineScenario({
   system: rowLocks,

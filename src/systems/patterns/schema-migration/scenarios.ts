@@ -6,9 +6,9 @@ import { schemaMigration } from "./index.ts"
 const request = (at: number, client: number, call: ScriptCall["call"]): ScriptCall => ({ at, client, call })
 
 /**
- * "You have a 200 million row table. Add the column nullable. Backfill in batches of ten thousand rows with delays
- * between batches" (article 000, lines 89 to 93), while the application keeps writing the old column. This scenario has
- * 20 batches instead of 20,000. Each holds its locks for 100 ms, with a pause of 1 s between batches.
+ * A migration adds a nullable column and backfills it in batches, while the application keeps writing the old column.
+ * This scenario has 20 batches, where a large table needs 20,000. Each holds its locks for 100 ms, with a pause of 1 s
+ * between batches.
  */
 const backfillBehindTheCursor = defineScenario({
   system: schemaMigration,
@@ -36,8 +36,8 @@ const backfillBehindTheCursor = defineScenario({
 })
 
 /**
- * "Add the NOT NULL constraint at the end as a separate, fast operation" (article 000, line 93). The database locks the
- * table while it scans every row for nulls, unless the constraint was validated online beforehand.
+ * The last step of a migration adds a NOT NULL constraint. The database locks the table while it scans every row for
+ * nulls, unless the constraint was validated online beforehand.
  */
 const notNull = defineScenario({
   system: schemaMigration,
@@ -65,9 +65,8 @@ const notNull = defineScenario({
 })
 
 /**
- * "If multiple services share a single database, you don't have microservices" (article 002, line 85), and "breaking
- * schema changes require advance notice to consumers" (article 002, line 106). One team migrates its table correctly,
- * step by step, but does not notify another team that reads it.
+ * Two services share a table. One team migrates it correctly, step by step, but does not notify the other team, which
+ * reads it.
  */
 const sharedTable = defineScenario({
   system: schemaMigration,

@@ -1,6 +1,6 @@
 /**
- * Index scenarios. An index avoids a table scan, but costs an extra page for each row written. It is both the
- * cheapest fix for a slow page (article 002, line 35) and a cause of a slow database (article 001, line 47).
+ * Index scenarios. An index avoids a table scan, but costs an extra page for each row written. It is both the cheapest
+ * fix for a slow page and a cause of a slow database.
  */
 import { defineScenario, every, type Scenario } from "#simulator/run"
 import * as cards from "./cards.ts"

@@ -11,7 +11,7 @@ const common = { system: web, storm: { parameters: [] } } as const
 
 /**
  * Queries that take 100 ms instead of 5 ms exhaust the connection pool and then the worker pool, which also blocks
- * static pages (article 003, line 92; article 001, line 59).
+ * static pages.
  */
 const slowQuery = defineScenario({
   ...common,
@@ -71,7 +71,7 @@ const leakedConnections = defineScenario({
 
 /**
  * A metastable failure: clients retry after a timeout, and the retries alone exceed the capacity, so the site stays
- * down after the fault has ended (article 001, line 67).
+ * down after the fault has ended.
  */
 const retryStorm = defineScenario({
   ...common,
@@ -86,7 +86,7 @@ const retryStorm = defineScenario({
   script: { calls: [pages(40)], faults: "slow-cpu:db=3x@10s+10s", calmAt: 20_000, until: 60_000 },
 })
 
-/** A report occupies the workers that all other requests need (article 000, lines 79 to 87). */
+/** A report occupies the workers that all other requests need. */
 const heavyReport = defineScenario({
   ...common,
   name: "web/heavy-report",
@@ -108,8 +108,8 @@ const heavyReport = defineScenario({
 })
 
 /**
- * Graceful degradation decides in advance which work to drop, such as live analytics (article 001, line 83). Without
- * it, overload fails arbitrary requests.
+ * Graceful degradation decides in advance which work to drop, such as live analytics. Without it, overload fails
+ * arbitrary requests.
  */
 const liveAnalytics = defineScenario({
   ...common,
@@ -124,7 +124,7 @@ const liveAnalytics = defineScenario({
   script: { calls: [pages(16)], calmAt: 8000, until: 32_000 },
 })
 
-/** Vertical scaling needs no change to the code, but leaves one machine (article 004, lines 25 to 42). */
+/** Vertical scaling needs no change to the code, but leaves one machine. */
 const biggerServer = defineScenario({
   ...common,
   name: "web/bigger-server",

@@ -3,9 +3,8 @@ import { hashPair, hashText } from "#simulator/world"
 import { type HashRing, type Placement, positionOf } from "./hash-ring.ts"
 
 /**
- * `placement=modulo`: the hash of a key modulo the number of nodes (article 003, line 22 and article 004, line 1015).
- * It is balanced and needs no state. But from a to b nodes, only min(a, b) / lcm(a, b) of the keys stay: 75 % move from
- * 3 to 4 nodes, and 50 % from 4 to 8.
+ * `placement=modulo`: the hash of a key modulo the number of nodes. It is balanced and needs no state. But from a to b
+ * nodes, only min(a, b) / lcm(a, b) of the keys stay: 75 % move from 3 to 4 nodes, and 50 % from 4 to 8.
  */
 export const modulo = (nodes: readonly string[]): Placement => ({
   nodes,
@@ -92,9 +91,9 @@ export const bounded = (ring: HashRing, keys: readonly string[], factor: number)
 }
 
 /**
- * `placement=range`: each node owns one range of the sorted keys (article 002, line 63), like a tablet of Bigtable
- * (Chang et al. 2006). A node that joins takes the upper half of the largest range. Adjacent keys stay together, so
- * sequential ids all go to the last range.
+ * `placement=range`: each node owns one range of the sorted keys, like a tablet of Bigtable (Chang et al. 2006). A node
+ * that joins takes the upper half of the largest range. Adjacent keys stay together, so sequential ids all go to the
+ * last range.
  */
 export const ranges = (nodes: readonly string[], keys: readonly string[]): Placement => {
   const parts = [{ node: nodes[0] as string, keys: keys.toSorted() }]
@@ -108,9 +107,9 @@ export const ranges = (nodes: readonly string[], keys: readonly string[]): Place
 }
 
 /**
- * `placement=directory`: a lookup table (article 002, line 65), which is built by moving as few keys of the `previous`
- * placement as a perfect balance requires. Every router needs a current copy of the table. `fallback` places the keys
- * that the table does not list.
+ * `placement=directory`: a lookup table, which is built by moving as few keys of the `previous` placement as a perfect
+ * balance requires. Every router needs a current copy of the table. `fallback` places the keys that the table does not
+ * list.
  */
 export const directory = (fallback: Placement, keys: readonly string[], previous = fallback): Placement => {
   const { nodes } = fallback
