@@ -15,32 +15,44 @@ export interface Traffic {
 
 const tagOf = ({ call }: Operation): string => `${(call as { readonly _tag?: string } | null)?._tag}`
 
+const byTime = (a: Operation, b: Operation): number => a.at - b.at
+
 export const isTrafficOn = ({ switches }: Traffic, at: number): boolean =>
   switches.findLastIndex((each) => each <= at) % 2 !== 0
 
 /**
  * Merges a part of a script with manual operations, before the time `until`. The digest depends on the position of each operation, so
- * they are in order of time: ending a session early then moves none of them.
+ * they are in order of time: ending a session early then moves none of them. From the first call that is left out, the calls of each
+ * kind are numbered on without gaps, such as w1, w2, w3 for a script's w1, w7, w8.
  */
 export const mergeWorkload = (
   script: readonly Operation[],
   traffic: Traffic,
   manual: readonly Operation[],
   until: number,
-): readonly Operation[] =>
-  script
-    .filter((each) => isTrafficOn(traffic, each.at) && traffic.tags?.includes(tagOf(each)) !== false)
-    .concat(manual)
-    .filter(({ at }) => at < until)
-    .sort((a, b) => a.at - b.at)
+): readonly Operation[] => {
+  /** By the letter of an id: the highest number so far. */
+  const highest = new Map<string, number>()
+  let hasGap = false
+  const kept = script.toSorted(byTime).flatMap((each) => {
+    const isKept = isTrafficOn(traffic, each.at) && traffic.tags?.includes(tagOf(each)) !== false
+    hasGap ||= !isKept
+    const [, letter, own] = /^(\D+)(\d+)$/.exec(each.id) ?? []
+    if (!isKept || letter === undefined) return isKept ? each : []
+    const last = highest.get(letter) ?? 0
+    highest.set(letter, hasGap ? last + 1 : Math.max(last, Number(own)))
+    return hasGap ? { ...each, id: `${letter}${last + 1}` } : each
+  })
+  return [...kept, ...manual].filter(({ at }) => at < until).sort(byTime)
+}
 
 /** The inverse of `mergeWorkload`. It is undefined if no traffic gives these operations. */
 export const splitWorkload = (script: readonly Operation[], operations: readonly Operation[], until: number) => {
   const { manual = [], scripted = [] } = Object.groupBy(operations, ({ id }) => (isManual(id) ? "manual" : "scripted"))
-  const ids = new Set(scripted.map(({ id }) => id))
+  const times = new Set(scripted.map(({ at }) => at))
   const traffic = { switches: [] as number[], tags: [...new Set(scripted.map(tagOf))] }
-  for (const { id, at } of mergeWorkload(script, traffic, [], until))
-    if (ids.has(id) !== isTrafficOn(traffic, at)) traffic.switches.push(at)
+  for (const { at } of mergeWorkload(script, traffic, [], until))
+    if (times.has(at) !== isTrafficOn(traffic, at)) traffic.switches.push(at)
   // The digest also depends on the order of a call's fields, so the comparison is of text.
   return JSON.stringify(mergeWorkload(script, traffic, manual, until)) === JSON.stringify(operations)
     ? { traffic, manual }
