@@ -228,6 +228,31 @@ describe("a quiet session", () => {
     expect(tokenOfRun(result)?.length).toBeLessThan(300)
   })
 
+  it.each(["replication", "dynamo", "ring", "queue", "projection", "geodns", "cluster"])(
+    "numbers the calls of %s without gaps, whenever the traffic is switched",
+    (system) => {
+      const pauses = fc.array(fc.integer({ min: 700, max: 1500 }), { minLength: 3, maxLength: 3 })
+      const property = fc.property(pauses, (all) => {
+        const controller = wait(press(new Speaker(system).controller, "space"), 700)
+        for (const millis of all) wait(press(controller, "t"), millis)
+        const ids = replayed(controller).input.operations.map(({ id }) => id)
+        expect(ids.length).toBeGreaterThan(0)
+        for (const [letter, own = []] of Map.groupBy(ids, (id) => id[0]))
+          expect(own).toEqual(own.map((_, nth) => `${letter}${nth + 1}`))
+      })
+      return fc.assert(property, { numRuns: runs(1) })
+    },
+  )
+
+  it("Queue: a violation names its message and its group as the board does", () => {
+    const speaker = new Speaker("queue").presses("t")
+    const message = speaker.sees(/◆ (?:message )?(\w+)/)
+    speaker.sees(/ [1-9] done/)
+    speaker.controller.session.inject({ kind: "wipe", target: "db" })
+    expect(message).toMatch(/^p\d$/)
+    speaker.sees(/Workers: group g1.*the group g1 has processed message p1,/s)
+  })
+
   it("writes and reads a user's system, with suggested and typed values", () => {
     const speaker = new Speaker("register")
     speaker.presses("w").sees(/my1 .*write 1 ✔/)
