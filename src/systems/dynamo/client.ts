@@ -28,11 +28,13 @@ export const clientProgram = ({ index, nodes, parameters }: Context): ClientHand
   const read = Effect.fnUntraced(function* (key: string, via: number) {
     const owners = preferenceList(key).slice(0, parameters.n)
     const first = via % owners.length
+    let hasResponse = false
     for (const owner of [...owners.slice(first), ...owners.slice(0, first)]) {
       const result = yield* Effect.result(coordinator(owner).read({ key }))
       if (Result.isSuccess(result)) return { owner, row: result.success }
+      hasResponse ||= result.failure._tag === "Unknown"
     }
-    return yield* new Refused({ reason: "no coordinator reached a quorum" })
+    return yield* new Refused({ reason: hasResponse ? "no coordinator reached a quorum" : "no coordinator responded" })
   })
 
   /** Reads a key, and replaces all its siblings. The write is not retried, because a retry would be a duplicate. */
