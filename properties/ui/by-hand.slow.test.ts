@@ -105,8 +105,8 @@ describe("the tasks of a speaker", () => {
   it("Raft: one slow disk costs nothing, and a second one is a step in the strip", () => {
     const speaker = new Speaker("replication").presses("t")
     speaker.sees(/time to write [·▁-▃]{8}/)
-    speaker.presses("f s").sees(/no write waits for the disk of n1/)
-    speaker.presses("down f s").sees(/Every majority now has a slow disk/)
+    speaker.presses("f s").sees(/w\d+ did not wait for a slow disk/)
+    speaker.presses("down f s").sees(/w\d+ waited for a slow disk/)
     speaker.sees(/time to write [·▁-▃]+[▄-▇][·▄-▇]{3}.* \d\d+ ms, 0 failed/)
     speaker.quits()
   })

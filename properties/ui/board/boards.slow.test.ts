@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { declarationOf, isCorrect } from "#simulator/kit"
 import { drawValues, type Input, type Run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
-import { layOut, type Mark, RunBoard } from "#ui/board"
+import { layOut, layOutCaptions, type Mark, RunBoard } from "#ui/board"
 import { isMain, rotating, runs, seed } from "../../support/thorough/scale.ts"
 import { withoutStacks } from "../../systems/play.ts"
 import { defectsOf, designsOf, fold, improvised, isPartition, runUpTo, sizes, violationBefore } from "./frames.ts"
@@ -21,7 +21,7 @@ const expectSoundFrames = (run: Run, frames: number): void => {
   const { length } = run.trace
   const isSound = run.result().verdict === "holds" && isCorrect(declarationOf(run.scenario.system, run.setup.design))
   const board = RunBoard.of(run)
-  const places = new Map<number, string>()
+  const places = new Map<string, string>()
   let [index, snapshot] = [0, board.copy()]
   for (let nth = 1; nth <= frames; nth++) {
     const next = Math.floor((nth * length) / frames)
@@ -41,10 +41,11 @@ const expectSoundFrames = (run: Run, frames: number): void => {
       const boxes = layout.marks
         .flatMap((mark) => (mark.kind === "frame" ? [mark.x, mark.y, mark.width, mark.height] : []))
         .join()
-      // A partition sorts the boxes by their side.
+      // A partition sorts the boxes by their side, and a long reason for a violation takes some of their rows.
+      const room = `${width} ${layOutCaptions(board, width, height, options).top}`
       if (!layout.marks.some(isPartition)) {
-        expect(boxes, `the boxes ${where}`).toBe(places.get(width) ?? boxes)
-        places.set(width, boxes)
+        expect(boxes, `the boxes ${where}`).toBe(places.get(room) ?? boxes)
+        places.set(room, boxes)
       }
       const bar = layout.marks.find((mark) => mark.kind === "tally")
       const colours = bar && "shares" in bar ? bar.shares.flatMap(([share, colour]) => (share > 0 ? colour : [])) : []

@@ -17,10 +17,9 @@ const hasJust =
 const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) => boolean])[] = [
   [/^(\S+) (?:crashes|stops|pauses|is shut down)\b/, hasJust(Kind.crash, Kind.stopped, Kind.pause)],
   [/^(\S+) (?:restarts|runs again)\./, hasJust(Kind.boot, Kind.resume)],
-  [/(\S+) (?:is|are) still (?:down|paused)/, ({ isUp }, node) => !isUp(node)],
   [/^(\S+) becomes (?:primary|the leader)/, isElected],
   [
-    /^(\S+) now leads the (queue|shard map|shard s\d)/,
+    /^(\S+) takes the lead of the (queue|shard map|shard s\d)/,
     ({ board, facts, text }, region, what) => {
       const nth = board.regions?.indexOf(region) ?? -1
       const node = { queue: `b${nth + 1}`, "shard map": `m${nth + 1}` }[what] ?? `${what.slice(-2)}${"abc"[nth]}`
@@ -60,14 +59,17 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
   [/^(\S+) falls (\d+) events behind/, ({ text }, view, count) => text(view).includes(` ${count} behind`)],
   [/without (\d+) acknowledged messages?\./, ({ term }, count) => term(/lost/) >= Number(count)],
   [/^A partition cuts off (\w+\d\w?)\./, ({ troubleOf }, node) => troubleOf(node) !== undefined],
-  [/(\w+\d\w?) (?:is|are) still (\w+)/, ({ troubleOf }, node, trouble) => troubleOf(node) === trouble.toUpperCase()],
-  [/^(\S+) has caught up/, ({ text }, view) => !/\d behind/.test(text(view))],
+  [/^(\S+) catches up/, ({ text }, view) => !/\d behind/.test(text(view))],
 ]
+
+/** The words of a state that can end. A caption stays on the screen after that, so it may only report an event. */
+const state = /\b(now|(?<!may )still|keeps?|cannot|has caught up|is (full|over)|(each|no) write waits)\b/
 
 const wordsOf = (text: string): readonly string[] => text.match(/[a-z][a-z\d]*(?:-[a-z\d]+)*/gi) ?? []
 
 /** `frame` gives that of `board`, after all entries at the time of the caption. */
 export const expectTrueCaption = (text: string, frame: () => Frame, whole: RunBoard, board: RunBoard): void => {
+  expect(text).not.toMatch(state)
   for (const [pattern, isTrue] of claims) {
     const [found, ...groups] = pattern.exec(text) ?? []
     if (found !== undefined) expect(isTrue(frame(), ...groups), `“${text}” is true`).toBe(true)

@@ -5,11 +5,11 @@ import { scriptCardInSteps } from "#search/report"
 import { type Entry, Kind } from "#simulator/kernel"
 import { clone } from "#simulator/kit"
 import { type Input, Run, scenarioOf } from "#simulator/run"
-import { layOut, layOutPage, layOutRing, nodeAt, RunBoard } from "#ui/board"
+import { layOut, layOutCaptions, layOutPage, layOutRing, nodeAt, RunBoard } from "#ui/board"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, playing, withoutStacks } from "../../systems/play.ts"
-import { boardAt, defectsOf, fold, isPartition, runUpTo, textOf } from "./frames.ts"
+import { boardAt, defectsOf, fold, isPartition, runUpTo, sizes, textOf } from "./frames.ts"
 
 withoutStacks()
 
@@ -67,7 +67,7 @@ describe("the board of replication", () => {
     expect(text).toMatch(/partition.*\n.*n3 .*\n.* ISOLATED/)
   })
 
-  it("says when there is no majority, and what is still down after a recovery", () => {
+  it("says when there is no majority, and shows a recovery in green only if it is the last", () => {
     const given = { faults: faults("crash:n1@900+1200,isolate:n2@1300+400") }
     const upTo = (seconds: number) => at("replication/failover", seconds, given)
     const [without, healed, whole] = [upTo(1.6), upTo(1.71), upTo(2.11)]
@@ -75,7 +75,7 @@ describe("the board of replication", () => {
     expect(textOf(without, 120, 37)).toMatch(/n1 +DOWN/)
     expect(textOf(healed, 120, 37)).not.toContain("no majority")
     expect(healed.captions).toContainEqual(
-      expect.objectContaining({ text: "The partition heals. n1 is still down.", colour: "warn" }),
+      expect.objectContaining({ text: "A partition that cut off n2 heals.", colour: "plain" }),
     )
     expect(whole.captions).toContainEqual(expect.objectContaining({ text: "n1 restarts.", colour: "ok" }))
   })
@@ -92,6 +92,23 @@ describe("the board of replication", () => {
     },
   )
 
+  it.for([
+    ["replication/by-hand", "n"],
+    ["queue/by-hand", "b"],
+  ] as const)(
+    "counts a write as lost once its last disk is gone, without waiting for an election: %s",
+    ([name, node]) => {
+      const lostAfter = (...numbers: readonly number[]) => {
+        const given = faults(
+          [...numbers.map((nth) => `wipe:${node}${nth}@1500+1s`), ...(node === "b" ? ["crash:db@1+2s"] : [])].join(),
+        )
+        return at(name, 1.51, { faults: given }).model.tally.terms.at(-1)?.count
+      }
+      expect([lostAfter(1, 2), lostAfter(2, 3)]).toEqual([0, 0])
+      expect(lostAfter(1, 2, 3)).toBeGreaterThanOrEqual(3)
+    },
+  )
+
   it("shows a rebuild without a deletion from the empty log, and without a second opening of the epoch", () => {
     const board = at("replication/failover", 1.2, { faults: faults("wipe:n2@500+200") })
     expect(board.captions.map(({ text }) => text).join("\n")).not.toContain("deletes")
@@ -101,7 +118,7 @@ describe("the board of replication", () => {
 
   it("explains why a primary with a full disk still commits", () => {
     const { captions } = at("replication/failover", 1.5, { faults: faults("full:n1@500+9s") })
-    expect(captions.filter(({ text }) => text.startsWith("n1 cannot write to its disk, but commits"))).toHaveLength(1)
+    expect(captions.filter(({ text }) => text.includes("committed without the disk of the primary n1"))).toHaveLength(1)
   })
 
   it("does not look healthy during a violation that no term counts", () => {
@@ -194,6 +211,91 @@ it("every form of a shard's note counts all of its dots", () => {
       const counts = form.replace(/(gives |−)\d+/, "").match(/\d+/g) ?? []
       expect(rows[0]?.cells, form).toHaveLength(counts.reduce((sum, count) => sum + Number(count), 0))
     }
+})
+
+it.for([
+  ["replication/failover", "n2"],
+  ["dynamo/by-hand", "n2"],
+  ["ring/by-hand", "s2"],
+  ["queue/by-hand", "b2"],
+  ["projection/by-hand", "p1"],
+  ["geodns/by-hand", "us-west"],
+  ["cluster/region-lost", "b2"],
+] as const)("the badge of a node in %s names or counts each of its faults", async ([name, node]) => {
+  const badges = { "crash:#": "DOWN", "isolate:#": "ISOLATED", "slow:#=9x": "SLOW DISK", "skew:#=9ms": "CLOCK" }
+  const property = fc.property(fc.shuffledSubarray(Object.entries(badges), { minLength: 2 }), (chosen) => {
+    const given = chosen.map(([fault], nth) => `${fault.replace("#", node)}@${100 + nth}+1s`)
+    const board = at(name, 0.2, { faults: faults(given.join()) })
+    for (const [width, height] of sizes) {
+      const text = textOf(board, width, height, { hasCaptions: false })
+      const counted = Number(/[A-Z]\+(\d)/.exec(text)?.[1] ?? 0)
+      expect(chosen.filter(([, badge]) => text.includes(badge)).length + counted, text).toBe(chosen.length)
+    }
+  })
+  await fc.assert(property, { seed, numRuns: runs(2) })
+})
+
+it("a node that is cut off from its own group has a badge, and no other box repeats that", () => {
+  const others = "prober1+prober3+prober4+nameserver1+nameserver2+us-east+us-west+eu-west+ap-southeast"
+  const text = textOf(at("geodns/by-hand", 1, { faults: faults(`partition:prober2|${others}@100+9s`) }), 80, 21)
+  expect(text).toContain("1 SPLIT")
+  expect(text).not.toMatch(/✗[←→]/)
+})
+
+it("a partition leaves room for every replica that the tally of dynamo counts", () => {
+  const text = textOf(at("dynamo/by-hand", 2, { faults: faults("isolate:n2@1500+9s") }), 80, 21)
+  expect(text.match(/[xy] = \d+ {2,}(up to date|stale|unreachable|unacknowledged)/g)).toHaveLength(6)
+})
+
+it("no caption cuts another one short, and the reason for a violation is whole", async () => {
+  const board = at("replication/lost-write", 3, { faults: faults("crash:n1@1900+3s,slow:n2=9x@2900+1s") })
+  const sentence = fc.integer({ min: 1, max: 30 }).map((count) => `${"a word ".repeat(count)}ends`)
+  const optional = <A>(arbitrary: fc.Arbitrary<A>) => fc.option(arbitrary, { nil: undefined })
+  const options = fc.record({
+    violation: optional(sentence.map((because) => ({ name: "linearizable", because, at: 0 }))),
+    requests: fc.array(fc.constant([["a request"]] as const), { maxLength: 2 }),
+    instruction: optional(fc.constant("Press x.")),
+  })
+  const property = fc.property(options, fc.constantFrom(...sizes, [50, 21] as const), (given, [width, height]) => {
+    const { marks } = layOutCaptions(board, given.violation ? Math.max(80, width) : width, height, given)
+    const text = marks
+      .map((mark) => ("text" in mark ? mark.text.trim() : ""))
+      .filter(Boolean)
+      .join(" ")
+    expect(text).not.toContain("…")
+    expect(text).toContain(given.violation?.because ?? board.captions.at(-1)?.text)
+    expect(text.includes("a request")).toBe(given.requests.length > 0)
+  })
+  await fc.assert(property, { seed, numRuns: runs(60) })
+})
+
+it.for(["us-east", "us-west", "eu-west"])(
+  "the grid has one line for a partition of %s, which no wire crosses",
+  (region) => {
+    const board = at("cluster/shard-joins", 2.5, { faults: faults(`sever:${region}@500+9s`) })
+    const lines = textOf(board, 80, 21).split("\n")
+    expect(lines.filter((line) => line.includes("╌"))).toEqual([expect.not.stringContaining("│")])
+    expect(lines.flatMap((line) => /^ (\w+-\w+) /.exec(line)?.[1] ?? [])).toEqual(board.order)
+  },
+)
+
+it.for([
+  ["rot:#@1500", "on damaged disks"],
+  ["wipe:#@1500+1s", "on no disk"],
+] as const)("the cluster calls an order erased only if its disks are gone: %s", ([fault, label]) => {
+  const given = faults(["s1a", "s1b", "s1c"].map((node) => fault.replace("#", node)).join())
+  const board = at("cluster/shard-joins", 1.6, { faults: given })
+  const counted = board.model.tally.terms.filter(({ count, colour }) => count > 0 && colour !== "ok")
+  expect(counted.map((term) => [term.label].flat()[0])).toEqual([label])
+  expect(/✗o\d/.test(textOf(board, 120, 37))).toBe(label === "on no disk")
+})
+
+it.for([
+  ["isolate:c2@100+9s", "no coordinator responded"],
+  ["crash:n1@100+9s,crash:n2@100+9s", "no coordinator reached a quorum"],
+] as const)("a failed read of dynamo blames a quorum only if a coordinator has missed one: %s", ([given, reason]) => {
+  const operations = [{ id: "r", client: "c2", at: 200_000, call: { _tag: "get", key: "x", via: 0 } }]
+  expect(at("dynamo/by-hand", 3, { operations, faults: faults(given) }).strip.reason).toBe(reason)
 })
 
 it("a message that has arrived is never drawn on its way", () => {

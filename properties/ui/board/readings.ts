@@ -96,6 +96,7 @@ const ring = (frame: Frame): void => {
     stated(text("", ...down), incoming),
   )
   expect(dots.filter(({ glyph }) => glyph === "✗")).toHaveLength(term(/offline|owner|lost/))
+  expect(text(...shards.keys()).split("✗").length - 1, "the crosses in the boxes").toBe(term(/offline|owner|lost/))
   for (const [name, group] of shards) {
     const held = group.map((node) => {
       const [keys, start] = [new Set<string>(), last(node, Kind.boot)]

@@ -31,7 +31,8 @@ const nodesInGrid = ({ marks, targets, board }: Frame, x: number, y: number): re
   const leftOf = (title: BoardText) =>
     marks.find((mark) => "text" in mark && [title].flat().includes(mark.text)) as Rect
   const { boxes = [] } = columns.findLast(({ title }) => leftOf(title).x <= x) ?? {}
-  const box = boxes[targets.filter((each) => regions.includes(each.node) && each.y < y).length - 1]
+  const above = targets.filter((each) => regions.includes(each.node) && each.y < y).sort((a, b) => b.y - a.y)
+  const box = boxes[regions.indexOf(above[0]?.node ?? "")]
   const rowsOf = (node: string) => targets.flatMap((each) => (each.node === node && each.height === 1 ? each.y : []))
   return (box ? board.cluster.nodesOf(box) : []).filter((node) => rowsOf(node).length === 0 || rowsOf(node).includes(y))
 }
@@ -92,6 +93,13 @@ const expectTrueCuts = ({ marks, targets, board }: Frame): void => {
   const clients = board.model.columns[0]?.logs?.clients.map(({ node }) => node) ?? []
   const single = targets.filter(({ node }) => !grouped.includes(node) && !clients.includes(node))
   const line = marks.flatMap((mark) => (mark.kind === "wire" && isPartition(mark) ? mark.path : []))
+  // In a grid, the line is the heading of a region.
+  const headings = marks.flatMap((mark) => (mark.kind === "text" && mark.text.includes("╌") ? mark.y : []))
+  const cells = marks.flatMap((mark) => (mark.kind === "wire" ? mark.path : []))
+  expect(
+    cells.filter(([, y]) => headings.includes(y)),
+    "the wires across a partition",
+  ).toEqual([])
   for (const one of single)
     for (const other of single.filter(({ x, y, node }) => x === one.x && y > one.y && node !== one.node))
       if (line.some(([x, y]) => x === one.x + 1 && y > one.y && y < other.y))

@@ -17,12 +17,13 @@ export interface BoxContext {
 
 export const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
 const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "PAUSED" ? "‖" : "!")
-const shortFormOf = (trouble: string): string => (trouble === "PARTITIONED" ? "SPLIT" : trouble)
-export const badgeOf = (trouble: string, count = ""): TextSpan => [
-  [` ${count}${trouble} `, `${count}${shortFormOf(trouble)}`, `${count}${signOf(trouble)}`],
-  colourOf(trouble),
-  "chip",
-]
+
+/** The badge of some troubles, the worst first. Its short form counts the others, as in `DOWN+1`. */
+export const badgeOf = (troubles: readonly string[], prefix = ""): TextSpan => {
+  const [worst = "", ...others] = troubles
+  const short = `${worst === "PARTITIONED" ? "SPLIT" : worst}${others.length > 0 ? `+${others.length}` : ""}`
+  return [[` ${prefix}${troubles.join(" + ")} `, prefix + short, prefix + signOf(worst)], colourOf(worst), "chip"]
+}
 
 /** The forms of a label on a border: the longest and the shortest between spaces, and the shortest without them. */
 const formsOf = (text: BoardText = ""): BoardText => {
@@ -126,12 +127,12 @@ export const drawRow = (scene: BoxContext, row: BoardRow, rect: Rect): void => {
   const { sheet, cluster, selected } = scene
   const { x, y, width, height } = rect
   const { node, meter, levels, list } = row
-  const trouble = node === undefined ? undefined : cluster.troubleOf(node)
+  const troubles = node === undefined ? [] : cluster.troublesOf(node)
   const left: readonly TextSpan[] =
     node !== undefined && node === selected
       ? [[node, "mark", "chip"], ...(row.left?.[0]?.[0] === node ? row.left.slice(1) : [])]
       : (row.left ?? [])
-  const right = trouble === undefined ? (row.right ?? []) : [badgeOf(trouble)]
+  const right = troubles.length === 0 ? (row.right ?? []) : [badgeOf(troubles)]
   const form = formFor([...left, ...right], width - 5) ?? formFor([...left, ...right], width - 2)
   target(scene, node, rect)
   if (row.order === "latest") drawLatest(scene, row, rect)
@@ -141,7 +142,7 @@ export const drawRow = (scene: BoxContext, row: BoardRow, rect: Rect): void => {
     const stride = Math.ceil(levels.length / width)
     for (const [nth, share] of levels.filter((_, index) => index % stride === 0).entries())
       sheet.marks.push({ kind: "level", x: x + nth, y, width: 1, height, share })
-  } else if (meter !== undefined && form !== undefined && trouble === undefined) {
+  } else if (meter !== undefined && form !== undefined && troubles.length === 0) {
     const [before, after] = [widthOfSpans(left, form), widthOfSpans(right, form)]
     sheet.write(x, y, left, form)
     sheet.marks.push({ kind: "meter", x: x + before, y, width: width - before - after, height: 1, shares: meter })
@@ -185,10 +186,11 @@ const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readon
   const isListed = rows.some(
     ([{ list = [] }, lines]) => list.length <= lines && nodes.every((id) => list.some(({ node }) => node === id)),
   )
-  const badge = worst === undefined || isListed ? [] : [badgeOf(worst, trouble === undefined ? `${affected} ` : "")]
-  // Only the shortest form of a badge is not a word.
+  const shown = trouble === undefined ? [worst ?? ""] : cluster.sharedTroublesOf(nodes)
+  const badge = worst === undefined || isListed ? [] : [badgeOf(shown, trouble === undefined ? `${affected} ` : "")]
+  // Only the shortest form of a badge is not a word, and only the longest names several troubles.
   const fits = (spans: readonly TextSpan[]) =>
-    widthOfSpans([...title, ...spans], spans.some((each) => each !== note) ? 1 : 2) < width - 2
+    widthOfSpans([...title, ...spans], spans.every((each) => each === note) ? 2 : Number(shown.length < 2)) < width - 2
   const links = brokenLinks(cluster, nodes, scene.peersOf ?? (() => []))
   target(scene, nodes[0], rect)
   const drawRows = (left: number, columns: number) => {

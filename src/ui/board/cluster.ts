@@ -49,8 +49,6 @@ const maxNamed = 3
 const maxMessages = 300
 
 const subjectOf = (ids: readonly string[]): string => (ids.length > maxNamed ? `${ids.length} nodes` : listed(ids))
-/** The part of a recovery's caption about the other nodes. */
-const stillUnavailable = /\. (?:(?!\. ).)* (?:is|are) still \w+\..*$/
 
 /** The faults that the entries of their nodes describe better. */
 const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
@@ -178,30 +176,39 @@ export class LiveCluster implements ClusterState {
   }
 
   /**
-   * What is wrong with a node, in capitals: DOWN, PAUSED, ISOLATED, PARTITIONED or the name of another fault. An isolated node reaches
-   * nothing, or only its own isolated region. A partitioned one still reaches some nodes or clients.
+   * All that is wrong with a node, in capitals and the worst first: DOWN, PAUSED, ISOLATED, PARTITIONED and the names of other faults. An
+   * isolated node reaches nothing, or only its own isolated region. A partitioned one still reaches some nodes or clients.
    */
-  troubleOf(node: string): string | undefined {
-    const health = this.state.health.get(node)
-    if (health === "down" || health === "paused") return health.toUpperCase()
+  troublesOf(node: string): readonly string[] {
+    const health = this.state.health.get(node) ?? "up"
     const { id = "", region } = this.members.get(node) ?? {}
     const faults = [...this.state.faults.values()]
     const cuts = faults.filter((fault) => this.#cutOffBy(fault).includes(id))
-    if (cuts.length > 0) {
-      const isAlone = [...this.members.keys()].every((other) => other === node || this.isCut(node, other))
-      return isAlone || cuts.some(isRegional) ? "ISOLATED" : "PARTITIONED"
-    }
-    const other = faults.find((fault) =>
-      isRegional(fault)
-        ? fault.target === region && faultShape(fault.kind).links !== undefined
-        : (linkEnds(fault.target)?.find((end) => end !== "*") ?? fault.target) === id,
+    const isAlone = () => [...this.members.keys()].every((other) => other === node || this.isCut(node, other))
+    const isOwn = ({ kind, target }: Fault) =>
+      faultShape(kind).targetKind === "region"
+        ? target === region && faultShape(kind).links !== undefined
+        : (linkEnds(target)?.find((end) => end !== "*") ?? target) === id
+    const others = faults.filter(
+      (fault) => isOwn(fault) && !cutsOff(fault) && (health === "up" || faultShape(fault.kind).process === undefined),
     )
-    return (
-      other &&
-      nameOfFault(other.kind)
-        .replace(/^slow region$/, "slow")
-        .toUpperCase()
-    )
+    const names = [
+      ...(health === "up" ? [] : [health]),
+      ...(cuts.length === 0 ? [] : [cuts.some(isRegional) || isAlone() ? "isolated" : "partitioned"]),
+      ...others.map(({ kind }) => nameOfFault(kind).replace(/^slow region$/, "slow")),
+    ]
+    return [...new Set(names)].map((name) => name.toUpperCase())
+  }
+
+  /** The worst of the troubles of a node. */
+  troubleOf(node: string): string | undefined {
+    return this.troublesOf(node)[0]
+  }
+
+  /** The troubles that all of some nodes have. */
+  sharedTroublesOf(nodes: readonly string[]): readonly string[] {
+    const [first = [], ...others] = nodes.map((node) => this.troublesOf(node))
+    return first.filter((trouble) => others.every((each) => each.includes(trouble)))
   }
 
   /** Names the members that a fault cuts off, if there are any. Not every board draws clients, so servers come first. */
@@ -213,26 +220,20 @@ export class LiveCluster implements ClusterState {
     return isRegional(fault) && named.length > maxNamed ? fault.target : subjectOf(named)
   }
 
-  #serversIn(region: string): readonly string[] {
+  serversIn(region: string): readonly string[] {
     return [...this.members.values()].flatMap((each) => (each.region === region && !each.client ? each.id : []))
-  }
-
-  /** What is wrong with all servers of a region, if it is the same. */
-  troubleOfRegion(region: string): string | undefined {
-    const [first, ...others] = new Set(this.#serversIn(region).map((node) => this.troubleOf(node)))
-    return others.length === 0 ? first : undefined
   }
 
   /** Whether two regions exchange no messages. */
   areApart(one: string, other: string): boolean {
-    const isCutOff = (a: string) => this.#serversIn(other).every((b) => this.isCut(a, b) && this.isCut(b, a))
-    return this.hasCuts && this.#serversIn(one).every(isCutOff)
+    const isCutOff = (a: string) => this.serversIn(other).every((b) => this.isCut(a, b) && this.isCut(b, a))
+    return this.hasCuts && this.serversIn(one).every(isCutOff)
   }
 
   /** Describes the first of the groups in which no running member can exchange messages with a majority. */
   lackOfMajority(groups: Board["majorities"] = []): string | undefined {
     const isRunning = (node: string) => (this.state.health.get(node) ?? "up") === "up"
-    const runningIn = (name: string) => (this.members.has(name) ? [name] : this.#serversIn(name)).filter(isRunning)
+    const runningIn = (name: string) => (this.members.has(name) ? [name] : this.serversIn(name)).filter(isRunning)
     const reaches = (one: readonly string[], other: readonly string[]) =>
       one.some((a) => other.some((b) => !this.isCut(a, b) && !this.isCut(b, a)))
     for (const { of, members } of groups) {
@@ -283,20 +284,9 @@ export class LiveCluster implements ClusterState {
     calls[isOk ? "succeeded" : "failed"] += count
   }
 
-  /** Reports a recovery, and names the nodes that are still unavailable. It is green only if there are none. */
+  /** Reports a recovery. It is green only if nothing else is wrong. */
   #sayRecovery(text: string): void {
-    const { captions, micros } = this.state
-    // Several nodes can recover at one instant. Only the last caption knows which of them remain.
-    for (const [nth, { at, text: earlier }] of captions.entries())
-      if (at === micros && stillUnavailable.test(earlier))
-        captions[nth] = Object.freeze({ at, text: earlier.replace(stillUnavailable, "."), colour: "plain" })
-    const remaining = ["DOWN", "PAUSED", "ISOLATED", "PARTITIONED"].flatMap((trouble) => {
-      const ids = [...this.members.values()].flatMap(({ id }) => (this.troubleOf(id) === trouble ? id : []))
-      return ids.length === 0
-        ? []
-        : `${subjectOf(ids)} ${ids.length === 1 ? "is" : "are"} still ${trouble.toLowerCase()}.`
-    })
-    this.say([text, ...remaining].join(" "), remaining.length > 0 ? "warn" : "ok")
+    this.say(text, [...this.members.keys()].some((id) => this.troubleOf(id) !== undefined) ? "plain" : "ok")
   }
 
   /** Remembers a message until it is older than `memory` microseconds. */
@@ -335,7 +325,8 @@ export class LiveCluster implements ClusterState {
       )
         return
       if (cutsOff(fault)) {
-        if (this.#subjectOfCut(fault) !== undefined) this.#sayRecovery("The partition heals.")
+        const subject = this.#subjectOfCut(fault)
+        if (subject !== undefined) this.#sayRecovery(`A partition that cut off ${subject} heals.`)
       } else if (faultShape(fault.kind).family !== "node" && faultShape(fault.kind).process === undefined)
         this.#sayRecovery(`The fault ends: ${describeFault(fault)}.`)
     } else if (kind === Kind.calm) this.state.shutdownEntry = index
@@ -348,7 +339,7 @@ export class LiveCluster implements ClusterState {
 
   #seePower({ kind, at, value }: Entry): void {
     const { target, kind: fault } = value as Fault
-    if (faultShape(fault).process !== "ended" || this.#serversIn(target).length <= maxNamed) return
+    if (faultShape(fault).process !== "ended" || this.serversIn(target).length <= maxNamed) return
     this.state.powerChanges.set(target, at)
     if (kind === Kind.fault) this.say(`The region ${target} goes down, with all its nodes.`, "bad")
     else this.say(`The outage of the region ${target} ends.`)

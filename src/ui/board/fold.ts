@@ -22,6 +22,7 @@ import { MessageKind } from "#simulator/world"
 import { type Caption, crossingsRemembered, initialState, LiveCluster, type Member } from "./cluster.ts"
 import { type BaselineSurvey, defaultBoard, surveyOf } from "./default-board.ts"
 import { rowsBySide } from "./logs.ts"
+import { regionsBySide } from "./partitions.ts"
 import type { StripText } from "./strip.ts"
 import { type Hop, Trails } from "./trail.ts"
 
@@ -121,6 +122,7 @@ export class RunBoard {
   /** What the user can select, in reading order: the regions of a grid, or else the ids of nodes. A zoom has only those that it draws. */
   get order(): readonly string[] {
     const { model } = this
+    if (model.regions !== undefined) return regionsBySide(model.regions, this.cluster).flat()
     const { members } = this.cluster
     const drawn = model.columns.flatMap(({ boxes = [], logs }) =>
       logs === undefined
@@ -128,7 +130,7 @@ export class RunBoard {
         : [...rowsBySide(logs, this.cluster).flat(), ...logs.clients].map(({ node }) => node),
     )
     const servers = [...members.values()].flatMap(({ id, client }) => (client || this.title ? [] : id))
-    return model.regions ?? [...new Set([...drawn, ...servers])].filter((id) => members.has(id))
+    return [...new Set([...drawn, ...servers])].filter((id) => members.has(id))
   }
 
   /** It adds the number of copied values to `size`. */
@@ -173,7 +175,7 @@ export class RunBoard {
   /** The words of the strip of requests. */
   get strip(): StripText {
     const { cluster, model } = this
-    const reason = withNamesOf(this.#setting.run.input, cluster.state.requests.reasonAt(cluster.state.micros))
+    const reason = this.withNames(cluster.state.requests.reasonAt(cluster.state.micros))
     return { label: this.#live.strip?.label ?? "latency", reason, cause: cluster.lackOfMajority(model.majorities) }
   }
 

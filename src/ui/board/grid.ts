@@ -6,6 +6,7 @@ import { type BoxContext, badgeOf, colourOf, drawRow, target } from "./boxes.ts"
 import type { LiveCluster } from "./cluster.ts"
 import type { NamedJourney, RunBoard } from "./fold.ts"
 import { type MarkSheet, type Rect, widthOfSpans } from "./marks.ts"
+import { regionsBySide } from "./partitions.ts"
 import { drawTrail, type RowPlace } from "./trail.ts"
 
 export interface GridOptions {
@@ -28,27 +29,31 @@ const minColumnWidth = 6
 
 // Regions
 
-/** The trouble of a region is that of most of its servers, provided that none of them is healthy. */
-const troubleIn = (cluster: LiveCluster, region: string): string | undefined => {
-  const servers = [...cluster.members.values()].filter((each) => each.region === region && !each.client)
-  const groups = Map.groupBy(servers, ({ id }) => cluster.troubleOf(id))
-  return groups.has(undefined) ? undefined : [...groups].sort(([, a], [, b]) => b.length - a.length)[0]?.[0]
+/** The troubles of a region: the worst one of most of its servers, provided that none of them is healthy, and those that all have. */
+const troublesIn = (cluster: LiveCluster, region: string): readonly string[] => {
+  const servers = cluster.serversIn(region)
+  const groups = Map.groupBy(servers, (id) => cluster.troubleOf(id))
+  const [usual] = groups.has(undefined) ? [] : ([...groups].sort(([, a], [, b]) => b.length - a.length)[0] ?? [])
+  return usual === undefined ? [] : [...new Set([usual, ...cluster.sharedTroublesOf(servers)])]
 }
 
 /** A label in the heading of a region. It starts at `x` unless an earlier label is in the way. */
 type Label = readonly [x: number, span: TextSpan]
 
 /** A badge above each node that is in other trouble than its region. If these do not fit, one badge counts the nodes of each trouble. */
-const badgesOf = (scene: BoxContext, boxes: readonly Box[], lefts: readonly number[], shared: string | undefined) => {
+const badgesOf = (scene: BoxContext, boxes: readonly Box[], lefts: readonly number[], shared: readonly string[]) => {
   const { cluster, selected } = scene
   const nodes = boxes.flatMap((box, column) => cluster.nodesOf(box).map((id) => ({ id, x: lefts[column] ?? 0 })))
   const troubled = nodes.flatMap(({ id, x }) => {
-    const trouble = cluster.troubleOf(id)
-    return trouble === undefined || trouble === shared ? [] : { id, x, trouble }
+    const troubles = cluster.troublesOf(id).filter((trouble) => !shared.includes(trouble))
+    return troubles.length === 0 ? [] : { id, x, troubles }
   })
-  const each = troubled.map(({ id, x, trouble }): Label => [x, badgeOf(trouble, id === selected ? "" : `${id} `)])
-  const counted = [...Map.groupBy(troubled, ({ trouble }) => trouble)].map(
-    ([trouble, all]): Label => [0, badgeOf(trouble, all.length > 1 ? `${all.length} nodes ` : `${all[0]?.id} `)],
+  const each = troubled.map(({ id, x, troubles }): Label => [x, badgeOf(troubles, id === selected ? "" : `${id} `)])
+  const counted = [...Map.groupBy(troubled, ({ troubles }) => troubles.join()).values()].map(
+    ([first, ...others]): Label => [
+      0,
+      badgeOf(first?.troubles ?? [], others.length > 0 ? `${1 + others.length} nodes ` : `${first?.id} `),
+    ],
   )
   const own = nodes.flatMap(({ id, x }): Label[] => (id === selected ? [[x, [`▸ ${id}`, "mark", "chip"]]] : []))
   return [each, counted].map((labels) => [...own, ...labels].sort(([a], [b]) => a - b))
@@ -65,10 +70,11 @@ const drawHeading = (
 ) => {
   const { sheet, cluster, selected } = scene
   const { x, y, width } = line
-  const trouble = troubleIn(cluster, region)
+  const troubles = troublesIn(cluster, region)
+  const [trouble] = troubles
   const name: TextSpan =
     region === selected ? [`▸ ${region}`, "mark", "chip"] : [region, trouble ? colourOf(trouble) : "strong", "bold"]
-  const titles: Label[] = [[x, name], ...(trouble === undefined ? [] : [[x, badgeOf(trouble)] as const])]
+  const titles: Label[] = [[x, name], ...(trouble === undefined ? [] : [[x, badgeOf(troubles)] as const])]
   const placed = (labels: readonly Label[]) => {
     let next = x
     return [...titles, ...labels].map(([wanted, span]) => {
@@ -78,7 +84,7 @@ const drawHeading = (
     })
   }
   const fits = ({ right }: { readonly right: number }) => right <= x + width
-  const forms = badgesOf(scene, boxes, lefts, trouble).map(placed)
+  const forms = badgesOf(scene, boxes, lefts, troubles).map(placed)
   const labels = forms.find((form) => form.every(fits)) ?? forms.at(-1)?.filter(fits) ?? []
   const wires = new Set(sheet.marks.flatMap((mark) => (mark.kind === "wire" ? mark.path.map(String) : [])))
   const isFree = (at: number) =>
@@ -186,8 +192,10 @@ const columnsIn = ({ columns }: Board, { x, width }: Rect, gutter: number) => {
 export const drawGrid = (sheet: MarkSheet, board: RunBoard, area: Rect, options: GridOptions): void => {
   const { selected, followed, compared } = options
   const model = followed === undefined ? board.model : board.following(followed)
+  const { cluster } = board
   const { regions = [] } = model
-  const scene = { sheet, cluster: board.cluster, selected }
+  const sides = regionsBySide(regions, cluster)
+  const scene = { sheet, cluster, selected }
   const gutter = clamp(Math.floor(area.width / 19), 4, 8)
   const columns = columnsIn(model, area, gutter)
   if (area.height <= 2 * regions.length || columns.some(({ width }) => width < minColumnWidth)) return
@@ -198,7 +206,7 @@ export const drawGrid = (sheet: MarkSheet, board: RunBoard, area: Rect, options:
   const titleRows = spare < 0 ? 1 : spare > regions.length + panelRows ? 3 : 2
   const step = Math.min(maxRegionRows, Math.floor((area.height - titleRows - panelRows) / regions.length))
   const spacing = step === maxRegionRows ? 2 : 1
-  const topOf = (row: number) => area.y + titleRows + row * step
+  const topOf = (row: number) => area.y + titleRows + sides.flat().indexOf(regions[row] ?? "") * step
 
   const places = new Map<string, RowPlace>()
   for (const [column, { title, subtitle = "", boxes = [], x, width }] of columns.entries()) {
@@ -212,21 +220,18 @@ export const drawGrid = (sheet: MarkSheet, board: RunBoard, area: Rect, options:
     const lane = Math.min(x + width, Math.max(...rows.map(({ widest }) => widest)) + 2)
     for (const row of rows) places.set(row.id, { ...row, column, lane })
   }
-  drawTrail(sheet, board.trailOf(model), places)
+  // No wire crosses the line of a partition, not even that of a message from before it.
+  const sideOf = (node: string) => sides.findIndex((side) => side.includes(cluster.members.get(node)?.region ?? ""))
+  const hops = board.trailOf(model).filter(({ from, to }) => sideOf(from) === sideOf(to))
+  drawTrail(sheet, hops, places)
   const lefts = columns.map(({ x }) => x)
   for (const [row, region] of regions.entries()) {
     const boxes = columns.flatMap((column) => column.boxes?.[row] ?? [])
-    drawHeading(
-      scene,
-      region,
-      boxes,
-      lefts,
-      { ...area, y: topOf(row), height: 1 },
-      board.cluster.areApart(regions[row - 1] ?? region, region),
-    )
+    const isBelowPartition = sides.slice(1).some(([first]) => first === region)
+    drawHeading(scene, region, boxes, lefts, { ...area, y: topOf(row), height: 1 }, isBelowPartition)
   }
 
-  const [journey, top] = [board.journeyOf(followed), topOf(regions.length)]
+  const [journey, top] = [board.journeyOf(followed), area.y + titleRows + regions.length * step]
   if (journey !== undefined && panelRows > 1) drawJourneys(sheet, journey, compared, { ...area, y: top })
   const price = priceOf(journey, compared)
   if (panelRows > 0)

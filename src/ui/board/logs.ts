@@ -58,21 +58,22 @@ const drawFields = (
 ): void => {
   const { sheet, cluster } = scene
   const { node, role, epoch, timer, votes, remark } = row
-  const trouble = cluster.troubleOf(node)
+  const troubles = cluster.troublesOf(node)
+  const others = troubles.filter((each) => each !== "DOWN")
   sheet.write(x, y, [nameOf(scene, node)])
-  sheet.line(x + fields.role, y, fields.epoch - fields.role, [trouble === "DOWN" ? badgeOf(trouble) : role])
+  sheet.line(x + fields.role, y, fields.epoch - fields.role, [troubles.includes("DOWN") ? badgeOf(["DOWN"]) : role])
   sheet.line(x + fields.epoch, y, 4, [], [epoch])
   if (votes !== undefined) sheet.line(x + fields.timer, y, 5, [votes])
   else if (timer !== undefined)
     sheet.marks.push({ kind: "meter", x: x + fields.timer, y, width: 5, height: 1, shares: [timer] })
   const links = brokenLinks(cluster, [node], () => side.map((each) => each.node))
-  const remarks: readonly TextSpan[] = [
-    ...(links === undefined ? [] : [links]),
-    ...(trouble === undefined || trouble === "DOWN" || (links && trouble !== "PAUSED") ? [] : [badgeOf(trouble)]),
-    ...(remark === undefined ? [] : [remark]),
-  ]
-  for (const [nth, span] of remarks.slice(0, height - 1).entries())
-    sheet.line(x + fields.role, y + 1 + nth, fields.width - fields.role - 1, [span])
+  const cuts = links === undefined ? [] : [links]
+  const spans = [...others.map((each) => badgeOf([each])), ...cuts, ...(remark === undefined ? [] : [remark])]
+  // The faults share a line rather than hide each other.
+  const isCrowded = others.length + cuts.length >= Math.max(2, height)
+  const lines = isCrowded ? [[badgeOf(others), ...cuts]] : spans.map((span) => [span])
+  for (const [nth, line] of lines.slice(0, height - 1).entries())
+    sheet.line(x + fields.role, y + 1 + nth, fields.width - fields.role - 1, line)
 }
 
 /** Draws a node's entries, the mark of its commit index, and below them a label for each run of entries with the same note. */
@@ -106,9 +107,12 @@ const drawEntries = (
 const drawClients = (scene: BoxContext, { clients, rows }: LogTable, { x, y, width }: Rect): void => {
   const step = Math.min(30, Math.floor(width / clients.length))
   for (const [nth, { node, status }] of clients.entries()) {
-    const trouble = scene.cluster.troubleOf(node)
     const links = brokenLinks(scene.cluster, [node], () => rows.map((row) => row.node))
-    const spans: TextSpan[] = [nameOf(scene, node), [" "], trouble === "DOWN" ? badgeOf(trouble) : status]
+    const spans: TextSpan[] = [
+      nameOf(scene, node),
+      [" "],
+      scene.cluster.troubleOf(node) === "DOWN" ? badgeOf(["DOWN"]) : status,
+    ]
     const forms: TextSpan[][] =
       links === undefined
         ? []

@@ -4,7 +4,10 @@ import type { LiveCluster } from "./cluster.ts"
 import { cellsAlong, type MarkSheet, type Point, type Rect } from "./marks.ts"
 
 /** The nodes, grouped into sides that exchange no messages. */
-export const sidesOf = (nodes: readonly string[], { isCut }: LiveCluster): readonly (readonly string[])[] => {
+export const sidesOf = (
+  nodes: readonly string[],
+  { isCut }: Pick<LiveCluster, "isCut">,
+): readonly (readonly string[])[] => {
   const sides: string[][] = []
   for (const first of nodes) {
     if (sides.some((side) => side.includes(first))) continue
@@ -15,6 +18,10 @@ export const sidesOf = (nodes: readonly string[], { isCut }: LiveCluster): reado
   }
   return sides
 }
+
+/** The regions of a grid, grouped in the same way. */
+export const regionsBySide = (regions: readonly string[], cluster: LiveCluster): readonly (readonly string[])[] =>
+  sidesOf(regions, { isCut: (one, other) => cluster.areApart(one, other) })
 
 /** The cut links from some nodes to their peers, such as `✗→n5`, in forms of decreasing length. It is undefined if there are none. */
 export const brokenLinks = (

@@ -49,9 +49,7 @@ export const boardCaptions = (session: Session, screen: ScreenState): Scene["boa
   // A violation before the question of a lesson would give its answer away.
   const since = isLesson ? opensAt : -1
   const past = violations.filter((each) => each.entry < index && each.at > since)
-  const times = [...(zoom?.cluster.state.captions ?? view.board.captions), ...(isScripted ? [] : past)].map(
-    (each) => each.at,
-  )
+  const times = [...(zoom ?? view.board).captions, ...(isScripted ? [] : past)].map((each) => each.at)
   const isCurrent = stop !== undefined && (isOver || !times.some((each) => each > stop.at))
   const hop = screen.violation === undefined && !screen.isAtStop ? hopCaption(session) : undefined
   const isHopCurrent = hop !== undefined && !times.some((each) => each > hop.at)

@@ -247,7 +247,7 @@ export interface BoardWatch {
    * earlier state. So keep all state in such objects, without functions and `#private` fields.
    */
   readonly keep: <State extends object>(initial: State) => State
-  /** Makes a sentence the caption. */
+  /** Makes a sentence the caption. It stays until later ones displace it, so it must report an event, and not a state that can end. */
   readonly say: (sentence: string, colour?: Colour) => void
   /**
    * Adds a request that is not a client's call, such as a simulated user's, to the strip of requests. `result` is its latency in

@@ -16,7 +16,7 @@ export const observeCopies = (watch: BoardWatch, store: ReturnType<typeof observ
       Ring.shardOf(replicas[0] ?? ""),
       {
         replicas,
-        logs: Wal.observeDisks(watch, replicas),
+        ...Wal.observeDisks(watch, replicas),
         /** By order: the log entries that write its row. A retry after a failover has another entry. */
         entries: keep(new Map<string, readonly Wal.Placed[]>()),
       },
@@ -58,6 +58,12 @@ export const observeCopies = (watch: BoardWatch, store: ReturnType<typeof observ
       const isOnDisk = (node: string) =>
         entries.some((entry) => entry.lsn <= (shard?.logs.syncedOn(node) ?? 0) && shard?.logs.of(node).hasAt(entry))
       return shard?.replicas.filter(isOnDisk) ?? []
+    },
+    /** Whether a replica has logged an order on a disk that is damaged, so that only its recovery can show if the copy is left. */
+    isInDoubt: (id: string, node: string): boolean => {
+      const shard = shards.get(Ring.shardOf(node))
+      const isLogged = shard?.entries.get(id)?.some((entry) => shard.logs.of(node).hasAt(entry)) === true
+      return isLogged && shard?.broken.get(node) === "damaged"
     },
     /** The orders that any replica of a shard has logged, oldest first. */
     ordersOf: (name: string): readonly string[] => [...(shards.get(name)?.entries.keys() ?? [])],

@@ -156,15 +156,9 @@ export const board: BoardSpec = (watch) => {
               ["suspects ", "dim"],
               [suspects, "warn"],
             ]
-      return {
-        id,
-        note,
-        rows: [
-          { drop: 3 },
-          { list: list.length > 0 ? list : [{ left: [["no hints", "dim"]] }], lines: 3 },
-          { left: cluster.isUp(id) ? opinion : [], drop: 1 },
-        ],
-      }
+      const rows: BoardRow[] = list.length > 0 ? list : [{ left: [["no hints", "dim"]] }]
+      if (cluster.isUp(id)) rows.push({ left: opinion, drop: 1 })
+      return { id, note, rows: [{ drop: 3 }, { list: rows, lines: 4 }] }
     }
     const clientBox = (id: string): Box => {
       const quorum = quorums.get(id)
@@ -181,7 +175,7 @@ export const board: BoardSpec = (watch) => {
         isAwaited && isWritingBack
           ? [[`read repair needs W = ${w}`, `repair: W = ${w}`], "warn"]
           : isAwaited && isCutOff
-            ? [[`${coordinator} is unreachable`, `via ${coordinator} ✗`], "warn"]
+            ? [[`cannot reach ${coordinator}`, `via ${coordinator} ✗`], "warn"]
             : [[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]
       const pending: BoardRow = { left: [[action]], right: status[1] === "warn" ? [status] : [] }
       const votes = `${members.size} of ${kind === "read" ? "R" : "W"} = ${size}`

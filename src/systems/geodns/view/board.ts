@@ -28,7 +28,7 @@ import { type Answer, NameServerRpcs, ResolverRpcs, timedOut } from "../messages
 
 const labelOf = (region: string) => [region, region.replace("southeast", "se")]
 
-/** A caption is not repeated within this many milliseconds. */
+/** Rejections get a caption only after this many milliseconds without one. */
 const captionInterval = 20_000
 
 /** The cells of the users that are neither served nor failing outright, by state. */
@@ -95,8 +95,8 @@ const countVisits = ({ on, keep, countRequest }: BoardWatch): void => {
   })
   on(facts(Visited), ({ region, outcome }) => {
     if (outcome === "served") countRequest(latest.millis)
-    else if (outcome === "rejected") countRequest(`${region} is overloaded`)
-    else countRequest(region === "" ? "DNS gives no address" : `no response from ${region}`)
+    else if (outcome === "rejected") countRequest(`rejected by ${region}`)
+    else countRequest(region === "" ? "the DNS lookup failed" : `no response from ${region}`)
   })
 }
 
@@ -163,11 +163,8 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
   /** By subnet: the region of the user's latest request, and the outcome of the latest one that has ended. */
   const users = keep(new Map<string, Visit>(subnets.map((subnet) => [subnet, { subnet }])))
   const arrivals = keep(new Map<string, number[]>())
-  const said = keep(new Map<string, number>())
-  const sayOnce: typeof say = (sentence, colour) => {
-    if (cluster.now - (said.get(sentence) ?? Number.NEGATIVE_INFINITY) > captionInterval) say(sentence, colour)
-    said.set(sentence, cluster.now)
-  }
+  /** By region: when it last rejected a request. */
+  const rejections = keep(new Map<string, number>())
 
   on(exits, (_, { node }) => {
     for (const memory of [opinions, caches]) memory.delete(node)
@@ -184,8 +181,8 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
   on(facts(StatusChanged), ({ region, status }, { node }) => {
     opinionOf(node).down[status === "down" ? "add" : "delete"](region)
     if (status === "down")
-      sayOnce(`${node} marks ${region} as down.${isAnycast ? "" : " Caches keep the old record."}`, "warn")
-    else sayOnce(`${node} marks ${region} as healthy again.`, "ok")
+      say(`${node} marks ${region} as down.${isAnycast ? "" : " Cached records last for their TTL."}`, "warn")
+    else say(`${node} marks ${region} as healthy again.`, "ok")
   })
   on(site.cached, ({ resolver, subnet, region, ttl }, { time }) => {
     if (ttl > 0) entryOf(caches, resolver, new Map()).set(subnet, { region, until: time + ttl })
@@ -195,7 +192,10 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
     const times = entryOf(arrivals, region, [])
     times.push(time)
     while ((times[0] ?? time) < time - loadWindow) times.shift()
-    if (isRejected) sayOnce(`${region} is over its capacity, and rejects requests.`, "warn")
+    if (!isRejected) return
+    if (time - (rejections.get(region) ?? -Infinity) > captionInterval)
+      say(`${region} exceeds its capacity, and starts to reject requests.`, "warn")
+    rejections.set(region, time)
   })
 
   const isCutOff = (subnet: string, region: string) =>
@@ -266,7 +266,7 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
     const colour = load > 1 ? "warn" : hue(id)
     const rows: BoardRow[] = [
       serviceTime === undefined
-        ? { left: [[[`${rate} requests/s`, `${rate}/s`], "dim"]] }
+        ? { left: [[[`${plural(rate, "request")}/s`, `${rate}/s`], "dim"]] }
         : {
             left: [[["load ", ""], "dim"]],
             meter: [[Math.min(1, load), colour]],
