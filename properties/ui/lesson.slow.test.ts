@@ -62,6 +62,15 @@ describe("a challenge", () => {
     expect(learner.notes().solution).toBeUndefined()
   })
 
+  it("counts towards its goal while the run plays", () => {
+    const learner = open(named("dns-failover"))
+    learner.until("^So far No visit has failed")
+    learner.press("x", "space")
+    for (const seconds of ["[1-5]\\d", "79"]) learner.until(`^So far A user gets no page for ${seconds} s`)
+    learner.press("r")
+    learner.until("^So far No visit has failed")
+  })
+
   it("offers no other scenario", () => {
     const learner = open(named("quorums"))
     learner.press("p")
@@ -71,7 +80,7 @@ describe("a challenge", () => {
   it("does not score the solution that it shows", () => {
     const learner = open(named("quorums"))
     learner.press("?", "?", "?")
-    learner.until("✔ reached")
+    expect(learner.until("✔ reached")).toMatch(/Faults +isolat\w+ n1 at 899 ms for 20 ms/)
     learner.press("space")
     expect(learner.notes()).toMatchObject({ next: "repair it" })
     expect(learner.notes().solution).toBeUndefined()
@@ -87,7 +96,7 @@ describe("a challenge", () => {
       const actsAt = [starts, ends].map(([from, to]) => pauses.find((at) => from <= at && at <= to))
       press("?", "?")
       for (const at of pauses.slice(0, -1)) {
-        until("^Now")
+        while (guide.frame(100));
         expect(timeOf(guide)).toBe(at)
         for (const node of actsAt.includes(at) ? nodes : []) {
           for (let moves = 0; guide.scene().scene.board.selected !== node && moves < 30; moves++) press("down")
@@ -110,6 +119,16 @@ it("a lesson resumes at the saved step, and restarts if it was finished", () => 
   expect(learnerOf(lesson, [80, 24], { ...noProgress, isOver: true }).screen()).toContain("1 PREDICT")
 })
 
+it("a trial is replayed on one key", () => {
+  const { guide, press } = learnerOf(named("quorums"), [80, 24], { ...noProgress, next: "repair it" })
+  press("a")
+  while (guide.work() || guide.frame(100));
+  const end = guide.scene().scene.view.at
+  press("r")
+  guide.frame(0)
+  expect(guide.scene().scene.view.at).toBeLessThan(end)
+})
+
 describe("the picture of a lesson", () => {
   it("is the board until the answer, without its fix, and at last the whole card", () => {
     const lesson = named("async-replication")
@@ -128,6 +147,14 @@ describe("the picture of a lesson", () => {
     expect(last.screen()).toMatch(/loses 3 of 17 .*ack=local.*ack=quorum/s)
     last.press("space")
     expect(last.screen()).toMatch(/In practice.*Read.*Code.*To share/s)
+  })
+
+  it("is the board if the diagram does not show how a fix fails", () => {
+    const { guide, press, screen } = learnerOf(named("live-resharding"), [80, 24], { ...noProgress, next: "repair it" })
+    expect(guide.scene().scene.page).toBe("view")
+    press("a")
+    while (guide.work() || guide.frame(100));
+    expect(screen()).toMatch(/ keys = .* s {2}✗ /s)
   })
 
   it("stays on its board at a violation", () => {

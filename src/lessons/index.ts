@@ -48,7 +48,7 @@ export {
   provePar,
   proveTrials,
 } from "./prove.ts"
-export { LessonRunner, type RunnableInput } from "./runner.ts"
+export { LessonRunner, type RunnableInput, withRunClock } from "./runner.ts"
 export {
   blankLine,
   hint,

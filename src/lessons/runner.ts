@@ -5,6 +5,7 @@ import { DefinitionError, type Design, declarationOf, isCorrect, spellDesign } f
 import {
   type Card,
   type CardSide,
+  type CardView,
   findByName,
   type Input,
   type RunResult,
@@ -70,9 +71,12 @@ function* inSlices(steps: Generator<unknown, RunResult>): Interruptible<RunResul
 /** The labels of the lines that a summary leaves out. The lesson has tried its own repairs, and has its own reference. */
 const omittedLines = ["Rerun", "Tried", "Read"]
 
-const withoutOmitted = (side: CardSide): CardSide => {
-  const end = side.lines.findIndex(({ label }) => omittedLines.includes(label))
-  return end < 0 ? side : { ...side, lines: side.lines.slice(0, end) }
+/** Gives a sequence diagram the clock of its run, to which the text of a lesson refers. */
+export const withRunClock = (view: CardView): CardView => (view.kind === "sequence" ? { ...view, origin: 0 } : view)
+
+const forSummary = ({ lines, views, ...side }: CardSide): CardSide => {
+  const end = lines.findIndex(({ label }) => omittedLines.includes(label))
+  return { ...side, views: views.map(withRunClock), lines: end < 0 ? lines : lines.slice(0, end) }
 }
 
 export class LessonRunner {
@@ -152,7 +156,7 @@ export class LessonRunner {
     const card = yield* cardInSteps(yield* this.executeInSlices({ scenario, input: left }), { isWritten: true })
     // Only a written card has a question. A computed one is made for debugging.
     if (!card?.question || card.fix === undefined) return undefined
-    return { ...card, problem: withoutOmitted(card.problem), fix: withoutOmitted(card.fix) }
+    return { ...card, problem: forSummary(card.problem), fix: forSummary(card.fix) }
   }
 
   /** Executes all runs of a lesson ahead of time, in slices, so that the student does not wait for them later. */

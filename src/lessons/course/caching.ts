@@ -13,12 +13,12 @@ export const cacheAside: Lesson = {
     invalidation: "After a write, the application deletes the cached copy, so that the next read fetches the new row.",
   },
   intro:
-    "The server web1 uses cache1 in front of db. A reader misses the cache, reads a row and caches it. At the same time, a writer updates that row and deletes the cache entry.",
+    "An application uses cache1 in front of db. A reader misses the cache, reads a row and caches it. At the same time, a writer updates that row and deletes the cache entry.",
   scenario: "cache/stale-fill",
   invariant: "no-stale-entry-remains",
   questions: [
     {
-      prompt: "Slow links make these 4 steps interleave in every possible order. Can the old row stay in the cache?",
+      prompt: "On slow links, these 4 steps can interleave in any order. Can the old row stay in the cache?",
       at: "1.4s",
       reveal: { at: "1.7s", marks: "stale" },
       measure: outcome("no-stale-entry-remains", "an old row stays in the cache", "no old row stays in the cache"),
@@ -134,7 +134,7 @@ export const coldCache: Lesson = {
       "10s": "You can inject faults for 1 more second.",
     },
     until: "31s",
-    reaches: [outcome("recovers-after-faults", "the site stays down", "the site recovers"), 1],
+    reaches: [outcome("recovers-after-faults", "the site stays down", "no outage outlasts its fault by 20 s"), 1],
     whyMissed: (result) => {
       const millis = Math.max(
         0,

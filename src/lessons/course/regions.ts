@@ -1,8 +1,28 @@
 /** The lessons of the chapter "Multi-region and DNS". */
 import { formatDuration } from "#simulator/run"
-import { type Chapter, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
+import { type Chapter, type Lesson, type LessonMeasure, outcome, readMetric, recorded } from "../lesson.ts"
 
-const longestOutage = readMetric("outage, longest", (seconds) => `a user gets no page for ${Math.round(seconds)} s`, 0)
+const formatWait = (seconds: number): string =>
+  seconds === 0 ? "no visit has failed" : `a user gets no page for ${Math.round(seconds)} s`
+
+const longestOutage = readMetric("outage, longest", formatWait, 0)
+
+/** Like `longestOutage`, which counts only users who have moved. This also counts those who still wait, or whose region has returned. */
+const longestWait: LessonMeasure = (result) => {
+  const waitsSince = new Map<string, number>()
+  const waits = [0]
+  for (const { subnet, outcome, at } of recorded<{ subnet: string; outcome: string }>(result, "Visited")) {
+    const since = waitsSince.get(subnet)
+    if (outcome === "failed")
+      waitsSince.set(
+        subnet,
+        since ?? Math.max(0, ...result.input.faults.flatMap((each) => (each.at <= at ? each.at : []))),
+      )
+    else if (waitsSince.delete(subnet)) waits.push(at - (since ?? at))
+  }
+  const seconds = Math.max(...waits, ...[...waitsSince.values()].map((since) => result.virtualMicros - since)) / 1e6
+  return { value: Math.round(seconds), text: formatWait(seconds) }
+}
 
 export const dnsFailover: Lesson = {
   name: "dns-failover",
@@ -40,14 +60,14 @@ export const dnsFailover: Lesson = {
     },
   ],
   challenge: {
-    goal: "Keep a user on a failed region for 60 s, although DNS notices the failure after 30 s.",
+    goal: "Leave a user without a page for 60 s, although DNS notices a failure within about 30 s.",
     on: { faults: "none" },
     moments: {
       "120s": "Users reach their nearest region, at an address that is cached for 60 s.",
       "210s": "A region returns to DNS only after its probes succeed again.",
     },
     until: "230s",
-    reaches: [longestOutage, 60],
+    reaches: [longestWait, 60],
     whyMissed: (result) => {
       const [down] = recorded<{ readonly region: string }>(result, "StatusChanged")
       return down === undefined
@@ -55,7 +75,7 @@ export const dnsFailover: Lesson = {
         : `DNS dropped ${down.region} at ${formatDuration(down.at)}, and it returned or the cached records expired too soon`
     },
     control: { when: "with a TTL of 1 s", parameters: { ttl: 1000 } },
-    par: "crash:us-east@120s+72s",
+    par: "crash:us-east@120s+59s",
     hints: [
       "A name server cannot recall a record that is cached.",
       "Crash us-east between 118 s and 122 s, and restart it between 200 s and 225 s.",
@@ -82,7 +102,8 @@ export const dnsFailover: Lesson = {
 
 const changesLost = readMetric(
   "changes lost",
-  (changes) => `${changes} of 20 changes ${changes === 1 ? "is" : "are"} lost`,
+  (changes) => `${changes || "no"} ${changes > 1 ? "changes are" : "change is"} lost`,
+  0,
 )
 
 export const lastWriteWins: Lesson = {
@@ -94,8 +115,9 @@ export const lastWriteWins: Lesson = {
     CRDT: "A conflict-free replicated data type merges concurrent changes, so that none is discarded.",
   },
   intro:
-    "Every region accepts changes to one document. Each second, c1 changes it in us-east, and 150 ms later c2 changes it in us-west. Conflicts are resolved by last-write-wins.",
+    "Every region accepts changes to one document, a status. Each second, c1 changes it in us-east, and 150 ms later c2 changes it in us-west. Conflicts are resolved by last-write-wins.",
   scenario: "geodns/last-write-wins",
+  parameters: { regions: 3 },
   invariant: "replaced-values-never-return",
   questions: [
     {
@@ -115,13 +137,13 @@ export const lastWriteWins: Lesson = {
     },
   ],
   challenge: {
-    goal: "The clocks are exact now. Make last-write-wins discard a change anyway.",
+    goal: "The clocks are exact now. Make last-write-wins lose a change anyway.",
     on: { faults: "none" },
     moments: {
-      "2.45s": "c1 changes the document in us-east at 2.5 s, and c2 in us-west at 2.65 s.",
+      "2.45s": "c1 is about to make change 5 in us-east, and c2 change 6 in us-west.",
       "3s": "The next 2 changes come at 3.5 s and 3.65 s.",
     },
-    until: "20s",
+    until: "12s",
     reaches: [changesLost, 1],
     whyMissed: (result) =>
       `each of the ${readMetric("changes acknowledged")(result).value} acknowledged changes reached the other region before that overwrote it`,
@@ -130,7 +152,7 @@ export const lastWriteWins: Lesson = {
     par: "isolate:us-east@2500+1",
     hints: [
       "A change is lost if the other region overwrites it without having seen it.",
-      "Isolate us-east between 2.4 s and 2.55 s, and reconnect it between 2.7 s and 3.4 s.",
+      "Partition us-east from us-west and eu-west between 2.4 s and 2.49 s, and reconnect it between 2.7 s and 3.4 s.",
     ],
   },
   requirements: [
@@ -142,7 +164,7 @@ export const lastWriteWins: Lesson = {
   ],
   trials: [
     { text: "the clock of us-east is 200 ms fast" },
-    { text: "us-east is isolated for 2 s", faults: "isolate:us-east@2400+2s" },
+    { text: "us-east is partitioned for 600 ms", faults: "partition:us-east|us-west+eu-west@2400+600" },
   ],
   rule: "Last-write-wins discards one of any 2 concurrent writes, even without clock skew, so merge them with a CRDT or send all to one region.",
   example:

@@ -5,7 +5,7 @@
 
 import * as Result from "effect/Result"
 import { DefinitionError } from "#simulator/kit"
-import { formatDuration, formatFaults } from "#simulator/run"
+import { describeFault, formatDuration, formatFaults } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
 import type { Fault } from "#simulator/world"
 import {
@@ -24,6 +24,7 @@ import {
 } from "../grading.ts"
 import type { Challenge, Puzzle } from "../lesson.ts"
 import { indexOfLetter, letterOf, lettersOf, type Submission } from "../progress.ts"
+import { ProgressMeter } from "./progress-meter.ts"
 import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type TutorLine } from "./step.ts"
 
 /** A millisecond, in microseconds. */
@@ -40,6 +41,9 @@ const rounded = ({ at, for: lasting, ...fault }: Fault): Fault => ({
 const sentence = (text: string): string =>
   text.replace(/^(?=(?:an?|no|the) )./, (first) => first.toUpperCase()).replace(/\.?$/, ".")
 
+const formatTimedFault = (fault: Fault): string =>
+  `${describeFault(fault)} at ${formatDuration(fault.at)}${fault.for === undefined ? "" : ` for ${formatDuration(fault.for)}`}`
+
 /** The run waits at each moment of the challenge. At its end, the student's faults are graded as they are on the screen. */
 export class ChallengeStep implements StepHandler {
   readonly step = "break it"
@@ -47,6 +51,7 @@ export class ChallengeStep implements StepHandler {
   readonly #context: StepContext
   readonly #challenge: Challenge
   readonly #pauses: readonly number[]
+  readonly #meter: ProgressMeter
   isOver = false
   work: Iterator<void> | undefined
   #hintsShown = 0
@@ -61,6 +66,7 @@ export class ChallengeStep implements StepHandler {
     this.#context = context
     this.#challenge = challenge
     this.#pauses = pausesOf(context.lesson, challenge)
+    this.#meter = new ProgressMeter(challenge.reaches[0])
     this.#best = best
     this.#begin(shown)
   }
@@ -78,6 +84,12 @@ export class ChallengeStep implements StepHandler {
       const first = Math.min(...runnable.faults.map(({ at }) => at), ...pauses)
       display.show(runnable, Math.max(0, first - 1), true, pauses.slice(-1))
     }
+    this.#selectHinted()
+  }
+
+  /** The last hint names a node, and the keys act on the selected one. */
+  #selectHinted(): void {
+    if (this.#hintsShown === 2) this.#context.display.select?.(this.#challenge.hints[1])
   }
 
   get submission(): Submission {
@@ -108,8 +120,19 @@ export class ChallengeStep implements StepHandler {
     return this.#grade && Result.getOrUndefined(this.#grade)
   }
 
+  get isBehind(): boolean {
+    return !this.#hasEnded && this.#meter.isBehind
+  }
+
   frame(): void {
-    if (this.#hasEnded && this.#grade === undefined) this.work ??= this.#gradeInSlices(formatFaults(this.#faults))
+    const { lesson, runner, display } = this.#context
+    const spelled = formatFaults(this.#faults)
+    const inputOf = () =>
+      this.#faults.length === 0
+        ? runner.input(lesson, this.#challenge.on)
+        : Result.getOrUndefined(withStudentFaults(runner, lesson, spelled))
+    if (!this.#hasEnded) this.#meter.follow(spelled, inputOf, display.head)
+    else if (this.#grade === undefined) this.work ??= this.#gradeInSlices(spelled)
   }
 
   *#gradeInSlices(spelled: string): Interruptible<void> {
@@ -134,8 +157,10 @@ export class ChallengeStep implements StepHandler {
     const { display } = this.#context
     if (key === "enter" || (key === "space" && this.#attempt?.isMet === true)) this.isOver = true
     else if (key === "space") display.turn(!display.isPlaying)
-    else if (key === "?" && this.#hintsShown < 2) this.#hintsShown++
-    else if (key === "?") this.#begin(this.#challenge.par)
+    else if (key === "?" && this.#hintsShown < 2) {
+      this.#hintsShown++
+      this.#selectHinted()
+    } else if (key === "?") this.#begin(this.#challenge.par)
     else if (key === "r") this.#begin()
     else return key === "d"
     return true
@@ -155,35 +180,44 @@ export class ChallengeStep implements StepHandler {
     }
   }
 
-  /** The line about the moment at which the run waits or, at the end, about the outcome. */
-  get #momentLines(): readonly TutorLine[] {
+  /** The lines about the outcome or, until then, about the goal's quantity and the moment at which the run waits. */
+  get #progressLines(): readonly TutorLine[] {
     const { head, isPlaying } = this.#context.display
     const grade = this.#grade
     if (grade !== undefined) {
       const text = sentence(Result.match(grade, { onFailure: String, onSuccess: ({ reading }) => reading.text }))
       return [{ lead: this.#attempt?.isMet === true ? "Won" : "Why", text }]
     }
+    const { reading } = this.#meter
+    const isReached = reading !== undefined && reading.value >= this.#challenge.reaches[1]
     // A fault takes a microsecond to inject.
     const nth = this.#pauses.findIndex((at) => Math.abs(head - at) < milli)
-    const text = isPlaying || this.#isShown ? undefined : Object.values(this.#challenge.moments)[nth]
-    return text === undefined
-      ? []
-      : [{ lead: "Now", text: `Paused at ${formatDuration(this.#pauses[nth] ?? 0)}. ${text}` }]
+    // The last hint says what to do at each moment, and the board needs the rows.
+    const isQuiet = isPlaying || this.#isShown || this.#hintsShown === 2
+    const moment = isQuiet ? undefined : Object.values(this.#challenge.moments)[nth]
+    return [
+      { lead: "So far", text: reading ? sentence(reading.text) : "…", look: isReached ? "ok" : "plain" },
+      ...(moment === undefined
+        ? []
+        : [{ lead: "Now", text: `Paused at ${formatDuration(this.#pauses[nth] ?? 0)}. ${moment}` }]),
+    ]
   }
 
   get lines(): readonly TutorLine[] {
     const { goal, hints, family } = this.#challenge
-    const isWon = this.#attempt?.isMet === true
-    const shown = isWon ? undefined : hints[this.#hintsShown - 1]
+    const shown = this.#attempt?.isMet === true || this.#isShown ? undefined : hints[this.#hintsShown - 1]
     const { text, shortcuts = text } = this.#context.display.faultHelp(family)
+    const faults = this.#faults.map(formatTimedFault).join("; ")
+    // A key names a fault, so it is part of the last hint.
+    const help = this.#hintsShown === 2 ? shortcuts : text
     return [
       { lead: "Goal", text: goal, look: "strong" },
       this.#scoreLine,
-      ...this.#momentLines,
+      ...(this.#isShown && faults !== "" ? [{ lead: "Faults", text: faults }] : []),
+      ...this.#progressLines,
       ...(shown === undefined ? [] : [{ lead: "Hint", text: shown, look: "accent" } as const]),
       blankLine,
-      // A key names a fault, so it is part of the hint.
-      ...(this.#hasEnded ? [] : [{ text: shown === undefined ? text : shortcuts, look: "dim" } as const]),
+      ...(this.#hasEnded || this.#isShown ? [] : [{ text: help, look: "dim" } as const]),
     ]
   }
 
@@ -228,7 +262,8 @@ export class PuzzleStep implements StepHandler {
     const { lesson, runner, display } = this.#context
     const { on, runFor } = this.#puzzle
     const own = this.#chosen === "" ? undefined : runFor?.([...this.#chosen].map(indexOfLetter))
-    display.show(runner.input(lesson, own ?? on), timesOf(lesson).asked, own !== undefined)
+    const runnable = runner.input(lesson, own ?? on)
+    display.show(runnable, timesOf(lesson).asked, own !== undefined, [runnable.input.calmAt])
   }
 
   get submission(): Submission {

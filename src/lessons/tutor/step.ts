@@ -46,6 +46,8 @@ export interface RunDisplay {
   show(playable: RunnableInput, at: number, autoplay?: boolean, pauses?: readonly number[]): void
   /** Plays a part of a run in `watchSeconds`. No violation interrupts it, and no card replaces it. */
   play(playable: RunnableInput, excerpt: Passage): void
+  /** Selects the first node or region that a sentence names, if the display has a selection. */
+  select?(sentence: string): void
   /** Resumes or pauses the run. */
   turn(isPlaying: boolean): void
   /** Whether the run has nothing more to show. */
@@ -84,6 +86,8 @@ export interface StepHandler {
   readonly isTextOnly?: boolean
   /** A run that must finish before the step can continue. Each `next()` executes one slice. */
   readonly work?: Iterator<void> | undefined
+  /** Whether the step needs more frames, although the run is paused. */
+  readonly isBehind?: boolean
   /** Handles a key. Returns false if the key has no meaning in this step. */
   press(key: string): boolean
   /** Advances by `millis` of wall-clock time. */

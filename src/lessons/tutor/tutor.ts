@@ -85,7 +85,7 @@ export class Tutor {
 
   /** Whether the current step is waiting for a run. */
   get isBusy(): boolean {
-    return this.#act?.work !== undefined
+    return this.#act?.work !== undefined || this.#act?.isBehind === true
   }
 
   /** Executes one slice of the pending or prefetched runs. Returns whether more work is left. */

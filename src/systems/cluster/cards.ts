@@ -52,8 +52,8 @@ const ordersIn = (run: Recording, view: string): readonly LayerSpec[] => {
     return confirmed.filter(({ at, value }) => at <= time && saved.has(value) === isPresent).length
   }
   return [
-    { label: `in ${view}`, tone: "ok", level: count(true) },
-    { label: "not in it", tone: "bad", level: count(false) },
+    { label: "in the view", tone: "ok", level: count(true) },
+    { label: "missing", tone: "bad", level: count(false) },
   ]
 }
 
@@ -347,14 +347,14 @@ export const boundedQueue: CardSpec = {
     return [chart(frame, ...ordersIn(run, "p1"))]
   },
   text: (run, fix) => ({
-    answer: prose`The healthy views stop too, and ${failedCalls(run)} calls fail.`,
+    answer: prose`The healthy views stop too, and ${failedCalls(run)} pages fail.`,
     steps: [
       prose`The queue is full, with ${run.parameter("depth")} orders for eu-west.`,
-      `No view has the new orders, so a page in ${regionOfCustomer(failedPage(run).client)} fails.`,
+      `No view has the new orders, so a customer's page fails.`,
     ],
     why: "Every view must get every order, so the slowest consumer sets the pace of all.",
     fix: "Keep the backlog of a lost region, however long it gets.",
-    price: prose`The brokers hold ${Math.max(...fix.events(facts(StateChanged)).map(({ value }) => value.counts[0] ?? 0))} orders for p3, and more in a longer outage.`,
+    price: prose`The brokers hold ${Math.max(...fix.events(facts(StateChanged)).map(({ value }) => value.counts[0] ?? 0))} orders for eu-west, and more in a longer outage.`,
   }),
   read: `${kleppmann}, chapter 11`,
 }
@@ -397,7 +397,7 @@ export const slowRegion: CardSpec = {
       answer: prose`No. ${own.failed.length} of ${own.all.length} orders fail, in ${plural(cities.size, "city")}.`,
       steps: ["DNS marks us-west as down. Customers will leave.", "us-west still leads s2, whose orders time out."],
       why: "The primary of s2 still sends heartbeats, so no replica takes over. But its responses miss the gateway's timeout.",
-      fix: prose`Wait longer for a shard. Then ${other.all.length - other.failed.length} of ${other.all.length} orders succeed. There are more, because no customer waits for a failure.`,
+      fix: prose`Wait longer for a shard. Then ${other.all.length - other.failed.length} of ${other.all.length} orders succeed. Without it, fewer began, because each failure held up its customer.`,
       price: prose`Orders take up to ${latenciesOf(patient).slowest / 1000} s, and a request to a dead node waits longer too.`,
     }
   },

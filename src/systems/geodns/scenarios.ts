@@ -255,10 +255,11 @@ const lastWriteWins = defineScenario({
   },
   card: cards.lastWriteWins,
   script: {
-    calls: [
-      every(1000, 10, (at) => change(at, 1, "status"), 500),
-      every(1000, 10, (at) => change(at, 2, "status"), 650),
-    ],
+    // The calls are in order of time, so that the numbers of the changes are too.
+    calls: Array.from({ length: 10 }, (_, second) => [
+      change(1000 * second + 500, 1, "status"),
+      change(1000 * second + 650, 2, "status"),
+    ]).flat(),
     faults: "skew:us-east=+200ms@0",
     calmAt: 11_000,
     until: 20_000,

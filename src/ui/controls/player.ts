@@ -12,8 +12,8 @@ import { pausesAt } from "./pause-rule.ts"
 /** How long time stands still for the steps or the views, in wall milliseconds. If they take longer, the run continues on its board. */
 const maxWaitMillis = 400
 
-/** The wall seconds in which a lesson gets to a violation, a view fills, and a quiet replay gets to the next action. */
-const [watchSeconds, viewSeconds, idleSeconds] = [10, 25, 3]
+/** The wall seconds in which a view fills, and a quiet replay gets to the next action. */
+const [viewSeconds, idleSeconds] = [25, 3]
 
 /** A run that opens at a requested time shows a violation that is at most this many microseconds old. */
 const recentMicros = 2000
@@ -31,8 +31,6 @@ type Playback = "playing" | "paused" | "waiting" | "intercepted" | "unexplained"
 export interface PlayerOptions {
   /** The only times at which the run pauses by itself. It then opens on its board, shows no card, and stays paused after a fault. */
   readonly stops?: readonly CaptionStop[]
-  /** In a lesson, a card has no keys that give the fix away. */
-  readonly isLesson?: boolean
   /** The wall clock in milliseconds, which limits the time that a frame spends on a card. */
   readonly now?: (() => number) | undefined
 }
@@ -93,9 +91,8 @@ export class Player {
     return isExtended && at > Math.max(scriptEnd, this.#narrator.stops(this.#playsFrom).at(-1)?.at ?? 0)
   }
 
-  /** A lesson needs the views also on the board, because their run shows how far away the violation is. */
   get #needsViews(): boolean {
-    return (this.#stage.showsViews() && !this.isPastScript) || (this.#options.isLesson === true && !this.#options.stops)
+    return this.#stage.showsViews() && !this.isPastScript
   }
 
   /** Whether the steps or the views are still being computed. */
@@ -169,7 +166,7 @@ export class Player {
 
   /** The virtual microseconds per wall second, without the user's factor on the speed. */
   get rate(): number {
-    const { at, pace, scriptEnd } = this.#session
+    const { at, pace } = this.#session
     const stops = this.stops
     const next = stops.find((stop) => stop.at > at)
     const from = stops.findLast((stop) => stop.at <= at)?.at ?? this.#playsFrom
@@ -177,12 +174,8 @@ export class Player {
     if (next?.seconds !== undefined) return Math.max(pace / 50, (next.at - from) / next.seconds)
     const toAction = this.#idleMicros / idleSeconds
     if (toAction > pace) return toAction
-    const { views = [], decidedAt = scriptEnd } = (this.#needsViews && this.#narrator.views()) || {}
-    const toViolation =
-      this.#options.isLesson && decidedAt !== scriptEnd ? (decidedAt - this.opensAt) / watchSeconds : 0
-    const toFill =
-      this.#stage.showsViews() && at < endOfViews(views) ? (endOfViews(views) - this.opensAt) / viewSeconds : 0
-    return Math.max(toViolation, toFill || pace, pace / 50)
+    const end = endOfViews((this.#needsViews && this.#narrator.views()?.views) || [])
+    return Math.max((at < end && (end - this.opensAt) / viewSeconds) || pace, pace / 50)
   }
 
   /** Advances by `micros`, or to the next stop, violation or intercepted message. Returns whether time still runs. */

@@ -16,6 +16,7 @@ import {
   type TutorLine,
   type TutorOptions,
   watchSeconds,
+  withRunClock,
 } from "#lessons"
 import type { Card, Scenario } from "#simulator/run"
 import type { FaultFamily } from "#simulator/world"
@@ -58,9 +59,11 @@ const summaryRows = 5
 /** Whether the last step has room for both sides of its card. */
 const showsWholeSummary = ({ width, height }: Size): boolean => showsBothSides({ width, height: height - summaryRows })
 
-/** Whether a key only navigates, without changing the run. */
-const isNavigationKey = (key: string): boolean =>
-  key === "escape" || (["time", "look"].includes(bindingOf(key)?.group ?? "") && key !== "r")
+/** Whether a key only navigates. No key opens a card, or moves the time of an open question, because both give answers away. */
+const isNavigationKey = (key: string, step: LessonStep): boolean => {
+  const group = key === "enter" || key === "r" ? undefined : bindingOf(key)?.group
+  return key === "escape" || group === "look" || (group === "time" && step !== "predict")
+}
 
 export class Guide {
   readonly #lesson: Lesson
@@ -121,7 +124,7 @@ export class Guide {
     else if (this.#tutor.step === "summary") {
       if ((key === "space" || key === "enter") && !this.advance()) this.exit = "next"
       else if (key === "left") this.#page = Math.max(0, this.#page - 1)
-    } else if (this.#tutor.isOpen || isNavigationKey(key)) controller.press(key)
+    } else if (this.#tutor.isOpen || isNavigationKey(key, this.#tutor.step)) controller.press(key)
   }
 
   /** Shows the next part of the step: the answer to its question, or the next page of the summary. Returns false if there is none. */
@@ -151,7 +154,7 @@ export class Guide {
     const isTextOnly = page === "text" || this.#tutor.isTextOnly
     // Until the card is computed, and below it, there is only the rule.
     const isBrief = summary !== undefined || (step === "summary" && this.#summary.isWorking)
-    const other = page === undefined && !isTextOnly && hint("tab", scene.card === undefined ? "next page" : "close")
+    const other = page === undefined && !isTextOnly && hint("tab", "next page")
     return {
       step,
       title: `Lesson ${this.#number} ${glyphs.between} ${this.#lesson.title}`,
@@ -176,8 +179,9 @@ const faultKeysOf = (
 ): string => {
   if (region !== undefined) return `x crashes all of ${region}, c isolates it`
   if (client && family === "node") return `${id} is a client, so select a server. x crashes it, z pauses it`
-  if (client || family === "network") return `c isolates ${id}`
-  return `x crashes ${id}, z pauses it${family === "node" ? "" : ", c isolates it"}`
+  if (client) return `c isolates ${id}`
+  if (family === "network") return `c isolates ${id}, f p partitions it`
+  return `x crashes ${id}, z pauses${family === "node" ? "" : ", c isolates, f p partitions"} it`
 }
 
 /** The tutor's `RunDisplay`, implemented by a controller. */
@@ -212,15 +216,18 @@ class LessonStage implements RunDisplay {
     const scene = this.controller.scene()
     const { to = Infinity, marks, invariant = this.#invariant } = this.#excerpt ?? {}
     const own = scene.violations.find(({ name, at }) => name === invariant && at <= this.head)
+    const sequence = scene.views[0]?.kind === "sequence" ? scene.views[0] : undefined
+    // A diagram is written for one flaw, and may not show how another design fails.
+    const isUnmarked = own !== undefined && sequence?.rows.every(({ tone }) => tone !== "bad") === true
     const board = {
       ...scene.board,
       ...(!isOpen && scene.page === "view" && { selected: undefined }),
       ...((this.#excerpt || own) && { violation: own }),
       ...((this.head >= to || this.isOver) && { marked: marks }),
-      // A sequence diagram has its own clock and its own names, which the captions would contradict.
-      ...(scene.views[0]?.kind === "sequence" && { hasCaptions: false }),
+      // A sequence diagram has its own names, which the captions would contradict.
+      ...(sequence !== undefined && !isUnmarked && { hasCaptions: false }),
     }
-    return { ...scene, board }
+    return { ...scene, board, views: scene.views.map(withRunClock), ...(isUnmarked && { page: "board" }) }
   }
 
   /** Opens a run at time `at`, but no earlier than the boot of its nodes. */
@@ -241,6 +248,12 @@ class LessonStage implements RunDisplay {
     this.#excerpt = excerpt
     this.controller.pager.openFirst()
     if (excerpt.from < excerpt.to) this.controller.player.resume()
+  }
+
+  select(sentence: string): void {
+    const { focus, session } = this.controller
+    const names = session.view.cast.flatMap(({ id, region }) => [id, region])
+    focus.select(sentence.split(/[ ,.]/).find((word) => word !== "" && names.includes(word)))
   }
 
   turn(isPlaying: boolean): void {
@@ -266,7 +279,7 @@ class LessonStage implements RunDisplay {
   faultHelp(family: FaultFamily | undefined) {
     return {
       text: "Select a node with ↑↓. Its menu of faults starts a fault, and also ends it.",
-      shortcuts: `${faultKeysOf(family, this.controller)}. The same key undoes that.`,
+      shortcuts: `${faultKeysOf(family, this.controller)}. Repeat to undo.`,
       hints: [hint("↑↓", "select"), hint("f", "faults")],
     }
   }

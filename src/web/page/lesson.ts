@@ -77,8 +77,7 @@ export class LessonPanel {
     const now = panelOf(step, lines, isLast && next === undefined ? [] : hints, linkOf)
     for (const [id, html] of Object.entries(now)) render(id, html)
     document.body.classList.toggle("text-only", isTextOnly)
-    // During the challenge, a card would hide the nodes that the student is injecting faults into.
-    this.#viewer.allows = { faults: isOpen || isLast, designs: isLast, opensCard: step !== "break it" }
+    this.#viewer.allows = { faults: isOpen || isLast, designs: isLast }
     this.#follow(step)
     // Redrawing may have removed the focused button. Focus its replacement, or else the panel.
     const lesson = element("lesson")
@@ -107,9 +106,7 @@ export class LessonPanel {
   }
 
   #listen(): void {
-    onButton("lesson", ({ key = "" }) => {
-      if (!this.#press(key) && key === "r") this.#viewer.replay()
-    })
+    onButton("lesson", ({ key = "" }) => void this.#press(key))
     // Listen in the capture phase, so that the lesson receives a key before the viewer does.
     addEventListener(
       "keydown",
@@ -144,15 +141,15 @@ class PageDisplay implements RunDisplay {
   show(playable: RunnableInput, at: number, plays = false, pauses?: readonly number[]): void {
     const from = pauses === undefined ? Math.max(0, at - leadMicros) : at
     const stops = pauses?.map((pause) => ({ at: pause, text: "", seconds: legSeconds }))
-    const held = plays || pauses !== undefined ? {} : { until: { at, text: "" }, line: this.#line }
-    const shown = { ...playable, from, about: [this.#invariant], isSecret: true, pauses: stops, ...held }
+    const held = pauses !== undefined ? {} : { until: { at, text: "" }, line: this.#line }
+    const shown = { ...playable, from, about: [this.#invariant], pauses: stops, ...held }
     this.#viewer.show(shown, from, plays || pauses === undefined)
   }
 
   play(playable: RunnableInput, { from, to, invariant, marks }: Passage): void {
     const until = { at: to, text: "", seconds: watchSeconds }
     const start = from < to ? from : Math.max(0, to - leadMicros)
-    this.#viewer.show({ ...playable, from: start, about: [invariant], isSecret: true, until, marks }, from, from < to)
+    this.#viewer.show({ ...playable, from: start, about: [invariant], until, marks }, from, from < to)
   }
 
   turn(isPlaying: boolean): void {

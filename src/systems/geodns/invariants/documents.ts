@@ -22,6 +22,7 @@ import { DocumentsFile } from "../extensions/documents.ts"
 import { Edit, OrdersRestored, Persisted, Updated } from "../facts.ts"
 import { regionsAmong } from "../geography.ts"
 import { type DocumentKind, type DocumentValue, Site, type VersionVector } from "../messages.ts"
+import { changeName, documentName } from "../view/labels.ts"
 
 // The history as the regions record it
 
@@ -205,7 +206,7 @@ export const unwritten = ({ kind, value, changes }: Read): string | undefined =>
       kind !== "likes" && changes.some((change) => change.op === op && change.slot === slot && !change.undo)
     const stray = ops.find((op, nth) => !isWritten(op) || ops.indexOf(op) < nth)
     if (stray !== undefined)
-      return `"${operationName(stray)}"${slot === "" ? "" : ` as ${slot}`}, which no client wrote there`
+      return `"${changeName(stray)}"${slot === "" ? "" : ` as ${slot}`}, which no client wrote there`
   }
   return undefined
 }
@@ -213,7 +214,7 @@ export const unwritten = ({ kind, value, changes }: Read): string | undefined =>
 /** Explains which of the `required` changes a read has missed. Returns undefined if the read reflects all of them. */
 export const missed = (read: Read, required: (change: SentChange) => boolean): Explanation | undefined => {
   const { key, kind, region, value, called, returned, changes } = read
-  const reads = `${returned.node} reads ${key} from ${region}`
+  const reads = `${returned.node} reads ${documentName(key)} from ${region}`
   if (kind === "likes") {
     const [min, max] = rangeOfLikes(changes, required)
     if (value.count >= min && value.count <= max) return undefined
@@ -236,14 +237,14 @@ export const missed = (read: Read, required: (change: SentChange) => boolean): E
       !isShown(change) &&
       !changes.some((each) => (each.undo || isShown(each)) && mayReplace(each, change))
     if (old === undefined && !isMissing) continue
-    const name = operationName(change.op)
-    const wrong = old === undefined ? `without ${name}` : `with ${operationName(old.op)}, which ${name} replaced`
+    const name = changeName(change.op)
+    const wrong = old === undefined ? `without ${name}` : `with ${changeName(old.op)}, which ${name} replaced`
     return {
       because: `${reads} and gets it ${wrong}`,
       steps: [
         [change.ack?.at, `${change.called.node} gets an ack for ${name} from ${change.ack?.region}`],
-        [called, `${called.node} reads ${key}`],
-        [returned, `${region} shows ${key} ${wrong}`],
+        [called, `${called.node} reads ${documentName(key)}`],
+        [returned, `${region} shows ${documentName(key)} ${wrong}`],
       ],
     }
   }
@@ -271,7 +272,7 @@ export const documentInvariants = {
         )
         check(
           holders.length > 1,
-          () => `${node} gets an ack for ${operationName(id)}, but only ${holders[0] ?? "no region"} has it on disk`,
+          () => `${node} gets an ack for ${changeName(id)}, but only ${holders[0] ?? "no region"} has it on disk`,
         )
       })
     },
@@ -302,7 +303,7 @@ export const documentInvariants = {
           const value = values.get(node)?.get(key) ?? emptyValue
           const likes = known.likes.get(key)
           check(likes === undefined ? lineage.survives(op, visibleIn(value)) : value.count === likes, () => ({
-            because: `the version vector of ${node} covers ${operationName(op)} (change ${seq} of ${region}), but its copy of ${key} does not match`,
+            because: `the version vector of ${node} covers ${changeName(op)} (number ${seq} of ${region}), but its copy of ${documentName(key)} does not match`,
             reason: "a vector covers a missing change",
           }))
         }
@@ -336,15 +337,15 @@ export const documentInvariants = {
             const document = values.get(region)?.get(key) ?? emptyValue
             if (kindOf(key) !== "likes") {
               if (lineage.survives(op, visibleIn(document))) continue
-              const because = `${region} does not show ${operationName(op)}, which was acknowledged, nor anything that replaced it in ${key}`
-              return { because, steps: [[at, `${at.node} gets an ack for ${operationName(op)}`]] }
+              const because = `${changeName(op)} was acknowledged, but ${documentName(key)} in ${region} has neither it nor a change whose author had seen it`
+              return { because, steps: [[at, `${at.node} gets an ack for ${changeName(op)}`]] }
             }
             if (counted.has(key)) continue
             counted.add(key)
             const [min, max] = boundsOf(key)
             if (document.count >= min && document.count <= max) continue
             const expected = min === max ? `${min}` : `${min} to ${max}`
-            return `${region} counts ${document.count} ${key}, and ${expected} were acknowledged`
+            return `${region} counts ${document.count} ${documentName(key)}, and ${expected} were acknowledged`
           }
         }
         return undefined
@@ -380,9 +381,9 @@ export const documentInvariants = {
           const change = lineage.of(op)
           if (change?.key !== key || !observed.ops.has(op)) continue
           const before = change.replaces.find((replaced) => visible.has(replaced))
-          const [older, newer] = [operationName(before ?? ""), operationName(op)]
+          const [older, newer] = [changeName(before ?? ""), changeName(op)]
           check(before === undefined, () => ({
-            because: `${node} had replaced ${older} by ${newer}, and shows ${older} again in ${key}`,
+            because: `${node} had replaced ${older} by ${newer}, and shows ${older} again in ${documentName(key)}`,
             steps: [
               [made.get(before ?? ""), `${made.get(before ?? "")?.node} makes ${older}`],
               [made.get(op), `${made.get(op)?.node} replaces it by ${newer}`],
@@ -423,13 +424,13 @@ export const documentInvariants = {
           if (made === undefined || lineage.of(op)?.key !== key) continue
           // What was removed survives for good, and a removal fails only as the successor of a visible change.
           if (lineage.survives(op, new Set())) ops?.delete(op)
-          const name = operationName(op)
+          const name = changeName(op)
           check(lineage.survives(op, visible), () => ({
-            because: `${made.region} acknowledged ${name} to ${node}, but ${region} shows ${key} without it (${operationName(id)})`,
+            because: `${made.region} acknowledged ${name} to ${node}, but ${region} shows ${documentName(key)} without it (${operationName(id)})`,
             steps: [
               [made.at, `${node} gets an ack for ${name} from ${made.region}`],
-              [readCalls.get(id), `${node} reads ${key}`],
-              [at, `${region} shows ${key} without ${name}`],
+              [readCalls.get(id), `${node} reads ${documentName(key)}`],
+              [at, `${region} shows ${documentName(key)} without ${name}`],
             ],
           }))
         }
@@ -448,7 +449,10 @@ export const documentInvariants = {
     ({ on, check }) =>
       onReads(on, (read) => {
         const wrong = unwritten(read)
-        check(wrong === undefined, () => `${read.called.node} reads ${read.key} from ${read.region} and gets ${wrong}`)
+        check(
+          wrong === undefined,
+          () => `${read.called.node} reads ${documentName(read.key)} from ${read.region} and gets ${wrong}`,
+        )
       }),
   ),
   "reads-are-fresh": always(
@@ -484,7 +488,7 @@ export const documentInvariants = {
             return `${first} and ${other} have different orders`
           for (const key of keys) {
             const [one, two] = [first, other].map((region) => JSON.stringify(values.get(region)?.get(key)))
-            if (one !== two) return `${first} and ${other} have different values of ${key}`
+            if (one !== two) return `${first} and ${other} have different values of ${documentName(key)}`
           }
         }
         return undefined

@@ -4,6 +4,8 @@ import { type CardSpec, chart, mark, prose, type Recording, sequence } from "#si
 import { BrokerApi, Enqueued } from "#systems/queue"
 import { CustomerApi, Orders, rows, ServicesApi, ShopApi, Steps } from "./messages.ts"
 
+const doubleCharges = (run: Recording): number => run.metric("charges") - run.metric("payers")
+
 export const chargedTwice: CardSpec = {
   concept: "Idempotency key",
   hook: "a timeout is not a failure",
@@ -30,7 +32,7 @@ export const chargedTwice: CardSpec = {
             () => false,
             (isRepeated, { request: { key } }) => {
               const again = key === first?.value.request.key ? mark("key A is already paid", "ok") : "paid"
-              return [true, [isRepeated ? again : mark("paid (too late)", "warn", 1)]]
+              return [true, [isRepeated ? again : mark("paid (not in time)", "warn", 1)]]
             },
           ),
       ),
@@ -39,12 +41,12 @@ export const chargedTwice: CardSpec = {
   text: (problem, fix) => ({
     answer: "Twice.",
     steps: [
-      "The card is charged, but the response is slow.",
+      "The card is charged, but the response is late.",
       prose`After ${problem.parameter("timeout")} ms, the customer pays again.`,
       "The key is new, so the card is charged again.",
     ],
     why: "A timeout does not mean that the payment failed. Its outcome is unknown.",
-    fix: prose`Send the same idempotency key with every attempt. The service recognises the retry: ${fix.metric("payers")} payments cause ${fix.metric("charges")} charges instead of ${problem.metric("charges")}.`,
+    fix: prose`Send the same idempotency key with every attempt. The service recognizes the retry. Double charges: ${doubleCharges(fix)} instead of ${doubleCharges(problem)}.`,
     price: "The service stores the key of every payment.",
   }),
   read: "Helland, Idempotence Is Not a Medical Condition (2012)",

@@ -51,9 +51,7 @@ export const partitionedLog = defineSystem({
       ).map((synced) => ({ synced })),
     ),
     "in sync": keyValueList(
-      stored(PartitionStates).map(({ value }) =>
-        value.partition < 0 ? undefined : { [`partition ${value.partition}`]: value.isr.length },
-      ),
+      stored(PartitionStates).map(({ value }) => (isShown(value) ? { "in sync": value.isr.join(" ") } : undefined)),
     ),
     group: keyValueList(
       facts(Committed).map(({ partition, offset }) => ({ [`done in ${partition}`]: offset })),

@@ -169,7 +169,7 @@ export const retryStorm: CardSpec = {
     ),
   ],
   text: (problem, fix) => ({
-    answer: prose`No. It is still down ${problem.metric("late until") - problem.recoveryAt} s later.`,
+    answer: prose`No. It is still down ${problem.metric("late until") - problem.recoveryAt} s later, when the run ends.`,
     steps: [
       "The database slows down. Requests time out.",
       prose`Retries raise the load from ${(capacity * problem.parameter("load")) / 100} to ${problem.metric("most attempts")}/s.`,
