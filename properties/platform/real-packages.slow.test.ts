@@ -108,8 +108,7 @@ describe.skipIf(!hasRedis)("with a real Redis", () => {
     const { code, out } = await replay("bullmq", "announced")
     expect(code).toBe(1)
     expect(out).toMatch(/CONNECTIONS worker#\d+→db: awaits the response to “xread.*half-open.*and \d+ healthy/s)
-    // A replay prints a summary of the run in the middle of the report.
-    expect(out.replace(/\nbullmq\/storm ·.*?\n FOUND/s, "").split("\n").length).toBeLessThanOrEqual(60)
+    expect(out.split("\n").length).toBeLessThanOrEqual(60)
     expect(out, "the polling of healthy connections").not.toMatch(/^ +\d{5}\.\d+ +■ worker#/m)
   })
 

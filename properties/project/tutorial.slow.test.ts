@@ -34,7 +34,7 @@ describe("the tutorial", () => {
     const report = await failureAfter()
     expect(report).toContain("invoice number 1 was issued twice")
     expect(report).toMatch(/2\s+operations,\s+1\s+fault/)
-    for (const section of ["WORKLOAD", "FAULTS", "replay"]) expect(report).toContain(section)
+    for (const section of ["WHAT", "FAULTS", "replay"]) expect(report).toContain(section)
   })
 
   it("passes after the fix", async () => {

@@ -27,7 +27,7 @@ export const mqtt = defineNodeSystem({
   invariants: ({ facts }) => ({
     "at-most-once": Invariant.atMostOnce(
       "The subscriber receives no message twice.",
-      facts("receives").map((message) => `the subscriber receives ${message}`),
+      facts("receives").map((message) => `the delivery of ${message}`),
     ),
     "at-least-once": eventually("The subscriber receives every message.", facts("publishes"), ({ on }) => {
       const missing = new Map()

@@ -70,7 +70,14 @@ describe("a loaded system", () => {
   })
 
   it("gets a report of the lost message and its fault after a liveness violation", async () => {
-    const { code, out } = await runCli("run", "rumour/storm", "--faults", "cut:first->second@0+1s", ...load)
+    const { code, out } = await runCli(
+      "run",
+      "rumour/storm",
+      "--faults",
+      "cut:first->second@0+1s",
+      "--verbose",
+      ...load,
+    )
     expect(code).toBe(1)
     expect(out).toMatch(/^ FAULTS +① one-way cut first→second at 0 ms for 1 s/m)
     expect(out).toMatch(/cut ?─+╳① tell \d+/)

@@ -118,12 +118,11 @@ describe("wide characters", () => {
     new Set(lines.map((line) => line.search(mark)).filter((column) => column >= 0))
 
   it.each([[[]], [["--ascii"]]])("a report fits 80 columns and its lanes are straight %j", async (flags) => {
-    const { out } = await runCli("run", "wide/storm", "--design", `tone=${wideText}`, ...load, ...flags)
+    const { out } = await runCli("run", "wide/storm", "--design", `tone=${wideText}`, "--verbose", ...load, ...flags)
     const lines = narrowed(out)
     const top = lines.findIndex((line) => line.includes("t (ms)"))
-    // The timeline is between the card and the other sections of the report.
-    const rest = lines.findIndex((line) => line.startsWith(" FOUND"))
-    const report = [...lines.slice(0, lines.indexOf("")), ...lines.slice(rest)]
+    // The timeline precedes the report.
+    const report = lines.slice(lines.findIndex((line) => line.includes(", seed 1")))
     expect(report[0]).toHaveLength(80)
     expect(report.filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([])
     const lanes = [...(lines[top] ?? "").matchAll(/\S+/g)].slice(2).map(({ index }) => index)

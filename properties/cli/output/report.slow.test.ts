@@ -22,20 +22,32 @@ const tokenOf = async (...args: readonly string[]): Promise<string> =>
   JSON.parse((await runOnce(...args, "--json")).out).token
 
 describe("a run that violates an invariant", () => {
-  it("prints its card, its totals, and then a report that ends with the replay command", async () => {
+  it("prints only its report, which ends with the replay command", async () => {
     const { code, out } = await runOnce(...lost)
     expect(code).toBe(1)
     const lines = out.split("\n")
     expect(lines[0]).toMatch(/^✗ acknowledged-writes-survive/)
-    const events = lines.findIndex((line) => line.startsWith("replication/lost-write · seed 1"))
-    const start = lines.findIndex((line) => line.startsWith(" FOUND"))
-    expect(lines.slice(0, events).join("\n")).toMatch(/ WHAT .* WHY .* FIX .* PRICE /s)
-    expect(start - events).toBeLessThanOrEqual(15)
-    expect(lines.length - start).toBeLessThanOrEqual(60)
-    expect(lines.filter((line) => line.startsWith("replay  "))).toEqual([lines.at(-3)])
-    expect(lines.at(-3)).toBe("replay  npx snowglobe run replication/lost-write --seed 1 --faults crash:n1@3s")
-    expect(lines.at(-1)).toMatch(/^build {3}snowglobe \d+\.\d+\.\d+ /)
+    expect(out).toMatch(/ WHAT .* WHY .* FIX .* PRICE .* FAULTS .*t \(ms\)/s)
+    expect(lines.length).toBeLessThanOrEqual(60)
+    expect(lines.filter((line) => line.startsWith("replay  "))).toEqual([lines.at(-2)])
+    expect(lines.at(-2)).toBe("replay  npx snowglobe run replication/lost-write --seed 1 --faults crash:n1@3s")
+    expect(out).not.toMatch(/violated after| RULE /)
     expect(out).not.toContain("\u001b")
+  })
+
+  it("adds the timeline and the details with --verbose", async () => {
+    const { out } = await runOnce(...lost, "--verbose")
+    expect(out).toMatch(/^replication\/lost-write · seed 1.*violated after.* CONCEPT .* QUESTION .* ANSWER .* RULE /s)
+    expect(out.split("\n").at(-1)).toMatch(/^build {3}snowglobe \d+\.\d+\.\d+ /)
+  })
+
+  it.each([[["run", "replication/split-brain"]], [lost]])("says how to shrink it: %j", async (args) => {
+    const { report } = JSON.parse((await runCli(...args, "--json", "--save", join(folder, "run.json"))).out)
+    expect((await runOnce(...args)).out).toContain(`\nshrink  ${report.shrink}\n`)
+    const command = report.shrink.replace("DIR", folder).split(" ").slice(2)
+    const { found } = JSON.parse((await runCliInline(...command, "--shrink", "0", "--jobs", "1", "--json")).out).report
+    expect(found.run).toBe(command.includes("--corpus") ? -1 : 0)
+    rmSync(join(folder, "run.json"))
   })
 
   it("has the same report in JSON, and in ASCII", async () => {
@@ -46,7 +58,8 @@ describe("a run that violates an invariant", () => {
     }
     expect(json.report).toMatchObject({ invariant: "acknowledged-writes-survive", scenario: "replication/lost-write" })
     const { problem, fix } = json.report.card
-    for (const line of [...problem.lines, ...fix.lines]) expect(text.replace(/\s+/g, " ")).toContain(line.text)
+    const { out: verbose } = await runOnce(...lost, "--verbose")
+    for (const line of [...problem.lines, ...fix.lines]) expect(verbose.replace(/\s+/g, " ")).toContain(line.text)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is a range
     expect(ascii).toMatch(/^[\x00-\x7f]*$/)
     expect(ascii.split("\n").length).toBe(text.split("\n").length)
@@ -56,9 +69,9 @@ describe("a run that violates an invariant", () => {
     const token = await tokenOf(...lost)
     const again = await runCli("replay", token)
     expect(again.code).toBe(1)
-    expect(again.out).toContain(" RULE ")
+    expect(again.out).toContain(" WHAT ")
     const early = await runCli("replay", token, "--at", "1s")
-    expect(early.out).not.toContain(" RULE ")
+    expect(early.out).not.toContain(" WHAT ")
     expect(early.out).toContain("replay  npx snowglobe")
   })
 })
@@ -66,7 +79,7 @@ describe("a run that violates an invariant", () => {
 describe("a run without a violation", () => {
   it("has no report, in text or in JSON", async () => {
     const { out } = await runOnce(...kept)
-    expect(out).not.toContain(" RULE ")
+    expect(out).not.toContain(" FAULTS ")
     expect(out).toMatch(/✔ \d+ invariants hold\n.*never checked: .*calls: \d+ of \d+ succeeded/s)
     expect(out.split("\n").length).toBeLessThanOrEqual(30)
     expect((await runOnce(...kept, "--verbose")).out).toContain("closest to a violation")
@@ -76,11 +89,11 @@ describe("a run without a violation", () => {
 
 describe("a scripted run", () => {
   it.each([
-    ["ring/transfer", /^✗ transfers-keep-the-total.* RERUN +Still fails without “crash s1”\./s],
+    ["ring/transfer", /^✗ transfers-keep-the-total.* FAULTS +1 fault, with no effect/s],
     ["ring/join-under-load", /^ CONCEPT +Consistent hashing.* CHANGE +placement=bare-ring/s],
-  ])("prints its card before the timeline: %s", async (name, card) => {
+  ])("starts with its card: %s", async (name, card) => {
     const { out } = await runCli("run", name)
-    expect(out.slice(0, out.indexOf(`${name} · seed 1`))).toMatch(card)
+    expect(out).toMatch(card)
     expect(JSON.parse((await runCli("run", name, "--json")).out).card).toMatchObject({ scenario: name })
   })
 })
@@ -97,10 +110,11 @@ describe("shake", () => {
       "4",
       "--jobs",
       "1",
+      "--verbose",
     )
     expect(code).toBe(1)
     const lines = out.split("\n")
-    expect(lines.length).toBeLessThanOrEqual(60)
+    expect(lines.filter((line) => line.startsWith("✗"))).toHaveLength(1)
     expect(lines[0]).toMatch(/^✗ recovers-the-durable-prefix/)
     expect(out).toMatch(
       / FOUND {4}in run (\d+) of \1 \([^.]+\)\s+after\s+[\d.]+\s+m?s,\s+shrunk\s+in\s+\d+\s+steps\s+to\s+\d\s+operations?,\s+1\s+fault/,

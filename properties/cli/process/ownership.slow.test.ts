@@ -51,7 +51,7 @@ describe("a loaded module", () => {
     const { code, out, err } = await runWith(hostile(0), [...violating, "--trace", "--until", "60s"])
     expect(code).toBe(1)
     expect(out.length).toBeGreaterThan(300_000)
-    expect(out).toMatch(/\nbuild {3}snowglobe .*\n$/)
+    expect(out).toMatch(/\nreplay {2}.*\n +add --tui .*\n$/)
     expect(err.match(/ignored an error .* the pool is gone at \S+\.ts:\d+/g)).toHaveLength(1)
     expect(err).toContain("cleaned up")
   })

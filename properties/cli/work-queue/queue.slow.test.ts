@@ -91,7 +91,7 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
     expect(requested.output.out).toBe(one.output.out)
     await holds(oneNode, { queue: server.url, numRuns: 200 })
     const lost = holds(oneNode, { queue: server.url, numRuns: 200, design: { write: "in-memory" } })
-    await expect(lost).rejects.toThrow(/RULE[\s\S]*replay/)
+    await expect(lost).rejects.toThrow(/FAULTS[\s\S]*replay/)
     worker.end()
     const incompatible = start("work", "--jobs", "1")
     const coordinator = start("shake", "register/storm", ...load)

@@ -27,7 +27,7 @@ describe("a system without calls", () => {
       nodes: { worker: ({ record }) => record("starts", "worker") },
       invariants: ({ facts }) => ({ once: atMostOnce("It starts once.", facts("starts").map(String)) }),
     })
-    await expect(holds(system)).rejects.toThrow(/worker occurs twice.*no operations.*① .* worker/s)
+    await expect(holds(system)).rejects.toThrow(/starts worker is recorded twice.*0 operations.*① .* worker/s)
   })
 })
 

@@ -201,7 +201,7 @@ it.each([
   const report = await reportOfScript(system, [], "latency:shop->sender=100ms@0,reset:sender->shop@250")
   expect(report.includes("response lost")).toBe(responds)
   expect(report).not.toContain("awaits the response")
-  expect(report).toMatch(/it occurs for the first time, at shop\..*it occurs again, at shop\./s)
+  expect(report).toMatch(/shop records orders it for the first time\..*shop records orders it again\./s)
 })
 
 it("data that arrives after its receiver has lost the connection is drawn as lost", async () => {
@@ -221,7 +221,7 @@ it("data that arrives after its receiver has lost the connection is drawn as los
   })
   const report = await reportOfScript(system, [], "latency:feed->reader=100ms@0,reset:reader->feed=one-sided@170")
   expect(diagramOf(report)).toMatch(/connection gone: hello─*╳②/)
-  expect(report).toContain("becomes pending.")
+  expect(report).toContain("reader records asks null.")
 })
 
 it.each(["/app.db", ":memory:"])(

@@ -86,7 +86,9 @@ describe("the diagram of a report", () => {
   })
 
   it("keeps the WORKLOAD heading if no operation is shown", () => {
-    expect(reported(mute).lines.join("\n")).toMatch(/^ WORKLOAD 12 operations, none of them in the diagram$/m)
+    expect(formatReport(reported(mute).report, { verbose: true }).join("\n")).toMatch(
+      /^ WORKLOAD 12 operations, none of them in the diagram$/m,
+    )
   })
 })
 

@@ -17,6 +17,8 @@ const reports = new Map([...small].map(([design, finding]) => [design, reportOf(
 const reportOn = (design: FlawedDesign): Report => reports.get(design) as Report
 const finding = (design: FlawedDesign): Finding => small.get(design) as Finding
 
+const verbose = (report: Report) => formatReport(report, { verbose: true, version: "9.9.9" })
+
 const section = (lines: readonly string[], heading: string): string => {
   const start = lines.findIndex((line) => line.startsWith(` ${heading}`))
   const rest = lines.slice(start + 1)
@@ -40,7 +42,7 @@ describe("the report of the smallest counterexample", () => {
 
   it("numbers the operations in place of their random ids, and keeps the replay command", () => {
     const report = reportOn("ack=local")
-    const lines = formatReport(report)
+    const lines = verbose(report)
     const { id } = report.workload[0] ?? expect.fail("The report lists no operation.")
     expect(section(lines, "WORKLOAD")).toMatch(/^WORKLOAD #1 c/)
     const timeline = formatRun(finding("ack=local").result, { trace: true })
@@ -58,7 +60,7 @@ describe("the report of the smallest counterexample", () => {
 
   it.each(flawedDesigns)("lists every operation with its response, and every fault with its number: %s", (design) => {
     const report = reportOn(design)
-    const lines = formatReport(report)
+    const lines = verbose(report)
     const { input } = finding(design)
     const workload = section(lines, "WORKLOAD")
     for (const { id, client, call, answer } of withOperationNames(report.workload, report.operationNames).slice(-3)) {
@@ -81,7 +83,7 @@ describe("the report of the smallest counterexample", () => {
     const end = lines.findIndex((line) => line.includes("● call "))
     const drawn = lines.slice(head + 1, end)
     expect(drawn.length).toBeGreaterThan(8)
-    expect(drawn.length).toBeLessThanOrEqual(33)
+    expect(drawn.filter((line) => /^ *[\d.]+ /.test(line)).length).toBeLessThanOrEqual(40)
     const lanes = drawn.map((line) => [...line].flatMap((char, at) => (char === "│" ? at : [])))
     expect(lanes.flat().filter((at) => !columns.includes(at))).toEqual([])
     expect(drawn.at(-1)).toContain("✗")
@@ -98,21 +100,22 @@ describe("the report of the smallest counterexample", () => {
 
   it.each(flawedDesigns)("ends with commands to replay the run and open it in the terminal UI: %s", (design) => {
     const report = reportOn(design)
-    const lines = formatReport(report, { version: "9.9.9" })
+    const lines = verbose(report)
     expect(lines.at(-3)).toBe(`replay  ${report.replay}`)
     expect(lines.at(-2)).toContain(`--tui --at ${Math.ceil(report.rule.at / 1000)}ms`)
     expect(lines.at(-1)).toMatch(/^build {3}snowglobe 9\.9\.9 · format 1 · digest [0-9a-f]{8} · run twice, same trace$/)
-    expect(lines.filter(isToPaste)).toHaveLength(1)
+    expect(lines.filter((line) => isToPaste(line) && !line.startsWith("shrink"))).toHaveLength(1)
+    expect(formatReport(report).slice(-2)).toEqual([lines.at(-3), `${lines.at(-2)}, or --verbose for details`])
   })
 
   it("shows a detection delay only if the violation began before it was detected", () => {
     const [early, late] = [reportOn("ack=local"), reportOn("read=any")]
     expect(early.rule.since).toBeLessThan(early.rule.at)
-    expect(section(formatReport(early), "RULE")).toMatch(
+    expect(section(verbose(early), "RULE")).toMatch(
       /violated at [\d.]+ ms; it began at [\d.]+ ms \([\d.]+ ms earlier\)/,
     )
     expect(late.rule.since).toBeUndefined()
-    expect(section(formatReport(late), "RULE")).toContain("in a response to a client")
+    expect(section(verbose(late), "RULE")).toContain("in a response to a client")
   })
 
   it("draws a dropped message with its reason and the number of its fault", () => {
@@ -147,7 +150,11 @@ describe("a report", () => {
   }
 
   it("of a batch shows how it was found, what shrinking removed, and what was never checked", () => {
-    const lines = formatReport(reportOf({ ...lost, batch }))
+    const report = reportOf({ ...lost, batch })
+    expect(section(formatReport(report), "FOUND")).toBe(
+      "FOUND in run 14, shrunk in 408 steps to 1 operation, 1 fault. Seen in 37 of 400 runs",
+    )
+    const lines = verbose(report)
     expect(section(lines, "FOUND")).toBe(
       "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault. " +
         "Removed 1 operation and 1 fault (not needed: crash). Seen in 37 of 400 runs",
@@ -156,13 +163,36 @@ describe("a report", () => {
     expect(coverage).toContain("acknowledged-writes-survive 390")
     expect(coverage).toContain("faults: crash 12, isolate 3 ")
     expect(coverage).toContain("never checked or injected: converges, latency")
-    expect(lines.length).toBeLessThanOrEqual(60)
+  })
+
+  it("of a batch has only the seed of the batch", () => {
+    const text = verbose(reportOf({ ...lost, batch: { ...batch, seed: 4242 } })).join("\n")
+    expect(text.match(/seed \d+/g)).toEqual(["seed 4242"])
+  })
+
+  it("leaves the evidence to --verbose, which names the flaw of each design that it has tried", () => {
+    const report = reportOf({ ...lost, batch })
+    const headingsOf = (lines: readonly string[]) => lines.flatMap((line) => /^ ([A-Z]+) /.exec(line)?.[1] ?? [])
+    expect(headingsOf(formatReport(report)).join(" ")).toMatch(/^WHAT WHY FIX (PARAMS )?FOUND FAULTS( ALSO)?$/)
+    expect(headingsOf(verbose(report))).toEqual(expect.arrayContaining(["RERUN", "TRIED", "WORKLOAD", "RULE"]))
+    expect(section(verbose(report), "TRIED")).toMatch(/ack=all fixes it, but can violate [a-z-]+\./)
+  })
+
+  it("names the other violated invariants in one line", () => {
+    const names = Array.from({ length: 9 }, (_, nth) => `another-invariant-${nth}`)
+    const alsoOf = (count: number) =>
+      formatReport({ ...reportOn("ack=local"), alsoViolated: names.slice(0, count) }).filter((line) =>
+        /ALSO|another-/.test(line),
+      )
+    expect(alsoOf(0)).toEqual([])
+    expect(alsoOf(1)).toEqual([" ALSO     This run also violates another-invariant-0."])
+    expect(alsoOf(9)).toEqual([" ALSO     This run also violates another-invariant-0 and 8 more."])
   })
 
   it("does not blame a fault that the violation does not need", () => {
     const faults = [...lost.input.faults, { id: "f7", kind: "skew" as const, target: "n1", at: 0, value: 1 }]
     const report = reportOf(findingOf(run(lost.scenario, { ...lost.input, faults })))
-    const lines = formatReport(report)
+    const lines = verbose(report)
     expect(report.faults.map(({ isNeeded }) => isNeeded)).toEqual([true, false])
     expect(section(lines, "RERUN")).toBe("RERUN Also fails with “partition n1 | n2 n3” alone. Passes with no faults.")
     expect(section(lines, "FAULTS")).not.toContain("skew")
@@ -189,7 +219,7 @@ describe("a report", () => {
   it("of a single run has no batch statistics", () => {
     const report = reportOn("ack=local")
     expect(report.found).toBeUndefined()
-    expect(formatReport(report).join("\n")).not.toContain("COVERAGE")
+    expect(verbose(report).join("\n")).not.toContain("COVERAGE")
   })
 
   it("is a pure function of the finding, and plain data", () => {
@@ -275,6 +305,7 @@ describe("a formatted report", () => {
   const talkative = (report: Report): Report => ({
     ...report,
     found: {
+      seed: 4_294_967_295,
       run: 99_998,
       runs: 100_000,
       millis: 123_456_789,

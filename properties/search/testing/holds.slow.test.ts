@@ -74,7 +74,7 @@ describe("holds", () => {
 
   it("runs a token of a command in the storm that the command has used", async () => {
     const { json } = await runCliInlineJson("run", "replication/storm", "--design", "ack=local")
-    await expect(holds(replication, { token: json.token, shrink: 0 })).rejects.toThrow(
+    await expect(holds(replication, { token: json.token, shrink: 0, verbose: true })).rejects.toThrow(
       `digest ${json.digest.slice(0, 8)}`,
     )
   })

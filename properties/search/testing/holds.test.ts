@@ -73,7 +73,7 @@ describe("holds", () => {
       const scenario = defineScenario({ system: oneNode, design: { write: "in-memory" }, topology })
       const result = run(scenario, { ...input, design: {} })
       fc.pre(result.verdict === "violated")
-      await expect(holds(oneNode, { token: tokenOfRun(result) ?? "", shrink: 0 })).rejects.toThrow(
+      await expect(holds(oneNode, { token: tokenOfRun(result) ?? "", shrink: 0, verbose: true })).rejects.toThrow(
         `digest ${result.digest.slice(0, 8)}`,
       )
     })

@@ -16,9 +16,7 @@ describe("thoroughly", () => {
       if (broken === undefined) return
       const report = reportOf({ scenario, input, result, invariant: broken.name })
       const page = formatReport(report)
-      // By default, a written card gets 10 more lines. Every report must still fit in 60 on request.
-      expect(page.length).toBeLessThanOrEqual(report.card.answer === "" ? 60 : 70)
-      expect(formatReport(report, { height: 60 }).length).toBeLessThanOrEqual(60)
+      expect(page.length).toBeLessThanOrEqual(60)
       expect(effectiveWidth(page)).toBeLessThanOrEqual(80)
     },
   )

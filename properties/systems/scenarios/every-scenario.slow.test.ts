@@ -1,9 +1,11 @@
 /** One pass over the scenarios. Each script runs once, for its fingerprint, its card and its expected verdict. */
 import { afterAll, describe, expect, it } from "vitest"
+import { cardInSteps, formatReport, invariantToExplain, reportOf } from "#search/report"
 import { drawValues, type Input, type RunResult, run } from "#simulator/run"
 import { finish } from "#simulator/util"
 import { scenarios } from "#systems"
 import { Rerunner, violationsOf } from "../../../src/search/report/card/rerunner.ts"
+import { effectiveWidth } from "../../search/report/line-width.ts"
 import { isLong, isThorough, rotating, sample } from "../../support/thorough/scale.ts"
 import { columnsOf } from "../../tools/fingerprints.ts"
 import { expectOpening } from "../../ui/opening-checks.ts"
@@ -58,6 +60,19 @@ describe.each(scenarios.map((each) => [each.name, each] as const))("%s", (name, 
   })
 
   if (isTraced) it("has a complete card, with a true cause and a correct fix", () => expectTrueCard(runs().rerunner))
+
+  if (isTraced && scenario.expects === "violated")
+    it("has a report of at most 60 lines of 80 columns", () => {
+      const { scripted: result, rerunner } = runs()
+      const invariant = invariantToExplain(result)
+      // The script of this scenario lacks its fault.
+      if (invariant === undefined) return expect(scenario.needsFault).toBe(true)
+      // The test above has made the reruns for this card.
+      const card = finish(cardInSteps(result, {}, rerunner)) ?? expect.fail("The scenario has no card.")
+      const lines = formatReport({ ...reportOf({ ...result, result, invariant }, { alone: true }), card })
+      expect(lines.length).toBeLessThanOrEqual(60)
+      expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
+    })
 
   if (opened.includes(scenario))
     it("opens paused on a question, and plays its steps", () => expectOpening(scenario, runToEnd.includes(scenario)))

@@ -13,6 +13,7 @@ import {
   type DuringFaultsOf,
   type Events,
   type EventuallyOptions,
+  events,
   expectIn,
   facts,
   type InvariantSpec,
@@ -118,7 +119,8 @@ export const eventsOf = (
     ),
   facts: (name) => {
     factNames.add(name)
-    return facts(RecordedValue).map((fact) => (fact.name === name ? fact.value : undefined))
+    const { kinds, to, facts: tags } = facts(RecordedValue).map((fact) => (fact.name === name ? fact.value : undefined))
+    return events(kinds, to, tags, name)
   },
   atEnd: (description, check, options) => {
     const attempt = (history: readonly Completion[]) =>

@@ -1,12 +1,13 @@
 /**
- * Formats a report as text, for a terminal or a slide. By default it has 60 lines of 80 columns, or 70 with a written card;
- * only commands may be wider. Colour carries no extra information.
+ * Formats a report as text, for a terminal or a slide. By default it has at most 60 lines of 80 columns; only commands may be wider.
+ * Colour carries no extra information.
  */
 
 import { operationName } from "#simulator/consistency"
 import {
   asciiOnly,
   type Card,
+  type CardLine,
   type CardSide,
   formatInstant,
   nameOfFault,
@@ -24,40 +25,31 @@ import type { Report } from "./report.ts"
 export interface ReportOptions {
   readonly ascii?: boolean
   readonly colour?: boolean
-  /** The maximum numbers of columns and lines. Commands may be wider. */
+  /** The maximum number of columns. Commands may be wider. */
   readonly width?: number
-  readonly height?: number
+  /** Adds the reruns, the workload, the coverage, the rule and the build, and lifts the limit on lines. */
+  readonly verbose?: boolean
   /** The version for the `build` line, such as `0.1.0`. */
   readonly version?: string
 }
 
-const defaultHeight = 60
-/** A written card has this many more lines: its concept, its price and its reference. */
-const writtenCardLines = 10
+const height = 60
 const left = 10
-/** Other sections are shortened before the diagram gets fewer rows than this. */
-const minRows = 12
+/** Other sections are shortened before the diagram gets fewer lines than this. */
+const minDiagramLines = 12
 
 /** Coverage is omitted for batches with fewer runs, where it means little. */
 const minRunsForCoverage = 25
 
-/** The maximum number of items in each section, and of lines per item. */
-interface DetailLevel {
-  readonly choices: number
-  readonly operations: number
-  readonly faults: number
+/** The maximum number of items in a section, and of lines per item. */
+interface Limits {
   readonly items: number
   readonly lines: number
 }
 
-/** From most to least detailed. The last level always leaves room for the diagram. */
-const detailLevels: readonly DetailLevel[] = [
-  { choices: 3, operations: 8, faults: 8, items: 5, lines: 3 },
-  { choices: 3, operations: 6, faults: 8, items: 4, lines: 2 },
-  { choices: 2, operations: 5, faults: 8, items: 3, lines: 1 },
-  { choices: 2, operations: 3, faults: 3, items: 2, lines: 1 },
-]
-const minDetail = detailLevels.at(-1) as DetailLevel
+const unlimited: Limits = { items: Number.POSITIVE_INFINITY, lines: Number.POSITIVE_INFINITY }
+const roomy: Limits = { items: 8, lines: 3 }
+const tight: Limits = { items: 8, lines: 1 }
 
 const seconds = (millis: number): string =>
   millis < 1000 ? `${Math.round(millis)} ms` : `${(millis / 1000).toFixed(1)} s`
@@ -68,144 +60,124 @@ type Lines = readonly string[]
 
 const marks = { passes: "✔ ", partly: "± ", fails: "✗ " }
 
-/** The sentences of one side of a card. Its setting introduces the line that explains it. */
-const sideLines = ({ setting, lines }: CardSide, width: number): Lines =>
+/** Whether a line of a card says what happened, why, or how to fix it. The others give evidence and a reference. */
+const isMain = ({ label, mark }: CardLine): boolean => mark === undefined && label !== "Rerun" && label !== "Read"
+
+/** The sentences of one side of a card, which are never shortened. Its setting introduces the line that explains it. */
+const sideLines = ({ setting, lines }: Pick<CardSide, "setting" | "lines">, width: number): Lines =>
   lines.flatMap(({ label, step, mark, text }) => {
-    const lead =
-      mark !== undefined
-        ? marks[mark]
-        : setting !== "" && ["Why", "Fix", "Change"].includes(label)
-          ? `${setting}: `
-          : ""
+    const hasSetting = setting !== "" && ["Why", "Fix", "Change"].includes(label)
+    const lead = mark !== undefined ? marks[mark] : hasSetting ? `${setting}: ` : ""
     return beside(` ${label.toUpperCase().padEnd(left - 3)}${step ?? ""}`, `${lead}${text}`, width, left)
   })
 
-/** The sentences of a card, which are never shortened. A written card starts with its concept, its question and its answer. */
-const cardLines = ({ concept, hook, question, answer, problem, fix }: Card, width: number): Lines => [
-  ...(answer === "" ? [] : beside(" CONCEPT", `${concept}: ${hook}. ${question} ${answer}`, width, left)),
-  ...sideLines(problem, width),
-  ...(fix === undefined ? [] : sideLines(fix, width)),
-]
+/** The concept, the question and the answer of a written card. */
+const conceptLines = ({ concept, hook, question, answer }: Card, width: number): Lines =>
+  Object.entries(answer === "" ? {} : { CONCEPT: `${concept}: ${hook}.`, QUESTION: question, ANSWER: answer }).flatMap(
+    ([heading, text]) => (text === "" ? [] : beside(` ${heading}`, text, width, left)),
+  )
 
 /** Formats the sections of a report. */
-class SectionFormatter {
+class Sections {
   readonly #report: Report
   readonly #width: number
-  readonly #detail: DetailLevel
+  readonly #limits: Limits
 
-  constructor(report: Report, width: number, detail: DetailLevel) {
+  constructor(report: Report, width: number, limits: Limits) {
     this.#report = report
     this.#width = width
-    this.#detail = detail
+    this.#limits = limits
   }
 
-  section(heading: string, text: string, max = this.#detail.lines): Lines {
-    return beside(` ${heading}`, text, this.#width, left, Math.min(max, this.#detail.lines))
+  get #isVerbose(): boolean {
+    return this.#limits === unlimited
   }
 
+  /** A section with one item for each text, if there is any. */
+  list(heading: string, texts: readonly string[], lines = this.#limits.lines): Lines {
+    const { items } = this.#limits
+    const shown = texts.length > items ? [...texts.slice(0, items - 1), `and ${texts.length - items + 1} more`] : texts
+    return shown.flatMap((text, nth) =>
+      beside(nth === 0 ? ` ${heading}` : "", text, this.#width, Math.max(left, heading.length + 2), lines),
+    )
+  }
+
+  /** The invariant, and the card. */
   head(): Lines {
-    const { invariant, scenario, seed, description, because, untolerated, card, changedParameters } = this.#report
-    const { choices, lines } = this.#detail
+    const { invariant, scenario, seed, found, description, because, untolerated, card, design } = this.#report
+    const [width, isVerbose, lines] = [this.#width, this.#isVerbose, this.#limits.lines + 1]
     const stated = /[.?!]$/.test(because) ? because : `${because}.`
     // The title already has the checker's sentence, and the card has the design values that its fix changes.
-    const problem = {
-      ...card.problem,
-      lines: card.problem.lines.filter(({ step, text }) => step !== undefined || text !== stated),
-    }
-    const isStep = problem.lines.some(({ text }) => text.startsWith(stated))
-    const design = this.#report.design.filter(
-      ({ choice, value }) => !problem.setting.split(" ").includes(`${choice}=${value}`),
-    )
-    const where = `${scenario}, seed ${seed}`
+    const isShown = (line: CardLine) => (line.step !== undefined || line.text !== stated) && (isVerbose || isMain(line))
+    const isStep = card.problem.lines.some(({ step, text }) => step !== undefined && text.startsWith(stated))
+    const otherChoices = design
+      .filter(({ choice, value }) => isVerbose && !card.problem.setting.split(" ").includes(`${choice}=${value}`))
+      .map((each) => `${each.choice}=${each.value} (instead of ${each.defaultValue}): ${each.description}`)
+    // The seed of a search finds the run again. The seed of the run itself is only of use inside its token.
+    const where = `${scenario}, seed ${found?.seed ?? seed}`
     const title = `✗ ${invariant}`
-    const gap = this.#width - widthOf(title) - widthOf(where)
+    const gap = width - widthOf(title) - widthOf(where)
+    const { changedParameters } = this.#report
     return [
       gap >= 2 ? `${title}${" ".repeat(gap)}${where}` : title,
-      ...beside("", description, this.#width, 2, Math.max(2, lines)),
-      ...(isStep ? [] : beside("", stated, this.#width, 2, lines + 1)),
-      ...(untolerated === undefined ? [] : beside(" VERDICT", untolerated, this.#width, left, 3)),
-      ...cardLines({ ...card, problem }, this.#width),
-      ...design
-        .slice(0, choices)
-        .flatMap(({ choice, value, description: does, defaultValue }, nth) =>
-          this.section(nth === 0 ? "DESIGN" : "", `${choice}=${value} (instead of ${defaultValue}): ${does}`),
-        ),
-      ...(design.length > choices ? this.section("", `and ${plural(design.length - choices, "other choice")}`) : []),
-      ...(changedParameters.length === 0 ? [] : beside(" PARAMS", changedParameters.join(" "), this.#width, left)),
+      ...beside("", description, width, 2, lines),
+      ...(isStep ? [] : beside("", stated, width, 2, lines)),
+      ...this.list("VERDICT", untolerated === undefined ? [] : [untolerated], lines + 1),
+      ...(isVerbose ? conceptLines(card, width) : []),
+      ...[card.problem, card.fix ?? []]
+        .flat()
+        .flatMap(({ setting, lines }) => sideLines({ setting, lines: lines.filter(isShown) }, width)),
+      ...this.list("DESIGN", otherChoices),
+      ...this.list("PARAMS", changedParameters.length === 0 ? [] : [changedParameters.join(" ")], lines),
     ]
   }
 
   found(): Lines {
     const { found, operations, faults } = this.#report
-    const small = `${plural(operations, "operation")}, ${plural(faults.length, "fault")}`
-    if (found === undefined) return this.section("FOUND", `in the given run: ${small}`, 2)
+    const size = `${plural(operations, "operation")}, ${plural(faults.length, "fault")}`
+    if (found === undefined) return this.list("FOUND", this.#isVerbose ? [`in the given run: ${size}`] : [])
     const { run, runs, how, millis, steps, isCutShort, shrunkAway: away, seenIn } = found
     const where = `in run ${run + 1}${run === 0 ? "" : ` of ${runs}`}${how === undefined ? "" : ` (${how})`}`
     const gone = [
       ...(away !== undefined && away.operations > 0 ? [plural(away.operations, "operation")] : []),
       ...(away !== undefined && away.faults > 0 ? [plural(away.faults, "fault")] : []),
     ]
-    const shrunk =
-      steps === 0
-        ? isCutShort
-          ? "not shrunk:"
-          : "with"
-        : `${isCutShort ? "partly " : ""}shrunk in ${plural(steps, "step")} to`
+    const unchanged = isCutShort ? "not shrunk:" : "with"
+    const shrunk = steps === 0 ? unchanged : `${isCutShort ? "partly " : ""}shrunk in ${plural(steps, "step")} to`
     // A kind may also be gone because a simpler fault has replaced it.
-    const kinds = away !== undefined && away.faults > 0 ? away.families.slice(0, 6).map(nameOfFault) : []
-    const removed = gone.length === 0 ? "" : `. Removed ${listed(gone)}`
+    const kinds = away !== undefined && away.faults > 0 ? away.families.map(nameOfFault) : []
+    const unneeded = kinds.length === 0 ? "" : ` (not needed: ${kinds.join(", ")})`
+    const removed = gone.length === 0 ? "" : `. Removed ${listed(gone)}${unneeded}`
     const seen = seenIn === undefined ? "" : `. Seen in ${seenIn} of ${runs} runs`
-    const summary = `${where} after ${seconds(millis)}, ${shrunk} ${small}`
-    const shortest = `in run ${run + 1}, ${shrunk} ${small}${seen}`
-    const whole = [
-      `${summary}${removed}${kinds.length === 0 ? "" : ` (not needed: ${kinds.join(", ")})`}${seen}`,
-      `${summary}${removed}${seen}`,
-      `${summary}${seen}`,
-    ].find((text) => beside("", text, this.#width, left).length <= this.#detail.lines)
-    return this.section("FOUND", whole ?? shortest)
+    if (!this.#isVerbose) return this.list("FOUND", [`in run ${run + 1}, ${shrunk} ${size}${seen}`], roomy.lines)
+    return this.list("FOUND", [`${where} after ${seconds(millis)}, ${shrunk} ${size}${removed}${seen}`])
   }
 
   workload(): Lines {
     const { workload, operations } = this.#report
-    if (operations === 0) return this.section("WORKLOAD", "no operations")
-    const shown = workload.slice(-this.#detail.operations)
-    const lines = shown.flatMap(({ id, client, at, call, answer, returnedAt }, nth) => {
-      const end =
-        answer === undefined || returnedAt === undefined
-          ? "no response before the violation"
-          : `${answer} (${ms(returnedAt)})`
-      return this.section(
-        nth === 0 ? "WORKLOAD" : "",
-        `${operationName(id)}  ${client} at ${ms(at)}: ${call} → ${end}`,
-        2,
-      )
+    if (operations === 0) return this.list("WORKLOAD", ["no operations"])
+    if (workload.length === 0)
+      return this.list("WORKLOAD", [`${plural(operations, "operation")}, none of them in the diagram`])
+    const shown = workload.map(({ id, client, at, call, answer, returnedAt }) => {
+      const end = returnedAt === undefined ? "no response before the violation" : `${answer} (${ms(returnedAt)})`
+      return `${operationName(id)}  ${client} at ${ms(at)}: ${call} → ${end}`
     })
     const others = operations - shown.length
-    if (shown.length === 0)
-      return this.section("WORKLOAD", `${plural(operations, "operation")}, none of them in the diagram`)
-    return others === 0 ? lines : [...lines, ...this.section("", `and ${others} more`)]
+    return this.list("WORKLOAD", others === 0 ? shown : [...shown, `and ${others} more`])
   }
 
   faults(): Lines {
     const { faults } = this.#report
-    if (faults.length === 0) return this.section("FAULTS", "none")
-    const shown = faults.filter(({ matters, isNeeded }) => isNeeded ?? matters).slice(0, this.#detail.faults)
+    const shown = faults.filter(({ matters, isNeeded }) => isNeeded ?? matters)
     const others = faults.filter((fault) => !shown.includes(fault))
-    const rest = others.every(({ isNeeded }) => isNeeded === false)
-      ? `${plural(others.length, "fault")} that the violation does not need; the card shows the run without ${others.length === 1 ? "it" : "them"}`
-      : shown.length === 0
-        ? `${plural(others.length, "fault")}, with no effect in the diagram`
-        : `${others.length} more`
-    return [
-      ...shown.flatMap(({ number, label, description }, nth) =>
-        this.section(nth === 0 ? "FAULTS" : "", `${circled(number)} ${label}: ${description}`, 2),
-      ),
-      ...(others.length === 0
-        ? []
-        : shown.length === 0
-          ? this.section("FAULTS", rest)
-          : this.section("", `and ${rest}`)),
+    const why = others.every(({ isNeeded }) => isNeeded === false)
+      ? " that the violation does not need"
+      : ", with no effect in the diagram"
+    const texts = [
+      ...shown.map(({ number, label, description }) => `${circled(number)} ${label}: ${description}`),
+      ...(others.length === 0 ? [] : [`${shown.length === 0 ? "" : "and "}${plural(others.length, "fault")}${why}`]),
     ]
+    return this.list("FAULTS", faults.length === 0 ? ["none"] : texts)
   }
 
   disk(): Lines {
@@ -214,16 +186,7 @@ class SectionFormatter {
     const [name, other] = model === "ext4" ? ["ext4 (data=ordered)", "posix"] : ["strict POSIX", "ext4"]
     const rerun = `The same run ${passesOnOther ? "passes" : "also fails"} with disk: "${other}". `
     const text = `The disk is ${name}. ${passesOnOther === undefined ? "" : rerun}Unsynced changes to ${firstFew(paths)} were lost.`
-    return beside(" DISK", text, this.#width, left, 3)
-  }
-
-  /** A section with one item for each text, if there is any. */
-  list(heading: string, texts: readonly string[]): Lines {
-    const { items: max, lines } = this.#detail
-    const shown = texts.length > max ? [...texts.slice(0, max - 1), `and ${texts.length - max + 1} more`] : texts
-    return shown.flatMap((text, nth) =>
-      beside(nth === 0 ? ` ${heading}` : "", text, this.#width, Math.max(left, heading.length + 2), lines + 1),
-    )
+    return this.list("DISK", [text], this.#limits.lines + 2)
   }
 
   /** The number of lines that rows take, without the header. */
@@ -233,8 +196,8 @@ class SectionFormatter {
 
   diagram(max: number): Lines {
     const { cast, diagram } = this.#report
-    let rows = topRows(diagram.rows, max)
-    while (this.heightOf(rows) > max) rows = topRows(rows, rows.length - 1)
+    let { rows } = diagram
+    while (this.heightOf(rows) > max) rows = withoutFarthest(rows)
     const lanes = lanesOf(cast, rows)
     const quiet = cast.filter((id) => !lanes.includes(id) && !rows.some(({ text }) => text.startsWith(`${id}#`)))
     const out = diagram.past - rows.filter(({ drawn }) => drawn !== "broken").length
@@ -249,6 +212,7 @@ class SectionFormatter {
     ]
   }
 
+  /** When the invariant was violated. By default it is stated only if a longer deadline may satisfy the invariant. */
   rule(): Lines {
     const { required, seen, at, since, isInResponse, calmAt, cutoff } = this.#report.rule
     const start = this.#report.faults.length > 0 ? "faults stopped" : "the wait began"
@@ -258,55 +222,59 @@ class SectionFormatter {
         : since !== undefined && since < at
           ? `violated at ${ms(at)}; it began at ${ms(since)} (${ms(at - since)} earlier)`
           : `violated at ${ms(at)}${isInResponse ? ", in a response to a client" : ""}`
-    return [
-      ...(required === undefined ? [] : this.#ruling(" RULE     required", required)),
-      ...(seen === undefined ? [] : this.#ruling("          seen", seen)),
-      ...this.section(required === undefined && seen === undefined ? "RULE" : "", when, 4),
-    ]
+    if (!this.#isVerbose) return this.list("RULE", cutoff?.later?.isTrue ? [when] : [], roomy.lines)
+    return this.list(
+      "RULE",
+      [required && `required: ${required}`, seen && `seen: ${seen}`, when].flatMap((text) => text || []),
+    )
   }
 
-  #ruling(heading: string, text: string): Lines {
-    return beside(heading, text, this.#width, left + 10, Math.min(2, this.#detail.lines))
-  }
-
-  otherwise(): Lines {
-    const { otherwise } = this.#report
-    if (otherwise === undefined) return []
-    const { because } = otherwise
-    const command = otherwise.replay === undefined ? [] : [`${" ".repeat(left)}${otherwise.replay}`]
-    return [...this.section("ALSO", `Another run violates it differently: ${because}`, 2), ...command]
+  /** The other violations: those of this run, and a different one that shrinking has found. */
+  also(): Lines {
+    const { alsoViolated, otherwise } = this.#report
+    const sentences = alsoViolated.map((_, omitted) => {
+      const names = [...alsoViolated.slice(0, alsoViolated.length - omitted), ...(omitted ? [`${omitted} more`] : [])]
+      return `This run also violates ${listed(names)}.`
+    })
+    const fits = (text: string) => this.#isVerbose || left + widthOf(text) <= this.#width
+    const other = otherwise && `Another run violates it differently: ${otherwise.because}`
+    const texts = [sentences.find(fits) ?? sentences.at(-1), other].flatMap((text) => text ?? [])
+    const command = otherwise?.replay === undefined ? [] : [`${" ".repeat(left)}${otherwise.replay}`]
+    return [...this.list("ALSO", texts), ...command]
   }
 
   coverage(): Lines {
     const { coverage } = this.#report
-    if (coverage === undefined || coverage.runs < minRunsForCoverage || this.#detail !== detailLevels[0]) return []
+    if (coverage === undefined || coverage.runs < minRunsForCoverage) return []
     const { runs, exercised, fired, neverExercised, neverFired } = coverage
     const counted = (all: readonly (readonly [string, number])[]) =>
       all.map(([name, times]) => `${name} ${times}`).join(", ")
     const never = [...neverExercised, ...neverFired.map(nameOfFault)]
-    return [
-      ...this.section("COVERAGE", `runs (of ${runs}) that checked each invariant: ${counted(exercised)}`, 3),
-      ...(fired.length === 0
-        ? []
-        : this.section("", `faults: ${counted(fired.map(([kind, times]) => [nameOfFault(kind), times]))}`, 2)),
-      ...(never.length === 0 ? [] : this.section("", `never checked or injected: ${never.join(", ")}`, 2)),
-    ]
+    return this.list("COVERAGE", [
+      `runs (of ${runs}) that checked each invariant: ${counted(exercised)}`,
+      ...(fired.length === 0 ? [] : [`faults: ${counted(fired.map(([kind, times]) => [nameOfFault(kind), times]))}`]),
+      ...(never.length === 0 ? [] : [`never checked or injected: ${never.join(", ")}`]),
+    ])
   }
 
+  /** The commands. The build is stated by default only if the run does not repeat. */
   end(version: string | undefined): Lines {
-    const { replay, rule, build } = this.#report
-    const at = `${Math.ceil(rule.at / 1000)}ms`
-    const screen = replay === undefined ? [] : replay.includes(" replay ") ? [`--tui --at ${at}`] : ["--tui"]
+    const { replay, shrink, found, rule, build } = this.#report
+    const at = replay?.includes(" replay ") ? ` --at ${Math.ceil(rule.at / 1000)}ms` : ""
+    const flags = `add --tui${at} for the terminal UI${this.#isVerbose ? "" : ", or --verbose for details"}`
     const again =
       build.same === undefined ? "run once" : build.same ? "run twice, same trace" : "run twice, traces differ"
     const name = version === undefined ? [] : [`snowglobe ${version}`]
     const built = [...name, `format ${build.format}`, `digest ${build.digest.slice(0, 8)}`, again]
+    const viaCorpus = shrink?.includes(" --corpus DIR")
+      ? ["        first create the folder DIR, and replay with --save DIR/run.json"]
+      : []
     return [
+      ...(found?.isCutShort ? ["shrink  stopped early; search again with more time for shrinking"] : []),
+      ...(shrink === undefined ? [] : [`shrink  ${shrink}`, ...viaCorpus]),
       `replay  ${replay ?? "too long for a token: --save FILE, then snowglobe replay FILE"}`,
-      ...screen.map(
-        (flags) => `        add ${flags} to open the terminal UI${flags.includes("at") ? " at the violation" : ""}`,
-      ),
-      cut(`build   ${built.join(" · ")}`, this.#width),
+      ...(replay === undefined ? [] : [`        ${flags}`]),
+      ...(this.#isVerbose || build.same === false ? [cut(`build   ${built.join(" · ")}`, this.#width)] : []),
       ...(build.parting === undefined ? [] : beside("", `${build.parting}.`, this.#width, left - 2, 4)),
     ]
   }
@@ -328,9 +296,8 @@ const waiting = (calmAt: number, cutoff: LivenessCutoff | undefined): string => 
     : `. It is still false at ${ms(later.at)}; if it needs longer, set its within option`
 }
 
-/** The `max` rows with the highest priority, in their original order. */
-const topRows = (rows: readonly ReportRow[], max: number): readonly ReportRow[] => {
-  if (rows.length <= max) return rows
+/** Drops the most distant row, and the earliest of several. A change and the message that caused it go together. */
+const withoutFarthest = (rows: readonly ReportRow[]): readonly ReportRow[] => {
   // A request adds little to the call right before it, and a return to its response.
   const rankOf = (row: ReportRow, before = rows[rows.indexOf(row) - 1]) => {
     const isRequest =
@@ -338,18 +305,14 @@ const topRows = (rows: readonly ReportRow[], max: number): readonly ReportRow[] 
     const isReturn = row.drawn === "returned" && row.rank > 0 && before?.at === row.at && before.rank <= row.rank
     return isRequest || isReturn ? Math.max(row.rank, essential + 2) : row.rank
   }
-  const kept = new Set(rows.toSorted((a, b) => rankOf(a) - rankOf(b) || b.entry - a.entry).slice(0, max))
-  return rows.filter((row) => kept.has(row))
+  const farthest = rows.reduce((a, b) => (rankOf(b) > rankOf(a) ? b : a))
+  const isPartner = (row: ReportRow) => (row.cause ?? row.entry) === (farthest.cause ?? farthest.entry)
+  return rows.filter((row) => row !== farthest && (!isPartner(row) || row.rank < rankOf(farthest) || row.rank === 0))
 }
-
-const headings =
-  /^ (VERDICT|CONCEPT|WHAT|RERUN|FIX|CHANGE|PRICE|TRIED|READ|DESIGN|FOUND|WORKLOAD|FAULTS|DISK|WARNING|CONNECTIONS|STDERR|RULE|WHY|ALSO|COVERAGE)\b/
 
 /** Makes headings bold and violations red. */
 const colourise = (line: string): string =>
-  line
-    .replace(headings, (heading) => `\u001b[1m${heading}\u001b[22m`)
-    .replace(/✗ .*$|^(replay|build) /, (text) => (text.startsWith("✗") ? `\u001b[31m${text}\u001b[39m` : text))
+  line.replace(/^ [A-Z]{3,}\b/, "\u001b[1m$&\u001b[22m").replace(/✗ .*$/, "\u001b[31m$&\u001b[39m")
 
 const styled = (lines: Lines, { ascii, colour }: ReportOptions): Lines => {
   const plain = lines.map(printable)
@@ -358,49 +321,42 @@ const styled = (lines: Lines, { ascii, colour }: ReportOptions): Lines => {
 }
 
 /** Formats the sentences of a card as lines of text. */
-export const formatCard = (card: Card, options: Omit<ReportOptions, "height" | "version"> = {}): readonly string[] =>
-  styled(cardLines(card, options.width ?? defaultReportWidth), options)
+export const formatCard = (card: Card, options: Omit<ReportOptions, "verbose" | "version"> = {}): readonly string[] => {
+  const { width = defaultReportWidth } = options
+  const sides = [card.problem, card.fix ?? []].flat().flatMap((side) => sideLines(side, width))
+  return styled([...conceptLines(card, width), ...sides], options)
+}
 
-/** Formats a report as lines of text, with as much detail as fits in `height` lines. Its first paragraph is the card. */
+/** Formats a report as lines of text. Its diagram gets the lines that the other sections leave. */
 export const formatReport = (report: Report, options: ReportOptions = {}): readonly string[] => {
-  const { width = defaultReportWidth, height = defaultHeight + (report.card.answer === "" ? 0 : writtenCardLines) } =
-    options
+  const { width = defaultReportWidth, verbose = false } = options
   const named = withOperationNames(report, report.operationNames)
-  const page = (detail: DetailLevel) => {
-    const formatter = new SectionFormatter(named, width, detail)
+  const pageWith = (limits: Limits) => {
+    const sections = new Sections(named, width, limits)
     const above = [
-      ...formatter.head(),
-      "",
-      ...formatter.found(),
-      ...formatter.workload(),
-      ...formatter.faults(),
-      ...formatter.disk(),
+      ...sections.head(),
+      ...sections.found(),
+      ...(verbose ? sections.workload() : []),
+      ...sections.faults(),
+      ...sections.disk(),
       ...obstaclesOf(named).flatMap((advice) => beside(" WARNING", advice, width, left)),
       "",
     ]
-    const below = [
-      "",
-      ...formatter.list("CONNECTIONS", named.connections),
-      ...formatter.list("STDERR", named.stderr),
-      ...formatter.rule(),
-      ...formatter.otherwise(),
-      ...formatter.coverage(),
-      "",
+    const notes = [
+      ...sections.list("CONNECTIONS", named.connections, limits.lines + 1),
+      ...sections.list("STDERR", named.stderr, limits.lines + 1),
+      ...sections.rule(),
+      ...sections.also(),
+      ...(verbose ? sections.coverage() : []),
     ]
-    const end = formatter.end(options.version)
+    const below = [...(notes.length === 0 ? [] : ["", ...notes]), "", ...sections.end(options.version)]
     // The 3 lines are the diagram's header, legend and note.
-    const room = height - above.length - below.length - end.length - 3
-    return { room, lines: () => [...above, ...formatter.diagram(Math.max(minRows, room)), ...below, ...end] }
+    const room = verbose ? Number.POSITIVE_INFINITY : height - above.length - below.length - 3
+    const fits =
+      room >= Math.max(minDiagramLines, sections.heightOf(named.diagram.rows.filter(({ rank }) => rank <= essential)))
+    return fits || limits === tight
+      ? [...above, ...sections.diagram(Math.max(minDiagramLines, room)), ...below]
+      : undefined
   }
-  const { rows } = report.diagram
-  const needed = Math.min(minRows, rows.length)
-  const preferred = Math.max(
-    needed,
-    new SectionFormatter(named, width, minDetail).heightOf(rows.filter(({ rank }) => rank <= essential)),
-  )
-  // Only the last level omits needed faults, which is worse than omitting essential rows.
-  const pages = detailLevels.slice(0, -1).map(page)
-  const { lines } =
-    pages.find(({ room }) => room >= preferred) ?? pages.findLast(({ room }) => room >= needed) ?? page(minDetail)
-  return styled(lines(), options)
+  return styled(pageWith(verbose ? unlimited : roomy) ?? pageWith(tight) ?? [], options)
 }

@@ -21,9 +21,11 @@ import {
   resolveSetup,
   run,
   type Scenario,
+  shellQuote,
   textSanitizer,
   withLoadFlags,
 } from "#simulator/run"
+import { launcher } from "#simulator/text"
 import { finish } from "#simulator/util"
 import type { Fault } from "#simulator/world"
 import { describeConnections } from "./analysis/connections.ts"
@@ -38,7 +40,7 @@ import { analyseAlone, violationOf } from "./card/analysis.ts"
 import { explainViolation } from "./card/card.ts"
 import { formatCall } from "./card/cause.ts"
 import { defaultCard } from "./card/default-card.ts"
-import { Rerunner } from "./card/rerunner.ts"
+import { Rerunner, violationsOf } from "./card/rerunner.ts"
 import type { BatchSummary, Finding } from "./finding.ts"
 import { kindsNeverFired } from "./pass-report.ts"
 
@@ -103,7 +105,7 @@ export interface Report {
   readonly size: Readonly<Record<string, number>>
   /** Those of them that differ from the scenario's values, each as `name=value`. */
   readonly changedParameters: readonly string[]
-  readonly found?: Omit<BatchSummary, "exercised" | "faultsFired" | "drawnFrom" | "otherwise" | "seed"> & {
+  readonly found?: Omit<BatchSummary, "exercised" | "faultsFired" | "drawnFrom" | "otherwise"> & {
     /** What shrinking removed. */
     readonly shrunkAway?: { readonly operations: number; readonly faults: number; readonly families: readonly string[] }
   }
@@ -140,11 +142,15 @@ export interface Report {
     readonly calmAt?: number
     readonly cutoff?: LivenessCutoff
   }
+  /** The other invariants that the run violates. */
+  readonly alsoViolated: readonly string[]
   /** A different reason for a violation of the same invariant, and the command that replays it. */
   readonly otherwise?: { readonly because: string; readonly replay?: string }
   readonly coverage?: Coverage
   /** The command that replays the run; absent if the input is too long for a token. */
   readonly replay?: string
+  /** The command that shrinks the run, if no search has found it, and it has many operations or a fault that it does not need. */
+  readonly shrink?: string
   readonly build: {
     readonly format: number
     readonly digest: string
@@ -272,9 +278,10 @@ const coverageOf = ({ runs, exercised, faultsFired }: BatchSummary, scenario: Sc
 
 const foundOf = ({ scenario, batch, input }: Finding): Pick<Report, "found" | "coverage"> => {
   if (batch === undefined) return {}
-  const { run, runs, how, millis, steps, isCutShort, seenIn, drawnFrom } = batch
+  const { seed, run, runs, how, millis, steps, isCutShort, seenIn, drawnFrom } = batch
   return {
     found: {
+      seed,
       run,
       runs,
       ...(how !== undefined && { how }),
@@ -293,6 +300,16 @@ const otherwiseOf = ({ scenario, batch }: Finding): Pick<Report, "otherwise"> =>
   const { because, input } = batch.otherwise
   const replay = replayCommand(run(scenario, input, { keep: "nothing" }))
   return { otherwise: { because: textSanitizer(input)(because), ...(replay !== undefined && { replay }) } }
+}
+
+/** A search starts with the inputs of its corpus and with the script, and shrinks the first one that violates the invariant. */
+const shrinkCommand = ({ scenario, input, invariant }: Finding, replay = ""): string => {
+  const isScript = replay.startsWith(`${launcher} run `) && !replay.includes(" --faults ")
+  const design = Object.entries(input.design).map(([choice, value]) => ` --design ${choice}=${value}`)
+  const search = isScript
+    ? replay.replace(" run ", " shake ")
+    : `${launcher} shake ${scenario.name} --corpus DIR${design.join("")}`
+  return `${search} --invariant ${shellQuote(invariant)}`
 }
 
 /**
@@ -330,6 +347,7 @@ export const reportOf = (
   const rows = rowsOf(result, violated, slice, { rows: maxRows, lanes: maxLanes(defaultReportWidth) })
   const disk = diskDependenceOf(finding, rows, isSearched)
   const replay = replayCommand(result, finding.invariant)
+  const isLarge = input.operations.length > fewOperations || input.faults.some(({ id }) => needed?.has(id) === false)
   return {
     scenario: scenario.name,
     seed: input.seed,
@@ -365,8 +383,10 @@ export const reportOf = (
         cutoff: livenessCutoffOf(result, violated, alone),
       }),
     },
+    alsoViolated: violationsOf(result).filter((name) => name !== invariant),
     ...otherwiseOf(finding),
     ...(replay !== undefined && { replay }),
+    ...(finding.batch === undefined && isLarge && { shrink: shrinkCommand(finding, replay) }),
     build: { format: input.format, digest: result.digest, ...determinism },
   }
 }
@@ -383,9 +403,10 @@ const checkDeterminism = (result: RunResult): Pick<Report["build"], "same" | "pa
 export const withLoadFlagsInReport = (report: Report, load: readonly string[]): Report => {
   const loaded = <A extends { readonly replay?: string }>(section: A): A =>
     section.replay === undefined ? section : { ...section, replay: withLoadFlags(section.replay, load) }
-  const { otherwise } = report
+  const { otherwise, shrink } = report
   return {
     ...loaded(report),
+    ...(shrink && { shrink: withLoadFlags(shrink, load) }),
     ...(otherwise && { otherwise: loaded(otherwise) }),
   }
 }

@@ -61,7 +61,7 @@ import { assertRemote, writePage } from "./subprocess.ts"
 
 /**
  * The options of `holds`. It also takes those of fast-check, such as `numRuns` (default: 100), `seed` (default: a new
- * random seed), `path`, `examples` and `verbose`.
+ * random seed), `path`, `examples` and `verbose`, which also adds the details to the report.
  */
 export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   /** Overrides of the scenario's design. */
@@ -187,9 +187,9 @@ const expectPass = (scenario: Scenario, options: HoldsOptions, tally: SweepTally
 }
 
 /** The lines of a finding's report. With `save`, it also writes the replay page. */
-const reported = (finding: Finding, { save }: HoldsOptions): readonly string[] => {
+const reported = (finding: Finding, { save, verbose }: HoldsOptions): readonly string[] => {
   const load = filesToReplay(finding.scenario) ?? []
-  const lines = formatReport(withLoadFlagsInReport(reportOf(finding), load))
+  const lines = formatReport(withLoadFlagsInReport(reportOf(finding), load), { verbose: Boolean(verbose) })
   const token = tokenOfRun(finding.result, finding.invariant)
   // If no command can load the system, only the test itself can repeat the run.
   const report =

@@ -76,7 +76,7 @@ export {
   type Zoom,
 } from "./display/board-model.ts"
 export { clone } from "./display/clone.ts"
-export { formatPlainData, type Labels, labelFor, labels } from "./display/labels.ts"
+export { formatField, formatPlainData, type Labels, labelFor, labels } from "./display/labels.ts"
 export {
   type ComputedMetrics,
   gauge,
@@ -93,6 +93,7 @@ export {
   isStateFact,
   itemSet,
   keyValueList,
+  type StateFact,
   type StateView,
   showState,
   waitsFor,
@@ -107,6 +108,7 @@ export {
   deliveries,
   type EventOrigin,
   type Events,
+  events,
   exits,
   facts,
   faults,

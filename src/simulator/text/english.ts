@@ -14,3 +14,7 @@ const maxNames = 12
 /** Joins names with spaces. A long list becomes its first 3 names and a count. */
 export const firstFew = (names: readonly string[]): string =>
   names.length <= maxNames ? names.join(" ") : `${names.slice(0, 3).join(" ")} and ${names.length - 3} more`
+
+/** Converts a tag such as `NotLeader` to `not leader`. */
+export const formatTag = (tag: string): string =>
+  /^[A-Z][a-z]/.test(tag) ? tag.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase() : tag

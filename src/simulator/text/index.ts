@@ -1,6 +1,6 @@
 /** Text for people: free of control characters, measured in terminal columns, and in correct English. */
 export { escapeControls, printable, quote } from "./controls.ts"
-export { firstFew, listed, plural } from "./english.ts"
+export { firstFew, formatTag, listed, plural } from "./english.ts"
 export { launcher } from "./launcher.ts"
 export { beside, fillLines, wrap, wrapHard } from "./layout.ts"
 export { formatInteger, formatMillis, formatSeconds } from "./numbers.ts"

@@ -19,7 +19,7 @@ describe("the refunds example", () => {
     expect([create, second, more, violation.input.faults]).toEqual([{ _tag: "create" }, first, [], []])
     expect(violation.input.operations).toHaveLength(3)
     const { order } = first as { order?: string }
-    const report = formatReport(reportOf({ scenario, ...violation }, { alone: true }), { width: 200 })
+    const report = formatReport(reportOf({ scenario, ...violation }, { alone: true }), { width: 200, verbose: true })
     expect(report.filter((line) => line.includes(`ms: refund ${order} →`))).toHaveLength(2)
   })
 })

@@ -55,15 +55,15 @@ const runDefault = (system: ReturnType<typeof gossip>): RunResult => {
   return run(scenario, scenario.script(1))
 }
 
-const page = (result: RunResult): string => {
+const page = (result: RunResult, verbose = true): string => {
   const { scenario, input } = result
   const invariant = firstViolated(result)?.name ?? "none"
-  return formatReport(reportOf({ scenario, input, result, invariant })).join(" ").replace(/\s+/g, " ")
+  return formatReport(reportOf({ scenario, input, result, invariant }), { verbose }).join(" ").replace(/\s+/g, " ")
 }
 
 describe("a liveness condition that is unmet at the end of a run", () => {
   it("is reported with the time that it needs, and holds with that deadline", () => {
-    const report = page(runDefault(gossip("1 minute")))
+    const report = page(runDefault(gossip("1 minute")), false)
     const needed = /It becomes true by [\d.]+ ms: set within: "(\d+ seconds)" to allow for that/.exec(report)?.[1]
     expect(needed).toBe("59 seconds")
     expect(runDefault(gossip("1 minute", { within: needed as "59 seconds" })).verdict).toBe("holds")

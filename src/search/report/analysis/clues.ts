@@ -4,13 +4,14 @@
  */
 
 import { type Entry, Kind, type Trace } from "#simulator/kernel"
-import { isDataLoss, isStatement, isUnevenRead, type TcpSegment } from "#simulator/kit"
+import { isDataLoss, isStatement, isTcpUpkeep, isUnevenRead, type TcpSegment } from "#simulator/kit"
 import { fileOperationOf, formatDuration, formatInstant, type RunResult } from "#simulator/run"
 import { firstFew, listed, plural } from "#simulator/text"
+import { MessageKind } from "#simulator/world"
 import { changesData, halfOpen, quoteOf, silentAmong, unansweredIn } from "./connections.ts"
 import { longTransit } from "./fault-attribution.ts"
 import type { ViolatedInvariant } from "./happened-before.ts"
-import { isWrite, pathOf, type RunSteps } from "./steps.ts"
+import { isOutage, isWrite, pathOf, type RunSteps } from "./steps.ts"
 
 export interface Clue {
   readonly entry: Entry
@@ -204,6 +205,41 @@ export const cluesOf = (
       : []
   })
 
+  /** What a stuck node that a fault has hit sent first after that fault, and what it then kept sending. */
+  const aftermathOf = (node: number): readonly Clue[] => {
+    const hits = steps.at(node).filter((step) => step.kind !== Kind.heal && steps.faultsOf(step).length > 0)
+    const fault = hits.findLast(isOutage) ?? hits[0]
+    if (fault === undefined) return []
+    const isRequest = (entry: Entry) =>
+      entry.kind === Kind.send &&
+      entry.node === node &&
+      entry.detail !== MessageKind.answer &&
+      entry.index > fault.index
+    const fateOf = ({ index }: Entry) => trace.entry(steps.drawnAt(index))
+    // A connection that is opened without trouble, or closed, says less than the data that it carries.
+    const isTelling = (sent: Entry) =>
+      isTcpUpkeep(sent.value)
+        ? steps.effectsOf(sent.index).some(({ index }) => steps.has(index))
+        : !/^~(end|reset)$/.test(`${segmentOf(sent)._tag}`)
+    const sent = entries.filter((entry) => isRequest(entry) && isTelling(entry))
+    const last = sent.at(-1)
+    if (last === undefined) return [{ entry: fault, what: `After the fault, ${id(node)} sends no further request` }]
+    const isKept = (entry: Entry) => steps.shapeOf(entry) === steps.shapeOf(last)
+    const first = sent.find((entry) => !isKept(entry))
+    const kept = sent.filter((entry) => isKept(entry) && entry.index > (first?.index ?? -1))
+    const clue = (entry: Entry, verb: string, more = "") => ({
+      entry: fateOf(entry),
+      what: `${verb} ${quote(entry)} to ${id(entry.peer)}${more}`,
+    })
+    const [start = last] = kept
+    const often = ` ${kept.length} times, until ${formatInstant(last.at)} ms`
+    const begins = clue(first ?? start, `After the fault, ${id(node)} sends`)
+    if (kept.length < repeats) return [begins]
+    return first === undefined
+      ? [{ ...begins, what: `${begins.what}${often}` }]
+      : [begins, clue(start, `${id(node)} then sends`, often)]
+  }
+
   const loop = stuck.length > 0 ? crashLoop() : []
   if (loop.length > 0) return [...loop, ...leftovers]
   return [
@@ -216,5 +252,6 @@ export const cluesOf = (
     ...silent.slice(0, repeats),
     ...halfOpens.slice(0, 1),
     ...leftovers,
+    ...(silent.length + halfOpens.length > 0 ? [] : (stuck.map(aftermathOf).find(({ length }) => length > 0) ?? [])),
   ]
 }

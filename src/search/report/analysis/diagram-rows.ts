@@ -7,8 +7,8 @@ import { type Fault, faultShape } from "#simulator/world"
 import { isOwnStop } from "./clues.ts"
 import { longTransit } from "./fault-attribution.ts"
 import type { ViolatedInvariant } from "./happened-before.ts"
-import { essential, polling, type Slice } from "./slice.ts"
-import { isFate } from "./steps.ts"
+import { essential, type Slice } from "./slice.ts"
+import { isFate, polling } from "./steps.ts"
 
 /** How a row is drawn. */
 type RowKind =
@@ -29,6 +29,8 @@ export interface ReportRow {
   readonly reason?: string
   /** The number of the fault that caused it. */
   readonly fault?: number
+  /** For a change of state: the entry of the message that caused it. */
+  readonly cause?: number
   /** The number of similar rows that are omitted. */
   readonly more?: number
   /** Set on a request that took effect, and whose response never arrived. */
@@ -49,8 +51,8 @@ interface Ranked {
 
 /** Up to this many equal steps each get a row. */
 const maxRepeats = 3
-/** Steps that are further away than `maxRank` only fill up a diagram to `minRows`. */
-const maxRank = 4.5
+/** Steps at `maxRank` or further away only fill up a diagram to `minRows`. */
+const maxRank = 4
 const minRows = 10
 
 const drawnAs = new Map<number, RowKind>([
@@ -157,7 +159,8 @@ export const rowsOf = (
     const { entry, rank } = ranked
     const { node, peer, kind: origin } = steps.originOf(entry)
     const added = [node, origin === Kind.send ? peer : -1].filter((each) => each >= 0 && !lanes.has(each))
-    if (kept.size >= (rank > maxRank ? minRows : limits.rows)) break
+    const isFull = kept.size >= (rank >= maxRank ? minRows : limits.rows)
+    if (isFull && !steps.partnersOf(entry).some(({ index }) => kept.get(index)?.rank === rank)) continue
     if (kept.has(entry.index) || isRedundant(slice, entry)) continue
     if (rank > essential && lanes.size + new Set(added).size > limits.lanes) continue
     for (const each of added) lanes.add(each)
@@ -212,6 +215,7 @@ export const rowsOf = (
       ...(reason !== undefined && { reason }),
       ...(fault !== undefined && { fault: input.faults.indexOf(fault) + 1 }),
       ...(clues.some((clue) => clue.isUnanswered && clue.entry.index === index) && { isUnanswered: true }),
+      ...(entry.kind === Kind.fact && steps.partnersOf(entry).length > 0 && { cause: entry.cause }),
       ...(more !== undefined && { more }),
       ...(isLong && { wraps: true }),
       rank,

@@ -5,8 +5,9 @@
 import type { Invocation } from "#simulator/consistency"
 import { type Entry, Kind } from "#simulator/kernel"
 import { isStateFact, isStatement, isTcpUpkeep, isUnevenRead, type TcpSegment } from "#simulator/kit"
-import { entryFormatter, fileOperationOf, type RunResult } from "#simulator/run"
+import { entryFormatter, fileOperationOf, type RunResult, textSanitizer } from "#simulator/run"
 import { type Fault, MessageKind, targetsOneMessage } from "#simulator/world"
+import { type Change, changesIn } from "./changes.ts"
 import { changesData, connectionsAt, type TracedConnection } from "./connections.ts"
 import { FaultAttribution, longTransit } from "./fault-attribution.ts"
 
@@ -15,10 +16,17 @@ const maxEntries = 20_000
 /** A step with more words than this, such as a list of all keys, is not about any of them. */
 const maxWords = 40
 
+/** A step with this many others of its shape is a heartbeat or polling. */
+export const polling = 12
+
 /** Libraries look for these paths to inspect the machine, to find a native addon, or to quote the source of a stack frame. */
 const ofRuntime = /^\/(proc|sys|usr\/bin)\/|(^|\/)node:|\/node_modules\//
 
 export const isFate = ({ kind }: Entry): boolean => kind === Kind.deliver || kind === Kind.drop || kind === Kind.hold
+
+const outages = new Set<number>([Kind.crash, Kind.stopped, Kind.pause, Kind.reset, Kind.damage, Kind.refuse])
+
+export const isOutage = ({ kind }: Entry): boolean => outages.has(kind)
 
 /** The path of a disk entry. */
 export const pathOf = ({ value }: Entry): string => Object(value).path ?? ""
@@ -44,6 +52,8 @@ export class RunSteps {
   /** The entries up to the violation, and the steps among them. */
   readonly entries: readonly Entry[]
   readonly all: readonly Entry[]
+  /** What each write of a node's state changes, by its index. */
+  readonly changes: ReadonlyMap<number, Change>
   readonly connections: readonly TracedConnection[]
   /** The deliveries of data for a connection that the receiver no longer had, each with the loss of the connection. */
   readonly discarded: ReadonlyMap<number, Entry>
@@ -70,6 +80,7 @@ export class RunSteps {
     this.inputIds = new Set(result.input.operations.map(({ id }) => id))
     this.attribution = new FaultAttribution(result)
     this.entries = Array.from({ length: last + 1 - first }, (_, nth) => trace.entry(first + nth))
+    this.changes = changesIn(this.entries)
     this.connections = connectionsAt(trace, last)
     this.discarded = new Map(this.connections.flatMap(({ discarded }) => discarded))
     this.databases = new Set(this.entries.flatMap(({ node, value }) => (isStatement(value) ? node : [])))
@@ -119,6 +130,7 @@ export class RunSteps {
       if (kind === Kind.fault || kind === Kind.heal) return !targetsOneMessage((value as Fault).kind)
       if (kind === Kind.sync) return this.faultsOf(entry).length > 0
       if (kind === Kind.boot) return n > 0
+      if (this.changes.has(index)) return this.changes.get(index)?.fields.length !== 0
       return kind !== Kind.write && kind !== Kind.log && kind !== Kind.duplicate && !isUnevenRead(value)
     }
   }
@@ -145,6 +157,14 @@ export class RunSteps {
   /** Whether the handler of a message has recorded or stored anything. */
   hasEffect({ index }: Entry): boolean {
     return this.effectsOf(index).some(({ kind }) => kind === Kind.fact || kind === Kind.write)
+  }
+
+  /** The message that has caused a change of state, or the changes that a message has caused. A reader needs both or neither. */
+  partnersOf({ index, kind, cause }: Entry): readonly Entry[] {
+    const isChange = (each: number) => this.changes.has(each) && this.has(each)
+    if (kind === Kind.deliver) return this.effectsOf(index).filter((each) => isChange(each.index))
+    const message = isChange(index) && this.has(cause) ? this.#result.trace.entry(cause) : undefined
+    return message?.kind === Kind.deliver ? [message] : []
   }
 
   /** The entry at which an entry is drawn. For a send, that is the delivery or the loss of its message. */
@@ -193,9 +213,14 @@ export class RunSteps {
     return this.inputIds.has(id) ? id : ""
   }
 
+  /** The label of a step. A write shows only what it changes, unless its system has its own words for the whole value. */
   textOf(entry: Entry): string {
     const origin = this.originOf(entry)
-    const text = this.#texts.get(origin.index) ?? this.#format(origin)
+    const known = this.#texts.get(origin.index)
+    if (known !== undefined) return known
+    const [whole, changed] = this.changes.get(origin.index)?.labels?.map(textSanitizer(this.#result.input)) ?? []
+    const label = this.#format(origin)
+    const text = changed !== undefined && label.endsWith(` ${whole}`) ? changed : label
     this.#texts.set(origin.index, text)
     return text
   }
@@ -211,12 +236,13 @@ export class RunSteps {
     return this.#byShape.get(this.shapeOf(entry)) ?? []
   }
 
-  /** What a step may be about: its operation, the words of its label, and the values that the label leaves out. */
+  /** What a step may be about: its operation, and the names of what it changes, or else the words of its label and its values. */
   keysOf(entry: Entry): ReadonlySet<string> {
     const origin = this.originOf(entry)
     const isData = origin.kind === Kind.fact || (origin.kind === Kind.send && !segmentOf(origin)._tag?.startsWith("~"))
     const text = this.textOf(entry)
-    const words = new Set([...wordsOf(text), ...valuesOf(isData ? origin.value : text)])
+    const names = this.changes.get(origin.index)?.names
+    const words = new Set(names ?? [...wordsOf(text), ...valuesOf(isData ? origin.value : text)])
     return new Set([this.operationOf(entry.index) || [], ...(words.size > maxWords ? [] : words)].flat())
   }
 

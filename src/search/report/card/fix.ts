@@ -1,6 +1,6 @@
 /** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
 
-import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
+import { type Design, declarationOf, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
 import {
   applyConstraints,
   type CardLine,
@@ -31,7 +31,7 @@ export interface Attempt {
   /** Design values or parameters, by name. */
   readonly change: Design
   readonly outcome: Outcome
-  /** The first invariant that the run violates, if any. */
+  /** The first invariant that the run violates, or else one that the change is declared to violate in other runs. */
   readonly violated?: string | undefined
 }
 
@@ -83,11 +83,11 @@ const requiredParameters = (scenario: Scenario, { size }: Input): Design => {
   return Object.fromEntries(names.map((name) => [name, String(required[name])]))
 }
 
-/** Whether every design value of a change is declared correct. */
-const hasCorrectValues = (scenario: Scenario, input: Input, change: Design): boolean =>
-  choicesOf(scenario, input).every(({ name, values }) => {
+/** The invariants that the design values of a change are declared to violate. */
+const flawsOf = (scenario: Scenario, input: Input, change: Design): readonly string[] =>
+  choicesOf(scenario, input).flatMap(({ name, values }) => {
     const declaration = values[change[name] ?? ""]
-    return declaration === undefined || isCorrect(declaration)
+    return declaration === undefined ? [] : violatedBy(declaration)
   })
 
 /** Whether the design as a whole is declared to violate an invariant. */
@@ -140,12 +140,13 @@ export function* findFix(
     const changed = withChange(scenario, input, change)
     // A preferred fix may leave another flaw in place, which the scenario needs in order to show the first one.
     const isLucky = isKnownToViolate(scenario, changed, invariant)
-    const isSafe = hasCorrectValues(scenario, input, change) && (change === preferred || !isLucky)
+    const [flaw] = flawsOf(scenario, input, change)
+    const isSafe = flaw === undefined && (change === preferred || !isLucky)
     const result = yield* isSafe && fix === undefined ? runCandidate(changed) : rerunner.checked(changed)
     if (result === undefined) break
     const outcome = outcomeOf(result, invariant, isSafe ? "passes" : isLucky ? "lucky" : "flawed")
     if (outcome === "passes" && fix === undefined) fix = change
-    else others.push({ change, outcome, violated: violationsOf(result)[0] })
+    else others.push({ change, outcome, violated: violationsOf(result)[0] ?? flaw })
   }
   return { fix, others: others.filter(({ change }) => fix === undefined || isAlternative(change, fix)) }
 }
@@ -153,7 +154,7 @@ export function* findFix(
 const wording: Readonly<Record<Outcome, readonly [mark: CardLine["mark"], one: string, several: string]>> = {
   passes: ["passes", "also fixes it", "also fix it"],
   lucky: ["partly", "passes only by luck", "pass only by luck"],
-  flawed: ["partly", "has another flaw", "have other flaws"],
+  flawed: ["partly", "fixes it, but can violate", "fix it, but can violate"],
   trades: ["partly", "fixes it, but violates", "fix it, but violate"],
   unchecked: ["partly", "leaves too little to check", "leave too little to check"],
   fails: ["fails", "does not fix it", "do not fix it"],
@@ -168,8 +169,8 @@ export const triedLines = (attempts: readonly Attempt[], fix: Design = {}): read
       if (first === undefined) return []
       const more = rest.length === 1 ? rest[0] : `${rest.length} other settings`
       const alone = Object.keys(fix).length > 1 ? " alone" : ""
-      const [violated, ...further] = new Set(alike.map((each) => each.violated))
-      const what = outcome !== "trades" ? "" : further.length === 0 ? ` ${violated}` : " other invariants"
+      const violated = [...new Set(alike.map((each) => each.violated))]
+      const what = outcome === "trades" || outcome === "flawed" ? ` ${violated.join(" or ")}` : ""
       const subject = rest.length === 0 ? `${first}${alone} ${one}` : `${first} and ${more}${alone} ${several}`
       return { mark, text: `${subject}${what}.` }
     })

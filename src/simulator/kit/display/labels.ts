@@ -2,13 +2,14 @@
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
+import { formatTag } from "#simulator/text"
 import { isUnresolved } from "../define/call-references.ts"
 import type { ParameterValues } from "../define/system.ts"
 import { isCheck } from "../invariants/invariant.ts"
 import { formatLoadFact } from "../load/users.ts"
 import { formatStatement, isSqlStatement } from "../protocol-decoders/postgres-statements.ts"
 import { isDataLoss, isRedisCommand } from "../protocol-decoders/resp.ts"
-import { isFailed, type RequestMessage, rpcCodecsOf } from "../rpc/codecs.ts"
+import { done, isFailed, type RequestMessage, rpcCodecsOf } from "../rpc/codecs.ts"
 import { formatHttpOrTcp } from "../rpc/http-messages.ts"
 import { isStateFact, type StateFact } from "./node-state.ts"
 
@@ -21,10 +22,6 @@ const formatStateFact = ({ name, of, things, durable }: StateFact, format: (valu
   return `${name}: ${durable === "deleted" ? "deletes " : ""}${parts.length === 0 ? "empty" : parts.join(", ")}`
 }
 
-/** Converts a tag such as `NotLeader` to `not leader`. */
-const formatTag = (tag: string): string =>
-  /^[A-Z][a-z]/.test(tag) ? tag.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase() : tag
-
 const isRecord = (value: unknown): value is object =>
   typeof value === "object" &&
   value !== null &&
@@ -33,7 +30,7 @@ const isRecord = (value: unknown): value is object =>
   !("_tag" in value)
 
 /** Formats a value inside another. A record without a tag keeps its keys, as in `{ r2: 1 }`. */
-const formatField = (value: unknown): string => {
+export const formatField = (value: unknown): string => {
   if (!isRecord(value)) return value === "" ? '""' : formatPlainData(value)
   const fields = Object.entries(value).map(([name, each]) => `${name}: ${formatField(each)}`)
   return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`
@@ -55,6 +52,8 @@ const formatWith = (value: unknown, formatPart: (part: unknown) => string): stri
   if (tag === "ok") return formatPlainData(rest.value)
   // The fields of a request are in its payload.
   const { payload = rest } = tag !== "" && Object.keys(rest).length === 1 ? rest : {}
+  // A request without a payload is only its name.
+  if (payload === done) return formatTag(tag)
   const fields = isRecord(payload) ? Object.entries(payload) : [["payload", payload] as const]
   // The tag names a single field.
   const held =

@@ -9,6 +9,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
 import type { CheckerContext, Completion, Invocation, Outcome } from "#simulator/consistency"
+import { formatTag } from "#simulator/text"
 import { type Entry, Facts, type Fault, faultShape, Kind, MessageKind } from "#simulator/world"
 import * as Is from "../define/argument-checks.ts"
 import { clone } from "../display/clone.ts"
@@ -113,6 +114,8 @@ export interface Events<out A> {
   readonly kinds: readonly Kind[]
   /** The tags of the facts that the stream reads. If undefined, it may read any fact. @internal */
   readonly facts?: readonly string[] | undefined
+  /** What sentences call the fact that the stream reads, if it reads only one. @internal */
+  readonly name?: string | undefined
   /**
    * Subscribes a callback. Returns the handler that must be called with each entry of these `kinds`. A stream with state passes
    * that state to `keep`, so that a view can copy it. @internal
@@ -134,10 +137,15 @@ export interface Events<out A> {
 }
 
 /** Creates a stream from its subscribe function. */
-export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: readonly string[]): Events<A> => {
+export const events = <A>(
+  kinds: readonly Kind[],
+  to: Events<A>["to"],
+  facts?: readonly string[],
+  name?: string,
+): Events<A> => {
   /** A stream whose `handlerOf` turns the values of this one into its own. It is called once for each subscriber. */
   const derive = <B>(handlerOf: (emit: Emit<B>, keep: Keep) => Emit<A>): Events<B> =>
-    events(kinds, (emit, keep = (state) => state) => to(handlerOf(emit, keep), keep), facts)
+    events(kinds, (emit, keep = (state) => state) => to(handlerOf(emit, keep), keep), facts, name)
   const mapAccum: Events<A>["mapAccum"] = (initial, read) =>
     derive((emit, keep) => {
       const own = keep({ state: initial() })
@@ -150,6 +158,7 @@ export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: r
   return {
     kinds,
     facts,
+    name,
     to,
     map: (read) =>
       derive((emit) => (value, cursor) => {
@@ -267,6 +276,7 @@ export const facts = <const F extends readonly Fact[]>(...schemas: F): Events<F[
       if (wire !== undefined) emit(wire.read(fact) as F[number]["Type"], cursor)
     },
     [...wires.keys()],
+    wires.size === 1 ? formatTag([...wires.keys()].join()) : undefined,
   )
 }
 

@@ -46,7 +46,7 @@ export interface Explanation {
   readonly because: string
   /** The steps that led to the violation, each as `[at, description]`. */
   readonly steps?: readonly ViolationStep[]
-  /** What the invariant required. The report prints it beside `seen`. */
+  /** What the invariant required. A verbose report prints it beside `seen`. */
   readonly required?: string
   /** What happened instead. */
   readonly seen?: string

@@ -22,6 +22,13 @@ const problem = Is.shape(
   (value) => value === false || (typeof value === "string" && value !== ""),
 )
 
+/** An id with the name of the fact that it comes from, as in `committed 1`. An id of several words describes itself. */
+const factOf = ({ name }: Events<unknown>, id: string | number): string | undefined =>
+  name === undefined || `${id}`.includes(" ") ? undefined : `${name} ${id}`
+
+/** A sentence that starts with digits would run into the number of its step. */
+const subjectOf = (id: string | number): string => (typeof id === "number" ? `the value ${id}` : id)
+
 /**
  * A safety invariant over all pairs of events. `conflict` returns an explanation if the later event contradicts the
  * earlier one, and otherwise false.
@@ -51,7 +58,10 @@ export const never = <A>(
 export const agreement = <Key extends string | number, Value extends string | number | boolean | null>(
   description: string,
   events: Events<{ readonly key: Key; readonly value: Value }>,
-  format: (key: Key, value: Value, node: string) => string = (key, value, node) => `${node} has ${value} for ${key}`,
+  format: (key: Key, value: Value, node: string) => string = (key, value, node) => {
+    const fact = factOf(events, key)
+    return fact === undefined ? `${node} has ${value} for ${key}` : `${node} records ${fact} as ${value}`
+  },
 ): InvariantSpec =>
   always(description, ({ on, check }) => {
     const first = new Map<Key, SeenEvent<Value>>()
@@ -94,13 +104,21 @@ export const atMostOnce = (description: string, events: Events<string | number>)
     const first = new Map<string | number, EventOrigin>()
     on(events, (name, at) => {
       const before = first.get(Is.checked(Is.scalar, name, "an id"))
-      // A sentence that starts with digits would run into the number of its step.
-      const subject = typeof name === "number" ? `the value ${name}` : name
-      const steps: Explanation["steps"] = [
-        [before, `${subject} occurs for the first time${before?.node ? `, at ${before.node}` : ""}`],
-        [at, `${subject} occurs again${at.node ? `, at ${at.node}` : ""}`],
-      ]
-      check(before === undefined, () => ({ because: `${subject} occurs twice`, reason: "twice", steps }))
+      check(before === undefined, () => {
+        const [fact, subject] = [factOf(events, name), subjectOf(name)]
+        const occurs = (node: string | undefined, when: string) =>
+          fact === undefined
+            ? `${subject} occurs ${when}${node ? `, at ${node}` : ""}`
+            : `${node} records ${fact} ${when}`
+        return {
+          because: fact === undefined ? `${subject} occurs twice` : `${fact} is recorded twice`,
+          reason: "twice",
+          steps: [
+            [before, occurs(before?.node, "for the first time")],
+            [at, occurs(at.node, "again")],
+          ],
+        }
+      })
       first.set(name, before ?? at)
     })
   })
@@ -159,13 +177,14 @@ export const leadsTo = <Name extends string | number>(
       on(begun, (name, at) => void (done.has(Is.checked(Is.scalar, name, "an id")) || open.set(name, at)))
       return () => {
         const [first] = open
-        return (
-          first && {
-            because: `${first[0]} has not completed`,
-            reason: "open",
-            steps: [[first[1], `${first[0]} becomes pending`]],
-          }
-        )
+        if (first === undefined) return undefined
+        const [id, at] = first
+        const [start, end] = [factOf(begun, id), factOf(ended, id)]
+        return {
+          because: end === undefined ? `${subjectOf(id)} has not completed` : `no node has recorded ${end}`,
+          reason: "open",
+          steps: [[at, start === undefined ? `${subjectOf(id)} becomes pending` : `${at.node} records ${start}`]],
+        }
       }
     },
     options,

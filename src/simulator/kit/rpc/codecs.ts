@@ -30,7 +30,7 @@ export interface WireCodec {
 }
 
 /** The encoding of a void value. It is not undefined, because a handler that returns undefined sends no response. */
-const done = "ok"
+export const done = "ok"
 const nothing: WireCodec = {
   isPlain: true,
   out: () => done,

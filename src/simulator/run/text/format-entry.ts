@@ -85,6 +85,9 @@ export const entryFormatter = (
         const { id, call, outcome } = value as Completion
         // A final check that keeps failing has this outcome, although no node need have refused anything.
         if (isCheck(call) && outcome._tag === "refused") return `${operationName(id)}: ${outcome.reason}`
+        // The response of a final check has what is wrong, by the description of its invariant.
+        if (isCheck(call) && outcome._tag === "ok")
+          return `${operationName(id)}: ${sanitize(Object.values(Object(outcome.value)).join("; ")) || "ok"}`
         return outcome._tag === "ok"
           ? `${operationName(id)}: ${label(outcome, call)}`
           : `${operationName(id)}: ${outcome._tag}, ${outcome.reason}`

@@ -24,11 +24,14 @@ const renamed = (value: unknown, names: OperationNames): unknown => {
   if (Array.isArray(value)) return value.map((each) => renamed(each, names))
   if (value?.constructor !== Object) return value
   return Object.fromEntries(
-    Object.entries(value).map(([key, each]) => [key, key === "replay" ? each : renamed(each, names)]),
+    Object.entries(value).map(([key, each]) => [
+      key,
+      key === "replay" || key === "shrink" ? each : renamed(each, names),
+    ]),
   )
 }
 
-/** Renames the operations in every string of plain data, except in `replay` commands. */
+/** Renames the operations in every string of plain data, except in the commands `replay` and `shrink`. */
 export const withOperationNames = <A>(data: A, names: OperationNames): A =>
   Object.keys(names).length === 0 ? data : (renamed(data, names) as A)
 
