@@ -89,7 +89,7 @@ describe("a run without a violation", () => {
 
 describe("a scripted run", () => {
   it.each([
-    ["ring/transfer", /^✗ transfers-keep-the-total.* FAULTS +1 fault, with no effect/s],
+    ["ring/transfer", /^✗ transfers-keep-the-total.* FAULTS +1 fault that the violation does not need/s],
     ["ring/join-under-load", /^ CONCEPT +Consistent hashing.* CHANGE +placement=bare-ring/s],
   ])("starts with its card: %s", async (name, card) => {
     const { out } = await runCli("run", name)

@@ -17,7 +17,7 @@ export interface Analysis extends FixSearch {
   readonly slice: Slice
   /** The faults that the violation needs. It is absent if there were no reruns, or if those faults alone cause another violation. */
   readonly needed?: Input["faults"]
-  /** The run with only the `needed` faults, and the same run with the fix. */
+  /** The run that the card describes, which has only the `needed` faults unless the card is a written one, and the same run with the fix. */
   readonly problem: Traced
   readonly fixed: Traced | undefined
   /** The operations that the violation is about, including its hidden `causes`. */
@@ -65,7 +65,7 @@ export function* analyse(
   const calls = causes.map((cause) => formatCall(problem.result, cause))
   const found = {
     violated,
-    ...(result === smaller && { needed: faults.kept }),
+    ...((result === smaller || (!mayOmit && faults.isMinimal)) && { needed: faults.kept }),
     problem,
     fixed: fixedResult && (yield* read(fixedResult)),
     fix,
