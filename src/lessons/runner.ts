@@ -52,7 +52,7 @@ const checkRequirements = ({ requirements }: Lesson, result: RunResult): TrialRe
     }
     const reading = requirement.measure(result)
     // A value that could not be measured is NaN, and does not meet the requirement.
-    if (!(reading.value <= requirement.max)) return { unmet: `${text} Here, ${reading.text}.` }
+    if (!(reading.value <= requirement.max)) return { unmet: `${text} By the end, ${reading.text}.` }
   }
   return {}
 }
