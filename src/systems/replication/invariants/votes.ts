@@ -1,7 +1,7 @@
-/** The invariant of votes: a node cannot take one back, not even by losing its disk. */
+/** The invariant of votes: a vote counts only in its own epoch, and a node cannot take one back, not even by losing its disk. */
 import type { LogPosition } from "#simulator/consistency"
 import { always, type EventOrigin, facts, sends } from "#simulator/kit"
-import { Rebuilt, Recovered } from "../facts.ts"
+import { Elected, Rebuilt, Recovered } from "../facts.ts"
 import { isPeerMessage } from "../messages.ts"
 import { formatNames } from "./consensus.ts"
 import { logChanges, ObservedLogs } from "./observed-logs.ts"
@@ -28,7 +28,7 @@ interface Campaign {
  * either the node follows a primary of that epoch or a later one, or the candidate can no longer win.
  */
 export const votesAreBinding = always(
-  "A node votes once per epoch. After it loses its disk, it rejoins only once its forgotten votes can no longer elect a primary.",
+  "A node votes once per epoch, and the vote counts only in that epoch. After it loses its disk, it rejoins only once its forgotten votes can no longer elect a primary.",
   ({ on, check, parameters: { nodes = 1 } }) => {
     const quorumOf = observeQuorums(on, nodes)
     const lostDisks = observeLostDisks(on)
@@ -36,6 +36,8 @@ export const votesAreBinding = always(
     /** The votes of each node, by epoch. */
     const cast = new Map<string, Map<number, { readonly candidate: string; readonly at: EventOrigin }>>()
     const campaigns = new Map<string, Campaign>()
+    /** The nodes that have ever voted for a candidate, by the same keys as `campaigns`. */
+    const supporters = new Map<string, Set<string>>()
     /** The nodes that are being rebuilt: when each restarted, and where its log ended before that. */
     const losses = new Map<string, { readonly at: EventOrigin; readonly end: LogPosition }>()
 
@@ -46,6 +48,7 @@ export const votesAreBinding = always(
     on(votes, ({ epoch, candidate, end }, at) => {
       const { node } = at
       if (end !== undefined) campaigns.set(`${epoch} ${node}`, { epoch, end, quorum: quorumOf(node), at })
+      supporters.set(`${epoch} ${candidate}`, (supporters.get(`${epoch} ${candidate}`) ?? new Set<string>()).add(node))
       const own = cast.get(node) ?? new Map()
       const first = own.get(epoch) ?? { candidate, at }
       cast.set(node, own.set(epoch, first))
@@ -57,6 +60,20 @@ export const votesAreBinding = always(
       check(first.candidate === candidate, () => ({
         because: `${node} votes for both ${first.candidate} and ${candidate} in epoch ${epoch}`,
         steps: [[first.at, `${node} votes for ${first.candidate} in epoch ${epoch}`], step],
+      }))
+    })
+    // An election without a majority is caught here, also if no rival happens to win the same epoch.
+    on(facts(Elected), ({ epoch }, at) => {
+      const campaign = campaigns.get(`${epoch} ${at.node}`)
+      if (campaign === undefined) return
+      const voters = [...(supporters.get(`${epoch} ${at.node}`) ?? [])]
+      check(campaign.quorum.isMetBy(voters), () => ({
+        because: `${at.node} becomes the primary of epoch ${epoch}, in which it has the votes of only ${formatNames(voters)}`,
+        reason: "a primary lacks a majority of the votes",
+        steps: [
+          [campaign.at, `${at.node} requests votes in epoch ${epoch}`],
+          [at, `${at.node} becomes the primary`],
+        ],
       }))
     })
     on(facts(Rebuilt), (_, at) => {
