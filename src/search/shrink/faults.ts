@@ -1,12 +1,12 @@
 /**
- * Shrinking passes that simplify faults. They replace a complex fault by a simple one, merge two faults into one, and
+ * Shrinking passes that simplify faults. They replace a complex fault by a simple one, merge several faults into one, and
  * replace a probabilistic fault, such as 30 % loss, by faults on single messages.
  */
 
 import { dropReasons, Kind } from "#simulator/kernel"
 import type { RunResult } from "#simulator/run"
-import { endOf, type Fault, type FaultKind, faultShape, linkEnds, linksOf } from "#simulator/world"
-import { removeUnneeded } from "./delta-debugging.ts"
+import { endOf, type Fault, type FaultKind, faultShape, groupsOf, linkEnds, linksOf, nodesOf } from "#simulator/world"
+import { removalCandidates, removeUnneeded } from "./delta-debugging.ts"
 import { affectedNodes, type ClusterShape, clusterOf, complexity, fullRate, isRate, simpleKinds } from "./measures.ts"
 import type { Reduction } from "./shrink-state.ts"
 
@@ -30,21 +30,11 @@ const simplerThan = (fault: Fault, cluster: ClusterShape): readonly Fault[] => {
   }
   if (rank > complexity("cut") && faultShape(fault.kind).targetKind === "link")
     candidates.push(withKind(fault, "cut", fault.target))
-  // Try narrower targets.
-  const ends: readonly string[] | undefined = linkEnds(fault.target)
-  if (ends?.some((end) => end === "*") === true) {
-    const [left, right] = ends.map((end) =>
-      end !== "*" ? [end] : fault.kind === "reset" ? [...cluster.nodes, ...cluster.clients] : cluster.nodes,
-    )
-    for (const from of left ?? []) {
-      for (const to of right ?? []) {
-        if (from !== to) candidates.push({ ...fault, target: `${from}->${to}` })
-      }
-    }
-  }
-  if (faultShape(fault.kind).targetKind === "nodes" && nodes.length > 1) {
-    for (const node of nodes) candidates.push({ ...fault, target: node })
-    for (const node of nodes) candidates.push({ ...fault, target: nodes.filter((each) => each !== node).join("+") })
+  // A wildcard is narrowed one end at a time. All pairs of a large cluster would be hundreds of candidates.
+  const [from, to] = linkEnds(fault.target) ?? []
+  for (const end of fault.kind === "reset" ? [...cluster.nodes, ...cluster.clients] : cluster.nodes) {
+    if (from === "*" && end !== to) candidates.push({ ...fault, target: `${end}->${to}` })
+    if (to === "*" && end !== from) candidates.push({ ...fault, target: `${from}->${end}` })
   }
   if (fault.kind === "upgrade") for (const node of nodes) candidates.push(withKind(fault, "stop", node))
   if (fault.mode !== undefined) {
@@ -65,6 +55,64 @@ export const simplifyFaults = (reduction: Reduction): void => {
       reduction.tryCandidate({ ...reduction.smallest, faults: replaceAt(reduction.smallest.faults, i, simpler) }),
     )
   }
+}
+
+/** Removes nodes from each partition, and from each fault on a list of nodes. It removes halves first, so a large group needs few runs. */
+export const narrowGroups = (reduction: Reduction): void => {
+  const { nodes } = clusterOf(reduction)
+  for (const { id, kind } of reduction.smallest.faults) {
+    const { targetKind } = faultShape(kind)
+    const sidesOf = ({ target }: Fault) =>
+      targetKind === "nodes" ? [nodesOf(target, nodes)] : (groupsOf(target) ?? [])
+    const current = () => reduction.smallest.faults.find((each) => each.id === id) as Fault
+    for (const side of targetKind === "groups" ? [0, 1] : targetKind === "nodes" ? [0] : []) {
+      const tryWith = (members: readonly string[]): boolean => {
+        const sides = sidesOf(current()).map((each, nth) => (nth === side ? members : each).join("+"))
+        const faults = reduction.smallest.faults.map((each) =>
+          each.id === id ? { ...each, target: sides.join("|") } : each,
+        )
+        return members.length > 0 && reduction.tryCandidate({ ...reduction.smallest, faults })
+      }
+      const candidates = removalCandidates(() => sidesOf(current())[side] ?? [], false)
+      for (let next = candidates.next(); next.done !== true; ) next = candidates.next(tryWith(next.value))
+    }
+  }
+}
+
+/** The outages that a fault can be a part of: that of a node whose links it cuts, or that of the region of its node. */
+const outagesAround = ({ kind, target }: Fault, cluster: ClusterShape): readonly Pick<Fault, "kind" | "target">[] => {
+  const isolations = (ends: readonly string[] = []) =>
+    ends.filter((end) => cluster.nodes.includes(end)).map((node) => ({ kind: "isolate", target: node }) as const)
+  const region = cluster.regionOf(target)
+  if (kind === "cut") return isolations(linkEnds(target))
+  // A side is a node's name only if the node is alone on it.
+  if (kind === "partition") return isolations(target.split("|"))
+  if (region === undefined || (kind !== "crash" && kind !== "isolate")) return []
+  return [{ kind: kind === "crash" ? "power" : "sever", target: region }]
+}
+
+/** Replaces the cuts of one node's links by its isolation, and the crashes or isolations in one region by an outage of that region. */
+export const mergeIntoOutages = (reduction: Reduction): void => {
+  const cluster = clusterOf(reduction)
+  const tryMerged = (outage: Pick<Fault, "kind" | "target">, group: readonly Fault[]): boolean => {
+    const input = reduction.smallest
+    const [first, second] = group
+    if (first === undefined || second === undefined) return false
+    if (outage.kind !== "isolate" && !reduction.scenario.system.spansRegions) return false
+    const at = Math.min(...group.map((fault) => fault.at))
+    const end = Math.max(...group.map((fault) => endOf(fault, input.calmAt)))
+    const merged = { id: first.id, ...outage, at, for: end - at }
+    const faults = input.faults.flatMap((fault) => (fault === first ? merged : group.includes(fault) ? [] : fault))
+    return reduction.tryCandidate({ ...input, faults })
+  }
+  const once = (): boolean => {
+    const { faults } = reduction.smallest
+    const parts = faults.flatMap((fault) => outagesAround(fault, cluster).map((outage) => ({ fault, outage })))
+    const groups = [...Map.groupBy(parts, ({ outage }) => `${outage.kind} ${outage.target}`).values()]
+    const faultsOf = (group: typeof parts) => group.map(({ fault }) => fault)
+    return groups.some((group) => group[0] !== undefined && tryMerged(group[0].outage, faultsOf(group)))
+  }
+  while (once());
 }
 
 /** Replaces two faults by one longer or moved fault. */

@@ -42,6 +42,8 @@ function* costsOf(context: ShrinkContext, input: Input): Generator<number | stri
   yield sum(faults, ({ kind }) => complexity(kind))
   yield sum(faults, ({ target }) => target.split("*").length)
   yield sum(faults, (fault) => affectedNodes(fault, cluster).length)
+  // A partition can also name clients.
+  yield sum(faults, ({ target }) => target.split("+").length)
   yield sum(faults, ({ mode }) => mode !== undefined)
   yield sum(rates, (fault) => Math.ceil(Math.log2(Math.max(1, endOf(fault, calmAt) - fault.at))))
 
