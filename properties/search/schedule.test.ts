@@ -1,12 +1,16 @@
 /** The schedule of a search: every strategy keeps to the scenario's limits, and `holds` makes the runs of `shake`. */
 import type * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { inputOfBatch } from "#search"
+import { defineNodeSystem } from "#platform/node"
+import { inputOfBatch, targetedRun } from "#search"
 import { holds } from "#search/testing"
+import { outsidePromises } from "#simulator/kernel"
 import { type Input, type Scenario, scenarioOf } from "#simulator/run"
 import { scenarios } from "#systems"
 import { paxos } from "../../demos/protocols/paxos.ts"
+import { deposits } from "../../demos/services/deposits/system.ts"
 import { scheduleOf } from "../../src/search/schedule.ts"
+import { booking } from "../tools/flaws/booking.ts"
 
 it.each([0, 4])("gives holds the generated runs of shake, from the path %i on", async (skipped) => {
   const seen: Input[] = []
@@ -29,4 +33,41 @@ it.each([
 ])("gives %s the strategy %s in at least 1 of %i runs", (name, strategy, period) => {
   const cycle = scheduleOf(scenarios.find((each) => each.name === name) as Scenario)
   expect(cycle.filter((each) => each === strategy).length).toBeGreaterThanOrEqual(cycle.length / period)
+})
+
+it("gives runs to the strategies for TCP only if a trial run opens a connection", async () => {
+  const loner = defineNodeSystem({
+    name: "loner",
+    description: "A program that opens no connection.",
+    nodes: { host: () => void setInterval(() => {}, 1000) },
+    invariants: () => ({}),
+  })
+  const [without, withTcp] = await outsidePromises(() => [loner, deposits].map((each) => scheduleOf(scenarioOf(each))))
+  for (const strategy of ["connections", "timeouts", "reconnects"]) {
+    expect(without).not.toContain(strategy)
+    expect(withTcp).toContain(strategy)
+  }
+  expect(without).toContain("deploys")
+})
+
+it("restarts the receiver of a stalled link in the second half of the stall", () => {
+  const runs = Array.from({ length: 10 }, (_, nth) => {
+    const { input, begun } = targetedRun(scenarioOf(booking), (drawn) => drawn, 1, nth, "priorities")
+    begun?.stop()
+    return input.faults
+  })
+  const areAimed = runs.flatMap((faults) =>
+    faults
+      .filter(({ id }) => /^p\d+l\d+$/.test(id))
+      .map((restart) =>
+        faults.some(
+          ({ kind, target, at, for: lasts = 0 }) =>
+            kind === "clog" &&
+            target.endsWith(`->${restart.target}`) &&
+            restart.at >= at + lasts / 2 &&
+            restart.at < at + lasts,
+        ),
+      ),
+  )
+  expect(new Set(areAimed)).toEqual(new Set([true]))
 })

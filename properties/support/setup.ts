@@ -5,9 +5,8 @@ import * as fc from "fast-check"
 import { afterAll, beforeEach } from "vitest"
 import { seed } from "./thorough/scale.ts"
 
-// Each file starts from fast-check's default number of runs, also after a specification has changed it.
-const { numRuns: _, ...parameters } = fc.readConfigureGlobal()
-fc.configureGlobal({ ...parameters, seed })
+// Each file starts with 100 runs for each property, also after a specification has changed that. `holds` would otherwise make up to 1,000.
+fc.configureGlobal({ ...fc.readConfigureGlobal(), seed, numRuns: 100 })
 
 const stat = "/proc/self/stat"
 const hasStat = existsSync(stat)

@@ -16,3 +16,16 @@ export const parseArguments = <Config extends ParseArgsConfig>(config: Config) =
     return usageError(`${problem}; the options are --${Object.keys(config.options ?? {}).join(", --")}`)
   }
 }
+
+/** The value of `--flag` as a positive whole number. Any other text ends the process with one line. */
+export const positive = (flag: string, text: string): number =>
+  /^[1-9]\d*$/.test(text) ? Number(text) : usageError(`--${flag} must be a positive whole number, not "${text}"`)
+
+/** The value of `--flag` as a regular expression. Any other text ends the process with one line. */
+export const patternOf = (flag: string, text: string): RegExp => {
+  try {
+    return new RegExp(text)
+  } catch {
+    return usageError(`--${flag} must be a regular expression, not "${text}"`)
+  }
+}

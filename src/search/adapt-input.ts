@@ -10,7 +10,7 @@ import {
   postponeInput,
   readyAt,
   resolveSetup,
-  rolesWithoutFiles,
+  resourceUsageOf,
   type Scenario,
   stretchFaultPhase,
   targetsOf,
@@ -41,7 +41,7 @@ const withinLimits = (scenario: Scenario, drawn: Input): Input => {
 const withoutIdleDisks = (scenario: Scenario, input: Input): Input => {
   const isOnDisk = ({ kind }: Fault) => faultShape(kind).family === "disk"
   if (scenario.faultLimits?.isExplicit || !input.faults.some(isOnDisk)) return input
-  const roles = rolesWithoutFiles(scenario, input)
+  const roles = resourceUsageOf(scenario, input.design).rolesWithoutFiles
   const idle = resolveSetup(scenario, input).nodes.flatMap(({ id, role }) => (roles.includes(role) ? id : []))
   return { ...input, faults: input.faults.filter((fault) => !(isOnDisk(fault) && idle.includes(fault.target))) }
 }

@@ -19,7 +19,7 @@ import {
 import { prepareScript } from "./adapt-input.ts"
 import { scheduleOf } from "./schedule.ts"
 import { type ExhaustiveKind, exhaustiveFaults, exhaustiveKinds } from "./strategies/exhaustive.ts"
-import { type BatchRun, targetedRun } from "./strategies/targeted.ts"
+import { type BatchRun, hasPassed, targetedRun, withSomeFault } from "./strategies/targeted.ts"
 
 /** The options that determine the runs of a search. */
 export const BatchOptions = Schema.Struct({
@@ -92,19 +92,13 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
       input: prepareScript(scenario, under(scenario.script(seed))),
       how: "the scenario's scripted faults",
     }
-  const cycle = scheduleOf(scenario)
+  const cycle = scheduleOf(scenario, design)
   const [cycles, position] = [Math.floor((nth - 1) / cycle.length), (nth - 1) % cycle.length]
   const strategy = cycle[position] ?? "random"
   const turnsBefore = (end: number) => cycle.slice(0, end).filter((each) => each === strategy).length
-  return targetedRun(
-    scenario,
-    under,
-    seed,
-    nth,
-    strategy,
-    mayRun,
-    cycles * turnsBefore(cycle.length) + turnsBefore(position),
-  )
+  const turn = cycles * turnsBefore(cycle.length) + turnsBefore(position)
+  const planned = targetedRun(scenario, under, seed, nth, strategy, mayRun, turn)
+  return strategy === "healthy" || !mayRun ? planned : withSomeFault(scenario, under, planned)
 }
 
 /** The options for the runs of a batch, whose traces are not needed. */
@@ -126,8 +120,7 @@ export const executeBatchRun = (
 ): RunResult => {
   const result = options.only === undefined ? begun?.runToEnd() : undefined
   begun?.stop()
-  const passed = (result?.outcome === "done" || result?.outcome === "horizon") && result.verdict !== "violated"
-  return passed ? result : run(scenario, input, { ...unrecorded, ...options })
+  return hasPassed(result) ? result : run(scenario, input, { ...unrecorded, ...options })
 }
 
 /**

@@ -31,6 +31,8 @@ const Counts = Schema.Record(Schema.String, Schema.Int)
 /** The verdicts and coverage of a set of runs. It counts the `runs`, their `verdicts` and their `calls`. @internal */
 export const SweepTally = Schema.Struct({
   runs: Schema.Int,
+  /** The number of simulated events in all runs, which measures their cost on any machine. */
+  events: Schema.Int,
   verdicts: Schema.Struct({ holds: Schema.Int, violated: Schema.Int, unknown: Schema.Int }),
   /** The number of runs that checked each invariant. */
   exercised: Counts,
@@ -113,6 +115,7 @@ export type SweepResult = typeof SweepResult.Type
 
 export const emptyTally: SweepTally = {
   runs: 0,
+  events: 0,
   verdicts: { holds: 0, violated: 0, unknown: 0 },
   exercised: {},
   faultsFired: {},
@@ -176,6 +179,7 @@ export const addTallies = (left: SweepTally, right: SweepTally): SweepTally => {
   const hasOnlyFailures = calls.succeeded === 0 && (left.failures ?? right.failures) !== undefined
   return {
     runs: left.runs + right.runs,
+    events: left.events + right.events,
     verdicts: sumCounts(left.verdicts, right.verdicts),
     exercised: sumCounts(left.exercised, right.exercised),
     faultsFired: sumCounts(left.faultsFired, right.faultsFired),
@@ -355,6 +359,7 @@ const tallyOf = (result: RunResult): SweepTally => {
   }
   return {
     runs: 1,
+    events: result.events,
     verdicts: { ...emptyTally.verdicts, [result.verdict]: 1 },
     exercised,
     faultsFired: result.faultsFired,

@@ -75,6 +75,40 @@ const lostUpdate = scenarioWith(
     ),
 )
 
+/** A view writes its session back, also if a logout has deleted it in the meantime. */
+const sessions = scenarioOf(
+  defineNodeSystem({
+    name: "sessions",
+    description: "Clients keep sessions in Redis.",
+    nodes: { db: redis() },
+    calls: { login: fc.constant(null), view: fc.nat(0), logout: fc.nat(0) },
+    references: ({ successes }) => {
+      const ids = successes("login").map(({ response }) => Number(response))
+      return { view: ids, logout: ids }
+    },
+    client: () => {
+      const send = open()
+      return {
+        login: async () => {
+          const id = Number(await send("INCR", "last"))
+          await send("SET", id, "alive")
+          return id
+        },
+        view: async (id) => (await send("GET", id)) !== null && (await send("SET", id, "alive")) !== null,
+        logout: (id) => send("DEL", id),
+      }
+    },
+    invariants: ({ calls, successes }) => ({
+      ended: always("A view that starts after a logout is refused.", ({ on, check }) => {
+        const [ended, late] = [new Set<number>(), new Set<string>()]
+        on(successes("logout"), ({ input }) => void ended.add(input))
+        on(calls("view"), ({ id, input }) => void (ended.has(input) && late.add(id)))
+        on(successes("view"), ({ id, response }) => check(!late.has(id) || response === false))
+      }),
+    }),
+  }),
+)
+
 /** Whether one of 10 runs of the strategy violates the invariant. */
 const isFound = (scenario: Scenario): boolean => {
   // The first run of a process only finds out that promises are needed.
@@ -90,6 +124,7 @@ describe.skipIf(!hasRedis)("interrupted calls", () => {
   it.each([
     ["a stale cache fill", staleFill],
     ["a lost update", lostUpdate],
+    ["a session that returns after its logout", sessions],
   ])("find %s", async (_, scenario) => expect(await outsidePromises(() => isFound(scenario))).toBe(true))
 
   it("are of every type, even if one type has many more steps", () =>

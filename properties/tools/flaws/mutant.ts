@@ -47,12 +47,16 @@ export const mutatedSource = (mutant: Mutant): string => {
 /** A search for a violation, with the runs of `snowglobe shake`. */
 export interface Search {
   readonly scenario: string
+  /** The file that exports the scenario, from the repository's root, unless the scenario is built in. */
+  readonly file?: string
   readonly design: Design
   /** Checks only this invariant. */
   readonly invariant?: string
   readonly mutant?: Mutant
   readonly seed: number
   readonly runs: number
+  /** Whether to make all the runs and count their violations. The script is then left out, because it is no part of the search. */
+  readonly counts?: boolean
   /** Whether to shrink the violation. */
   readonly shrinks?: boolean
 }
@@ -60,6 +64,8 @@ export interface Search {
 export interface SearchResult {
   /** The first violation. Runs are numbered from 1, as in reports. */
   readonly found?: { readonly run: number; readonly invariant: string }
+  /** The number of violations, for each kind of run that had one. */
+  readonly hits: Readonly<Record<string, number>>
   /** The size and the token of the minimal counterexample. */
   readonly shrunk?: { readonly faults: number; readonly calls: number; readonly token: string | undefined }
   /** Why a run ended without a verdict, if one did. That does not count as finding the mutant. */

@@ -5,6 +5,7 @@
  */
 
 import { Kind, type Prng } from "#simulator/kernel"
+import { isUnresolved } from "#simulator/kit"
 import type { Operation, Run } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import type { Nemesis } from "./nemesis.ts"
@@ -16,8 +17,8 @@ const [gap, maxWait] = [10_000, 500_000]
 
 /**
  * Makes one call at a time. It delays a response on the way of that call while other clients make calls of different types, and then
- * repeats the call, which may show the damage. Some runs end calls halfway instead, by a crash or a reset. All runs do that
- * to a worker that has just called another program.
+ * repeats the call, which may show the damage. All these calls refer to the same earlier values, such as one session. Some runs end
+ * calls halfway instead, by a crash or a reset. All runs do that to a worker that has just called another program.
  */
 export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
   const follow = followStatements(run)
@@ -28,16 +29,19 @@ export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[])
   const tried = new Set<string>()
   let current: { readonly operation: Operation; responses: number } | undefined
   let held: { readonly operation: Operation; readonly until: number; readonly others: Operation[] } | undefined
+  /** The calls to repeat once the held call has returned, the last one first. */
+  let repeats: Operation[] = []
   let abort: Omit<Fault, "id" | "at"> | undefined
   let delay = 0
   let wakesAt = run.now + gap
 
-  /** Makes a call like `model` on an idle client, unless the calls or the time are used up. */
+  /** Makes a call like `model` on an idle client, unless the calls or the time are used up. It refers to the values of a held call. */
   const call = (model: Operation | undefined) => {
     const client = model && prng.shuffle(clients).find(({ id }) => run.isIdle(id))
     const { id } = calls[run.input.operations.length] ?? {}
     if (!model || !client || !id || run.now + gap >= run.input.calmAt) return undefined
-    const operation = { ...model, id, client: client.id, at: run.now + gap }
+    const pinned = run.pinReferences(model.call, held?.operation.call)
+    const operation = { ...model, id, call: pinned, client: client.id, at: run.now + gap }
     run.call(operation)
     return { operation, responses: 0 }
   }
@@ -62,7 +66,12 @@ export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[])
       if (owner !== undefined && !prng.chance(abortShare)) {
         const types = byClass(prng.shuffle(calls).map((each) => [typeNameOf(each.call), each]))
         const others = [...types.values()].slice(0, 2 + prng.below(2)).map((all) => prng.pick(all))
+        // On a shared connection, only one more call gets into the gap. So another type of call on the same value goes first.
+        const isRival = ({ call }: Operation) =>
+          isUnresolved(call) && typeNameOf(call) !== typeNameOf(owner.operation.call)
+        others.sort((a, b) => Number(isRival(a)) - Number(isRival(b)))
         held = { operation: owner.operation, until: run.now + lasts, others }
+        repeats = [owner.operation]
         delay = lasts
       } else if (client.client || prng.chance(0.5)) abort = { kind: "reset", target: `${client.id}->${server.id}` }
       else abort = { kind: "bounce", target: client.id }
@@ -73,12 +82,15 @@ export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[])
     nextFaults: (id) => {
       const faults = abort === undefined ? [] : [{ id, ...abort, at: run.now + 1 }]
       if (abort !== undefined) abort = undefined
-      else if (held !== undefined && run.now < held.until) call(held.others.pop())
-      else if (run.now >= wakesAt || clients.every(({ id }) => run.isIdle(id))) {
-        // A repetition is not interrupted. Otherwise the type of call with the most steps would take up the whole run.
-        if (held !== undefined) call(held.operation)
-        else current = call(calls[run.input.operations.length])
+      else if (held !== undefined && run.now < held.until) {
+        const other = call(held.others.pop())
+        // The held call may repair the damage, as a second logout does, so another call is often repeated before it.
+        if (other !== undefined && repeats.length === 1 && prng.chance(0.5)) repeats.push(other.operation)
+      } else if (run.now >= wakesAt || clients.every(({ id }) => run.isIdle(id))) {
         held = undefined
+        // A repetition is not interrupted. Otherwise the type of call with the most steps would take up the whole run.
+        if (repeats.length > 0) call(repeats.pop())
+        else current = call(calls[run.input.operations.length])
       }
       wakesAt = run.now + maxWait
       return faults

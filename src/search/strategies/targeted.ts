@@ -15,6 +15,7 @@ import { earlyAcks } from "./early-acks.ts"
 import { type EventCoverage, eventTriggers } from "./event-triggers.ts"
 import { interruptions } from "./interruptions.ts"
 import { lastingFault, withLostRegion, withLostTier, withSteadyCalls } from "./lasting-fault.ts"
+import { withLateRestarts } from "./late-restarts.ts"
 import { chase, hasLeader, longOutage } from "./leader-chase.ts"
 import { linkPriorities } from "./link-priorities.ts"
 import { type Nemesis, runWithNemesis } from "./nemesis.ts"
@@ -81,15 +82,21 @@ const withLiveCalls =
 /** One run of a batch makes up to this many tiny runs, but starts none after this many events. A large system gets one. */
 const [maxTinyRuns, maxTinyEvents] = [8, 1500]
 
-const hasPassed = (result: RunResult | undefined): boolean =>
-  result?.outcome === "done" && result.verdict !== "violated"
+/** Whether a run has reached its end without a violation. */
+export const hasPassed = (result: RunResult | undefined): result is RunResult =>
+  (result?.outcome === "done" || result?.outcome === "horizon") && result.verdict !== "violated"
 
 /** Makes several tiny runs, and returns the first that does not pass, or else the last. */
 const tiny = ({ scenario, draw, attack, prng }: Context): BatchRun => {
   const pool = withAllReturning(scenario, draw(smallWorkload))
   const broadcasts = new Set<string>()
+  const nemesis = (run: Run): Nemesis => {
+    const late = partialBroadcasts(run, prng, broadcasts)
+    // A quorum protocol must get through several rounds in a tiny run. More restarts made the bugs of Paxos rarer.
+    return run.setup.system.quorum?.(run.setup.parameters) === undefined ? withLateRestarts(run, prng, late) : late
+  }
   for (let runs = 1, events = 0; ; runs++) {
-    const one = attack(tinyWorkload(scenario, pool, prng), (run) => partialBroadcasts(run, prng, broadcasts))
+    const one = attack(tinyWorkload(scenario, pool, prng), nemesis)
     const result = one.begun?.runToEnd()
     events += result?.events ?? 0
     if (!hasPassed(result) || runs === maxTinyRuns || events >= maxTinyEvents)
@@ -170,13 +177,17 @@ const strategies = {
     how: "partitions right after stale messages",
   }),
   priorities: ({ draw, attack, prng }) => ({
-    ...attack(draw(prng.pick([randomFaults, denseWorkload])), linkPriorities),
+    ...attack(draw(prng.pick([randomFaults, denseWorkload])), (run) =>
+      withLateRestarts(run, prng, linkPriorities(run, prng)),
+    ),
     how: "links that stall in a random order",
   }),
   triggers: ({ draw, attack, prng }) => {
     const triggers: EventCoverage = new Map()
     return {
-      ...attack(draw(prng.pick([sparseWorkload, denseWorkload])), (run) => eventTriggers(run, prng, triggers)),
+      ...attack(draw(prng.pick([sparseWorkload, denseWorkload])), (run) =>
+        withLateRestarts(run, prng, eventTriggers(run, prng, triggers)),
+      ),
       how: "late messages and faults triggered by events",
       triggers,
     }
@@ -273,4 +284,26 @@ export const targetedRun = (
   // The first run of a process that awaits a promise is aborted, before the nemesis can choose any fault.
   const wasAborted = generated.begun?.ended === true && canRetryWithPromises()
   return wasAborted ? targetedRun(scenario, withDesign, seed, nth, strategy, mayRun, turn) : generated
+}
+
+/** A scenario may allow few faults or none, so only this many random inputs are drawn to find one with a fault. */
+const maxDraws = 20
+
+/**
+ * Replaces a run without faults by one with random faults. A strategy chooses none if the events that it waits for do not occur. If it
+ * has already executed the run, and that does not pass, the run stays.
+ */
+export const withSomeFault = (scenario: Scenario, withDesign: (drawn: Input) => Input, planned: BatchRun): BatchRun => {
+  if (planned.input.faults.length > 0 || scenario.storm?.faults === 0) return planned
+  if (planned.begun !== undefined && !hasPassed(planned.begun.runToEnd())) return planned
+  const prng = new Prng(planned.input.seed, stream, 0)
+  for (let draws = 0; draws < maxDraws; draws++) {
+    const drawn = randomFaults(scenario, prng)
+    if (drawn.faults.length === 0) continue
+    const { input } = prepareInput(scenario, withDesign(drawn))
+    if (input.faults.length === 0) continue
+    planned.begun?.stop()
+    return { input, how: "random faults" }
+  }
+  return planned
 }

@@ -47,6 +47,7 @@ import {
   isInJest,
   openToken,
   ownStormOf,
+  realServersOf,
   run,
   type Scenario,
   scenarioOf,
@@ -60,8 +61,9 @@ import { optionShapesOf } from "./options.ts"
 import { assertRemote, writePage } from "./subprocess.ts"
 
 /**
- * The options of `holds`. It also takes those of fast-check, such as `numRuns` (default: 100), `seed` (default: a new
- * random seed), `path`, `examples` and `verbose`, which also adds the details to the report.
+ * The options of `holds`. It also takes those of fast-check, such as `numRuns`, `seed` (default: a new random seed), `path`,
+ * `examples` and `verbose`, which also adds the details to the report. Without `numRuns`, it makes 100 to 1,000 runs: after the first
+ * 100, it stops once the runs have simulated 750,000 events. Plain Node programs and real servers get 100 runs.
  */
 export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   /** Overrides of the scenario's design. */
@@ -116,6 +118,13 @@ const shapeOf = (subject: Scenario | AnySystem) =>
 /** The script always has the same seed. Only the generated inputs vary. */
 const scriptSeed = 1
 
+/** The default budget of a search. It counts simulated events and not time, so a seed gets the same runs on every machine. */
+const budget = { minRuns: 100, maxRuns: 1000, events: 750_000 }
+
+/** The most runs that a search makes without `numRuns`. An event of a Node program or a real server can take milliseconds. */
+const defaultRunsOf = (scenario: Scenario): number =>
+  scenario.system.needsPromises || realServersOf(scenario).length > 0 ? budget.minRuns : budget.maxRuns
+
 const orThrow = <A>(result: Result.Result<A, string>): A => Result.getOrThrowWith(result, (line) => new Error(line))
 
 /**
@@ -168,7 +177,7 @@ class PropertyState {
   }
 }
 
-/** Throws if a batch without violations is not a pass. Otherwise it prints the warnings, and the limits of a service's runs. */
+/** Throws if a batch without violations is not a pass. Otherwise it prints the warnings, the number of runs, and the limits of a service's runs. */
 const expectPass = (scenario: Scenario, options: HoldsOptions, tally: SweepTally, seed: number): void => {
   const { invariant, unknown, token, path } = options
   // A single replayed input need not exercise every invariant.
@@ -180,10 +189,8 @@ const expectPass = (scenario: Scenario, options: HoldsOptions, tally: SweepTally
   }
   const { design } = withBatchDesign(scenario, scenario.script(scriptSeed), options.design ?? {})
   for (const warning of warningsOf(scenario, tally, design)) console.warn(`snowglobe: ${scenario.name}: ${warning}`)
-  if (tally.limits !== undefined && token === undefined)
-    console.info(
-      `snowglobe: ${scenario.name} holds in ${plural(tally.runs, "run")}. ${formatServiceLimits(scenario, tally.limits)}`,
-    )
+  const limits = tally.limits === undefined ? "" : ` ${formatServiceLimits(scenario, tally.limits)}`
+  if (token === undefined) console.info(`snowglobe: ${scenario.name} holds in ${plural(tally.runs, "run")}.${limits}`)
 }
 
 /** The lines of a finding's report. With `save`, it also writes the replay page. */
@@ -381,9 +388,17 @@ const check = async (
   const examples = [...first.map((input): [Input] => [input]), ...(parameters.examples ?? [])]
   // These are the runs of `shake` with the same seed. fast-check does not generate those that a `path` skips.
   let nth = Math.max(0, Number.parseInt(options.path || "0", 10) - examples.length)
+  const numRuns = token === undefined ? (options.numRuns ?? fc.readConfigureGlobal().numRuns) : 1
+  const isSpent = () =>
+    numRuns === undefined && state.tally.runs >= budget.minRuns && state.tally.events >= budget.events
   const scheduled = fc.constant(undefined).map(() => {
     state.generated = runOfBatch(scenario, { seed, design: design ?? {} }, ++nth)
     return state.generated.input
+  })
+  const property = fc.property(scheduled, (input) => {
+    state.check(input)
+    // An interruption ends the search as a pass.
+    if (isSpent()) throw new fc.PreconditionFailure(true)
   })
   let details: Checked["details"]
   const keepDetails: fc.Plugin<[Input]> = () => ({
@@ -392,16 +407,13 @@ const check = async (
     },
   })
   const error = await fc
-    .assert(
-      fc.property(scheduled, (input) => state.check(input)),
-      {
-        ...parameters,
-        seed,
-        ...(token !== undefined && { numRuns: 1 }),
-        examples,
-        plugins: [...(parameters.plugins ?? []), keepDetails],
-      },
-    )
+    .assert(property, {
+      ...parameters,
+      seed,
+      numRuns: numRuns ?? defaultRunsOf(scenario),
+      examples,
+      plugins: [...(parameters.plugins ?? []), keepDetails],
+    })
     .catch((rejected: unknown) => rejected)
   return { details, error }
 }
@@ -415,7 +427,9 @@ const assertHolds = async (scenario: Scenario, options: HoldsOptions, recorded?:
   if (queue !== undefined && token === undefined) {
     const local = (["path", "examples", "save", "shrink"] as const).find((name) => options[name] !== undefined)
     if (local !== undefined) throw new Error(`queue and ${local} cannot be combined; pass only one of them`)
-    return assertRemote(scenario, queue, options)
+    // Workers need the number of runs in advance, so a queue has no budget of events.
+    const numRuns = options.numRuns ?? fc.readConfigureGlobal().numRuns ?? defaultRunsOf(scenario)
+    return assertRemote(scenario, queue, every === undefined ? { ...options, numRuns } : options)
   }
   await settleConnections()
   await setUpServers(scenario)

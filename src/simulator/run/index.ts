@@ -78,7 +78,7 @@ export { addFaults, calmAfter, validateInput, withFaults } from "./input/validat
 export { observingInputs } from "./input-observer.ts"
 export { isInJest } from "./jest.ts"
 export type { RunSettings } from "./options.ts"
-export { postponeInput, readyAt, rolesWithoutFiles, whenReady } from "./readiness.ts"
+export { postponeInput, readyAt, resourceUsageOf, whenReady } from "./readiness.ts"
 export {
   applyDesign,
   type ResolvedSetup,

@@ -1,10 +1,10 @@
 /**
- * Finds out when the nodes of plain Node programs are ready, and which of them use files. Trial runs without faults measure that. They
+ * Finds out when the nodes of plain Node programs are ready, and whether they use files and connections. Trial runs without faults measure that. They
  * are deterministic, so every process gets the same result, and the inputs that are built from it have ordinary absolute times.
  */
 
 import { canRetryWithPromises, type Entry, Kind, withoutStack } from "#simulator/kernel"
-import { DefinitionError } from "#simulator/kit"
+import { DefinitionError, type TcpSegment } from "#simulator/kit"
 import type { Fault } from "#simulator/world"
 import { maxStartup } from "./end-rule.ts"
 import type { Input } from "./input/input.ts"
@@ -149,8 +149,15 @@ export const whenReady = (scenario: Scenario, script: Input): Input =>
 
 const callsPerKind = 5
 
-/** The roles that neither write files nor read them once they are ready, in a run with every kind of call and a graceful stop. */
-export const rolesWithoutFiles = (scenario: Scenario, { design }: Input): readonly string[] => {
+/** What the programs of a system use, in a run with every kind of call and a graceful stop. */
+interface ResourceUsage {
+  /** The roles that neither write files nor read them once they are ready. */
+  readonly rolesWithoutFiles: readonly string[]
+  readonly opensConnections: boolean
+}
+
+/** Measures what plain Node programs use. Of other systems, and if the trial fails, it assumes that they use all that they declare. */
+export const resourceUsageOf = (scenario: Scenario, design: Input["design"]): ResourceUsage => {
   const measured = () => {
     const drawn = drawValues(scenario.inputs, { seed: 1, numRuns: 8 }).reduce((most, each) =>
       each.operations.length > most.operations.length ? each : most,
@@ -163,18 +170,20 @@ export const rolesWithoutFiles = (scenario: Scenario, { design }: Input): readon
     const start = readyAt(scenario, input)
     return trial(scenario, postponeInput(input, start), (run) => {
       const roles = new Set(run.nodeInfos.map(({ role }) => role))
-      run.breakpoint = ({ kind, node, at }: Entry) => {
+      let opensConnections = false
+      run.breakpoint = ({ kind, node, at, value }: Entry) => {
+        opensConnections ||= kind === Kind.send && (value as TcpSegment | null)?._tag === "~connect"
         if (kind === Kind.write || (kind === Kind.read && at > start && at < start + stopsAt))
           roles.delete(run.nodeInfos[node]?.role ?? "")
         return false
       }
       run.advance(run.input.calmAt + 1_000_000)
-      return [...roles]
+      return { rolesWithoutFiles: [...roles], opensConnections }
     })
   }
-  return (
-    (scenario.system.needsPromises &&
-      cached(scenario, ["files", design, scenario.fixed, scenario.faultLimits], measured)) ||
-    []
-  )
+  const { needsPromises, usesTcp = false } = scenario.system
+  const usage = needsPromises
+    ? cached(scenario, ["usage", design, scenario.fixed, scenario.faultLimits], measured)
+    : undefined
+  return usage ?? { rolesWithoutFiles: [], opensConnections: usesTcp }
 }

@@ -7,7 +7,7 @@ import { defineNodeSystem } from "#platform/node"
 import { shake } from "#search"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { always, defineSystem, type SystemSpec, successes } from "#simulator/kit"
-import { type RunResult, run, scenarioOf } from "#simulator/run"
+import { Run, type RunResult, run, scenarioOf } from "#simulator/run"
 import { refunds } from "../../../../demos/guide/property-based/refunds.ts"
 import { runScript } from "../helpers.ts"
 
@@ -56,6 +56,28 @@ describe("a reference", () => {
     ]
     return callsOf(run(scenario, { ...scenario.script(1), operations })).at(-1) as { from?: string }
   }
+
+  it("keeps its value once it is pinned, whatever is emitted later, and can pass it to another call", () => {
+    const scenario = scenarioOf(bank({ move: opened.map((from) => ({ from })) }))
+    const open = (name: string, at: number) => ({ id: name, client: "c1", at, call: { _tag: "open", name } })
+    const move = (selector: number) => ({ _tag: "move", from: "", to: "", amount: "7", "~earlier": [selector] })
+    const operations = [open("a", 0), open("b", 0), ...[..."cdefg"].map((name) => open(name, 300_000))]
+    const sources = (selector: number, other: number) => {
+      const started = new Run(scenario, { ...scenario.script(1), operations }, {})
+      started.advance(200_000)
+      const pinned = started.pinReferences(move(selector))
+      started.call({ id: "now", client: "c2", at: 210_000, call: move(selector) })
+      started.advance(400_000)
+      started.call({ id: "later", client: "c2", at: 410_000, call: pinned })
+      started.advance(500_000)
+      started.call({ id: "other", client: "c2", at: 510_000, call: started.pinReferences(move(other), pinned) })
+      return callsOf(started.runToEnd()).flatMap((call) => (call as { from?: string }).from ?? [])
+    }
+    return fc.assert(
+      fc.property(fc.nat(9), fc.nat(9), (selector, other) => /^(aaa|bbb)$/.test(sources(selector, other).join(""))),
+      { numRuns: 20 },
+    )
+  })
 
   it("takes one value from each stream, and can compute from the decoded payload", () => {
     const move = [

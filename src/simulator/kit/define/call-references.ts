@@ -23,7 +23,7 @@ export type CallReferences = ReadonlyMap<string, readonly Events<unknown>[]>
 export const selectorsField = "~earlier"
 export type StoredCall = ClientCall & { readonly [selectorsField]?: readonly number[] }
 
-/** Half of the numbers select the latest value, and shrinking moves towards them. */
+/** Half of the drawn numbers select the latest value, and shrinking moves towards them. A number above these is the key of one value. */
 const maxForLatest = 4
 export const maxSelector = 2 * maxForLatest + 1
 
@@ -38,20 +38,23 @@ export const replaceIn = (generated: unknown, replacement: unknown): unknown => 
   return isObject(generated) && isObject(replacement) ? { ...generated, ...replacement } : replacement
 }
 
-/** An emitted value. Its key depends only on the operation that caused it. */
+/** An emitted value. Its hash depends only on the operation that caused it, so it is the same in every stream. */
 interface Candidate {
-  readonly key: number
+  readonly hash: number
   readonly value: unknown
 }
 
+/** The number that selects exactly this value. */
+const keyOf = ({ hash }: Candidate): number => maxSelector + 1 + (hash >>> 0)
+
 /**
- * Selects the latest value, or else one by rendezvous hashing. Either way, the selection stays the same if shrinking removes the
- * operations behind other values, which an index would not.
+ * Selects the value with a key, the latest value, or else one by rendezvous hashing. In each case, the selection stays the same if
+ * shrinking removes the operations behind other values, which an index would not.
  */
 const select = (candidates: readonly Candidate[], number = 0): Candidate | undefined =>
-  number <= maxForLatest
-    ? candidates.at(-1)
-    : candidates.toSorted((a, b) => hashPair(a.key, number) - hashPair(b.key, number))[0]
+  number > maxForLatest && number <= maxSelector
+    ? candidates.toSorted((a, b) => hashPair(a.hash, number) - hashPair(b.hash, number))[0]
+    : (candidates.find((each) => keyOf(each) === number) ?? candidates.at(-1))
 
 /** Creates the resolver of one run. `nameOf` returns the id of a node. */
 export const resolverOf =
@@ -74,7 +77,7 @@ export const resolverOf =
       const see = listen(stream, nameOf, (value, { operation }) => {
         const nth = counts.get(operation) ?? 0
         counts.set(operation, nth + 1)
-        candidates.push({ key: hashPair(hashText(operation), nth), value })
+        candidates.push({ hash: hashPair(hashText(operation), nth), value })
       })
       listeners.push((entry) => attempt(tag, () => see(entry)))
       return candidates
@@ -92,6 +95,18 @@ export const resolverOf =
     return {
       see: (entry) => {
         for (const see of listeners) see(entry)
+      },
+      pin: (call, like) => {
+        if (!isUnresolved(call)) return call
+        const shared = isUnresolved(like) ? like[selectorsField] : []
+        const selectors = (emitted.get(call._tag) ?? []).map((candidates, nth) => {
+          const own = call[selectorsField][nth] ?? 0
+          // A call with two references, such as a transfer, gets the same two values in the same order.
+          const isShared = (key: number | undefined) => candidates.some((each) => keyOf(each) === key)
+          const selected = select(candidates, [shared[nth], ...shared].find(isShared) ?? own)
+          return selected === undefined ? own : keyOf(selected)
+        })
+        return { ...call, [selectorsField]: selectors }
       },
       resolve: (call) => {
         const resolved = isUnresolved(call) ? attempt(call._tag, () => complete(call)) : call

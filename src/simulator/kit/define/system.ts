@@ -262,6 +262,8 @@ export interface RealServer {
 /** Completes the calls of one run that refer to earlier events. */
 export interface CallResolver<Call> {
   see(entry: Entry): void
+  /** Returns a call that always refers to the values that `call` would select now. It prefers those of the pinned call `like`. */
+  pin(call: Call, like?: Call): Call
   /** Returns the call with its references resolved, or undefined if one of them has no value yet. */
   resolve(call: Call): Call | undefined
 }
