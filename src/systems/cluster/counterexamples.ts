@@ -4,7 +4,7 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "ack=all": {
     available:
-      "sg1.TdNNCsJADAXgqzxmawcmCRW79AKCa3ExM2oVpj-Ytrrx7jJVSrMOBN7LdzL7PMd2f6gUa21-8o_0pxbTqMP1uWRlb75872Dlch86WJpeXWsK01V5V9bBzBZNPvlTNaqdYbnNtnQul6-EVhmtCmpCzagFDaFhNAIlD6UApQhlD-UA5QgVD5UAlYhACIwg6Ak9oxdTuOXbfUrmc_4COBqP",
+      "sg1.TZPNCsIwEIRfZchVA9ldKvbYFxA8i4ckahXSH9y2evHdJVW0cx4YmJnvYKqsfVvtSsWSNj_5W_qiFtOow_n-68pefPHcwsrpOnSwND261qxNV2avLIuZWTQ58kPVqHYGy602hXN5fCW0ymhVUBNqRi1oCA2jESh5KAUoRSh7KAcoR6h4qASoRARCYARBT-gZ_fyjlNPd__U-JfM6vgEi3-u",
     "orders-reach-every-view":
       "sg1.VZPLDoIwEEV_5aZbbcK04mPn3o1x48IY0mKDYAFhQAKJ_26qidEPmMm9Z-acxJgcJrOPk-NuwK9tb4tYts6kVxm8GOUjd0Pg4XvuXPslJ3V5uU0V5CKumxZS66aAtN4UYi7qGPUqDMVI9S-y937xV5HzKcTkq2kv4fQh6UdJ18vBcbeNZsvNWq-Jeg6Pw4SKFTJCplASSgUmAyYLVgasLFgbsLawBKtwJ9yVmEdfG4z34nl-AQQFen",
     "resharding-ends":
@@ -16,11 +16,11 @@ export const counterexamples: Counterexamples = {
   },
   "cache=ignore-ttl": {
     available:
-      "sg1.TdPBasMwEATQXxl0rQWrXTVxvqCH0i8ooUgicUNkyXitXkr-vTgJxfc5DMO8T2O_3svb9aO0s8dWW_gJl_yklnLT5TT_b2VlJDlkWNE9TSBI_-pNZ6pH7de8R_LbfXKtV7NpdCdq1iYPck3t3Rv3B09NX_ZEPe2o6XoPdSjKKCoYHAbGIBgdRsYoUBegLkJdgnKAcoRygkqASoRKQnSIjCiYHCbGJKaj7tekkL5XPpeh1PlklyWb2_EPyhMD",
+      "sg1.TZNBasMwEEWv8tG2EUgzamKfoIuSE4QQJJG4wbJkMlZ2uXuQW4r3f_F4_HdS-vKdv8ZjrjeHbW3-6e_pL7WYqizXx78rzZPhPkGzHMwMA-4-ndqp4lC6tneIbusnlTKqDdGaqGokv8lV0Wtv1PXOVPk4GNOZvanS7iEWWQhZGIPFQBgYk8VEmBhiPcQGiI0Q8hAKEIoQ9hAOEI4IFoEQGLPFTJjXp6UGslqKPv60jO5DLo-rXpakXuc3pi2x",
   },
   "check=cached": {
     available:
-      "sg1.lZTBasMwEER_ZdC1Fmi1tpPcAqWf0FPJQZKFnTSWjDd2IaX_XuyGkpJTL3NYlmFn4O2bejYvr-ma4uwE97S52R3PN9TCeZJLHH-74tpujEG1iCbmOUCTeT9laGp8aqFp8qctNFfUCzTvXBRVqEwGmQiZSmTaItsdMptbxxUCr1ojlPftjlGO1-UO6dzYyN_UK-3qX4MHP37cPhTq5xtMoj-iXPbmacNVbctyWpIkISSxSMJoCa1Fy-gJvUXPEHIQ8hAKEOsg1kNsgLCDsIdwgCd4C88YCIPFwKowxacKXVwxDS50sVFfh28Aczr",
+      "sg1.lVRBasMwEPzKoGsj0GptJ7kVSp_QU8hBkoWd1JaMN3Yg0L8Xu6Gk5NTLHJZlmZnd2YN6M-8f6Zbi7ASPaXOzO3X3qIVukkscf73iym6NQbmAJuY5QJP5PGdoqn1qoGny5x00l9QLNO9dFLVRmQwyETIVyLRDtntkNnePSwResUIoHt0do5xuCw9p3VjLX9Vr2tW_Ck_z-Ln7uFE_32ASfY1yeTUvWy4rWxTToiQJIYlFEkZDaCwaRk_oLXqGkIOQh1CAWAexHmIDhB2EPYQDPMFbeMZAGCyG9fy7hcK6utDGNa7BhTbW6uv4DQf58p",
     "service-survives-a-region":
       "sg1.VZNBS8NAEIX_yiNXu5CZpSW9efLmxauI7G6WNLTJpvuaqBX_u2wViZc5DMww72O-5-rj9enqHh7DuSbWtjHmpQ_RcM5Lv0QaZ3Ls-jQWIqeZl5j_2Kk0TV1jV4qRIWwXGDkf3xcY7bQtI0kaJNkj6bYs-OW5Zpgj-2s5kweXW_7PdnO6WjVOKR2rEuXH2Tibt8jLfX232ze2EZlZPouCkYqRFp2gU3QWg2BQDBYUB4oHJYDqQPWgBtA60HrQBniBV3iLSTApJltt6s1nFQ7xJlNw4RDb6uvlGwn_TK",
   },
@@ -28,7 +28,7 @@ export const counterexamples: Counterexamples = {
     available:
       "sg1.TZNBCsIwEEWv8sm6hcxMpeolXIu4SIKtijGxY1vEy0u1SLfDXwyP9w4mD-e0c_tHjhbL2tzgLrc5tXDr9Xnq_qxKuY6rukNJaf0aQNaizGMzTZNFomqmtloy-mZpFm_Nh2NhZoEy_2Thiuva9jq5oYS7Mu4qaAktoxVEQmREgZKDkodSgLKDsodygIqDiodKgCd4hhdkQmZkMYUt3iakGC9PszW-b5qp0F8SmTadOX4A_sJU",
     "orders-count-once":
-      "sg1.tVWxjtswDP0VwmMZAyZp2UqGIkOBjl26FTdYusZNe7bUMG5SoB9fSBcnDq53WwHDBgST7_E9kvpSHD59fvz4KD-HDxUspy1PkZY-TOOxDKNPCfzTpMevh6tmTEZBFEo59QOUsu8PUMr36gylObODcmytQDmezAlKrX6doSTj25g-5-E3lNTKLrVEIAg1BAOhgWAhEEEghkACgWoIZBK6gG-yCSY7UM-epGfpRqZeLAR4cfAUwo83f_ifBw-rInaH4z6136YXHARVOnSEUTBPHnpBX_8ZlXBUxlEFe8KecSAcGJU6VHKo5FG5Q2WHyh5VHKp4dIxOMBJGRm_QN1tqpK3XkyJR1TbVpKsbg0jYyyWXu8QuWKBvXiWSmM9cMg-fK7nyyAxSUWbLbW2omhQbYiF7xyDluGSbqxH3HP0P6KQYLeqfMZd1y5YqamtrJ8XWtpbqO0CXc-UUC7pR7tFmqGWh94I7SphZ6C1ZW7dN0tiu24onXaVN-a58H2nLla2qtST9Zd1YmnTemZEWdwQbttK099pId-XK3dLiZI154c5rpG-E585YNNsNGYXY2GbStJeVYFSGUQV6gp6hFxgIBoZBQKkDJQdKHpQ7UHag7EGlAxUHKh4cgWNwApEgMsS84nXson4Lx2IjaTZ8GIb9sdgUbtrtkgzPd1OscgSlwBoiryGKPaRX8fAXNDRB",
+      "sg1.tVVNj9MwEP0roxyZRsrMxIm7B9QDEkcu3NAeYi8NhSY2nYYWiR-P7G3aVMvuDSlKJCvz3ps3H_5SHD59fvr4JD-HDxUspy1PkZY-TOOxDKNPAH4_6fHr4eoZk1EQhVJO_QCl7PoDlPK9OkNpzuygHFsrUI4nc4JSq19nKMn4NqbPefgNJbWyTS0RCEINwUBoIFgIRBCIIZBAoBoCmcQu4JtcBJMrUM81Sc-yGll6sTDgxcE-hB9v_vA_Dx5XRewOx11qv4decBBU6dARRsE8eegFff1nVMJRGUcV7Al7xoFwYFTqUMmhkkflDpUdKntUcaji0TE6wUgYGb1B32yokbZeT4pEVdtUk65uCiJhLxcsd4ldqEDfvCokKZ-1ZB0-Z3LVkRWkpMyG29pQNSk2xEL2TkHCuKDN2Yh7jv4HdXKMFvnPnMu8ZUMVtbW1k2JrW0v1HaHLWBliITfKPdtMtUz03nBHiTMbvSFr67ZJHtt1W_Gkq7Qp35XvI224slW1luS_rBtLk847M9LijmDDVpr23hvprlq5W5Y4lca8qM5rom-C585YNNuNGYXY2GbStJeVYFSGUQV6gp6hFxgIBoZBQKkDJQdKHpQ7UHag7EGlAxUHKh4cgWNwApEgMsS84nXson4Lx7zb92kw8q7yYRh2x-KhcNN2m-x4vqNilSMpAdQQeQ1R7CG9ise_1JDa",
   },
   "full=reject": {
     available:
@@ -38,11 +38,11 @@ export const counterexamples: Counterexamples = {
   },
   "health=none": {
     available:
-      "sg1.VdPBCsIwDAbgV_np1Q2axA3x5it4E_HQlrIJWzfM6kV8d-kU0RxyDfx_vrM5lDku7anZ4Vebu7vr8KEWhqxLvH2z4pasxbpq3uZY3m2i0uV_LKtEUw6-TWWtV1Z20zbWluqVkJSRVNAROkYnGAkjYxQoOSh5KAUoOyh7KAeoOKh4qAR4gmd4wUyYGbOYylYP00c3LL3ZmzSlaJ6XFwjnwy",
+      "sg1.VZPBCsIwEER_ZchVCtldW8Sbv-CtiIckhFZI0-K23vx3SRTRPex14M28izmVO69d3x7wa5t7uFv6qBbSpmu8f1lxR9aivob3Wyxzm6l0-Y-lmmhK4NupTZuqld11rbWleiVkZWQVDISBMQgmwsSYBEoOSh5KAcoOyh7KASoOKh4qAZ7gGV6wEBbGUleUSnolMEaX1tEcTZ5zNM_rCwXiiv",
   },
   "health=one-prober": {
     available:
-      "sg1.VZPNCsIwEIRfZcjVBrK7tnj1FbyJpySEVuhP6LZefHlJFNE57HWGmf1u5lx02bpre8Ivbf7h7-MHtTjuuqX12xV35BzqsXzcU3m3hcqW_7VUEk0xfDO1q61YuUPXOlemV8KsjFkFPaFn9IKJMDEmgZKHUoBShLKHcoByhIqHSoBKRCAERhBkQmZkMY1rnmZIftyGEmFONq9LqDleZ6iE",
+      "sg1.VZPBCsIwEER_ZehVCtldW7z6C97EUxJCK6Rt6Lb9ftkoonvY6wwz8x7N1e629ffugl_a_OGf-YNazLtuaf1mxT05h_paPu_J5raQdfkfSyWxMcE3U7u2FSt36jvnrHolzMqYVTAQBsYgmAgTYxIoeSgFKEUoeygHKEeoeKgEqEQEQmAEQSEURqkryqZeExiTz9toVubUlnUJ1c8Ld0-7",
   },
   "promote=latest": {
     "logs-agree":
@@ -62,10 +62,10 @@ export const counterexamples: Counterexamples = {
   },
   "settle=auto": {
     available:
-      "sg1.dZOxCsJAEER_ZUhts7sqWorYWImtBLk7YyIkMTgXg4X_LsYgQbCdangz75B0_lSdj_Ntt1thbJu7u0s5qBbKljG7fVmpzAgjllOIzRSy-MDK96EtHnRr2SwGcPpDqpczGZX7F6ST5P0NCmoqahpyQa7IDZWgUlQGigPFgxJAdaB6UANoDjQPWoAXeIU3NIJG0fQ3Y-0aFtc4DMEsxvJtkmvjNXmmLw0uud",
+      "sg1.dZO7CsJAEEV_5ZLaZmaMxFLExkpsJcjuqlHIC-_GYOG_S6KICLbT3OFwzi7p_aE67WfrfrPAd23u5i7lO7VQdozH64eVSkoYMZ9CLFVI9oJVbEN3vtMtZZW9wekPqTHO5Ou5f4d8kgxuUFBTUdNQCApFYagElaIyUBwoHpQAqgPVgxpAc6B50AK8wCu8oRW0inbUjLVreW7iqE85zI68eIyxHIpyXWySR_4EUI6-",
   },
   "stub=forever": {
     available:
-      "sg1.TdPBSgMxFIXhVzncrTOQ3BvttGvBRR9BpCRBB3EyGXqaIojvLlNFZn8XP4f7PUt_Os5P5VMfTxVbbfEa36c_anlqvLye_7fqrTjbT-iNO7fAwYb7IJ3UgDqs9wE5bPeZav2QTdGNqKwlv-Qa-5s3HfbBNd7tnBvcg2tc34MeMxUzDaPHqBgNxaMoioE-gj6BPoMaQU2gZtAiaAm0jOSRFMmweCyKxaRz3Zfw0pIc5K2e1wb5fvkB1fWm",
+      "sg1.TZPBSgMxFEV_5ZKtDiTvpXbateDCTyhSkqCDmEyG3kbc9N8lo5TZ38XhcM_JDOfX-aX8yPO5Yltb-A6f-T-1lBuv75e7q0GL1UPGoNzbBRY67rx5NNWjjn3vkfzWT671y2yI1kRNJ_lLrnFYe5Px4G3jw97a0T7Zxn4POswUzFRMDpNgUhSHIigKugC6CLoESgAlgpJADaBGUBOiQxRExeKwCJb1abmDrJZ4bdEczUe9dBZze_sFGsRX",
   },
 }
