@@ -4,7 +4,7 @@ import { formatField, formatPlainData, isStateFact, type StateFact } from "#simu
 import { canonicalJson } from "#simulator/run"
 
 /** What a write changes. */
-export interface Change {
+export interface FieldChange {
   /** The fields of a value that it changes, and the rows of a table or a log. Only a row has a `key`. */
   readonly fields: readonly { readonly id: string; readonly key?: string }[]
   /** The names on the paths to the changed values. */
@@ -45,7 +45,7 @@ const differences = (old: unknown, value: unknown, path: readonly string[] = [])
 }
 
 /** Applies a write to the state that precedes it, and returns what that changes. */
-const apply = (state: Map<string, unknown>, { name, of, things, durable }: StateFact): Change => {
+const apply = (state: Map<string, unknown>, { name, of, things, durable }: StateFact): FieldChange => {
   const written = things.map(([key, value]) => [`${key}`, durable === "deleted" ? undefined : value] as const)
   // A restart replaces the whole state by what it finds.
   const gone = durable === "found" ? [...state.keys()].map((key) => [key, undefined] as const) : []
@@ -65,9 +65,9 @@ const apply = (state: Map<string, unknown>, { name, of, things, durable }: State
 }
 
 /** The change of each write among the entries, by its index. An initial value and a write of the same value change no field. */
-export const changesIn = (entries: readonly Entry[]): ReadonlyMap<number, Change> => {
+export const changesIn = (entries: readonly Entry[]): ReadonlyMap<number, FieldChange> => {
   const states = new Map<string, Map<string, unknown>>()
-  const changes = new Map<number, Change>()
+  const changes = new Map<number, FieldChange>()
   for (const { index, node, value: fact } of entries) {
     if (!isStateFact(fact)) continue
     const id = `${node} ${fact.name}`

@@ -7,7 +7,7 @@ import { type Entry, Kind } from "#simulator/kernel"
 import { isStateFact, isStatement, isTcpUpkeep, isUnevenRead, type TcpSegment } from "#simulator/kit"
 import { entryFormatter, fileOperationOf, type RunResult, textSanitizer } from "#simulator/run"
 import { type Fault, MessageKind, targetsOneMessage } from "#simulator/world"
-import { type Change, changesIn } from "./changes.ts"
+import { changesIn, type FieldChange } from "./changes.ts"
 import { changesData, connectionsAt, type TracedConnection } from "./connections.ts"
 import { FaultAttribution, longTransit } from "./fault-attribution.ts"
 
@@ -53,7 +53,7 @@ export class RunSteps {
   readonly entries: readonly Entry[]
   readonly all: readonly Entry[]
   /** What each write of a node's state changes, by its index. */
-  readonly changes: ReadonlyMap<number, Change>
+  readonly changes: ReadonlyMap<number, FieldChange>
   readonly connections: readonly TracedConnection[]
   /** The deliveries of data for a connection that the receiver no longer had, each with the loss of the connection. */
   readonly discarded: ReadonlyMap<number, Entry>
