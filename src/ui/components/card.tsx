@@ -2,7 +2,7 @@
 import { Box, Spacer } from "ink"
 import { memo } from "react"
 import type { Card, CardLine, CardSide, CardView } from "#simulator/run"
-import { headingHeight, layOutCard, layOutProblem, linesOf, type SideName, sideGap } from "../diagrams/card.ts"
+import { headingHeight, layOutCard, linesOf, type SideName, sideGap } from "../diagrams/card.ts"
 import { paintView } from "../diagrams/paint.ts"
 import { Sheet, signOf } from "../diagrams/sheet.ts"
 import { columnsOf, type Size } from "../terminal/canvas.ts"
@@ -92,18 +92,6 @@ export const CardPage = memo(({ card, side, ...size }: Size & { readonly card: C
           </Box>
         ))}
       </Box>
-    </Box>
-  )
-})
-
-/** Only what went wrong, because a lesson keeps the fix to itself. */
-export const Problem = memo(({ card: { problem }, ...size }: Size & { readonly card: Card }) => {
-  const width = size.width - 2
-  const { lines, rows, textTop } = layOutProblem({ ...size, width }, problem)
-  return (
-    <Box {...size} flexDirection="column" flexShrink={0} paddingX={1} overflowY="hidden">
-      <Diagrams views={problem.views} peers={problem.views} rows={rows} width={width} height={textTop} />
-      <Sentences lines={lines} width={width} />
     </Box>
   )
 })

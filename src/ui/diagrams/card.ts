@@ -69,16 +69,3 @@ export const layOutCard = (size: Size, card: Card, side: SideName) => {
   const asked = shown.includes(card.problem) ? question : wrapped(card.question, size.width - 2)
   return { ...layout, isLarge, shown, width, peers, asked }
 }
-
-/** Lays out only the problem's views, above its steps and its mechanism. */
-export const layOutProblem = ({ width, height }: Size, problem: CardSide) => {
-  const end = problem.lines.findIndex(({ label }) => label === "Rerun" || label === "Tried")
-  const all = { ...problem, lines: problem.lines.slice(0, end < 0 ? undefined : end) }
-  const heights = problem.views.map((view) => viewHeight(view, problem.views, width))
-  // The picture is more important than the mechanism.
-  const isTight = (heights[0]?.min ?? 0) + textHeight(all, width) > height
-  const side = isTight ? { ...all, lines: all.lines.filter(({ label }) => label !== "Why") } : all
-  const room = Math.max(0, height - textHeight(side, width))
-  const rows = shareRows(heights, room - Number(room > (heights[0]?.min ?? 0)))
-  return { lines: side.lines, rows, textTop: Math.min(sumAll(rows) + rows.length, room) }
-}
