@@ -26,10 +26,11 @@ describe.each([dying, escaping])("a run of $name", (system) => {
   const scenario = scenarioOf(system)
 
   it("prints no invariant as holding", async () => {
-    const { code, out } = await runCli("run", scenario.name, ...load)
+    const { code, out } = await runCli("run", scenario.name, "--verbose", ...load)
     expect(code).not.toBe(0)
     expect(out).toMatch(/\? answered +1×/)
     expect(out).not.toMatch(/✔|holds/)
+    expect((await runCli("run", scenario.name, ...load)).out).not.toMatch(/✔|holds/)
     expect((await runCliJson("run", scenario.name, ...load)).out).not.toContain('"holds"')
   })
 

@@ -1,5 +1,6 @@
 /** The watchdog: which time it counts, and which input it reports. */
 import { join } from "node:path"
+import { range } from "effect/Array"
 import * as Effect from "effect/Effect"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { inputOfBatch, SweepAggregator } from "#search"
@@ -9,7 +10,7 @@ import { StartWorker, shakeInPool } from "../../../src/cli/pool/pool.ts"
 import { WorkerProcess } from "../../../src/cli/pool/worker-process.ts"
 import { eventually } from "../../support/eventually.ts"
 import { slowStart } from "../../support/fixtures/slow-start.ts"
-import { stuckAfterRestart } from "../../support/fixtures/stuck-after-restart.ts"
+import { restarting, stuckAfterRestart } from "../../support/fixtures/stuck-after-restart.ts"
 
 /** Gives a pool workers that time out as soon as they execute a matching input, and never earlier. */
 const killingAt = <A, E>(hangs: (input: Input) => boolean, pool: Effect.Effect<A, E>) => {
@@ -69,12 +70,15 @@ it("a killed run of Effect programs is reported with the faults that its strateg
   const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
   const load = [join(import.meta.dirname, "../../support/fixtures/stuck-after-restart.ts")]
   const restartsIn = ({ faults = [] }: Partial<Input> = {}) => faults.filter(({ kind }) => /crash|bounce/.test(kind))
-  // The strategy of run 14 chooses its faults while the run proceeds.
-  expect(restartsIn(inputOfBatch(scenario, batch, 13, false))).toEqual([])
+  // A twin that does not hang shows in which run the strategy chooses a restart while the run proceeds.
+  const twin = scenarioOf(restarting(() => {}))
+  const restarts = (nth: number, mayRun: boolean) => restartsIn(inputOfBatch(twin, batch, nth, mayRun)).length > 0
+  const nth = range(0, 99).findIndex((each) => !restarts(each, false) && restarts(each, true))
+  expect(nth).toBeGreaterThan(0)
   const options = {
     batch,
     load,
-    sum: new SweepAggregator(batch, 13, 14),
+    sum: new SweepAggregator(batch, nth, nth + 1),
     jobs: 1,
     watchdogMillis: 200,
     onProgress: () => {},
