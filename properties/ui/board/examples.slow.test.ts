@@ -410,6 +410,17 @@ it.for(["cache", "cdn", "list", "web", "checkout"])(
   },
 )
 
+it("the meter of a full queue is full", () => {
+  const board = at("cluster/bounded-queue", 7.9)
+  expect(textOf(board, 120, 36)).toContain("8, full")
+  const rows = board.model.columns.flatMap(({ boxes = [] }) => boxes).flatMap(({ rows }) => rows)
+  expect(rows.flatMap(({ meter = [] }) => meter.map(([share]) => share))).toEqual([1])
+})
+
+it("a tally of simulated users has no term for waiting requests, because it counts a request only at its end", () => {
+  expect(textOf(at("web/slow-query", 5), 80, 21)).toMatch(/^ ?\d+ completed requests = \d+ succeeded \+ \d+ failed *$/m)
+})
+
 it("a read that has R responses and fails in its read repair says so", () => {
   const operations = [{ id: "r", client: "c1", at: 600_000, call: { _tag: "get", key: "x", via: 0 } }]
   const write = { id: "w", client: "c1", at: 100_000, call: { _tag: "put", key: "x", via: 0 } }

@@ -30,6 +30,9 @@ import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type
 /** A millisecond, in microseconds. */
 const milli = 1000
 
+/** Explains why the solution's times differ from those of the last hint. */
+const aboutPar = "This is the shortest known solution. The hint's times are easier to hit."
+
 /** Rounds a fault to whole milliseconds, so that its text replays the same run. */
 const rounded = ({ at, for: lasting, ...fault }: Fault): Fault => ({
   ...fault,
@@ -218,6 +221,7 @@ export class ChallengeStep implements StepHandler {
       ...(shown === undefined ? [] : [{ lead: "Hint", text: shown, look: "accent" } as const]),
       blankLine,
       ...(this.#hasEnded || this.#isShown ? [] : [{ text: help, look: "dim" } as const]),
+      ...(this.#isShown && this.#hintsShown === 2 ? [{ text: aboutPar, look: "dim" } as const] : []),
     ]
   }
 

@@ -253,8 +253,8 @@ export class LiveCluster implements ClusterState {
     const down = servers.filter(({ id }) => this.state.health.get(id) === "down").length
     const calls: BoardTally["terms"] = [
       { count: succeeded, label: "succeeded", colour: "ok" },
-      // A simulated user's request is counted only when it ends, so "0 waiting" would be false.
-      { count: started - succeeded - failed, label: "waiting", colour: "accent", isOptional: areRequests },
+      // A simulated user's request is counted only when it ends, so a number of waiting requests would be false.
+      ...(areRequests ? [] : [{ count: started - succeeded - failed, label: "waiting", colour: "accent" } as const]),
       { count: failed, label: "failed", colour: "bad" },
     ]
     const health: BoardTally["terms"] = [
@@ -262,7 +262,7 @@ export class LiveCluster implements ClusterState {
       { count: down, label: "down", colour: "bad" },
     ]
     return [
-      { of: areRequests ? "requests" : started === 1 ? "call" : "calls", terms: calls },
+      { of: areRequests ? "completed requests" : started === 1 ? "call" : "calls", terms: calls },
       { of: servers.length === 1 ? "server" : "servers", terms: health },
     ]
   }
