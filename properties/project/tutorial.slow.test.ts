@@ -32,7 +32,7 @@ describe("the tutorial", () => {
 
   it("finds a counterexample of two calls and one fault", async () => {
     const report = await failureAfter()
-    expect(report).toContain("invoice number 1 was issued twice")
+    expect(report).toContain("Invoice number 1 was issued twice")
     expect(report).toMatch(/2\s+operations,\s+1\s+fault/)
     for (const section of ["WHAT", "FAULTS", "replay"]) expect(report).toContain(section)
   })

@@ -41,7 +41,7 @@ describe("two bugs that violate one invariant", () => {
 
   it("are both in the report of a test", async () => {
     await expect(holds(desk, { seed: 2 })).rejects.toThrow(
-      /was sent "too many since \d".* ALSO {5}Another run violates it differently: \w+ was sent "nought"\n +npx snowglobe replay sg1\./s,
+      /was sent "too many since \d".* ALSO {5}Another run violates it differently: (a|#)\d+ was sent "nought"\n +npx snowglobe replay sg1\./s,
     )
   })
 })

@@ -117,7 +117,7 @@ describe("shake", () => {
     expect(lines.filter((line) => line.startsWith("✗"))).toHaveLength(1)
     expect(lines[0]).toMatch(/^✗ recovers-the-durable-prefix/)
     expect(out).toMatch(
-      / FOUND {4}in run (\d+) of \1 \([^.]+\)\s+after\s+[\d.]+\s+m?s,\s+shrunk\s+in\s+\d+\s+steps\s+to\s+\d\s+operations?,\s+1\s+fault/,
+      / FOUND {4}in run \d+ \([^.]+\)\s+after\s+[\d.]+\s+m?s,\s+shrunk\s+in\s+\d+\s+steps\s+to\s+\d\s+operations?,\s+1\s+fault/,
     )
     expect(out).toMatch(/ COVERAGE runs \(of \d+\) that checked each invariant: /)
   })

@@ -55,7 +55,7 @@ describe("a request that arrives after its client has timed out", () => {
     })
     expect(await reportOfScript(system, {}, [], "pause:monitor@420+1500")).toContain("“beat” reaches monitor")
     const report = await reportOfScript(system, {}, [], "pause:monitor@1020+1500")
-    expect(report).toContain("a heartbeat is missing")
+    expect(report).toContain("A heartbeat is missing")
     expect(report).not.toContain("“beat” reaches monitor")
   })
 })

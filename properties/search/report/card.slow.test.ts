@@ -156,7 +156,7 @@ describe("the cause", () => {
       ),
     )
     expect(textOf(card, "Rerun")).toBe("Passes without the call “compact”. Still fails without “crash server”.")
-    expect(textOf(card, "What")).toBe("c1 calls “compact” (call 3).")
+    expect(textOf(card, "What")).toBe("c1 calls “compact” (call 3), which the violation needs.")
   })
 })
 

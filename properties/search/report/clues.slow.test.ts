@@ -290,9 +290,31 @@ describe("state on disk", () => {
     expect(diagram.match(/[✝↑]/g)?.join("")).toBe("✝↑".repeat(count))
   })
 
-  it("is named if a crash loses it", async () => {
+  it("is named if a crash interrupts its write", async () => {
     const diagram = diagramOf(await reportOfScript(notes, calls, "slow:app=100x@400+600,crash:app@510+600"))
-    expect(diagram).toMatch(/ \/note.*, not yet synced.*unsynced writes? lost/s)
+    expect(diagram).toMatch(/begins to write note.*down while it writes note/s)
+  })
+
+  it("is not called lost if part of a torn write survives", async () => {
+    const app = ({ record }: { readonly record: (name: string, value: string) => void }) => {
+      const fs = process.getBuiltinModule("node:fs")
+      if (fs.existsSync("/log")) return record("finds", fs.readFileSync("/log", "utf8"))
+      fs.writeFileSync("/log", "", { flush: true })
+      setTimeout(() => fs.appendFileSync("/log", text), 100)
+    }
+    const system = defineNodeSystem({
+      name: "torn",
+      description: "A program appends a line.",
+      nodes: { app },
+      invariants: ({ facts }) => ({
+        whole: always("A line is whole.", ({ on, check }) =>
+          on(facts("finds"), (line) => check(line === "" || line === text, "it is a fragment")),
+        ),
+      }),
+    })
+    const report = await reportOfScript(system, [], "crash:app=torn@200+100")
+    expect(report).toContain("app crashes, and only part of its unsynced changes to /log survives.")
+    expect(report).toMatch(/DISK .* A write was torn: only part of the unsynced changes to \/log survived\./)
   })
 
   it("that outlives a restart is named for a final check that fails, without the files of the runtime", async () => {
@@ -315,7 +337,7 @@ describe("state on disk", () => {
       invariants: ({ atEnd }) => ({ works: atEnd("It works.", works) }),
     })
     const report = await reportOfScript(system, [], "stop:app@1s+100", 300_000)
-    expect(report).toContain("app restarts, and finds /tmp/pid, which it wrote before.")
+    expect(report).toContain("After its restart, app finds /tmp/pid, which it wrote before.")
     expect(diagramOf(report)).not.toMatch(/refused|\/proc|node:/)
   })
 })
@@ -351,6 +373,34 @@ describe("a liveness violation", () => {
     const items = diagramOf(report).match(/got item \d+/g) ?? []
     expect([items.at(-1), items.length <= 4]).toEqual(["got item 10", true])
     expect(report).toContain(`reader→feed: half-open, because feed ${how} the connection at 1000 ms, but reader keeps`)
+  })
+
+  it.each([
+    ["reset:relay->sink@1s", /relay connects to sink, but sends nothing\./],
+    ["stop:sink@1s+1500", /relay fails to connect to sink 4 times, until 1\d{3}[\d.]* ms, and then stops\./],
+  ])("shows the last request of the node that feeds the stuck one, and how it reconnects: %s", async (fault, after) => {
+    const system = defineNodeSystem({
+      name: "relay",
+      description: "A relay sends only on its first connection, and makes at most 5.",
+      nodes: {
+        sink: ({ record }) =>
+          createServer((socket) => socket.on("error", () => {}).on("data", () => record("begins"))).listen(80),
+        relay: () => {
+          const open = (nth: number) => {
+            const socket = connect(80, "sink").on("error", () => {})
+            socket.resume().on("close", () => nth < 5 && setTimeout(open, 100, nth + 1))
+            if (nth === 1) socket.write("SEND 1")
+          }
+          setTimeout(open, 10, 1)
+        },
+      },
+      invariants: finishes,
+    })
+    const report = await reportOfScript(system, [], fault)
+    expect(report).toMatch(/After “SEND 1” to sink at [\d.]+ ms, relay sends no further request\./)
+    expect(report).toMatch(after)
+    expect(report).not.toContain("sink sends no further")
+    expect(diagramOf(report)).toContain("connects to port 80")
   })
 
   it.each([

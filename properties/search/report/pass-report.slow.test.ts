@@ -108,7 +108,7 @@ describe("the report of a pass", () => {
     const lines = formatPass({ ...held, exercised, design: { ack: "all", promote: "fenced" } }, { brief: true })
     const text = lines.join(" ").replace(/\s+/g, " ")
     expect(text).toMatch(/DESIGN ack=all VERDICT .* CAUTION Few runs checked converges \(39\)\./)
-    expect(text).toMatch(/CALLS 999 of 1000 .* FAULTS 35 of 2 kinds never injected: latency/)
+    expect(text).toMatch(/CALLS 999 of 1000 .* FAULTS 35 injected \(2 kinds\) never injected: latency/)
     expect(text).not.toMatch(/EVIDENCE|CLOSEST/)
     expect(lines.length).toBeLessThanOrEqual(15)
   })

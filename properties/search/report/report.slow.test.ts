@@ -33,7 +33,7 @@ describe("the report of the smallest counterexample", () => {
     const text = lines.join(" ").replace(/\s+/g, " ")
     expect(lines[0]).toMatch(new RegExp(`^✗ ${report.invariant} .*${report.scenario}`))
     expect(text).toContain(report.description)
-    expect(text).toContain(withOperationNames(report.because, report.operationNames))
+    expect(text.toLowerCase()).toContain(withOperationNames(report.because, report.operationNames).toLowerCase())
     expect(report.design.map(({ choice, value }) => `${choice}=${value}`)).toEqual([design])
     expect(section(lines, "WHY")).toBe(`WHY ${design}: ${report.design[0]?.description}`)
     expect(section(lines, "FIX")).toContain(`FIX ${report.design[0]?.choice}=`)
@@ -156,7 +156,7 @@ describe("a report", () => {
     )
     const lines = verbose(report)
     expect(section(lines, "FOUND")).toBe(
-      "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault. " +
+      "FOUND in run 14 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault. " +
         "Removed 1 operation and 1 fault (not needed: crash). Seen in 37 of 400 runs",
     )
     const coverage = section(lines, "COVERAGE")

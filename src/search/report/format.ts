@@ -108,8 +108,11 @@ class Sections {
     const [width, isVerbose, lines] = [this.#width, this.#isVerbose, this.#limits.lines + 1]
     const stated = /[.?!]$/.test(because) ? because : `${because}.`
     // The title already has the checker's sentence, and the card has the design values that its fix changes.
-    const isShown = (line: CardLine) => (line.step !== undefined || line.text !== stated) && (isVerbose || isMain(line))
-    const isStep = card.problem.lines.some(({ step, text }) => step !== undefined && text.startsWith(stated))
+    const isShown = (line: CardLine) =>
+      (line.step !== undefined || line.text.toLowerCase() !== stated.toLowerCase()) && (isVerbose || isMain(line))
+    const isStep = card.problem.lines.some(
+      ({ step, text }) => step !== undefined && text.toLowerCase().startsWith(stated.toLowerCase()),
+    )
     const otherChoices = design
       .filter(({ choice, value }) => isVerbose && !card.problem.setting.split(" ").includes(`${choice}=${value}`))
       .map((each) => `${each.choice}=${each.value} (instead of ${each.defaultValue}): ${each.description}`)
@@ -137,7 +140,7 @@ class Sections {
     const size = `${plural(operations, "operation")}, ${plural(faults.length, "fault")}`
     if (found === undefined) return this.list("FOUND", this.#isVerbose ? [`in the given run: ${size}`] : [])
     const { run, runs, how, millis, steps, isCutShort, shrunkAway: away, seenIn } = found
-    const where = `in run ${run + 1}${run === 0 ? "" : ` of ${runs}`}${how === undefined ? "" : ` (${how})`}`
+    const where = `in run ${run + 1}${how === undefined ? "" : ` (${how})`}`
     const gone = [
       ...(away !== undefined && away.operations > 0 ? [plural(away.operations, "operation")] : []),
       ...(away !== undefined && away.faults > 0 ? [plural(away.faults, "fault")] : []),
@@ -182,10 +185,13 @@ class Sections {
 
   disk(): Lines {
     if (this.#report.disk === undefined) return []
-    const { model, paths, passesOnOther } = this.#report.disk
+    const { model, paths, isTorn, passesOnOther } = this.#report.disk
     const [name, other] = model === "ext4" ? ["ext4 (data=ordered)", "posix"] : ["strict POSIX", "ext4"]
     const rerun = `The same run ${passesOnOther ? "passes" : "also fails"} with disk: "${other}". `
-    const text = `The disk is ${name}. ${passesOnOther === undefined ? "" : rerun}Unsynced changes to ${firstFew(paths)} were lost.`
+    const loss = isTorn
+      ? `A write was torn: only part of the unsynced changes to ${firstFew(paths)} survived.`
+      : `Unsynced changes to ${firstFew(paths)} were lost.`
+    const text = `The disk is ${name}. ${passesOnOther === undefined ? "" : rerun}${loss}`
     return this.list("DISK", [text], this.#limits.lines + 2)
   }
 
@@ -259,7 +265,7 @@ class Sections {
 
   /** The commands. The build is stated by default only if the run does not repeat. */
   end(version: string | undefined): Lines {
-    const { replay, shrink, found, rule, build } = this.#report
+    const { replay, shrink, rule, build } = this.#report
     const at = replay?.includes(" replay ") ? ` --at ${Math.ceil(rule.at / 1000)}ms` : ""
     const flags = `add --tui${at} for the terminal UI${this.#isVerbose ? "" : ", or --verbose for details"}`
     const again =
@@ -270,7 +276,6 @@ class Sections {
       ? ["        first create the folder DIR, and replay with --save DIR/run.json"]
       : []
     return [
-      ...(found?.isCutShort ? ["shrink  stopped early; search again with more time for shrinking"] : []),
       ...(shrink === undefined ? [] : [`shrink  ${shrink}`, ...viaCorpus]),
       `replay  ${replay ?? "too long for a token: --save FILE, then snowglobe replay FILE"}`,
       ...(replay === undefined ? [] : [`        ${flags}`]),
@@ -330,7 +335,9 @@ export const formatCard = (card: Card, options: Omit<ReportOptions, "verbose" | 
 /** Formats a report as lines of text. Its diagram gets the lines that the other sections leave. */
 export const formatReport = (report: Report, options: ReportOptions = {}): readonly string[] => {
   const { width = defaultReportWidth, verbose = false } = options
-  const named = withOperationNames(report, report.operationNames)
+  // The other run has its own names for its operations.
+  const { otherwise, ...own } = report
+  const named = { ...withOperationNames(own, report.operationNames), ...(otherwise && { otherwise }) }
   const pageWith = (limits: Limits) => {
     const sections = new Sections(named, width, limits)
     const above = [

@@ -193,7 +193,7 @@ export const formatPass = (batch: PassedBatch, { ascii, brief }: PassOptions = {
     .filter(([, times]) => times > 0)
     .sort(([, a], [, b]) => b - a)
   const faults = brief
-    ? `${fired.reduce((sum, [, times]) => sum + times, 0)} of ${plural(fired.length, "kind")}`
+    ? `${fired.reduce((sum, [, times]) => sum + times, 0)} injected (${plural(fired.length, "kind")})`
     : fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")
   const never = fired.length > 0 || scenario.faultLimits?.isExplicit ? kindsNeverFired(scenario, faultsFired) : []
   const choices = Object.entries(design).map(([choice, value]) => `${choice}=${value}`)

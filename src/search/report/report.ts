@@ -24,6 +24,7 @@ import {
   shellQuote,
   textSanitizer,
   withLoadFlags,
+  withNamesOf,
 } from "#simulator/run"
 import { launcher } from "#simulator/text"
 import { finish } from "#simulator/util"
@@ -149,7 +150,7 @@ export interface Report {
   readonly coverage?: Coverage
   /** The command that replays the run; absent if the input is too long for a token. */
   readonly replay?: string
-  /** The command that shrinks the run, if no search has found it, and it has many operations or a fault that it does not need. */
+  /** The command that shrinks the run, if shrinking was stopped, or if no search has found the run and it has many operations or an unneeded fault. */
   readonly shrink?: string
   readonly build: {
     readonly format: number
@@ -299,7 +300,9 @@ const otherwiseOf = ({ scenario, batch }: Finding): Pick<Report, "otherwise"> =>
   if (batch?.otherwise === undefined) return {}
   const { because, input } = batch.otherwise
   const replay = replayCommand(run(scenario, input, { keep: "nothing" }))
-  return { otherwise: { because: textSanitizer(input)(because), ...(replay !== undefined && { replay }) } }
+  return {
+    otherwise: { because: withNamesOf(input, textSanitizer(input)(because)), ...(replay !== undefined && { replay }) },
+  }
 }
 
 /** A search starts with the inputs of its corpus and with the script, and shrinks the first one that violates the invariant. */
@@ -345,7 +348,12 @@ export const reportOf = (
   const slice =
     analysis.problem.result === result ? analysis.slice : new Slice(result, violated, { faults: analysis.needed })
   const rows = rowsOf(result, violated, slice, { rows: maxRows, lanes: maxLanes(defaultReportWidth) })
-  const disk = diskDependenceOf(finding, rows, isSearched)
+  const disk = diskDependenceOf(
+    finding,
+    slice.steps,
+    rows.map(({ entry }) => entry),
+    isSearched,
+  )
   const replay = replayCommand(result, finding.invariant)
   const isLarge = input.operations.length > fewOperations || input.faults.some(({ id }) => needed?.has(id) === false)
   return {
@@ -386,7 +394,9 @@ export const reportOf = (
     alsoViolated: violationsOf(result).filter((name) => name !== invariant),
     ...otherwiseOf(finding),
     ...(replay !== undefined && { replay }),
-    ...(finding.batch === undefined && isLarge && { shrink: shrinkCommand(finding, replay) }),
+    ...((finding.batch === undefined ? isLarge : finding.batch.isCutShort) && {
+      shrink: shrinkCommand(finding, replay),
+    }),
     build: { format: input.format, digest: result.digest, ...determinism },
   }
 }

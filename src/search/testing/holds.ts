@@ -203,7 +203,7 @@ const reported = (finding: Finding, { save, verbose }: HoldsOptions): readonly s
     token === undefined || portableCommand(finding.result) !== undefined
       ? lines
       : [
-          ...lines.filter((line) => !/(npx|pnpm) snowglobe |add --tui /.test(line)),
+          ...lines.filter((line) => !/(npx|pnpm) snowglobe |add --tui | --save DIR/.test(line)),
           `replay  pass holds the option token: ${token}`,
         ]
   return save === undefined ? report : [...report, writePage(save, finding, load)]

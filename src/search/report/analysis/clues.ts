@@ -4,14 +4,15 @@
  */
 
 import { type Entry, Kind, type Trace } from "#simulator/kernel"
-import { isDataLoss, isStatement, isTcpUpkeep, isUnevenRead, type TcpSegment } from "#simulator/kit"
+import { isDataLoss, isStatement, isUnevenRead } from "#simulator/kit"
 import { fileOperationOf, formatDuration, formatInstant, type RunResult } from "#simulator/run"
 import { firstFew, listed, plural } from "#simulator/text"
-import { MessageKind } from "#simulator/world"
 import { changesData, halfOpen, quoteOf, silentAmong, unansweredIn } from "./connections.ts"
+import { diskLossOf } from "./disk-model.ts"
 import { longTransit } from "./fault-attribution.ts"
 import type { ViolatedInvariant } from "./happened-before.ts"
-import { isOutage, isWrite, pathOf, type RunSteps } from "./steps.ts"
+import { isOngoing, repeats, stallOf } from "./stalls.ts"
+import { isWrite, pathOf, type RunSteps, segmentOf } from "./steps.ts"
 
 export interface Clue {
   readonly entry: Entry
@@ -26,25 +27,23 @@ export interface Clue {
 
 /** A crash within this many microseconds of a write may have interrupted the work that the write belongs to. */
 const recently = 250_000
-/** This many stops with the same error are a crash loop, and this many equal messages are a heartbeat. */
-const repeats = 3
 
 /** Whether a program has stopped by an error of its own, which the entry before has logged. */
 export const isOwnStop = (trace: Trace, { kind, cause }: Entry): boolean =>
   kind === Kind.stopped && cause >= 0 && trace.entry(cause).kind === Kind.log
 
-const segmentOf = ({ value }: Entry): Partial<TcpSegment> => Object(value)
 const isData = (entry: Entry): boolean => entry.kind === Kind.deliver && segmentOf(entry)._tag === "~bytes"
 
 /** `stuck` are the servers at which a liveness violation waits, and `chain` has the direct causes of the invariant's events. */
 export const cluesOf = (
   result: RunResult,
-  { violation }: ViolatedInvariant,
+  violated: ViolatedInvariant,
   { steps, stuck }: { readonly steps: RunSteps; readonly stuck: readonly number[] },
   chain: ReadonlySet<number>,
 ): readonly Clue[] => {
   const { trace, world, input } = result
   const { entries, connections } = steps
+  const { violation } = violated
   const now = violation.at
   const id = (node: number) => world.nodes[node]?.id ?? ""
   const quote = (entry: Entry) => quoteOf((each) => steps.textOf(each), entry)
@@ -71,21 +70,28 @@ export const cluesOf = (
 
   const start = Math.min(...input.operations.map(({ at }) => at))
   const interrupted = entries.flatMap((stop): readonly Clue[] => {
-    const { index, node, at, kind, value } = stop
+    const { index, node, at, kind } = stop
     if ((kind !== Kind.crash && kind !== Kind.stopped) || isOwnStop(trace, stop)) return []
     const own = entries.filter((each) => each.index < index && isWrite(each) && steps.actorOf(each) === node)
-    const { paths = [] } = Object(value) as { readonly paths?: readonly string[] }
+    const { paths, names, how } = diskLossOf(steps, stop)
     const lost = own.findLast((each) => paths.includes(pathOf(each)))
     if (lost !== undefined) {
-      const what = `${id(node)} crashes, and loses its unsynced changes to ${firstFew(paths)}`
-      return [{ entry: stop, what, about: [lost], shows: [lost] }]
+      const what = {
+        interrupted: `${id(node)} crashes while it writes ${listed(names)}, before that write is durable`,
+        torn: `${id(node)} crashes, and only part of its unsynced changes to ${firstFew(names)} survives`,
+        lost: `${id(node)} crashes, and loses its unsynced changes to ${firstFew(names)}`,
+      }[how]
+      // The fragment of a torn write affects every later use of its file.
+      const uses =
+        how === "torn" ? steps.at(node).filter((each) => each.index > index && paths.includes(pathOf(each))) : []
+      return [{ entry: stop, what, about: [lost, ...uses], shows: [lost] }]
     }
     const write = own.findLast((each) => changesData(each.value))
     if (write === undefined || write.at < start || at - write.at > recently) return []
     if (unanswered.some(({ entry }) => entry.index === write.index)) return []
-    const how = `${kind === Kind.crash ? "crashes" : "stops"} ${formatInstant(at - write.at)} ms later`
+    const end = `${kind === Kind.crash ? "crashes" : "stops"} ${formatInstant(at - write.at)} ms later`
     return [
-      { entry: write, what: `${id(node)} writes with ${withTag(write)}, and ${how}`, about: [write], shows: [stop] },
+      { entry: write, what: `${id(node)} writes with ${withTag(write)}, and ${end}`, about: [write], shows: [stop] },
     ]
   })
 
@@ -104,10 +110,13 @@ export const cluesOf = (
     return [{ entry, what: `${name} ${what}`, ...((rolledBack || stuck.length === 0) && { about }) }]
   })
 
-  const silent = [...silentAmong(connections, now, stuck)].map(([{ name }, entry]) => ({
-    entry,
-    what: `${name} sends ${quote(entry)}, and then goes silent`,
-  }))
+  const silent = [...silentAmong(connections, now, stuck)].map(([{ name, sent }, entry]) => {
+    const hasSentMore = (sent[0]?.index ?? 0) > entry.index
+    return {
+      entry,
+      what: `${name} sends ${quote(entry)}, and then ${hasSentMore ? "gets no further reply" : "goes silent"}`,
+    }
+  })
 
   const halfOpens = connections.flatMap((connection) => {
     const { side = -1, end, what = "" } = halfOpen(result, connection, now) ?? {}
@@ -124,9 +133,8 @@ export const cluesOf = (
     const stops = entries.filter((entry) => isOwnStop(trace, entry))
     const loops = [...Map.groupBy(stops, ({ node }) => node).values()].flatMap((all) => {
       const errors = all.map(({ cause }) => steps.shapeOf(trace.entry(cause)))
-      const [first, ...later] = all.slice(errors.findLastIndex((error) => error !== errors.at(-1)) + 1) as [Entry]
-      const [more, end = 0] = [later.length, all.at(-1)?.at]
-      return more + 1 >= repeats && now - end <= (2 * (end - first.at)) / more ? first : []
+      const series = all.slice(errors.findLastIndex((error) => error !== errors.at(-1)) + 1)
+      return isOngoing(series, now) ? series.slice(0, 1) : []
     })
     const [entry] = loops.sort((a, b) => a.index - b.index)
     if (entry === undefined) return []
@@ -201,49 +209,28 @@ export const cluesOf = (
     const reads = files.filter(({ kind, index }) => kind === Kind.read && index > boot)
     const entry = reads.find((each) => written.has(pathOf(each)) && !/→ E[A-Z]+$/.test(steps.textOf(each)))
     return entry
-      ? { entry, what: `${id(node)} restarts, and finds ${pathOf(entry)}, which it wrote before`, about: [entry] }
+      ? { entry, what: `After its restart, ${id(node)} finds ${pathOf(entry)}, which it wrote before`, about: [entry] }
       : []
   })
 
-  /** What a stuck node that a fault has hit sent first after that fault, and what it then kept sending. */
-  const aftermathOf = (node: number): readonly Clue[] => {
-    const hits = steps.at(node).filter((step) => step.kind !== Kind.heal && steps.faultsOf(step).length > 0)
-    const fault = hits.findLast(isOutage) ?? hits[0]
-    if (fault === undefined) return []
-    const isRequest = (entry: Entry) =>
-      entry.kind === Kind.send &&
-      entry.node === node &&
-      entry.detail !== MessageKind.answer &&
-      entry.index > fault.index
-    const fateOf = ({ index }: Entry) => trace.entry(steps.drawnAt(index))
-    // A connection that is opened without trouble, or closed, says less than the data that it carries.
-    const isTelling = (sent: Entry) =>
-      isTcpUpkeep(sent.value)
-        ? steps.effectsOf(sent.index).some(({ index }) => steps.has(index))
-        : !/^~(end|reset)$/.test(`${segmentOf(sent)._tag}`)
-    const sent = entries.filter((entry) => isRequest(entry) && isTelling(entry))
-    const last = sent.at(-1)
-    if (last === undefined) return [{ entry: fault, what: `After the fault, ${id(node)} sends no further request` }]
-    const isKept = (entry: Entry) => steps.shapeOf(entry) === steps.shapeOf(last)
-    const first = sent.find((entry) => !isKept(entry))
-    const kept = sent.filter((entry) => isKept(entry) && entry.index > (first?.index ?? -1))
-    const clue = (entry: Entry, verb: string, more = "") => ({
-      entry: fateOf(entry),
-      what: `${verb} ${quote(entry)} to ${id(entry.peer)}${more}`,
-    })
-    const [start = last] = kept
-    const often = ` ${kept.length} times, until ${formatInstant(last.at)} ms`
-    const begins = clue(first ?? start, `After the fault, ${id(node)} sends`)
-    if (kept.length < repeats) return [begins]
-    return first === undefined
-      ? [{ ...begins, what: `${begins.what}${often}` }]
-      : [begins, clue(start, `${id(node)} then sends`, often)]
-  }
+  const read = new Set(violated.read)
+  const isSeen = ({ index }: Entry) => steps.effectsOf(index).some((effect) => read.has(effect.index))
+
+  /** A delayed message that changes what a liveness invariant reads, after a later message has changed that too. */
+  const overtaken = (stuck.length > 0 ? steps.ofKind(Kind.deliver).filter(isSeen) : []).flatMap((entry, nth, all) => {
+    const isLater = (each: Entry) =>
+      each.node === entry.node && each.cause > entry.cause && each.peer === entry.peer && quote(each) !== quote(entry)
+    const later = steps.faultsOf(entry).length > 0 && !isData(entry) && all.slice(0, nth).findLast(isLater)
+    if (!later) return []
+    const what = `${quote(entry)} takes effect at ${id(entry.node)} after the later ${quote(later)}`
+    return { entry, what, about: [entry], shows: [later] }
+  })
 
   const loop = stuck.length > 0 ? crashLoop() : []
   if (loop.length > 0) return [...loop, ...leftovers]
   return [
     ...lateArrivals,
+    ...overtaken.slice(-1),
     ...unevenReads.slice(0, 1),
     ...unanswered,
     ...dataLosses,
@@ -252,6 +239,6 @@ export const cluesOf = (
     ...silent.slice(0, repeats),
     ...halfOpens.slice(0, 1),
     ...leftovers,
-    ...(silent.length + halfOpens.length > 0 ? [] : (stuck.map(aftermathOf).find(({ length }) => length > 0) ?? [])),
+    ...(silent.length + halfOpens.length > 0 ? [] : stallOf(result, steps, stuck, now, isSeen)),
   ]
 }

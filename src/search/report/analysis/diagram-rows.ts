@@ -3,12 +3,14 @@
 import { dropReasons, type Entry, Kind } from "#simulator/kernel"
 import { isDataLoss, isStateFact, isStatement } from "#simulator/kit"
 import { describeFault, fileOperationOf, nameOfFault, type RunResult } from "#simulator/run"
+import { listed } from "#simulator/text"
 import { type Fault, faultShape } from "#simulator/world"
 import { isOwnStop } from "./clues.ts"
+import { diskLossOf } from "./disk-model.ts"
 import { longTransit } from "./fault-attribution.ts"
 import type { ViolatedInvariant } from "./happened-before.ts"
 import { essential, type Slice } from "./slice.ts"
-import { isFate, polling } from "./steps.ts"
+import { isFate, pathOf, polling } from "./steps.ts"
 
 /** How a row is drawn. */
 type RowKind =
@@ -31,7 +33,7 @@ export interface ReportRow {
   readonly fault?: number
   /** For a change of state: the entry of the message that caused it. */
   readonly cause?: number
-  /** The number of similar rows that are omitted. */
+  /** The number of further equal events that have no row. */
   readonly more?: number
   /** Set on a request that took effect, and whose response never arrived. */
   readonly isUnanswered?: true
@@ -44,9 +46,8 @@ export interface ReportRow {
 interface Ranked {
   readonly entry: Entry
   readonly rank: number
-  readonly more?: number
-  /** The number of different messages that had the same fate, and are omitted. */
-  readonly others?: number
+  /** The steps that its row stands for. */
+  readonly repeats?: readonly Entry[]
 }
 
 /** Up to this many equal steps each get a row. */
@@ -80,7 +81,7 @@ const folded = ({ trace }: RunResult, { steps, distances, clues, proof }: Slice)
   const lossOf = (entry: Entry) => {
     const { node, peer } = steps.originOf(entry)
     return entry.kind !== Kind.deliver && steps.isLost(entry)
-      ? `${entry.kind} ${node} ${peer} ${entry.detail}`
+      ? `${entry.kind} ${node} ${peer} ${entry.detail} ${steps.outlivesCaller(entry)}`
       : undefined
   }
   const losses = Map.groupBy(steps.all, lossOf)
@@ -124,11 +125,8 @@ const folded = ({ trace }: RunResult, { steps, distances, clues, proof }: Slice)
           (loss && equal.length === 1 && rank <= 2)
           ? { entry, rank }
           : []
-      return {
-        entry: (loss && equal[0]) || entry,
-        rank,
-        [loss && equal.length < repeats.length ? "others" : "more"]: repeats.length - 1,
-      }
+      const ofOperation = repeats.filter((each) => loss || steps.inputOperationOf(each.index) === own)
+      return { entry: (loss && equal[0]) || entry, rank, repeats: ofOperation }
     })
 }
 
@@ -168,7 +166,7 @@ export const rowsOf = (
     // The lane of a node stays dotted until a row shows its return.
     const isBack = (each: Entry) =>
       each.index > entry.index && each.node === node && comesBack.has(each.kind) && !isRedundant(slice, each)
-    const back = goesDown.has(entry.kind) && ranked.more === undefined ? steps.all.find(isBack) : undefined
+    const back = goesDown.has(entry.kind) && ranked.repeats === undefined ? steps.all.find(isBack) : undefined
     if (back !== undefined) kept.set(back.index, { entry: back, rank })
   }
 
@@ -179,7 +177,12 @@ export const rowsOf = (
       const what = entry.node < 0 ? describeFault(fault) : nameOfFault(fault.kind)
       return `${what} ${entry.kind === Kind.fault ? "begins" : "ends"}`
     }
-    if (entry.kind === Kind.write && fileOperationOf(entry) === undefined) return `${text}, not yet synced`
+    if (entry.kind === Kind.write && fileOperationOf(entry) === undefined) {
+      const name = steps.storedNames.get(pathOf(entry))
+      return name === undefined ? `${text}, not yet synced` : `begins to write ${name}`
+    }
+    const loss = entry.kind === Kind.crash ? diskLossOf(steps, entry) : undefined
+    if (loss?.how === "interrupted") return `down while it writes ${listed(loss.names)}`
     if (isStateFact(entry.value) && entry.value.durable === "found") return `finds on disk: ${text}`
     if (isOwnStop(trace, entry)) return "stops with an error"
     return isStatement(entry.value) ? text.replace(/(?<= → .*) \w+=NULL\b/g, "") : text
@@ -194,6 +197,7 @@ export const rowsOf = (
         .faultsOf(entry)
         .map((each) => (faultShape(each.kind).messages === "duplicated" ? "duplicated" : "late"))[0]
     if (!isFate(entry)) return undefined
+    if (steps.outlivesCaller(entry)) return "caller restarted"
     // A message for a connection from before a restart is dropped although its receiver is up.
     const isLifecycle = (each: Entry) =>
       each.index < index && each.node === node && drawnAs.get(each.kind)?.match(/^(down|up)$/)
@@ -201,8 +205,16 @@ export const rowsOf = (
     return isUp ? "connection gone" : dropReasons[detail]
   }
 
-  const rowOf = ({ entry, rank, more, others }: Ranked): ReportRow => {
+  /** Equal responses to different requests are different events. */
+  const identityOf = (entry: Entry) => [entry, steps.requestOf(entry) ?? entry].map((each) => steps.textOf(each)).join()
+  // A step counts once: in its own row, or else in the nearest row that stands for it.
+  const counted = new Set(kept.keys())
+
+  const rowOf = ({ entry, rank, repeats = [] }: Ranked): ReportRow => {
     const { index, at, value } = entry
+    const omitted = repeats.filter((each) => !counted.has(each.index))
+    for (const each of omitted) counted.add(each.index)
+    const areEqual = omitted.every((each) => identityOf(each) === identityOf(entry))
     const origin = steps.originOf(entry)
     const [reason, [fault]] = [reasonOf(entry), steps.faultsOf(entry)]
     const isLong = rank <= essential || isStatement(value) || isDataLoss(value) || isStateFact(value)
@@ -211,12 +223,12 @@ export const rowsOf = (
       at,
       drawn: steps.discarded.has(index) ? "dies" : (drawnAs.get(entry.kind) ?? "did"),
       ...(origin.kind === Kind.send ? { node: id(origin.peer), from: id(origin.node) } : { node: id(entry.node) }),
-      text: `${textOf(entry)}${others === undefined ? "" : `, and ${others} more`}`,
+      text: `${textOf(entry)}${areEqual ? "" : `, and ${omitted.length} more`}`,
       ...(reason !== undefined && { reason }),
       ...(fault !== undefined && { fault: input.faults.indexOf(fault) + 1 }),
       ...(clues.some((clue) => clue.isUnanswered && clue.entry.index === index) && { isUnanswered: true }),
       ...(entry.kind === Kind.fact && steps.partnersOf(entry).length > 0 && { cause: entry.cause }),
-      ...(more !== undefined && { more }),
+      ...(areEqual && omitted.length > 0 && { more: omitted.length }),
       ...(isLong && { wraps: true }),
       rank,
     }

@@ -1,32 +1,54 @@
-/** Finds out whether a violation depends on the model of the disk, by repeating the run with the other model. */
+/** Finds out what a crash has lost, and whether a violation depends on the model of the disk, by repeating the run with the other model. */
 
-import { Kind } from "#simulator/kernel"
+import { type Entry, Kind } from "#simulator/kernel"
 import { ifBudgetAllows, run } from "#simulator/run"
 import type { DiskModel } from "#simulator/world"
 import type { Finding } from "../finding.ts"
-import type { ReportRow } from "./diagram-rows.ts"
+import type { RunSteps } from "./steps.ts"
+
+/** What a crash has done to the unsynced changes of its node. */
+interface DiskLoss {
+  readonly paths: readonly string[]
+  /** The paths, with the names of stored values in place of their files. */
+  readonly names: readonly string[]
+  /** `Storage` syncs each write before it returns, so a crash can only interrupt one, unless the disk has lied about a sync. */
+  readonly how: "interrupted" | "torn" | "lost"
+}
+
+export const diskLossOf = ({ entries, storedNames }: RunSteps, { node, index, value }: Entry): DiskLoss => {
+  const { paths = [], torn = 0 } = Object(value) as { readonly paths?: readonly string[]; readonly torn?: number }
+  const isLie = (each: Entry) =>
+    each.kind === Kind.sync && each.node === node && each.index < index && Object(each.value).how
+  const isInterrupted = paths.length > 0 && paths.every((path) => storedNames.has(path)) && !entries.some(isLie)
+  return {
+    paths,
+    names: [...new Set(paths.map((path) => storedNames.get(path) ?? path))],
+    how: isInterrupted ? "interrupted" : torn > 0 ? "torn" : "lost",
+  }
+}
 
 export interface DiskDependence {
   /** The model of the disks that lost changes. */
   readonly model: DiskModel
   /** The paths with lost or torn changes. */
   readonly paths: readonly string[]
+  /** Set if part of a write has survived. */
+  readonly isTorn?: true
   /** Whether the violation disappears with the other model; absent if that was not tried. */
   readonly passesOnOther?: boolean
 }
 
-/** Returns undefined if no crash among the rows lost anything, or if the system names no model and the model makes no difference. */
+/** Returns undefined if no crash among the `shown` entries lost anything that a sync would have saved, or if the system names no model and the model makes no difference. */
 export const diskDependenceOf = (
   { scenario, input, result, invariant }: Finding,
-  rows: readonly ReportRow[],
+  steps: RunSteps,
+  shown: readonly number[],
   mayRerun: boolean,
 ): DiskDependence | undefined => {
-  const losses = rows.flatMap(({ entry, drawn }) => {
-    const { kind, node, value } = result.trace.entry(entry)
-    const { paths = [] } =
-      drawn === "down" && kind === Kind.crash ? (value as { readonly paths: readonly string[] }) : {}
-    return paths.length === 0 ? [] : { node, paths }
-  })
+  const losses = shown
+    .map((index) => result.trace.entry(index))
+    .flatMap((entry) => (entry.kind === Kind.crash ? diskLossOf(steps, entry) : []))
+    .filter(({ paths, how }) => paths.length > 0 && how !== "interrupted")
   if (losses.length === 0) return undefined
   const { system } = scenario
   const model = system.disk ?? "posix"
@@ -35,5 +57,6 @@ export const diskDependenceOf = (
   const passes = rerun?.invariants.every((each) => each.name !== invariant || !each.violation)
   if (system.disk === undefined && !passes) return undefined
   const paths = [...new Set(losses.flatMap((loss) => loss.paths))]
-  return { model, paths, ...(passes !== undefined && { passesOnOther: passes }) }
+  const isTorn = losses.some(({ how }) => how === "torn")
+  return { model, paths, ...(isTorn && { isTorn }), ...(passes !== undefined && { passesOnOther: passes }) }
 }

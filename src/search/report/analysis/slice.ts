@@ -147,10 +147,12 @@ export class Slice {
     const calls = steps.ofKind(Kind.call).filter(({ index }) => steps.inputOperationOf(index))
     const returnOf = (call: Entry) =>
       steps.withKey(steps.operationOf(call.index)).find(({ kind }) => kind === Kind.return)
+    // Without other evidence, the events that the invariant has read are all that a reader can check.
+    const readDistance = isNamed || (isLiveness && start.length > 0) ? possible : isLiveness ? essential : 0
 
     this.#extend([
       ...[...start, ...(known.entries ?? []).map((index) => trace.entry(index))].map((entry): Edge => [entry, 0]),
-      ...latest(matching.length > 0 ? matching : read, isNamed || isLiveness ? possible : 0),
+      ...latest(matching.length > 0 ? matching : read, readDistance),
       ...this.clues.flatMap(({ entry, shows = [] }) => [entry, ...shows].map((each): Edge => [each, essential])),
       ...[...this.#keys].flatMap((key) => this.#historyOf(key, essential + certain)),
       ...turns
@@ -166,6 +168,8 @@ export class Slice {
       ...latest(isLiveness ? steps.ofKind(Kind.calm) : [], possible),
       ...this.stuck.flatMap((node) => this.#endOf(node)),
     ])
+
+    for (const node of servers) if (words.includes(world.nodes[node]?.id ?? "")) this.#extend(this.#glimpseOf(node))
 
     // Of the messages that a fault has affected, the nearest one shows best why the fault matters.
     const faults = known.faults ?? input.faults
@@ -212,6 +216,15 @@ export class Slice {
         possible,
       ),
     ]
+  }
+
+  /** For a node that the violation names, and that has no near step: a message that is on its way there, or else its last step. */
+  #glimpseOf(node: number): readonly Edge[] {
+    const { steps, distances } = this
+    if (steps.at(node).some(({ index }) => (distances.get(index) ?? maxDistance) <= possible)) return []
+    const isInFlight = ({ kind, peer, index }: Entry) =>
+      kind === Kind.send && peer === node && steps.drawnAt(index) === index
+    return [[steps.entries.find(isInFlight) ?? steps.at(node).at(-1), essential + certain]]
   }
 
   /** Adds entries at the given distances, and then their dependencies, nearest first (Dijkstra's algorithm). */

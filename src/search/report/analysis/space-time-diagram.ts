@@ -111,7 +111,7 @@ class Diagram {
     const put = (text: string) =>
       write(chars, isAfter ? high + 1 : low - widthOf(text) - 1, isAfter ? ` ${text}` : `${text} `)
     if (row.wraps !== true || widthOf(label) <= room) {
-      if (label !== "") put(cut(label, room))
+      if (label !== "") put(shortened(label, room))
       return []
     }
     const max = row.from === undefined ? 2 : 1
@@ -127,7 +127,9 @@ class Diagram {
     if (start !== "") put(start)
     const width = this.#columns - left - 2
     const lines = wrapHard(label.slice(label.indexOf(start) + start.length).trim(), width)
-    const kept = [...lines.slice(0, max - 1), cut(lines.slice(max - 1).join(" "), width)].filter((text) => text !== "")
+    const kept = [...lines.slice(0, max - 1), shortened(lines.slice(max - 1).join(" "), width)].filter(
+      (text) => text !== "",
+    )
     return kept.map((text) => [left + 2, text])
   }
 
@@ -153,7 +155,7 @@ class Diagram {
     const [after, before] = [chars.length - high - 3, low - left - 2]
     const isCutOnArrow =
       row.reason === undefined && row.wraps !== true && widthOf(row.text) > room && room - 4 > Math.max(after, before)
-    const on = isCutOnArrow ? ` ${cut(row.text, room - 4)} ` : this.#label(row, room)
+    const on = isCutOnArrow ? ` ${shortened(row.text, room - 4)} ` : this.#label(row, room)
     write(chars, (b > a ? low : low + 1) + Math.max(0, Math.floor((room - widthOf(on)) / 2)), on)
     if (!waits && row.fault !== undefined) chars[b] = circled(row.fault)
     const label = `${isCutOnArrow || on.trim().endsWith(row.text) ? "" : row.text}${more(row)}`.trim()
@@ -170,6 +172,14 @@ class Diagram {
 }
 
 const more = ({ more: count }: ReportRow): string => (count === undefined ? "" : ` ×${count + 1}`)
+
+/** Cuts a label without cutting the number at its end: `×n` stays, and the longer `, and n more` goes. */
+const shortened = (label: string, room: number): string => {
+  const [, text = label, times = ""] = /^(.*)(?:( ×\d+)|, and \d+ more)$/.exec(label) ?? []
+  return widthOf(label) <= room || 2 * times.length > room
+    ? cut(label, room)
+    : `${cut(text, room - times.length)}${times}`
+}
 
 /** Writes text into a line, truncated at its end. */
 const write = (chars: string[], from: number, text: string): void => {

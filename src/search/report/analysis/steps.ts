@@ -3,7 +3,7 @@
  * one step, at its delivery or loss. A database records each statement, which stands for the request and the response.
  */
 import type { Invocation } from "#simulator/consistency"
-import { type Entry, Kind } from "#simulator/kernel"
+import { dropReasons, type Entry, Kind } from "#simulator/kernel"
 import { isStateFact, isStatement, isTcpUpkeep, isUnevenRead, type TcpSegment } from "#simulator/kit"
 import { entryFormatter, fileOperationOf, type RunResult, textSanitizer } from "#simulator/run"
 import { type Fault, MessageKind, targetsOneMessage } from "#simulator/world"
@@ -46,7 +46,25 @@ export const isWrite = (entry: Entry): boolean =>
   entry.kind === Kind.write ||
   (isStateFact(entry.value) && entry.value.durable !== undefined && entry.value.durable !== "found")
 
-const segmentOf = ({ value }: Entry): Partial<TcpSegment> => Object(value)
+export const segmentOf = ({ value }: Entry): Partial<TcpSegment> => Object(value)
+
+/** The side of a TCP connection that has sent data. A segment has the receiver's id, and the server's id ends with a prime. */
+export const sideOf = (sent: Entry): "client" | "server" | undefined => {
+  const { _tag: tag, id } = segmentOf(sent)
+  return tag !== "~bytes" ? undefined : id?.endsWith("'") ? "client" : "server"
+}
+
+/** `Storage` keeps each name in a directory of that name, as the segments of a log. */
+const storedNamesIn = (entries: readonly Entry[]): ReadonlyMap<string, string> => {
+  const names = new Set(entries.flatMap(({ value }) => (isStateFact(value) ? value.name : [])))
+  const paths = entries.flatMap((entry) => (entry.kind === Kind.write && !fileOperationOf(entry) ? pathOf(entry) : []))
+  return new Map(
+    paths.flatMap((path) => {
+      const [, name = ""] = /^\/(.*)\/\d+\.seg$/.exec(path) ?? []
+      return names.has(name) ? [path, `/${name}`].map((each) => [each, name] as const) : []
+    }),
+  )
+}
 
 export class RunSteps {
   /** The entries up to the violation, and the steps among them. */
@@ -61,6 +79,8 @@ export class RunSteps {
   /** The ids of the input's operations. */
   readonly inputIds: ReadonlySet<string>
   readonly attribution: FaultAttribution
+  /** The name of each value, table or journal of `Storage`, by the paths of its directory and its files. */
+  readonly storedNames: ReadonlyMap<string, string>
   readonly #result: RunResult
   readonly #format: (entry: Entry) => string
   readonly #effects: ReadonlyMap<number, readonly Entry[]>
@@ -84,6 +104,7 @@ export class RunSteps {
     this.connections = connectionsAt(trace, last)
     this.discarded = new Map(this.connections.flatMap(({ discarded }) => discarded))
     this.databases = new Set(this.entries.flatMap(({ node, value }) => (isStatement(value) ? node : [])))
+    this.storedNames = storedNamesIn(this.entries)
     this.#effects = Map.groupBy(this.entries, ({ cause }) => cause)
     for (const { index, kind, value, cause } of this.entries)
       this.#operations.set(index, kind === Kind.call ? (value as Invocation).id : this.operationOf(cause))
@@ -187,6 +208,26 @@ export class RunSteps {
   /** The send of a message, or else the entry itself. */
   originOf(entry: Entry): Entry {
     return isFate(entry) ? this.#result.trace.entry(entry.cause) : entry
+  }
+
+  /** For a response, or for the data that a TCP server sends in reaction to its client's: the delivery of the request. */
+  requestOf(entry: Entry): Entry | undefined {
+    const sent = this.originOf(entry)
+    const { kind, node, peer, cause, detail } = sent
+    const isResponse = kind === Kind.send && (detail === MessageKind.answer || sideOf(sent) === "server")
+    for (let index = isResponse ? cause : -1; index >= 0; ) {
+      const earlier = this.#result.trace.entry(index)
+      if (earlier.kind === Kind.deliver && earlier.node === node && earlier.peer === peer) return earlier
+      index = detail === MessageKind.answer ? earlier.cause : -1
+    }
+    return undefined
+  }
+
+  /** Whether a step drops a response because its receiver has restarted since the request. */
+  outlivesCaller(entry: Entry): boolean {
+    const isLate = entry.kind === Kind.drop && dropReasons[entry.detail] === "answer too late"
+    const sent = (isLate && this.requestOf(entry)?.cause) || entry.index
+    return this.ofKind(Kind.boot).some(({ node, index }) => node === entry.node && sent < index && index < entry.index)
   }
 
   /** The node whose program has caused an entry, such as the sender of a message or of an SQL statement. */

@@ -9,6 +9,7 @@ import {
   mentionsOperation,
   type Operation,
   parametersOf,
+  type RunResult,
   type SequenceRow,
   type SequenceView,
   type Tone,
@@ -20,6 +21,7 @@ import {
 import { type ReportRow, rowsOf } from "../analysis/diagram-rows.ts"
 import { proofOf, type ViolatedInvariant } from "../analysis/happened-before.ts"
 import { Slice } from "../analysis/slice.ts"
+import { valuesOf } from "../analysis/steps.ts"
 import type { Analysis } from "./analysis.ts"
 import { formatCall } from "./cause.ts"
 import { choicesOf, triedLines } from "./fix.ts"
@@ -34,8 +36,14 @@ interface DefaultStep {
   readonly text: string
 }
 
-/** Ends a text with a full stop. Its first word keeps its case, because it is often the name of a node. */
-const sentence = (text: string): string => (/[.?!]$/.test(text) ? text : `${text}.`)
+/** Gives a text a full stop, and a capital unless it starts with a name: a node, an operation, a value of a call, or a symbol such as `x`. */
+const sentence = ({ world, input }: RunResult, text: string): string => {
+  const [word] = /^(a|[a-z]{2,})(?=,? )/.exec(text) ?? []
+  const names = valuesOf([world.nodes.map(({ id }) => id), input.operations.map(({ id, call }) => [id, call])])
+  const capitalized =
+    word === undefined || names.includes(word) ? text : text.replace(/./, (first) => first.toUpperCase())
+  return /[.?!]$/.test(text) ? capitalized : `${capitalized}.`
+}
 
 /** The entries at which operations are called and return. */
 const entriesOf = (run: Traced, operations: readonly Operation[], ...kinds: readonly Kind[]): readonly number[] =>
@@ -62,15 +70,16 @@ const defaultSteps = ({ problem: run, violated, causes, slice }: Analysis): read
     steps.length > 0
       ? steps
       : [...new Set([...proofOf(violated), last])].map((entry) => ({ entry, what: describe(entry) }))
-  const called = causes.flatMap((cause) =>
+  // If every operation is a hidden cause, none of them stands out.
+  const called = (causes.length < input.operations.length ? causes : []).flatMap((cause) =>
     entriesOf(run, [cause], Kind.call)
       .slice(0, 1)
       .map((entry) => ({
         entry,
-        what: `${cause.client} calls “${formatCall(run.result, cause)}” (${operationName(cause.id)})`,
+        what: `${cause.client} calls “${formatCall(run.result, cause)}” (${operationName(cause.id)}), which the violation needs`,
       })),
   )
-  const given = new Map([...called, ...checked].map(({ entry, what }) => [entry, sentence(sanitize(what))]))
+  const given = new Map([...called, ...checked].map(({ entry, what }) => [entry, sentence(run.result, sanitize(what))]))
   const read = slice.subject && { entry: slice.subject, what: describe(slice.subject.index) }
   for (const {
     entry: { index, kind, cause },
@@ -78,7 +87,7 @@ const defaultSteps = ({ problem: run, violated, causes, slice }: Analysis): read
   } of [...slice.clues, ...(read ? [read] : [])]) {
     // A liveness violation is reported at the last entry, which may be the delivery of a message that is a step too.
     const entry = index === last && kind === Kind.deliver ? cause : index
-    if (given.size < maxSteps && !given.has(entry)) given.set(entry, sentence(what))
+    if (given.size < maxSteps && !given.has(entry)) given.set(entry, sentence(run.result, what))
   }
   const all = [...given].map(([entry, text]) => ({ entry, text })).sort((a, b) => a.entry - b.entry)
   const isChecked = (step: DefaultStep) => Number(checked.some(({ entry }) => entry === step.entry))
@@ -223,7 +232,7 @@ export const defaultCard = (analysis: Analysis): Card => {
   const concept = scenario.about.includes(invariant) ? scenario.card?.concept : undefined
   const steps = defaultSteps(analysis)
   const [left, right] = defaultViews(analysis, steps)
-  const because = sentence(textSanitizer(input)(violated.violation.because))
+  const because = sentence(problem.result, textSanitizer(input)(violated.violation.because))
   const choices = choicesOf(scenario, input)
   const flawed = choices.filter(({ name, value, values }) => {
     const declaration = values[value]

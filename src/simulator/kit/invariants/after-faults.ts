@@ -152,10 +152,12 @@ export const progresses = (
       return () => {
         if (last === undefined || last.at.time > dueAt) return undefined
         const { value, at } = last
+        const shown = value === null ? [] : [formatPlainData(value)]
+        const event = events.name === undefined ? "makes progress" : ["records", events.name, ...shown].join(" ")
         return {
           because: `${at.node} has made no progress since ${Math.round(at.time)} ms${value === null ? "" : ` (${formatPlainData(value)})`}`,
           reason: "no progress",
-          steps: [[at, `${at.node} makes progress for the last time`], ...evidence.steps],
+          steps: [[at, `${at.node} ${event} at ${Math.round(at.time)} ms, and no progress follows`], ...evidence.steps],
         }
       }
     },

@@ -180,10 +180,11 @@ export const leadsTo = <Name extends string | number>(
         if (first === undefined) return undefined
         const [id, at] = first
         const [start, end] = [factOf(begun, id), factOf(ended, id)]
+        const begins = `${subjectOf(id)} begins at ${at.node} at ${Math.round(at.time)} ms`
         return {
           because: end === undefined ? `${subjectOf(id)} has not completed` : `no node has recorded ${end}`,
           reason: "open",
-          steps: [[at, start === undefined ? `${subjectOf(id)} becomes pending` : `${at.node} records ${start}`]],
+          steps: [[at, start === undefined ? `${begins}, and never completes` : `${at.node} records ${start}`]],
         }
       }
     },

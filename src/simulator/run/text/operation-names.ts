@@ -11,11 +11,30 @@ const isGenerated = (id: string): boolean => /^o[0-9a-z]{1,5}$/.test(id) && !/^[
 const isScripted = ({ id, call }: Input["operations"][number], nth: number): boolean =>
   id === `o${nth + 1}` || (/^o[1-9]\d*$/.test(id) && /^o/i.test(Object(call)._tag))
 
-/** Names generated operations `#1`, `#2` and so on, in order of time. The operations of a script keep their ids. */
-export const operationNamesOf = ({ operations }: Pick<Input, "operations">): OperationNames => {
-  if (operations.every((each, nth) => !isGenerated(each.id) || isScripted(each, nth))) return {}
+type Named = Pick<Input, "operations"> & Partial<Pick<Input, "scenario">>
+
+/**
+ * The ids that are left of the script of a random scenario, if shrinking has left gaps in their numbers. An id that also names a client, such
+ * as `c2`, or that a call has as a value, must stay as it is.
+ */
+const leftOfScript = ({ operations, scenario }: Named): readonly string[] => {
+  const ids = operations.flatMap(({ id, call }) =>
+    /^[a-z]\d+$/.test(id) && id[0] === Object(call)._tag?.[0]?.toLowerCase() ? id : [],
+  )
+  if (!scenario?.endsWith("/storm") || ids.every((id) => Number(id.slice(1)) <= operations.length)) return []
+  const values = new Set(JSON.stringify(operations.map(({ call }) => call)).split(/\W+/))
+  return ids.filter((id) => !id.startsWith("c") && !values.has(id))
+}
+
+/** Names generated operations `#1`, `#2` and so on, in order of time. The operations of a script keep their ids, unless it was shrunk. */
+export const operationNamesOf = (input: Named): OperationNames => {
+  const { operations } = input
+  const left = new Set(leftOfScript(input))
+  if (left.size === 0 && operations.every((each, nth) => !isGenerated(each.id) || isScripted(each, nth))) return {}
   const inTime = operations.toSorted((a, b) => a.at - b.at)
-  return Object.fromEntries(inTime.flatMap(({ id }, nth) => (isGenerated(id) ? [[id, `#${nth + 1}`]] : [])))
+  return Object.fromEntries(
+    inTime.flatMap(({ id }, nth) => (isGenerated(id) || left.has(id) ? [[id, `#${nth + 1}`]] : [])),
+  )
 }
 
 const renamed = (value: unknown, names: OperationNames): unknown => {
@@ -38,7 +57,8 @@ export const withOperationNames = <A>(data: A, names: OperationNames): A =>
 const known = new WeakMap<object, OperationNames>()
 
 /** Gives the operations of an input the names that its report has for them. */
-export const withNamesOf = <A>({ operations }: Pick<Input, "operations">, data: A): A => {
-  if (!known.has(operations)) known.set(operations, operationNamesOf({ operations }))
+export const withNamesOf = <A>(input: Named, data: A): A => {
+  const { operations } = input
+  if (!known.has(operations)) known.set(operations, operationNamesOf(input))
   return withOperationNames(data, known.get(operations) ?? {})
 }
