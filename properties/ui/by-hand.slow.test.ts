@@ -105,8 +105,8 @@ describe("the tasks of a speaker", () => {
   it("Raft: one slow disk costs nothing, and a second one is a step in the strip", () => {
     const speaker = new Speaker("replication").presses("t")
     speaker.sees(/time to write [·▁-▃]{8}/)
-    speaker.presses("f s").sees(/w\d+ did not wait for a slow disk/)
-    speaker.presses("down f s").sees(/w\d+ waited for a slow disk/)
+    speaker.presses("f s").sees(/w\d+ was committed before any slow disk had it/)
+    speaker.presses("down f s").sees(/w\d+ was committed by a majority that includes a slow disk/)
     speaker.sees(/time to write [·▁-▃]+[▄-▇][·▄-▇]{3}.* \d\d+ ms, 0 failed/)
     speaker.quits()
   })
@@ -125,7 +125,7 @@ describe("the tasks of a speaker", () => {
     speaker
       .selects("n2")
       .presses("x down w")
-      .sees(/write of x fails, because it must first read x from R = 3/)
+      .sees(/write of x fails in its first phase, a read from R = 3/)
     expect(speaker.screen).toMatch(/dynamo\/by-hand +r=3/)
     expect(formatRun(speaker.quits(), { trace: true }).join("\n")).toContain("error: no quorum (outcome unknown)")
   })
@@ -209,6 +209,27 @@ describe("the tasks of a speaker", () => {
 })
 
 describe("a quiet session", () => {
+  it.each([
+    ["replication", ["n1", "n2", "n3"]],
+    ["ring", ["s1", "s2", "s3"]],
+    ["queue", ["b1", "b2", "b3"]],
+    ["projection", ["store", "p1"]],
+    ["cluster", ["s1a", "s1b", "s1c"]],
+  ])("has no check mark in the header of %s while the tally counts lost or wrong data", (system, nodes) => {
+    const property = fc.property(fc.shuffledSubarray(nodes, { minLength: nodes.length }), (targets) => {
+      const { controller } = new Speaker(system).presses("t")
+      wait(controller, 1000)
+      for (const target of targets) {
+        controller.session.inject({ kind: "wipe", target, for: 200_000 })
+        for (const millis of [10, 400]) {
+          const [header = "", tally = ""] = textOf(wait(controller, millis), 80, 24).split("\n")
+          if (/[1-9]\d* (lost|wrong|on no disk)/.test(tally)) expect(header, tally).toMatch(/[?✗] [^✔]*$/)
+        }
+      }
+    })
+    return fc.assert(property, { numRuns: runs(1) })
+  })
+
   it("replays the time between two actions in a few seconds, however long the user has waited", () => {
     const controller = wait(press(new Speaker("dynamo").controller, "x"), 10_000)
     press(controller, "h").redesign({ r: "3" })

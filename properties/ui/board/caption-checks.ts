@@ -65,11 +65,15 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
 /** The words of a state that can end. A caption stays on the screen after that, so it may only report an event. */
 const state = /\b(now|(?<!may )still|keeps?|cannot|has caught up|is (full|over)|(each|no) write waits)\b/
 
+/** The words of a cause. A board sees events and not what they have waited for, so a cause needs a reading that confirms it. */
+const cause = /\b(because|due to|waited for a|wait for)\b/
+
 const wordsOf = (text: string): readonly string[] => text.match(/[a-z][a-z\d]*(?:-[a-z\d]+)*/gi) ?? []
 
 /** `frame` gives that of `board`, after all entries at the time of the caption. */
 export const expectTrueCaption = (text: string, frame: () => Frame, whole: RunBoard, board: RunBoard): void => {
   expect(text).not.toMatch(state)
+  if (!claims.some(([pattern]) => pattern.test(text))) expect(text).not.toMatch(cause)
   for (const [pattern, isTrue] of claims) {
     const [found, ...groups] = pattern.exec(text) ?? []
     if (found !== undefined) expect(isTrue(frame(), ...groups), `“${text}” is true`).toBe(true)

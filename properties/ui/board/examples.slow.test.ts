@@ -116,6 +116,14 @@ describe("the board of replication", () => {
       expect(entries.flatMap((each) => each?.glyph.match(/^e\d|noop/) ?? []).sort()).toEqual(["e1", "noop"])
   })
 
+  it("blames the loss of a disk only for the writes that it has lost", () => {
+    const { captions, model } = at("replication/lost-write", 3.3, {
+      faults: faults("crash:n1@1900+3s,wipe:n1@3200+1s"),
+    })
+    expect(model.tally.terms.at(-1)?.count).toBeGreaterThan(0)
+    expect(captions.map(({ text }) => text).join()).not.toContain("loses its disk: ")
+  })
+
   it("explains why a primary with a full disk still commits", () => {
     const { captions } = at("replication/failover", 1.5, { faults: faults("full:n1@500+9s") })
     expect(captions.filter(({ text }) => text.includes("committed without the disk of the primary n1"))).toHaveLength(1)
@@ -507,4 +515,17 @@ describe("a board on a page", () => {
       { numRuns: runs(60), seed },
     )
   })
+})
+
+it("the strip has a cross while some requests fail, even if most succeed", () => {
+  const text = textOf(at("geodns/by-hand", 12, { faults: faults("loss:*->eu-west=30%@1s+18s") }), 80, 21)
+  expect(text).toMatch(/latency \S*✗/)
+})
+
+it("a view of the cluster counts its unconfirmed orders separately, if it has more than the tally", () => {
+  const board = at("cluster/shard-joins", 1.5, {
+    faults: faults("cut:g1->c1@100+3s,cut:g2->c2@100+3s,cut:g3->c3@100+3s"),
+  })
+  const text = textOf(board, 120, 37)
+  expect(text).toMatch(/\d \+ \(\d+\)/)
 })

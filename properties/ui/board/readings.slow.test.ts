@@ -84,6 +84,8 @@ it.for([
   ["keys do not move to a shard that is down", "ring/join-under-load", "crash:s5@1600+2s"],
   ["the keys on a lost disk are lost", "ring/join-under-load", "wipe:s2@900+200"],
   ["the effects on a lost disk are not done", "queue/broker-crash", "wipe:db@900+100"],
+  ["a worker is busy with a message that another one has done", "queue/by-hand", "isolate:w1@750+2s"],
+  ["a slow disk is not blamed for a slow link", "replication/by-hand", "slow:n1=20x@600+2s,crash:n3@1s+2s"],
   ["a view can be ahead of a lost log", "projection/rebuild-live", "wipe:store@1500+100"],
   ["the queue of the cluster needs a majority", "cluster/shard-joins", "crash:b1@1s+4s,crash:b2@1s+4s"],
   ["a customer whose order hangs is not served", "cluster/region-lost", "power:us-east@1s+9s,power:us-west@1s+9s"],

@@ -198,6 +198,13 @@ const queue = (frame: Frame): void => {
     parameters: { groups = 1 },
     design,
   } = frame
+  for (const worker of frame.nodes("worker")) {
+    const started = facts("AttemptStarted", "AttemptFailed").findLast(({ node }) => node === worker)
+    const polled = frame.all(Kind.send).findLast(({ node, value }) => node === worker && value?._tag === "receive")
+    const ended = Math.max(polled?.index ?? -1, frame.last(worker, Kind.crash, Kind.stopped))
+    const isBusy = started?.value._tag === "AttemptStarted" && started.index > ended
+    expect(text(worker).split("\n")[0], `the state of ${worker} itself`).toBe(isBusy ? "busy" : "idle")
+  }
   const acknowledged = succeeded("publish")
   if (acknowledged.length > 0 && design.fanout === "one-queue") {
     expect(term(), "messages that the groups share").toBe(acknowledged.length)

@@ -29,6 +29,12 @@ describe("the header", () => {
     expect(at(80)).toMatch(/lost-write ack=quorum promote=fenced ✔ (holds )?so far$/)
   })
 
+  it.each(["live", "over"] as const)("has no check mark above a tally of lost data, while the run is %s", (mode) => {
+    expect(lineOf(Header, { ...broken, statuses: opening.statuses, mode }, 120)).toMatch(
+      /\? \d+ lost, but no violation/,
+    )
+  })
+
   it("shows the verdict at the displayed time, at any width and with any name", async () => {
     await fc.assert(
       fc.property(widths, fc.integer({ min: 1, max: 50 }), (width, length) => {

@@ -104,10 +104,10 @@ export class RequestHistory {
 /** The highest bar leaves a gap to the line above, and the lowest stays visible. */
 const [highest, lowest] = [0.875, 0.125]
 
-/** Draws an interval: a bar for its mean latency, or a cross if most of its requests have failed. */
+/** Draws an interval: a bar for its mean latency, or a cross if 10 % of its requests have failed. That is red from 50 % on. */
 const drawInterval = (sheet: MarkSheet, interval: Interval, overdue: number, x: number, y: number): void => {
   const { succeeded, failed, waiting, micros } = interval
-  if (failed > 0 && failed >= succeeded) sheet.write(x, y, [["✗", "bad"]])
+  if (failed > 0 && 9 * failed >= succeeded) sheet.write(x, y, [["✗", failed >= succeeded ? "bad" : "warn"]])
   else if (succeeded + waiting === 0) sheet.write(x, y, [["·", "faint"]])
   else {
     // The scale depends only on the board, so two runs can be compared. Its square root keeps small latencies apart.

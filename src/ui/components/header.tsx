@@ -11,13 +11,19 @@ const verdictOf = ({
   statuses,
   mode,
   view,
+  board: { zoom },
 }: SceneProps["scene"]): readonly [texts: readonly string[], tone: ColourRole] => {
   const [first, ...others] = statuses.filter(({ state }) => state === "broken")
   const [more, plus] = others.length === 0 ? ["is", ""] : [`and ${others.length} more are`, ` +${others.length}`]
   if (first !== undefined) return [[`✗ ${first.name} ${more} violated`, `✗ ${first.name}${plus}`], "bad"]
-  // A tally can count a loss long before the invariant about it is decided.
-  const isDamaged = view.board.model.tally.terms.some((term) => term.explains && term.count > 0)
-  if (isDamaged && mode !== "over") return [["… no verdict yet"], "warn"]
+  // A tally reads the disks. An invariant may see the same loss only when a client reads the data, which may never happen.
+  const damage = [zoom ?? view.board, view.board]
+    .flatMap(({ model }) => model.tally.terms)
+    .find(({ explains, count }) => explains && count > 0)
+  if (damage !== undefined) {
+    const text = `? ${damage.count} ${[damage.label].flat()[0]}`
+    return [[`${text}, but no violation${mode === "over" ? "" : " yet"}`, text, "? damaged"], "warn"]
+  }
   if (!statuses.some(({ state }) => state === "holds")) return [["… not checked yet"], "dim"]
   // Before the end, a violation may be only one step away.
   return [mode === "over" ? ["✔ invariants hold", "✔ holds"] : ["✔ holds so far", "✔ so far"], "ok"]

@@ -129,7 +129,10 @@ interface Term {
   readonly colour: Colour
   /** Whether the term is omitted while its count is 0. */
   readonly isOptional?: boolean
-  /** The invariants whose violation a count above 0 explains. The caption explains any other violation. */
+  /**
+   * Marks a term that counts lost or wrong data, above which no verdict has a check mark. It lists the invariants whose violation a
+   * count above 0 explains, and may be empty. The caption explains any other violation.
+   */
   readonly explains?: readonly string[]
 }
 

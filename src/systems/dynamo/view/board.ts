@@ -94,7 +94,7 @@ export const board: BoardSpec = (watch) => {
       const phase = quorums.get(node)?.isWritingBack
         ? `, after read repair has waited for W = ${plural(w, "copy")}`
         : client.isUpdate
-          ? `, because it must first read ${key} from R = ${plural(r, "owner")}`
+          ? ` in its first phase, a read from R = ${plural(r, "owner")}`
           : ""
       const outcome = isSent ? "is not acknowledged, but may still take effect" : `fails${phase}`
       say(`${node}'s ${what} of ${key} ${outcome}.`, "warn")
@@ -176,7 +176,10 @@ export const board: BoardSpec = (watch) => {
           ? [[`read repair needs W = ${w}`, `repair: W = ${w}`], "warn"]
           : isAwaited && isCutOff
             ? [[`cannot reach ${coordinator}`, `via ${coordinator} ✗`], "warn"]
-            : [[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]
+            : // The quorum is that of the coordinator, whose response may be slow or lost.
+              result === undefined && status[1] === "warn" && members.size >= size
+              ? [[`no response from ${coordinator} yet`, `awaits ${coordinator}`], "warn"]
+              : [[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]
       const pending: BoardRow = { left: [[action]], right: status[1] === "warn" ? [status] : [] }
       const votes = `${members.size} of ${kind === "read" ? "R" : "W"} = ${size}`
       const others = owners.get(key)?.filter((node) => !members.has(node)) ?? []
