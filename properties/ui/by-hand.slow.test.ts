@@ -81,10 +81,10 @@ describe("the tasks of a speaker", () => {
     speaker
       .selects("n3")
       .presses("w")
-      .sees(/my2 +c2: write a ✔/)
-    speaker.sees(/my1 +c1: write a ✗/)
+      .sees(/my2 +c2: write tea ✔/)
+    speaker.sees(/my1 +c1: write tea ✗/)
     speaker.presses("h").sees(/deletes my1 from index 2 on/)
-    speaker.presses("g").sees(/read a ✔ my2/)
+    speaker.presses("g").sees(/read tea ✔ my2/)
     const { input, verdict } = speaker.quits()
     expect(input.faults.map(({ target }) => target)).toEqual(["n3+n4+n5+c2|n1+n2+c1"])
     expect(verdict).not.toBe("violated")
@@ -92,13 +92,13 @@ describe("the tasks of a speaker", () => {
 
   it("Raft: the write of the minority is resent, and survives if the partition heals in time", () => {
     const speaker = new Speaker("replication").presses("| right up up right enter w")
-    speaker.sees(/my1 +c1: write a … waiting \(resent 1×/)
-    speaker.presses("h").sees(/my1 +c1: write a ✔.*\(resent \d+×/)
-    speaker.presses("g").sees(/my2 +c1: read a ✔ my1.*\(\d+ ms\)/)
+    speaker.sees(/my1 +c1: write tea … waiting \(resent 1×/)
+    speaker.presses("h").sees(/my1 +c1: write tea ✔.*\(resent \d+×/)
+    speaker.presses("g").sees(/my2 +c1: read tea ✔ my1.*\(\d+ ms\)/)
     const result = speaker.quits()
     for (const brief of [true, false])
       expect(formatRun(result, { brief }).join("\n")).toMatch(
-        /partition.* begins.*c1 +my1: write a.*partition.* ends.*c1 +my1: saved.*c1 +my2: read a.*c1 +my2: my1/s,
+        /partition.* begins.*c1 +my1: write tea.*partition.* ends.*c1 +my1: saved.*c1 +my2: read tea.*c1 +my2: my1/s,
       )
   })
 
@@ -125,7 +125,7 @@ describe("the tasks of a speaker", () => {
     speaker
       .selects("n2")
       .presses("x down w")
-      .sees(/write of x fails in its first phase, a read from R = 3/)
+      .sees(/write of tea fails in its first phase, a read from R = 3/)
     expect(speaker.screen).toMatch(/dynamo\/by-hand +r=3/)
     expect(formatRun(speaker.quits(), { trace: true }).join("\n")).toContain("error: no quorum (outcome unknown)")
   })
@@ -133,20 +133,20 @@ describe("the tasks of a speaker", () => {
   it("Dynamo: a read is stale with R = 1, and fresh with R = 2", () => {
     const speaker = new Speaker("dynamo").presses("d").selects("r=2").presses("left enter")
     speaker.presses("c down w").sees(/my1 .*✔/)
-    speaker.presses("space h up g").sees(/✗ reads-are-fresh.*a stale read, because\s+\w/s)
+    speaker.presses("space h up g").sees(/✗ reads-are-fresh.*a stale read,\s+because\s+\w/s)
     speaker
       .presses("d")
       .selects("r=1 +R:")
       .presses("right enter")
-      .sees(/my2 .*✔.*\b1\b.*\(/)
+      .sees(/my2 .*✔.*\b3\b.*\(/)
     expect(speaker.controller.session.violations).toEqual([])
     const { scenario, input, verdict } = speaker.quits()
     expect(verdict).toBe("violated")
     expect(run(scenario, { ...input, size: { r: 2 } }).verdict).not.toBe("violated")
   })
 
-  it.each([0, 1, 2, 3])("Ring: key %i outlives the shard that owns it", (key) => {
-    const speaker = new Speaker("ring").presses(`e w ${key} enter`)
+  it.each([1, 2, 3, 4])("Ring: order%i outlives the shard that owns it", (key) => {
+    const speaker = new Speaker("ring").presses(`e w ${"right ".repeat(key - 1)}enter`)
     const owner = speaker.sees(/c1 → (s\d) +put/)
     speaker.sees(/my1 .*✔/)
     speaker
@@ -159,10 +159,10 @@ describe("the tasks of a speaker", () => {
     expect(speaker.quits().verdict).not.toBe("violated")
   })
 
-  it("Ring: a fourth shard takes a quarter of the keys, and no other key moves", () => {
+  it("Ring: a fourth shard takes about a quarter of the keys, and no other key moves", () => {
     const speaker = new Speaker("ring").presses("m").selects("add s4").presses("enter")
     speaker.sees(/The change is complete/)
-    expect(speaker.screen).toMatch(/96 keys = 96 in place.* 24 of 96 keys moved.*s4\W+24 keys/s)
+    expect(speaker.screen).toMatch(/96 keys = 96 in place.* 26 of 96 keys moved.*s4\W+26 keys/s)
     expect(speaker.quits().verdict).not.toBe("violated")
   })
 
@@ -220,7 +220,7 @@ describe("a quiet session", () => {
       const { controller } = new Speaker(system).presses("t")
       wait(controller, 1000)
       for (const target of targets) {
-        controller.session.inject({ kind: "wipe", target, for: 200_000 })
+        controller.session.inject({ kind: "wipe", target })
         for (const millis of [10, 400]) {
           const [header = "", tally = ""] = textOf(wait(controller, millis), 80, 24).split("\n")
           if (/[1-9]\d* (lost|wrong|on no disk)/.test(tally)) expect(header, tally).toMatch(/[?✗] [^✔]*$/)
@@ -262,6 +262,21 @@ describe("a quiet session", () => {
           expect(own).toEqual(own.map((_, nth) => `${letter}${nth + 1}`))
       })
       return fc.assert(property, { numRuns: runs(1) })
+    },
+  )
+
+  it.each(["replication", "dynamo", "ring"])(
+    "gives every key of %s a name from its shop, whichever call is sent",
+    (system) => {
+      const moves = fc.constantFrom("w", "g", "t", "down", "e enter enter", "e down enter right enter")
+      const property = fc.property(fc.array(moves, { minLength: 4, maxLength: 8 }), (all) => {
+        const { controller } = new Speaker(system)
+        for (const keys of ["w", ...all]) wait(press(controller, ...keys.split(" "), "escape"), 200)
+        const keys = replayed(controller).input.operations.flatMap(({ call }) => (call as { key?: unknown }).key ?? [])
+        expect(keys.length).toBeGreaterThan(0)
+        for (const key of keys) expect(key).toMatch(/^(tea|jam|order\d\d?)$/)
+      })
+      return fc.assert(property, { numRuns: runs(2) })
     },
   )
 
@@ -314,7 +329,8 @@ describe("a quiet session", () => {
     ["replication", "c w", "No client reaches n1."],
     ["replication", "d 9 enter", "it must be from 3 to 5."],
     ["dynamo", "d down down 4 enter", "R and W cannot exceed N"],
-    ["ring", "e w 9 9 9 9 enter", "key must be from 0 to"],
+    ["ring", "e w 9 9 9 9 enter", "These arguments do not match"],
+    ["projection", "e w 9 9 9 9 enter", "payment must be from 0 to"],
     ["ring", "d / = j u m p enter m enter", "jump hashing numbers its shards without gaps."],
     ["queue", "g", "queue has no call to read with."],
     ["register", "m", "register has a fixed set of nodes."],
@@ -343,7 +359,7 @@ describe("any system", () => {
     const speaker = new Speaker(system)
     const { controller } = speaker
     const { setup } = controller.session.run
-    const count = setup.clients.length === 0 ? 0 : formsOf(setup).all.length
+    const count = setup.clients.length === 0 ? 0 : formsOf(controller.session.run).all.length
     for (let nth = 0; nth < count; nth++) wait(speaker.presses(`e ${"down ".repeat(nth)}enter enter`).controller, 300)
     const result = replayed(controller)
     const { input, invariants } = result

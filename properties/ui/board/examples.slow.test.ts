@@ -252,7 +252,7 @@ it("a node that is cut off from its own group has a badge, and no other box repe
 
 it("a partition leaves room for every replica that the tally of dynamo counts", () => {
   const text = textOf(at("dynamo/by-hand", 2, { faults: faults("isolate:n2@1500+9s") }), 80, 21)
-  expect(text.match(/[xy] = \d+ {2,}(up to date|stale|unreachable|unacknowledged)/g)).toHaveLength(6)
+  expect(text.match(/(tea|jam) = \d+ {2,}(up to date|stale|unreachable|unacknowledged)/g)).toHaveLength(6)
 })
 
 it("no caption cuts another one short, and the reason for a violation is whole", async () => {

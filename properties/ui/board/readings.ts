@@ -135,7 +135,7 @@ const dynamo = ({ board, past, all, facts, text, term, nodes, wipedAt, parameter
       )
     const hints = [...file("hints").values()].filter(({ row }) => Object.keys(row.vector).length > 0)
     expect(text(node).match(/hint for/g) ?? [], `hints on ${node}`).toHaveLength(hints.length)
-    for (const [line, key = ""] of text(node).matchAll(/^ (?:no )?([xy]) (?!.*hint for).*/gm)) {
+    for (const [line, key = ""] of text(node).matchAll(/^ (?:no )?([xy]|tea|jam) (?!.*hint for).*/gm)) {
       const shown = new Set(line.match(/\d+/g)?.map(Number))
       expect(shown, `${node}:${line}`).toEqual(
         new Set(

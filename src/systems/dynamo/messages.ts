@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { durable, intBelow, memory, table, Unknown } from "#simulator/kit"
+import { durable, intBelow, memory, orName, table, Unknown } from "#simulator/kit"
 import { Row, VersionVector } from "./versions.ts"
 
 const key = Schema.String
@@ -10,7 +10,7 @@ const node = Schema.String
 const Numbers = Schema.Array(Schema.Int)
 
 /** With only 2 keys, writes conflict often. `via` is the index of the owner that the client tries first as the coordinator. */
-const target = { key: Schema.Literals(["x", "y"]), via: intBelow("n") }
+const target = { key: orName(Schema.Literals(["x", "y"])), via: intBelow("n") }
 
 /** A change reads the key first. With `writeVia`, the client then moves to that owner, which may lack what the client has read. */
 const change = { ...target, writeVia: Schema.optionalKey(intBelow("n")) }

@@ -175,7 +175,9 @@ const randomFaults = defineScenario({
   storm: { settleMillis: storm.settleMillis, parameters: ["nodes", "n", "r", "w", "clients"] },
 })
 
-/** `run dynamo --tui` opens this store. Every node is a replica, so that only R and W decide what a read returns. */
+const productOf = (nth: number): string => (nth % 2 === 0 ? "tea" : "jam")
+
+/** `run dynamo --tui` opens this store, after its first write. Every node is a replica, so that only R and W decide what a read returns. */
 const byHand = defineScenario({
   system: dynamo,
   name: "dynamo/by-hand",
@@ -184,8 +186,8 @@ const byHand = defineScenario({
   about: ["reads-are-fresh"],
   script: {
     calls: [
-      every(400, 8, (at, nth) => put(at, 1, nth % 3, keyOf(nth)), 500),
-      every(400, 8, (at, nth) => get(at, 2, (nth + 1) % 3, keyOf(nth)), 700),
+      every(400, 9, (at, nth) => put(at, 1, nth % 3, productOf(nth)), 100),
+      every(400, 8, (at, nth) => get(at, 2, (nth + 1) % 3, productOf(nth)), 700),
     ],
     calmAt: 4000,
     until: 13_000,

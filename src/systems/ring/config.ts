@@ -96,9 +96,9 @@ export const isCoordinator = (node: string): boolean => coordinators.includes(wi
 /** Plain keys are named k000 to k999. Every other key starts with such a name, so that range placement spreads it too. */
 const keySpace = 1000
 
-/** The name of a plain key, in a store whose `count` keys are spread evenly over the key space. */
-export const keyName = (index: number, count: number): string =>
-  `k${String(Math.floor(((index % count) * keySpace) / count)).padStart(3, "0")}`
+/** The name of a plain key, in a store whose `count` keys are spread evenly over the key space. A name stays as it is. */
+export const keyName = (key: number | string, count: number): string =>
+  typeof key === "string" ? key : `k${String(Math.floor(((key % count) * keySpace) / count)).padStart(3, "0")}`
 
 /** All plain keys, in order. */
 export const everyKey: readonly string[] = Array.from({ length: keySpace }, (_, index) => keyName(index, keySpace))

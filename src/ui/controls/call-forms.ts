@@ -2,10 +2,11 @@
  * The calls that a user can send to any system, and the values of their arguments. They are sampled from the generators of random runs,
  * which follow the calls' Schemas, and also cover the inputs of plain Node programs, which have none.
  */
-import { isObject } from "effect/Predicate"
+import { isObject, isString } from "effect/Predicate"
 import type * as Schema from "effect/Schema"
 import { selectorsField } from "#simulator/kit"
-import { drawValues, type ResolvedSetup } from "#simulator/run"
+import { drawValues, type ResolvedSetup, type Run, type Scenario } from "#simulator/run"
+import { isByHand } from "../session/opening.ts"
 
 export type Call = { readonly _tag: string; readonly [field: string]: Schema.Json }
 
@@ -62,15 +63,28 @@ const fieldsOf = (all: readonly unknown[], path: readonly string[] = []): readon
 const reads = /^(get|read|show|look|list|fetch|find|query|search|view|visit|browse|count|balance|status)/i
 const writes = /^(put|write|set|add|create|insert|update|change|publish|send|post|order|buy)/i
 
-const deriveForms = ({ system, parameters }: ResolvedSetup) => {
+/** The names that `SYSTEM/by-hand` gives its keys, in order of first use. They replace the keys of random runs. */
+const keysOf = (scenario: Scenario): readonly string[] =>
+  isByHand(scenario)
+    ? [...new Set(scenario.script(1).operations.map(({ call }) => valueAt(call, ["key"])))].filter(isString)
+    : []
+
+const deriveForms = (scenario: Scenario, { system, parameters }: ResolvedSetup) => {
+  const keys = keysOf(scenario)
+  const withKey = <A extends object | undefined>(call: A, nth: number): A =>
+    keys.length > 0 && call && "key" in call ? { ...call, key: keys[nth % keys.length] } : call
   const { write, read } = system.manual ?? {}
   const all = (system.callKinds?.(parameters) ?? []).map((kind): CallForm => {
-    const calls: Call[] = drawValues(kind, { seed: 1, numRuns: samples })
+    const calls: Call[] = drawValues(kind, { seed: 1, numRuns: samples }).map(withKey)
     const simplest = calls.toSorted(bySimplicity)[0] as Call
     const declared = [write, read].find((each) => each?._tag === simplest._tag)
     // The selector 0 refers to the latest response.
     const latest = (simplest[selectorsField] as readonly number[] | undefined)?.map(() => 0)
-    const call = withValue(declared ? system.keep?.(declared) : simplest, [selectorsField], latest)
+    const call = withValue(
+      withKey(declared ? (system.keep?.(declared) as Call) : simplest, 0),
+      [selectorsField],
+      latest,
+    )
     return { call, isDeclared: declared !== undefined, fields: fieldsOf(calls) }
   })
   const named = (isWanted: (tag: string) => boolean) => all.find(({ call }) => isWanted(call._tag))
@@ -84,8 +98,8 @@ const deriveForms = ({ system, parameters }: ResolvedSetup) => {
 const known = new WeakMap<ResolvedSetup, ReturnType<typeof deriveForms>>()
 
 /** The forms of all calls of a system, and those that the keys for writing and reading send. */
-export const formsOf = (setup: ResolvedSetup): ReturnType<typeof deriveForms> => {
-  const forms = known.get(setup) ?? deriveForms(setup)
+export const formsOf = ({ scenario, setup }: Pick<Run, "scenario" | "setup">): ReturnType<typeof deriveForms> => {
+  const forms = known.get(setup) ?? deriveForms(scenario, setup)
   known.set(setup, forms)
   return forms
 }

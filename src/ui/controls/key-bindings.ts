@@ -61,7 +61,9 @@ const withoutCall =
   ({ session }: Commands): string | undefined => {
     const { setup } = session.run
     if (setup.clients.length === 0) return `${setup.system.name} has no clients. Its nodes work on their own.`
-    return formsOf(setup)[kind] ? undefined : `${setup.system.name} has no call to ${kind} with. Press e for its calls.`
+    return formsOf(session.run)[kind]
+      ? undefined
+      : `${setup.system.name} has no call to ${kind} with. Press e for its calls.`
   }
 
 /** All bindings, in the order of the help. */

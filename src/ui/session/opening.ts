@@ -39,11 +39,13 @@ export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => (
   },
 })
 
+export const isByHand = ({ name }: Scenario): boolean => name.endsWith("/by-hand")
+
 /**
  * The traffic of a quiet session is off when it opens, but `SYSTEM/by-hand` can store its data before that. It has only writes and reads,
  * so that it leaves the members to the user.
  */
-export const quietTraffic = ({ name, system }: Scenario): Traffic => {
-  const { write, read } = system.manual ?? {}
-  return { switches: [name.endsWith("/by-hand") ? quietOpening : 0], tags: write && read && [write._tag, read._tag] }
+export const quietTraffic = (scenario: Scenario): Traffic => {
+  const { write, read } = scenario.system.manual ?? {}
+  return { switches: [isByHand(scenario) ? quietOpening : 0], tags: write && read && [write._tag, read._tag] }
 }

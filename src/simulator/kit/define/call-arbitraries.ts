@@ -24,6 +24,15 @@ const annotation = "snowglobe/below"
 export const intBelow = (parameter: string): Schema.Int =>
   Schema.Int.annotate({ [annotation]: parameter }) as unknown as Schema.Int
 
+const nameAnnotation = "snowglobe/orName"
+
+/** A word with an optional number. It has at least 2 letters, so it differs from generated keys such as `x` and `k101`. */
+const Name = Schema.String.check(Schema.isPattern(/^[a-z]{2,}\d*$/))
+
+/** A Schema for a key that a script or a user may also give as a name, such as `tea` or `order4`. Random runs draw only from `key`. */
+export const orName = <Key extends Schema.Top>(key: Key) =>
+  Schema.Union([key, Name]).annotate({ [nameAnnotation]: true })
+
 /** The parameter that `intBelow` attached to a Schema, if any. */
 const parameterOf = (ast: SchemaAST.AST): string | undefined =>
   SchemaAST.resolve(ast)?.[annotation] as string | undefined
@@ -112,7 +121,9 @@ export const arbitraryOf = (ast: SchemaAST.AST, parameters: Parameters): fc.Arbi
     case "String":
       return fc.string(lengths)
     case "Union":
-      return fc.oneof(...ast.types.map(inner))
+      return SchemaAST.resolve(ast)?.[nameAnnotation]
+        ? inner(ast.types[0] as SchemaAST.AST)
+        : fc.oneof(...ast.types.map(inner))
     case "Objects":
       return ast.indexSignatures.length === 0 ? records(ast, inner) : effectArbitrary(ast)
     case "Arrays": {

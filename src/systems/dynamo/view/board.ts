@@ -1,4 +1,4 @@
-/** The board of the leaderless store: clients, the owners of the key x, and the stand-ins that keep hints for them. */
+/** The board of the leaderless store: clients, the owners of one key, and the stand-ins that keep hints for them. */
 import {
   type BoardCell,
   type BoardRow,
@@ -20,8 +20,6 @@ import { copies, formatValues, formatWrite, type Write, Writes, watchDisks } fro
 import { Calls, NodeRpcs } from "../messages.ts"
 import { observeQuorums } from "./quorums.ts"
 
-const keys = ["x", "y"]
-
 /** The states of an owner's copy of a key. Its row and the tally use the same words. */
 const states = {
   current: [["up to date", "current"], "ok"],
@@ -41,7 +39,9 @@ export const board: BoardSpec = (watch) => {
   const { on, keep, say, cluster } = watch
   const { n = 1, r = 1, w = 1 } = watch.parameters
   const listOf = preferenceLists(cluster.nodes("replica"))
-  const owners = new Map(keys.map((key) => [key, listOf(key).slice(0, n)]))
+  const ownersOf = (key: string) => listOf(key).slice(0, n)
+  /** The keys of all calls. The columns follow the first, which is x unless the first call gives its key a longer name. */
+  const keys = keep(new Set<string>())
   const writes = new Writes(watch)
   /** The hints that are waiting, as `holder owner key`. */
   const hinted = keep(new Set<string>())
@@ -77,6 +77,8 @@ export const board: BoardSpec = (watch) => {
     else if (hinted.delete(`${node} ${owner} ${key}`)) say(`${node} hands its hint for ${key} over to ${owner}.`, "ok")
   })
   on(calls(Calls), ({ call: { _tag, key } }, { node, time }) => {
+    if (keys.size === 0 && key === "y") keys.add("x")
+    keys.add(key)
     clients.set(node, { isUpdate: _tag !== "get", since: time, required: writes.current(key) })
   })
   on(facts(Writing), (write, { node }) => void Object.assign(entryOf(clients, node, {}), { write: formatWrite(write) }))
@@ -122,7 +124,8 @@ export const board: BoardSpec = (watch) => {
     )
 
   const draw = () => {
-    const used = keys.filter((key) => key === "x" || disks.has(key))
+    const [main = "x", ...rest] = keys
+    const used = [main, ...rest.filter((key) => disks.has(key))]
     const stateOf = (id: string, key: string): keyof typeof states => {
       if (isStale(valuesOn(id, id, key), writes.current(key))) return "stale"
       if (!cluster.isUp(id) || !isReachable(id)) return "away"
@@ -132,7 +135,7 @@ export const board: BoardSpec = (watch) => {
         writes.current(key).every(({ value }) => values.includes(value ?? 0))
       return isAcknowledged ? "current" : "ahead"
     }
-    const replicas = used.flatMap((key) => (owners.get(key) ?? []).map((id) => ({ id, key, state: stateOf(id, key) })))
+    const replicas = used.flatMap((key) => ownersOf(key).map((id) => ({ id, key, state: stateOf(id, key) })))
     const nodeBox = (id: string, note: string): Box => {
       const own = replicas
         .filter((replica) => replica.id === id)
@@ -182,10 +185,10 @@ export const board: BoardSpec = (watch) => {
               : [[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]
       const pending: BoardRow = { left: [[action]], right: status[1] === "warn" ? [status] : [] }
       const votes = `${members.size} of ${kind === "read" ? "R" : "W"} = ${size}`
-      const others = owners.get(key)?.filter((node) => !members.has(node)) ?? []
+      const others = ownersOf(key).filter((node) => !members.has(node))
       const cells = [...members, ...others].map((node): BoardCell => {
         if (!members.has(node)) return { glyph: `○${node}`, colour: "dim" }
-        return { glyph: `✔${node}`, colour: owners.get(key)?.includes(node) ? "ok" : "info" }
+        return { glyph: `✔${node}`, colour: ownersOf(key).includes(node) ? "ok" : "info" }
       })
       return {
         id,
@@ -219,18 +222,19 @@ export const board: BoardSpec = (watch) => {
           boxes: cluster.nodes("client").map(clientBox),
         },
         {
-          title: `The N = ${n} owners of x`,
+          title: `The N = ${n} owners of ${main}`,
           weight: 36,
-          boxes: listOf("x")
-            .slice(0, n)
-            .map((id) => nodeBox(id, "owns x")),
+          boxes: ownersOf(main).map((id) => nodeBox(id, `owns ${main}`)),
         },
         {
-          title: ["Stand-ins for x, next on the ring", "Stand-ins for x"],
+          title: [`Stand-ins for ${main}, next on the ring`, `Stand-ins for ${main}`],
           weight: 34,
-          boxes: listOf("x")
+          boxes: listOf(main)
             .slice(n)
-            .map((id) => nodeBox(id, used.includes("y") && owners.get("y")?.includes(id) ? "owns y" : "stand-in")),
+            .map((id) => {
+              const owned = used.find((key) => ownersOf(key).includes(id))
+              return nodeBox(id, owned === undefined ? "stand-in" : `owns ${owned}`)
+            }),
         },
       ],
     } as const

@@ -63,7 +63,7 @@ export const readsAreMonotonic = monotonicReads(accesses, explanations)
 /** A write. Its value is the id of its call, so values are unique. */
 interface Write {
   readonly id: string
-  readonly key: number
+  readonly key: number | string
   readonly called?: EventOrigin
   rejected?: EventOrigin
   /** The first response that reported the log position of this write. */
@@ -75,7 +75,7 @@ class Writes {
   readonly byId = new Map<string, Write>()
   readonly #byLsn = new Map<number, Write>()
   /** Each column is indexed by LSN. */
-  readonly #old = { ids: [] as string[], keys: [] as number[], epochs: [] as number[] }
+  readonly #old = { ids: [] as string[], keys: [] as Write["key"][], epochs: [] as number[] }
 
   /** Finds a write. If it is old, that is fast only with its LSN. */
   withId(id: string, lsn = 0): Write | undefined {
