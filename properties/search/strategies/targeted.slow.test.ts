@@ -55,13 +55,13 @@ describe("targeted runs", () => {
     const counts = [...Map.groupBy(all, ({ how }) => how)].map(([how, { length }]) => [how, length])
     expect(Object.fromEntries(counts)).toEqual({
       "the scenario's scripted faults": 1,
-      "random faults": 5,
-      "faults aimed at nodes that receive requests": 5,
+      "random faults": 4,
+      "faults aimed at nodes that receive requests": 6,
       "late messages and faults triggered by events": 3,
       "links that stall in a random order": 3,
       "concurrent calls over slow links": 2,
-      "the scenario's workload over slow links": 2,
-      "partitions right after stale messages": 2,
+      "the scenario's workload over slow links": 1,
+      "partitions right after stale messages": 3,
       "crashes right after a response": 1,
       "the scenario's workload with one long outage": 1,
       "no faults": 1,
