@@ -28,7 +28,7 @@ interface Campaign {
  * either the node follows a primary of that epoch or a later one, or the candidate can no longer win.
  */
 export const votesAreBinding = always(
-  "A node votes once per epoch, and the vote counts only in that epoch. After it loses its disk, it rejoins only once its forgotten votes can no longer elect a primary.",
+  "A node votes once per epoch, and a vote counts only in its epoch. After a disk loss, it rejoins once its lost votes can elect no primary.",
   ({ on, check, parameters: { nodes = 1 } }) => {
     const quorumOf = observeQuorums(on, nodes)
     const lostDisks = observeLostDisks(on)
