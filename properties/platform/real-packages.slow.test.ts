@@ -13,6 +13,8 @@ import { findPostgres } from "../../src/platform/postgres/supervisor.ts"
 import { runCli, runCliJson } from "../cli/run-cli.ts"
 import { hasRedis } from "../support/fixtures/redis/conversation.ts"
 import { isThorough, sample, seed } from "../support/thorough/scale.ts"
+import { expressTutorial, withExpressReport } from "../tools/docs/express-output.ts"
+import { read } from "../tools/docs/sections.ts"
 
 const folder = fileURLToPath(new URL("../../demos/real-packages", import.meta.url))
 
@@ -132,12 +134,15 @@ describe("the Express tutorial", () => {
   const replayIn = (files: string) =>
     runCli("replay", join(files, "charged-once.json"), "--load", join(files, "system.js"), "--max-time", "60s")
 
+  it("shows the report that its search prints", () => {
+    expect(withExpressReport()).toBe(read(expressTutorial))
+  })
+
   it("charges an order twice, and no longer does with the change that the tutorial shows", async () => {
     const files = mkdtempSync(join(folder, "tutorial-"))
     onTestFinished(() => rmSync(files, { recursive: true }))
     cpSync(join(folder, "express"), files, { recursive: true })
-    const tutorial = readFileSync(join(folder, "../guide/express-tutorial.md"), "utf8")
-    const [, before = "", after = ""] = /```diff\n-(.*)\n\+(.*)\n/.exec(tutorial) ?? []
+    const [, before = "", after = ""] = /```diff\n-(.*)\n\+(.*)\n/.exec(read(expressTutorial)) ?? []
     const payments = join(files, "payments.js")
     writeFileSync(payments, readFileSync(payments, "utf8").replace(before, after))
 

@@ -90,8 +90,8 @@ describe("a measurement", () => {
   })
 })
 
-// The group redis installs packages.
-it.each(Object.entries(groups).filter(([name]) => name !== "redis"))(
+// The groups express and redis install packages.
+it.each(Object.entries(groups).filter(([name]) => name !== "express" && name !== "redis"))(
   "the group %s runs to its end, with a number in every cell",
   async (_, group) => {
     const { rows } = await group(minimal)

@@ -1,16 +1,38 @@
-/** The speed of a Redis node with ioredis as its driver. It counts the CPU time of this process and of the server. */
-import { execFileSync } from "node:child_process"
-import { existsSync } from "node:fs"
-import { join } from "node:path"
+/** The speed of unmodified Node services: with Express, and with a Redis node. */
 import { sweep } from "#search"
 import { outsidePromises } from "#simulator/kernel"
 import type { Scenario } from "#simulator/run"
 import { loadScenarios } from "../../../src/cli/load/catalogue.ts"
 import { findRedis, RedisServer } from "../../../src/platform/redis/server.ts"
-import { assertCount, type Effort, median } from "./measure.ts"
+import { realPackage } from "../real-packages.ts"
+import { assertCount, cpuMicros, type Effort, median } from "./measure.ts"
 import type { Table } from "./table.ts"
 
-const folder = join(import.meta.dirname, "../../../demos/real-packages")
+const stormOf = async (demo: string): Promise<Scenario> =>
+  (await loadScenarios([realPackage(`${demo}/system.js`)])).findLast(({ name }) => name.endsWith("/storm")) as Scenario
+
+/** Repeats a measurement, after a first one that warms V8 up. */
+const repeated = async <A>(rounds: number, measure: () => Promise<A>): Promise<readonly A[]> => {
+  const results = []
+  while (results.length <= rounds) results.push(await measure())
+  return results.slice(1)
+}
+
+/** The services of the Express tutorial. Their invariant is checked at the end, so a run that violates it is as long as any other. */
+export const express = async ({ runs, rounds }: Effort): Promise<Table> => {
+  const scenario = await stormOf("express")
+  const rates = await repeated(rounds, async () => {
+    const before = cpuMicros()
+    const { tally } = await outsidePromises(() => sweep(scenario, { seed: 1, keepGoing: true }, 0, runs))
+    assertCount("runs", tally.runs, runs)
+    return (1e6 * runs) / (cpuMicros() - before)
+  })
+  return {
+    title: "Runs of shake per CPU second, with 2 Express services.",
+    unit: "runs/s",
+    rows: [{ name: scenario.name, value: median(rates) }],
+  }
+}
 
 /** The CPU seconds so far of this process, and of the one server that its runs use in turn. */
 const cpuSeconds = (): readonly [own: number, server: number] => {
@@ -22,24 +44,18 @@ const cpuSeconds = (): readonly [own: number, server: number] => {
   return [(own.user + own.system) / 1e6, Number(system) + Number(user)]
 }
 
+/** A Redis node with ioredis as its driver. It counts the CPU time of this process and of the server. */
 export const redis = async ({ runs, rounds }: Effort): Promise<Table> => {
   const found = findRedis()
   if (found instanceof Error) return { title: found.message, unit: "", rows: [] }
-  if (!existsSync(join(folder, "node_modules/ioredis")))
-    execFileSync("npm", ["ci", "--prefer-offline", "--ignore-scripts", "--no-audit"], { cwd: folder, stdio: "pipe" })
-  const scenario = (await loadScenarios([join(folder, "ioredis/system.js")])).findLast(({ name }) =>
-    name.endsWith("/storm"),
-  ) as Scenario
-  const pass = async () => {
+  const scenario = await stormOf("ioredis")
+  const passes = await repeated(rounds, async () => {
     const before = cpuSeconds()
     const { tally, findings } = await outsidePromises(() => sweep(scenario, { seed: 1 }, 0, runs))
     assertCount("runs before a violation or an error", tally.runs - findings.length, runs)
     const [own = 0, server = 0] = cpuSeconds().map((seconds, nth) => seconds - (before[nth] ?? 0))
     return { own, server }
-  }
-  await pass()
-  const passes = []
-  while (passes.length < rounds) passes.push(await pass())
+  })
   return {
     title: "Runs of shake per CPU second, with ioredis and a real server. The first row must be at least 6.",
     unit: "runs/s",
