@@ -350,7 +350,7 @@ export const boundedQueue: CardSpec = {
     answer: prose`The healthy views stop too, and ${failedCalls(run)} pages fail.`,
     steps: [
       prose`The queue is full, with ${run.parameter("depth")} orders for eu-west.`,
-      `No view has the new orders, so a customer's page fails.`,
+      "us-east and us-west lack the new orders, so a page fails.",
     ],
     why: "Every view must get every order, so the slowest consumer sets the pace of all.",
     fix: "Keep the backlog of a lost region, however long it gets.",
