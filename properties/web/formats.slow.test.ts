@@ -52,7 +52,7 @@ describe("a Mermaid diagram", () => {
 
   it("escapes Mermaid syntax in names", async () => {
     const text = await save("words.mmd", ...hostile, ...load)
-    expect(text).toContain("it received")
+    expect(text).toContain("It received")
     // The last line is the comment with the checksum.
     for (const line of text.split("\n").slice(1, -2))
       expect(line).toMatch(/^ {2}[^<>{}%;#"\p{Cc}]*((<br\/>|->>|#\d+;)[^<>{}%;#"\p{Cc}]*)*$/u)
