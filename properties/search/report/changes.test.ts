@@ -29,7 +29,7 @@ const Sent = Schema.TaggedStruct("Sent", { id: Int })
 const book = serve(
   Calls,
   Effect.gen(function* () {
-    const state = yield* durable("/state", State, { sums: { total: 0 }, last: 0, queue: [], owner: "nobody" })
+    const state = yield* durable("/state", State, { sums: { total: 0 }, last: 0, queue: [], owner: "vacant" })
     const change = (to: (old: typeof State.Type) => Partial<typeof State.Type>) =>
       Effect.asVoid(state.update((old) => ({ ...old, ...to(old) })))
     const peer = notify(Peer, "peer")
@@ -91,7 +91,7 @@ describe("behind many writes of another field, a report shows", () => {
           `state: sums.total ${a}→${a + b}`,
         ]
         expect(text).toMatch(new RegExp(changes.join(".*"), "s"))
-        expect(text).not.toContain("nobody")
+        expect(text).not.toContain("vacant")
       }),
       { numRuns: runs(3) },
     ))
