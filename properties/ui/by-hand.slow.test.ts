@@ -193,7 +193,7 @@ describe("the tasks of a speaker", () => {
     const worker = speaker.sees(/→ (w\d) +my1 for g\d, attempt 1/)
     speaker.presses("space").selects(worker).presses("x space")
     expect(speaker.sees(/→ (w\d) +my1 for g\d, attempt 2/)).not.toBe(worker)
-    speaker.sees(/Message my1 is delivered again, to w\d/)
+    speaker.sees(/The broker sends message my1 again, to w\d/)
     expect(speaker.quits().verdict).not.toBe("violated")
   })
 

@@ -52,7 +52,7 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
   ],
   [/^Message .* is lost with/, ({ term }) => term(/lost/) > 0],
   [
-    /is delivered again, to (\w+)/,
+    /^The broker sends .* again, to (\w+)/,
     ({ facts }, node) => facts("AttemptStarted").findLast((each) => each.node === node)?.value.attempt > 1,
   ],
   [/becomes a dead letter/, ({ facts }) => facts("StateChanged").some(({ value }) => value.to === "dead")],
