@@ -22,7 +22,7 @@ export const counterexamples: Counterexamples = {
     "copied-names-follow":
       "sg1.XZNNC4JAEIb_yjLnFVz7MLsVdCwisIMR4ceIkjrD6hLSn49VA-sy13nneee5QZ1H-4gwLPqjmNuWEpeYOU1cY-vkVFX0AjnH-gXn-b6vhBqG64pg6Q7geHc9nZvyYQEu_nDFmT2G477Gphs6Zk2ZSbsBEhpNts-VhMSUVTYWb7S2usMWDuEFftDYjCDBtKin-6aPZDUzMFgrbxOYFiTY6ChYCfYEVTGLaX0L0pVvSAtMn0ylzQYJ5qRxFCZRcP8AAicP",
     "queries-match-the-log":
-      "sg1.pVTBTsUgEPyVzV4tCUsxVk_Pgz9gohfjgVL62thXEIqN8ecND2uwJ5PHAQiHmWVmdl_wPq3n5ngzr1B223s0fjSBndSiB7YMhk32iFUp7CadqCXnQAGIc2BqoQaYbskCa-dV5z0FsgZFBIoEBJlOKZO6tKlLoGUpqurSl536PJl5ORvtvO2izncTvc1JaeM4dTkd0fs0E_AOH54esZBgh0UFFl2IdVFdYbDrDuxjNOtf_3aEsiDk_yP8tdzR4ZpLapoYrgTnW-s6OjT89vyMFSZfDTgCJ8BOysEPXcCKV1-oB6PfnB1TLdia3nqT50kvoK_x9RseoAe",
+      "sg1.pVTBTsQgEP2VyVwtCUMxqZ7Wgx68aeJF44FSum3sLgjFxvjzhsUa7MlkOQDh8N7w3pt5wZu0nh-a-7sFym57j8aPJrCDmvXA5sGwye6xKoVdpRO15BwoAHEOTM3UANMtWWDtcdF5T4GsQRGBIgFBplPKpC6t6hJoWYqquvRlpz4P5jifjHbedlHnu4ne5qS0cZy6nI7ofZoJeI23T49YSLDBogKLzsQ6q64w2GUD9jGa5a9_G0JZEPL_Ef5a7mh3ySU1TQwXgvO1dR3tGn51esYKk68GHIETYCfl4IcuYMWrL9SD0W_OjqkWbE1vvcnzpBfQ1_j6DQ8Sqs",
     "rebuild-equals-live":
       "sg1.tZSxTsQwDIZfxcpKK9luKk5MdwMPAAgxIIa0dUV1vUtIySHEyyM3nAhsDERRlOnX78-__Wh2em4G_3DnoZy2KF2a5qGWl-TmpZ6nk0oUWM_guGFE2CACIQITArcIDSHUsu9aTeIGHBE4shYi2Vafy2-wdr1c8nSDVhvc-0GOryu5EP2Q-vyXFH0OyWoxByPFqOvAXJnr-1tTVP-PWrbQwr9qRTm6gzJNi8TfqckClTlN8vajZ4G2THjBiOexC7RtSTFrQwQCQWDwswvw5W0xFVYfpn-Wfh_8pMZNJ6OPktfAyDA25ukTPgKp",
     "views-are-folds":
@@ -63,6 +63,8 @@ export const counterexamples: Counterexamples = {
   "conflict=last-wins": {
     "commands-match-the-log":
       "sg1.hVTBCsIwDP2VkHMLXRUEbx68eBJBPMgOtas6bJe6toiI_y5dJ-5mIBAIhLz38nLEVY7DfbOd32DqNk3Oqa4J3KmorzxeDbd0QTZl9sudlAshYCYEVEKALIkMSQBVQFn0kTU5ZU01GZNXT2e6OODyPTVJl9qknsopnFJrmyJ_6vtselzier_DCcZgYhzewm_cn27NEBlmCAZ8BV4CWeVhXCEgE-yFmrqzbfNGaFWI_NF2Ad_1Bwkffn",
+    "views-are-folds":
+      "sg1.jZTNCsIwEIRfZdlzAja1Vr17VEQQQfGQNhGCaROS1CLiu0tq1eJBPO1lmWG-_TlgXtX76Wq3zvkShtd2UbL1lDtJT0YLj2SI9AWNzTykHqgrxBloYkUmYiny2G_YBEyWgcnynmL6hY2LGMryayXr0I3SOiOaMnQhZeNMnOuYYNEoLZ4L0DgXzx7nuNhucJDyhxh7i7H_tLwMoXsyH7mIDQnG5BJsApaB0dxCb-KRjMgNS1OftIqeqLkPtFW1x_vxAQPqln",
   },
   "extract=dual-write": {
     "queries-match-the-log":
@@ -82,7 +84,7 @@ export const counterexamples: Counterexamples = {
   },
   "names=by-hand": {
     "queries-match-the-log":
-      "sg1.bdRNC8IwDAbgv1Jy3mAtTpx3PYi7-MEQEalrdINtre3qUPC_S6aCivfQkCdvuoXbVKSzTZbx_YB9XtvZoy3RhbVs8yJsCwwrfYLgE_ZNJ0aOCZJLBONRxHgSxz3ekh8NDnGVznNPkH_kXKE7elVea2zaft-XErvvAaRSPzXGauXztsdAbzXtPwng4MtKPYPiraXvAcYwWS_gi7KRNXF4h_blAQHQMMgMZ0YwXUnDXi0cBBEFU9YURzhcw0I2Cu67Bwkz72",
+      "sg1.bdTBCsIwDAbgVyk5r7AVJs67HsRd1B1EPHRrdINt7drVMcF3l0wFFe-hIV_-9Ai3lUjXWdi1_MA-r63zaCt0vJF9UfK-RF7rCwSfsG86MXdMkFwiWBSGLErieMLbRWeDM9ynm8IT5B85V-qBXpVjg20_7fta4fA9gFTqp8ZYrXzRTxjorab9JwHkvqrVMyjeWvoeYAHLbAtflK1siMM7tC8PCICGQWYiZgTTtTTs1cJBEFIwZUNxhHzkpWwV3E8PIOpy",
   },
   "order=newer": {
     "copied-names-follow":
@@ -136,6 +138,6 @@ export const counterexamples: Counterexamples = {
   },
   "upcast=none": {
     "queries-match-the-log":
-      "sg1.XZPLCsIwEEV_ZZh1A2kKRbpT8AcK4kJcxDS0xbRJ87CI-O-SPiA4q2EWM3MP997wGOtaT-3pAGnapiBtLx0ZuBcd8Z0kSreYpWB3dIyVlAKjFHJKgRTPUkX_MXBFsfNLafEmajH8PcjRL1yM1U0Qay-D1asFHqFXzTITwdoYdqzwfKkx0eY6Pf8te_Vy3nRihvFJCSYHw0ArbmC75TCj2QeDEdx5rHDUo8Tv_QcsCM_",
+      "sg1.XZO7CsMwDEV_RWiOwXEghWwd-gOFTqWD64gk1IldPxpK6b8X5wGmmoQGSfdw7xWPqch1_GAgT9szkhvIs1EG1bPQE9OmwyIHu6MTouYcBOdQcg6setQ6-U-Ar6qdX05LtkmLle-RprBwsc60Ua09RWdWC9zjoNtlpqJzKezY4Olyxkyb7838t-w10LzpxALTkwS2BCvAaGlhu-Wx4MUHo1XSB2xwMhPh9_YDd3y3",
   },
 }
