@@ -325,7 +325,7 @@ const readAfterWrite = (run: Recording, { subjects }: ViewContext, band: string)
           return [isSent || hasWrite, hasWrite && !isSent ? [`copy v${version}`] : []]
         },
       ),
-    facts(Applied).map(({ lsn }, { node }) => (node === "n2" && lsn === version ? `v${lsn} arrives` : undefined)),
+    facts(Applied).map(({ lsn }, { node }) => (node === "n2" && lsn === version ? `applies v${lsn}` : undefined)),
   )
 }
 
