@@ -1,7 +1,9 @@
 /** Resource limits and signals stop a run, and a stopped run has the verdict unknown. */
 import { spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, vi } from "vitest"
+import { Run } from "#simulator/run"
+import { counterexamples } from "../../src/systems/projection/counterexamples.ts"
 import { quietDay } from "./hostile-tokens.ts"
 import { runCli, runCliJson } from "./run-cli.ts"
 
@@ -75,5 +77,32 @@ describe("a run with limits", () => {
       err: expect.stringMatching(/^snowglobe: stopped at [\d:]+ of 24:00:00\n$/),
       out: expect.stringMatching(/^\? unknown after/m),
     })
+  })
+})
+
+describe("the reruns of a token's report", () => {
+  const token = counterexamples["conflict=last-wins"]?.["views-are-folds"] ?? ""
+
+  /** Replays the token on a machine on which each run takes 4 s of CPU time. */
+  const replaySlowly = async (...flags: string[]) => {
+    using results = vi.spyOn(Run.prototype, "result")
+    using _ = vi
+      .spyOn(process, "cpuUsage")
+      .mockImplementation(() => ({ user: 4e6 * results.mock.calls.length, system: 0 }))
+    return { ...(await runCli("replay", token, ...flags)), runs: results.mock.calls.length }
+  }
+
+  it("end after 12.5 s of CPU time, and the report keeps its verdict", async () => {
+    const { code, out, err, runs } = await replaySlowly()
+    expect({ code, runs }).toEqual({ code: 1, runs: 4 })
+    expect(out).toContain("✗ views-are-folds")
+    expect(err.join()).toContain("the report omits reruns that need more CPU time; raise the limit with --max-time")
+  })
+
+  it("get more time from --max-time", async () => {
+    const { out, err, runs } = await replaySlowly("--max-time", "600s")
+    expect(runs).toBeGreaterThan(4)
+    expect(out).toContain("conflict=expected-version")
+    expect(err.join()).not.toContain("omits reruns")
   })
 })

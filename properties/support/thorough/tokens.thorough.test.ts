@@ -15,6 +15,10 @@ const manyReruns =
 const costlyEvents =
   "sg1.TZPBasMwDIZfpegcQwftJbDDDnuEncYOjq3WIo6VWUppGHv3IjdrZ3wwvy3_ktD3Ce_jhzu-tbX7Rxt0sDUrVsoZOng5HPbT7mi9uu_Xv9O--4GEPmuCHgoX85o5U1ihByquAWnEshHaqhHOl6YFH5JJqubhY6woAj2IeqXgfFmDb7MtugyPdzjNap-Xa-TJU4EOTp7ycB9xr45LsCz4gjVzg0ISxgcV3wvXxSp5QvQMmrCeTUnrUCm6kDmMlinPZBMJXNBVPBObrcwbdFuwoIjd9KA8YoHfrxsg3hb"
 
+/** 4,196 calls of `projection/nightly-summary`. Each of its events costs about 6 times as much as one of `quietDay`. */
+const manyCalls =
+  "sg1.TZPLagMxDEV_JWhtQwrpZqCL_kChm25KCIrjzIixLePHTEPpvxdpCInxQuBr6-F7vuH0sZy-Pt9l7Z5oA_M8wkTj1MLN1h4jFnHXy-Gwj7tXmdy23-7R3vyC4xipwQD1lpyXyh2nayDX1K612ZVSBaPnIuvn6gplSSbiybs5MyWRr9Qmu5BfwYCiDQNwslgKLRjAwIi5ig5JGLhyEAZcYDeDgZ4dVnlmC3yRxpgqJxggY5kVm3MnvZXYOmxusj0_cGo8e6kqYRRHaoatJ8ytFyWQR9VnLpKLsy_qLq3P_7SC2vmlY7D33yj-6otPTt_sSXv2F_h74H78BwIFpK"
+
 /** The events that a token's run and the reruns of its report may have together. */
 const eventBudget = 500_000
 /** A rerun checks the budget after this many events. */
@@ -50,7 +54,7 @@ describe("thoroughly", () => {
         }
         if (cpuSeconds >= 10) expect(cpuSeconds).toBeLessThan(3 * secondsOfIdleRun())
       }),
-      { numRuns: 20, endOnFailure: true, examples: [[manyReruns], [costlyEvents]] },
+      { numRuns: 20, endOnFailure: true, examples: [[manyReruns], [costlyEvents], [manyCalls]] },
     )
   })
 })

@@ -5,10 +5,11 @@
 class OverBudget extends Error {}
 
 let remaining = Number.POSITIVE_INFINITY
+let isLate = (): boolean => false
 
 export const hasBudget = (): boolean => remaining !== Number.POSITIVE_INFINITY
 
-export const isOverBudget = (): boolean => remaining < 0
+export const isOverBudget = (): boolean => remaining < 0 || isLate()
 
 export const spendEvents = (events: number): void => {
   if (hasBudget()) remaining -= events
@@ -19,14 +20,16 @@ export const checkBudget = (): void => {
   if (isOverBudget()) throw new OverBudget()
 }
 
-/** Calls a function, and limits the runs inside it to about this many events in all. */
-export const withinEvents = <A>(events: number, work: () => A): A => {
-  const before = remaining
+/** Calls a function, and limits the runs inside it to about this many events in all. They also end once `deadline` returns true. */
+export const withinEvents = <A>(events: number, work: () => A, deadline = isLate): A => {
+  const before = { remaining, isLate }
   remaining = events
+  isLate = deadline
   try {
     return work()
   } finally {
-    remaining = before
+    remaining = before.remaining
+    isLate = before.isLate
   }
 }
 
