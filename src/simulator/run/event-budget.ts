@@ -1,6 +1,6 @@
 /**
  * A budget for the extra runs of a report, which omits what exceeds it. It counts simulated events, so a report is the same on every
- * machine.
+ * machine, unless the caller also sets a deadline.
  */
 class OverBudget extends Error {}
 
