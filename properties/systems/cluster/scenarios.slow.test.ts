@@ -1,19 +1,21 @@
 /** The slow counterpart of scenarios.test.ts. */
 import * as fc from "fast-check"
-import { describe, expect, it } from "vitest"
-import { sweep } from "#search"
+import { assert, describe, expect, it } from "vitest"
+import { shake, shrinkFound, sweep } from "#search"
 import { type Events, facts, requests, responses, returns, successes } from "#simulator/kit"
-import { collect, run } from "#simulator/run"
+import { collect, type Input, run } from "#simulator/run"
 import { Calls, savedPages } from "#systems/cluster"
 import { Cqrs } from "#systems/projection"
 import { Ring } from "#systems/ring"
 import { sourceOf } from "../../../src/lessons/explain/sources.ts"
 import { scheduleOf } from "../../../src/search/schedule.ts"
+import { confirmations } from "../../../src/systems/cluster/ledger.ts"
 import { GatewayRpcs } from "../../../src/systems/cluster/messages.ts"
 import { runs } from "../../support/thorough/scale.ts"
 import { faults, playing, violated } from "../play.ts"
 
 const { named, play } = playing("cluster")
+const lost = "confirmed-orders-survive"
 
 describe("the seams", () => {
   it("explain finds the code of a design in the system that it comes from", () => {
@@ -94,13 +96,14 @@ describe("the final read", () => {
     const scenario = named("first-minute")
     const input = { ...scenario.script(1), design: { ack: "quorum" } }
     const wipes = faults(nodes.map((node) => `wipe:${node}@2s+100`).join())
-    return run(scenario, { ...input, faults: wipes }).invariants.find(({ name }) => name === "confirmed-orders-survive")
+    const { invariants } = run(scenario, { ...input, faults: wipes })
+    return Object.fromEntries(invariants.map((each) => [each.name, each]))
   }
 
   it.each(["s1", "s2"])(
     "reports the orders of %s as lost if all its disks are, and that the design does not tolerate that",
     (shard) => {
-      expect(wiping(...Ring.membersOf(shard, 3))).toMatchObject({
+      expect(wiping(...Ring.membersOf(shard, 3))[lost]).toMatchObject({
         violation: { because: expect.stringContaining(`is lost: every replica of ${shard} has lost its disk`) },
         untolerated: { length: 3 },
       })
@@ -108,8 +111,11 @@ describe("the final read", () => {
   )
 
   it("reports a shard that has no majority, without claiming a loss", () => {
-    expect(wiping("s1a", "s1b")?.violation?.because).toMatch(/^s1 does not respond to the final read/)
-    expect(wiping("s1a", "s2b")?.verdict).toBe("holds")
+    expect(wiping("s1a", "s1b")).toMatchObject({
+      [lost]: { verdict: "holds" },
+      "shards-respond": { violation: { because: expect.stringMatching(/^s1 does not respond to the final read/) } },
+    })
+    expect(wiping("s1a", "s2b")).toMatchObject({ [lost]: { verdict: "holds" }, "shards-respond": { verdict: "holds" } })
   })
 })
 
@@ -132,3 +138,27 @@ it.each([
     expect(pages.at(-1)?.outcome._tag).toMatch(/^(refused|unknown)$/)
   },
 )
+
+describe("a search with ack=local", () => {
+  const [storm, design] = [named("storm"), { ack: "local" }]
+  const expectLostOrder = (input: Input) => {
+    const result = run(storm, input)
+    const { because = "" } = result.invariants.find(({ name }) => name === lost)?.violation ?? {}
+    expect(collect(confirmations, result).filter((id) => because.includes(id))).not.toEqual([])
+    expect(input.faults.length).toBeLessThanOrEqual(2)
+  }
+
+  it.each([1, 2, 3])("ends on a lost order under seed %i", (seed) => {
+    const { violation } = shake(storm, { seed, design, numRuns: 1 })
+    assert(violation?.invariant === lost)
+    expectLostOrder(violation.input)
+  })
+
+  it.each([1, 2, 3])("shrinks a random run of seed %i that loses an order to one that still does", (seed) => {
+    const options = { seed, design, invariant: lost }
+    // Run 0 is the script.
+    const [finding] = sweep(storm, options, 1, 200).findings
+    assert(finding?._tag === "violation")
+    expectLostOrder(shrinkFound(storm, options, finding).input)
+  })
+})

@@ -11,6 +11,8 @@ export const counterexamples: Counterexamples = {
       "sg1.VZNNCoMwFISvMmTdQl5ehdobtAgeoHQRNUSpxpBnoQi9e4mL_uyHGfhm5qrquj9eqvt66M74fVty0tvUDcHvXegkcxgfsrj0IWbI6LJAWUCrnZoNR__Msj8yycmw5vDNLdeU83PrQgjC8ATPmAgTQ8hCqIUYCzEthC2EWzSEhhEJcRuJBBulnxd1KrT-LtuOo3rd3gahif",
   },
   "ack=local": {
+    "shards-respond":
+      "sg1.ZZPLCgIxDEV_5TJ7oUnG50o_wL0gLtpxGEWnll5F8OulI_jArJOccDnZVqtSm_Up1nd8fxsPPu85yi3TJRZ2c77x2uZ3YDodOwclJs4V96wuTT-x5JbHRyG_llUL-8ApfjkfJiMFkYpIQyfoFJ2hF_SK3kDxoARQGlA9qAHUBjQPWgCtQRAERTAkQVKkQaVzOWHm_szfPQElrlK",
     "views-show-only-stored-orders":
       "sg1.bZPLTsNADEV_5SpbN1Jskz5YsQGJb0AsMiEMVZvJkNs2AvHxaLpAXbC4O9uyjn1eqsvj02Ge4nr3HHFr22U_LKz5MS31lI5fdeE0vNVXuVioHM88DfMfP283u6ZBydbX1aqaNufsS6m8u0V1HVCVJXI3n_blBveJKqPKaEINQu2F3gk9SDbJ_pNokugSVaJJdBldqJ3QSoLQSkcvQSWYBJesD23TiPquLQ9GRaIh0REV0RAdo2I0jA5qB2oAtQetAy2A1oPegR5A7xEUwRAcWZEN2atV859R79tv_7Tq9RcfbE3",
   },
