@@ -78,6 +78,8 @@ export const ProducerApi = RpcGroup.make(
 /** The effect of a message in one consumer group, with its deduplication key. */
 export const EffectRow = Schema.Struct({
   key: Schema.String,
+  /** The id of the message. */
+  id: Schema.String,
   op: Schema.String,
   group: Schema.String,
   body: Schema.String,

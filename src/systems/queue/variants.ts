@@ -30,7 +30,7 @@ export const synchronousCall = variant(
     class extends Base {
       override handOff(message: Message, delay: number) {
         const { group, workDuration, database } = this.config.service
-        const row = { key: `${group}/${message.id}`, op: message.op, group, body: message.body }
+        const row = { key: `${group}/${message.id}`, id: message.id, op: message.op, group, body: message.body }
         const enqueue = super.handOff(message, delay)
         return Effect.gen(function* () {
           yield* Effect.sleep(workDuration)
