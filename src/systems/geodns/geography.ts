@@ -79,3 +79,9 @@ export const populations = (parameters: Parameters): readonly number[] => {
 /** Keeps the node ids that belong to regions. */
 export const regionsAmong = (ids: readonly string[]): readonly string[] =>
   ids.filter((id) => everyRegion.some(({ name }) => name === id))
+
+/** The longest round trip between a city and a region, given that between any 2 places. */
+export const longestRoundTrip = (parameters: Parameters, roundTrip: (from: string, to: string) => number): number =>
+  Math.max(
+    ...citiesOf(parameters).flatMap((city) => regionsOf(parameters).map(({ name }) => roundTrip(city.name, name))),
+  )

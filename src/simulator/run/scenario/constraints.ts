@@ -1,6 +1,7 @@
 /** Applies the `constraints` of a system, such as R + W > N, to the parameter values of an input (its `size`). */
 import { Prng } from "#simulator/kernel"
 import type { ParameterConstraint, ParameterValues } from "#simulator/kit"
+import { roundTripIn } from "#simulator/world"
 import type { ScenarioSetup } from "./scenario.ts"
 
 /** A parameter that can be set for a scenario. */
@@ -22,7 +23,7 @@ export const parametersOf = ({ system, parameters }: ScenarioSetup): readonly Se
 /** The constraints that these parameter values violate. */
 export const unmetConstraints = (scenario: ScenarioSetup, size: ParameterValues): readonly ParameterConstraint[] => {
   const values = Object.fromEntries(parametersOf(scenario).map(({ name, value }) => [name, size[name] ?? value]))
-  return scenario.system.constraints?.filter(({ holds }) => !holds(values)) ?? []
+  return scenario.system.constraints?.filter(({ holds }) => !holds(values, roundTripIn(scenario.topology))) ?? []
 }
 
 const maxChoices = 20_000
