@@ -95,13 +95,21 @@ describe("available", () => {
   it.each([
     ["none", "holds"],
     ["fails", "the repeated read call fails: status 500"],
-    ["hangs", "it did not finish within 60 s"],
+    ["hangs", "the read call of c2 does not return"],
   ] as const)("with the flaw %s after a restart: %s", async (flaw, expected) => {
     expect(await resultOf(flaw, invariants)).toContain(expected)
   })
 
   it("is violated by one call that hangs without a fault", async () => {
-    expect(await resultOf("stalls", invariants, false)).toBe("a call of c2 never returns although no fault interferes")
+    expect(await resultOf("stalls", invariants, false)).toContain("the read call of c2 does not return")
+  })
+
+  it("still requires new calls to succeed if calls may hang", async () => {
+    const patient: Invariants = ({ available }) => ({
+      available: available("Calls succeed.", { returnsWithin: Number.POSITIVE_INFINITY }),
+    })
+    expect(await resultOf("stalls", patient, false)).toBe("holds")
+    expect(await resultOf("hangs", patient)).toContain("it did not finish within 60 s")
   })
 
   it("passes the name and the client of a call to `needs`", async () => {

@@ -70,7 +70,8 @@ export interface NodeSystemEvents<Inputs> {
   ) => InvariantSpec
   /**
    * Creates the invariant that calls succeed before the first fault, and again after the faults. To check that, the clients repeat the
-   * last calls that failed. A call fails if its function throws. The options are those of `Invariant.available`.
+   * last calls that failed. A call fails if its function throws, and must return within 30 s after the faults.
+   * The options are those of `Invariant.available`.
    */
   readonly available: (
     description: string,

@@ -85,6 +85,8 @@ export interface Checker {
   pending?(): ViolationDetails
   /** Whether an operation is exempt from the invariant, so that its final check must not repeat it. */
   exempts?(id: string): boolean
+  /** For an invariant with `returnsWithin`: the violation by the calls that are still in progress at that deadline, if any. */
+  overdue?(): Violation | undefined
   /** The indexes of the last trace entries that the checker has read, in order. A report starts from them. */
   read?(): readonly number[]
   /** The closest that the run came to a violation so far, if the checker measures that. */
@@ -126,6 +128,8 @@ export interface Invariant {
   readonly assumes: readonly FaultAssumption[]
   /** For `eventually`: the time limit after faults stop, in microseconds. Default: until the run ends. */
   readonly within?: number
+  /** How long after the faults every call must have returned, in microseconds. Infinity allows calls to hang. @internal */
+  readonly returnsWithin?: number
   /** For an invariant that applies while a fault lasts: how long a fault must last to test it, in milliseconds. @internal */
   readonly lastingMillis?: (run: Required<Pick<CheckerContext, "parameters" | "design">>) => number
   /** @internal */
