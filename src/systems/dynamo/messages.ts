@@ -69,3 +69,7 @@ export const HintsFile = table("/hints", Hint, Schema.String)
 export const HorizonFile = durable<VersionVector>("/horizon", VersionVector, {})
 /** The counters of other nodes that the next horizon will include. */
 export const Synced = memory<string, number, number>("synced")
+
+/** Whether a request repeats by design: a probe of the failure detector, or a comparison of Merkle trees. */
+export const isPeriodic = ({ _tag }: { readonly _tag: string }): boolean =>
+  _tag === "ping" || _tag === "probe" || _tag === "compare"

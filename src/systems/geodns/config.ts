@@ -78,3 +78,6 @@ export type Node = Omit<NodeContext<keyof Parameters, Designs, Role>, "design">
 
 export const policyNames = ["nearest", "latency", "weighted", "in-order"] as const
 export type PolicyName = (typeof policyNames)[number]
+
+/** How often a client sends one order at most. */
+export const orderAttempts = 5

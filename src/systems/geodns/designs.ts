@@ -9,6 +9,7 @@ const lastWriteWins = { "covered-changes-are-present": "A merge discards one of 
 const withoutNameServers = {
   "records-expire-in-time": "With anycast, clients cache no records.",
   "resolvers-return-dns-records": "With anycast, clients send no DNS queries.",
+  "name-servers-respond": "With anycast, clients send no DNS queries.",
   "dns-omits-dead-regions": "With anycast, routers choose the region, and DNS does not.",
   "failback-is-gradual": "An anycast route moves all users of a city together, so it has no slow start.",
 }

@@ -3,6 +3,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { intBelow, NotLeader, Refused, Unknown } from "#simulator/kit"
+import { Wal } from "#systems/replication"
 
 // DNS
 
@@ -101,3 +102,9 @@ export const Site = RpcGroup.make(
   /** Places an order. */
   Rpc.make("buy", { success: ServedBy }),
 )
+
+const periodicRequests = new Set(["probe", "report", "announce", "resolve", "query", "route", "visit"])
+
+/** Whether a message repeats by design: a health check, an announcement, the users' background load, or a heartbeat of the log. */
+export const isPeriodic = (message: { readonly _tag: string }): boolean =>
+  periodicRequests.has(message._tag) || Wal.isPeriodic(message)

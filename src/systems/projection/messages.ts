@@ -175,3 +175,6 @@ export const Products = RpcGroup.make(
 
 /** The second write of a dual write (`extract=dual-write`). */
 export const Copies = RpcGroup.make(Rpc.make("mirror", { payload: { event: Event } }))
+
+/** Whether a request repeats by design, because it polls the log. */
+export const isPeriodic = ({ _tag }: { readonly _tag: string }): boolean => _tag === "fetch" || _tag === "since"

@@ -3,6 +3,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { journal, NotLeader } from "#simulator/kit"
+import { Wal } from "#systems/replication"
 
 export const Message = Schema.Struct({
   /** The deduplication id: a topic stores one message for each id. */
@@ -137,3 +138,7 @@ const attempt = { id: Schema.String, group: Schema.String, attempt: Schema.Int }
 export const AttemptStarted = Schema.TaggedStruct("AttemptStarted", attempt)
 /** A consumer could not process a message. */
 export const AttemptFailed = Schema.TaggedStruct("AttemptFailed", attempt)
+
+/** Whether a message repeats by design: a consumer's poll, the renewal of its lease, or a heartbeat of the log. */
+export const isPeriodic = (message: { readonly _tag: string }): boolean =>
+  message._tag === "receive" || message._tag === "extend" || Wal.isPeriodic(message)

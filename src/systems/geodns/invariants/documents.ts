@@ -5,10 +5,12 @@ import {
   calls,
   type EventOrigin,
   type Explanation,
+  entryOf,
   eventually,
   facts,
   merge,
   returns,
+  sentRequests,
   starts,
   stored,
   successes,
@@ -21,7 +23,7 @@ import { emptyValue, kindOf, slots } from "../extensions/crdts.ts"
 import { DocumentsFile } from "../extensions/documents.ts"
 import { Edit, OrdersRestored, Persisted, Updated } from "../facts.ts"
 import { regionsAmong } from "../geography.ts"
-import { type DocumentKind, type DocumentValue, Site, type VersionVector } from "../messages.ts"
+import { type DocumentKind, DocumentRpcs, type DocumentValue, Site, type VersionVector } from "../messages.ts"
 import { changeName, documentName } from "../view/labels.ts"
 
 // The history as the regions record it
@@ -258,6 +260,29 @@ const changes = successes(Site, "change")
 /** The time that a change needs to cross the earth and reach a disk after a lost attempt has timed out, in ms. */
 const transit = 400
 
+/** A region can only wait for the changes that a read's token names. A token that lacks one is wrong long before a read is stale. */
+const checkSessionTokens = ({ on, check }: Pick<Watch, "on" | "check">, lineage: Lineage): void => {
+  /** By client and region: the latest acknowledged change. */
+  const latest = new Map<string, Map<string, { readonly edit: Edit; readonly acked: EventOrigin }>>()
+  on(changes, ({ id }, acked) => {
+    const edit = lineage.of(id)
+    if (edit !== undefined) entryOf(latest, acked.node, new Map()).set(edit.region, { edit, acked })
+  })
+  on(sentRequests(DocumentRpcs, "read"), ({ request: { token } }, at) => {
+    for (const [region, { edit, acked }] of latest.get(at.node) ?? []) {
+      if ((token[region] ?? 0) >= edit.seq) continue
+      const name = changeName(edit.op)
+      check(false, () => ({
+        because: `${region} acknowledged ${name} to ${at.node}, but the session token of a later read lacks it`,
+        steps: [
+          [acked, `${at.node} gets an ack for ${name} from ${region}`],
+          [at, `${at.node} reads with a token that lacks ${name}`],
+        ],
+      }))
+    }
+  })
+}
+
 export const documentInvariants = {
   "acknowledged-changes-have-a-copy": always(
     "An acknowledged change is on disk in at least 2 regions, so it survives the loss of one.",
@@ -435,7 +460,8 @@ export const documentInvariants = {
           }))
         }
       })
-      // The check above relies on what the regions record. This one uses only calls and responses, and also covers likes.
+      checkSessionTokens({ on, check }, lineage)
+      // The checks above rely on what the regions record. This one uses only calls and responses, and also covers likes.
       onReads(on, (read) => {
         const isOwn = ({ ack }: SentChange) => ack?.at.node === read.called.node
         if (!read.changes.some(isOwn)) return

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import { appended, client, defineSystem, labelFor, labels, plural, Refused, record } from "#simulator/kit"
 import { queueLabels, queueState, runBroker } from "#systems/queue"
-import { leadership, snapshotParameter } from "#systems/replication"
+import { leadership, replicasAreRebuilt, snapshotParameter } from "#systems/replication"
 import { counterexamples } from "./counterexamples.ts"
 import { invariants } from "./invariants.ts"
 import {
@@ -125,7 +125,7 @@ export const checkout = defineSystem({
       },
     }
   },
-  invariants,
+  invariants: { ...invariants, "replicas-are-rebuilt": replicasAreRebuilt },
   leads: leadership,
   labels: [
     labels(ServicesApi, { do: ({ kind, op }) => `${kind} ${op}` }),
