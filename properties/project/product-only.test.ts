@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs"
 import { posix } from "node:path"
 import { parseSync } from "rolldown/utils"
 import { expect, it } from "vitest"
+import { entryPoints } from "../support/entry-points.ts"
 import { filesMatching } from "../support/glob.ts"
 
 /** Stands for all exports of a module. */
@@ -53,17 +54,19 @@ const unusedFiles = (sources: Readonly<Record<string, string>>, entryPoints: rea
 it("no file in src is used only by tests or tools", () => {
   const root = new URL("../../", import.meta.url)
   const read = (file: string) => readFileSync(new URL(file, root), "utf8")
-  const files = filesMatching("src/**/*.{ts,tsx,js}", root)
+  const files = filesMatching("src/**/*.{ts,tsx,js,cjs}", root)
   const { exports, bin, scripts } = JSON.parse(read("package.json"))
   const lifecycle = [scripts.prepare, scripts.prestart, scripts.build]
   // The entry points are the files that the package exports, and those that the command and the build name.
   const named = [JSON.stringify([exports, lifecycle]), read("src/setup/build.js"), read("src/setup/compile.js")]
-  const { paths } = JSON.parse(read("src/setup/declarations.json")).compilerOptions
-  const standIns = Object.values<string[]>(paths).flatMap((files) => files.map((file) => posix.join("src/setup", file)))
-  const entryPoints = [bin.snowglobe, ...standIns, ...(named.join().match(/src\/[\w/-]+\.[jt]s\b/g) ?? [])]
+  const roots = [
+    bin.snowglobe,
+    ...entryPoints.map(({ file }) => file),
+    ...(named.join().match(/src\/[\w/-]+\.c?[jt]s\b/g) ?? []),
+  ]
   const sources = Object.fromEntries([bin.snowglobe, ...files].map((file) => [file, read(file)]))
   expect(files.length).toBeGreaterThan(60)
-  expect(unusedFiles(sources, entryPoints)).toEqual([])
+  expect(unusedFiles(sources, roots)).toEqual([])
 })
 
 it("a file counts as unused even if an index re-exports it, or another unused file imports it", () => {

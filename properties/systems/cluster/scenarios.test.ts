@@ -4,11 +4,11 @@ import { describe, expect, it } from "vitest"
 import { inputOfRun } from "#search"
 import { facts, successes } from "#simulator/kit"
 import { collect, defineScenario, run } from "#simulator/run"
-import { Calls, cluster, topology } from "#systems/cluster"
+import { cluster } from "#systems/cluster"
 import { GeoDns } from "#systems/geodns"
 import { BrokerApi, Queue } from "#systems/queue"
 import { Ring } from "#systems/ring"
-import { GatewayRpcs } from "../../../src/systems/cluster/messages.ts"
+import { Calls, GatewayRpcs } from "../../../src/systems/cluster/messages.ts"
 import * as projection from "../../../src/systems/projection/messages.ts"
 import { CoordinatorRpcs } from "../../../src/systems/ring/messages.ts"
 import { faults, playing, violated } from "../play.ts"
@@ -67,7 +67,7 @@ it("an order that was stored without a confirmation does not stand in for a conf
   const call = (at: number, _tag: string) => ({ at, client: 1, call: { _tag } })
   const calls = [call(500, "order"), call(5000, "order"), call(5001, "look")]
   const script = { calls, faults: "cut:g1->c1@400+4s,pause:b1@4990+200", calmAt: 6000, until: 20_000 }
-  const scenario = defineScenario({ system: cluster, topology, script })
+  const scenario = defineScenario({ system: cluster, script })
   const [order, page] = collect(successes(Calls), run(scenario, scenario.script(1)))
   expect([order?.id, page?.response]).toMatchObject(["o2", { orders: ["o1", "o2"] }])
 })

@@ -1,7 +1,9 @@
 /** Generates the cluster's table of what still works while each tier is down, from one run for each row. */
 import { returns } from "#simulator/kit"
 import { collect, defineScenario, run } from "#simulator/run"
-import { Calls, cluster, savedPages, topology } from "#systems/cluster"
+import { cluster } from "#systems/cluster"
+import { savedPages } from "../../../src/systems/cluster/ledger.ts"
+import { Calls } from "../../../src/systems/cluster/messages.ts"
 
 const rows = {
   DNS: /^ns/,
@@ -28,7 +30,7 @@ const share = (results: readonly boolean[]): string =>
 const cellsOf = (down: RegExp): readonly string[] => {
   const faults = cluster.nodes({ shards: 2, spare: 1 }).flatMap(({ id }) => (down.test(id) ? `crash:${id}@2s` : []))
   const script = { calls, faults: faults.join(), calmAt: 14_000, until: 14_000 }
-  const scenario = defineScenario({ system: cluster, topology, script })
+  const scenario = defineScenario({ system: cluster, script })
   const result = run(scenario, scenario.script(1))
   const ended = collect(
     returns(Calls).map(({ id, call, outcome }, { node }) => ({

@@ -11,13 +11,15 @@ import * as Schema from "effect/Schema"
 export const VersionVector = Schema.Record(Schema.String, Schema.Int)
 export type VersionVector = typeof VersionVector.Type
 
+/** A value with its dot: the node that coordinated the write, and that node's count of writes. */
 const Sibling = Schema.Struct({ value: Schema.Int, node: Schema.String, counter: Schema.Int })
 type Sibling = typeof Sibling.Type
 
-/** The siblings are sorted by value. A row without siblings is a tombstone. */
+/** One copy of a key: its version vector, and its concurrent values, sorted by value. A row without siblings is a tombstone. */
 export const Row = Schema.Struct({ vector: VersionVector, siblings: Schema.Array(Sibling) })
 export type Row = typeof Row.Type
 
+/** The row of a key that was never written. */
 export const emptyRow: Row = { vector: {}, siblings: [] }
 
 export const valuesOf = ({ siblings }: Row): readonly number[] => siblings.map(({ value }) => value)

@@ -7,11 +7,7 @@ import { earth, geodns } from "./index.ts"
 import type { DocumentKind } from "./messages.ts"
 
 /** Each client is in a city, with a last-mile latency of 10 ms on top of the distance. */
-const worldwide: Partial<Topology> = {
-  clients: ["new-york", "los-angeles", "london", "tokyo"],
-  remote: [8, 12],
-  earth,
-}
+const worldwide: Partial<Topology> = { remote: [8, 12] }
 
 const visit = (at: number, client: number) => ({ at, client, call: { _tag: "visit" } })
 

@@ -1,5 +1,5 @@
 import * as fc from "fast-check"
-import { defineScenario, Events, faultSchedule, run } from "snowglobe"
+import { Events, faultSchedule, simulate } from "snowglobe"
 import { expect, test } from "vitest"
 import { Invoices, invoices } from "./invoices.ts"
 
@@ -9,9 +9,7 @@ const numbersAreUnique = (write: "synced" | "unsynced") =>
     faultSchedule(invoices, { kinds: ["crash"], targets: ["server1"], until: 1000 }),
     (times, faults) => {
       const calls = times.map((at) => ({ at, client: 1, call: { _tag: "next" as const } }))
-      const script = { calls, faults, calmAt: 3000, until: 10_000 }
-      const scenario = defineScenario({ system: invoices, design: { write }, script })
-      const result = run(scenario, scenario.script(1))
+      const result = simulate(invoices, { design: { write }, calls, faults })
       const numbers = Events.collect(Events.successes(Invoices, "next"), result).map(({ response }) => response)
       expect(numbers).not.toEqual([])
       expect(numbers).toEqual([...new Set(numbers)])

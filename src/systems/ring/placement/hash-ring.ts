@@ -14,6 +14,7 @@ export interface Placement {
   readonly owner: (key: string) => string
 }
 
+/** The number of positions on the ring, 2³². */
 export const ringSize = 2 ** 32
 
 /** The hash of a key, from 0 to `ringSize - 1`. */
@@ -31,6 +32,13 @@ export const ring = (nodes: readonly string[], { vnodes }: { readonly vnodes: nu
   return new HashRing(nodes, nodes.flatMap(virtualNodesOf))
 }
 
+/**
+ * A ring with the given nodes and virtual nodes (Karger et al. 1997).
+ *
+ * @example
+ * const hashRing = new HashRing(["s1", "s2"], [{ position: 10, node: "s1" }, { position: 20, node: "s2" }])
+ * const [second, owner, both] = [hashRing.ownerAt(15), hashRing.owner("alice"), hashRing.replicas("alice", 2)]
+ */
 export class HashRing implements Placement {
   readonly nodes: readonly string[]
   /** The virtual nodes in clockwise order. */

@@ -1,0 +1,125 @@
+/** `simulate` runs a system with given calls and faults. It derives the times that a script would have to state. */
+
+import { DefinitionError, Is, traceEntries } from "#simulator/kit"
+import {
+  type AnySystem,
+  type CallOf,
+  callsShape,
+  collect,
+  defaultStormOptions,
+  defineScenario,
+  endedInError,
+  expandCalls,
+  type Input,
+  maxRunMicros,
+  minSettleMillis,
+  type Operation,
+  type RunResult,
+  resolveSetup,
+  type Scenario,
+  type ScenarioSpec,
+  type Script,
+  setupShapesOf,
+  systemShape,
+  validateDesignAndSize,
+} from "#simulator/run"
+import { explicitEndOf, Kind } from "#simulator/world"
+import { run } from "./run.ts"
+
+/** The input of `simulate`. All times are simulated milliseconds. */
+export interface SimulateOptions<S extends AnySystem>
+  extends Pick<ScenarioSpec<S>, "design" | "parameters" | "topology"> {
+  /** The calls, as `{ at, client, call }`. Clients are numbered from 1. Each makes one call at a time, so a call may start after its `at`. */
+  readonly calls: Script<CallOf<S>>["calls"]
+  /** The faults, as a list or in the syntax of `--faults`. A fault without `for` lasts until after the last call has returned. */
+  readonly faults?: Script["faults"]
+  /** Decides the latencies and all other random draws. Default: 1. */
+  readonly seed?: number
+}
+
+/** The waits for the calls to return, in milliseconds. Simulated time costs CPU time, so a longer one is tried only if it is needed. */
+const waits = [1000, 4000, 16_000]
+const longestWait = 64_000
+
+/** When the last call is due, or the last fault starts or ends, in milliseconds. */
+const lastInputAt = ({ operations, faults }: Input): number =>
+  [...operations.map(({ at }) => at), ...faults.map(explicitEndOf)].reduce((a, b) => Math.max(a, b), 0) / 1000
+
+/** The length of a recovery phase that outlasts the system's deadlines and its backlog, in milliseconds. */
+const recoveryOf = (scenario: Scenario, { operations }: Input): number => {
+  const calls = operations.map(({ call }) => call as { readonly _tag: string })
+  const backlog = scenario.system.recoveryMillis?.(resolveSetup(scenario).parameters, calls) ?? 0
+  return Math.ceil(Math.max(defaultStormOptions.settleMillis + backlog, minSettleMillis(scenario)))
+}
+
+/** An operation that had not been called, or had not returned, when the faults stopped. An error that ends a run excuses them all. */
+const operationWithout = (kind: typeof Kind.call | typeof Kind.return, result: RunResult): Operation | undefined => {
+  if (endedInError(result)) return undefined
+  const { operations, calmAt } = result.input
+  const inTime = traceEntries(kind)
+    .filter(({ at }) => at < calmAt)
+    .map(({ value }) => value.id)
+  const ids = new Set(collect(inTime, result))
+  return operations.find(({ id }) => !ids.has(id))
+}
+
+/**
+ * Runs a system with the given calls and faults, synchronously. Read its result with `Events.collect`. A violation of the system's
+ * own invariants is part of that result, and is not thrown.
+ *
+ * The run has two phases. The first lasts until every call has returned, for 1 to 64 s after the last call or fault that you give.
+ * Then all faults stop, and the run continues until the system has recovered. To set those times yourself, use `defineScenario` and `run`.
+ *
+ * A call's id is the first letter of its tag and its position in `calls`, such as `w1` and `r2` below. If a node has that name, the id is
+ * `o1n`, `o2n` and so on. In the second phase, the system's invariants may repeat failed calls, with ids such as `repeat-1`.
+ * Event streams include those, and `result.calls` does not.
+ *
+ * It throws for an invalid design, parameter, call, client or target, and for a call that never starts because an earlier one hangs.
+ * If a fast-check property calls it and fails, the error ends with a command that opens the last run in the terminal UI.
+ *
+ * @example
+ * const result = simulate(system, {
+ *   calls: [
+ *     { at: 100, client: 1, call: { _tag: "write", value: 7 } },
+ *     { at: 900, client: 2, call: { _tag: "read" } },
+ *   ],
+ *   faults: [{ kind: "crash", target: "server", at: 300, for: 200 }],
+ * })
+ * const reads = Events.collect(Events.successes(Register, "read"), result)
+ */
+export const simulate = <S extends AnySystem>(system: S, options: NoInfer<SimulateOptions<S>>): RunResult => {
+  Is.argument("simulate", systemShape, system, "the first argument")
+  const shape = Is.struct<SimulateOptions<AnySystem>>(
+    { calls: callsShape, faults: Is.any, ...setupShapesOf(system), seed: Is.integer },
+    "calls",
+  )
+  const { calls, faults = [], seed = 1, ...setup } = Is.argument("simulate", shape, options)
+  for (const [nth, { call }] of expandCalls({ calls }).entries())
+    Is.argument("simulate", system.callShape ?? Is.any, call, `calls[${nth}].call`)
+
+  // A script without an end validates the calls and faults, and converts their notations.
+  const endless = { calls, faults, calmAt: maxRunMicros / 1000, until: maxRunMicros / 1000 }
+  const name = `${system.name}/property`
+  const draft = defineScenario({ ...setup, system, name, script: endless })
+  const input = draft.script(seed)
+  const wrong = validateDesignAndSize(draft, { ...input, size: draft.parameters })
+  if (wrong !== undefined) throw new DefinitionError(`simulate: ${wrong}`)
+
+  const runWith = (wait: number): RunResult => {
+    const calmAt = Math.ceil(lastInputAt(input)) + wait
+    const script = { calls, faults, calmAt, until: calmAt + recoveryOf(draft, input) }
+    const scenario = defineScenario({ ...setup, system, name, script })
+    return run(scenario, scenario.script(seed))
+  }
+
+  for (const wait of waits) {
+    const result = runWith(wait)
+    if (operationWithout(Kind.return, result) === undefined) return result
+  }
+  const result = runWith(longestWait)
+  const skipped = operationWithout(Kind.call, result)
+  if (skipped === undefined) return result
+  throw new DefinitionError(
+    `simulate: the call of ${skipped.client} at ${skipped.at / 1000} ms never started, because its earlier calls took more than ${longestWait / 1000} s; give it another client, or end the faults with \`for\``,
+  )
+}
