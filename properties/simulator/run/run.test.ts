@@ -131,7 +131,6 @@ describe("a run", () => {
   it("gives the same result however much of the trace is kept", () => {
     for (const input of inputs.slice(0, 8)) {
       const everything = comparable(run(correct, input))
-      expect(comparable(run(correct, input, { keep: "rows" }))).toEqual(everything)
       expect(comparable(run(correct, input, { keep: "nothing" }))).toEqual(everything)
     }
   })

@@ -395,7 +395,7 @@ export class FaultInjector {
  * A fault as the trace records it. The keys have a fixed order, so the digest does not depend on the fault's source. The duration
  * is omitted, so that ending a fault early does not change earlier entries.
  */
-const toTraceValue = ({ id, kind, target, at, value, mode }: Fault): Fault => ({
+const toTraceValue = ({ id, kind, target, at, value, mode }: Fault): Omit<Fault, "for"> => ({
   id,
   kind,
   target,
