@@ -11,11 +11,11 @@ import type { NodeServices } from "#simulator/kit"
 import {
   CallTimeout,
   CurrentCause,
-  type ExitToResponse,
   Facts,
   type MessageHandler,
   Network,
   Processor,
+  type Router,
 } from "#simulator/world"
 
 /** The local UDP port of each machine. */
@@ -41,17 +41,18 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
       const waiting = new Map<number, (response: unknown) => void>()
       let nextRequest = 0
       let handler: MessageHandler<unknown> | undefined
-      let concluding: ExitToResponse = (ended) => ended as Exit.Exit<unknown>
+      let router: Router | undefined
       const post = (to: string, packet: Omit<Packet, "from">): void =>
         socket.send(JSON.stringify({ from: self, ...packet } satisfies Packet), ports[to], "127.0.0.1")
       const handle = ({ from, request, message }: Packet): void => {
         if (handler === undefined) return
         const handled = handler(message, from, "") as Effect.Effect<unknown, unknown>
-        Effect.runForkWith(services)(handled).addObserver((ended) => {
-          const exit = concluding(ended, message)
+        Effect.runForkWith(router?.servicesOf(message) ?? services)(handled).addObserver((ended) => {
+          const exit = router?.responseOf(ended, message) ?? ended
           if (Exit.isFailure(exit)) throw new Error(`${self} cannot handle ${JSON.stringify(message)}: ${exit.cause}`)
           if (request !== undefined && exit.value !== undefined)
             post(from, { responseTo: request, message: exit.value })
+          router?.onHandled(message)
         })
       }
       socket.on("message", (bytes) => {
@@ -91,10 +92,10 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
         installTcp: () => {},
         trace: () => {},
         isServing: () => handler !== undefined,
-        serve: (serving: MessageHandler<unknown>, conclude: ExitToResponse = concluding) =>
+        serve: (serving: MessageHandler<unknown>, routing?: Router) =>
           Effect.sync(() => {
             handler = serving
-            concluding = conclude
+            router = routing
           }),
       }
     }),

@@ -1,0 +1,151 @@
+/** What a user provides to `serve`, or declares in an `RpcGroup`, is honoured or refused by name. */
+import { Config, ConfigProvider, Context, Deferred, Effect, Layer, PrimaryKey, Schema } from "effect"
+import * as ClusterSchema from "effect/cluster/ClusterSchema"
+import { Rpc, RpcGroup, RpcMiddleware } from "effect/rpc"
+import * as fc from "fast-check"
+import { Events } from "snowglobe"
+import { describe, expect, expectTypeOf, it } from "vitest"
+import { client, defineSystem, type NodeServices, notify, Refused, responses, serve, serveOthers } from "#simulator/kit"
+import { Network } from "#simulator/world"
+import { defectOf, outcomes, runScript } from "../helpers.ts"
+
+const Calls = RpcGroup.make(Rpc.make("next", { success: Schema.Int, error: Refused }))
+const { next } = client(Calls, "server")
+type Program<A> = Effect.Effect<A, unknown, NodeServices>
+
+/** Makes one call to a server. */
+const runWith = (
+  server: Program<unknown> | Layer.Layer<never, unknown, NodeServices>,
+  call: () => Program<number> = next,
+) =>
+  runScript(
+    defineSystem({
+      name: "one",
+      description: "A test.",
+      nodes: { server },
+      calls: Calls,
+      client: { next: () => call() },
+      invariants: {},
+    }),
+    { calls: [[10, { _tag: "next" }]], calmAt: 2000 },
+  )
+const outcomeOf = (...given: Parameters<typeof runWith>) => outcomes(runWith(...given)).o1
+const two = { _tag: "ok", value: 2 }
+
+describe("a handler", () => {
+  const setting = Config.Int("N").pipe(Config.withDefault(1), Effect.orDie)
+  const config = ConfigProvider.layer(ConfigProvider.fromUnknown({ N: "2" }))
+  class Amount extends Context.Service<Amount, number>()("Amount") {}
+
+  it.each([
+    ["serve", serve(Calls, { next: () => setting })],
+    ["serveOthers", serveOthers(() => setting)],
+    ["Network.serve", Network.use((network) => network.serve(() => setting))],
+  ])("has the configuration of its %s", (_, server: Program<unknown>) => {
+    expect(outcomeOf(Effect.provide(server, config))).toEqual(two)
+  })
+
+  it("has the services of a Layer, and still belongs to its request", () => {
+    const handle = Effect.map(Effect.all([Effect.delay(setting, 1), setting], { concurrency: 2 }), ([n]) => n)
+    const server = Layer.effectDiscard(Effect.forkScoped(serve(Calls, { next: () => handle })))
+    const sent = responses(Calls).map((each, { operation }) => [each.isOk && each.response, operation])
+    expect(Events.collect(sent, runWith(Layer.provide(server, config)))).toEqual([[2, "o1"]])
+  })
+
+  it("has the services of its own `serve`, which its type requires", () => {
+    const Other = Calls.prefix("other.")
+    const first = serve(Calls, { next: () => Amount.use(Effect.succeed) })
+    const second = serve(Other, { "other.next": () => Amount.use(Effect.succeed) })
+    expectTypeOf<Exclude<Effect.Services<typeof first>, NodeServices>>().toEqualTypeOf<Amount>()
+    const both = Effect.race(Effect.provideService(first, Amount, 5), Effect.provideService(second, Amount, 3))
+    const difference = () => Effect.zipWith(next(), client(Other, "server")["other.next"](), (a, b) => a - b)
+    expect(outcomeOf(both, difference)).toEqual(two)
+  })
+
+  it.each([
+    ["wrap the handler in Effect.scoped", () => Effect.acquireRelease(Effect.succeed(1), () => Effect.void)],
+    ["Rpc.fork", () => Rpc.fork(Effect.succeed(1))],
+    ["Deferred.await", () => Deferred.make<number>()],
+  ])("that is written for Effect's own server gets the advice: %s", (advice, handler) => {
+    expect(defectOf(runWith(serve(Calls, { next: handler as () => Effect.Effect<number> })))).toContain(advice)
+  })
+
+  it("of `toLayer` is refused", () => {
+    expect(defectOf(runWith(Calls.toLayer({ next: () => Effect.succeed(1) })))).toContain("use serve(group, handlers)")
+  })
+})
+
+describe("the options of `serve`", () => {
+  it("with `concurrency: 1`, each response leaves before the next request starts", () => {
+    const Log = RpcGroup.make(
+      Rpc.make("add", { payload: { isSlow: Schema.Boolean }, success: Schema.Array(Schema.Boolean) }),
+    )
+    const { add } = client(Log, "server", { ordered: true })
+    const property = fc.property(fc.array(fc.boolean(), { maxLength: 6 }), (requests) => {
+      const log: boolean[] = []
+      const handle = ({ isSlow }: { readonly isSlow: boolean }) => {
+        log.push(isSlow)
+        return Effect.as(isSlow ? Effect.sleep(10) : Effect.void, log)
+      }
+      const sendAll = Effect.forEach(requests, (isSlow) => add({ isSlow }), { concurrency: "unbounded" })
+      const result = runWith(serve(Log, { add: handle }, { concurrency: 1 }), () => Effect.as(sendAll, 0))
+      const sent = Events.collect(responses(Log), result).map((each) => each.isOk && each.response)
+      expect(sent).toEqual(requests.map((_, nth) => requests.slice(0, nth + 1)))
+    })
+    return fc.assert(property, { numRuns: 20, examples: [[[true, false, false]]] })
+  })
+
+  it("`refuses` fails a request before its handler runs", () => {
+    const server = serve(
+      Calls,
+      { next: () => Effect.die("it runs") },
+      { refuses: () => new Refused({ reason: "closed" }) },
+    )
+    expect(outcomeOf(server)).toEqual({ _tag: "refused", reason: "closed" })
+  })
+})
+
+describe("a declaration", () => {
+  class Auth extends RpcMiddleware.Service<Auth>()("Auth") {}
+
+  it.each([
+    ["the middleware Auth", Calls.middleware(Auth)],
+    ["a stream", RpcGroup.make(Rpc.make("next", { success: Schema.Int, stream: true }))],
+    ["a Schema for defects", RpcGroup.make(Rpc.make("next", { defect: Schema.Unknown }))],
+    ["the annotation effect/rpc/Rpc/ParseOptions", Calls.annotateRpcs(Rpc.ParseOptions, { onExcessProperty: "error" })],
+    ["the annotation effect/cluster/ClusterSchema/Persisted", Calls.annotate(ClusterSchema.Persisted, true)],
+  ])("of %s is refused wherever the group is used", (what, declared: unknown) => {
+    const group = declared as typeof Calls
+    const spec = { name: "one", description: "A test.", nodes: { server: Effect.void }, invariants: {} }
+    const uses = [
+      () => serve(group, { next: () => Effect.succeed(1) }),
+      () => client(group, "server"),
+      () => notify(group, "server"),
+      () => defineSystem({ ...spec, calls: group, client: { next } }),
+    ]
+    for (const use of uses) expect(use).toThrow(`the RPC "next" declares ${what}, which`)
+  })
+
+  it("of the user's own annotation is accepted", () => {
+    class Owner extends Context.Service<Owner, string>()("Owner") {}
+    expect(outcomeOf(serve(Calls.annotateRpcs(Owner, "billing"), { next: () => Effect.succeed(2) }))).toEqual(two)
+  })
+
+  it("of a primary key reaches the handler", () => {
+    const Keyed = RpcGroup.make(
+      Rpc.make("get", { payload: { n: Schema.Int }, success: Schema.Int, primaryKey: ({ n }) => `${n + 1}` }),
+    )
+    const server = serve(Keyed, {
+      get: (payload) => Effect.succeed(PrimaryKey.isPrimaryKey(payload) ? Number(PrimaryKey.value(payload)) : 0),
+    })
+    expect(outcomeOf(server, () => client(Keyed, "server").get({ n: 1 }))).toEqual(two)
+  })
+
+  it("of a default fills in the payload", () => {
+    const n = Schema.Int.pipe(Schema.withConstructorDefault(Effect.succeed(2)))
+    const Echo = RpcGroup.make(Rpc.make("echo", { payload: { n }, success: Schema.Int }))
+    expect(
+      outcomeOf(serve(Echo, { echo: ({ n }) => Effect.succeed(n) }), () => client(Echo, "server").echo({})),
+    ).toEqual(two)
+  })
+})
