@@ -16,7 +16,8 @@ import { filesMatching } from "../../support/glob.ts"
 import { counterexamples } from "./exercise-counterexamples.ts"
 
 const folder = fileURLToPath(new URL("../../../demos/exercises/", import.meta.url))
-const filesLike = (pattern: string) => filesMatching(pattern, folder)
+/** invariant-exercises.slow.test.ts has the exercises in which the student writes a rule. */
+const filesLike = (pattern: string) => filesMatching(pattern, folder).filter((file) => !file.includes("-invariant/"))
 const load = async (file: string): Promise<Scenario> => (await import(folder + file)).default
 const inputOf = (token: string, scenario: Scenario) => Result.getOrThrow(decodeToken(token, [scenario])).input
 
