@@ -63,11 +63,14 @@ export type DocumentValue = typeof DocumentValue.Type
 export const VersionVector = Schema.Record(Schema.String, Schema.Int)
 export type VersionVector = typeof VersionVector.Type
 
+/** The region that has saved a change, and the number of that change among its own. */
+export const Saved = Schema.Struct({ region: Schema.String, sequence: Schema.Int })
+
 export const DocumentRpcs = RpcGroup.make(
   /** Changes a document. Returns the region that made the change, and the change's sequence number in that region. */
   Rpc.make("edit", {
     payload: { key: Schema.String, op: Schema.String, slot: Schema.String, undo: Schema.Boolean },
-    success: Schema.Struct({ region: Schema.String, sequence: Schema.Int }),
+    success: Saved,
   }),
   /** Reads a document. The client sends its session token, which lists its own changes. */
   Rpc.make("read", { payload: { key: Schema.String, token: VersionVector }, success: DocumentValue, error: Refused }),

@@ -92,7 +92,7 @@ export const withReplays = <const S extends readonly PastSchema[]>(...wanted: S)
 export const commands = ["add", "settle", "rename", "label", "withdraw"] as const
 
 /** The positions that clients have written and read. A read model at a position includes all writes up to that position. */
-export const accesses: Events<KeyAccess> = merge(
+export const accesses: Events<KeyAccess<number>> = merge(
   successes(Calls, ...commands).map(({ response: { wrote } }) => ({ key: wrote.key, wrote: wrote.position })),
   successes(Calls, "show", "look").map(({ response: { saw } }) => ({ key: saw.key, read: saw.position })),
 )

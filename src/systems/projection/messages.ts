@@ -19,7 +19,7 @@ const hold = Schema.optionalKey(Schema.Int.check(Schema.isBetween({ minimum: 1, 
 const KeyAt = Schema.Struct({ key: Schema.String, position })
 const Acknowledged = Schema.Struct({ wrote: KeyAt })
 /** The revenue from each user, in cents, over the first `rows` events. */
-const Revenue = Schema.Struct({ rows: Schema.Int, sums: Schema.Record(Schema.String, Schema.Int) })
+export const Revenue = Schema.Struct({ rows: Schema.Int, sums: Schema.Record(Schema.String, Schema.Int) })
 
 export const Calls = RpcGroup.make(
   /** Adds an item to a payment. Build 1 writes the old event schema. The test currency XTS produces a poison event. */

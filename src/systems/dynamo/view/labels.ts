@@ -1,5 +1,5 @@
 /** Short labels for the calls, messages and facts of the store, for traces and reports. */
-import { type Labels, labelFor, labels } from "#simulator/kit"
+import { isStateFact, type Labels, labelFor, labels } from "#simulator/kit"
 import { Detected, Repaired, Writing } from "../facts.ts"
 import { formatValues } from "../invariants/observations.ts"
 import { Calls, Differences, Gossip, Hashes, Hint, NodeRpcs } from "../messages.ts"
@@ -14,7 +14,14 @@ const formatCount = (count: number, one: string, several: string): string => `${
 const formatRumours = ({ rumours }: Gossip): string =>
   rumours.map(({ member, status }) => (status === "alive" ? "" : `, ${member} is ${status}`)).join("")
 
+const horizonLabel: Labels = (fact) => {
+  if (!isStateFact(fact) || fact.name !== "horizon") return undefined
+  const counters = fact.things.flatMap(([, vector]) => Object.entries(Object(vector)))
+  return `horizon: ${counters.map(([node, counter]) => `write ${counter} of ${node}`).join(", ") || "empty"}`
+}
+
 export const allLabels: readonly Labels[] = [
+  horizonLabel,
   labels(
     Calls,
     { get: ({ key }) => `get ${key}`, put: ({ key }) => `put ${key}`, delete: ({ key }) => `delete ${key}` },

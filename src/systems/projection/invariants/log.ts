@@ -105,11 +105,11 @@ export const log = {
         totals.set(stream, { total, at: now, request })
         if (before === undefined && body.total === total) return
         check(body.total === total, () => ({
-          because: `${request}${before ? ` did not see ${before.request}: it` : ""} gives ${stream} a total of ${body.total}, but the correct total is ${total}`,
+          because: `${request}${before ? ` did not see “${before.request}”: it` : ""} gives ${stream} a total of ${body.total} cents, but the correct total is ${total}`,
           required: `${total} cents`,
           seen: `${body.total} cents`,
           steps: [
-            [before?.at, `${before?.request} is in ${stream}`],
+            [before?.at, `${stream} has the event of “${before?.request}”`],
             [now, `${request} is appended next, based on the earlier state`],
           ],
         }))

@@ -470,7 +470,7 @@ export const backlog: CardSpec = {
     ],
     why: "The primary acknowledges a write when it is stored, not when it is applied. Nothing slows the client down.",
     fix: prose`Reject writes while a node has ${timing.backlog} left to apply. The lag stays at ${fix.metric("replica lag p99")} ms (p99).`,
-    price: prose`The primary rejects ${fix.metric("refused")} of ${fix.operations(Calls, "write").length} writes.`,
+    price: prose`The primary rejects ${fix.events(returns(Calls, "write").filter(({ outcome }) => outcome._tag !== "ok")).length} of ${fix.operations(Calls, "write").length} writes.`,
   }),
   read: "Welsh, Culler and Brewer, SEDA: An Architecture for Well-Conditioned, Scalable Internet Services (2001)",
 }
