@@ -76,7 +76,8 @@ describe.each(systems.map((system) => [system.name, system] as const))("%s", (na
 
 describe("the command that shows a design", () => {
   it.each([
-    ["ack", "local", "npx snowglobe shake replication/lost-write"],
+    ["ack", "local", "npx snowglobe shake replication/storm --design ack=local"],
+    ["read", "any", "npx snowglobe run replication/staleness"],
     ["ack", "two", "npx snowglobe run replication/two-of-five"],
     ["fence", "none", "npx snowglobe shake replication/storm --design fence=none"],
   ])("for %s=%s is %s", (choice, value, command) => {

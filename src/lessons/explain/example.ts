@@ -1,6 +1,6 @@
 /** Chooses the command that shows what a design does. */
 
-import { type Design, declarationOf, type System, violatedBy } from "#simulator/kit"
+import { type Design, declarationOf, parseDesign, type System, violatedBy } from "#simulator/kit"
 import type { Scenario } from "#simulator/run"
 import { launcher } from "#simulator/text"
 
@@ -8,6 +8,15 @@ import { launcher } from "#simulator/text"
 export interface Example {
   readonly command: string
   readonly scenario?: Scenario
+}
+
+/** Whether a scenario's other choices violate its invariants by themselves, so that its report may be about them. */
+const blamesAnotherFlaw = ({ system, about, card, needsFault, design: all }: Scenario, design: Design): boolean => {
+  // The card of a script may name its fix. A search can end on any flaw.
+  if (card?.prefer !== undefined && !needsFault)
+    return !Object.keys(parseDesign(card.prefer)).some((name) => name in design)
+  const others = Object.fromEntries(Object.entries(all).filter(([choice]) => !(choice in design)))
+  return declarationOf(system, others).breaks.some((name) => about.includes(name))
 }
 
 /**
@@ -26,6 +35,7 @@ export const exampleOf = (scenarios: readonly Scenario[], system: System, design
         ? violatedBy(declared).length === 0
         : about.some((name) => violatedBy(declared).includes(name)),
     )
+    .filter((each) => !blamesAnotherFlaw(each, design))
     .toSorted((a, b) => otherChoices(a) - otherChoices(b))
   if (scenario) return { command: `${launcher} ${scenario.needsFault ? "shake" : "run"} ${scenario.name}`, scenario }
   const [token] = Object.values(declared.canBreak)
