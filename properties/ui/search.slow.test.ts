@@ -116,6 +116,17 @@ describe("the caption of a step", () => {
 })
 
 describe("a frame of a search", () => {
+  it("counts and draws a node that stays down as a fault", () => {
+    const scenario = findByName(scenarios, "replication/storm") ?? expect.fail()
+    const healthy = { ...scenario.script(1), faults: [] }
+    const input = { ...healthy, core: healthy.core.filter((id) => id !== "n2") }
+    const playback = start(scenario)
+    playback.addRun(finished(0, "violated", input))
+    playback.addStep({ input, because: "", violatedAt: 2 * input.calmAt })
+    expect(searchFrameOf(playback, 80, 24).toString()).toMatch(/, 1 fault [\s\S]*n2 .*▲━* permanent loss of n2 ━/)
+    expect(describeStep(scenario, input, healthy)).toBe("Without “permanent loss of n2”")
+  })
+
   it.each(["replication/storm", "ring/storm", "geodns/storm", "checkout/storm"])(
     "has a lane for every node of %s, and keeps its borders at any size",
     async (name) => {

@@ -3,7 +3,16 @@
  */
 
 import type { Finding } from "#search/report"
-import { applyDesign, decodeToken, drawValues, firstViolated, type RunResult, run, type Scenario } from "#simulator/run"
+import {
+  applyDesign,
+  decodeToken,
+  drawValues,
+  firstViolated,
+  type RunResult,
+  run,
+  type Scenario,
+  withOnlyFaults,
+} from "#simulator/run"
 import { scenarios } from "#systems"
 
 const smallest = {
@@ -52,7 +61,9 @@ export const smallestOf = (design: FlawedDesign): Finding => {
   const decoded = decodeToken(smallest[design], scenarios)
   if (decoded._tag === "Failure") throw new Error(decoded.failure)
   const { input } = decoded.success
-  return findingOf(run(scenarioOf(input.scenario), input))
+  const scenario = scenarioOf(input.scenario)
+  // Some tokens leave a node down after the faults, which their violation does not need.
+  return findingOf(run(scenario, withOnlyFaults(scenario, input, input.faults)))
 }
 
 /** The first `many` random runs in which a design fails, unshrunk. */

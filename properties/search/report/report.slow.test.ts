@@ -195,7 +195,9 @@ describe("a report", () => {
     const lines = verbose(report)
     expect(report.faults.map(({ isNeeded }) => isNeeded)).toEqual([true, false])
     expect(section(lines, "RERUN")).toBe("RERUN Also fails with “partition n1 | n2 n3” alone. Passes with no faults.")
-    expect(section(lines, "FAULTS")).not.toContain("skew")
+    expect(section(lines, "FAULTS")).toMatch(
+      /^FAULTS ① partition [^②]* 1 fault that the violation does not need: ② clock skew/,
+    )
   })
 
   it.each(["ack=local", "promote=latest", "read=any", "recover=trust-length"] as const)(

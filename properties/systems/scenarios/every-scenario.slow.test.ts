@@ -1,13 +1,14 @@
 /** One pass over the scenarios. Each script runs once, for its fingerprint, its card and its expected verdict. */
 import { afterAll, describe, expect, it } from "vitest"
-import { cardInSteps, formatReport, invariantToExplain, reportOf } from "#search/report"
+import { cardInSteps, invariantToExplain, reportOf } from "#search/report"
 import { drawValues, type Input, type RunResult, run } from "#simulator/run"
 import { finish } from "#simulator/util"
 import { scenarios } from "#systems"
 import { Rerunner, violationsOf } from "../../../src/search/report/card/rerunner.ts"
-import { effectiveWidth } from "../../search/report/line-width.ts"
+import { expectBlames, expectTrueReport } from "../../search/report/report-checks.ts"
 import { isLong, isThorough, rotating, sample } from "../../support/thorough/scale.ts"
 import { columnsOf } from "../../tools/fingerprints.ts"
+import { examples } from "../../tools/report-cases.ts"
 import { expectOpening } from "../../ui/opening-checks.ts"
 import { withoutStacks } from "../play.ts"
 import { expectTrueCard } from "./card-checks.ts"
@@ -62,16 +63,16 @@ describe.each(scenarios.map((each) => [each.name, each] as const))("%s", (name, 
   if (isTraced) it("has a complete card, with a true cause and a correct fix", () => expectTrueCard(runs().rerunner))
 
   if (isTraced && scenario.expects === "violated")
-    it("has a report of at most 60 lines of 80 columns", () => {
+    it("has a true report of one page, with the diagram of its card", () => {
       const { scripted: result, rerunner } = runs()
       const invariant = invariantToExplain(result)
       // The script of this scenario lacks its fault.
       if (invariant === undefined) return expect(scenario.needsFault).toBe(true)
       // The test above has made the reruns for this card.
       const card = finish(cardInSteps(result, {}, rerunner)) ?? expect.fail("The scenario has no card.")
-      const lines = formatReport({ ...reportOf({ ...result, result, invariant }, { alone: true }), card })
-      expect(lines.length).toBeLessThanOrEqual(60)
-      expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
+      const report = { ...reportOf({ ...result, result, invariant }, { alone: true }), card }
+      expectTrueReport(result, report)
+      for (const { design } of examples.filter((each) => each.scenario === scenario)) expectBlames(report, design)
     })
 
   if (opened.includes(scenario))

@@ -1,5 +1,7 @@
 /** The status line that shows the progress of a long command on a terminal. */
+
 import { requiredIn } from "#search"
+import { allFaultsOf, type Scenario } from "#simulator/run"
 import { cut, plural, printable } from "#simulator/text"
 import type { Progress } from "../pool/pool.ts"
 
@@ -17,6 +19,7 @@ export const formatClock = (millis: number): string => {
 
 /** The invariants that a search must exercise, and its optional limits in runs and in real milliseconds. */
 export interface SearchGoal {
+  readonly scenario: Scenario
   readonly about: readonly string[]
   readonly runs: number | undefined
   readonly millis: number | undefined
@@ -24,14 +27,14 @@ export interface SearchGoal {
 
 /** Formats the progress of a search that has been running for `millis` real milliseconds. */
 export const formatProgress = (
-  { about, runs, millis: until }: SearchGoal,
+  { scenario, about, runs, millis: until }: SearchGoal,
   progress: Progress,
   millis: number,
 ): string => {
   const { tally, shrinks, smallest, resumedRuns = 0 } = progress
   const of = runs ?? tally.planned
   if (smallest !== undefined) {
-    const size = `${plural(smallest.operations.length, "operation")}, ${plural(smallest.faults.length, "fault")}`
+    const size = `${plural(smallest.operations.length, "operation")}, ${plural(allFaultsOf(scenario, smallest).length, "fault")}`
     return `shrinking: ${size} · at least ${shrinks} inputs tried · ${formatClock(millis)} · Ctrl-C reports now`
   }
   const required = requiredIn({ about }, tally)

@@ -2,6 +2,7 @@
 
 import { isUnresolved } from "#simulator/kit"
 import {
+  allFaultsOf,
   describeFault,
   describeFaultWithTime,
   formatDuration,
@@ -16,8 +17,8 @@ import { deepEqual } from "#simulator/util"
 import type { Fault } from "#simulator/world"
 
 /** The size of an input: `92 calls, 5 faults`. */
-export const formatSize = ({ operations, faults }: Input): string =>
-  `${plural(operations.length, "call")}, ${plural(faults.length, "fault")}`
+export const formatSize = (scenario: Scenario, input: Input): string =>
+  `${plural(input.operations.length, "call")}, ${plural(allFaultsOf(scenario, input).length, "fault")}`
 
 /** A call in the words of its system. If it refers to an earlier response, only a run knows its payload. */
 export const formatCall = (scenario: Scenario, input: Input, { call }: Operation): string => {
@@ -40,7 +41,7 @@ export const describeStep = (scenario: Scenario, before: Input, after: Input): s
   const call = (operation: Operation) => formatCall(scenario, after, operation)
   const faults = (list: readonly Fault[]) => mention(list, "fault", describeFault)
   const difference = (from: Input, to: Input) => [
-    ...faults(missingIn(to.faults, from.faults)),
+    ...faults(missingIn(allFaultsOf(scenario, to), allFaultsOf(scenario, from))),
     ...mention(missingIn(to.operations, from.operations), "call", (each) => formatCall(scenario, from, each)),
   ]
   const [removed, added] = [difference(before, after), difference(after, before)]
@@ -62,6 +63,5 @@ export const describeStep = (scenario: Scenario, before: Input, after: Input): s
   ]
   if (moved.length > 0) return `With ${listed(moved)} moved in time`
   if (after.strategy !== before.strategy) return "With no preemption of fibers"
-  if (after.core.length > before.core.length) return "With all nodes healed in the recovery phase"
   return `With faults until ${formatDuration(after.calmAt)} and a time limit of ${formatDuration(after.until)}`
 }

@@ -1,9 +1,11 @@
 /** Paints an input as a timeline. Each node has a lane with its faults, and each client has a lane with its calls. */
 
 import {
+  allFaultsOf,
   describeFault,
   formatDuration,
   type Input,
+  isPermanentLoss,
   nameOfFault,
   type ResolvedSetup,
   resolveSetup,
@@ -121,7 +123,8 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   const clients = setups.flatMap((each) => each.clients)
   const calls = [...missingIn(input.operations, fading.operations), ...input.operations]
   const rows = canvas.height - 1
-  const all = [...missingIn(input.faults, fading.faults), ...input.faults]
+  const kept = allFaultsOf(scenario, input)
+  const all = [...missingIn(kept, allFaultsOf(scenario, fading)), ...kept]
   const regions = [...new Set(nodes.map(({ region }) => region))]
   // If the nodes do not fit and every fault hits a whole region, each region has one lane.
   const isByRegion =
@@ -129,7 +132,7 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
     setups.some((each) => each.nodes.length >= rows) &&
     all.every(({ target }) => regions.includes(target))
   const faults = all.map((fault) => {
-    const { calmAt } = input.faults.includes(fault) ? input : fading
+    const { calmAt } = kept.includes(fault) ? input : fading
     const end = clamp(endOf(fault, calmAt), fault.at, calmAt)
     return { fault, end, ids: isByRegion ? [fault.target] : placesOf(fault, nodes) }
   })
@@ -154,8 +157,8 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
       .filter((each) => each.ids.some((id) => ids.includes(id)))
       .map(({ fault, end }): Item => {
         const labels = [...(faults.length > few ? [] : [describeFault(fault)]), nameOfFault(fault.kind)]
-        const item = { from: columnOf(fault.at), to: columnOf(end), labels }
-        return input.faults.includes(fault)
+        const item = { from: columnOf(fault.at), to: columnOf(isPermanentLoss(fault) ? span : end), labels }
+        return kept.includes(fault)
           ? { ...item, glyphs: [glyphs.fault, glyphs.full], colour: colours[faultShape(fault.kind).family] }
           : { ...item, glyphs: ["×", "╌"], colour: "dim" }
       }),

@@ -108,10 +108,26 @@ const outcomeOf = (result: RunResult, invariant: string, ifItHolds: Outcome): Ou
 const isAlternative = (change: Design, fix: Design): boolean =>
   Object.entries(change).every(([name, value]) => (Object.keys(fix).length > 1 ? fix[name] === value : name in fix))
 
+/** The changes towards the default design, smallest first: the parameters that a constraint requires, each default, and all together. */
+const resetsOf = (scenario: Scenario, input: Input): readonly Design[] => {
+  const [required, defaults] = [requiredParameters(scenario, input), defaultsOf(scenario, input)]
+  const singles = Object.entries(defaults).map(([name, value]) => ({ [name]: value }))
+  return [required, ...singles, { ...defaults, ...required }].filter((change) => Object.keys(change).length > 0)
+}
+
+/** The first change towards the default design that is declared to keep the invariant, and that no run has refuted. */
+const unrefutedReset = (scenario: Scenario, input: Input, invariant: string, attempts: readonly Attempt[]) =>
+  resetsOf(scenario, input).find((change) => {
+    const { outcome = "unchecked" } = attemptOf(change, attempts) ?? {}
+    return outcome === "unchecked" && !isKnownToViolate(scenario, withChange(scenario, input, change), invariant)
+  })
+
+const attemptOf = (change: Design, attempts: readonly Attempt[]): Attempt | undefined =>
+  attempts.find((each) => spellDesign(each.change) === spellDesign(change))
+
 /**
- * Tries the preferred change, and the parameters that a violated constraint requires. For the choices that are not at their default, it
- * then tries each default, each other value, and finally all defaults together. `runCandidate` runs a change that may become the fix,
- * so that the caller can keep its trace.
+ * Tries the preferred change, and then the changes towards the default design. Another value becomes the fix only if runs have refuted
+ * all of those. `runCandidate` runs a change that may become the fix, so that the caller can keep its trace.
  */
 export function* findFix(
   rerunner: Rerunner,
@@ -121,20 +137,19 @@ export function* findFix(
   runCandidate: Rerunner["checked"],
 ): Interruptible<FixSearch> {
   const { scenario } = rerunner
+  const resets = resetsOf(scenario, input)
   const unusual = choicesOf(scenario, input).filter((choice) => choice.value !== choice.default)
-  const resets = unusual.map((choice): Design => ({ [choice.name]: choice.default }))
   const singles = unusual.flatMap(({ name, value, values }) =>
     Object.keys(values).flatMap((other): Design[] => (other === value ? [] : [{ [name]: other }])),
   )
   const preferred = prefer === undefined ? undefined : parseDesign(prefer)
-  const required = requiredParameters(scenario, input)
-  const together = { ...defaultsOf(scenario, input), ...required }
   const maxEvents = rerunner.events + alternativeEvents
   const tried = new Set([""])
   const others: Attempt[] = []
   let fix: Design | undefined
-  for (const change of [preferred ?? {}, required, ...resets, ...singles, together]) {
-    if (fix !== undefined && (change === together || rerunner.events > maxEvents)) break
+  for (const change of [preferred ?? {}, ...resets, ...singles]) {
+    if (fix !== undefined && rerunner.events > maxEvents) break
+    if (fix === undefined && singles.includes(change) && unrefutedReset(scenario, input, invariant, others)) break
     if (tried.has(spellDesign(change)) || (fix !== undefined && !isAlternative(change, fix))) continue
     tried.add(spellDesign(change))
     const changed = withChange(scenario, input, change)
@@ -149,6 +164,34 @@ export function* findFix(
     else others.push({ change, outcome, violated: violationsOf(result)[0] ?? flaw })
   }
   return { fix, others: others.filter(({ change }) => fix === undefined || isAlternative(change, fix)) }
+}
+
+/**
+ * What a card says if no run has confirmed a fix: the default design as an unconfirmed fix, or why there is none. It is undefined for a
+ * system without design choices.
+ */
+export const describeMissingFix = (
+  { scenario, input }: RunResult,
+  invariant: string,
+  attempts: readonly Attempt[],
+): string | undefined => {
+  const reset = unrefutedReset(scenario, input, invariant, attempts)
+  if (reset !== undefined) {
+    const descriptions = Object.entries(reset).flatMap(
+      ([name, value]) => scenario.system.designs[name]?.values[value]?.description ?? [],
+    )
+    const doubt =
+      attemptOf(reset, attempts)?.outcome === "unchecked"
+        ? "With it, this input violates nothing, but the invariant gets no verdict."
+        : "This input was not run with it."
+    return [`${spellDesign(reset)} (unconfirmed):`, ...descriptions, doubt].join(" ")
+  }
+  if (choicesOf(scenario, input).length === 0) return undefined
+  const defaults = resetsOf(scenario, input).at(-1)
+  if (defaults === undefined) return "No fix is known: this run already has the default design."
+  const { outcome, violated } = attemptOf(defaults, attempts) ?? {}
+  const subject = `No fix is known: the default design (${spellDesign(defaults)})`
+  return outcome === "trades" ? `${subject} violates ${violated} on this input.` : `${subject} fails on this input too.`
 }
 
 const wording: Readonly<Record<Outcome, readonly [mark: CardLine["mark"], one: string, several: string]>> = {

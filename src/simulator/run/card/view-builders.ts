@@ -332,7 +332,7 @@ export const sequence = (
   const faults = shown.map(({ from: at, label }): SequenceRow => ({ at, label, tone: "warn" }))
   return {
     kind: "sequence",
-    actors: Object.entries(actors).map(([name, role]) => ({ name, role })),
+    actors: run.actors(actors),
     rows: [...faults, ...rows].sort((a, b) => a.at - b.at),
     bands: shown,
   }

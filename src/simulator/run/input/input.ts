@@ -110,3 +110,10 @@ export const describeVersionChange = (recorded: Versions | undefined): string | 
   const list = (of: Versions) => changed.map((key) => `${names[key]} ${of[key]}`).join(" and ")
   return changed.length === 0 ? undefined : `recorded with ${list(recorded)}, replayed with ${list(versions)}`
 }
+
+/** The fault by which servers outside an input's `core` go down for good. */
+export interface PermanentLoss extends Fault {
+  readonly lostNodes: readonly string[]
+}
+
+export const isPermanentLoss = (fault: object): fault is PermanentLoss => "lostNodes" in fault

@@ -1,5 +1,7 @@
 /** Formats faults as prose, such as `crash n1 at 4.62 s`. The command-line syntax is in `input/fault-syntax.ts`. */
+
 import { type Fault, type FaultKind, type FaultUnit, faultShape, groupsOf, parseMessageTarget } from "#simulator/world"
+import { isPermanentLoss } from "../input/input.ts"
 
 export const nameOfFault = (kind: string): string => faultShape(kind as FaultKind)?.label ?? kind
 
@@ -53,7 +55,10 @@ export const formatFaultTarget = (fault: UntimedFault): string =>
     .join(" ")
 
 /** Formats a fault without its time: `crash n1`, `latency n1→n2 +40 ms`. */
-export const describeFault = (fault: UntimedFault): string => `${nameOfFault(fault.kind)} ${formatFaultTarget(fault)}`
+export const describeFault = (fault: UntimedFault): string =>
+  isPermanentLoss(fault)
+    ? `permanent loss of ${fault.target}`
+    : `${nameOfFault(fault.kind)} ${formatFaultTarget(fault)}`
 
 /** Formats a fault with its time and duration: `crash n1 at 4.62 s for 300 ms`. */
 export const describeFaultWithTime = (fault: Fault): string =>

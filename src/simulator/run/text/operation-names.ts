@@ -18,9 +18,8 @@ type Named = Pick<Input, "operations"> & Partial<Pick<Input, "scenario">>
  * as `c2`, or that a call has as a value, must stay as it is.
  */
 const leftOfScript = ({ operations, scenario }: Named): readonly string[] => {
-  const ids = operations.flatMap(({ id, call }) =>
-    /^[a-z]\d+$/.test(id) && id[0] === Object(call)._tag?.[0]?.toLowerCase() ? id : [],
-  )
+  // The letter need not match the call, which shrinking may have replaced by a simpler one.
+  const ids = operations.map(({ id }) => id).filter((id) => /^[a-z]\d+$/.test(id))
   if (!scenario?.endsWith("/storm") || ids.every((id) => Number(id.slice(1)) <= operations.length)) return []
   const values = new Set(JSON.stringify(operations.map(({ call }) => call)).split(/\W+/))
   return ids.filter((id) => !id.startsWith("c") && !values.has(id))
