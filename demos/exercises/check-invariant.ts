@@ -60,7 +60,9 @@ const formatState = (state: unknown): readonly string[] => inspect(state, { dept
 const formatEvidence = ({ state, faults }: Evidence<unknown>, why: string): readonly string[] => [
   ...formatState(state),
   why,
-  faults.length === 0 ? "That run has no fault." : `That run has these faults: ${faults.map(formatFault).join(", ")}.`,
+  faults.length === 0
+    ? "That run needs no crash and no network fault."
+    : `That run has these faults: ${faults.map(formatFault).join(", ")}.`,
 ]
 
 /** A headline, and its details. */
@@ -74,12 +76,12 @@ const formatVerdict = (verdict: Verdict<unknown>, noun: string): readonly string
     case "too strong":
       return [
         `✗ Too strong: your rule rejects ${design}.`,
-        `This is the smallest ${noun} of its runs for which your rule is false:`,
+        `It returns false in ${Math.ceil(100 * verdict.share)} % of its calls. This is the smallest such ${noun}:`,
         ...formatEvidence(verdict.evidence, verdict.why),
       ]
     case "too weak":
       return [
-        `✗ Too weak: your rule accepts ${design}.`,
+        `✗ Too weak: your rule accepts a bad run of ${design}.`,
         `Your rule is true for this bad ${noun}:`,
         ...formatEvidence(verdict.evidence, verdict.why),
       ]
@@ -92,7 +94,7 @@ const conclude = (tags: ReadonlySet<Verdict<unknown>["_tag"]>): readonly [line: 
   if (tags.has("too strong"))
     return ["Your rule is too strong. Once it accepts the correct design, the flawed ones are tried.", exitCodes.wrong]
   if (tags.has("too weak"))
-    return ["Your rule is too weak. It must also reject each design that has a ✗.", exitCodes.wrong]
+    return ["Your rule is too weak. It must also reject each run that has a ✗.", exitCodes.wrong]
   if (tags.has("unknown")) return ["The result is unknown. Try more runs with --runs.", exitCodes.unknown]
   return ["Your rule is right for these designs and runs. That is evidence, and not proof.", exitCodes.right]
 }
@@ -111,6 +113,7 @@ export const checkInvariant = async <Input extends RunInput, State>(
     const [conclusion, exitCode] = conclude(new Set(verdicts.map(({ _tag }) => _tag)))
     const paragraphs = verdicts.map((verdict) => formatVerdict(verdict, exercise.noun).join("\n  "))
     console.log([...paragraphs, conclusion].join("\n\n"))
+    if (exitCode === exitCodes.right) console.log(exercise.summary.join("\n"))
     return exitCode
   } catch (error) {
     if (!(error instanceof BadInput)) throw error

@@ -2,7 +2,7 @@
  * Exercise: state the invariant of an idempotent consumer (safety).
  *
  * A queue delivers deposits at least once: it repeats a message until it receives an acknowledgement. A consumer adds each deposit to
- * the balance of an account. The consumer can crash at any step, and the network can lose messages.
+ * the balance of an account. The consumer can crash at any step, and the network can lose and reorder messages.
  *
  * You write no consumer. Write the rule that is true in every state of the correct consumer, and false in some state of each of these:
  * - a consumer that changes the balance and records the message's id in 2 separate writes;

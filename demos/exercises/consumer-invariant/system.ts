@@ -106,7 +106,7 @@ export const exercise: Exercise<Input, Account> = {
   sizeOf: ({ balance, received, acknowledged }) => balance + received + acknowledged,
   harmIn: ({ balance, received, acknowledged }) => {
     if (balance > received) return "A deposit has been added twice."
-    if (balance < acknowledged) return "A deposit is not on disk, and the queue may never deliver it again."
+    if (balance < acknowledged) return "An acknowledged deposit is not on disk, and the queue stops repeating it."
     return undefined
   },
   excuseFor: ({ balance, received, acknowledged }) => {
@@ -117,4 +117,8 @@ export const exercise: Exercise<Input, Account> = {
     if (balance > acknowledged) return unacknowledged
     return "The consumer has added and acknowledged each deposit once."
   },
+  summary: [
+    "An exactly-once effect has 2 halves: none is lost, and none happens twice.",
+    "Between its receipt and its acknowledgement, a message may have had its effect or not.",
+  ],
 }

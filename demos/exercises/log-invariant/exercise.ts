@@ -5,6 +5,8 @@
  * another node takes over, and the others replace any entries that conflict with its log. Nodes crash and the network splits, but no
  * disk is lost. The runs use Snowglobe's own `replication` system, with 3 or 5 nodes.
  *
+ * The correct design is Raft. Its primary needs the votes of a majority, and no node votes for a candidate whose log is behind its own.
+ *
  * What may a client rely on? Write the rule that is true in every state of Raft, and false in some state of each of these designs:
  * - ack=local: the primary acknowledges a write once it is on its own disk;
  * - ack=two: the primary acknowledges a write once 2 nodes have it, whatever the number of nodes;

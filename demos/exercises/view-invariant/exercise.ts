@@ -5,8 +5,8 @@
  * network can fail, but every fault ends.
  *
  * A safety rule says that nothing bad happens, and one state can violate it. A liveness rule says that something good happens, so it
- * needs the whole history of a run. Write the rule that is true for every history of the correct projector, and false for some history of
- * each of these:
+ * needs the whole history of a run. Write the rule that is true for every history of the correct projector, and false for every history in which
+ * one of these leaves the view behind for good:
  * - a projector that does nothing;
  * - a projector that stops polling after a timeout;
  * - a projector that waits for a full batch of 2 events.

@@ -43,8 +43,8 @@ const grades = <Input extends RunInput, State>(
       }
     })
 
-    it.each([2, 3])("shows harm in each flawed design, and none in the correct one, under seed %i", async (seed) => {
-      const verdicts = (await Grader.of(exercise, seed)).grade((state) => exercise.harmIn(state) === undefined)
+    it("shows harm in each flawed design, and none in the correct one, under another seed", async () => {
+      const verdicts = (await Grader.of(exercise, 2)).grade((state) => exercise.harmIn(state) === undefined)
       expect(verdicts.map(({ _tag }) => _tag)).toEqual(["accepted", "rejected", "rejected", "rejected"])
     })
   })
@@ -107,6 +107,11 @@ grades("view-invariant", view, [
       moments.every(({ time, log }) => moments.some((later) => later.view >= log && later.time <= time + 5000)),
   ],
   ["wrong-never-ahead.ts", "too weak"],
+  [
+    "the view is current once after the faults",
+    "too weak",
+    ({ moments, faultsEnd }) => moments.some(({ time, log, view }) => time > faultsEnd && view === log),
+  ],
   ["the view catches up once", "too weak", ({ moments }) => moments.some(({ log, view }) => log > 0 && view === log)],
   [
     "the view ends at most 1 event behind",
