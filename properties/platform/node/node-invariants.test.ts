@@ -123,7 +123,7 @@ describe("available", () => {
       }),
     })
     expect(await resultOf("none", promising)).toBe("holds")
-    expect(await resultOf("fails", promising)).toContain("the read call of c2 has the nodes that it needs, but fails")
+    expect(await resultOf("fails", promising)).toContain("enough nodes are healthy, but the “read” call of c2 fails")
   })
 
   it("excuses the calls that may fail", async () => {

@@ -101,7 +101,7 @@ it("a crash during a write of Storage names the value, and does not suggest a mi
     const puts = [[100, 1] as const, [500, 2] as const]
     const { steps, text } = reportOn(system, puts, "slow:source=100x@400+600,crash:source@510+2000")
     expect(steps[0]).toBe(`source crashes while it writes ${name}, before that write is durable.`)
-    expect(text).toMatch(new RegExp(`begins to write ${name}.*down while it writes ${name}`, "s"))
+    expect(text).toMatch(new RegExp(`begins to write ${name}.*down during a disk write`, "s"))
     expect(text).not.toMatch(/\.seg|unsynced (change|write)|DISK/)
   }))
 

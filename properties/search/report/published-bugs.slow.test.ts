@@ -16,22 +16,28 @@ const bugs = Object.values(systems).flatMap((system) =>
 const decisiveRows: Readonly<Record<string, readonly RegExp[]>> = {
   "stale-vote": [/╌ vote \(t1\)/, /elected in term 2/, /②.*late: vote \(t1\)/, /elected in term 2/],
   "forgotten-vote": [/elected in term 1/, /▶/, /ballot: t1, no vote/, /votes for s2/, /elected in term 1/],
-  "late-append": [/applies 2 = x=1/, /late.*① append nothing after 1/, /log: deletes 2 = x=1/],
-  "unchecked-commit": [/log: 2 = x=1/, /applies 2 = no-op/, /after 0, commit 4/, /applies 2 = x=1/],
+  "late-append": [/applies 2 = x=1/, /late.*① append nothing after 1/, /deletes log record 2: x=1/],
+  "unchecked-commit": [/writes log record 2: x=1/, /applies 2 = no-op/, /after 0, commit 4/, /applies 2 = x=1/],
   "figure-8": [
     /in term 1/,
-    /2 = x=1/,
+    /record 2: x=1/,
     /in term 2/,
-    /2 = no-op/,
+    /record 2: no-op/,
     /in term 3/,
     /applies 2 = x=1/,
     /in term 4/,
-    /deletes 2 = x=1/,
+    /deletes log record 2: x=1/,
   ],
   "early-read": [/w1: ok/, /elected in term 2/, /x is unset/],
-  "early-change": [/log: 2 = \{s1 s2 s3\}/, /in term 2/, /log: 3 = \{s2 s3 s4\}/, /in term 3/],
-  "truncate-to-watermark": [/commits 1 = p1/, /restarts/, /log: deletes 1 = p1/, /leader in epoch 2/],
-  "truncate-to-own-epoch": [/log: 1 = p1/, /log: 1 = p3/, /end of e2\?/, /e1 ends after 1/, /fetch after 1/],
+  "early-change": [/writes log record 2: \{s1 s2 s3\}/, /in term 2/, /writes log record 3: \{s2 s3 s4\}/, /in term 3/],
+  "truncate-to-watermark": [/commits 1 = p1/, /restarts/, /deletes log record 1: p1/, /leader in epoch 2/],
+  "truncate-to-own-epoch": [
+    /writes log record 1: p1/,
+    /finds on disk: 1 log record \(p3/,
+    /end of e2\?/,
+    /e1 ends after 1/,
+    /fetch after 1/,
+  ],
 }
 
 describe.each(bugs)("the counterexample for $bug", ({ bug, invariant, scenario }) => {

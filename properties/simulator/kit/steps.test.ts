@@ -96,7 +96,14 @@ describe("a step", () => {
   it("writes its files in the order of their first change, and only then sends", () => {
     const result = runScript(system, { calls: [replace(200, 0, 10, 20)], calmAt: 450 })
     const texts = eventsOf(result).map(({ text }) => text)
-    expect(texts).toEqual(["count: 1", "log: 1 = 10, 2 = 20", "changed 2", "ack 2", "saw ack", "saw later"])
+    expect(texts).toEqual([
+      "count: 1",
+      "writes log records 1 to 2: 10; 20",
+      "changed 2",
+      "ack 2",
+      "saw ack",
+      "saw later",
+    ])
     expect((timesOf(result, "saw later")[0] ?? 0) - (timesOf(result, "changed 2")[0] ?? 0)).toBeCloseTo(50)
   })
 
@@ -183,8 +190,12 @@ describe("a truncated log", () => {
   })
 
   it("is reported as entries, not as the records on disk", () => {
-    const texts = eventsOf(runScript(system, script)).flatMap(({ text }) => (text.startsWith("log") ? text : []))
-    expect(texts).toEqual(["log: 1 = 10, 2 = 20, 3 = 30", "log: deletes 2 = 20, 3 = 30", "log: 2 = 21"])
+    const texts = eventsOf(runScript(system, script)).flatMap(({ text }) => (text.includes(" log record") ? text : []))
+    expect(texts).toEqual([
+      "writes log records 1 to 3: 10; 20; 30",
+      "deletes log records 2 to 3: 20; 30",
+      "writes log record 2: 21",
+    ])
   })
 
   it("loses the deleted entries in the view of its node", () => {

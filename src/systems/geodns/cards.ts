@@ -286,8 +286,8 @@ export const flapping: CardSpec = {
     return {
       answer: prose`Both. DNS changes its status ${changes} times.`,
       steps: [
-        "Most probes fail by chance. DNS marks it down.",
-        "Most succeed by chance. DNS marks it up.",
+        "Most probes fail, so DNS marks us-east down.",
+        "By chance most succeed. DNS marks us-east up.",
         "This repeats, and moves users back and forth.",
       ],
       why: "On a lossy link, a probe's result is random, and the name server acts on each one.",

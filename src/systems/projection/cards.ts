@@ -81,7 +81,7 @@ export const countsTwice: CardSpec = {
       ],
       times: { 2: problem.first(repeats).at - 0.0001 },
       why: "Delivery is at least once, and adding to a total is not idempotent.",
-      fix: prose`Save a checkpoint (the position of the last event) with the view, and apply only the event after it. The view adds ${fix.events(appliedToFirstView).length} prices.`,
+      fix: prose`Save a checkpoint (the position of the last event) with the view, and apply only the event after it. All ${fix.events(appliedToFirstView).length} events count once.`,
       price: "Events need consecutive positions, and the view must apply them one at a time.",
     }
   },

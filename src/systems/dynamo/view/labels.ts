@@ -1,4 +1,5 @@
 /** Short labels for the calls, messages and facts of the store, for traces and reports. */
+import * as Schema from "effect/Schema"
 import { isStateFact, type Labels, labelFor, labels } from "#simulator/kit"
 import { Detected, Repaired, Writing } from "../facts.ts"
 import { formatValues } from "../invariants/observations.ts"
@@ -7,7 +8,10 @@ import { Row, valuesOf } from "../versions.ts"
 
 const formatSiblings = (values: readonly number[]): string => values.join(" and ") || "no value"
 
-const formatRow = (key: string, row: Row): string => formatValues(key, valuesOf(row))
+const formatRow = (key: string, row: Row): string => {
+  if (row.siblings.length > 0) return formatValues(key, valuesOf(row))
+  return Object.keys(row.vector).length === 0 ? `an empty row for ${key}` : `a tombstone for ${key}`
+}
 
 const formatCount = (count: number, one: string, several: string): string => `${count} ${count === 1 ? one : several}`
 
@@ -17,11 +21,27 @@ const formatRumours = ({ rumours }: Gossip): string =>
 const horizonLabel: Labels = (fact) => {
   if (!isStateFact(fact) || fact.name !== "horizon") return undefined
   const counters = fact.things.flatMap(([, vector]) => Object.entries(Object(vector)))
-  return `horizon: ${counters.map(([node, counter]) => `write ${counter} of ${node}`).join(", ") || "empty"}`
+  const writes = counters.map(([node, counter]) => `write ${counter} of ${node}`).join(", ")
+  if (writes === "") return "an empty horizon"
+  return `${fact.durable === "found" ? "it " : ""}has seen everything up to ${writes} (its horizon)`
+}
+
+const isRow = Schema.is(Row)
+
+/** A node removes a row by storing null in its place. */
+const rowsLabel: Labels = (fact) => {
+  if (!isStateFact(fact) || fact.name !== "rows") return undefined
+  const { things, durable } = fact
+  if (durable === "found")
+    return things.flatMap(([key, row]) => (isRow(row) ? formatRow(`${key}`, row) : [])).join(", ") || "no rows"
+  return things
+    .map(([key, row]) => (isRow(row) ? `stores ${formatRow(`${key}`, row)}` : `removes the row of ${key}`))
+    .join(", ")
 }
 
 export const allLabels: readonly Labels[] = [
   horizonLabel,
+  rowsLabel,
   labels(
     Calls,
     { get: ({ key }) => `get ${key}`, put: ({ key }) => `put ${key}`, delete: ({ key }) => `delete ${key}` },
@@ -43,7 +63,9 @@ export const allLabels: readonly Labels[] = [
   labelFor(Gossip, (gossip) => `ack${formatRumours(gossip)}`),
   labelFor(Hashes, ({ hashes }) => formatCount(hashes.length, "hash", "hashes")),
   labelFor(Differences, ({ rows }) => formatCount(Object.keys(rows).length, "row", "rows")),
-  labelFor(Writing, ({ replaces }) => `replaces ${formatSiblings(replaces)}`),
+  labelFor(Writing, ({ key, replaces }) =>
+    replaces.length === 0 ? `has found no value of ${key} to replace` : `will replace ${formatValues(key, replaces)}`,
+  ),
   labelFor(Detected, ({ member, status }) => `considers ${member} ${status}`),
   labelFor(Repaired, ({ key, from }) => `repairs ${key} from ${from}`),
 ]

@@ -1,0 +1,12 @@
+import { expect, it } from "vitest"
+import { formatterOf } from "../../../../src/simulator/kit/display/labels.ts"
+
+it.each([
+  [0, "0 log records"],
+  [1, "1 log record (x=1)"],
+  [500, "500 log records (last: x=500)"],
+])("a journal that a restart finds with %i records has a short label", (length, label) => {
+  const things = Array.from({ length }, (_, nth) => [nth + 1, `x=${nth + 1}`])
+  const format = formatterOf(() => undefined)
+  expect(format({ _tag: "~holds", name: "log", of: "entries", things, durable: "found" })).toBe(label)
+})
