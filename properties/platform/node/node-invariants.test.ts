@@ -123,7 +123,9 @@ describe("available", () => {
       }),
     })
     expect(await resultOf("none", promising)).toBe("holds")
-    expect(await resultOf("fails", promising)).toContain("enough nodes are healthy, but the “read” call of c2 fails")
+    expect(await resultOf("fails", promising)).toContain(
+      "healthy nodes could serve the “read” call of c2, but it fails",
+    )
   })
 
   it("excuses the calls that may fail", async () => {

@@ -4,6 +4,7 @@ import { formatReport, type Report } from "#search/report"
 import { Kind } from "#simulator/kernel"
 import { type Design, declarationOf, violatedBy } from "#simulator/kit"
 import { type RunResult, resolveSetup } from "#simulator/run"
+import { faultShape } from "#simulator/world"
 import { isDownAt, viewLines } from "#ui/diagrams"
 import { isPattern } from "../../tools/report-cases.ts"
 import { effectiveWidth } from "./line-width.ts"
@@ -70,6 +71,13 @@ const expectCrashesAreListed = ({ trace, world }: RunResult, { faults }: Report)
   ).toEqual([])
 }
 
+const expectEndsAreListed = ({ trace }: RunResult, { faults, rule }: Report): void => {
+  for (const { kind, at, value } of trace) {
+    if (kind !== Kind.heal || at > rule.at || at === value.at || faultShape(value.kind).instant) continue
+    expect(faults.find(({ id }) => id === value.id)?.label, "a fault ends").toContain(" for ")
+  }
+}
+
 /** A written card is printed with its own views, in which no text is cut, and which pin each of its steps. */
 const expectOwnViews = (report: Report): void => {
   for (const ascii of [false, true]) {
@@ -93,6 +101,7 @@ export const expectTrueReport = (result: RunResult, report: Report): void => {
     expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
   }
   expectCrashesAreListed(result, report)
+  expectEndsAreListed(result, report)
   expectTrueDiagrams(result, report)
   if (report.card.answer !== "") expectOwnViews(report)
   if (violatedBy(declarationOf(scenario.system, resolveSetup(scenario, input).design)).length > 0)

@@ -36,6 +36,8 @@ export interface ViolationDetails {
   readonly steps?: readonly EvidenceStep[]
   /** The trace entry at which the invariant became false, if the checker detected that only later. */
   readonly since?: number
+  /** For a missed deadline: the trace entry at which the wait began. The entry that revealed the violation is unrelated to it. */
+  readonly waitsSince?: number
   /**
    * Distinguishes violations of one invariant that may have different causes. Comparisons ignore the names and numbers
    * in it. All violations without a reason count as the same one.

@@ -272,7 +272,9 @@ export const flapping: CardSpec = {
           title: `probers (of ${everyCity.length}) whose last ${threshold > 1 ? `${threshold} probes` : "probe"} failed`,
           to,
           every: 2.5,
-          bands: run.bands(({ kind }) => (kind === "loss" ? "us-east loses packets" : "power loss")),
+          bands: run
+            .bands(({ kind }) => (kind === "loss" ? "us-east loses packets" : "power loss"))
+            .filter(({ from }) => from < to),
           limit: { value: majorityOf(everyCity.length), label: "majority" },
           pins: Object.fromEntries(pins),
         },

@@ -5,14 +5,21 @@ import type { InvariantResult } from "#simulator/run"
 
 export type ViolatedInvariant = InvariantResult & { readonly violation: NonNullable<InvariantResult["violation"]> }
 
+/** Whether the passing of time has violated an invariant. The violation's entry and its node are then arbitrary. */
+export const missesDeadline = ({ kind, violation }: ViolatedInvariant): boolean =>
+  kind === "eventually" || violation.waitsSince !== undefined
+
 /**
- * The entries that prove a violation: the checker's evidence, and the entry that triggered it. A liveness violation has
+ * The entries that prove a violation: the checker's evidence, and the entry that triggered it. A missed deadline has
  * no trigger, so its proof may be empty.
  */
 export const proofOf = ({ kind, violation }: ViolatedInvariant): readonly number[] => {
-  const { evidence, entry, steps = [], since } = violation
+  const { evidence, entry, steps = [], since, waitsSince } = violation
   const all = new Set([...evidence, ...steps.map((step) => step.entry), ...(since === undefined ? [] : [since])])
-  if (kind !== "eventually") all.add(entry)
+  if (waitsSince !== undefined) {
+    all.delete(entry)
+    all.add(waitsSince)
+  } else if (kind !== "eventually") all.add(entry)
   return [...all].sort((a, b) => a - b)
 }
 

@@ -1,4 +1,5 @@
 /** Replaces the random ids of generated operations, such as `o29zar`, by numbers that a reader can follow. */
+import { operationName } from "#simulator/consistency"
 import type { Input } from "../input/input.ts"
 
 /** The display name of each renamed operation, by id. */
@@ -14,15 +15,15 @@ const isScripted = ({ id, call }: Input["operations"][number], nth: number): boo
 type Named = Pick<Input, "operations"> & Partial<Pick<Input, "scenario">>
 
 /**
- * The ids that are left of the script of a random scenario, if shrinking has left gaps in their numbers. An id that also names a client, such
- * as `c2`, or that a call has as a value, must stay as it is.
+ * The ids that are left of the script of a random scenario, if shrinking has left gaps in their numbers. An id that a call has as a value
+ * must stay as it is.
  */
 const leftOfScript = ({ operations, scenario }: Named): readonly string[] => {
   // The letter need not match the call, which shrinking may have replaced by a simpler one.
   const ids = operations.map(({ id }) => id).filter((id) => /^[a-z]\d+$/.test(id))
   if (!scenario?.endsWith("/storm") || ids.every((id) => Number(id.slice(1)) <= operations.length)) return []
   const values = new Set(JSON.stringify(operations.map(({ call }) => call)).split(/\W+/))
-  return ids.filter((id) => !id.startsWith("c") && !values.has(id))
+  return ids.filter((id) => !values.has(id))
 }
 
 /** Names generated operations `#1`, `#2` and so on, in order of time. The operations of a script keep their ids, unless it was shrunk. */
@@ -36,9 +37,17 @@ export const operationNamesOf = (input: Named): OperationNames => {
   )
 }
 
+/** An id such as `c2` also names a client, so a text refers to that operation as `call 2`, and to what it wrote as `change 2`. */
+const renamedWord = (word: string, names: OperationNames): string => {
+  const id = word.replace(/^(call|change) /, "c")
+  const isClient = operationName(word) !== word
+  if (isClient || !Object.hasOwn(names, id)) return word
+  return word.startsWith("change ") ? `change ${names[id]}` : `${names[id]}`
+}
+
 const renamed = (value: unknown, names: OperationNames): unknown => {
   if (typeof value === "string")
-    return value.replace(/\w[\w-]*/g, (word) => (Object.hasOwn(names, word) ? `${names[word]}` : word))
+    return value.replace(/(?:call|change) \d+\b|\w[\w-]*/g, (word) => renamedWord(word, names))
   if (Array.isArray(value)) return value.map((each) => renamed(each, names))
   if (value?.constructor !== Object) return value
   return Object.fromEntries(

@@ -138,7 +138,7 @@ export const readSkew: CardSpec = {
         "The audit reads the payee after the credit.",
       ],
       why: "Two-phase commit makes a transfer atomic, but does not isolate reads at different times.",
-      fix: "Count a pending transfer (in brackets) on both accounts if it has committed. Repeat all reads until 2 passes agree, which makes them a snapshot.",
+      fix: "Count a pending transfer on both accounts if it has committed. Repeat all reads until 2 passes agree, which makes them a snapshot.",
       price: prose`An audit takes ${fix.metric("audit p99")} ms instead of ${problem.metric("audit p99")} ms (p99).`,
     }
   },
