@@ -85,7 +85,7 @@ describe("a script", () => {
   it("drops its steps after a fault, and its computed card then opens only on request", () => {
     const controller = settle(press(select(openScenario(name), "b1"), "x"))
     expect(controller.scene()).toMatchObject({ mode: "broken", card: undefined })
-    expect(textOf(controller)).toContain("enter card")
+    expect(textOf(controller)).toContain("enter why")
     const { card } = press(controller, "enter").scene().card ?? {}
     const leader = controller.session.view.cast[controller.session.view.board.cluster.isLeader("b2") ? 1 : 2]?.id
     const texts = [...(card?.problem.lines ?? []), ...(card?.fix?.lines ?? [])].map(
