@@ -6,7 +6,7 @@ export const counterexamples: Counterexamples = {
     "accounts-are-linearizable":
       "sg1.XZPPCsIwDMZfJeS8Qv9M53bzMUQ8hK6zO3SDprsIvrukKBRDDgmEkO8jvzteJW5xCOoJLW3k_X5shRXloP7Qq17-jDPDqDUYpzVIMRoNxlotY26A4i5AZ-m8g5qtbznw-pKNHCnPjFPfnF0ybbyEjB0ueU_1F8pe9VOS23ByrUw65rWgyMMOk4FkITlgA2yBHXAPfKrgkA9fg3wMFQpPPoYZ348PwOcn",
     available:
-      "sg1.bdMxC8IwEIbhv_JxcweTNDWrg0NdDHYQlCIhhqZgHLzq5n8XQsQMrjfdPdx7psTHe9xvh8vOoK7Nvdx8K6lluy-UNAzJECvTQnRaQ6yVyVZ22JzsQfd997TFTcGrGirN08Mtgart_oymsPwwx4aooSSQJJICC7AEK3AL1jkE50M52MeQn9w7H8OV3uMHcYu4",
+      "sg1.bdMxC8IwEIbhv_JxcweTNDGrY52KDoLSIcSQFIyDV0UE_7sQImZwvenu4d4TZT5c09a8-BnR1uYebr7U1IrdF0pahmSIle0hjNYQa2WL1bjfHMedHgZzH6ubglctVJ7jzS2Bmu3-jGJYfphTR9RRFsgSWYEFWIIVuAfrEoLzoR7sUyhP7p1P4Uzv6QM9f9c",
     "every-audit-finds-the-total":
       "sg1.TZNNCgIxDIWvErK20J_RcWbnMURclLZjB-wUms5CwbtLikJDFglk8fLx3g0vXNc4BvGAPm0chZewu1-rWNbNk6gxiJqrfbLTmOYfnRonKUEZKYGHSUlQWks-MyNUcwZ74s0ZaN2TK4HWN4ujaIsnnIdOeC12oyUUPOBScmpuqLkRsCnvW8XZ9I82tcgP4gGTgqQhGSAFpIEM0AB0bNGxLvwQuRhaLJx1MXj83L8qnDY",
     "feeds-show-what-was-posted":
@@ -40,6 +40,10 @@ export const counterexamples: Counterexamples = {
     "posts-once-in-order":
       "sg1.ZZNLDsIwDESvYnlLKjlJUT8ruAM7xKIqjkCiTRS3S-6OzKcqYGlWVhJ78uaIey0-5P2BYJ22FGWSIo49F9exeGZKCVMXP5bZqiEClVdZgpoIDSZbQ7ANJFepfRZ6_-OXXq6IztMl5u9hA_P5jTJnbH2z6v0dW1YRt6NN9Xx9sDA4GDyIBXEgHqQE2SpdcunyWbAtDUrqMq__5EXQwpf_YFUbTBzTjbEtySCHEPOErSMig6nr-T1-6MY4T0viin7OEjPeTw8jIR9",
   },
+  "gather=wait": {
+    available:
+      "sg1.VZPBCsJADER_JeRqhWzWrB49efMLikgotRZ2lTZVSr9etlbUy1yHecwr8XAcI51j3yjBr2361DYuqs3sPqC82xGB5FizdNOEBd4lc_pDYpXe8NtlvKdV2AYXSB6GBSYHiSF5MAfGYB5sAybzs7WqlwWNDte6zxu0Hd6vvTCeXgImNO",
+  },
   "hot=cache": {
     "keys-are-linearizable":
       "sg1.i1ZyBIG0FG9nfxMF5NwGClTdxKJUXbRsBw5HWKAZmlkaGCgYGxiAwsvCQMHI1EBJRyndWKHA0Fwh3cgAKfSQgys9tQSbOwtKsQqjqI7VUVLSUco1VMg1Usg1Vig2VCg2Uig2Vig2USg2BWeLxORUqP6M_BIlK6XkxOSMVKXaWAApdMi",
@@ -48,7 +52,7 @@ export const counterexamples: Counterexamples = {
   },
   "migrate=one-script": {
     available:
-      "sg1.bZPBCoMwDIZfJeRsoabqNh9gJxm7DxmdlE6wtrTV2959VJT1sEMS-AkkfD__A7vL63nv-O3qNORpk6scpz1qG7sDlKCGc2hSY8Ksb2AkSzUBoynyNJzTNRZoK7CU6gSWzomjODiKnJ0ZtZdRYfbwH8nbJSOcrJY-Yhv9orItreLPhb5ALNCUYAiMgFBCIAgCQgWh3hIkB7WTOi62aGfFwuBHF_HTfwELIjd",
+      "sg1.bZMxC8IwEIX_ynFzA82lrdrRVQcXJykSS6iBxJQkrZP_XVJazOBwd_A4uON7vBueD4_75XTsr_wNedrkLLVZo7aw20AJasoSmtSYsPMTGEmuDDAysUxjHIcaC3QVOEq1A0f7xFFsHEXOzurBy6gwe_iP5N2UEU5WSx-xjX5S2dag4s-FrkAs0HKwBFZA4BAIgoBQQaiXBMleraS2iy26l2Kh93qM-Om-iupc",
     "resharding-settles":
       "sg1.XZOxDsIwDER_xfJKK8VNK6pO9BMYEANiiEpaKpEE2Wbk31EKlSo8ePXd890F-zwnorM5wrZt7OXu-DbHqRSv-vCSA5YhrsSI9mTgu1qgFgtMFlKdkdk_QGGe2KnHjSplF2X0jAWOnMLySU2LPRfSKyp21GSxa9qkOphdbQwWGAhCBcGCEEgFYkFqkGaphRv8z_56tMMUfSkDz0_F9_UDHhQV",
     "transfers-keep-the-total":
@@ -68,9 +72,9 @@ export const counterexamples: Counterexamples = {
   },
   "reshard=flip-first": {
     "accounts-are-linearizable":
-      "sg1.XdM9C8IwEAbgv3Lc3EKTVPqxWamLCm4OIhLSBktNK7l0EfzvkqDYutx4H8_xnlHVRbHJqnq3PcA8bVKpcRocxdK28V_0guUXjmc8SYD5knLIOTAmsmB30vurWYuqP6reO4oAJ-ZwzsqBdGsxQm1HE5DcGN4ujZ-PJcsXDtQ9_Qp0k7ahJaScms6hvw8jNByMAGJAHEgApUCrEBup2g-PbUMXLFHfu0esO0sOX7-4Xd4ajKq",
+      "sg1.XdM9C8IwEAbgv3LcbKFJKq1uWtwUdHIQkRATDDWt5FKEgv9dEhRblxvv4zneE6rNYlE_h3pnDzBOm1Sq69tAmfQ6-4tesvzC8ZLnObBYCg4VB8ZEmeyOZntxK7Fu9qqJjiLBiTFc8LIloz3O0PjOJaTQpbdLF-fjklUTB7JDXIFu0l9pCin7qw0Y78MZOg5OADEgDiSACqB5io1U-sPjdeqCSzR3-8iM9RTw9Yvb-Q0QaQ-",
     "every-audit-finds-the-total":
-      "sg1.fZNNS8QwEIb_ypBrtmAyTb9OexGEXRQ9uAcRCW1Dw27abialKP54SUTsQTxnIPM-87wvzJ6OtziLx4e3FbZti1V4z_TS2ZAZO3aUhaHPwhT0JZoWaf6gkxWBJCjrGmpVgigQQZSooLqpEkT5NJ3Fer47ds-ryQ8nvLfmFywmsLjlGbweyfSe7Zjxk0tXDlOyQbtpGQNr6k3AeQl_wyf7EYPToH0XZdo8pmTsv2kVSc3aBxtFaZzgDjkJTpITcsp5Kz6d5KR4K3mLe1GUJc8LxXbMCXAIJIAkEALlQCp1Vrc9a4q0u-_TR6xh5mLnzFhP4buXRg1XYdjrFw_jlv",
+      "sg1.fZNNS8QwEIb_ypBrtmAyTb9OexGEXT0ouoJ4CG1Dw27abiZlVfzxkojYg3jOQOZ95nlfmD3sr3F-eHx7voV122IV3jO9dDZkxo4dZWHoszAFfYqmRZo_6GRFIAnKuoZalSAKRBAlKqiuqgRR3k9HcTne7Luni8l3B7yz5hcsJrC45hm8Hsn0nm2Y8ZNLVw5TskG7aRkDa-pVwHkJf8Mn-xGD06B9F2VaPaZk7L9pFUnN2gcbRWmc4A45CU6SE3LKeSs-neSkeCt5i1tRlCXPC8U2zAlwCCSAJBAC5UAqdVa3PWuKtLvv00esYeZk58xYT-G7l0YNZ2HY6xchVtu",
     "feeds-show-what-was-posted":
       "sg1.fZTLCoMwEEV_Zci2BvLwUV2131FciIlEaEjJaAWh_15GLVUKDWSRxXDvnJmbG7vSyUbzlC3s09ZZa5CjCxOfXDPwqUH-CDhY8rHA_JCTohQC6HLjug64mfMJCnq78uyhKDKWsCBLCEpAUBkElUNQBbFdYeqV7R4padEWj4MLkVV61w9Z27bdRlalB07Yz9QruiYaPAL6U_ejVn8_GArIIa8y93jRQpxKIVjCvASvwGtACagANWAKmC0ZbVq7zSLaxRLZuPcP3vURB_aq3wVfF0",
     "likes-are-counted":
@@ -104,7 +108,7 @@ export const counterexamples: Counterexamples = {
     "posts-reach-followers":
       "sg1.XZNBDoJADEWv0nQrk7SAiqx07QmIYYEyBBPGIVPYkHh3U9CIdtFtf1_-u-BJZzoXRVPA2rbeyyAm2OrWmsZ3nUoh2jHl-IHGnBHBsojAZHHfYISeCTzvlV3yRypYuU8aRtoq1IJ5ugqqN7W549D6oM-VX821pj_W8M7JkYk2ByKM0DG4GFwCwiAxSAKSgmxnU6qbfRMJdr6LOT68qf147axZ8DzLFwY23y",
     "reads-are-monotonic":
-      "sg1.ddRdS8MwFAbgv3LIbRpokn5fKd4JExyigniRdelaMU2Xk2oZ-t8lkcEG200IgXDIc86bN_K4eihu18uLfv2G07SFisiU08zY0Xo7Dm2YsKB4JBMlT1PgYRFZDXkqgEm-qYCnhQCmv6oFeCWi43O9r1b1Gp8-dof7StwVe7aoOlfBVx5xBcT9qax3asROO5KQzlkTFb0lTZYQZew8etLkJ0-dZn9JYLIxH2r2vXXnajt98caVY6dxOARL7JXbhkkNnJNyfgjT1CCnmNMYH9rKH8OpEdRIioKipJjdyEzSsiAJMRyMBOSAAlACZoB5jLVqNWmKIhR1OpYhDRkt29p586nZfzN_z_6HrhS8l-T9DwRIzA",
+      "sg1.ddRRa8MgEAfwr3L4aoSoiU3y1LG3QQcrYzDGHmxqmowZU8-MUrbvPnQUUuheRAQ5_N39fSNPm0d199puK42wTFusiEx7w6wbXXDj0MYJi4oXMrHieQ48LqKoocwFMMl3FfBcCWDmqzoBr0RyfKmP1abe4vPH4fxQiXt1ZCddlzr6yguugLRfygavR-yMJxnpvLNJMTjSFBnR1s1jIE25eOo0h1sCk0v50HPonb9WO5ibN_459gaHc7TEXvt9nNTIOWkfhjhNDXKKJU3xoa38tpxaQa2kKChKisVaFpKuFMmI5WAlIAcUgBKwACxTrHVrSKNULOpNKkMaMjq2d_Pu07C_Zv5c_Q_dSvBekvdf4qPD",
     "transfers-keep-the-total":
       "sg1.hZNNS8NAEIb_yjDnLHQnm6zNTSSCPdpSqyJlTbcmNJutmY0Hwf8uSa1s8SDMaT55n5l5xuXdUJetul6sDhB_W-hNx3vbszhYexShtiL4YNrxzEaUZ240VzIHYkjnGkhlIPWVBEUapNYaZJYR0ExBrk9Ay015-z5bidxtmnVTPnbrj1Q83DT3Cz88bZfVD_B0Moqxx8C5Mh1GEo9DOAu8RMvN5yida9Pv-DIY1cQY3-yvW_2f_WdCXHNmiAnue--mEwgeC5WgcX7oAhZE4z4wQSfBEbgUWAITcAqsgLPp001lsZA6G1v3dpqEBXZe7Pzw2lpxWvDXyzc-eTZ",
   },
@@ -124,7 +128,7 @@ export const counterexamples: Counterexamples = {
     "reads-are-monotonic":
       "sg1.dVPBasMwDP0VoXMKluTUaW79iJ1GDyF1s7AlNnbawmD_PuyRzoXUGCOesWQ9vfeOx7Teer7dP6F0W6oYd12wu8nNbnHz2CeFJRZXysgclALS6TAMojRIzSBNAxTzVrIHImEgYY0VegOeGvDM4LkGT6QhEKWIGQbSAgM1SRRPjDP0OgcCvZS8--uy9rUvGi5gMts40wtcb-OmfppGHL8To_GjC-ek0hePmgIf7H8Ro7Yv5JDHgxVOBBPDJBAJIkPM7ljLcYXRd8GWmvpzwMMf-uEPXaG3zn_ZbCt7ubiwYMtKqQp911tsJf8m2JweW7zONxvi6GZ7xp_TLwDRHp",
     "transfers-keep-the-total":
-      "sg1.bdNNC8IwDAbgvxJyduDaTqY3v9CDVxEUkTIzJ9p1NJ0Hwf8uLYpOhJ7T5OF9d1jMh8Op4uk1U_DdNu90zSU5Ti5ETeIrSrz1-hpiFijfbiJnEAwiVZCpASgBuYBBP-IVs2Ztx2a5KVcHM5aT1XazCKASXu_X8UT-3wGNjfHWra-s6-K918Qels6aqOxtzI02tq09jtK8A8nne8DgSrsjd4f9_CMDFfbQCDASOAUWwBJYAWexgbqg16KO4jwcYVvfyPHZ1nTEx6e6-yc6dvH",
+      "sg1.bdPLqsIwEAbgVxlmbcEmUaq7ekERtyIoBwl1ar2kKZnUxYHz7pKgeCpC1pOZj__fYzEfjab9xeqicvjfNu90zSU5Tq5ETeIrSrz1-hZiFihfbiJjEAwiVTBQQ1ACMgHDfsQrZs3G5ma5LdcHk8vJerddBFAJz_fpeCL_7YDGxnjr1lfWdfFea2IPS2dNVPY25kYb29Yex2nWgeTzb8DgSrsjd4d9_CMDFfbQCDASOAUWwBJYAQ9iA3VBz0UdxXk4xra-k-OzremIf-_q_jwAU22O",
   },
   "route=router-list": {
     "only-owners-store-keys":

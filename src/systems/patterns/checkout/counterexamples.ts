@@ -4,7 +4,7 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "outbox=enqueue-then-write": {
     "row-and-event-agree":
-      "sg1.bZPBCsIwEER_ZdlzA02kPfTmxYt-QEVEmnRtRExKkxoR_HfZCNqDhz0tOwxvZw5421X11shqatewbNvkk-hcL-hOLopumIgljCVz9XP8YlO1VBLylCXIUmVq-_G5OaXhzBeMbskq1xML7MlwowM2iAuzf9bBXkZk21igVqBX0GsI1o-QJCTFufllhKX8HLV_YIPk8vNFtOTEB8Pr-AYcAvE",
+      "sg1.bZNNCsIwEIWvMsy6gSRiFz2AC38OICLSJGMjYlLa1Ijg3WUiaBcuZjXM4_HNewe8bZf1xq5V3kWYt22IWbTBCbpTSKLtBmIJ68le45S-2HSttIIyUoKSulDb98_VKXdnvmB0c1alnlihI8uNHrFBnJn9sx79pUe2jRUaDWYBzsDoYw9ZQdacm19GWCpOycQHNkihPF8kT0F8MLyObw-NlV",
   },
   "outbox=write-then-enqueue": {
     "orders-settle":
@@ -16,8 +16,8 @@ export const counterexamples: Counterexamples = {
   },
   "saga=fire-and-forget": {
     "orders-settle":
-      "sg1.VZO7DgIhEEV_ZXJrSFi0kO38BQsbY8FjFozJYgCzlf9uoPAxH3Az93EuOPY7Rbue9_RL26CoysqtDdx8Yn_Pz_YJTB-MMqS1MqQgkHu1_6kMCQgE9p3dihk-2RIZ_QcIuImcJrej4Kim_KBtok33HXx77j6qjRYzllthadcgl1wiN7yubwo0oU",
+      "sg1.VZM5DkIhFEW38nJrSAAb-R0rsLExxoLpgzERA5hfuXcDhcNbwM27wznDjDtKczoY-qVtUtR4i71P3HyO_lae_ROY2muhSSmhSYChjGr_U5kSYAjRD3YbFvhsa4oYP4DBSXKK3I6Co5bLgzZJmxo7-PY8fDSbLBas1xq5vQe-lppix-vyBgnnST",
     "statements-are-accurate":
-      "sg1.XZPNCsIwEIRfZZlzAkkUqr159iJ4Ek_5ayuiKUlqX1-2h1rc8-7sxzBzx4nn-rno8422bSvV1vhis6XNUVrvp2wXGT9E_0xTXa0zTaMU6UJaKTruFQSSpmIOvPxv1dJOCIToudAFLbBhXd-COSHgNDlDbkfBURnSSLOm2XBWflng-2J7ixbdg2HfQXYp95FVvgdBOu",
+      "sg1.XZPNCsIwEIRfZZlzA0laqPbmU0jxlL-2IhpJUvP6sj3U4p53Zz-GmRsuPOOnXtuOjm3LxZTwZLOFSUEY59ZkNhm3BPeIa9mt030vJalMSko6dxINoqKsT7z8b9XWTjTwwXGhMwbgwLq_BXOigVVkNdmWvKW8xDdVRVVzVn5Z4PtsZoMB051hX15MMc2BVb4JRsq",
   },
 }
