@@ -143,7 +143,7 @@ const refused = (): never => {
 }
 export const [inflateRawSync, readFileSync, writeFileSync, openSync, closeSync, fstatSync, mkdirSync, readdirSync] =
   Array<typeof refused>(8).fill(refused)
-export const [existsSync, realpathSync, statSync] = Array<typeof refused>(3).fill(refused)
+export const [existsSync, realpathSync, rmSync, statSync] = Array<typeof refused>(4).fill(refused)
 export const [join, basename, relative, fileURLToPath, pathToFileURL, serialize, spawnSync] =
   Array<typeof refused>(7).fill(refused)
 export const constants = {}
