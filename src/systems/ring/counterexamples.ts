@@ -13,6 +13,8 @@ export const counterexamples: Counterexamples = {
       "sg1.TZPBCsIwDIZfJfRsoVnqDrvpI-hFEA-lzajImDSToeC7S8qE9ppCvnz8_9Uc9F2Op3R-QNu2kTmJlTyvds1hsWsQ-5xlYeWoMv_mOjXnnQOLvrxHsJhCcEDknX5F5-GJSDBi71UnVX_U-iss948iSg4laQAafN2qeX4teS5m6JuRQm6552IG0tvMzkwIUwcTgSBIB0IgHmRfWxMib3Zi5tqIGGLmZL63HwGakd",
     "key-movement-is-minimal":
       "sg1.XdPBCsIwDAbgVwk9O0jWTjdvvoAHwZN4KF1gVbONZQoKvrt0OJj2nMKfj_wns0vvsD-Gi4Nl2678zKR7sHA7ZlEziW0Uf0tXliRnNirXiJArVIhAZYlAFWKashvoCS0MhC4p2onNLtkG1vhKybTxQ61m6xap-_s4Z_7V-vtTpIXMygiB5CAWlEBzUAvqQIupKj7wlyQ0PNUg-NBwbd7nDwCFBm",
+    "keys-stay-readable":
+      "sg1.bZO7CgMhEEV_5TL1Cj7WiOV26QNpQgpxxU1AhGiTIv8eNLtgkWaKaebcw9wbLaeLtTEv17PH2LYmlZXq3qzd3jvXJR7GNBecQ85tckhlDNgqtH_SRNkiC4MsbROofupGY-kRX64GGjD_rGKoB7dq3DRREkgSSaEIFImiUGYU3RvhfNiT-y30b_fOb2Glz_0L-NMV",
     "likes-are-counted":
       "sg1.jZNBC4JAEIX_yjBnF2Z31bJb96AfEB6WcUlJW3EMSei_x4qBdWpuw8B7zMd7FzzGcer0PE_w3babF-UGrzg87qOP9gvDDzBdGCIwORGo-bpzoIu4Z0SR2T6FQVMKrFO7MrTAZguNhzBF1d6HvvV4yCnBOox40EQJdk3bNvJLQZo5fiK1G6qYk83xX7kyQUyw09AZ6CyIBjEgFiQFyZZiOfarL9d-KQ07rn2Fr_IN5CZx",
     "one-owner-per-epoch":
@@ -33,6 +35,8 @@ export const counterexamples: Counterexamples = {
       "sg1.bZPPCsIwDMZf5aPnDdJ1Y-jNB_AmXmSH0gUmuDGbdgfBd5cMhYnmFEL-_sh3MQe1sNxP5yO2atOJUkZOOU6ldkg8lYu_ZRb9NKX5QWfbHRGsI8LqCGxFpFmuxVw3mJtWObpfcJHl-tDdZPCxF7OvN3vPOf075yvcFcYUZrQYK4wOYiEVxEFqSLPKxAd-14eBVwkEHwbuzbN7AQYUdm",
     "transfers-keep-the-total":
       "sg1.lVRdawIxEPwrS171INkk11MoSOlL1ZZS2kIpRe4jcqK5aPYOxF9fLnfiKfShb2GGJLuzO_PNGlx9vj5l9qNyMHRb7dOK1sZTtDVmH9WliWpXp7t2zVopz7phQoAEmCjQSoOIuQYxURJkokGIiYSoslsEIVUMyGVQNVmuCoOHB7s5nhZ8Wy6f38xCzvG9PDzyFzdfJl-LVnkBuTwrj-HcIVfie0ObU9sflakv2p0Z9H5ug43Z2jsbplC7blusa6qaTeX1wG4e0wNybUzR28z4a433LjgwberS-dsd-E99qquPX-q7k3__owbUbhOo8NlUtGMOAWXxXvDjjI-Qxh0gL0BvXStmSsU6xuYCyQ5SDfVeJhzkWeDihkZIbMysAItgJZAAQiAJpIB0iKk0N71UeWlCBOVpXpqiyyDi7Z2MQ4aQKfbzCwjLQ0",
+    "work-ends":
+      "sg1.bZNBCsIwEEWvMsy6haRpKnYtgoJ4AHER0tSKJFMyka68uyRU6MLNX8zqz-P9G5716Xgwi6yvF9iubaH4ql0YOHuV2f1AKSVaCbscArQSCnTX7bFCkkBKABVlV2JqS8k_H9Ekh5tqf04pmsCji1jhGMkXbomKCcbTOyTsZZefwAq9BN-AV8ASuAFWwC2wziZxMDNPlLDXQlQ4G-tWKnZyZQnW2MkN-Ll_AQLP1o",
   },
   "fanout=memory-cursor": {
     "feeds-show-what-was-posted":
@@ -121,6 +125,8 @@ export const counterexamples: Counterexamples = {
       "sg1.dZNBa8MwDIX_itDZAUt2mzS3XgY7lZ3HDiZR07ImMXbbwWD_fdhrggebMUY88EP-9PyK-7Tc4fT0_ALlb3Pd-zR_XKQfpK-yQ6xckOrRSca5sKN6pzWQTUfNYJoGKOatzRbIsEWFvgbPG_BEFgJRqphhoCZl4AGVobO5MCVdf7su3W-LZxUy27_1evOLYTx_Jg7x5EKfsvXPpabQB1l1s8vsUOFIMDKMBiJBZIg5uosrK4zeBSkH_hPPNbx2Da9V6GX2F8mZl-NxDldsWWut0LtOsDV5kkGyPbZ4m-4S4nmepMevt28wYgc",
     "keys-are-linearizable":
       "sg1.dZNNa8MwDIb_itDZBUt2mjS3Xgo9lZ3HDqZVP6BJjN30UNh_H_aW4JXWGCNesJAevfrEdTpud95sP6DctgR14YIsntYuc5ygUb3SGsimp2YwTQMU89VmCWTYokJfg-cKPJGFQJQiZjhRk4b_R5Nhb3NgSqx-vE1lL4t-Cpnta72u_sGLl0eqPZ5dOCRTvfnUFPpJZt2sMjRU2BF0DJ2BSBAZYvbslJUVRu-ClJP-9eXsWju71ir0MvirZLPL8TiEG7astVbo3V6wNXmEQXJ6bHHs7xLiZejlgN9fPw1t93",
+    "partial-results-are-flagged":
+      "sg1.jZRBawMhEIX_yuDVCDuOZrM55dhjCYUeSg-SmGzSdV2ctYfSH1-0DWxLKQXx4jx0vnnPJ0H3-7B_0Pu7xwaWaZtcKuZUyXMeZlYueXUa3Pnsy0MqzRs63ZqmAaxb04Aiu2ZQ9MIOFM3XAZShaw-qz_0JFB9zEcUOIhJENBDRQsQ1RI0QTeG-wHxbtOSdPF_eSkvcu3QsNlm0O-X591H80Px5uBzQcKnpqhX_uYkPbhQFc2VYXLZlLZneA8qgZSDJKNlItjs0Fpsus9R2Y5EyrxYaK4vMlCh-U5Is-aSdabu2a4t4ow22mcVKBISgIRAwAmtgAjbAtmSLRzdxH-eamckd_JdLkq9Ni63I46tPfImjP37-EBNamLQVzx8VIRf",
     "posts-reach-followers":
       "sg1.fZTBasMwDIZf5cew0xqw5XhJA4PmsMPOZaexQ0hcUtZUxUp6GPTdi0I30h52FkL6P-vzp6nrun7_sNu3c4mlbSeWUbIUm7bPdnw4qBSiN6Ycf6FRWQYCCRwFuHUBKjyozOGtRcbT-G1Whh2YwAH8Ai7Azt6g_hH1aGmJU2frBU9jz8lUfpHlobSMuYuxu0kQ_--6fyHZ_ygd6ZvUyX3xoY-U3fzfqDSvLjxtvLXPhdVEg8NAGDzEQQjiITkkzKo2bTSVy-dtU5wnmcpMx3NMsudj7Mzl6woqtcP",
     "puts-apply-once":
