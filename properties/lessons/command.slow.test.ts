@@ -85,7 +85,7 @@ describe("without a terminal", () => {
     [["quorums", "--answers", "x"], "--answers x must have one letter per question: a, b"],
     [["quorums", "--repair", "z"], "--repair z must be one of a, b, c"],
     [["quorums", "--faults", "crsh:n1@2s"], "unknown fault kind 'crsh'"],
-    [["last-write-wins", "--faults", "crash:us-east@2s"], "crash is not a network fault"],
+    [["async-replication", "--faults", "crash:n1@2s"], "crash is not a network fault"],
     [["--answers", "b"], "checking answers needs a lesson"],
     [["--answer", "b"], "unknown flag '--answer'; did you mean --answers?"],
   ])("rejects %j with a one-line error", async (args, message) => {
@@ -146,7 +146,7 @@ describe("in the terminal UI", () => {
     {
       using terminal = open()
       await terminal.until("Replication and consensus")
-      terminal.press("12\r")
+      terminal.press("10\r")
       await terminal.until("write quorum:")
       terminal.press(" ")
       await terminal.until("The link from n2 to n1 takes 150 ms.")
@@ -158,7 +158,7 @@ describe("in the terminal UI", () => {
       expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true, mainScreen: true })
     }
     using terminal = open()
-    terminal.press("12")
+    terminal.press("10")
     await terminal.until("at 3 BREAK IT")
     terminal.press("q")
     await terminal.ended
@@ -190,7 +190,7 @@ describe("with a screen reader", () => {
       terminal.press("?\rcrash:n1@2s\risolate:n3@2400+950,isolate:n4@2400+950\r")
       await terminal.until("4 REPAIR IT")
       terminal.press("\u0003")
-      await terminal.until("You left lesson 13 at 4 REPAIR IT")
+      await terminal.until("You left lesson 11 at 4 REPAIR IT")
       expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true })
     }
     const kept = JSON.parse(readFileSync(join(folder, ".snowglobe/lessons.json"), "utf8"))
@@ -198,7 +198,7 @@ describe("with a screen reader", () => {
     using terminal = open()
     await terminal.until("Which lesson?")
     expect(terminal.output()).toContain("at 4 REPAIR IT, 2 faults, 1900 ms")
-    terminal.press("13\ra\r\r")
+    terminal.press("11\ra\r\r")
     await terminal.until("--repair a")
     await terminal.ended
     // The screen wraps this line, but the output has it whole, so that it can be copied.

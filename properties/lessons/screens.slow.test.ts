@@ -85,14 +85,11 @@ const reporting = (report: (settings: ReturnType<typeof settingsOf>) => void): r
 
 /** The lessons that start with a fault or a risk, and the words in which their text says so. */
 const unhealthyStarts: Readonly<Record<string, string>> = {
-  "replication-lag": "get each write 40 ms later",
   "read-your-writes": "n2 cannot reach n1 or n3",
   "figure-8": "is partitioned too",
-  "virtual-nodes": "is overloaded",
   quorums: "takes 150 ms",
   "sloppy-quorums": "A partition separates",
   "idempotency-keys": "the response takes 1,001 ms",
-  "last-write-wins": "200 ms fast",
 }
 
 const isHealthy = ({ scene: { view, violations, page } }: LessonScene): boolean =>

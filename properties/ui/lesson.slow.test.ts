@@ -166,7 +166,7 @@ describe("the picture of a lesson", () => {
   })
 
   it.each([
-    ["virtual-nodes", /96 keys = [^✗]*s1 .* 52 keys/s],
+    ["consistent-hashing", /96 keys = [^✗]*s1 .* \d+ keys/s],
     ["retry-storm", /requests per second, including retries.*normal capacity/s],
   ])("is the board or the scenario's chart in lesson %s", (name, picture) => {
     const learner = learnerOf(named(name), [80, 24])

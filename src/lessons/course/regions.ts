@@ -1,6 +1,6 @@
 /** The lessons of the chapter "Multi-region and DNS". */
 import { formatDuration } from "#simulator/run"
-import { type Chapter, type Lesson, type LessonMeasure, outcome, readMetric, recorded } from "../lesson.ts"
+import { type Chapter, type Lesson, type LessonMeasure, readMetric, recorded } from "../lesson.ts"
 
 const formatWait = (seconds: number): string =>
   seconds === 0 ? "no visit has failed" : `a user gets no page for ${Math.round(seconds)} s`
@@ -100,87 +100,8 @@ export const dnsFailover: Lesson = {
   ],
 }
 
-const changesLost = readMetric(
-  "changes lost",
-  (changes) => `${changes || "no"} ${changes > 1 ? "changes are" : "change is"} lost`,
-  0,
-)
-
-export const lastWriteWins: Lesson = {
-  name: "last-write-wins",
-  title: "Last-write-wins: whose clock decides?",
-  concepts: {
-    "last-write-wins": "Of 2 conflicting writes, every replica keeps the one with the later timestamp.",
-    "clock skew": "The clocks of 2 machines show different times at the same moment.",
-    CRDT: "A conflict-free replicated data type merges concurrent changes, so that none is discarded.",
-  },
-  intro:
-    "Every region accepts changes to one document, a status. Each second, c1 changes it in us-east, and 150 ms later c2 changes it in us-west. Conflicts are resolved by last-write-wins.",
-  scenario: "geodns/last-write-wins",
-  parameters: { regions: 3 },
-  invariant: "replaced-values-never-return",
-  questions: [
-    {
-      prompt: "The clock of us-east is 200 ms fast. c1 writes A, and then c2 reads it and writes B. Which value stays?",
-      at: "1.49s",
-      reveal: { at: "1.8s", marks: "B is lost" },
-      measure: outcome("replaced-values-never-return", "the later write is lost", "the later write stays"),
-      answers: [
-        { text: "A", value: 1, because: "c2 writes later, but the clock skew gives B the earlier timestamp" },
-        {
-          text: "B",
-          value: 0,
-          rightIf: { faults: "skew:us-east=+100ms@0" },
-          because: "if the clock is only 100 ms fast",
-        },
-      ],
-    },
-  ],
-  challenge: {
-    goal: "The clocks are exact now. Make last-write-wins lose a change anyway.",
-    on: { faults: "none" },
-    moments: {
-      "2.45s": "c1 is about to make change 5 in us-east, and c2 change 6 in us-west.",
-      "3s": "The next 2 changes come at 3.5 s and 3.65 s.",
-    },
-    until: "12s",
-    reaches: [changesLost, 1],
-    whyMissed: (result) =>
-      `each of the ${readMetric("changes acknowledged")(result).value} acknowledged changes reached the other region before that overwrote it`,
-    control: { when: "with a CRDT", design: { merge: "crdt" } },
-    family: "network",
-    par: "isolate:us-east@2500+1",
-    hints: [
-      "A change is lost if the other region overwrites it without having seen it.",
-      "Partition us-east from us-west and eu-west between 2.4 s and 2.49 s, and reconnect it between 2.7 s and 3.4 s.",
-    ],
-  },
-  requirements: [
-    { text: "A change is replaced only by one whose author has seen it.", invariant: "acknowledged-changes-are-kept" },
-  ],
-  repairs: [
-    { text: "use hybrid logical clocks, which never run behind a peer's", design: { merge: "hybrid-clock" } },
-    { text: "keep concurrent changes side by side, in a CRDT", design: { merge: "crdt" } },
-  ],
-  trials: [
-    { text: "the clock of us-east is 200 ms fast" },
-    { text: "us-east is partitioned for 600 ms", faults: "partition:us-east|us-west+eu-west@2400+600" },
-  ],
-  rule: "Last-write-wins discards one of any 2 concurrent writes, even without clock skew, so merge them with a CRDT or send all to one region.",
-  example:
-    "Cassandra resolves conflicts by timestamp. Jepsen's tests of 2013 showed that it can therefore lose acknowledged writes.",
-  read: "Shapiro et al., Conflict-free Replicated Data Types (2011)",
-  file: "src/systems/geodns/extensions/crdts.ts",
-  notes: [
-    "Ask 2 people for the exact time.",
-    "c2 writes last, and c1 wins.",
-    "Neither region had seen the other's change, so no clock can order them.",
-  ],
-}
-
 export const regionsChapter: Chapter = {
   title: "Multi-region and DNS",
-  lessons: [dnsFailover, lastWriteWins],
+  lessons: [dnsFailover],
   book: "chapters 5 and 8",
-  lectures: "the lecture on Spanner",
 }
