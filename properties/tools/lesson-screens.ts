@@ -1,0 +1,64 @@
+/**
+ * Writes every screen at which a lesson or the built-in talk waits for a key, so that a person can read them all.
+ *
+ *     npm run generate -- screens FOLDER [--columns 80] [--rows 24] [--only PATTERN]
+ *
+ * Each lesson gets a text file such as `01-invariants.txt`, and the talk gets `talk.txt`. `--only` selects files by name.
+ * All of them take about 4 CPU minutes.
+ */
+import { mkdirSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import * as Result from "effect/Result"
+import { type Lesson, LessonRunner, lessons } from "#lessons"
+import { scenarios } from "#systems"
+import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
+import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
+import { parseArguments, patternOf, positive, usageError } from "./arguments.ts"
+import { lessonFrameOf, talkFrameOf } from "./headless.ts"
+import { settle, walk } from "./lesson-walk.ts"
+
+const { values: flags, positionals } = parseArguments({
+  allowPositionals: true,
+  options: {
+    columns: { type: "string", default: "80" },
+    rows: { type: "string", default: "24" },
+    only: { type: "string", default: "" },
+  },
+})
+const folder = positionals[0] ?? usageError("name a folder, as in: npm run generate -- screens /tmp/screens")
+const [width, height] = [positive("columns", flags.columns), positive("rows", flags.rows)]
+const only = patternOf("only", flags.only)
+
+function* screensOfLesson(lesson: Lesson, number: number): Generator<string> {
+  for (const { label, guide } of walk(new LessonRunner(scenarios), lesson, number, { width, height }))
+    yield `=== ${number} ${label}\n${lessonFrameOf(guide, width, height)}\n`
+}
+
+function* screensOfTalk(): Generator<string> {
+  const beats = Result.getOrThrow(parseTalk(tenMinutes, lessons, scenarios))
+  const live = { now: () => 0, wake: () => {} }
+  const presenter = new Presenter({ beats, runner: new LessonRunner(scenarios), scenarios, begins: () => {}, live })
+  do {
+    settle(presenter)
+    yield `=== talk ${presenter.nth + 1} ${beats[presenter.nth]?.line}\n${talkFrameOf(presenter, width, height)}\n`
+  } while (presenter.next())
+}
+
+const files = [
+  ...lessons.map((lesson, nth) => ({
+    name: `${String(nth + 1).padStart(2, "0")}-${lesson.name}`,
+    screens: screensOfLesson(lesson, nth + 1),
+  })),
+  { name: "talk", screens: screensOfTalk() },
+].filter(({ name }) => only.test(name))
+if (files.length === 0)
+  usageError(`--only "${flags.only}" matches no file; they have names such as 01-invariants and talk`)
+
+// Simulated errors are frequent, and no screen shows their stacks.
+Error.stackTraceLimit = 0
+mkdirSync(folder, { recursive: true })
+for (const { name, screens } of files) {
+  const all = [...screens]
+  writeFileSync(join(folder, `${name}.txt`), all.join("").replace(/ +$/gm, ""))
+  console.log(`${name}: ${all.length} screens`)
+}
