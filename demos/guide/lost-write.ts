@@ -32,7 +32,7 @@ export const lostWrite: Lesson = {
     until: "2s",
     reaches: [violations("linearizable"), 1],
     control: { when: "with durable writes", design: { write: "durable" } },
-    par: "crash:server@1s+1",
+    par: "crash:server@1s+100",
     hints: ["Which node loses its memory in a crash?", "Crash server at 1 s, and restart it at 1.1 s."],
   },
   requirements: [{ text: "Every read returns the latest acknowledged write.", invariant: "linearizable" }],

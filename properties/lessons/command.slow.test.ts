@@ -60,7 +60,7 @@ describe("without a terminal", () => {
     expect(out).toContain("The answer is: the old value")
     expect(out).toContain("“the new value” is right with R = 2 and W = 2")
     expect(out).toContain("✔ isolate:n1@880ms+60ms")
-    expect(out).toContain("Par: 1 fault, 20 ms")
+    expect(out).toContain("Par: 1 fault\n")
     expect(out).toContain("c  ✔ ✔")
   })
 
@@ -124,7 +124,7 @@ describe("a custom lesson", () => {
     expect([code, out.match(/^✔/gm)?.length, out.includes("✗ answer")]).toEqual([0, 8, false])
   })
 
-  it("gets a suggested par if it has none, even if the longest candidate faults outlast its run", async () => {
+  it("gets a suggested par if it has none", async () => {
     const without = join(folder, "without-par.ts")
     writeFileSync(
       without,
@@ -134,7 +134,7 @@ describe("a custom lesson", () => {
     )
     const { code, out } = await runLesson("--load", without, "--prove")
     expect(code).toBe(1)
-    expect(out).toMatch(/✗ it has no par yet\n✗ write par: "crash:server@\d+ms\+1ms"/)
+    expect(out).toMatch(/✗ it has no par yet\n✗ write par: "crash:server@1s\+100ms"/)
   })
 })
 
@@ -197,7 +197,7 @@ describe("with a screen reader", () => {
     expect(kept["sloppy-quorums"]).toMatchObject({ next: "repair it", isOver: false, answers: "b" })
     using terminal = open()
     await terminal.until("Which lesson?")
-    expect(terminal.output()).toContain("at 4 REPAIR IT, 2 faults, 1900 ms")
+    expect(terminal.output()).toContain("at 4 REPAIR IT, 2 faults: par")
     terminal.press("11\ra\r\r")
     await terminal.until("--repair a")
     await terminal.ended

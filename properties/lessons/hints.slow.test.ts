@@ -3,6 +3,7 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { gradeAttempt, type Lesson, LessonRunner, lessons } from "#lessons"
 import { scenarios } from "#systems"
+import { withStudentFaults } from "../../src/lessons/grading.ts"
 import { isThorough, shuffled } from "../support/thorough/scale.ts"
 import { withoutStacks } from "../systems/play.ts"
 import { hinted, isExpensive } from "./hints.ts"
@@ -22,6 +23,13 @@ describe.each(hinted)("the last hint of $name", ({ lesson, pauses, starts, ends,
   it("can be followed while the run waits", () => {
     for (const [from, to] of [starts, ends]) expect(pauses.slice(0, -1).some((at) => from <= at && at <= to)).toBe(true)
     expect(ends[1]).toBeLessThan(pauses.at(-1) ?? 0)
+  })
+
+  it("has the faults that the solution plays", () => {
+    const [from = 0, to = 0] = [starts, ends].map(([first, last]) => pauses.find((at) => first <= at && at <= last))
+    const parse = (text: string) =>
+      Result.getOrThrow(withStudentFaults(new LessonRunner(scenarios), lesson, text)).faults
+    expect(parse(lesson.challenge.par)).toEqual(parse(faults(from, to)))
   })
 
   if (isThorough || !isExpensive(lesson))

@@ -1,9 +1,9 @@
 /** Tests the prover of lessons. proofs.slow.test.ts proves every lesson. */
 
 import { describe, expect, it } from "vitest"
-import { type Lesson, LessonRunner, lessons, proveAnswers, provePar, proveTrials } from "#lessons"
+import { type Lesson, LessonRunner, lessons, proveAnswers, proveLesson, provePar, proveTrials } from "#lessons"
 import { scenarios } from "#systems"
-import { proveParIsMinimal } from "./minimal-par.ts"
+import { betterThanPar } from "./minimal-par.ts"
 
 const failures = (all: Iterable<{ readonly holds: boolean; readonly text: string }>) =>
   [...all].flatMap(({ holds, text }) => (holds ? [] : [text]))
@@ -27,9 +27,12 @@ describe("the prover", () => {
   it("reports a par that misses the goal or is not minimal", () => {
     const withPar = (par: string) => ({ ...lesson, challenge: { ...lesson.challenge, par } })
     expect(failures(provePar(runner, withPar("isolate:n1@500+50")))).toHaveLength(1)
-    expect(failures(proveParIsMinimal(runner, withPar("isolate:n1@400+540"), 12))).toEqual([
-      expect.stringContaining("better than par"),
-    ])
+    expect(betterThanPar(runner, withPar("isolate:n1@890+50,pause:n3@890+50"))).toBe("isolate:n1@890ms+50ms")
+  })
+
+  it("reports a par that is too brief to see", () => {
+    const brief = { ...lesson, challenge: { ...lesson.challenge, par: "isolate:n1@899+20" } }
+    expect(failures(proveLesson(runner, brief))).toEqual([expect.stringContaining("must start at one of the moments")])
   })
 
   it("reports a flawed repair that passes every trial", () => {

@@ -1,10 +1,7 @@
 /** A search for a solution that beats the par of a challenge. */
 import * as Result from "effect/Result"
-import type { Lesson, LessonRunner } from "#lessons"
-import { formatFaults } from "#simulator/run"
-import { gradeAttempt, isPuzzle } from "../../src/lessons/grading.ts"
-import { lettersOf } from "../../src/lessons/progress.ts"
-import { candidateFaults, goalPredicate, type ProofResult, proved } from "../../src/lessons/prove.ts"
+import { gradeAttempt, isPuzzle, type Lesson, type LessonRunner, lettersOf, parOf } from "#lessons"
+import { findPar } from "../../src/lessons/prove.ts"
 
 /** All sequences of `length` distinct letters. */
 const permutations = (letters: readonly string[], length: number): readonly string[] =>
@@ -14,36 +11,12 @@ const permutations = (letters: readonly string[], length: number): readonly stri
         letters.flatMap((letter) => (word.includes(letter) ? [] : `${word}${letter}`)),
       )
 
-/**
- * Checks that no single fault that is 20 % shorter than the best known solution reaches the goal, on any node and at `starts` start
- * times. For a puzzle, checks that no solution has one letter fewer.
- */
-export function* proveParIsMinimal(runner: LessonRunner, lesson: Lesson, starts: number): Generator<ProofResult> {
+/** A solution with one letter fewer than par or, if par has several faults, with a single fault. */
+export const betterThanPar = (runner: LessonRunner, lesson: Lesson): string | undefined => {
   const { challenge } = lesson
-  const graded = gradeAttempt(runner, lesson, challenge.par)
-  if (Result.isFailure(graded)) return
-  if (isPuzzle(challenge)) {
-    const found = permutations(lettersOf(challenge.pieces), challenge.par.length - 1).find((word) => {
-      const fewer = gradeAttempt(runner, lesson, word)
-      return Result.isSuccess(fewer) && fewer.success.isMet
-    })
-    yield proved(
-      found === undefined,
-      found === undefined ? "no solution has fewer letters" : `${found} is better than par`,
-    )
-    return
-  }
-  const { score } = graded.success
-  const shorter = Math.floor(((score.micros ?? 0) * 0.8) / 1000) * 1000
-  if (shorter === 0) return
-  const reachesGoal = goalPredicate(runner, lesson)
-  const found = candidateFaults(runner, lesson, starts).find((candidate) =>
-    reachesGoal([{ ...candidate, for: shorter }]),
-  )
-  yield proved(
-    found === undefined,
-    found === undefined
-      ? `no fault of ${shorter / 1000} ms reaches the goal`
-      : `${formatFaults([{ ...found, for: shorter }])} is better than par`,
+  const { count } = parOf(runner, lesson)
+  if (!isPuzzle(challenge)) return count > 1 ? findPar(runner, lesson) : undefined
+  return permutations(lettersOf(challenge.pieces), count - 1).find(
+    (word) => Result.getOrUndefined(gradeAttempt(runner, lesson, word))?.isMet,
   )
 }

@@ -5,6 +5,7 @@ import { scenarios } from "#systems"
 import { isThorough } from "../support/thorough/scale.ts"
 import { withoutStacks } from "../systems/play.ts"
 import { isExpensive } from "./hints.ts"
+import { betterThanPar } from "./minimal-par.ts"
 
 withoutStacks()
 
@@ -16,11 +17,15 @@ const passingOf = (lesson: Lesson, runner = new LessonRunner(scenarios)): readon
   return known
 }
 
+/** Solutions that beat par. Par keeps its 2 crashes, because they show the lesson's mechanism directly. */
+const shortcuts: Readonly<Record<string, string>> = { "in-sync-replicas": "pause:controller@600ms+1s" }
+
 for (const lesson of lessons.filter((each) => isThorough || !isExpensive(each)))
   it(`${lesson.name} is proved`, () => {
     const runner = new LessonRunner(scenarios)
     expect([...proveLesson(runner, lesson)].filter(({ holds }) => !holds)).toEqual([])
     expect(passingOf(lesson, runner)).toContain(true)
+    expect(betterThanPar(runner, lesson)).toBe(shortcuts[lesson.name])
   })
 
 it.each([

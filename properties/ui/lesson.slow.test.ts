@@ -80,7 +80,7 @@ describe("a challenge", () => {
   it("does not score the solution that it shows", () => {
     const learner = open(named("quorums"))
     learner.press("?", "?", "?")
-    expect(learner.until("✔ reached")).toMatch(/Faults +isolat\w+ n1 at 899 ms for 20 ms.*shortest known solution/s)
+    expect(learner.until("✔ reached")).toMatch(/Faults +isolat\w+ n1 at 890 ms for 50 ms/)
     learner.press("space")
     expect(learner.notes()).toMatchObject({ next: "repair it" })
     expect(learner.notes().solution).toBeUndefined()

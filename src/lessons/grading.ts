@@ -42,31 +42,22 @@ export const gradeAnswer = (
   return { isRight: given === undefined ? undefined : nth === given, right, reading, ...refuted }
 }
 
-/** The score of a solution: its number of faults, and their total duration. A puzzle's score has only a count. Lower is better. */
+/** The score of a solution: its number of faults or, in a puzzle, of choices. Lower is better. */
 export interface Score {
   readonly count: number
-  readonly micros?: number
+  readonly unit: "fault" | "choice"
 }
 
 export const isPuzzle = (challenge: Challenge | Puzzle): challenge is Puzzle => "pieces" in challenge
 
-/** Scores faults. A fault without an end lasts until the recovery phase starts at `calmAt`. */
-export const scoreOfFaults = (faults: readonly Fault[], calmAt: number): Score => ({
-  count: faults.length,
-  micros: faults.reduce(
-    (sum, { kind, at, for: lasting }) => sum + (faultShape(kind).instant ? 0 : (lasting ?? Math.max(0, calmAt - at))),
-    0,
-  ),
-})
+/** Durations do not count, because the shortest fault that works is usually too brief to see. */
+export const scoreOfFaults = (faults: readonly Fault[]): Score => ({ count: faults.length, unit: "fault" })
 
-/** Whether `one` beats `other`. Fewer faults win, and the duration breaks ties. */
-export const isBetterScore = (one: Score, other: Score): boolean =>
-  one.count < other.count || (one.count === other.count && (one.micros ?? 0) < (other.micros ?? 0))
+const scoreOfChoices = (letters: string): Score => ({ count: letters.length, unit: "choice" })
 
-export const formatScore = ({ count, micros }: Score): string =>
-  micros === undefined
-    ? plural(count, "choice")
-    : `${plural(count, "fault")}, ${micros < 10_000_000 ? `${Math.ceil(micros / 1000)} ms` : `${Math.round(micros / 1_000_000)} s`}`
+export const isBetterScore = (one: Score, other: Score): boolean => one.count < other.count
+
+export const formatScore = ({ count, unit }: Score): string => plural(count, unit)
 
 export interface ChallengeAttempt {
   /** Faults in the syntax of `--faults`, or the letters of a puzzle. */
@@ -146,13 +137,13 @@ export const gradeAttempt = (
   if (isPuzzle(challenge))
     return Result.map(parseChoices(challenge, solution), (chosen) => {
       const reading = challenge.evaluate(chosen, runner.run(lesson, challenge.runFor?.(chosen) ?? challenge.on))
-      return { solution, score: { count: chosen.length }, reading, isMet: reading.value >= 1 }
+      return { solution, score: scoreOfChoices(solution), reading, isMet: reading.value >= 1 }
     })
   return Result.map(withStudentFaults(runner, lesson, solution), ({ faults, ...withAdded }) => {
     const [measure, min] = challenge.reaches
     const result = runner.execute(withAdded)
     const reading = measure(result)
-    const attempt = { solution: formatFaults(faults), score: scoreOfFaults(faults, withAdded.input.calmAt) }
+    const attempt = { solution: formatFaults(faults), score: scoreOfFaults(faults) }
     const missed = (why: string) => ({ ...attempt, reading: { ...reading, text: reading.text + why }, isMet: false })
     if (!(reading.value >= min))
       return missed(challenge.whyMissed ? `, because ${challenge.whyMissed(result, faults)}` : "")
@@ -165,10 +156,10 @@ export const gradeAttempt = (
 
 /** Scores a solution without running it. Returns undefined if its faults are invalid. */
 export const scoreOf = (runner: LessonRunner, lesson: Lesson, solution: string): Score | undefined => {
-  if (isPuzzle(lesson.challenge)) return { count: solution.length }
+  if (isPuzzle(lesson.challenge)) return scoreOfChoices(solution)
   return Result.match(withStudentFaults(runner, lesson, solution), {
     onFailure: () => undefined,
-    onSuccess: ({ faults, input }) => scoreOfFaults(faults, input.calmAt),
+    onSuccess: ({ faults }) => scoreOfFaults(faults),
   })
 }
 

@@ -3,78 +3,30 @@
  * the trials separate correct repairs from flawed ones. It also searches for a `par`, so that an author need not find one by hand.
  */
 import * as Result from "effect/Result"
-import { addFaults, formatFaults, type Input, run } from "#simulator/run"
-import { type Fault, faultShape } from "#simulator/world"
+import { formatFaults } from "#simulator/run"
 import { firstFailedTrial, formatTrialMarks } from "./format.ts"
-import { controlOf, correctAnswerIndex, formatScore, gradeAttempt, isPuzzle, pausesOf } from "./grading.ts"
-import type { Lesson, RunSpec } from "./lesson.ts"
+import { correctAnswerIndex, formatScore, gradeAttempt, isPuzzle, pausesOf, withStudentFaults } from "./grading.ts"
+import type { Challenge, Lesson } from "./lesson.ts"
 import type { LessonRunner } from "./runner.ts"
 
 /** The fault kinds that the search tries. Each has a duration and targets one node. */
 const candidateKinds = ["isolate", "pause", "crash"] as const
 
-/** `count` evenly spaced times in microseconds, in a scattered order so that an interrupted search still covers the whole run. */
-const startTimes = ({ calmAt }: Input, count: number): readonly number[] =>
-  Array.from({ length: count }, (_, nth) => Math.floor((calmAt * ((nth * 7) % count)) / count / 1000) * 1000)
-
-/** Returns a function that tests whether faults reach the lesson's goal. */
-export const goalPredicate = (runner: LessonRunner, lesson: Lesson) => {
-  const { challenge } = lesson
-  if (isPuzzle(challenge)) return () => false
-  const [measure, min] = challenge.reaches
-  const reaches = (on: RunSpec, faults: readonly Fault[]): boolean => {
-    const { scenario, input } = runner.input(lesson, on)
-    return measure(run(scenario, addFaults(input, faults), { digest: false })).value >= min
-  }
-  return (faults: readonly Fault[]): boolean => reaches(challenge.on, faults) && !reaches(controlOf(challenge), faults)
+/** Every span of time from one moment of a challenge to a later one, in microseconds. */
+const spansOf = (lesson: Lesson, challenge: Challenge) => {
+  const moments = pausesOf(lesson, challenge).slice(0, -1)
+  return moments.flatMap((at, nth) => moments.slice(nth + 1).map((end) => ({ at, for: end - at })))
 }
 
-/** The single faults that the search tries, without their durations. */
-export const candidateFaults = (runner: LessonRunner, lesson: Lesson, count = 48): readonly Fault[] => {
+/** A single fault that reaches the goal, and that a student can inject while the run waits. It has the syntax of `--faults`. */
+export const findPar = (runner: LessonRunner, lesson: Lesson): string | undefined => {
   const { challenge } = lesson
-  const { input } = runner.input(lesson, challenge.on)
-  if (isPuzzle(challenge)) return []
-  const { family } = challenge
-  const nodes = input.core
-  return startTimes(input, count).flatMap((at) =>
-    candidateKinds
-      .filter((kind) => family === undefined || faultShape(kind).family === family)
-      .flatMap((kind) => nodes.map((target): Fault => ({ id: "h1", kind, target, at }))),
+  if (isPuzzle(challenge)) return undefined
+  const nodes = runner.input(lesson, challenge.on).input.core
+  const candidates = spansOf(lesson, challenge).flatMap((span) =>
+    candidateKinds.flatMap((kind) => nodes.map((target) => formatFaults([{ id: "h1", kind, target, ...span }]))),
   )
-}
-
-/** The longest durations to try, in milliseconds. A longer fault usually does more harm, but one that outlasts the run may do none. */
-const maxDurations = [4000, 500, 60]
-
-/** The shortest single fault found within `timeoutMillis` that reaches the goal, in the syntax of `--faults`. */
-const findPar = (runner: LessonRunner, lesson: Lesson, timeoutMillis: number): string | undefined => {
-  const end = performance.now() + timeoutMillis
-  for (const longest of maxDurations) {
-    const found = findShortestFault(runner, lesson, longest, end)
-    if (found !== undefined) return formatFaults([found])
-  }
-  return undefined
-}
-
-/** Binary-searches the duration of each candidate that beats the best so far by 10 %. The result is good, but not always optimal. */
-const findShortestFault = (runner: LessonRunner, lesson: Lesson, longest: number, end: number): Fault | undefined => {
-  const reachesGoal = goalPredicate(runner, lesson)
-  let best: Fault | undefined
-  let millis = longest
-  for (const candidate of candidateFaults(runner, lesson)) {
-    if (performance.now() > end) break
-    const lasting = (length: number): Fault => ({ ...candidate, for: length * 1000 })
-    let high = best === undefined ? millis : Math.floor(millis * 0.9)
-    if (high < 1 || !reachesGoal([lasting(high)])) continue
-    for (let low = 0; high - low > 1; ) {
-      const middle = (low + high) >> 1
-      if (reachesGoal([lasting(middle)])) high = middle
-      else low = middle
-    }
-    millis = high
-    best = lasting(high)
-  }
-  return best
+  return candidates.find((fault) => Result.getOrUndefined(gradeAttempt(runner, lesson, fault))?.isMet)
 }
 
 /** The result of one check of a lesson, and its description. */
@@ -138,15 +90,24 @@ export function* proveTrials(runner: LessonRunner, lesson: Lesson): Generator<Pr
   yield proved(outcomes.size === 2, "at least one repair passes its trials, and at least one fails")
 }
 
-/** How long the search for a par may take, in milliseconds. */
-const parSearchMillis = 60_000
+/** Checks that a student can see and repeat the faults of the solution. `provePar` reports a solution that is invalid. */
+function* proveParIsVisible(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
+  const { challenge } = lesson
+  const solved = withStudentFaults(runner, lesson, challenge.par)
+  if (isPuzzle(challenge) || Result.isFailure(solved)) return
+  const spans = spansOf(lesson, challenge)
+  for (const fault of solved.success.faults)
+    if (!spans.some((span) => span.at === fault.at && span.for === (fault.for ?? span.for)))
+      yield proved(false, `${formatFaults([fault])} in par must start at one of the moments, and end at a later one`)
+}
 
 /** Yields the result of every check of a lesson. If `par` is empty, it searches for one. */
 export function* proveLesson(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
   yield* proveAnswers(runner, lesson)
   yield* provePar(runner, lesson)
+  yield* proveParIsVisible(runner, lesson)
   if (lesson.challenge.par === "") {
-    const par = findPar(runner, lesson, parSearchMillis)
+    const par = findPar(runner, lesson)
     yield proved(false, par === undefined ? "no single fault was found for par" : `write par: ${JSON.stringify(par)}`)
   }
   yield* proveTrials(runner, lesson)

@@ -127,7 +127,7 @@ export const coldCache: Lesson = {
     },
   ],
   challenge: {
-    goal: "Bring the site down permanently, with as short a fault as you can. Faults must come in the first 11 s.",
+    goal: "Bring the site down permanently, with one fault. Faults must come in the first 11 s.",
     on: { faults: "none" },
     moments: {
       "9s": "cache1 is warm, and serves most of the requests.",
@@ -143,7 +143,7 @@ export const coldCache: Lesson = {
       return `db drained its queue, in which queries waited up to ${formatDuration(1000 * millis)}`
     },
     control: { when: "with load shedding", design: { overload: "shed" } },
-    par: "crash:cache1@10s+1",
+    par: "crash:cache1@9s+1s",
     hints: [
       "Which node loses its contents in a crash?",
       "Crash cache1 between 8 s and 9.5 s, and restart it between 9.6 s and 10.5 s.",
@@ -167,7 +167,7 @@ export const coldCache: Lesson = {
   notes: [
     "Ask who has restarted a cache to fix an incident.",
     "db now gets over 3× the load that it can serve.",
-    "The cache was down for only 1 ms.",
+    "The cache was down for only a moment.",
   ],
 }
 

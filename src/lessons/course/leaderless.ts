@@ -44,7 +44,7 @@ export const quorums: Lesson = {
     reaches: [isStale, 1],
     whyMissed: whyNotStale("p2", "g3"),
     control: { when: "with R = 2 and W = 2", parameters: { r: 2, w: 2 } },
-    par: "isolate:n1@899+20",
+    par: "isolate:n1@890+50",
     hints: [
       "The replica that serves the read must miss the write.",
       "Isolate n1 between 800 ms and 890 ms, and reconnect it between 910 ms and 945 ms.",
@@ -116,7 +116,7 @@ export const sloppyQuorums: Lesson = {
     reaches: [isStale, 1],
     whyMissed: whyNotStale("p2", "g3"),
     control: { when: "with a strict quorum", design: { quorum: "strict" } },
-    par: "isolate:n3@2400+900,isolate:n4@2400+900",
+    par: "isolate:n3@2450+900,isolate:n4@2450+900",
     hints: [
       "Both nodes of the read must miss the write, and its hinted handoff.",
       "Isolate n3 and n4 between 2.4 s and 2.49 s, and reconnect them between 3.2 s and 3.39 s.",

@@ -75,7 +75,7 @@ export const dnsFailover: Lesson = {
         : `DNS dropped ${down.region} at ${formatDuration(down.at)}, and it returned or the cached records expired too soon`
     },
     control: { when: "with a TTL of 1 s", parameters: { ttl: 1000 } },
-    par: "crash:us-east@120s+59s",
+    par: "crash:us-east@120s+90s",
     hints: [
       "A name server cannot recall a record that is cached.",
       "Crash us-east between 118 s and 122 s, and restart it between 200 s and 225 s.",

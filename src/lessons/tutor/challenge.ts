@@ -30,9 +30,6 @@ import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type
 /** A millisecond, in microseconds. */
 const milli = 1000
 
-/** Explains why the solution's times differ from those of the last hint. */
-const aboutPar = "This is the shortest known solution. The hint's times are easier to hit."
-
 /** Rounds a fault to whole milliseconds, so that its text replays the same run. */
 const rounded = ({ at, for: lasting, ...fault }: Fault): Fault => ({
   ...fault,
@@ -171,9 +168,9 @@ export class ChallengeStep implements StepHandler {
 
   /** The line with the student's score so far or its grade, and the scores to beat. */
   get #scoreLine(): TutorLine {
-    const { lesson, runner, display } = this.#context
+    const { lesson, runner } = this.#context
     const [faults, attempt, best, par] = [this.#faults, this.#attempt, this.#score, parOf(runner, lesson)]
-    const score = attempt?.score ?? scoreOfFaults(faults, display.head)
+    const score = attempt?.score ?? scoreOfFaults(faults)
     const verdict = this.#grade === undefined ? "" : attempt?.isMet === true ? "  ✔ reached" : "  ✗ not reached"
     const record = best === undefined || this.#best === attempt?.solution ? "" : `; your best: ${formatScore(best)}`
     return {
@@ -221,7 +218,6 @@ export class ChallengeStep implements StepHandler {
       ...(shown === undefined ? [] : [{ lead: "Hint", text: shown, look: "accent" } as const]),
       blankLine,
       ...(this.#hasEnded || this.#isShown ? [] : [{ text: help, look: "dim" } as const]),
-      ...(this.#isShown && this.#hintsShown === 2 ? [{ text: aboutPar, look: "dim" } as const] : []),
     ]
   }
 
