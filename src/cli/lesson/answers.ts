@@ -1,5 +1,6 @@
 /** A learner's answers: grading those that are given as flags, and saving progress to a file. */
 
+import { createHash } from "node:crypto"
 import { existsSync } from "node:fs"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
@@ -13,6 +14,7 @@ import {
   gradeAttempt,
   gradeRepair,
   indexOfLetter,
+  isPuzzle,
   isValidSubmission,
   type Lesson,
   type LessonProgress,
@@ -79,7 +81,18 @@ export const gradeAnswers = (
     return { lines: [title, ...grades.flatMap(({ lines }) => lines)], isRight: grades.every(({ isRight }) => isRight) }
   })
 
+/** A hash of the texts to which a submission refers. A letter means nothing without its question and its options. */
+const editionOf = ({ questions, challenge, repairs }: Lesson): string => {
+  const texts = [
+    questions.map(({ prompt, answers }) => [prompt, answers.map(({ text }) => text)]),
+    [challenge.goal, isPuzzle(challenge) ? challenge.pieces : []],
+    repairs.map(({ text }) => text),
+  ]
+  return createHash("sha256").update(JSON.stringify(texts)).digest("hex").slice(0, 12)
+}
+
 const Entry = Schema.Struct({
+  edition: Schema.optionalKey(Schema.String),
   next: Schema.optionalKey(Schema.Literals(lessonSteps)),
   isOver: Schema.Boolean,
   answers: Schema.optionalKey(Schema.String),
@@ -89,6 +102,10 @@ const Entry = Schema.Struct({
 })
 /** Progress is keyed by name, because the numbers of lessons may change. */
 const File = Schema.fromJsonString(Schema.Record(Schema.String, Entry))
+
+/** If the lesson has changed since its entry was saved, the submission is dropped. A finished lesson stays finished. */
+const progressOf = (lesson: Lesson, { edition, ...saved }: typeof Entry.Type = noProgress): LessonProgress =>
+  edition === editionOf(lesson) ? saved : { isOver: saved.isOver, seconds: saved.seconds }
 
 /** Progress is saved below the working directory. */
 const file = ".snowglobe/lessons.json"
@@ -102,9 +119,9 @@ export interface ProgressStore {
 export const openProgressStore: Effect.Effect<ProgressStore, UsageError> = Effect.gen(function* () {
   let all = existsSync(file) ? yield* Schema.decodeEffect(File)(yield* readText(file)) : {}
   return {
-    notesOf: ({ name }) => all[name] ?? noProgress,
-    keep: ({ name }, notes) => {
-      all = { ...all, [name]: notes }
+    notesOf: (lesson) => progressOf(lesson, all[lesson.name]),
+    keep: (lesson, notes) => {
+      all = { ...all, [lesson.name]: { ...notes, edition: editionOf(lesson) } }
       try {
         writeState(file, `${JSON.stringify(all, undefined, 2)}\n`)
       } catch {
