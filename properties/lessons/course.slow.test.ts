@@ -1,7 +1,8 @@
 /** Tests the text of the built-in course, without running it. proofs.slow.test.ts runs every lesson. */
-import { existsSync } from "node:fs"
+import { existsSync, globSync, readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { isPuzzle, type Lesson, lessons } from "#lessons"
+import { formatSummary, isPuzzle, type Lesson, lessons } from "#lessons"
 
 /** The text that a student reads, apart from the definitions and the references. */
 const textOf = ({ title, intro, questions, challenge, requirements, repairs, trials, rule }: Lesson): string =>
@@ -30,6 +31,16 @@ describe.each(lessons)("$name", (lesson) => {
     expect(existsSync(new URL(`../../${lesson.file}`, import.meta.url))).toBe(true)
   })
 
+  const { property, exercises = [] } = lesson
+
+  if (property !== undefined)
+    it("ends with its exercises, and with a property that its file has", () => {
+      const source = readFileSync(new URL(`../../${property.file}`, import.meta.url), "utf8")
+      expect(source).toContain(`test("${property.name}",`)
+      const summary = formatSummary(lesson).join(" ").replace(/ +/g, " ")
+      for (const text of [property.name, property.file, ...exercises]) expect(summary).toContain(text)
+    })
+
   it("has a different value for each answer to a question", () => {
     for (const { answers } of lesson.questions)
       expect(new Set(answers.map(({ value }) => value)).size).toBe(answers.length)
@@ -39,6 +50,11 @@ describe.each(lessons)("$name", (lesson) => {
 describe("the course", () => {
   it("has a different name for each lesson", () => {
     expect(new Set(lessons.map(({ name }) => name)).size).toBe(lessons.length)
+  })
+
+  it("leads to every exercise, and to no other file", () => {
+    const files = globSync("demos/exercises/*/exercise.ts", { cwd: fileURLToPath(new URL("../..", import.meta.url)) })
+    expect(new Set(lessons.flatMap(({ exercises = [] }) => exercises))).toEqual(new Set(files))
   })
 
   it("defines the standard terms", () => {

@@ -74,10 +74,13 @@ export const firstFailedTrial = (
 export const definitionsOf = ({ concepts }: Lesson): readonly TutorLine[] =>
   Object.entries(concepts).map(([term, text]) => ({ lead: `${term}:`, text, isInline: true }))
 
-export const referencesOf = ({ example, read, file }: Lesson): readonly TutorLine[] =>
-  Object.entries({ "In practice": example, Read: read, Code: file }).flatMap(([lead, text]) =>
+export const referencesOf = ({ example, read, file, exercises = [], property }: Lesson): readonly TutorLine[] => [
+  ...Object.entries({ "In practice": example, Read: read, Code: file }).flatMap(([lead, text]) =>
     text === undefined ? [] : { lead, text },
-  )
+  ),
+  ...(property ? [{ lead: "Property", text: `“${property.name}”, in ${property.file}` }] : []),
+  ...exercises.map((text) => ({ lead: "Exercise", text })),
+]
 
 /** The student's current step and best score in a lesson. */
 export const formatLessonProgress = (

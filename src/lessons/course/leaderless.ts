@@ -68,6 +68,10 @@ export const quorums: Lesson = {
   example: "In Apache Cassandra, QUORUM for both reads and writes gives R + W > N. The level ONE for both does not.",
   read: "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store (2007)",
   file: "src/systems/dynamo/dynamo.ts",
+  property: {
+    file: "properties/leaderless-quorums.test.ts",
+    name: "with R + W > N, a read returns the acknowledged write",
+  },
   notes: [
     "Draw 3 replicas, and circle the ones that each operation waits for.",
     "The 2 circles do not overlap.",
@@ -135,6 +139,10 @@ export const sloppyQuorums: Lesson = {
   example: "Riak uses sloppy quorums by default. Its options PR and PW demand responses from a key's own replicas.",
   read: "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store (2007)",
   file: "src/systems/dynamo/extensions/hinted-handoff.ts",
+  property: {
+    file: "properties/leaderless-quorums.test.ts",
+    name: "reads are fresh, deleted values stay deleted, and every other invariant holds",
+  },
   notes: [
     "The previous lesson said that R + W > N is enough.",
     "The write has 2 copies, but not on 2 owners.",

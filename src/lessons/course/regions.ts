@@ -93,6 +93,11 @@ export const dnsFailover: Lesson = {
     "Each health checker of Amazon Route 53 probes every 30 s or 10 s. AWS recommends a TTL of at most 60 s for records that have health checks.",
   read: "Jung et al., DNS Performance and the Effectiveness of Caching (2002)",
   file: "src/systems/geodns/name-server.ts",
+  exercises: ["demos/exercises/failover/exercise.ts"],
+  property: {
+    file: "properties/geodns-failover.test.ts",
+    name: "after its region fails, a client reaches another one within the detection time plus the TTL",
+  },
   notes: [
     "DNS failover is often described as instant.",
     "First the probes must fail, and then the cached records must expire.",
