@@ -94,7 +94,7 @@ describe("a key", () => {
     ["\t", ["tab"]],
     ["\u001b[Z", ["shift+tab"]],
     ["\u001b", ["escape"]],
-    ["\u001b\u001b", ["escape"]],
+    ["\u001b\u001b", ["escape", "escape"]],
     ["\u007f", ["backspace"]],
     ["\b", ["backspace"]],
     ["\u001b[3~", ["delete"]],

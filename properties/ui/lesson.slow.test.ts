@@ -73,7 +73,7 @@ describe("a challenge", () => {
 
   it("offers no other scenario", () => {
     const learner = open(named("quorums"))
-    learner.press("p")
+    learner.press("n")
     expect(learner.guide.scene().scene.overlay).toBeUndefined()
   })
 

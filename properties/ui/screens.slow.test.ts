@@ -1,26 +1,28 @@
 /** Tests of every screen in the Ink application, as a terminal emulator shows it. */
+
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import type { FunctionComponent } from "react"
 import { describe, expect, it } from "vitest"
-import { LessonRunner, lessons, noProgress } from "#lessons"
+import { LessonRunner, lessons } from "#lessons"
 import { scenarioNamed, scenarios } from "#systems"
 import { parseTalk } from "../../src/cli/lesson/talk-file.ts"
 import { runApp } from "../../src/ui/app.tsx"
 import { bindings } from "../../src/ui/controls/key-bindings.ts"
-import { Course } from "../../src/ui/lesson/course.ts"
 import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
+import { Navigator } from "../../src/ui/navigator.ts"
 import type { SceneProps } from "../../src/ui/scene.ts"
-import { CourseScreen } from "../../src/ui/screens/lesson.tsx"
 import { RunScreen } from "../../src/ui/screens/run.tsx"
 import { SearchScreen } from "../../src/ui/screens/search.tsx"
 import { TalkScreen } from "../../src/ui/screens/talk.tsx"
+import { TopScreen } from "../../src/ui/screens/top.tsx"
 import { show } from "../../src/ui/show.tsx"
 import { type ScreenModel, Store } from "../../src/ui/store.ts"
 import { eventually } from "../support/eventually.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { playbackOf } from "../tools/headless.ts"
 import { canvasOf } from "../tools/ink-frame.ts"
+import { navigatorOptions } from "./navigation.fixtures.ts"
 import { lasts, openScenario } from "./scenes.ts"
 import { fakeTerminal } from "./terminal/fake.ts"
 
@@ -63,7 +65,7 @@ const describeScreen = <Scene>(
       await eventually(() => expect(isMoving).toBe(false))
       const [last, writes] = [await text(), written.length]
       expect(last).toMatch(ending)
-      stdin.write("j")
+      stdin.write("J")
       expect([await text(), written.length]).toEqual([last, writes])
       expect(all(), "playing never clears the screen").not.toContain("[2J")
     })
@@ -91,18 +93,19 @@ describeScreen("a run", RunScreen, [["x"], /Why .*Fix|Fix .*Why/s], () =>
   openScenario(scenario.name, {}, { scenarios: [scenario] }),
 )
 
-describeScreen("a lesson", CourseScreen, [["enter", "space", "a"], /2 WATCH/], () => {
-  const some = lessons.filter(({ name }) => name === "quorums")
-  return new Course({
-    lessons: some,
-    runner,
-    scenarios,
-    now,
-    notesOf: () => noProgress,
-    keep: () => {},
-    share: () => "",
-  })
-})
+describeScreen(
+  "a lesson",
+  TopScreen,
+  [["enter", "space", "a"], /2 WATCH/],
+  () => new Navigator({ ...navigatorOptions("lessons"), lessons: lessons.filter(({ name }) => name === "quorums") }),
+)
+
+describeScreen(
+  "the systems",
+  TopScreen,
+  [["escape"], /WAL replication/],
+  () => new Navigator(navigatorOptions("lessons")),
+)
 
 describeScreen("a talk", TalkScreen, [["space"], /Price/], () => {
   const talk = "section Quorums\nquorums summary\nquorums predict"
@@ -117,7 +120,7 @@ describeScreen("a search", SearchScreen, [[], /COUNTEREXAMPLE/], () => {
 
 it("the mouse selects a node, seeks on the timeline, and scrolls the trace", async () => {
   const { io, text, stdin } = fakeTerminal(120, 40)
-  void show({ ...io, scenario, scenarios, recent: [], session: { lasts } })
+  void show({ ...io, ...navigatorOptions({ _tag: "run", scenario, session: { lasts } }) })
   const point = (button: number, x: number, y: number) => stdin.write(`\u001b[<${button};${x + 1};${y + 1}M`)
   const rows = (await text()).split("\n")
   const y = rows.findIndex((row) => row.includes(" n2 "))

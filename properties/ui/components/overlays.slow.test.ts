@@ -77,7 +77,6 @@ describe("a menu", () => {
   it.each([
     ["f", true],
     ["d", true],
-    ["p", false],
     [":", false],
   ])("of the key %s leaves the nodes visible: %s", (key, isVisible) => {
     const controller = press(scenes["the opening"](), key)

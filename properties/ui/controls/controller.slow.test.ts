@@ -4,7 +4,7 @@ import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Kind } from "#simulator/kernel"
-import { decodeToken, encodeToken, nameOfFault, Run, run, type Scenario } from "#simulator/run"
+import { decodeToken, nameOfFault, Run, run, type Scenario } from "#simulator/run"
 import { type FaultKind, faultKinds, targetsOneMessage } from "#simulator/world"
 import { scenarios } from "#systems"
 import type { Controller } from "../../../src/ui/controls/controller.ts"
@@ -302,28 +302,10 @@ describe("navigation", () => {
     expect(press(controller, "w").scene().overlay).toBeUndefined()
   })
 
-  it("finds scenarios and earlier sessions by their descriptions", () => {
-    const input = scenario("replication/failover").script(7)
-    const token = encodeToken(input, "0123456789abcdef", scenario("replication/failover")) ?? ""
-    const recent = [
-      { token: "sg1.nonsense", words: "from another age" },
-      { token, words: "a primary that came back" },
-    ]
-    const controller = openScenario(first, {}, { recent, now: undefined })
-    expect(labelsOf(press(controller, "p", "/", ..."qqq"))).toEqual([])
-    press(controller, "backspace", "backspace", "backspace", ..."share one queue")
-    expect(labelsOf(controller)).toEqual(["queue/competing-consumers"])
-    expect(labelsOf(press(controller, "escape", "/", ..."came back"))).toEqual(["replication/failover"])
-    press(controller, "enter")
-    expect([controller.session.scenario.name, controller.session.run.input]).toEqual(["replication/failover", input])
-  })
-
-  it("searches commands, scenarios, designs and faults together, and ranks name matches first", () => {
+  it("searches commands, designs and faults together, and ranks name matches first", () => {
     const controller = openScenario(first, {}, { now: undefined })
     expect(labelsOf(press(controller, ":", ..."ack=q"))[0]).toBe("ack=quorum")
     expect(faultsOf(press(controller, "escape", ":", ..."isolate", "enter"))).toEqual(["isolate:n1"])
-    press(controller, ":", ..."torn-tail", "enter")
-    expect(controller.session.scenario.name).toBe("replication/torn-tail")
   })
 
   it("copies a command that replays the session", () => {
@@ -340,13 +322,6 @@ describe("navigation", () => {
     expect(run(controller.session.scenario, input).digest.slice(0, 8)).toBe(digest)
     expect(input.faults).toEqual(controller.session.run.input.faults)
   })
-})
-
-it("the scenario menu starts with the cluster and the main systems, and has only their storms", () => {
-  const { items } = menu(press(openScenario(first), "p"))
-  const main = ["cluster", "replication", "ring", "dynamo", "queue", "projection", "geodns"]
-  expect(items.flatMap(({ label, isHeading }) => (isHeading ? label : [])).slice(0, 7)).toEqual(main)
-  expect(items.flatMap(({ label }) => /^(.*)\/storm$/.exec(label)?.[1] ?? [])).toEqual(main)
 })
 
 it("a fault has the same name on its key as in the menu", () => {

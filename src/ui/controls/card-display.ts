@@ -82,14 +82,14 @@ export class CardDisplay {
     return this.shown?.card.fix !== undefined && !showsBothSides(size)
   }
 
-  /** The keys of the card that is on the screen. */
-  hints(size: Size): readonly KeyHint[] {
+  /** The keys of the card that is on the screen. `next` has the key of the next scenario, if there is one. */
+  hints(size: Size, next: readonly KeyHint[]): readonly KeyHint[] {
     const [left, right] =
       this.shown?.card.problem.tone === "bad" ? ["the problem", "the fix"] : ["the first run", "the other run"]
     return [
       ...(this.#narrator.change === undefined ? [] : [hint("enter", `play ${right}`)]),
       hint("d", this.flipsSides(size) ? `show ${this.#side === "fix" ? left : right}` : "designs"),
-      ...[hint("esc", "close"), hint("r", "restart"), hint(":", "source, report")],
+      ...[...next, hint("r", "restart"), hint(":", "source, report")],
     ]
   }
 }

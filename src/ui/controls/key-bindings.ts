@@ -4,7 +4,7 @@ import type { FaultKind } from "#simulator/world"
 import { formsOf } from "./call-forms.ts"
 import { callMenu, memberMenu, partitionMenu, sizeParameters } from "./cluster-menus.ts"
 import type { Commands } from "./commands.ts"
-import { commandMenu, designMenu, faultKeys, faultMenu, scenarioMenu } from "./menus.ts"
+import { commandMenu, designMenu, faultKeys, faultMenu } from "./menus.ts"
 import { sendDefault, switchTraffic } from "./request-actions.ts"
 
 export interface Binding {
@@ -201,12 +201,12 @@ export const bindings: readonly Binding[] = [
   },
   {
     group: "session",
-    keys: ["p"],
-    shown: "p",
-    hint: "scenarios",
-    description: "open another scenario",
+    keys: ["n"],
+    shown: "n",
+    description: "open the next scenario (esc goes up to the home screen)",
     keepsCard: true,
-    act: (controller) => controller.overlays.open(scenarioMenu(controller)),
+    disabledReason: ({ options }) => (options.navigation?.next ? undefined : "No scenario follows this run."),
+    act: ({ options }) => options.navigation?.next?.open(),
   },
   {
     group: "session",

@@ -1,27 +1,20 @@
-/** Text search: the input field of a filter, and the fuzzy ranking of menu rows. */
+/** Text search: the input field of a filter, and the ranking of menu rows. */
 import type { MenuItem } from "../scene.ts"
 
-/** Whether `letters` is a subsequence of the text. */
-const isSubsequence = (text: string, letters: string): boolean => {
-  let at = 0
-  for (const letter of letters) {
-    at = text.indexOf(letter, at) + 1
-    if (at === 0) return false
-  }
-  return true
-}
+/** A row may also have a name on the command line. */
+type Searchable = MenuItem & { readonly name?: string }
 
-/** Ranks a row, best first: label prefix, label substring, description substring, label subsequence. Infinity means no match. */
-const rankOf = ({ label, description }: MenuItem, query: string): number => {
-  const name = label.toLowerCase()
-  if (name.startsWith(query)) return 0
-  if (name.includes(query)) return 1
-  if (description.toLowerCase().includes(query)) return 2
-  return isSubsequence(name, query.replaceAll(" ", "")) ? 3 : Number.POSITIVE_INFINITY
+/** Ranks a row, best first: label prefix, label substring, every word anywhere in the row. Infinity means no match. */
+const rankOf = ({ label, description, name = "" }: Searchable, query: string): number => {
+  const title = label.toLowerCase()
+  if (title.startsWith(query)) return 0
+  if (title.includes(query)) return 1
+  const text = `${label} ${name} ${description}`.toLowerCase()
+  return query.split(" ").every((word) => text.includes(word)) ? 2 : Number.POSITIVE_INFINITY
 }
 
 /** Returns the matching rows, best first. An empty query returns all rows, including headings. */
-export const search = <Item extends MenuItem>(rows: readonly Item[], typed: string): readonly Item[] => {
+export const search = <Item extends Searchable>(rows: readonly Item[], typed: string): readonly Item[] => {
   const query = typed.trim().toLowerCase()
   if (query === "") return rows
   return rows

@@ -297,6 +297,12 @@ export class Tour {
     this.play(0)
   }
 
+  /** Whether the last beat has ended, in which the counterexample is replayed with the fix. */
+  get isFinished(): boolean {
+    const { name, result } = this.#beat
+    return !this.#session.open && name === "fix" && result !== undefined
+  }
+
   /** The design for a search. It is without the fix, which would leave nothing to find. */
   get searchedDesign(): Design {
     const { design } = this.#session.run.input
@@ -357,7 +363,7 @@ export class Tour {
           "You chose this outage. Press s to let a property-based test find one.",
           [hint("s", "search"), ...more, ...(player.isPlaying ? [play] : [hint("space", "continue")])],
         ]
-      : ["That was the first minute. Press p to choose another scenario.", [hint("p", "scenarios"), ...more]]
+      : ["That was the first minute. Press Esc for all systems and lessons.", more]
   }
 
   /** What the tour adds to the board, and the keys of the moment. */

@@ -2,6 +2,7 @@
  * The controller of a lesson. It shows the tutor's text next to the run, and forwards keys to the run when the step
  * allows it.
  */
+
 import {
   blankLine,
   hint,
@@ -24,6 +25,7 @@ import { SlicedComputation } from "../controls/background-work.ts"
 import { Controller, type ControllerOptions } from "../controls/controller.ts"
 import { bindingOf } from "../controls/key-bindings.ts"
 import { type SideName, showsBothSides } from "../diagrams/card.ts"
+import type { Navigation } from "../navigation.ts"
 import type { Scene } from "../scene.ts"
 import { Session } from "../session/session.ts"
 import type { Size } from "../terminal/canvas.ts"
@@ -36,6 +38,8 @@ interface GuideOptions extends Omit<TutorOptions, "display"> {
   readonly now?: () => number
   /** The size of the screen, until `resize` is called. */
   readonly size?: Size
+  /** It is absent in a talk. */
+  readonly navigation?: Navigation
 }
 
 /** Everything that one frame of a lesson shows. */
@@ -62,7 +66,7 @@ const showsWholeSummary = ({ width, height }: Size): boolean => showsBothSides({
 /** Whether a key only navigates. No key opens a card, or moves the time of an open question, because both give answers away. */
 const isNavigationKey = (key: string, step: LessonStep): boolean => {
   const group = key === "enter" || key === "r" ? undefined : bindingOf(key)?.group
-  return key === "escape" || group === "look" || (group === "time" && step !== "predict")
+  return group === "look" || (group === "time" && step !== "predict")
 }
 
 export class Guide {
@@ -71,6 +75,7 @@ export class Guide {
   readonly #isInTalk: boolean
   readonly #stage: LessonStage
   readonly #tutor: Tutor
+  readonly #navigation: Navigation | undefined
   readonly #now: GuideOptions["now"]
   /** The card of the last step, which is computed when that step is reached. */
   readonly #summary: SlicedComputation<Card | undefined>
@@ -79,7 +84,8 @@ export class Guide {
   /** Whether the learner has quit, or asked for the next lesson. */
   exit: "no" | "quit" | "next" = "no"
 
-  constructor({ number, scenarios, now, size, ...options }: GuideOptions) {
+  constructor({ number, scenarios, now, size, navigation, ...options }: GuideOptions) {
+    this.#navigation = navigation
     this.#lesson = options.lesson
     this.#number = number
     this.#isInTalk = options.share === undefined
@@ -114,15 +120,33 @@ export class Guide {
     return isSummaryAwaited || this.#stage.controller.work() || this.#tutor.work()
   }
 
+  get hasQuit(): boolean {
+    return this.exit === "quit"
+  }
+
+  /** Whether Esc closes something within the run on the screen. */
+  get usesEscape(): boolean {
+    const { controller } = this.#stage
+    const showsRun = this.#tutor.step !== "summary" && !this.#tutor.isTextOnly
+    return showsRun ? controller.usesEscape : controller.overlays.isOpen
+  }
+
+  /** Opens the next lesson, or the home screen after the last one. */
+  #finish(): void {
+    this.exit = "next"
+    if (this.#navigation?.next === undefined) this.#navigation?.goHome()
+    else this.#navigation.next.open()
+  }
+
   press(key: string): void {
     const { controller } = this.#stage
     const { overlay, typing } = controller.scene()
-    if (overlay !== undefined || typing) controller.press(key)
+    if (overlay !== undefined || typing || key === "escape") controller.press(key)
     else if (key === "q" || key === "ctrl+c") this.exit = "quit"
-    // Another scenario or a search would replace the run that the lesson describes.
-    else if (this.#tutor.press(key) || key === "p" || key === "s") return
+    // A search would replace the run that the lesson describes.
+    else if (this.#tutor.press(key) || key === "s") return
     else if (this.#tutor.step === "summary") {
-      if ((key === "space" || key === "enter") && !this.advance()) this.exit = "next"
+      if ((key === "space" || key === "enter") && !this.advance()) this.#finish()
       else if (key === "left") this.#page = Math.max(0, this.#page - 1)
     } else if (this.#tutor.isOpen || isNavigationKey(key, this.#tutor.step)) controller.press(key)
   }

@@ -155,10 +155,15 @@ export class Presenter {
     return this.#advance() || this.#turnTo(this.#next)
   }
 
+  /** Whether Esc ends the black screen, or closes something within the slide. */
+  get usesEscape(): boolean {
+    return this.#isBlack || (!(this.#shown instanceof Playback) && this.#shown?.usesEscape === true)
+  }
+
   press(key: string): void {
     if (key === "space" || key === "pagedown") this.next()
     else if (key === "pageup") this.#turnTo(this.#nth - 1)
-    else if (key === ".") this.#isBlack = !this.#isBlack
+    else if (key === "." || (key === "escape" && this.#isBlack)) this.#isBlack = !this.#isBlack
     else if (key === "q" || key === "ctrl+c") this.hasQuit = true
     else this.#shown?.press(key)
   }

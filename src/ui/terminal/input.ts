@@ -49,7 +49,8 @@ export const keysOf = (input: string, key: Key): readonly string[] => {
   const name = named.find(([flag]) => key[flag])?.[1]
   const names = name === undefined ? Array.from(input).flatMap(nameOf) : [(key.shift ? "shift+" : "") + name]
   // Ink reports a double escape as alt+escape.
-  const held = (key.ctrl ? "ctrl+" : "") + (key.meta && name !== "escape" ? "alt+" : "")
+  if (key.meta && name === "escape") return [name, name]
+  const held = (key.ctrl ? "ctrl+" : "") + (key.meta ? "alt+" : "")
   return names.map((each) => held + each)
 }
 
