@@ -12,7 +12,7 @@ export const lostWrite: Lesson = {
   scenario: "register/storm",
   design: { write: "in-memory" },
   faults: "crash:server@1s+100",
-  invariant: "linearizable",
+  rule: { kind: "safety", text: "A read sees the last acknowledged write.", invariant: "linearizable" },
   questions: [
     {
       prompt: "The server crashes and restarts. Does every read return the latest write?",
@@ -26,20 +26,18 @@ export const lostWrite: Lesson = {
     },
   ],
   challenge: {
-    goal: "Make the server lose a write.",
+    setting: "The scripted crash is gone.",
     on: { faults: "none" },
     moments: { "1s": "The clients keep writing and reading.", "1.1s": "A client will soon read the value again." },
     until: "2s",
-    reaches: [violations("linearizable"), 1],
     control: { when: "with durable writes", design: { write: "durable" } },
     par: "crash:server@1s+100",
     hints: ["Which node loses its memory in a crash?", "Crash server at 1 s, and restart it at 1.1 s."],
   },
-  requirements: [{ text: "Every read returns the latest acknowledged write.", invariant: "linearizable" }],
   repairs: [
     { text: "acknowledge once it is in memory", design: { write: "in-memory" } },
     { text: "acknowledge once it is on disk", design: { write: "durable" } },
   ],
   trials: [{ text: "the server crashes", faults: "crash:server@1s+100" }],
-  rule: "Acknowledge a write only after it is on disk, where it survives a crash.",
+  takeaway: "Acknowledge a write only after it is on disk, where it survives a crash.",
 }

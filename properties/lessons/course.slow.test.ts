@@ -5,12 +5,22 @@ import { describe, expect, it } from "vitest"
 import { formatSummary, isPuzzle, type Lesson, lessons } from "#lessons"
 
 /** The text that a student reads, apart from the definitions and the references. */
-const textOf = ({ title, intro, questions, challenge, requirements, repairs, trials, rule }: Lesson): string =>
+const textOf = ({
+  title,
+  intro,
+  questions,
+  challenge,
+  rule,
+  requirements = [],
+  repairs,
+  trials,
+  takeaway,
+}: Lesson): string =>
   [
-    ...[title, intro, rule, challenge.goal, ...challenge.hints],
+    ...[title, intro, takeaway, ...challenge.hints],
     ...questions.flatMap(({ prompt, answers }) => [prompt, ...answers.flatMap(({ text, because }) => [text, because])]),
-    ...(isPuzzle(challenge) ? challenge.pieces : []),
-    ...[...requirements, ...repairs, ...trials].map(({ text }) => text),
+    ...(isPuzzle(challenge) ? [challenge.goal, ...challenge.pieces] : [challenge.setting]),
+    ...[rule, ...requirements, ...repairs, ...trials].map(({ text }) => text),
   ]
     .join("\n")
     .toLowerCase()
@@ -24,8 +34,8 @@ describe.each(lessons)("$name", (lesson) => {
     expect(terms.filter((term) => !textOf(lesson).includes(term.toLowerCase()))).toEqual([])
   })
 
-  it("ends with a rule in one sentence, an example, a reference and a file that exists", () => {
-    expect(lesson.rule).toMatch(/^(?!.*\. [A-Z]).{20,149}\.$/)
+  it("ends with a takeaway in one sentence, an example, a reference and a file that exists", () => {
+    expect(lesson.takeaway).toMatch(/^(?!.*\. [A-Z]).{20,149}\.$/)
     expect(lesson.example).toMatch(/\.$/)
     expect(lesson.read).toMatch(/\d{4}/)
     expect(existsSync(new URL(`../../${lesson.file}`, import.meta.url))).toBe(true)

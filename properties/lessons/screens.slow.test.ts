@@ -1,22 +1,11 @@
 /** Reads every lesson and the built-in talk on an 80×24 screen, and compares their sentences with the run that is shown. */
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import {
-  gradeAnswer,
-  isPuzzle,
-  type Lesson,
-  LessonRunner,
-  type LessonStep,
-  lessons,
-  noProgress,
-  pausesOf,
-} from "#lessons"
+import { gradeAnswer, isPuzzle, type Lesson, LessonRunner, type LessonStep, lessons, noProgress } from "#lessons"
 import { type Input, resolveSetup, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 import { findPhrase } from "#ui/board"
 import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
-import { withStudentFaults } from "../../src/lessons/grading.ts"
-import { ProgressMeter } from "../../src/lessons/tutor/progress-meter.ts"
 import { Guide, type LessonScene } from "../../src/ui/lesson/lesson-controller.ts"
 import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
 import type { Canvas } from "../../src/ui/terminal/canvas.ts"
@@ -127,7 +116,8 @@ describe.each(lessons)("$name", (lesson) => {
       for (const key of ["space", "enter", "right", "end"]) guide.press(key)
       expect(picture(), "Only an answer continues the run.").toEqual(before)
       // A wrong answer has the longest text, which leaves the least room for the picture.
-      for (const key of [answers[0]?.rightIf === undefined ? "b" : "a", "space"]) guide.press(key)
+      guide.press(answers[0]?.rightIf === undefined ? "b" : "a")
+      while (guide.advance());
       checkQuestion(runner, lesson, nth, before, picture())
       guide.press("space")
     }
@@ -158,31 +148,6 @@ describe.each(lessons)("$name", (lesson) => {
       guide.press(key)
       expect(textOf(guide.scene())).toMatch(new RegExp(`${shortcut.source} (all of )?${node}\\b`))
     }
-  })
-
-  it("shows the quantity of its goal, which reaches the goal only with faults, and before the attempt ends", () => {
-    const guide = open("break it")
-    /** The lines about the quantity, from now until the attempt ends. */
-    const readings = () => {
-      const all = []
-      for (let frames = 0; frames < 2000; frames++) {
-        const isMoving = guide.frame(100)
-        const line = guide.scene().lines.find(({ lead }) => lead === "So far")
-        if (line === undefined || !guide.scene().hints.some(({ keys }) => keys === "f")) break
-        all.push(line)
-        if (!isMoving) guide.press("space")
-      }
-      return all
-    }
-    settle(guide)
-    expect(String(lessonFrameOf(guide, width, height))).toMatch(/^ So far +\w/m)
-    expect(readings().filter(({ look }) => look === "ok")).toEqual([])
-    // The grade is that of the whole run, so this checks that the outcome is on the screen when it is announced.
-    const meter = new ProgressMeter(challenge.reaches[0])
-    const solved = Result.getOrThrow(withStudentFaults(new LessonRunner(scenarios), lesson, challenge.par))
-    do meter.follow("par", () => solved, pausesOf(lesson, challenge).at(-1) ?? 0)
-    while (meter.isBehind)
-    expect(meter.reading?.value, meter.reading?.text).toBeGreaterThanOrEqual(challenge.reaches[1])
   })
 })
 

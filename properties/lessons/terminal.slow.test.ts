@@ -50,7 +50,7 @@ describe.concurrent("in a terminal", () => {
     terminal.press(`${wrong} `)
     await until("Not in this run.")
     terminal.press("y")
-    await until("This is that run.")
+    await until("This is another run.")
 
     terminal.press(" ")
     await until("nothing yet")

@@ -20,27 +20,49 @@ export const settle = (model: Guide | Presenter): void => {
   throw new Error("The screen does not come to rest.")
 }
 
+/** Presses keys, and yields the screen at each stop of the run that then plays. */
+function* after(guide: Guide, label: string, ...keys: readonly string[]): Generator<RestingScreen> {
+  for (const key of keys) guide.press(key)
+  for (settle(guide); guide.scene().lines.some(({ lead }) => lead === "Paused"); settle(guide)) {
+    yield { label: `${label}, paused`, guide }
+    guide.press("space")
+  }
+  yield { label, guide }
+}
+
+/** Answers a question, and skips its run. */
+const skipToAnswer = (guide: Guide, letter: string): void => {
+  guide.press(letter)
+  while (guide.advance());
+}
+
 /** Yields the resting screens of a lesson. `number` is the lesson's position in the course. */
 export function* walk(runner: LessonRunner, lesson: Lesson, number: number, size: Size): Generator<RestingScreen> {
   const options = { lesson, number, runner, scenarios, size, keep: () => {}, share: () => "…", now: () => 0 }
-  const guide = new Guide({ ...options, notes: noProgress })
-  const after = (label: string, ...keys: readonly string[]): RestingScreen => {
-    for (const key of keys) guide.press(key)
-    settle(guide)
-    return { label, guide }
-  }
-  yield after("intro")
+  const open = () => new Guide({ ...options, notes: noProgress })
+  const guide = open()
+  yield* after(guide, "intro")
   for (const [nth, { answers }] of lesson.questions.entries()) {
-    yield after(`predict ${nth + 1}`, "space")
-    yield after(`watch ${nth + 1}`, letterOf(answers.findIndex(({ rightIf }) => rightIf !== undefined)))
-    yield after(`other run ${nth + 1}`, "y")
+    const [first = "a", ...others] = answers.flatMap(({ rightIf }, each) => (rightIf ? letterOf(each) : []))
+    yield* after(guide, `predict ${nth + 1}`, "space")
+    yield* after(guide, `watch ${nth + 1}`, first)
+    yield* after(guide, `other run ${nth + 1}${first}`, "y")
+    // An answer cannot be changed, so each further one needs another student.
+    for (const letter of others) {
+      const other = open()
+      for (const given of "a".repeat(nth) + letter) {
+        other.press("space")
+        skipToAnswer(other, given)
+      }
+      yield* after(other, `other run ${nth + 1}${letter}`, "y")
+    }
   }
-  yield after(isPuzzle(lesson.challenge) ? "puzzle" : "challenge", "space")
-  yield after("hint", "?", "?")
-  yield after("solution", "?")
-  yield after("repair", "enter")
+  yield* after(guide, isPuzzle(lesson.challenge) ? "puzzle" : "challenge", "space")
+  yield* after(guide, "hint", "?", "?")
+  yield* after(guide, "solution", "?")
+  yield* after(guide, "repair", "enter")
   for (const [nth, repair] of lesson.repairs.entries())
-    yield after(`verify ${letterOf(nth)} ${runner.passes(lesson, repair) ? "passes" : "fails"}`, letterOf(nth))
+    yield* after(guide, `verify ${letterOf(nth)} ${runner.passes(lesson, repair) ? "passes" : "fails"}`, letterOf(nth))
   guide.press("space")
-  for (let page = 1; guide.exit === "no"; page++, guide.press("space")) yield after(`summary ${page}`)
+  for (let page = 1; guide.exit === "no"; page++, guide.press("space")) yield* after(guide, `summary ${page}`)
 }

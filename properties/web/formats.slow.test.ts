@@ -304,7 +304,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
     expect(await accessibilityViolations(page)).toEqual([])
     await press(page, "y")
-    await untilLessonShows(page, "This is that run.")
+    await untilLessonShows(page, "This is another run.")
     expect(page.problems()).toEqual([])
     await press(page, " ")
     await press(page, isPuzzle(challenge) ? challenge.par : "???")

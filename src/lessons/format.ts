@@ -3,7 +3,7 @@
  * for pipes and screen readers.
  */
 import * as Result from "effect/Result"
-import { type RunResult, replayCommand } from "#simulator/run"
+import { formatDuration, type RunResult, replayCommand } from "#simulator/run"
 import { beside, wrap } from "#simulator/text"
 import { byChapter } from "./course/index.ts"
 import {
@@ -16,11 +16,45 @@ import {
   isPuzzle,
   parOf,
   scoreOf,
+  withStudentFaults,
 } from "./grading.ts"
-import type { Lesson, Measurement, Question, Repair } from "./lesson.ts"
+import type { Lesson, Measurement, Question, Repair, Rule } from "./lesson.ts"
 import { formatStepName, type LessonProgress, type LessonStep, letterOf, noProgress } from "./progress.ts"
+import { type Headline, nounOf, type Occurrence, type RuleFailure, rulesOf } from "./rule.ts"
 import { isPassed, type LessonRunner, type TrialResult } from "./runner.ts"
 import type { TutorLine } from "./tutor/step.ts"
+
+const kindNames = { safety: "Safety invariant:", liveness: "Liveness invariant:", bound: "Cost bound:" }
+
+const verdicts = {
+  hidden: { verdict: "will it hold?", look: "dim" },
+  pending: { verdict: "not decided", look: "dim" },
+  "holds so far": { verdict: "✔ holds so far", look: "ok" },
+  holds: { verdict: "✔ holds", look: "ok" },
+  violated: { verdict: "✗ violated", look: "bad" },
+} as const
+
+/** The 3 parts of a headline, and the look of its verdict. */
+export const formatHeadline = ({ rule, verdict }: Headline) => ({
+  kind: kindNames[rule.kind],
+  text: rule.text,
+  ...verdicts[verdict],
+})
+
+const withFullStop = (text: string): string => text.replace(/\.?$/, ".")
+
+export const formatCause = ({ at, because }: Occurrence): string =>
+  withFullStop(`The cause is at ${formatDuration(at)}: ${because}`)
+
+export const formatFailure = (rule: Rule, { at, because }: Occurrence): string =>
+  withFullStop(`The ${nounOf(rule)} is violated at ${formatDuration(at)}: ${because}`)
+
+/** A puzzle has its own goal. That of a challenge is to violate the lesson's rule. */
+export const goalOf = ({ rule, challenge }: Lesson): string => {
+  if (isPuzzle(challenge)) return challenge.goal
+  const means = challenge.family === undefined ? "" : ` with ${challenge.family} faults`
+  return `Violate the ${nounOf(rule)}${means}. ${challenge.setting}`
+}
 
 /** Says whether an answer is right, and gives the reason. */
 export const formatGrade = ({ isRight, right, reading }: GradedAnswer): string => {
@@ -43,13 +77,12 @@ export const trialLabels = ({ repairsAreTests }: Lesson) =>
     : { prompt: "Which fix meets these requirements?", fails: "fails", passes: "passes every trial" }
 
 /** What a repair is judged by: the requirements and the trials or, if it is a test, the bugs that it must find. */
-export const criteriaOf = ({ repairsAreTests, trials, requirements }: Lesson): readonly string[] =>
-  repairsAreTests === true
-    ? trials.map(({ text }) => text)
-    : [
-        ...requirements.map(({ text }) => text),
-        `${trials.length === 1 ? "Trial" : "Trials"}: ${trials.map(({ text }) => text).join("; ")}.`,
-      ]
+export const criteriaOf = (lesson: Lesson): readonly string[] => {
+  const trials = lesson.trials.map(({ text }) => text)
+  if (lesson.repairsAreTests === true) return trials
+  const rules = rulesOf(lesson).map(({ text }) => text)
+  return [rules.join(" "), `${trials.length === 1 ? "Trial" : "Trials"}: ${trials.join("; ")}.`]
+}
 
 /** One mark per trial: ✔ if the repair passed, ✗ if it failed, and · if the trial has not finished. */
 export const formatTrialMarks = (lesson: Lesson, results: readonly (TrialResult | undefined)[]): string =>
@@ -66,11 +99,12 @@ export const firstFailedTrial = (
   const { unmet } = results[nth] ?? {}
   return {
     nth,
-    text: unmet === undefined ? `It passes although ${text}.` : `When ${text}, it fails a requirement: ${unmet}`,
+    text:
+      unmet === undefined ? `It passes although ${text}.` : `When ${text}, it fails a requirement: ${unmet.rule.text}`,
   }
 }
 
-/** The definitions of a lesson's terms, and what its summary adds to the rule. */
+/** The definitions of a lesson's terms, and what its summary adds to the takeaway. */
 export const definitionsOf = ({ concepts }: Lesson): readonly TutorLine[] =>
   Object.entries(concepts).map(([term, text]) => ({ lead: `${term}:`, text, isInline: true }))
 
@@ -107,15 +141,29 @@ const width = 80
 
 export const wrapLessonText = (text: string): Lines => wrap(text, width)
 
-/** The title, the introduction and the definitions. */
+const headlineText = (headline: Headline): string => {
+  const { kind, text, verdict } = formatHeadline(headline)
+  return `${kind} ${text}  ${verdict}`
+}
+
+/** What the other front ends show while a run plays: its headline, and a sentence for each stop. */
+const formatStops = (rule: Rule, failure: RuleFailure | undefined): Lines =>
+  [
+    headlineText({ rule, verdict: failure === undefined ? "holds" : "violated" }),
+    ...(failure?.cause ? [formatCause(failure.cause)] : []),
+    ...(failure ? [formatFailure(rule, failure)] : []),
+  ].flatMap((text) => beside("", text, width, 4))
+
+/** The title, the introduction, the definitions and the rule. */
 export const formatLessonTitle = (number: number, lesson: Lesson): Lines => [
   `LESSON ${number}  ${lesson.title}`,
   ...wrapLessonText(lesson.intro),
   ...definitionsOf(lesson).flatMap(({ lead, text }) => beside("  -  ", `${lead} ${text}`, width, 5)),
+  ...wrapLessonText(headlineText({ rule: lesson.rule, verdict: "hidden" })),
 ]
 
 export const formatSummary = (lesson: Lesson): Lines => [
-  ...wrapLessonText(lesson.rule),
+  ...wrapLessonText(lesson.takeaway),
   ...referencesOf(lesson).flatMap(({ lead = "", text }) => beside(lead, text, width, 13)),
 ]
 
@@ -154,28 +202,38 @@ const formatReplayCommand = (result: RunResult): Lines => {
   return command === undefined || command.includes(" replay ") ? [] : [`  ${command}`]
 }
 
-export const formatGradedAnswer = (reply: GradedAnswer): Lines => {
-  const refuted = formatAlternative(reply)
-  return [
-    ...beside(`  ${reply.isRight === false ? "✗" : "✔"} `, formatGrade(reply), width, 4),
-    ...(refuted === undefined ? [] : beside("", refuted, width, 4)),
-  ]
+/** For a wrong answer, the run in which it is right. */
+const formatOtherRun = (runner: LessonRunner, lesson: Lesson, reply: GradedAnswer): Lines => {
+  const [text, spec] = [formatAlternative(reply), reply.refuted?.answer.rightIf]
+  if (text === undefined || spec === undefined) return []
+  const failure = runner.failure(lesson.rule, runner.input(lesson, spec))
+  return [...beside("  - ", text, width, 4), ...formatStops(lesson.rule, failure)]
 }
+
+export const formatGradedAnswer = (runner: LessonRunner, lesson: Lesson, reply: GradedAnswer): Lines => [
+  ...beside(`  ${reply.isRight === false ? "✗" : "✔"} `, formatGrade(reply), width, 4),
+  ...formatStops(lesson.rule, runner.failure(lesson.rule, runner.input(lesson, reply.on))),
+  ...formatOtherRun(runner, lesson, reply),
+]
 
 export const formatChallenge = (runner: LessonRunner, lesson: Lesson): Lines => {
   const { challenge } = lesson
-  const { goal, on } = challenge
   const par = formatScore(parOf(runner, lesson))
   return [
-    ...beside("Goal  ", goal, width, 6),
+    ...beside("Goal  ", goalOf(lesson), width, 6),
     `Par   ${par}`,
-    ...formatReplayCommand(runner.run(lesson, on)),
+    ...formatReplayCommand(runner.run(lesson, challenge.on)),
     ...(isPuzzle(challenge) ? formatOptions(challenge.pieces) : []),
   ]
 }
 
-export const formatAttempt = ({ solution, score, reading, isMet }: ChallengeAttempt): Lines =>
-  beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.text} (${formatScore(score)})`, width, 4)
+export const formatAttempt = (runner: LessonRunner, lesson: Lesson, attempt: ChallengeAttempt): Lines => {
+  const { solution, score, reading, isMet } = attempt
+  const grade = beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.text} (${formatScore(score)})`, width, 4)
+  if (isPuzzle(lesson.challenge)) return grade
+  const runnable = Result.getOrThrow(withStudentFaults(runner, lesson, solution))
+  return [...grade, ...formatStops(lesson.rule, runner.failure(lesson.rule, runnable))]
+}
 
 export const formatRepairs = (lesson: Lesson): Lines => [
   trialLabels(lesson).prompt,
@@ -192,9 +250,11 @@ export const gradeRepair = (runner: LessonRunner, lesson: Lesson, nth: number) =
   const cost = costOf(runner, lesson, repair)
   const failure = firstFailedTrial(lesson, results)
   const lead = `  ${letterOf(nth)}  ${formatTrialMarks(lesson, results)}`
+  const { unmet } = results[failure?.nth ?? 0] ?? {}
   const lines: Lines = [
     ...beside(lead, cost ? `${repair.text} (${cost.text})` : repair.text, width, 12),
     ...(failure ? beside("", failure.text, width, 12) : []),
+    ...formatStops(unmet?.rule ?? lesson.rule, unmet?.failure),
   ]
   return { lines, isRight: failure === undefined }
 }
@@ -206,20 +266,19 @@ const stepFormatters = (runner: LessonRunner, lesson: Lesson): Readonly<Record<L
   predict: () => lesson.questions.flatMap(formatQuestion),
   watch: () => [
     ...formatReplayCommand(runner.run(lesson, {})),
-    ...lesson.questions.flatMap((question) => {
-      const refuted = question.answers.map((_, nth) => formatAlternative(gradeAnswer(runner, lesson, question, nth)))
-      return [
-        ...formatGradedAnswer(gradeAnswer(runner, lesson, question, undefined)),
-        ...refuted.flatMap((text) => (text === undefined ? [] : beside("", text, width, 4))),
-      ]
-    }),
+    ...lesson.questions.flatMap((question) => [
+      ...formatGradedAnswer(runner, lesson, gradeAnswer(runner, lesson, question, undefined)),
+      ...question.answers.flatMap((_, nth) =>
+        formatOtherRun(runner, lesson, gradeAnswer(runner, lesson, question, nth)),
+      ),
+    ]),
   ],
   "break it": () => [
     ...formatChallenge(runner, lesson),
     ...lesson.challenge.hints.flatMap((hint) => beside("Hint  ", hint, width, 6)),
     ...Result.match(gradeAttempt(runner, lesson, lesson.challenge.par), {
       onFailure: (line) => [line],
-      onSuccess: formatAttempt,
+      onSuccess: (attempt) => formatAttempt(runner, lesson, attempt),
     }),
   ],
   "repair it": () => formatRepairs(lesson),

@@ -3,9 +3,11 @@ import * as Result from "effect/Result"
 import { DefinitionError } from "#simulator/kit"
 import { formatFaults, parseTime, withFaults } from "#simulator/run"
 import { plural } from "#simulator/text"
+import { deepEqual } from "#simulator/util"
 import { allKinds, type Fault, faultShape } from "#simulator/world"
 import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, RunSpec } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"
+import { readRule } from "./rule.ts"
 import type { LessonRunner, RunnableInput } from "./runner.ts"
 
 /** The index of the answer whose value is closest to the measured one. */
@@ -15,6 +17,8 @@ export const correctAnswerIndex = ({ answers }: Question, { value }: Measurement
 }
 
 export interface GradedAnswer {
+  /** The run that the question is about. */
+  readonly on: RunSpec
   /** Undefined if no answer was given. */
   readonly isRight: boolean | undefined
   /** The answer that is right in the lesson's own run. `reading` is the value measured there. */
@@ -30,7 +34,8 @@ export const gradeAnswer = (
   question: Question,
   given: number | undefined,
 ): GradedAnswer => {
-  const reading = question.measure(runner.run(lesson, question.on ?? {}))
+  const { on = {} } = question
+  const reading = question.measure(runner.run(lesson, on))
   const nth = correctAnswerIndex(question, reading)
   const [right, answer] = [question.answers[nth], question.answers[given ?? -1]]
   if (right === undefined)
@@ -39,7 +44,7 @@ export const gradeAnswer = (
     nth === given || answer?.rightIf === undefined
       ? {}
       : { refuted: { answer, reading: question.measure(runner.run(lesson, answer.rightIf)) } }
-  return { isRight: given === undefined ? undefined : nth === given, right, reading, ...refuted }
+  return { on, isRight: given === undefined ? undefined : nth === given, right, reading, ...refuted }
 }
 
 /** The score of a solution: its number of faults or, in a puzzle, of choices. Lower is better. */
@@ -111,6 +116,10 @@ export const timesOf = (lesson: Lesson, question = lesson.questions[0]) => {
   return { asked: asked - 1, answered }
 }
 
+/** Whether an earlier question has shown the start of this question's run. */
+export const resumesRun = ({ questions }: Lesson, question: Question): boolean =>
+  questions.slice(0, questions.indexOf(question)).some(({ on = {} }) => deepEqual(on, question.on ?? {}))
+
 /** The run of a challenge with the changes of its control. */
 export const controlOf = ({ on, control }: Challenge): RunSpec => ({
   ...on,
@@ -140,15 +149,14 @@ export const gradeAttempt = (
       return { solution, score: scoreOfChoices(solution), reading, isMet: reading.value >= 1 }
     })
   return Result.map(withStudentFaults(runner, lesson, solution), ({ faults, ...withAdded }) => {
-    const [measure, min] = challenge.reaches
     const result = runner.execute(withAdded)
-    const reading = measure(result)
+    const reading = readRule(lesson.rule, result)
     const attempt = { solution: formatFaults(faults), score: scoreOfFaults(faults) }
     const missed = (why: string) => ({ ...attempt, reading: { ...reading, text: reading.text + why }, isMet: false })
-    if (!(reading.value >= min))
+    if (!reading.isViolated)
       return missed(challenge.whyMissed ? `, because ${challenge.whyMissed(result, faults)}` : "")
     const control = withStudentFaults(runner, lesson, solution, controlOf(challenge))
-    if (Result.isSuccess(control) && measure(runner.execute(control.success)).value >= min)
+    if (Result.isSuccess(control) && readRule(lesson.rule, runner.execute(control.success)).isViolated)
       return missed(`, but these faults also do that ${challenge.control.when}`)
     return { ...attempt, reading, isMet: true }
   })

@@ -6,6 +6,7 @@ export {
   formatAttempt,
   formatChallenge,
   formatGradedAnswer,
+  formatHeadline,
   formatLesson,
   formatLessonMenu,
   formatLessonProgress,
@@ -16,6 +17,7 @@ export {
   formatStepHeading,
   formatSummary,
   formatTimeSpent,
+  goalOf,
   gradeRepair,
   wrapLessonText,
 } from "./format.ts"
@@ -27,7 +29,7 @@ export {
   parOf,
   pausesOf,
 } from "./grading.ts"
-export type { Chapter, Lesson, LessonMeasure, Question } from "./lesson.ts"
+export type { Chapter, Lesson, LessonMeasure, Question, Rule } from "./lesson.ts"
 export { lessonsIn, readMetric, violations } from "./lesson.ts"
 export {
   formatStepName,
@@ -48,6 +50,7 @@ export {
   provePar,
   proveTrials,
 } from "./prove.ts"
+export { agreesWith, type Headline, invariantsOf } from "./rule.ts"
 export { LessonRunner, type RunnableInput, withRunClock } from "./runner.ts"
 export {
   blankLine,
@@ -57,6 +60,7 @@ export {
   type Passage,
   type RunDisplay,
   type TutorLine,
+  violationAt,
   watchSeconds,
 } from "./tutor/step.ts"
 export { Tutor, type TutorOptions } from "./tutor/tutor.ts"

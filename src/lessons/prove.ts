@@ -7,6 +7,7 @@ import { formatFaults } from "#simulator/run"
 import { firstFailedTrial, formatTrialMarks } from "./format.ts"
 import { correctAnswerIndex, formatScore, gradeAttempt, isPuzzle, pausesOf, withStudentFaults } from "./grading.ts"
 import type { Challenge, Lesson } from "./lesson.ts"
+import { readRule } from "./rule.ts"
 import type { LessonRunner } from "./runner.ts"
 
 /** The fault kinds that the search tries. Each has a duration and targets one node. */
@@ -62,9 +63,8 @@ export function* provePar(runner: LessonRunner, lesson: Lesson): Generator<Proof
   const { challenge } = lesson
   const { par } = challenge
   if (!isPuzzle(challenge)) {
-    const [measure, min] = challenge.reaches
-    const without = measure(runner.run(lesson, challenge.on))
-    yield proved(!(without.value >= min), `without a fault the goal is not reached: ${without.text}`)
+    const without = readRule(lesson.rule, runner.run(lesson, challenge.on))
+    yield proved(!without.isViolated, `without a fault the goal is not reached: ${without.text}`)
     const last = pausesOf(lesson, challenge).at(-2) ?? 0
     yield proved(last < runner.input(lesson, challenge.on).input.calmAt, "faults are possible at each of its moments")
   }

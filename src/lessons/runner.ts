@@ -17,7 +17,8 @@ import {
   withFaults,
 } from "#simulator/run"
 import { finish, type Interruptible } from "#simulator/util"
-import { invariantOf, type Lesson, type Repair, type RunSpec } from "./lesson.ts"
+import type { Lesson, Repair, Rule, RunSpec } from "./lesson.ts"
+import { eventsPerSlice, failureInSteps, type RuleFailure, rulesOf } from "./rule.ts"
 
 const seed = 1
 
@@ -30,35 +31,14 @@ export interface RunnableInput {
 /** The owner of a run, such as a lesson. */
 type Subject = RunSpec & Pick<Lesson, "title" | "scenario">
 
-/** The result of a trial. Both fields are absent if the run meets all requirements. */
 export interface TrialResult {
-  /** The first requirement that the run misses, with the measured value if it has one. */
-  readonly unmet?: string
-  /** The violation, if that requirement is an invariant. `at` is in microseconds. */
-  readonly violation?: { readonly invariant: string; readonly at: number }
+  /** The first requirement that the run misses, if any. */
+  readonly unmet?: { readonly rule: Rule; readonly failure: RuleFailure }
 }
 
 /** Whether a repair passed a trial. A design passes if it meets all requirements, and a test passes if it detects the flaw. */
 export const isPassed = ({ repairsAreTests = false }: Lesson, { unmet }: TrialResult): boolean =>
   repairsAreTests === (unmet !== undefined)
-
-const checkRequirements = ({ requirements }: Lesson, result: RunResult): TrialResult => {
-  for (const requirement of requirements) {
-    const { text, invariant } = requirement
-    if (invariant !== undefined) {
-      const { violation } = invariantOf(result, invariant)
-      if (violation !== undefined) return { unmet: text, violation: { invariant, at: violation.at } }
-      continue
-    }
-    const reading = requirement.measure(result)
-    // A value that could not be measured is NaN, and does not meet the requirement.
-    if (!(reading.value <= requirement.max)) return { unmet: `${text} By the end, ${reading.text}.` }
-  }
-  return {}
-}
-
-/** The number of events to run before yielding to the caller. */
-const eventsPerSlice = 2000
 
 function* inSlices(steps: Generator<unknown, RunResult>): Interruptible<RunResult> {
   for (;;) {
@@ -85,6 +65,7 @@ export class LessonRunner {
   readonly #inputs = new Map<string, RunnableInput>()
   readonly #runs = new Map<string, RunResult>()
   readonly #trialResults = new Map<string, TrialResult>()
+  readonly #failures = new Map<Rule, Map<string, RuleFailure | undefined>>()
 
   constructor(scenarios: readonly Scenario[]) {
     this.#scenarios = scenarios
@@ -144,6 +125,20 @@ export class LessonRunner {
     return result
   }
 
+  /** Where a rule first fails in a run, or undefined if the run keeps it. */
+  failure(rule: Rule, runnable: RunnableInput): RuleFailure | undefined {
+    return finish(this.failureInSlices(rule, runnable))
+  }
+
+  /** Like `failure`, but yields between slices of events. `result` is the run, if the caller has it. */
+  *failureInSlices(rule: Rule, runnable: RunnableInput, result?: RunResult): Interruptible<RuleFailure | undefined> {
+    const key = JSON.stringify(runnable.input)
+    const known = this.#failures.get(rule) ?? new Map<string, RuleFailure | undefined>()
+    this.#failures.set(rule, known)
+    if (!known.has(key)) known.set(key, yield* failureInSteps(rule, result ?? (yield* this.executeInSlices(runnable))))
+    return known.get(key)
+  }
+
   /**
    * The card that ends a lesson: the written card of its scenario, filled in from the lesson's own run. A lesson has none if that card
    * does not fit the run, or if its repairs are tests, because a card recommends a design.
@@ -163,7 +158,8 @@ export class LessonRunner {
   *prefetch(lesson: Lesson): Interruptible<void> {
     const { challenge, questions, repairs } = lesson
     const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? each.on ?? []))
-    for (const spec of [{}, ...answers, challenge.on]) yield* this.executeInSlices(this.input(lesson, spec))
+    for (const spec of [{}, ...answers, challenge.on])
+      yield* this.failureInSlices(lesson.rule, this.input(lesson, spec))
     for (const repair of repairs) {
       for (const trial of this.trials(lesson, repair)) yield* this.#runTrialInSlices(lesson, trial)
       if (lesson.cost !== undefined) yield* this.executeInSlices(this.input(lesson, repair))
@@ -179,7 +175,7 @@ export class LessonRunner {
     const { system, design } = resolveSetup(scenario, input)
     // A lesson on safety may run on a simpler algorithm, whose only flaw is that it can stall.
     const isGiven = ([choice, value]: readonly [string, string]) =>
-      lesson.invariant !== "available" &&
+      lesson.rule.invariant !== "available" &&
       repair.design?.[choice] === undefined &&
       system.designs[choice]?.values[value]?.breaks.join() === "available"
     const repaired = Object.fromEntries(Object.entries(design).filter((each) => !isGiven(each)))
@@ -221,10 +217,20 @@ export class LessonRunner {
   *#runTrialInSlices(lesson: Lesson, trial: RunnableInput): Interruptible<TrialResult> {
     const cached = this.cachedTrial(lesson, trial)
     if (cached !== undefined) return cached
-    const { scenario, input } = trial
-    const steps = runInSteps(scenario, input, { keep: "nothing", digest: false }, eventsPerSlice)
-    const result = checkRequirements(lesson, this.#runs.get(JSON.stringify(input)) ?? (yield* inSlices(steps)))
-    this.#trialResults.set(JSON.stringify([lesson.name, input]), result)
+    const result = yield* this.#checkRequirements(lesson, trial)
+    this.#trialResults.set(JSON.stringify([lesson.name, trial.input]), result)
     return result
+  }
+
+  *#checkRequirements(lesson: Lesson, trial: RunnableInput): Interruptible<TrialResult> {
+    const { scenario, input } = trial
+    // Traces are large, so only the verdicts of a trial are cached.
+    const steps = runInSteps(scenario, input, { digest: false }, eventsPerSlice)
+    const result = this.#runs.get(JSON.stringify(input)) ?? (yield* inSlices(steps))
+    for (const rule of rulesOf(lesson)) {
+      const failure = yield* this.failureInSlices(rule, trial, result)
+      if (failure !== undefined) return { unmet: { rule, failure } }
+    }
+    return {}
   }
 }

@@ -5,4 +5,4 @@ import { wrapPlatform } from "#simulator/kernel"
 // function of `fs`.
 wrapPlatform()
 
-export { type Lesson, type LessonMeasure, lessons, readMetric, violations } from "#lessons"
+export { type Lesson, type LessonMeasure, lessons, type Rule, readMetric, violations } from "#lessons"

@@ -10,6 +10,7 @@ import {
   formatGradedAnswer,
   formatLessonTitle,
   formatScore,
+  goalOf,
   gradeAnswer,
   gradeAttempt,
   gradeRepair,
@@ -70,11 +71,11 @@ export const gradeAnswers = (
       const question = lesson.questions[nth]
       if (question === undefined) return []
       const answer = gradeAnswer(runner, lesson, question, indexOfLetter(letter))
-      return { lines: formatGradedAnswer(answer), isRight: answer.isRight === true }
+      return { lines: formatGradedAnswer(runner, lesson, answer), isRight: answer.isRight === true }
     })
     if (solution !== undefined) {
       const tried = yield* gradeAttempt(runner, lesson, solution)
-      const lines = [...formatAttempt(tried), `  Par: ${formatScore(parOf(runner, lesson))}`]
+      const lines = [...formatAttempt(runner, lesson, tried), `  Par: ${formatScore(parOf(runner, lesson))}`]
       grades.push({ lines, isRight: tried.isMet })
     }
     if (repair !== undefined) grades.push(gradeRepair(runner, lesson, indexOfLetter(repair)))
@@ -82,10 +83,11 @@ export const gradeAnswers = (
   })
 
 /** A hash of the texts to which a submission refers. A letter means nothing without its question and its options. */
-const editionOf = ({ questions, challenge, repairs }: Lesson): string => {
+const editionOf = (lesson: Lesson): string => {
+  const { questions, challenge, repairs } = lesson
   const texts = [
     questions.map(({ prompt, answers }) => [prompt, answers.map(({ text }) => text)]),
-    [challenge.goal, isPuzzle(challenge) ? challenge.pieces : []],
+    [goalOf(lesson), isPuzzle(challenge) ? challenge.pieces : []],
     repairs.map(({ text }) => text),
   ]
   return createHash("sha256").update(JSON.stringify(texts)).digest("hex").slice(0, 12)

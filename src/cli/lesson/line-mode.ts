@@ -98,7 +98,12 @@ const runChallenge = Effect.fnUntraced(function* ({ prompt, print }: LineIo, run
       continue
     }
     const checked = gradeAttempt(runner, lesson, typed)
-    yield* print(Result.match(checked, { onFailure: wrapLessonText, onSuccess: formatAttempt }))
+    yield* print(
+      Result.match(checked, {
+        onFailure: wrapLessonText,
+        onSuccess: (attempt) => formatAttempt(runner, lesson, attempt),
+      }),
+    )
     if (Result.isSuccess(checked) && checked.success.isMet) return checked.success.solution
   }
 })
@@ -178,6 +183,8 @@ const runLesson = Effect.fnUntraced(function* (
       for (const each of letter === undefined ? [question, ...unanswered] : [question])
         yield* io.print(
           formatGradedAnswer(
+            runner,
+            lesson,
             gradeAnswer(runner, lesson, each, letter === undefined ? undefined : indexOfLetter(letter)),
           ),
         )

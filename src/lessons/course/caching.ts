@@ -15,7 +15,7 @@ export const cacheAside: Lesson = {
   intro:
     "An application uses cache1 in front of db. A reader misses the cache, reads a row and caches it. At the same time, a writer updates that row and deletes the cache entry.",
   scenario: "cache/stale-fill",
-  invariant: "no-stale-entry-remains",
+  rule: { kind: "liveness", text: "In the end, the cache has no old row.", invariant: "no-stale-entry-remains" },
   questions: [
     {
       prompt: "On slow links, these 4 steps can interleave in any order. Can the old row stay in the cache?",
@@ -57,7 +57,6 @@ export const cacheAside: Lesson = {
       "The invalidation must come too early to remove the old row.",
     ],
   },
-  requirements: [{ text: "No old row stays in the cache.", invariant: "no-stale-entry-remains" }],
   repairs: [
     {
       text: "version each row, and invalidate from db's change feed",
@@ -67,7 +66,8 @@ export const cacheAside: Lesson = {
     { text: "write the new row to both db and the cache (a dual write)", design: { update: "dual-write" } },
   ],
   trials: [{ text: "a read overlaps a write" }],
-  rule: "In cache-aside, a slow read can undo an invalidation, so the cache must reject a row that is older than the last write.",
+  takeaway:
+    "In cache-aside, a slow read can undo an invalidation, so the cache must reject a row that is older than the last write.",
   example:
     "Facebook's memcache gives the client a lease on each miss. A delete cancels the lease, so the cache refuses the late, stale value.",
   read: "Nishtala et al., Scaling Memcache at Facebook (2013)",
@@ -89,7 +89,7 @@ export const coldCache: Lesson = {
   intro:
     "The server web gets 1,000 requests per second, and cache1 serves 87 % of them. db can run 300 queries per second. After 1 s, a request times out, and its result is not cached.",
   scenario: "cache-load/cold-restart",
-  invariant: "recovers-after-faults",
+  rule: { kind: "liveness", text: "The site recovers within 20 s of a fault.", invariant: "recovers-after-faults" },
   questions: [
     {
       prompt: "cache1 restarts now, and is empty. When do requests stop timing out?",
@@ -127,14 +127,13 @@ export const coldCache: Lesson = {
     },
   ],
   challenge: {
-    goal: "Bring the site down permanently, with one fault. Faults must come in the first 11 s.",
+    setting: "Faults must come in the first 11 s.",
     on: { faults: "none" },
     moments: {
       "9s": "cache1 is warm, and serves most of the requests.",
       "10s": "You can inject faults for 1 more second.",
     },
     until: "31s",
-    reaches: [outcome("recovers-after-faults", "the site stays down", "no outage outlasts its fault by 20 s"), 1],
     whyMissed: (result) => {
       const millis = Math.max(
         0,
@@ -149,7 +148,6 @@ export const coldCache: Lesson = {
       "Crash cache1 between 8 s and 9.5 s, and restart it between 9.6 s and 10.5 s.",
     ],
   },
-  requirements: [{ text: "Requests succeed again within 20 s after a fault.", invariant: "recovers-after-faults" }],
   repairs: [
     {
       text: "change nothing: misses for one key already share a query (single flight)",
@@ -159,7 +157,8 @@ export const coldCache: Lesson = {
     { text: "save snapshots of the cache, and restore one at each start", design: { restart: "warm" } },
   ],
   trials: [{ text: "cache1 is replaced by an empty machine", faults: "wipe:cache1@10s+1" }],
-  rule: "If the database cannot carry the load of a cold cache, it needs load shedding, or no result arrives in time to warm the cache.",
+  takeaway:
+    "If the database cannot carry the load of a cold cache, it needs load shedding, or no result arrives in time to warm the cache.",
   example:
     "In September 2010, Facebook's clients deleted a cache key after each failed query. The misses kept the databases overloaded until engineers turned the site off.",
   read: "Bronson et al., Metastable Failures in Distributed Systems (2021)",

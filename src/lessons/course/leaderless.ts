@@ -1,11 +1,13 @@
 /** The lessons of the chapter "Leaderless replication". */
-import { type Chapter, type Lesson, outcome, readMetric, whyNotStale } from "../lesson.ts"
+import { type Chapter, type Lesson, outcome, type Rule, timeouts, whyNotStale } from "../lesson.ts"
 
 const staleRead = outcome("reads-are-fresh", "a read returns the old value", "no read returns the old value")
 
-const isStale = outcome("reads-are-fresh", "a read is stale", "no read is stale")
-
-const freshReads = { text: "A read sees every write that was acknowledged before it.", invariant: "reads-are-fresh" }
+const freshReads: Rule = {
+  kind: "safety",
+  text: "A read sees the last acknowledged write.",
+  invariant: "reads-are-fresh",
+}
 
 export const quorums: Lesson = {
   name: "quorums",
@@ -18,7 +20,7 @@ export const quorums: Lesson = {
   intro:
     "The key x is stored on n1, n2 and n3, so N = 3. For low latency, the write quorum is W = 1, and the read quorum is R = 1.",
   scenario: "dynamo/stale-read",
-  invariant: "reads-are-fresh",
+  rule: freshReads,
   questions: [
     {
       prompt:
@@ -37,11 +39,10 @@ export const quorums: Lesson = {
     },
   ],
   challenge: {
-    goal: "All links are fast now. c2 writes at 900 ms, and c1 reads at n1 at 950 ms. Make that read stale.",
+    setting: "All links are fast now. c2 writes at 900 ms, and c1 reads at n1 at 950 ms.",
     on: { faults: "none" },
     moments: { "890ms": "c2 is about to write x, at n2.", "940ms": "c1 is about to read x, at n1." },
     until: "1s",
-    reaches: [isStale, 1],
     whyMissed: whyNotStale("p2", "g3"),
     control: { when: "with R = 2 and W = 2", parameters: { r: 2, w: 2 } },
     par: "isolate:n1@890+50",
@@ -51,12 +52,7 @@ export const quorums: Lesson = {
     ],
   },
   requirements: [
-    freshReads,
-    {
-      text: "Every call succeeds while 1 replica is down.",
-      measure: readMetric("unknown", (calls) => `${calls} calls time out`),
-      max: 0,
-    },
+    { kind: "liveness", text: "Calls succeed while 1 replica is down.", measure: timeouts("call"), max: 0 },
   ],
   repairs: [
     { text: "R = 1 and W = 2", parameters: { r: 1, w: 2 } },
@@ -64,7 +60,8 @@ export const quorums: Lesson = {
     { text: "R = 2 and W = 2", parameters: { r: 2, w: 2 } },
   ],
   trials: [{ text: "the link from n2 to n1 is slow" }, { text: "n3 is down", faults: "crash:n3@500+1500" }],
-  rule: "In leaderless replication, a read sees the last acknowledged write if R + W > N, because the 2 quorums then share a replica.",
+  takeaway:
+    "In leaderless replication, a read sees the last acknowledged write if R + W > N, because the 2 quorums then share a replica.",
   example: "In Apache Cassandra, QUORUM for both reads and writes gives R + W > N. The level ONE for both does not.",
   read: "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store (2007)",
   file: "src/systems/dynamo/dynamo.ts",
@@ -90,7 +87,7 @@ export const sloppyQuorums: Lesson = {
   intro:
     "Of 5 nodes, n2, n3 and n4 own the key x. R = 2 and W = 2, so R + W > N. The cluster uses a sloppy quorum. A partition separates n3, n4 and c1 from the others.",
   scenario: "dynamo/sloppy-quorum",
-  invariant: "reads-are-fresh",
+  rule: freshReads,
   questions: [
     {
       prompt: "On the side of n2, c2 writes x. On the other side, c1 then reads x from n3 and n4. What happens?",
@@ -113,11 +110,10 @@ export const sloppyQuorums: Lesson = {
     },
   ],
   challenge: {
-    goal: "The partition is gone. c2 writes at 2.5 s, and c1 reads from n3 and n4 at 3.4 s. Make that read stale.",
+    setting: "The partition is gone. c2 writes at 2.5 s, and c1 reads from n3 and n4 at 3.4 s.",
     on: { faults: "none" },
     moments: { "2.45s": "c2 is about to write x, at n2.", "3.35s": "c1 is about to read x from n3 and n4." },
     until: "3.5s",
-    reaches: [isStale, 1],
     whyMissed: whyNotStale("p2", "g3"),
     control: { when: "with a strict quorum", design: { quorum: "strict" } },
     par: "isolate:n3@2450+900,isolate:n4@2450+900",
@@ -126,7 +122,6 @@ export const sloppyQuorums: Lesson = {
       "Isolate n3 and n4 between 2.4 s and 2.49 s, and reconnect them between 3.2 s and 3.39 s.",
     ],
   },
-  requirements: [freshReads],
   repairs: [
     { text: "count only the 3 owners (a strict quorum)", design: { quorum: "strict" } },
     { text: "keep the stand-ins, but raise W from 2 to 3", parameters: { w: 3 } },
@@ -135,7 +130,8 @@ export const sloppyQuorums: Lesson = {
     { text: "a partition splits the owners" },
     { text: "n3 and n4 are isolated during the write", faults: "isolate:n3@500+2850,isolate:n4@500+2850" },
   ],
-  rule: "A sloppy quorum keeps accepting writes in a partition, but R + W > N then no longer guarantees that a read sees them.",
+  takeaway:
+    "A sloppy quorum keeps accepting writes in a partition, but R + W > N then no longer guarantees that a read sees them.",
   example: "Riak uses sloppy quorums by default. Its options PR and PW demand responses from a key's own replicas.",
   read: "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store (2007)",
   file: "src/systems/dynamo/extensions/hinted-handoff.ts",

@@ -1,7 +1,7 @@
 /** What the lessons on the replicated log measure about acknowledged writes. */
 import { formatDuration, type RunResult } from "#simulator/run"
 import type { Fault } from "#simulator/world"
-import { outcome, readMetric, recorded } from "../lesson.ts"
+import { outcome, type Rule, readMetric, recorded } from "../lesson.ts"
 
 export const elections = (result: RunResult) => recorded<{ readonly epoch: number }>(result, "Elected")
 
@@ -20,4 +20,8 @@ export const writeIsLost = outcome(
   "no acknowledged write is lost",
 )
 
-export const writesSurvive = { text: "No acknowledged write is lost.", invariant: "acknowledged-writes-survive" }
+export const writesSurvive: Rule = {
+  kind: "safety",
+  text: "No acknowledged write is lost.",
+  invariant: "acknowledged-writes-survive",
+}

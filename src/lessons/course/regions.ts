@@ -36,12 +36,12 @@ export const dnsFailover: Lesson = {
   scenario: "geodns/region-lost",
   parameters: { users: 10, room: 600, orders: 0 },
   operations: [],
-  invariant: "users-reach-a-live-region",
+  rule: { kind: "bound", text: "No user goes without a page for over 20 s.", measure: longestWait, max: 20 },
   questions: [
     {
       prompt: "us-east is about to lose power. How long does it take until the last of its users gets a page again?",
       at: "120.2s",
-      reveal: { at: "215s", marks: "79 s after it went down" },
+      reveal: { at: "215s", marks: "79 s after it went down", continues: true },
       measure: longestOutage,
       answers: [
         {
@@ -60,35 +60,34 @@ export const dnsFailover: Lesson = {
     },
   ],
   challenge: {
-    goal: "Leave a user without a page for 60 s, although DNS notices a failure within about 30 s.",
+    setting: "All 4 regions are up now.",
     on: { faults: "none" },
     moments: {
       "120s": "Users reach their nearest region, at an address that is cached for 60 s.",
       "210s": "A region returns to DNS only after its probes succeed again.",
     },
     until: "230s",
-    reaches: [longestWait, 60],
     whyMissed: (result) => {
       const [down] = recorded<{ readonly region: string }>(result, "StatusChanged")
       return down === undefined
         ? "no region was down for even 3 probes in a row"
         : `DNS dropped ${down.region} at ${formatDuration(down.at)}, and it returned or the cached records expired too soon`
     },
-    control: { when: "with a TTL of 1 s", parameters: { ttl: 1000 } },
+    control: { when: "with frequent probes and a short TTL", parameters: { probe: 2000, ttl: 10_000 } },
     par: "crash:us-east@120s+90s",
     hints: [
       "A name server cannot recall a record that is cached.",
       "Crash us-east between 118 s and 122 s, and restart it between 200 s and 225 s.",
     ],
   },
-  requirements: [{ text: "Every user gets a page again within 20 s.", measure: longestOutage, max: 20 }],
   repairs: [
     { text: "probe every 2 s, and set the TTL to 10 s", parameters: { probe: 2000, ttl: 10_000 } },
     { text: "keep the probes, but lower the TTL to only 1 s", parameters: { ttl: 1000 } },
     { text: "keep the TTL, but probe each region every second", parameters: { probe: 1000 } },
   ],
   trials: [{ text: "us-east loses power" }],
-  rule: "DNS failover takes the detection time plus the rest of the TTL, so a fast failover needs both frequent probes and a short TTL.",
+  takeaway:
+    "DNS failover takes the detection time plus the rest of the TTL, so a fast failover needs both frequent probes and a short TTL.",
   example:
     "Each health checker of Amazon Route 53 probes every 30 s or 10 s. AWS recommends a TTL of at most 60 s for records that have health checks.",
   read: "Jung et al., DNS Performance and the Effectiveness of Caching (2002)",

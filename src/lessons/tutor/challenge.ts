@@ -8,6 +8,7 @@ import { DefinitionError } from "#simulator/kit"
 import { describeFault, formatDuration, formatFaults } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
 import type { Fault } from "#simulator/world"
+import { goalOf } from "../format.ts"
 import {
   type ChallengeAttempt,
   controlOf,
@@ -24,7 +25,10 @@ import {
 } from "../grading.ts"
 import type { Challenge, Puzzle } from "../lesson.ts"
 import { indexOfLetter, letterOf, lettersOf, type Submission } from "../progress.ts"
+import { type Headline, openVerdictOf } from "../rule.ts"
+import type { RunnableInput } from "../runner.ts"
 import { ProgressMeter } from "./progress-meter.ts"
+import { Showing } from "./showing.ts"
 import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type TutorLine } from "./step.ts"
 
 /** A millisecond, in microseconds. */
@@ -44,10 +48,9 @@ const sentence = (text: string): string =>
 const formatTimedFault = (fault: Fault): string =>
   `${describeFault(fault)} at ${formatDuration(fault.at)}${fault.for === undefined ? "" : ` for ${formatDuration(fault.for)}`}`
 
-/** The run waits at each moment of the challenge. At its end, the student's faults are graded as they are on the screen. */
+/** The run waits at each moment of the challenge. At its end, the student's faults are graded, and the run returns to its failure. */
 export class ChallengeStep implements StepHandler {
   readonly step = "break it"
-  readonly isOpen = true
   readonly #context: StepContext
   readonly #challenge: Challenge
   readonly #pauses: readonly number[]
@@ -60,13 +63,15 @@ export class ChallengeStep implements StepHandler {
   /** The faults that were graded last, and their grade or the reason why they are not allowed. */
   #graded: { readonly spelled: string; readonly grade: Result.Result<ChallengeAttempt, string> } | undefined
   #best: string | undefined
+  /** A run whose faults can no longer change: a solution, or an attempt that has violated the rule. */
+  #replay: { readonly faults: readonly Fault[]; readonly showing: Showing } | undefined
 
   /** `shown` is another student's solution, which is replayed first. */
   constructor(context: StepContext, challenge: Challenge, best: string | undefined, shown?: string) {
     this.#context = context
     this.#challenge = challenge
     this.#pauses = pausesOf(context.lesson, challenge)
-    this.#meter = new ProgressMeter(challenge.reaches[0])
+    this.#meter = new ProgressMeter(context.lesson.rule)
     this.#best = best
     this.#begin(shown)
   }
@@ -76,15 +81,37 @@ export class ChallengeStep implements StepHandler {
     const { lesson, runner, display } = this.#context
     const pauses = this.#pauses
     this.#isShown = solution !== undefined
+    this.#replay = undefined
+    this.#graded = undefined
     this.work = undefined
     if (solution === undefined) display.show(runner.input(lesson, this.#challenge.on), pauses[0] ?? 0, false, pauses)
     else {
       const toError = (line: string) => new DefinitionError(line)
       const runnable = Result.getOrThrowWith(withStudentFaults(runner, lesson, solution), toError)
       const first = Math.min(...runnable.faults.map(({ at }) => at), ...pauses)
-      display.show(runnable, Math.max(0, first - 1), true, pauses.slice(-1))
+      this.#play(runnable, Math.max(0, first - 1))
     }
     this.#selectHinted()
+  }
+
+  #play({ faults, ...runnable }: RunnableInput & { readonly faults: readonly Fault[] }, from: number): void {
+    this.#replay = { faults, showing: new Showing(this.#context, runnable, { from, to: Math.max(...this.#pauses) }) }
+  }
+
+  get isOpen(): boolean {
+    return this.#replay === undefined
+  }
+
+  get isWatching(): boolean {
+    return this.#replay?.showing.isPaused === true
+  }
+
+  get headline(): Headline {
+    if (this.#replay !== undefined) return this.#replay.showing.headline
+    const { rule } = this.#context.lesson
+    // A graded attempt that violates the rule is a replay.
+    if (this.#attempt !== undefined) return { rule, verdict: "holds" }
+    return { rule, verdict: this.#meter.reading?.isViolated ? "violated" : openVerdictOf(rule) }
   }
 
   /** The last hint names a node, and the keys act on the selected one. */
@@ -98,6 +125,7 @@ export class ChallengeStep implements StepHandler {
 
   /** The faults that the student has injected. */
   get #faults(): readonly Fault[] {
+    if (this.#replay !== undefined) return this.#replay.faults
     const { lesson, runner, display } = this.#context
     const { faults } = runner.input(lesson, this.#challenge.on).input
     return display.faults.filter(({ id }) => faults.every((each) => each.id !== id)).map(rounded)
@@ -105,6 +133,7 @@ export class ChallengeStep implements StepHandler {
 
   /** Whether the attempt has reached its end. A fault can make the run end before that. */
   get #hasEnded(): boolean {
+    if (this.#replay !== undefined) return this.#replay.showing.isAtEnd
     const { head, isOver } = this.#context.display
     return isOver || head >= (this.#pauses.at(-1) ?? 0)
   }
@@ -121,7 +150,7 @@ export class ChallengeStep implements StepHandler {
   }
 
   get isBehind(): boolean {
-    return !this.#hasEnded && this.#meter.isBehind
+    return this.isOpen && this.#meter.isBehind
   }
 
   frame(): void {
@@ -131,8 +160,8 @@ export class ChallengeStep implements StepHandler {
       this.#faults.length === 0
         ? runner.input(lesson, this.#challenge.on)
         : Result.getOrUndefined(withStudentFaults(runner, lesson, spelled))
-    if (!this.#hasEnded) this.#meter.follow(spelled, inputOf, display.head)
-    else if (this.#grade === undefined) this.work ??= this.#gradeInSlices(spelled)
+    if (this.isOpen) this.#meter.follow(spelled, inputOf, display.head)
+    if (this.#hasEnded && this.#grade === undefined) this.work ??= this.#gradeInSlices(spelled)
   }
 
   *#gradeInSlices(spelled: string): Interruptible<void> {
@@ -141,6 +170,9 @@ export class ChallengeStep implements StepHandler {
       const runnable = withStudentFaults(runner, lesson, spelled, on)
       if (Result.isSuccess(runnable)) yield* runner.executeInSlices(runnable.success)
     }
+    const own = Result.getOrUndefined(withStudentFaults(runner, lesson, spelled))
+    const failure = own && (yield* runner.failureInSlices(lesson.rule, own))
+    if (own !== undefined && failure !== undefined && this.isOpen) this.#play(own, Infinity)
     this.#graded = { spelled, grade: gradeAttempt(runner, lesson, spelled) }
     this.work = undefined
     const [attempt, best] = [this.#attempt, this.#score]
@@ -156,7 +188,7 @@ export class ChallengeStep implements StepHandler {
   press(key: string): boolean {
     const { display } = this.#context
     if (key === "enter" || (key === "space" && this.#attempt?.isMet === true)) this.isOver = true
-    else if (key === "space") display.turn(!display.isPlaying)
+    else if (key === "space") display.turn(!display.isPlaying && (this.isOpen || !this.#hasEnded))
     else if (key === "?" && this.#hintsShown < 2) {
       this.#hintsShown++
       this.#selectHinted()
@@ -188,15 +220,17 @@ export class ChallengeStep implements StepHandler {
       const text = sentence(Result.match(grade, { onFailure: String, onSuccess: ({ reading }) => reading.text }))
       return [{ lead: this.#attempt?.isMet === true ? "Won" : "Why", text }]
     }
+    if (this.#replay !== undefined) return this.#replay.showing.lines
     const { reading } = this.#meter
-    const isReached = reading !== undefined && reading.value >= this.#challenge.reaches[1]
+    // The headline says all that is known about an invariant.
+    const isMeasured = this.#context.lesson.rule.measure !== undefined
     // A fault takes a microsecond to inject.
     const nth = this.#pauses.findIndex((at) => Math.abs(head - at) < milli)
     // The last hint says what to do at each moment, and the board needs the rows.
-    const isQuiet = isPlaying || this.#isShown || this.#hintsShown === 2
+    const isQuiet = isPlaying || this.#hintsShown === 2
     const moment = isQuiet ? undefined : Object.values(this.#challenge.moments)[nth]
     return [
-      { lead: "So far", text: reading ? sentence(reading.text) : "…", look: isReached ? "ok" : "plain" },
+      ...(isMeasured ? [{ lead: "So far", text: reading ? sentence(reading.text) : "…" }] : []),
       ...(moment === undefined
         ? []
         : [{ lead: "Now", text: `Paused at ${formatDuration(this.#pauses[nth] ?? 0)}. ${moment}` }]),
@@ -204,20 +238,20 @@ export class ChallengeStep implements StepHandler {
   }
 
   get lines(): readonly TutorLine[] {
-    const { goal, hints, family } = this.#challenge
+    const { hints, family } = this.#challenge
     const shown = this.#attempt?.isMet === true || this.#isShown ? undefined : hints[this.#hintsShown - 1]
     const { text, shortcuts = text } = this.#context.display.faultHelp(family)
     const faults = this.#faults.map(formatTimedFault).join("; ")
     // A key names a fault, so it is part of the last hint.
     const help = this.#hintsShown === 2 ? shortcuts : text
     return [
-      { lead: "Goal", text: goal, look: "strong" },
+      { lead: "Goal", text: goalOf(this.#context.lesson), look: "strong" },
       this.#scoreLine,
       ...(this.#isShown && faults !== "" ? [{ lead: "Faults", text: faults }] : []),
       ...this.#progressLines,
       ...(shown === undefined ? [] : [{ lead: "Hint", text: shown, look: "accent" } as const]),
       blankLine,
-      ...(this.#hasEnded || this.#isShown ? [] : [{ text: help, look: "dim" } as const]),
+      ...(this.#hasEnded || !this.isOpen ? [] : [{ text: help, look: "dim" } as const]),
     ]
   }
 
@@ -228,6 +262,7 @@ export class ChallengeStep implements StepHandler {
     if (this.#attempt?.isMet === true) return [hint("space", "continue"), retry]
     if (this.#hasEnded) return [retry, skip, help]
     const play = hint("space", display.isPlaying ? "pause" : "resume")
+    if (!this.isOpen) return [play, retry, skip]
     return [play, ...display.faultHelp(this.#challenge.family).hints, retry, skip, help]
   }
 }
@@ -243,6 +278,7 @@ export class PuzzleStep implements StepHandler {
   #hintsShown = 0
   /** Whether the displayed letters are the best known solution or another student's. Those are not scored. */
   #isShown: boolean
+  #showing: Showing
 
   constructor(context: StepContext, puzzle: Puzzle, best: string | undefined, shown?: string) {
     this.#context = context
@@ -250,20 +286,25 @@ export class PuzzleStep implements StepHandler {
     this.#best = best
     this.#chosen = shown ?? ""
     this.#isShown = shown !== undefined
-    this.#show()
+    this.#showing = this.#show()
+  }
+
+  get headline(): Headline {
+    return this.#showing.headline
   }
 
   get isTextOnly(): boolean {
     return this.#puzzle.runFor === undefined
   }
 
-  /** Shows the puzzle's run at the time of the first question. If the chosen pieces change the run, this plays the changed run. */
-  #show(): void {
-    const { lesson, runner, display } = this.#context
+  /** Shows the puzzle's run at its failure. If the chosen pieces change the run, this plays the changed run. */
+  #show(): Showing {
+    const { lesson, runner } = this.#context
     const { on, runFor } = this.#puzzle
     const own = this.#chosen === "" ? undefined : runFor?.([...this.#chosen].map(indexOfLetter))
     const runnable = runner.input(lesson, own ?? on)
-    display.show(runnable, timesOf(lesson).asked, own !== undefined, [runnable.input.calmAt])
+    const from = own === undefined ? Infinity : timesOf(lesson).asked
+    return new Showing(this.#context, runnable, { from, to: runnable.input.calmAt })
   }
 
   get submission(): Submission {
@@ -284,6 +325,7 @@ export class PuzzleStep implements StepHandler {
     } else if (key === "u") this.#choose(this.#chosen.slice(0, -1))
     else if (key === "?" && this.#hintsShown < 2) this.#hintsShown++
     else if (key === "?") this.#choose(this.#puzzle.par, true)
+    else if (key === "space" && this.#showing.isPaused) this.#showing.advance()
     else if (key === "enter" || (key === "space" && this.#attempt?.isMet === true)) this.isOver = true
     else return false
     return true
@@ -293,7 +335,7 @@ export class PuzzleStep implements StepHandler {
   #choose(letters: string, isShown = false): void {
     this.#chosen = letters
     this.#isShown = isShown
-    if (this.#puzzle.runFor !== undefined) this.#show()
+    if (this.#puzzle.runFor !== undefined) this.#showing = this.#show()
     const graded = this.#attempt
     if (graded?.isMet !== true || isShown) return
     const { lesson, runner } = this.#context

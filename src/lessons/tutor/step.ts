@@ -1,7 +1,8 @@
 /** The interfaces between the tutor, the steps of a lesson, and the front end that displays them. */
 import type { Fault, FaultFamily } from "#simulator/world"
-import type { Lesson } from "../lesson.ts"
+import type { Lesson, Rule } from "../lesson.ts"
 import type { LessonStep, Submission } from "../progress.ts"
+import type { Headline, RuleFailure } from "../rule.ts"
 import type { LessonRunner, RunnableInput } from "../runner.ts"
 
 /** A line of text beside the run. `lead` is a highlighted label to its left. */
@@ -30,11 +31,20 @@ export const [legSeconds, watchSeconds] = [3, 7]
 /** The part of a run that a student watches. Times are in microseconds. */
 export interface Passage {
   readonly from: number
-  readonly to: number
-  /** The only invariant whose violation is reported. */
-  readonly invariant: string
+  /** The times at which the run pauses, in order. It ends at the last one. */
+  readonly stops: readonly number[]
+  /** The only rule whose failure is reported. */
+  readonly rule: Rule
+  readonly failure: RuleFailure | undefined
   /** The text to highlight at the end. */
-  readonly marks?: string
+  readonly marks?: string | undefined
+}
+
+/** The failure that the picture explains at the time `at`. Once a run continues to a later stop, that explanation is out of date. */
+export const violationAt = ({ rule, failure, stops }: Passage, at: number) => {
+  if (failure === undefined || at < failure.at) return undefined
+  const hasContinued = Math.min(at, Math.max(...stops)) > failure.at + 1
+  return hasContinued ? undefined : { ...failure, name: rule.invariant ?? rule.text }
 }
 
 /** A front end that shows runs: the terminal UI or a web page. Times are in virtual microseconds. */
@@ -44,7 +54,7 @@ export interface RunDisplay {
    * times instead of at violations. It then takes `legSeconds` from one to the next, and a fault does not resume it.
    */
   show(playable: RunnableInput, at: number, autoplay?: boolean, pauses?: readonly number[]): void
-  /** Plays a part of a run in `watchSeconds`. No violation interrupts it, and no card replaces it. */
+  /** Plays a part of a run in `watchSeconds`. It pauses only at its stops, also if it starts at one, and no card replaces it. */
   play(playable: RunnableInput, excerpt: Passage): void
   /** Selects the first node or region that a sentence names, if the display has a selection. */
   select?(sentence: string): void
@@ -75,6 +85,10 @@ export interface StepContext {
 /** The state and the key handling of one step, or of two related steps. */
 export interface StepHandler {
   readonly step: LessonStep
+  /** The rule of the displayed run, with its verdict at the displayed time. */
+  readonly headline: Headline
+  /** Whether a run is on its way to its last stop, and space leads there. */
+  readonly isWatching?: boolean
   readonly lines: readonly TutorLine[]
   readonly hints: readonly KeyHint[]
   /** What the student has submitted so far. */

@@ -1,7 +1,8 @@
 /** Guides a student through the steps of a lesson, and records the submission. It never reads the wall clock. */
 import { definitionsOf, referencesOf } from "../format.ts"
-import { isPuzzle, timesOf } from "../grading.ts"
+import { isPuzzle } from "../grading.ts"
 import { completeStep, type LessonProgress, type LessonStep, type Submission, startingProgress } from "../progress.ts"
+import type { Headline } from "../rule.ts"
 import { ChallengeStep, PuzzleStep } from "./challenge.ts"
 import { QuestionStep, RepairStep } from "./multiple-choice.ts"
 import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type TutorLine } from "./step.ts"
@@ -35,14 +36,7 @@ export class Tutor {
     this.#isIntroduction = step === "predict" && options.shown === undefined && options.share !== undefined
     if (options.shown !== undefined) this.#act = this.#challenge(options.shown)
     else this.#act = options.share === undefined ? this.#audienceActOf(step) : this.#actOf(step)
-    if (this.#act === undefined) this.#showProblem()
-  }
-
-  /** Shows the lesson's own run at the answer to its first question. */
-  #showProblem(): void {
-    const { lesson, runner, display } = this.#options
-    const { answered } = timesOf(lesson)
-    display.play(runner.input(lesson, {}), { from: answered, to: answered, invariant: lesson.invariant })
+    if (this.#act === undefined) options.display.show(options.runner.input(options.lesson, {}), 0)
   }
 
   #question(nth: number, before: string, skipsQuestion = false): QuestionStep {
@@ -73,7 +67,6 @@ export class Tutor {
     if (step === "predict" || step === "watch") return this.#question(0, "")
     if (step === "break it") return this.#challenge()
     if (step === "summary") return undefined
-    this.#showProblem()
     return new RepairStep(this.#options)
   }
 
@@ -142,9 +135,14 @@ export class Tutor {
     return this.#act?.isTextOnly === true
   }
 
-  /** Whether a run is still on its way to the answer of a question. */
+  /** Whether a run is on its way to its last stop, and space leads there. */
   get isWatching(): boolean {
-    return this.#act instanceof QuestionStep && this.#act.isWatching
+    return this.#act?.isWatching === true
+  }
+
+  /** The line above the run. The summary and a puzzle on paper show no run. */
+  get headline(): Headline | undefined {
+    return this.isTextOnly ? undefined : this.#act?.headline
   }
 
   get lines(): readonly TutorLine[] {
@@ -153,7 +151,7 @@ export class Tutor {
       return [{ text: lesson.intro }, ...definitionsOf(lesson).flatMap((line) => [blankLine, line])]
     if (this.#act !== undefined) return this.#act.lines
     return [
-      { text: lesson.rule, look: "strong" },
+      { text: lesson.takeaway, look: "strong" },
       blankLine,
       ...referencesOf(lesson),
       ...(share === undefined

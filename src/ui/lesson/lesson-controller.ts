@@ -4,7 +4,9 @@
  */
 
 import {
+  agreesWith,
   blankLine,
+  type Headline,
   hint,
   type KeyHint,
   type Lesson,
@@ -16,6 +18,7 @@ import {
   Tutor,
   type TutorLine,
   type TutorOptions,
+  violationAt,
   watchSeconds,
   withRunClock,
 } from "#lessons"
@@ -46,6 +49,8 @@ interface GuideOptions extends Omit<TutorOptions, "display"> {
 export interface LessonScene {
   readonly step: LessonStep
   readonly title: string
+  /** The line above the run, if the frame shows one. */
+  readonly headline: Headline | undefined
   readonly lines: readonly TutorLine[]
   readonly hints: readonly KeyHint[]
   readonly scene: Scene
@@ -91,7 +96,7 @@ export class Guide {
     this.#isInTalk = options.share === undefined
     this.#now = now
     this.#summary = new SlicedComputation(options.runner.summaryInSteps(options.lesson))
-    this.#stage = new LessonStage(options.lesson.invariant, {
+    this.#stage = new LessonStage(options.lesson.rule.invariant, {
       scenarios,
       isLesson: true,
       ...(now && { now }),
@@ -151,7 +156,7 @@ export class Guide {
     } else if (this.#tutor.isOpen || isNavigationKey(key, this.#tutor.step)) controller.press(key)
   }
 
-  /** Shows the next part of the step: the answer to its question, or the next page of the summary. Returns false if there is none. */
+  /** Shows the next part of the step: the next stop of its run, or the next page of the summary. Returns false if there is none. */
   advance(): boolean {
     if (this.#tutor.isWatching) return this.#tutor.press("space")
     if (this.#tutor.step !== "summary") return false
@@ -170,17 +175,18 @@ export class Guide {
   }
 
   scene(): LessonScene {
-    const { step, lines, hints } = this.#tutor
+    const { step, headline, lines, hints } = this.#tutor
     const scene = this.#stage.scene(this.#tutor.isOpen)
     const card = this.#summary.result
     const page = step === "summary" ? (this.#pages[this.#page] ?? this.#pages.at(-1)) : undefined
     const summary = card && page !== undefined && page !== "text" ? { card, side: page } : undefined
     const isTextOnly = page === "text" || this.#tutor.isTextOnly
-    // Until the card is computed, and below it, there is only the rule.
+    // Until the card is computed, and below it, there is only the takeaway.
     const isBrief = summary !== undefined || (step === "summary" && this.#summary.isWorking)
     const other = page === undefined && !isTextOnly && hint("tab", "next page")
     return {
       step,
+      headline,
       title: `Lesson ${this.#number} ${glyphs.between} ${this.#lesson.title}`,
       lines: isBrief ? [...lines.slice(0, 1), ...(summary ? [] : [blankLine, rerunning])] : lines,
       hints: [
@@ -210,13 +216,13 @@ const faultKeysOf = (
 
 /** The tutor's `RunDisplay`, implemented by a controller. */
 class LessonStage implements RunDisplay {
-  /** The invariant that the lesson is about. */
-  readonly #invariant: string
+  /** The invariant that the lesson is about, unless its rule is on a measure. */
+  readonly #invariant: string | undefined
   #options: Omit<ControllerOptions, "session">
   #controller: Controller | undefined
   #excerpt: Passage | undefined
 
-  constructor(invariant: string, options: Omit<ControllerOptions, "session">) {
+  constructor(invariant: string | undefined, options: Omit<ControllerOptions, "session">) {
     this.#invariant = invariant
     this.#options = options
   }
@@ -235,23 +241,38 @@ class LessonStage implements RunDisplay {
     return this.#controller
   }
 
-  /** The controller's scene. A diagram offers nodes to select only while the student may inject faults, and the end of an excerpt is marked. */
+  /** The failure of the headline's rule, once it has occurred. One before a question would give its answer away. */
+  #violationIn({ violations }: Scene, isOpen: boolean): Scene["board"]["violation"] {
+    if (isOpen) return violations.find(({ name, at }) => name === this.#invariant && at <= this.head)
+    return this.#excerpt && violationAt(this.#excerpt, this.head)
+  }
+
+  /** The controller's scene, which reports only the headline's rule. A diagram has a selection only while the student may inject faults. */
   scene(isOpen: boolean): Scene {
     const scene = this.controller.scene()
-    const { to = Infinity, marks, invariant = this.#invariant } = this.#excerpt ?? {}
-    const own = scene.violations.find(({ name, at }) => name === invariant && at <= this.head)
-    const sequence = scene.views[0]?.kind === "sequence" ? scene.views[0] : undefined
-    // A diagram is written for one flaw, and may not show how another design fails.
-    const isUnmarked = own !== undefined && sequence?.rows.every(({ tone }) => tone !== "bad") === true
-    const board = {
-      ...scene.board,
-      ...(!isOpen && scene.page === "view" && { selected: undefined }),
-      ...((this.#excerpt || own) && { violation: own }),
-      ...((this.head >= to || this.isOver) && { marked: marks }),
-      // A sequence diagram has its own names, which the captions would contradict.
-      ...(sequence !== undefined && !isUnmarked && { hasCaptions: false }),
+    const excerpt = this.#excerpt
+    const violation = this.#violationIn(scene, isOpen)
+    const fits = excerpt === undefined || scene.views.every((view) => agreesWith(view, excerpt.failure))
+    const page = scene.page === "view" && !fits ? "board" : scene.page
+    const isAtEnd = excerpt !== undefined && (this.head >= Math.max(...excerpt.stops) || this.isOver)
+    const invariant = excerpt === undefined ? this.#invariant : excerpt.rule.invariant
+    return {
+      ...scene,
+      page,
+      views: scene.views.map(withRunClock),
+      violations: scene.violations.filter(({ name }) => name === invariant && (isOpen || excerpt !== undefined)),
+      // A chart then includes the interval of the failure.
+      ...(page === "view" && violation !== undefined && !this.isPlaying && { mode: "broken" }),
+      board: {
+        ...scene.board,
+        violation,
+        isBelowHeadline: true,
+        ...(!isOpen && page === "view" && { selected: undefined }),
+        ...(isAtEnd && { marked: excerpt.marks }),
+        // A sequence diagram has its own names, which the captions would contradict.
+        ...(page === "view" && scene.views[0]?.kind === "sequence" && { hasCaptions: false }),
+      },
     }
-    return { ...scene, board, views: scene.views.map(withRunClock), ...(isUnmarked && { page: "board" }) }
   }
 
   /** Opens a run at time `at`, but no earlier than the boot of its nodes. */
@@ -268,10 +289,10 @@ class LessonStage implements RunDisplay {
   }
 
   play(playable: RunnableInput, excerpt: Passage): void {
-    this.#open(playable, excerpt.from, [excerpt.to], watchSeconds)
+    this.#open(playable, excerpt.from, excerpt.stops, watchSeconds / excerpt.stops.length)
     this.#excerpt = excerpt
     this.controller.pager.openFirst()
-    if (excerpt.from < excerpt.to) this.controller.player.resume()
+    if (!excerpt.stops.includes(excerpt.from)) this.controller.player.resume()
   }
 
   select(sentence: string): void {

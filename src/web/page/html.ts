@@ -5,6 +5,7 @@ import { capitalize } from "effect/String"
 import {
   formatLesson,
   formatStepName,
+  invariantsOf,
   type Lesson,
   type LessonRunner,
   lettersOf,
@@ -74,13 +75,14 @@ export const renderLessonPage = (
   { lesson, number, runner, load, site, next, code }: LessonExport,
   script: string,
 ): string => {
-  const { title, intro, invariant, questions } = lesson
+  const { title, intro, rule, questions } = lesson
   const { scenario, input } = runner.input(lesson, {})
   const at = Math.max(0, (parseTime(questions[0]?.at ?? "") ?? 0) - 1)
   const parts: LayoutParts = {
     about: `Lesson ${number} · ${scenario.name}`,
     site,
     headline: { title, subtitle: "", lead: "", answer: "" },
+    rule: { rule, verdict: "hidden" },
     lesson: `<p>${escapeXml(intro)}</p>${questions.map(renderQuestion).join("")}`,
     board: boardAt(scenario, input, at, stillSize),
     command: withLoadFlags(submissionCommand(lesson, {}), load),
@@ -89,7 +91,7 @@ export const renderLessonPage = (
   const sent = {
     input: compactInput(scenario, input),
     from: at,
-    about: [invariant],
+    about: invariantsOf(rule),
     load,
     lesson: { title, number, next, code },
   }

@@ -3,6 +3,7 @@
  * caption and the controls at the bottom. The attribute `data-pane` of `#screen` selects the picture: the board, the diagram or the
  * card.
  */
+import { formatHeadline, type Headline as RuleHeadline } from "#lessons"
 import type { PageLayout } from "#ui/board"
 import type { Headline } from "../diagrams/card.ts"
 import { renderBoard, viewBoxOf } from "../svg/board.ts"
@@ -15,6 +16,7 @@ export const layoutRules = `
 #screen{display:flex;flex-direction:column;min-height:100dvh}
 header>.small{float:right;margin:.35rem 0 0 1rem}
 #headline p{font-size:1.15rem}
+#rule{margin:0}
 #middle{flex:1;display:flex;gap:8px 24px;padding:6px 0}
 #pictures{position:relative;flex:1;display:flex;gap:24px;min-width:0}
 #pictures>div{flex:1;min-width:0}
@@ -109,6 +111,8 @@ export interface LayoutParts {
   readonly site?: SiteLinks | undefined
   readonly headline: Headline
   readonly lesson?: string
+  /** The line above the picture of a lesson. */
+  readonly rule?: RuleHeadline
   /** The board that the page shows before its script runs, and the card. */
   readonly board: PageLayout
   readonly card?: string | undefined
@@ -129,9 +133,24 @@ const controls = `<div id="controls">
 const menus = `<form id="written" class="bar"><label for="faults">Add any fault</label><input id="faults" type="text" placeholder="latency:n1->n2=100ms@1s+2s" autocomplete="off" autocapitalize="off" spellcheck="false" aria-describedby="wrong"><button>Run</button></form><p id="wrong" class="bad" role="status"></p>
 <dialog id="design-menu" aria-label="Change the design"><div class="bar"><h2>Run the same input with another design</h2>${closeButton}</div><div id="designs"></div></dialog>`
 
-export const renderLayout = ({ about, site, headline, lesson, board, card = "", command, more }: LayoutParts): string =>
+export const renderRule = (headline: RuleHeadline): string => {
+  const { kind, text, verdict, look } = formatHeadline(headline)
+  return `${kind} <b>${escapeXml(text)}</b> <b class="${look}">${verdict}</b>`
+}
+
+export const renderLayout = ({
+  about,
+  site,
+  headline,
+  lesson,
+  rule,
+  board,
+  card = "",
+  command,
+  more,
+}: LayoutParts): string =>
   `<div id="screen" data-pane="cluster">
-<header>${site?.navigation ?? `<p class="small">${escapeXml(about)}</p>`}<div id="headline">${renderHeadline(headline)}</div></header>
+<header>${site?.navigation ?? `<p class="small">${escapeXml(about)}</p>`}<div id="headline">${renderHeadline(headline)}</div>${rule === undefined ? "" : `<p id="rule" aria-live="polite">${renderRule(rule)}</p>`}</header>
 <div id="middle">${lesson === undefined ? "" : `<section id="lesson" aria-label="Lesson" tabindex="0">${lesson}</section>`}<div id="pictures"><div id="cluster"><svg role="group" aria-label="The nodes of the cluster, their data and their messages" viewBox="${viewBoxOf(board)}"><g id="still" class="board">${renderBoard(board.marks)}</g><g id="moving" class="board"></g><g id="nodes"></g></svg></div><div id="views"></div><div id="card">${card}</div></div></div>
 ${controls}
 </div>

@@ -3,6 +3,7 @@
 import { capitalize } from "effect/String"
 import {
   formatStepName,
+  invariantsOf,
   type KeyHint,
   type Lesson,
   type LessonProgress,
@@ -23,6 +24,7 @@ import { leadMicros } from "#ui/film"
 import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
+import { renderRule } from "./layout.ts"
 import { shortestFault, type Viewer } from "./viewer.ts"
 
 interface LessonOptions {
@@ -49,7 +51,7 @@ export class LessonPanel {
     this.#viewer = viewer
     this.#options = options
     const share = (notes: LessonProgress) => withLoadFlags(submissionCommand(lesson, notes), load)
-    const display = new PageDisplay(viewer, lesson.invariant, share(noProgress))
+    const display = new PageDisplay(viewer, invariantsOf(lesson.rule), share(noProgress))
     this.#tutor = new Tutor({ lesson, runner, display, share, notes: noProgress, keep: () => {} })
     element("lesson").innerHTML = panel
     this.#listen()
@@ -65,7 +67,7 @@ export class LessonPanel {
   }
 
   #draw(): void {
-    const { step, lines, hints, isOpen, isTextOnly } = this.#tutor
+    const { step, headline, lines, hints, isOpen, isTextOnly } = this.#tutor
     const isLast = step === "summary"
     const { activeElement } = document
     const key = activeElement instanceof HTMLElement ? activeElement.dataset.key : undefined
@@ -76,6 +78,7 @@ export class LessonPanel {
     const linkOf = (text: string) => (text === file ? code : undefined)
     const now = panelOf(step, lines, isLast && next === undefined ? [] : hints, linkOf)
     for (const [id, html] of Object.entries(now)) render(id, html)
+    render("rule", headline === undefined ? "" : renderRule(headline))
     document.body.classList.toggle("text-only", isTextOnly)
     this.#viewer.allows = { faults: isOpen || isLast, designs: isLast }
     this.#follow(step)
@@ -93,7 +96,11 @@ export class LessonPanel {
     elementOf(HTMLSelectElement, "tool").value = "crash"
     if (step !== "summary") return
     const explain = () => runner.summaryInSteps(lesson)
-    this.#viewer.show({ ...runner.input(lesson, {}), from: 0, about: [lesson.invariant], explain }, Infinity, false)
+    this.#viewer.show(
+      { ...runner.input(lesson, {}), from: 0, about: invariantsOf(lesson.rule), explain },
+      Infinity,
+      false,
+    )
   }
 
   /** Passes a key to the lesson, and returns whether it was handled. */
@@ -128,28 +135,30 @@ export class LessonPanel {
 /** Adapts the viewer to the display interface that the tutor drives. */
 class PageDisplay implements RunDisplay {
   readonly #viewer: Viewer
-  readonly #invariant: string
+  readonly #about: readonly string[]
   readonly #line: string
 
-  /** `invariant` is the lesson's invariant. `line` is the terminal command that the page shows while a run is paused. */
-  constructor(viewer: Viewer, invariant: string, line: string) {
+  /** `about` names the lesson's invariant. `line` is the terminal command that the page shows while a run is paused. */
+  constructor(viewer: Viewer, about: readonly string[], line: string) {
     this.#viewer = viewer
-    this.#invariant = invariant
+    this.#about = about
     this.#line = line
   }
 
   show(playable: RunnableInput, at: number, plays = false, pauses?: readonly number[]): void {
     const from = pauses === undefined ? Math.max(0, at - leadMicros) : at
     const stops = pauses?.map((pause) => ({ at: pause, text: "", seconds: legSeconds }))
-    const held = pauses !== undefined ? {} : { until: { at, text: "" }, line: this.#line }
-    const shown = { ...playable, from, about: [this.#invariant], pauses: stops, ...held }
+    const held = pauses !== undefined ? {} : { until: [{ at, text: "" }], line: this.#line }
+    const shown = { ...playable, from, about: this.#about, pauses: stops, ...held }
     this.#viewer.show(shown, from, plays || pauses === undefined)
   }
 
-  play(playable: RunnableInput, { from, to, invariant, marks }: Passage): void {
-    const until = { at: to, text: "", seconds: watchSeconds }
-    const start = from < to ? from : Math.max(0, to - leadMicros)
-    this.#viewer.show({ ...playable, from: start, about: [invariant], until, marks }, from, from < to)
+  play(playable: RunnableInput, passage: Passage): void {
+    const { from, stops, rule } = passage
+    const until = stops.map((at) => ({ at, text: "", seconds: watchSeconds / stops.length }))
+    const plays = !stops.includes(from)
+    const start = plays ? from : Math.max(0, from - leadMicros)
+    this.#viewer.show({ ...playable, from: start, about: invariantsOf(rule), until, passage }, from, plays)
   }
 
   turn(isPlaying: boolean): void {
