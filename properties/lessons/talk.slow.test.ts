@@ -64,16 +64,21 @@ describe.each([
   })
 })
 
-it("the built-in talk starts on the cluster, has a section on each of 5 systems and a slow region, and ends with a search", () => {
+it("the built-in talk starts on the cluster and its invariant, has a section on each of 5 systems and a slow region, and ends with a search", () => {
   const outline = parse(tenMinutes).map((beat) => (beat._tag === "step" ? folderOf(beat.lesson.scenario) : beat._tag))
   expect(outline.filter((each, nth) => each !== outline[nth - 1])).toEqual([
     "title",
-    ...["run", "replication", "ring", "queue", "projection", "geodns", "run", "search"].flatMap((system) => [
+    ...["run", "run", "replication", "ring", "queue", "projection", "geodns", "run", "search"].flatMap((system) => [
       "section",
       system,
     ]),
     "title",
   ])
+})
+
+it("the built-in talk defines an invariant just before it loses an order", () => {
+  const lines = parse(tenMinutes).map(({ line }) => line)
+  expect(lines[lines.indexOf("run cluster/lost-order") - 1]).toContain("An invariant is a rule")
 })
 
 /** Presses space until the talk ends, and returns each screen. The speaker waits for the animations, or for only one frame. */
@@ -117,4 +122,8 @@ it("space alone plays the cluster to its card, and the search to a shrunk counte
   expect(screens.join()).toMatch(
     /1 GeoDNS.*us-east +DOWN.*Why .*Grey failure.*Shrinking reduced the input.*confirmed-orders-survive/s,
   )
+  expect(screens.find((screen) => screen.includes("1 lost"))).toMatch(/^.*✗ confirmed-orders-survive/)
+  const failing = screens.filter((screen) => /^.*✔/.test(screen) && /[1-9]\d* failed/.test(screen))
+  expect(failing).not.toEqual([])
+  for (const screen of failing) expect(screen).toMatch(/^.*calls may fail/)
 })

@@ -13,12 +13,15 @@ import type { Playback, TalkStep } from "#ui"
 import { find, parseDesign } from "../usage.ts"
 import { findLesson } from "./answers.ts"
 
-/** The built-in 10-minute talk. It shows the cluster, one failure and its fix in each of its 5 systems, a slow region, and a search. */
+/** The built-in 10-minute talk. It shows the cluster, a lost order, one failure and its fix in each of its 5 systems, a slow region, and a search. */
 export const tenMinutes = `
 title Snowglobe | How 5 distributed systems fail, and what fixes them # Every slide is a live, deterministic simulation.
 
 section Cluster | What happens when a region fails?      # An order passes through 5 systems, in 3 regions.
 run cluster/region-lost      # Rows are regions, columns are the next 5 sections, and o7 is an order.
+
+section Invariants | An invariant is a rule that must hold in every run. Ours is that no confirmed order is lost, and the top right corner shows its verdict. Does it hold if shards confirm orders before they copy them? # The last run kept this rule.
+run cluster/lost-order       # Follow the order in brackets, and watch the corner when it is lost.
 
 section Replication | Is an acknowledged write safe?     # A primary copies its log to 2 replicas.
 async-replication predict    # Let the audience vote, and press the most popular answer.
@@ -50,10 +53,10 @@ dns-failover predict         # DNS failover is often described as instant.
 dns-failover watch           # First the probes must fail, and then the caches must expire.
 dns-failover summary         # The outage is the detection time plus the rest of the TTL.
 
-section Grey failure | Is a slow region better than a dead one? # Back to the whole cluster, with every fix in place.
+section Grey failure | Is a slow region better than a dead one? The invariants allow an order to fail here, because its customer gets an error and no confirmation. # Back to the whole cluster, with every fix in place.
 run cluster/slow-region      # A dead region is replaced. A slow one keeps its job.
 
-section Testing | A search tries random orders and outages until an invariant is violated. Shrinking then removes all that the failure does not need. Can they find the flaw in a cluster with asynchronous replication? # So far, a person has chosen every fault.
+section Testing | Can a property-based test find our lost order? It tries random orders and outages until the invariant is violated, and then shrinks that run. The customers are c1 to c6, and the shard s1 has the replicas s1a to s1c. # So far, a person has chosen every fault.
 shake cluster/first-minute   # Random runs find a lost order, and shrinking keeps only its cause.
 
 title Your turn | Break these systems yourself: npx snowglobe lesson # Each failure in this talk is also a lesson.

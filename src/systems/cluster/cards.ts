@@ -135,6 +135,7 @@ export const lostOrder: CardSpec = {
   text: (run, fix) => {
     const { id, customer, at, primary, election, count } = lossOf(run)
     const page = run.operations(Calls, "look").find(({ client, from }) => client === customer && from > at)
+    const violation = run.result.invariants.find(({ name }) => name === "confirmed-orders-survive")?.violation
     const onPage =
       page === undefined || page.outcome._tag === "ok"
         ? ""
@@ -145,7 +146,8 @@ export const lostOrder: CardSpec = {
         `${id} is confirmed, but only ${regionOf(primary)} has logged it.`,
         `${regionOf(election.node)} takes over the shard without ${id}.`,
       ],
-      times: { 1: faultOf(run).from },
+      // The order is lost only once a majority follows the new primary.
+      times: { 1: faultOf(run).from, 2: violation === undefined ? election.at : violation.at / 1_000_000 },
       why: `The log entry was only in the lost region, and the customer does not retry.${onPage}`,
       fix: "Confirm an order only when a quorum (2 of 3 regions) has it. Until then, the customer retries.",
       price: prose`The median order takes ${latenciesOf(fix).median} ms instead of ${latenciesOf(run).median} ms.`,

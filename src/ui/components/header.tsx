@@ -26,7 +26,10 @@ const verdictOf = ({
   }
   if (!statuses.some(({ state }) => state === "holds")) return [["… not checked yet"], "dim"]
   // Before the end, a violation may be only one step away.
-  return [mode === "over" ? ["✔ invariants hold", "✔ holds"] : ["✔ holds so far", "✔ so far"], "ok"]
+  const [long, short] = mode === "over" ? ["✔ invariants hold", "✔ holds"] : ["✔ holds so far", "✔ so far"]
+  if (view.board.cluster.state.requests.failed === 0) return [[long, short], "ok"]
+  // A check mark above failed calls needs its reason.
+  return [[`${long}: calls are allowed to fail`, `${long}: calls may fail`, `${short}: calls may fail`], "ok"]
 }
 
 export const Header = ({ scene, width }: Omit<SceneProps, "height">) => {
