@@ -1,17 +1,29 @@
 /** Reads every lesson and the built-in talk on an 80×24 screen, and compares their sentences with the run that is shown. */
 import * as Result from "effect/Result"
-import { describe, expect, it } from "vitest"
-import { gradeAnswer, isPuzzle, type Lesson, LessonRunner, type LessonStep, lessons, noProgress } from "#lessons"
-import { type Input, resolveSetup, type Scenario } from "#simulator/run"
+import { describe, expect, it, vi } from "vitest"
+import {
+  formatHeadline,
+  formatLesson,
+  gradeAnswer,
+  isPuzzle,
+  type Lesson,
+  LessonRunner,
+  type LessonStep,
+  lessons,
+  noProgress,
+} from "#lessons"
+import { formatDuration, type Input, resolveSetup, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 import { findPhrase } from "#ui/board"
 import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
+import { Controller } from "../../src/ui/controls/controller.ts"
 import { Guide, type LessonScene } from "../../src/ui/lesson/lesson-controller.ts"
 import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
 import type { Canvas } from "../../src/ui/terminal/canvas.ts"
 import { has } from "../../src/ui/terminal/theme.ts"
 import { withoutStacks } from "../systems/play.ts"
 import { lessonFrameOf, talkFrameOf } from "../tools/headless.ts"
+import { settle, walk } from "../tools/lesson-walk.ts"
 import { hinted } from "./hints.ts"
 
 withoutStacks()
@@ -19,14 +31,10 @@ withoutStacks()
 const [width, height] = [80, 24]
 const now = () => 0
 
-const settle = (model: Guide | Presenter): void => {
-  for (let frames = 0; model.frame(100); frames++) if (frames > 2000) expect.fail("The screen does not come to rest.")
-}
-
-/** The rows of the board or the diagram: their text, and the part of it that is highlighted. The time line does not count. */
+/** The rows of the board or the diagram: their text, and the part of it that is highlighted. The headline and the time line do not count. */
 const pictureOf = (canvas: Canvas, isInTalk = false) => {
   const rows = canvas.toString().split("\n")
-  const from = isInTalk ? rows.findIndex((row) => row.startsWith("╰")) + 1 : 1
+  const from = isInTalk ? rows.findIndex((row) => row.startsWith("╰")) + 2 : 2
   const to = rows.findLastIndex((row) => /[‖■] +[\d.]+ s$/.test(row))
   const highlighted = (row: string, y: number) =>
     [...row].map((glyph, x) => (has(canvas.styles[(from + y) * width + x] ?? 0, "inverse") ? glyph : " ")).join("")
@@ -45,9 +53,9 @@ const checkQuestion = (runner: LessonRunner, lesson: Lesson, nth: number, before
   const { marks } = question.reveal
   const { reading } = gradeAnswer(runner, lesson, question, undefined)
   expect(after.marked, after.text).toContain(marks)
-  expect(numbersOf(after.text), `${reading.text}\n${after.text}`).toEqual(
-    expect.arrayContaining([...numbersOf(reading.text)]),
-  )
+  // A mark without a number may show a count by how often it appears, as 3 primaries do.
+  const shown = [...numbersOf(after.text), String(findPhrase(after.marked, marks).length)]
+  expect(shown, `${reading.text}\n${after.text}`).toEqual(expect.arrayContaining([...numbersOf(reading.text)]))
   expect(findPhrase(before.text, marks).length, before.text).toBeLessThan(findPhrase(after.text, marks).length)
   // A mark with a count has the count of the answer.
   if (numbersOf(reading.text).includes(String(Math.round(reading.value))) && numbersOf(marks).length > 0)
@@ -89,6 +97,39 @@ const isHealthy = ({ scene: { view, violations, page } }: LessonScene): boolean 
 
 const textOf = ({ lines }: LessonScene): string => lines.map(({ text }) => text).join("\n")
 
+/** The session on the screen. It has its own run and checkers, apart from those of the tutor. */
+const sessionOf = (guide: Guide) => {
+  using spy = vi.spyOn(Controller.prototype, "scene")
+  guide.scene()
+  return (spy.mock.contexts[0] as Controller).session
+}
+
+/** Checks the headline of a screen against the displayed run. Returns undefined if the screen shows no run. */
+const checkHeadline = (guide: Guide) => {
+  const { headline, step, isTextOnly, scene } = guide.scene()
+  if (step === "summary" || isTextOnly) return undefined
+  const { rule, verdict } = headline ?? expect.fail(`The step ${step} has no headline.`)
+  const screen = String(lessonFrameOf(guide, width, height))
+  const [, top = "", below = ""] = screen.split("\n")
+  const parts = formatHeadline({ rule, verdict })
+  expect(top.trim()).toBe(`${parts.kind} ${parts.text}  ${parts.verdict}`)
+  const { run, at } = sessionOf(guide)
+  const { violatedAt } = scene.statuses.find(({ name }) => name === rule.invariant) ?? {}
+  const hasFailed = rule.measure ? rule.measure(run.result()).value > rule.max : violatedAt !== undefined
+  expect(top.includes("✗"), screen).toBe(hasFailed)
+  expect(verdict, screen).not.toBe("unchecked")
+  if (step === "predict") expect(["hidden", "was violated"]).toContain(verdict)
+  if (verdict === "violated") {
+    expect(at - (violatedAt ?? at), screen).toBeLessThanOrEqual(1)
+    const { terms } = scene.view.board.tallyOf(scene.view.board)
+    const isCalm = terms.every(({ count, colour }) => count === 0 || (colour !== "warn" && colour !== "bad"))
+    if (scene.page === "board" && isCalm) expect(below.trim(), screen).toBe("")
+  }
+  return { rule, verdict, at, screen, line: top.trim(), runnable: { scenario: run.scenario, input: run.input } }
+}
+
+const withoutBreaks = (text: string): string => text.replace(/\s+/g, " ")
+
 describe.each(lessons)("$name", (lesson) => {
   const open = (next: LessonStep, runner = new LessonRunner(scenarios)) => {
     const [notes, size] = [
@@ -97,6 +138,36 @@ describe.each(lessons)("$name", (lesson) => {
     ]
     return new Guide({ lesson, number: 1, runner, scenarios, notes, keep: () => {}, share: () => "", now, size })
   }
+
+  it("has the checker's verdict above every run, pauses where the rule fails, and prints the same in line mode", () => {
+    const runner = new LessonRunner(scenarios)
+    const printed = withoutBreaks([...formatLesson(runner, 1, lesson)].flat().join(" "))
+    /** The verdicts at the stops of the current run. */
+    let verdicts: string[] = []
+    for (const { label, guide } of walk(runner, lesson, 1, { width, height })) {
+      const shown = checkHeadline(guide)
+      if (shown === undefined || !/^(watch|other run|solution|repair|verify)/.test(label)) continue
+      const { rule, verdict, at, screen, line, runnable } = shown
+      if (label === "repair") {
+        expect(verdict, screen).toBe("violated")
+        continue
+      }
+      expect(textOf(guide.scene())).not.toMatch(label.startsWith("other run") ? /this run|The reason/ : /” is right/)
+      if (verdict === "violated" || verdict === "holds") expect(printed).toContain(withoutBreaks(line))
+      if (verdict === "pending") expect(printed).toContain(`At ${formatDuration(at - 1)}, `)
+      if (verdict === "violated") expect(printed).toContain(`is violated at ${formatDuration(at - 1)}: `)
+      verdicts.push(verdict)
+      if (label.endsWith("paused")) continue
+      // A later question may continue a run whose failure has been shown.
+      const isResumed = /^watch [2-9]/.test(label) && verdicts.join() === "was violated"
+      const failing = rule.kind === "liveness" ? /^pending,violated/ : /^violated/
+      if (!isResumed)
+        expect(verdicts.join(), screen).toMatch(runner.check(rule, runnable).failure ? failing : /^holds$/)
+      if (label.startsWith("verify"))
+        expect(verdict === "violated", screen).toBe(label.endsWith(lesson.repairsAreTests ? "passes" : "fails"))
+      verdicts = []
+    }
+  })
 
   it("starts healthy, shows each answer only after its question, and summarizes the run that it has shown", () => {
     const summarized: unknown[] = []
@@ -166,9 +237,8 @@ describe("the built-in talk", () => {
     })
     const screens: Canvas[] = []
     for (const beat of steps) {
-      // The first press skips to the answer.
-      if (beat._tag === "step" && beat.step === "watch") presenter.press("space")
-      settle(presenter)
+      for (settle(presenter); /│ +Paused /.test(String(talkFrameOf(presenter, width, height))); settle(presenter))
+        presenter.press("space")
       screens.push(talkFrameOf(presenter, width, height))
       const [before, after] = screens.slice(-2).map((canvas) => pictureOf(canvas, true))
       if (beat._tag === "step" && beat.step === "watch" && before && after)

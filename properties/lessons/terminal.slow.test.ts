@@ -46,8 +46,8 @@ describe.concurrent("in a terminal", () => {
     terminal.press(" ")
     const [question] = lesson.questions as [Lesson["questions"][number]]
     const wrong = letterOf(question.answers.findIndex(({ rightIf }) => rightIf !== undefined))
-    // Space skips to the answer.
-    terminal.press(`${wrong} `)
+    // Space skips to the next stop, or resumes the run. A failure of liveness also stops at its cause.
+    terminal.press(`${wrong}${lesson.rule.kind === "liveness" ? "   " : " "}`)
     await until("Not in this run.")
     terminal.press("y")
     await until("This is another run.")

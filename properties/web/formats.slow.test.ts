@@ -279,6 +279,19 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     expect(page.problems()).toEqual([])
   })
 
+  it("pauses a lesson at the cause of a failure of liveness, and then at its deadline", async () => {
+    const file = join(folder, "liveness.html")
+    expect(runBuilt("lesson", "cache-aside", "--save", file)).toBe(0)
+    const page = await browser.open(file, true)
+    await untilLessonShows(page, "1 PREDICT")
+    await press(page, " a")
+    await untilLessonShows(page, "This leads to the failure.")
+    expect(await page.evaluate(`${byId("rule")}.textContent`)).toMatch(/^Liveness invariant: .* not decided$/)
+    await press(page, " ")
+    await page.until(`${byId("rule")}.textContent.endsWith("✗ violated")`)
+    expect(page.problems()).toEqual([])
+  })
+
   const taught = lessons.filter(({ name }) => name === "read-your-writes")
 
   it.each(taught)("runs the lesson $title by keyboard, with reduced motion", async (lesson: Lesson) => {
@@ -295,16 +308,23 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     await press(page, " ")
     await untilLessonShows(page, questions[0]?.prompt ?? "")
     await expectFit(page, ["#options"], [":is(#views svg, #cluster svg)"])
+    const untilVerdict = (verdict: string) =>
+      page.until(`${byId("rule")}.textContent === "Safety invariant: ${lesson.rule.text} ${verdict}"`)
+    await untilVerdict("will it hold?")
     expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
     await press(page, `${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
     await untilLessonShows(page, "Not in this run. The answer is: ")
     await page.until(`document.querySelector(".marked")?.textContent.includes("${questions[0]?.reveal.marks}")`)
     await expectFit(page, ["#text"], [".marked"])
+    await untilVerdict("✗ violated")
+    const { at = Number.NaN } = classroom.check(lesson.rule, classroom.input(lesson, {})).failure ?? {}
+    expect(await page.evaluate(`Number(${byId("at")}.value)`)).toBe(at + 1)
     // The card has the fix, which is the subject of a later step.
     expect(await page.evaluate(`${byId("card")}.childElementCount`)).toBe(0)
     expect(await accessibilityViolations(page)).toEqual([])
     await press(page, "y")
     await untilLessonShows(page, "This is another run.")
+    await untilVerdict("✔ holds")
     expect(page.problems()).toEqual([])
     await press(page, " ")
     await press(page, isPuzzle(challenge) ? challenge.par : "???")

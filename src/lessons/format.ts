@@ -15,12 +15,12 @@ import {
   isBetterScore,
   isPuzzle,
   parOf,
+  runOfSolution,
   scoreOf,
-  withStudentFaults,
 } from "./grading.ts"
 import type { Lesson, Measurement, Question, Repair, Rule } from "./lesson.ts"
 import { formatStepName, type LessonProgress, type LessonStep, letterOf, noProgress } from "./progress.ts"
-import { type Headline, nounOf, type Occurrence, type RuleFailure, rulesOf } from "./rule.ts"
+import { type Headline, nounOf, type Occurrence, type RuleOutcome, rulesOf } from "./rule.ts"
 import { isPassed, type LessonRunner, type TrialResult } from "./runner.ts"
 import type { TutorLine } from "./tutor/step.ts"
 
@@ -31,6 +31,8 @@ const verdicts = {
   pending: { verdict: "not decided", look: "dim" },
   "holds so far": { verdict: "✔ holds so far", look: "ok" },
   holds: { verdict: "✔ holds", look: "ok" },
+  unchecked: { verdict: "not checked", look: "dim" },
+  "was violated": { verdict: "✗ was violated", look: "bad" },
   violated: { verdict: "✗ violated", look: "bad" },
 } as const
 
@@ -44,16 +46,16 @@ export const formatHeadline = ({ rule, verdict }: Headline) => ({
 const withFullStop = (text: string): string => text.replace(/\.?$/, ".")
 
 export const formatCause = ({ at, because }: Occurrence): string =>
-  withFullStop(`The cause is at ${formatDuration(at)}: ${because}`)
+  `At ${formatDuration(at)}, ${withFullStop(because)} This leads to the failure.`
 
 export const formatFailure = (rule: Rule, { at, because }: Occurrence): string =>
   withFullStop(`The ${nounOf(rule)} is violated at ${formatDuration(at)}: ${because}`)
 
-/** A puzzle has its own goal. That of a challenge is to violate the lesson's rule. */
-export const goalOf = ({ rule, challenge }: Lesson): string => {
+/** A puzzle has its own goal. That of a challenge is to violate the lesson's rule. Its setting is true only without faults. */
+export const goalOf = ({ rule, challenge }: Lesson, hasFaults = false): string => {
   if (isPuzzle(challenge)) return challenge.goal
   const means = challenge.family === undefined ? "" : ` with ${challenge.family} faults`
-  return `Violate the ${nounOf(rule)}${means}. ${challenge.setting}`
+  return `Violate the ${nounOf(rule)}${means}.${hasFaults ? "" : ` ${challenge.setting}`}`
 }
 
 /** Says whether an answer is right, and gives the reason. */
@@ -100,7 +102,7 @@ export const firstFailedTrial = (
   return {
     nth,
     text:
-      unmet === undefined ? `It passes although ${text}.` : `When ${text}, it fails a requirement: ${unmet.rule.text}`,
+      unmet === undefined ? `It passes although ${text}.` : `In the trial “${text}”, it violates “${unmet.rule.text}”`,
   }
 }
 
@@ -147,9 +149,9 @@ const headlineText = (headline: Headline): string => {
 }
 
 /** What the other front ends show while a run plays: its headline, and a sentence for each stop. */
-const formatStops = (rule: Rule, failure: RuleFailure | undefined): Lines =>
+const formatStops = (rule: Rule, { verdict, failure }: RuleOutcome): Lines =>
   [
-    headlineText({ rule, verdict: failure === undefined ? "holds" : "violated" }),
+    headlineText({ rule, verdict }),
     ...(failure?.cause ? [formatCause(failure.cause)] : []),
     ...(failure ? [formatFailure(rule, failure)] : []),
   ].flatMap((text) => beside("", text, width, 4))
@@ -206,13 +208,13 @@ const formatReplayCommand = (result: RunResult): Lines => {
 const formatOtherRun = (runner: LessonRunner, lesson: Lesson, reply: GradedAnswer): Lines => {
   const [text, spec] = [formatAlternative(reply), reply.refuted?.answer.rightIf]
   if (text === undefined || spec === undefined) return []
-  const failure = runner.failure(lesson.rule, runner.input(lesson, spec))
-  return [...beside("  - ", text, width, 4), ...formatStops(lesson.rule, failure)]
+  const outcome = runner.check(lesson.rule, runner.input(lesson, spec))
+  return [...beside("  - ", text, width, 4), ...formatStops(lesson.rule, outcome)]
 }
 
 export const formatGradedAnswer = (runner: LessonRunner, lesson: Lesson, reply: GradedAnswer): Lines => [
   ...beside(`  ${reply.isRight === false ? "✗" : "✔"} `, formatGrade(reply), width, 4),
-  ...formatStops(lesson.rule, runner.failure(lesson.rule, runner.input(lesson, reply.on))),
+  ...formatStops(lesson.rule, runner.check(lesson.rule, runner.input(lesson, reply.on))),
   ...formatOtherRun(runner, lesson, reply),
 ]
 
@@ -230,9 +232,9 @@ export const formatChallenge = (runner: LessonRunner, lesson: Lesson): Lines => 
 export const formatAttempt = (runner: LessonRunner, lesson: Lesson, attempt: ChallengeAttempt): Lines => {
   const { solution, score, reading, isMet } = attempt
   const grade = beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.text} (${formatScore(score)})`, width, 4)
-  if (isPuzzle(lesson.challenge)) return grade
-  const runnable = Result.getOrThrow(withStudentFaults(runner, lesson, solution))
-  return [...grade, ...formatStops(lesson.rule, runner.failure(lesson.rule, runnable))]
+  const runnable = runOfSolution(runner, lesson, solution)
+  if (runnable === undefined) return grade
+  return [...grade, ...formatStops(lesson.rule, runner.check(lesson.rule, runnable))]
 }
 
 export const formatRepairs = (lesson: Lesson): Lines => [
@@ -250,11 +252,12 @@ export const gradeRepair = (runner: LessonRunner, lesson: Lesson, nth: number) =
   const cost = costOf(runner, lesson, repair)
   const failure = firstFailedTrial(lesson, results)
   const lead = `  ${letterOf(nth)}  ${formatTrialMarks(lesson, results)}`
-  const { unmet } = results[failure?.nth ?? 0] ?? {}
+  const shown = runner.trials(lesson, repair)[failure?.nth ?? 0]
+  const rule = results[failure?.nth ?? 0]?.unmet?.rule ?? lesson.rule
   const lines: Lines = [
     ...beside(lead, cost ? `${repair.text} (${cost.text})` : repair.text, width, 12),
     ...(failure ? beside("", failure.text, width, 12) : []),
-    ...formatStops(unmet?.rule ?? lesson.rule, unmet?.failure),
+    ...(shown ? formatStops(rule, runner.check(rule, shown)) : []),
   ]
   return { lines, isRight: failure === undefined }
 }

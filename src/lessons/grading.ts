@@ -158,8 +158,17 @@ export const gradeAttempt = (
     const control = withStudentFaults(runner, lesson, solution, controlOf(challenge))
     if (Result.isSuccess(control) && readRule(lesson.rule, runner.execute(control.success)).isViolated)
       return missed(`, but these faults also do that ${challenge.control.when}`)
-    return { ...attempt, reading, isMet: true }
+    // The display stops at the failure, where a measure does not have its final value yet.
+    const text = lesson.rule.measure === undefined ? reading.text : `in the whole run, ${reading.text}`
+    return { ...attempt, reading: { ...reading, text }, isMet: true }
   })
+}
+
+/** The run of a valid solution. A puzzle on paper has none. */
+export const runOfSolution = (runner: LessonRunner, lesson: Lesson, solution: string): RunnableInput | undefined => {
+  const { challenge } = lesson
+  if (!isPuzzle(challenge)) return Result.getOrThrow(withStudentFaults(runner, lesson, solution))
+  return challenge.runFor && runner.input(lesson, challenge.runFor([...solution].map(indexOfLetter)))
 }
 
 /** Scores a solution without running it. Returns undefined if its faults are invalid. */

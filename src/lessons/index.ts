@@ -48,6 +48,7 @@ export {
   proveAnswers,
   proveLesson,
   provePar,
+  proveRule,
   proveTrials,
 } from "./prove.ts"
 export { agreesWith, type Headline, invariantsOf } from "./rule.ts"

@@ -4,10 +4,19 @@
  */
 import * as Result from "effect/Result"
 import { formatFaults } from "#simulator/run"
-import { firstFailedTrial, formatTrialMarks } from "./format.ts"
-import { correctAnswerIndex, formatScore, gradeAttempt, isPuzzle, pausesOf, withStudentFaults } from "./grading.ts"
-import type { Challenge, Lesson } from "./lesson.ts"
-import { readRule } from "./rule.ts"
+import { firstFailedTrial, formatFailure, formatTrialMarks } from "./format.ts"
+import {
+  correctAnswerIndex,
+  formatScore,
+  gradeAttempt,
+  isPuzzle,
+  pausesOf,
+  resumesRun,
+  timesOf,
+  withStudentFaults,
+} from "./grading.ts"
+import { type Challenge, invariantOf, type Lesson } from "./lesson.ts"
+import { invariantsOf, readRule } from "./rule.ts"
 import type { LessonRunner } from "./runner.ts"
 
 /** The fault kinds that the search tries. Each has a duration and targets one node. */
@@ -37,6 +46,19 @@ export interface ProofResult {
 }
 
 export const proved = (holds: boolean, text: string): ProofResult => ({ holds, text })
+
+/** Checks the kind of the rule, and that no question is asked after its run has violated the rule out of the student's sight. */
+export function* proveRule(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
+  const { rule, questions } = lesson
+  for (const name of invariantsOf(rule))
+    if (invariantOf(runner.run(lesson, {}), name).kind === "eventually" && rule.kind !== "liveness")
+      yield proved(false, `${name} is checked only at a deadline, so the rule's kind must be "liveness"`)
+  for (const question of questions.filter((each) => !resumesRun(lesson, each))) {
+    const { failure } = runner.check(rule, runner.input(lesson, question.on ?? {}))
+    if (failure !== undefined && failure.at <= timesOf(lesson, question).asked)
+      yield proved(false, `the question at ${question.at} must come earlier. ${formatFailure(rule, failure)}`)
+  }
+}
 
 /** Checks that each answer is right in its `rightIf` run, and that the answer without one is right in the lesson's own run. */
 export function* proveAnswers(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
@@ -103,6 +125,7 @@ function* proveParIsVisible(runner: LessonRunner, lesson: Lesson): Generator<Pro
 
 /** Yields the result of every check of a lesson. If `par` is empty, it searches for one. */
 export function* proveLesson(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
+  yield* proveRule(runner, lesson)
   yield* proveAnswers(runner, lesson)
   yield* provePar(runner, lesson)
   yield* proveParIsVisible(runner, lesson)

@@ -1,6 +1,7 @@
 /** Checks a lesson's rule against a run: whether it fails, when, and why. Headlines, stops, goals and trials all use this verdict. */
 import { type CardView, describeFault, formatDuration, Run, type RunResult } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
+import type { Fault } from "#simulator/world"
 import { invariantOf, type Lesson, type Measurement, type Rule } from "./lesson.ts"
 
 /** An event of a run, with its time in microseconds. */
@@ -17,8 +18,8 @@ export interface RuleFailure extends Occurrence {
 /** The line above a lesson's picture. */
 export interface Headline {
   readonly rule: Rule
-  /** It is `hidden` while the student predicts it. Liveness is `pending` until its deadline. */
-  readonly verdict: "hidden" | "pending" | "holds so far" | "holds" | "violated"
+  /** It is `hidden` while the student predicts it. Liveness is `pending` until its deadline. A run may leave an invariant `unchecked`. */
+  readonly verdict: "hidden" | "pending" | "holds so far" | "holds" | "unchecked" | "violated" | "was violated"
 }
 
 /** The rules that a fix must keep, with the lesson's own first. */
@@ -82,27 +83,44 @@ function* violationOf(rule: Rule, result: RunResult): Interruptible<Occurrence |
   return (yield* firstSample(rule, result, before, found)).found
 }
 
-/** The checker's last evidence from before the recovery phase. Without any, it is the latest fault, at its end if it has ended. */
+/** The start of the latest fault that is still in force at the time `at`, or else the end of the latest one. */
+const latestFault = ({ input }: RunResult, at: number): Occurrence | undefined => {
+  const begun = input.faults.filter((fault) => fault.at < at).sort((a, b) => a.at - b.at)
+  const endOf = (fault: Fault) => fault.at + (fault.for ?? Infinity)
+  const fault = begun.findLast((each) => endOf(each) >= at) ?? begun.at(-1)
+  if (fault === undefined) return undefined
+  const name = `the fault “${describeFault(fault)}”`
+  return endOf(fault) >= at
+    ? { at: fault.at, because: `${name} begins` }
+    : { at: endOf(fault), because: `${name} ends, but its damage remains` }
+}
+
+/** The checker's last evidence from before the recovery phase or, without any, the latest fault. */
 const causeOf = (rule: Rule, result: RunResult, failedAt: number): Occurrence | undefined => {
   const { input, trace } = result
   const { steps = [] } = (rule.invariant !== undefined && invariantOf(result, rule.invariant).violation) || {}
   const evidence = steps
     .map(({ entry, what }) => ({ at: trace.entry(entry).at, because: what }))
     .filter(({ at }) => at < Math.min(failedAt, input.calmAt))
-  const faults = input.faults.flatMap((fault) => {
-    const [name, end] = [`the fault “${describeFault(fault)}”`, fault.at + (fault.for ?? Infinity)]
-    if (end < failedAt) return { at: end, because: `${name} ends after ${formatDuration(end - fault.at)}` }
-    return fault.at < failedAt ? { at: fault.at, because: `${name} begins` } : []
-  })
-  return (evidence.length > 0 ? evidence : faults).sort((a, b) => a.at - b.at).at(-1)
+  return evidence.sort((a, b) => a.at - b.at).at(-1) ?? latestFault(result, failedAt)
 }
 
-/** Where a rule first fails in a finished run with its trace, or undefined if it does not. */
-export function* failureInSteps(rule: Rule, result: RunResult): Interruptible<RuleFailure | undefined> {
+/** What a whole run says about a rule. */
+export interface RuleOutcome {
+  readonly verdict: "holds" | "unchecked" | "violated"
+  readonly failure?: RuleFailure
+}
+
+/** Checks a rule against a finished run with its trace. */
+export function* checkRule(rule: Rule, result: RunResult): Interruptible<RuleOutcome> {
   const violation = yield* violationOf(rule, result)
-  if (violation === undefined) return undefined
+  if (violation === undefined) {
+    const isChecked = invariantsOf(rule).every((name) => invariantOf(result, name).verdict === "holds")
+    return { verdict: isChecked ? "holds" : "unchecked" }
+  }
   const { at, because } = violation
-  return { at, because, cause: rule.kind === "liveness" ? causeOf(rule, result, at) : undefined }
+  const cause = rule.kind === "liveness" ? causeOf(rule, result, at) : undefined
+  return { verdict: "violated", failure: { at, because, cause } }
 }
 
 /**

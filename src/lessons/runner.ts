@@ -17,8 +17,9 @@ import {
   withFaults,
 } from "#simulator/run"
 import { finish, type Interruptible } from "#simulator/util"
+import { withStudentFaults } from "./grading.ts"
 import type { Lesson, Repair, Rule, RunSpec } from "./lesson.ts"
-import { eventsPerSlice, failureInSteps, type RuleFailure, rulesOf } from "./rule.ts"
+import { checkRule, eventsPerSlice, type RuleFailure, type RuleOutcome, rulesOf } from "./rule.ts"
 
 const seed = 1
 
@@ -65,7 +66,7 @@ export class LessonRunner {
   readonly #inputs = new Map<string, RunnableInput>()
   readonly #runs = new Map<string, RunResult>()
   readonly #trialResults = new Map<string, TrialResult>()
-  readonly #failures = new Map<Rule, Map<string, RuleFailure | undefined>>()
+  readonly #outcomes = new Map<Rule, Map<string, RuleOutcome>>()
 
   constructor(scenarios: readonly Scenario[]) {
     this.#scenarios = scenarios
@@ -125,18 +126,19 @@ export class LessonRunner {
     return result
   }
 
-  /** Where a rule first fails in a run, or undefined if the run keeps it. */
-  failure(rule: Rule, runnable: RunnableInput): RuleFailure | undefined {
-    return finish(this.failureInSlices(rule, runnable))
+  /** Whether a run keeps a rule, and where it first fails if not. */
+  check(rule: Rule, runnable: RunnableInput): RuleOutcome {
+    return finish(this.checkInSlices(rule, runnable))
   }
 
-  /** Like `failure`, but yields between slices of events. `result` is the run, if the caller has it. */
-  *failureInSlices(rule: Rule, runnable: RunnableInput, result?: RunResult): Interruptible<RuleFailure | undefined> {
+  /** Like `check`, but yields between slices of events. `result` is the run, if the caller has it. */
+  *checkInSlices(rule: Rule, runnable: RunnableInput, result?: RunResult): Interruptible<RuleOutcome> {
     const key = JSON.stringify(runnable.input)
-    const known = this.#failures.get(rule) ?? new Map<string, RuleFailure | undefined>()
-    this.#failures.set(rule, known)
-    if (!known.has(key)) known.set(key, yield* failureInSteps(rule, result ?? (yield* this.executeInSlices(runnable))))
-    return known.get(key)
+    const known = this.#outcomes.get(rule) ?? new Map<string, RuleOutcome>()
+    this.#outcomes.set(rule, known)
+    const outcome = known.get(key) ?? (yield* checkRule(rule, result ?? (yield* this.executeInSlices(runnable))))
+    known.set(key, outcome)
+    return outcome
   }
 
   /**
@@ -158,8 +160,9 @@ export class LessonRunner {
   *prefetch(lesson: Lesson): Interruptible<void> {
     const { challenge, questions, repairs } = lesson
     const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? each.on ?? []))
-    for (const spec of [{}, ...answers, challenge.on])
-      yield* this.failureInSlices(lesson.rule, this.input(lesson, spec))
+    for (const spec of [{}, ...answers, challenge.on]) yield* this.checkInSlices(lesson.rule, this.input(lesson, spec))
+    const solved = withStudentFaults(this, lesson, challenge.par)
+    if (solved._tag === "Success") yield* this.checkInSlices(lesson.rule, solved.success)
     for (const repair of repairs) {
       for (const trial of this.trials(lesson, repair)) yield* this.#runTrialInSlices(lesson, trial)
       if (lesson.cost !== undefined) yield* this.executeInSlices(this.input(lesson, repair))
@@ -228,7 +231,7 @@ export class LessonRunner {
     const steps = runInSteps(scenario, input, { digest: false }, eventsPerSlice)
     const result = this.#runs.get(JSON.stringify(input)) ?? (yield* inSlices(steps))
     for (const rule of rulesOf(lesson)) {
-      const failure = yield* this.failureInSlices(rule, trial, result)
+      const { failure } = yield* this.checkInSlices(rule, trial, result)
       if (failure !== undefined) return { unmet: { rule, failure } }
     }
     return {}

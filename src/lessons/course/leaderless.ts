@@ -59,7 +59,7 @@ export const quorums: Lesson = {
     { text: "R = 1 and W = 3", parameters: { r: 1, w: 3 } },
     { text: "R = 2 and W = 2", parameters: { r: 2, w: 2 } },
   ],
-  trials: [{ text: "the link from n2 to n1 is slow" }, { text: "n3 is down", faults: "crash:n3@500+1500" }],
+  trials: [{ text: "the link from n2 to n1 is slow" }, { text: "n3 is down", faults: "crash:n3@500+2500" }],
   takeaway:
     "In leaderless replication, a read sees the last acknowledged write if R + W > N, because the 2 quorums then share a replica.",
   example: "In Apache Cassandra, QUORUM for both reads and writes gives R + W > N. The level ONE for both does not.",

@@ -43,7 +43,7 @@ const rounded = ({ at, for: lasting, ...fault }: Fault): Fault => ({
 
 /** Makes a sentence of a measure's text. A name such as `c1` or `db` at its start keeps its case. */
 const sentence = (text: string): string =>
-  text.replace(/^(?=(?:an?|no|the) )./, (first) => first.toUpperCase()).replace(/\.?$/, ".")
+  text.replace(/^(?=(?:an?|in|no|the) )./, (first) => first.toUpperCase()).replace(/\.?$/, ".")
 
 const formatTimedFault = (fault: Fault): string =>
   `${describeFault(fault)} at ${formatDuration(fault.at)}${fault.for === undefined ? "" : ` for ${formatDuration(fault.for)}`}`
@@ -108,9 +108,10 @@ export class ChallengeStep implements StepHandler {
 
   get headline(): Headline {
     if (this.#replay !== undefined) return this.#replay.showing.headline
-    const { rule } = this.#context.lesson
-    // A graded attempt that violates the rule is a replay.
-    if (this.#attempt !== undefined) return { rule, verdict: "holds" }
+    const { lesson, runner } = this.#context
+    const { rule } = lesson
+    const graded = this.#attempt && Result.getOrThrow(withStudentFaults(runner, lesson, this.#attempt.solution))
+    if (graded !== undefined) return { rule, verdict: runner.check(rule, graded).verdict }
     return { rule, verdict: this.#meter.reading?.isViolated ? "violated" : openVerdictOf(rule) }
   }
 
@@ -171,8 +172,8 @@ export class ChallengeStep implements StepHandler {
       if (Result.isSuccess(runnable)) yield* runner.executeInSlices(runnable.success)
     }
     const own = Result.getOrUndefined(withStudentFaults(runner, lesson, spelled))
-    const failure = own && (yield* runner.failureInSlices(lesson.rule, own))
-    if (own !== undefined && failure !== undefined && this.isOpen) this.#play(own, Infinity)
+    const outcome = own && (yield* runner.checkInSlices(lesson.rule, own))
+    if (own !== undefined && outcome?.verdict === "violated" && this.isOpen) this.#play(own, Infinity)
     this.#graded = { spelled, grade: gradeAttempt(runner, lesson, spelled) }
     this.work = undefined
     const [attempt, best] = [this.#attempt, this.#score]
@@ -245,7 +246,7 @@ export class ChallengeStep implements StepHandler {
     // A key names a fault, so it is part of the last hint.
     const help = this.#hintsShown === 2 ? shortcuts : text
     return [
-      { lead: "Goal", text: goalOf(this.#context.lesson), look: "strong" },
+      { lead: "Goal", text: goalOf(this.#context.lesson, !this.isOpen), look: "strong" },
       this.#scoreLine,
       ...(this.#isShown && faults !== "" ? [{ lead: "Faults", text: faults }] : []),
       ...this.#progressLines,

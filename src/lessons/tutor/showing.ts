@@ -3,7 +3,7 @@ import { formatCause, formatFailure } from "../format.ts"
 import type { Rule } from "../lesson.ts"
 import { type Headline, openVerdictOf, type RuleFailure } from "../rule.ts"
 import type { RunnableInput } from "../runner.ts"
-import type { Passage, RunDisplay, StepContext, TutorLine } from "./step.ts"
+import { type Passage, type RunDisplay, type StepContext, type TutorLine, violationAt } from "./step.ts"
 
 /** Times are in microseconds. */
 interface ShowingOptions {
@@ -28,17 +28,29 @@ const stopsOf = (failure: RuleFailure | undefined, { from, to, continues, isResu
   return last === undefined || (continues && last < to) ? [...stops, to] : stops
 }
 
+/** How much is played of a run that fails before its usual start, in microseconds. */
+const leadMicros = 300_000
+
+const startOf = (stops: readonly number[], { from }: ShowingOptions): number => {
+  const first = Math.min(...stops)
+  if (from === Infinity) return Math.max(...stops)
+  return from < first ? from : Math.max(0, first - leadMicros)
+}
+
 export class Showing {
   readonly #display: RunDisplay
   readonly #runnable: RunnableInput
   readonly #passage: Passage
+  /** The verdict of the whole run. */
+  readonly #verdict: Headline["verdict"]
 
   constructor({ lesson, runner, display }: StepContext, runnable: RunnableInput, options: ShowingOptions) {
     const { rule = lesson.rule, marks } = options
-    const failure = runner.failure(rule, runnable)
+    const { verdict, failure } = runner.check(rule, runnable)
     const stops = stopsOf(failure, options)
-    const from = options.from === Infinity ? Math.max(...stops) : Math.min(options.from, ...stops)
+    const from = startOf(stops, options)
     this.#display = display
+    this.#verdict = verdict
     this.#runnable = runnable
     this.#passage = { from, stops, rule, failure, marks }
     display.play(runnable, this.#passage)
@@ -71,8 +83,9 @@ export class Showing {
 
   get headline(): Headline {
     const { rule, failure } = this.#passage
-    if (failure !== undefined && failure.at <= this.#head) return { rule, verdict: "violated" }
-    return { rule, verdict: failure === undefined && this.isAtEnd ? "holds" : openVerdictOf(rule) }
+    if (failure === undefined || this.#head < failure.at)
+      return { rule, verdict: this.isAtEnd ? this.#verdict : openVerdictOf(rule) }
+    return { rule, verdict: violationAt(this.#passage, this.#head) === undefined ? "was violated" : "violated" }
   }
 
   /** Says why the run has paused before its last stop. */
@@ -81,7 +94,7 @@ export class Showing {
     if (failure === undefined || !this.isPaused || !this.#passage.stops.includes(this.#head)) return []
     const text =
       failure.cause !== undefined && this.#head < failure.at
-        ? `${formatCause(failure.cause)} Liveness allows time to recover, so the run continues.`
+        ? `${formatCause(failure.cause)} Liveness is decided only at a deadline, so the run continues.`
         : `${formatFailure(rule, failure)} The run continues to its final value.`
     return [{ lead: "Paused", text, look: "warn" }]
   }

@@ -255,22 +255,24 @@ class LessonStage implements RunDisplay {
     const fits = excerpt === undefined || scene.views.every((view) => agreesWith(view, excerpt.failure))
     const page = scene.page === "view" && !fits ? "board" : scene.page
     const isAtEnd = excerpt !== undefined && (this.head >= Math.max(...excerpt.stops) || this.isOver)
+    const isAtFailure =
+      excerpt?.failure !== undefined && !this.isPlaying && (isAtEnd || excerpt.stops.includes(this.head))
     const invariant = excerpt === undefined ? this.#invariant : excerpt.rule.invariant
     return {
       ...scene,
       page,
       views: scene.views.map(withRunClock),
       violations: scene.violations.filter(({ name }) => name === invariant && (isOpen || excerpt !== undefined)),
-      // A chart then includes the interval of the failure.
-      ...(page === "view" && violation !== undefined && !this.isPlaying && { mode: "broken" }),
+      // A chart then includes the interval of the failure or its cause.
+      ...(page === "view" && isAtFailure && { mode: "broken" }),
       board: {
         ...scene.board,
         violation,
         isBelowHeadline: true,
         ...(!isOpen && page === "view" && { selected: undefined }),
         ...(isAtEnd && { marked: excerpt.marks }),
-        // A sequence diagram has its own names, which the captions would contradict.
-        ...(page === "view" && scene.views[0]?.kind === "sequence" && { hasCaptions: false }),
+        // Any view but a chart has its own names and examples, which the captions would contradict.
+        ...(page === "view" && scene.views[0]?.kind !== "chart" && { hasCaptions: false }),
       },
     }
   }

@@ -58,6 +58,21 @@ const feedOf = (node: string) =>
   )
 const pollRate = (run: Recording, node: string) => Math.round(run.events(feedOf(node)).length / run.end)
 
+/** Labels each change of a row or of its cached copy. A copy is stale only while the database has a newer version. */
+const rowChanges = merge(
+  stored(Rows).map(({ key, value }) => ({ key, row: value, isCopy: false })),
+  memoryChanges(CachedRows).map(({ key, value }) => ({ key, row: value, isCopy: true })),
+).mapAccum(
+  () => ({ rows: new Map<string, number | undefined>(), copies: new Map<string, number | undefined>() }),
+  (versions, { key, row, isCopy }): [typeof versions, Label[]] => {
+    versions[isCopy ? "copies" : "rows"].set(key, row?.version)
+    if (row === undefined) return [versions, ["empty"]]
+    const isStale = (versions.copies.get(key) ?? Infinity) < (versions.rows.get(key) ?? unwritten.version)
+    const text = `score = ${row.value}`
+    return [versions, [isStale ? mark(`${text}: ${isCopy ? "stale" : "cache is stale"}`, "bad") : text]]
+  },
+)
+
 export const staleFill: CardSpec = {
   concept: "Stale set",
   hook: "a race in cache-aside",
@@ -71,15 +86,14 @@ export const staleFill: CardSpec = {
       responses(Cache, "get").map(() => "miss"),
       sentRequests(Database, "query").map(() => mark("read score", "plain", 1)),
       sentRequests(Database, "save").map(({ request }) => `write ${request.value}`),
-      stored(Rows).map(({ value: row }) => `score = ${row.value}`),
       sentRequests(Cache, "delete").map(({ request }) =>
         mark(run.uses("fill=versioned") ? `delete, v${request.version}` : "delete", "plain", 2),
       ),
-      responses(Database, "query").map((reply) => (reply.isOk ? `score = ${reply.response.value} (old)` : undefined)),
+      responses(Database, "query").map((reply) => (reply.isOk ? `score = ${reply.response.value}` : undefined)),
       sentRequests(Cache, "set").map(({ request: { row } }) =>
         mark(`set ${row.value}${run.uses("fill=versioned") ? `, v${row.version}` : ""}`, "plain", 3),
       ),
-      memoryChanges(CachedRows).map(({ value: row }) => (row ? mark(`score = ${row.value}: stale`, "bad") : "empty")),
+      rowChanges,
       responses(Cache, "set").map(() => (run.uses("fill=versioned") ? mark("ignored", "ok") : undefined)),
     ),
   ],

@@ -123,8 +123,10 @@ const failoverViews =
     })
     const calls = run.operations(ProducerApi, "append").map(({ id, outcome, to }) => ({
       from: to,
-      label: outcome._tag === "ok" ? mark(id, lost.includes(id) ? "bad" : "ok") : mark("error", "dim"),
+      label: outcome._tag === "ok" ? mark(id, "ok") : mark("error", "dim"),
     }))
+    // The lanes grow while the run plays, so an entry is marked only once it is lost.
+    const losses = lost.length === 0 ? [] : [{ from: election.at, label: mark(`${lost.length} lost`, "bad") }]
     // A role that lasts for less than 30 ms is too short to draw.
     const laneOf = (name: string) => spansOf(rolesOf(run, name)).filter(({ from, to = from }) => to - from > 0.03)
     return [
@@ -138,7 +140,7 @@ const failoverViews =
         },
         {
           ...Object.fromEntries(brokers.map((name) => [name, laneOf(name)])),
-          ...(watermark ? { watermark } : { acks: calls }),
+          ...(watermark ? { watermark } : { acks: [...calls, ...losses].sort((a, b) => a.from - b.from) }),
         },
       ),
     ]
@@ -182,11 +184,13 @@ export const leaderAcks: CardSpec = {
   read: "Wang et al., Building a Replicated Logging System with Apache Kafka (2015)",
 }
 
+const diskLosses = faults.filter(({ kind }) => faultShape(kind).disk === "erased")
+
 export const isrOfOne: CardSpec = {
   concept: "In-sync replicas",
   hook: "acks=all can mean one disk",
   headings: ["min.insync.replicas = 1", "min.insync.replicas = 2"],
-  views: failoverViews({ broker2: 1, broker1: 2 }, 3, (run) => ["when the disk is lost", run.last(faults).at]),
+  views: failoverViews({ broker2: 1, broker1: 2 }, 3, (run) => ["when the disk is lost", run.last(diskLosses).at]),
   text: (problem, fix) => {
     const { leader, count } = lossOf(problem)
     const wipe = problem.last(faults).at

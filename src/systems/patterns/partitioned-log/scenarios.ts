@@ -38,7 +38,6 @@ const isrOfOne = defineScenario({
   opening: {
     at: 500_000,
     question: "With acks=all and 3 replicas, does an entry survive the loss of 1 disk?",
-    showsView: false,
   },
   card: cards.isrOfOne,
 })
