@@ -290,7 +290,7 @@ export const drawBoxes = (
     for (const id of nodes)
       places.push([
         id,
-        { left: area.x, right: area.x + area.width, y: inner.find(({ node }) => node === id)?.y ?? usual },
+        { box: box.id, left: area.x, right: area.x + area.width, y: inner.find(({ node }) => node === id)?.y ?? usual },
       ])
     y += rect.height
   }

@@ -98,7 +98,7 @@ export class RunBoard {
     cluster.countedCalls = this.#live.strip?.calls
   }
 
-  /** How long a message stays visible at its receiver, in simulated microseconds. */
+  /** How long a dot takes for its wire at the normal speed, in simulated microseconds. */
   get crossing(): number {
     return (this.#live.crossing ?? 100) * 1000
   }
@@ -163,7 +163,7 @@ export class RunBoard {
     const drawn: MessageStyle | undefined =
       flow === undefined ? (isRequest ? {} : undefined) : flow(value ?? {}, from, to)
     if (drawn?.leg) this.#trails.send(n, { from, to, at }, drawn.leg)
-    if (drawn) this.cluster.send(n, { from, to, ...drawn, at }, crossingsRemembered * this.crossing)
+    if (drawn) this.cluster.send({ id: n, from, to, ...drawn, at }, crossingsRemembered * this.crossing)
   }
 
   /** What the board shows at the latest time. Its tally is never empty. */
@@ -186,11 +186,11 @@ export class RunBoard {
     return { ...this.withNames({ ...board, tally }), followed: board.followed }
   }
 
-  /** The messages of the request that a model follows, in the order of its path. */
-  trailOf({ followed }: Board): readonly Hop[] {
+  /** The messages of the request that a model follows, in the order of its path. Each dot takes at least `travelTime` microseconds. */
+  trailOf({ followed }: Board, travelTime = 0): readonly Hop[] {
     if (followed === undefined) return []
     const unsent = (followed.unsent ?? []).map(([from, to]): Hop => ({ from, to, state: "unsent" }))
-    return [...unsent, ...this.#trails.of(followed.id, this.cluster.state.micros)]
+    return [...unsent, ...this.#trails.of(followed.id, this.cluster.state.micros, travelTime)]
   }
 
   get tracker(): Tracker | undefined {

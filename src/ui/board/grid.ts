@@ -7,9 +7,14 @@ import type { LiveCluster } from "./cluster.ts"
 import type { NamedJourney, RunBoard } from "./fold.ts"
 import { type MarkSheet, type Rect, widthOfSpans } from "./marks.ts"
 import { regionsBySide } from "./partitions.ts"
-import { drawTrail, type RowPlace } from "./trail.ts"
+import { travelTimeOf } from "./traffic.ts"
+import { drawTrail, type Hop, type RowPlace } from "./trail.ts"
 
 export interface GridOptions {
+  /** The speed of playback, in simulated microseconds per wall second. A paused run has none. */
+  readonly rate?: number | undefined
+  /** The hops of the request that the user has just sent, the latest first. They are drawn in place of the other traffic. */
+  readonly hops?: readonly Hop[] | undefined
   /** The selected node or region. */
   readonly selected?: string | undefined
   /** The id of the request to follow. By default, the board chooses one. */
@@ -188,6 +193,15 @@ const columnsIn = ({ columns }: Board, { x, width }: Rect, gutter: number) => {
   }))
 }
 
+/** The wire of the followed request, with its dots. */
+const trailOf = (board: RunBoard, model: Board, { followed, hops, rate }: GridOptions): readonly Hop[] => {
+  // Playback rests at the milestones of an order that is being explained, so those frames must be exact.
+  if (followed !== undefined || rate === undefined) return board.trailOf(model)
+  if (hops === undefined) return board.trailOf(model, travelTimeOf(board, rate))
+  const dotsOf = ({ from, to }: Hop) => hops.find((hop) => hop.from === from && hop.to === to)?.dots ?? []
+  return board.trailOf(model).map((hop) => ({ ...hop, dots: dotsOf(hop) }))
+}
+
 /** Draws a board that has `regions`. 3 regions need 14 rows. The timeline appears if there are 12 more. */
 export const drawGrid = (sheet: MarkSheet, board: RunBoard, area: Rect, options: GridOptions): void => {
   const { selected, followed, compared } = options
@@ -221,8 +235,13 @@ export const drawGrid = (sheet: MarkSheet, board: RunBoard, area: Rect, options:
     for (const row of rows) places.set(row.id, { ...row, column, lane })
   }
   // No wire crosses the line of a partition, not even that of a message from before it.
-  const sideOf = (node: string) => sides.findIndex((side) => side.includes(cluster.members.get(node)?.region ?? ""))
-  const hops = board.trailOf(model).filter(({ from, to }) => sideOf(from) === sideOf(to))
+  // A customer is in no region, so the side of a node is that of its row.
+  const partitionRows = sides.slice(1).map((side) => Math.min(...side.map((region) => topOf(regions.indexOf(region)))))
+  const sideOf = (node: string) => {
+    const place = places.get(node)
+    return place && partitionRows.findLastIndex((y) => y < place.y)
+  }
+  const hops = trailOf(board, model, options).filter(({ from, to }) => sideOf(from) === sideOf(to))
   drawTrail(sheet, hops, places)
   const lefts = columns.map(({ x }) => x)
   for (const [row, region] of regions.entries()) {

@@ -14,3 +14,4 @@ export {
   type PageLayout,
 } from "./layout.ts"
 export type { Mark, Point, Rect } from "./marks.ts"
+export { crossingSeconds } from "./traffic.ts"

@@ -165,7 +165,15 @@ export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, hops: r
       y += isTight ? height : pitch
     }
   }
-  const latest = table.rows.flatMap(({ node }) => hops.find(({ from, to }) => to === node && places.has(from)) ?? [])
+  // The wires are on the left, so the client of a request comes first in its line.
+  const caller = table.clients.find(({ node }) => hops.some(({ from, to }) => from === node || to === node))
+  const clients = table.clients.toSorted((a, b) => Number(b === caller) - Number(a === caller))
+  const line = { x, y: Math.min(y, area.y + area.height - 1), width, height: 1 }
+  drawClients(scene, { ...table, clients }, line)
+  if (caller !== undefined) places.set(caller.node, { column: 0, y: line.y, left: x, right: x + width })
+  const latest = [...places.keys()].flatMap(
+    (node) => hops.find(({ from, to }) => to === node && places.has(from)) ?? [],
+  )
   // A triangle would look like the mark of the selected node.
   drawHops(
     sheet,
@@ -174,5 +182,4 @@ export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, hops: r
     4,
     area,
   )
-  drawClients(scene, table, { x, y: Math.min(y, area.y + area.height - 1), width, height: 1 })
 }

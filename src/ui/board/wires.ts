@@ -38,13 +38,17 @@ const freeCellsOf = ({ marks, targets }: MarkSheet, { x, y, width, height }: Rec
   return ([column, row]: Point) => column >= x && column < x + width && isTaken[row * (x + width) + column] === 0
 }
 
-/** Two wires may touch only if they have a node in common, and if a cross at the end of one cannot be taken for the other's. */
-const areCompatible = (one: Wire, other: Wire): boolean => {
-  const touches = ([x, y]: Point, { path }: Wire) => path.some((cell) => cell[0] === x && cell[1] === y)
-  if (![one.from, one.to].some((node) => node === other.from || node === other.to))
-    return !one.path.some((cell) => touches(cell, other))
-  const [dropped, working] = one.state === "dropped" ? [one, other] : [other, one]
-  return dropped.state !== "dropped" || working.state === "dropped" || !touches(dropped.path.at(-1) as Point, working)
+const passes = ({ path }: Wire, [x, y]: Point): boolean => path.some((cell) => cell[0] === x && cell[1] === y)
+
+/** Whether one wire ends in a cross that could be taken for that of another, which works. */
+const crossesOut = (one: Wire, other: Wire): boolean =>
+  one.state === "dropped" && other.state !== "dropped" && passes(other, one.path.at(-1) as Point)
+
+/** Whether two wires touch although they have no box in common. A reader then cannot see which nodes they join. */
+const areTangled = (one: Wire, other: Wire, places: ReadonlyMap<string, Place>): boolean => {
+  const boxesOf = ({ from, to }: Wire) => [from, to].map((node) => places.get(node)?.box ?? node)
+  const theirs = boxesOf(other)
+  return !boxesOf(one).some((box) => theirs.includes(box)) && one.path.some((cell) => passes(other, cell))
 }
 
 /** Draws hops between the places of their nodes, within an area whose columns are `gutter` cells apart. Earlier hops take precedence. */
@@ -54,18 +58,26 @@ export const drawHops = (
   places: ReadonlyMap<string, Place>,
   gutter: number,
   area: Rect,
+  isMoving = false,
 ): void => {
   if (hops.length === 0) return
   const isFree = freeCellsOf(sheet, area)
   const wires: Wire[] = []
-  for (const hop of hops) {
+  /** Adds the wire of a hop on its first way that `isClear`. Returns whether there is one. */
+  const route = (hop: Hop, isClear: (wire: Wire) => boolean): boolean => {
     const [from, to] = [places.get(hop.from), places.get(hop.to)]
-    if (from === undefined || to === undefined || (from.column === to.column && from.y === to.y)) continue
+    if (from === undefined || to === undefined || (from.column === to.column && from.y === to.y)) return false
     for (const path of waysOf(from, to, gutter, area)) {
-      if (!path.every(isFree) || !wires.every((other) => areCompatible({ ...hop, path }, other))) continue
-      wires.push({ ...hop, path })
-      break
+      const wire = { ...hop, path }
+      if (!path.every(isFree) || !isClear(wire)) continue
+      if (wires.some((other) => crossesOut(wire, other) || crossesOut(other, wire))) continue
+      wires.push(wire)
+      return true
     }
+    return false
   }
+  const crowded = hops.filter((hop) => !route(hop, (wire) => !wires.some((other) => areTangled(wire, other, places))))
+  // A moving dot shows where its wire leads, so that wire may share any lane.
+  if (isMoving) for (const hop of crowded) if (hop.dots?.length) route(hop, () => true)
   drawWires(sheet, wires)
 }

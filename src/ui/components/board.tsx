@@ -26,10 +26,6 @@ const BoardItem = memo((item: Item) => (
       <Span tone={item.colour} bold={item.look !== undefined} inverse={item.look === "chip"}>
         {item.text}
       </Span>
-    ) : item.kind === "message" ? (
-      <Span tone={item.colour} bold={item.width > 1} inverse={item.width > 1}>
-        {item.text}
-      </Span>
     ) : (
       <Bar width={item.width} glyph={item.kind === "tally" ? "▀" : "■"} shares={item.shares} />
     )}
@@ -65,7 +61,7 @@ const NodeBox = memo(
   deepEqual,
 )
 
-/** The wires, rings and levels, as one picture that is just large enough for them. */
+/** The wires, dots, rings and levels, as one picture that is just large enough for them. */
 const Drawings = ({ drawings }: { readonly drawings: readonly ShapeMark[] }) => {
   const rects = drawings.flatMap((each): readonly Rect[] =>
     each.kind === "wire" ? each.path.map(([x, y]) => ({ x, y, width: 1, height: 1 })) : [each],

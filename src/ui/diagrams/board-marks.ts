@@ -6,9 +6,9 @@ import { on } from "../terminal/theme.ts"
 
 type Of<Kind> = Mark & { readonly kind: Kind }
 
-export type ShapeMark = Extract<Mark, { readonly kind: "wire" | "level" | "ring" }>
+export type ShapeMark = Extract<Mark, { readonly kind: "wire" | "message" | "level" | "ring" }>
 
-export const isDrawing = (mark: Mark): mark is ShapeMark => ["wire", "level", "ring"].includes(mark.kind)
+export const isDrawing = (mark: Mark): mark is ShapeMark => ["wire", "message", "level", "ring"].includes(mark.kind)
 
 /** The glyph of a wire, by the directions that meet in its cell: left 1, right 2, up 4, down 8. */
 const joints = " ───│╯╰┴│╮╭┬│┤├┼"
@@ -55,6 +55,7 @@ export const paintDrawings = (canvas: Canvas, drawings: readonly ShapeMark[]): v
   const crossed = new Map<number, number>()
   for (const mark of drawings) {
     if (mark.kind === "wire") paintWire(canvas, mark, crossed)
+    else if (mark.kind === "message") canvas.put(mark.x, mark.y, mark.text, mark.colour)
     else if (mark.kind === "level") paintLevel(canvas, mark)
     else paintRing(canvas, mark)
   }

@@ -5,7 +5,7 @@
 
 import { chunkRows, type Entry, Kind, type Trace, type TraceRecovery } from "#simulator/kernel"
 import { type Input, Run } from "#simulator/run"
-import { RunBoard } from "#ui/board"
+import { crossingSeconds, RunBoard } from "#ui/board"
 import { ClusterView } from "./cluster-view.ts"
 
 /**
@@ -122,8 +122,8 @@ export interface TallyColour {
 /** How often the tally is sampled within the length of the timeline. */
 const samples = 100
 
-/** At normal speed, a message crosses the board in this many wall seconds, unless the script would then take longer than the second value. */
-const [crossingSeconds, maxScriptSeconds] = [0.4, 45]
+/** At the normal speed, a script takes at most this many wall seconds. */
+const maxScriptSeconds = 45
 
 export class Snapshots {
   readonly run: Run

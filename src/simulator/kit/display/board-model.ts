@@ -167,6 +167,7 @@ export interface Board {
 
 /** How a message is drawn. */
 export interface MessageStyle {
+  /** `dim` gives a small dot, which suits heartbeats. */
   readonly colour?: Colour
   /** Makes the message a part of the wire of some requests. */
   readonly leg?: Leg
@@ -268,7 +269,7 @@ export interface LiveBoard {
   readonly tracker?: Tracker
   /** Chooses the messages that are drawn, by returning a `MessageStyle`. Default: every request. */
   readonly flow?: (message: { readonly _tag?: string }, from: string, to: string) => MessageStyle | undefined
-  /** How long a message stays visible at its receiver, in simulated milliseconds. Most latencies are too short to see. Default: 100. */
+  /** The simulated milliseconds in which a dot crosses its wire. At the normal speed, they take 0.4 s. Default: 100. */
   readonly crossing?: number
   /**
    * The age at which a call is shown as overdue, in milliseconds. It is also the latency of a full bar in the strip of requests.

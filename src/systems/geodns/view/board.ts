@@ -17,6 +17,7 @@ import {
   requests,
   responses,
   sends,
+  type TextSpan,
   traceEntries,
 } from "#simulator/kit"
 import { Kind, MessageKind } from "#simulator/world"
@@ -293,14 +294,16 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
       const own = states.filter(({ city }) => city === id)
       const { served = [], waiting = [], new: unseen = [] } = Object.groupBy(own, ({ state }) => state)
       const failing = own.length - served.length - waiting.length - unseen.length
-      const summary: BoardRow["left"] = [
-        failing > 0
-          ? [[`${failing} of ${own.length} fail`, `${failing} fail`], "bad", "bold"]
-          : waiting.length > 0
-            ? [`${waiting.length} waiting`, "warn", "bold"]
-            : [`${served.length} served`, "dim"],
-      ]
-      return { id, rows: [{ cells: own.map(({ cell }) => cell), lines: 2, drop: 1 }, { left: summary }] }
+      const summary = (): TextSpan => {
+        if (failing > 0) return [[`${failing} of ${own.length} fail`, `${failing} fail`], "bad", "bold"]
+        if (waiting.length > 0) return [`${waiting.length} waiting`, "warn", "bold"]
+        const [region, ...others] = new Set(served.map((user) => user.region))
+        const count = `${served.length} served`
+        if (region === undefined || others.length > 0) return [count, "dim"]
+        const brief = labelOf(region).map((label) => `${served.length} → ${label}`)
+        return [[`${count} by ${region}`, ...brief], hue(region)]
+      }
+      return { id, rows: [{ cells: own.map(({ cell }) => cell), lines: 2, drop: 1 }, { left: [summary()] }] }
     }
     const cells = probers.map((node): BoardCell => ({ node, glyph: node.slice(-1), colour: "dim" }))
     const deciders = [...nameServers.map(nameServerBox), { id: "probers", nodes: probers, rows: [{ cells }] }]

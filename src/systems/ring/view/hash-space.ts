@@ -11,3 +11,21 @@ export const rangesOf = (placement: Placement): readonly (string | undefined)[] 
   Array.from({ length: degrees }, (_, nth) =>
     placement instanceof HashRing ? placement.ownerAt(((nth + 0.5) / degrees) * ringSize) : undefined,
   )
+
+/** Most arcs of virtual nodes are shorter than a cell of the terminal, so a marked arc reaches at least this many degrees to each side. */
+const minArcReach = 3
+
+/** The indexes of the `ranges` that form the arc of `owner` around the share `at` of the turn. */
+export const arcAround = (ranges: readonly (string | undefined)[], at: number, owner: string): ReadonlySet<number> => {
+  const arc = new Set<number>()
+  for (const direction of [-1, 1]) {
+    let isOwned = true
+    for (let distance = 0; distance < degrees; distance++) {
+      const index = (Math.floor(at * degrees) + direction * distance + degrees) % degrees
+      isOwned &&= distance === 0 || ranges[index] === owner
+      if (!isOwned && distance > minArcReach) break
+      arc.add(index)
+    }
+  }
+  return arc
+}
