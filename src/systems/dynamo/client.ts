@@ -2,7 +2,8 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { type ClientHandlers, client, Refused, record } from "#simulator/kit"
+import { isManual } from "#simulator/consistency"
+import { type ClientHandlers, client, monotonicClock, Refused, record } from "#simulator/kit"
 import { timing } from "./config.ts"
 import type { Context } from "./designs.ts"
 import { preferenceLists } from "./dynamo.ts"
@@ -12,6 +13,12 @@ import { valuesOf } from "./versions.ts"
 
 /** A request on a connection arrives at most once. A duplicate of a write would get its own dot, and become a sibling. */
 const coordinator = (node: string, ordered = false) => client(NodeRpcs, node, { timeout: timing.client, ordered })
+
+/** A key, and the index of the owner to try first. */
+interface Target {
+  readonly key: string
+  readonly via: number
+}
 
 export const clientProgram = ({ index, nodes, parameters }: Context): ClientHandlers<RpcGroup.Rpcs<typeof Calls>> => {
   const preferenceList = preferenceLists(nodes.replica)
@@ -24,25 +31,43 @@ export const clientProgram = ({ index, nodes, parameters }: Context): ClientHand
     return lastValue
   }
 
-  /** Tries each owner as the coordinator, and returns the first that reaches a quorum. */
-  const read = Effect.fnUntraced(function* (key: string, via: number) {
+  /** By coordinator that has not responded: the time until which it is tried last, so that not every request waits for its timeout. */
+  const avoidedUntil = new Map<string, number>()
+
+  /** The owners of a key in the order in which they are tried. A request by hand goes to the owner that the user has selected. */
+  const coordinatorsOf = ({ key, via }: Target, operation: string, now: number): readonly string[] => {
     const owners = preferenceList(key).slice(0, parameters.n)
     const first = via % owners.length
+    const isSelected = (owner: string) => isManual(operation) && owner === owners[first]
+    const isAvoided = (owner: string) => now < (avoidedUntil.get(owner) ?? now) && !isSelected(owner)
+    const inTurn = [...owners.slice(first), ...owners.slice(0, first)]
+    return [...inTurn.filter((owner) => !isAvoided(owner)), ...inTurn.filter(isAvoided)]
+  }
+
+  /** Tries each owner as the coordinator, and returns the first that reaches a quorum. */
+  const read = Effect.fnUntraced(function* (target: Target, operation: string) {
+    const now = yield* monotonicClock
     let hasResponse = false
-    for (const owner of [...owners.slice(first), ...owners.slice(0, first)]) {
-      const result = yield* Effect.result(coordinator(owner).read({ key }))
+    for (const owner of coordinatorsOf(target, operation, now())) {
+      const result = yield* Effect.result(coordinator(owner).read({ key: target.key }))
+      if (Result.isFailure(result) && result.failure._tag !== "Unknown") {
+        avoidedUntil.set(owner, now() + timing.avoidance)
+        continue
+      }
+      avoidedUntil.delete(owner)
       if (Result.isSuccess(result)) return { owner, row: result.success }
-      hasResponse ||= result.failure._tag === "Unknown"
+      hasResponse = true
     }
     return yield* new Refused({ reason: hasResponse ? "no coordinator reached a quorum" : "no coordinator responded" })
   })
 
   /** Reads a key, and replaces all its siblings. The write is not retried, because a retry would be a duplicate. */
   const replace = Effect.fnUntraced(function* <Value extends number | null>(
-    { key, via, writeVia }: { readonly key: string; readonly via: number; readonly writeVia?: number },
+    { key, via, writeVia }: Target & { readonly writeVia?: number },
+    operation: string,
     choose: (seen: readonly number[]) => Value,
   ) {
-    const { owner, row } = yield* read(key, via)
+    const { owner, row } = yield* read({ key, via }, operation)
     const value = choose(valuesOf(row))
     yield* record(Writing, { key, value, replaces: valuesOf(row) })
     const writer = writeVia === undefined ? owner : (preferenceList(key)[writeVia % parameters.n] as string)
@@ -51,8 +76,8 @@ export const clientProgram = ({ index, nodes, parameters }: Context): ClientHand
   })
 
   return {
-    get: ({ key, via }) => Effect.map(read(key, via), ({ row }) => valuesOf(row)),
-    put: (call) => replace(call, nextValue),
-    delete: (call) => Effect.asVoid(replace(call, () => null)),
+    get: (call, id) => Effect.map(read(call, id), ({ row }) => valuesOf(row)),
+    put: (call, id) => replace(call, id, nextValue),
+    delete: (call, id) => Effect.asVoid(replace(call, id, () => null)),
   }
 }

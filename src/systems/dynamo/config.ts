@@ -39,6 +39,8 @@ export const timing = {
   indirectProbe: 300,
   /** A client's timeout for one coordinator. */
   client: 700,
+  /** How long a client avoids a coordinator that has not responded. */
+  avoidance: 10_000,
   /** The pauses between 2 probes, 2 attempts to deliver hints, and 2 rounds of anti-entropy. */
   probe: 250,
   handoff: 300,

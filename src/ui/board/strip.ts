@@ -52,7 +52,8 @@ export class RequestHistory {
       this.failure = { at, reason: result }
     } else {
       interval.succeeded += requests
-      interval.micros += requests * result
+      // One late success must not outweigh the others.
+      interval.micros += requests * Math.min(result, this.timing.overdue)
       const since = at - sampledIntervals * this.timing.interval
       this.samples = [...this.samples.slice(1 - maxSamples).filter(([time]) => time > since), [at, result]]
     }
@@ -104,17 +105,25 @@ export class RequestHistory {
 /** The highest bar leaves a gap to the line above, and the lowest stays visible. */
 const [highest, lowest] = [0.875, 0.125]
 
-/** Draws an interval: a bar for its mean latency, or a cross if 10 % of its requests have failed. That is red from 50 % on. */
+/** What stands in place of the bar of an interval. A single overdue request does not show that the system has stalled. */
+const signOf = ({ succeeded, failed, waiting }: Interval): TextSpan | undefined => {
+  if (failed > 0 && failed >= succeeded) return ["✗", "bad"]
+  if (succeeded > 0 || waiting > 1) return undefined
+  return waiting === 1 ? ["!", "warn"] : ["·", "faint"]
+}
+
+/** Draws an interval as a bar for the mean latency of its successes. It is amber if other requests wait or fail, and full if all wait. */
 const drawInterval = (sheet: MarkSheet, interval: Interval, overdue: number, x: number, y: number): void => {
   const { succeeded, failed, waiting, micros } = interval
-  if (failed > 0 && 9 * failed >= succeeded) sheet.write(x, y, [["✗", failed >= succeeded ? "bad" : "warn"]])
-  else if (succeeded + waiting === 0) sheet.write(x, y, [["·", "faint"]])
-  else {
-    // The scale depends only on the board, so two runs can be compared. Its square root keeps small latencies apart.
-    const share = waiting > 0 ? 1 : Math.min(1, Math.sqrt(micros / succeeded / overdue))
-    const colour = share === 1 || failed > 0 ? "warn" : "ok"
-    sheet.marks.push({ kind: "level", x, y, width: 1, height: 1, share: [Math.max(lowest, highest * share), colour] })
+  const sign = signOf(interval)
+  if (sign !== undefined) {
+    sheet.write(x, y, [sign])
+    return
   }
+  // The scale depends only on the board, so two runs can be compared. Its square root keeps small latencies apart.
+  const share = succeeded === 0 ? 1 : Math.sqrt(micros / succeeded / overdue)
+  const colour = share >= 1 || failed + waiting > 0 ? "warn" : "ok"
+  sheet.marks.push({ kind: "level", x, y, width: 1, height: 1, share: [Math.max(lowest, highest * share), colour] })
 }
 
 const formatLatency = (micros: number): string =>

@@ -5,8 +5,7 @@
 import { isObject, isString } from "effect/Predicate"
 import type * as Schema from "effect/Schema"
 import { selectorsField } from "#simulator/kit"
-import { drawValues, type ResolvedSetup, type Run, type Scenario } from "#simulator/run"
-import { isByHand } from "../session/opening.ts"
+import { drawValues, isByHand, type ResolvedSetup, type Run, type Scenario } from "#simulator/run"
 
 export type Call = { readonly _tag: string; readonly [field: string]: Schema.Json }
 

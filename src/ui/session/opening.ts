@@ -3,7 +3,7 @@
  * after the script ends.
  */
 import type { InvariantSpec } from "#simulator/kit"
-import type { Scenario, ScenarioOpening, Traffic } from "#simulator/run"
+import { isByHand, type Scenario, type ScenarioOpening, type Traffic } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 
 /** By default, a scenario opens this many microseconds before its first fault. */
@@ -38,8 +38,6 @@ export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => (
       "Press e to choose a request, or t to start background traffic. Change the members with m, or split the network with |.",
   },
 })
-
-export const isByHand = ({ name }: Scenario): boolean => name.endsWith("/by-hand")
 
 /**
  * The traffic of a quiet session is off when it opens, but `SYSTEM/by-hand` can store its data before that. It has only writes and reads,

@@ -29,5 +29,10 @@ export interface ManualUse<Call, Parameters extends string = string> {
   readonly read?: Call
   /** Changes a call so that the client sends it to this node first, if the node can serve it. */
   readonly through?: (call: Call, node: string, parameters: Values<Parameters>) => Call
+  /**
+   * The names of the calls that start without waiting for their client's other calls, if the user sends them or if they are in the scenario
+   * `SYSTEM/by-hand`. A call that hangs then blocks no other. The client and the invariants must allow that. Default: none.
+   */
+  readonly overlapping?: readonly string[]
   readonly membership?: Membership<Call, Parameters>
 }

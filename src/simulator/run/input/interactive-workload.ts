@@ -1,5 +1,6 @@
 /** The operations of an interactive session: a script as background traffic, and the calls that the user has sent by hand. */
 import { isManual } from "#simulator/consistency"
+import type { Scenario } from "../scenario/scenario.ts"
 import type { Operation } from "./input.ts"
 
 export const nextManualId = (operations: readonly Operation[]): string =>
@@ -14,6 +15,14 @@ export interface Traffic {
 }
 
 const tagOf = ({ call }: Operation): string => `${(call as { readonly _tag?: string } | null)?._tag}`
+
+/** Whether a scenario is the one in which the terminal UI opens its system. */
+export const isByHand = ({ name }: { readonly name: string }): boolean => name.endsWith("/by-hand")
+
+/** Whether an operation starts at its time, even if other operations of its client are in progress. */
+export const mayOverlap = (scenario: Scenario, operation: Operation): boolean =>
+  (isManual(operation.id) || isByHand(scenario)) &&
+  scenario.system.manual?.overlapping?.includes(tagOf(operation)) === true
 
 const byTime = (a: Operation, b: Operation): number => a.at - b.at
 
