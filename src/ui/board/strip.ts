@@ -105,9 +105,10 @@ export class RequestHistory {
 /** The highest bar leaves a gap to the line above, and the lowest stays visible. */
 const [highest, lowest] = [0.875, 0.125]
 
-/** What stands in place of the bar of an interval. A single overdue request does not show that the system has stalled. */
+/** What stands in place of the bar of an interval. A single request that waits, or that fails among others, does not show an outage. */
 const signOf = ({ succeeded, failed, waiting }: Interval): TextSpan | undefined => {
   if (failed > 0 && failed >= succeeded) return ["✗", "bad"]
+  if (failed > 1 && 9 * failed >= succeeded) return ["✗", "warn"]
   if (succeeded > 0 || waiting > 1) return undefined
   return waiting === 1 ? ["!", "warn"] : ["·", "faint"]
 }
