@@ -152,6 +152,8 @@ describe("in the terminal UI", () => {
       await terminal.until("The link from n2 to n1 takes 150 ms.")
       terminal.press("a ")
       await terminal.until("Not in this run.")
+      terminal.press(" a ")
+      await terminal.until("Right: ")
       terminal.press(" ")
       await terminal.until("Goal")
       terminal.press("q")
@@ -185,7 +187,7 @@ describe("with a screen reader", () => {
       expect(terminal.output()).toContain("there is no lesson '77'")
       expect(terminal.output()).toContain("'x' is not an option; type a or b")
       expect(terminal.output()).toContain("“the write fails” is right with a strict quorum")
-      terminal.press("\r")
+      terminal.press("\rb\r\r")
       await terminal.until("Type ? for a hint")
       terminal.press("?\rcrash:n1@2s\risolate:n3@2400+950,isolate:n4@2400+950\r")
       await terminal.until("4 REPAIR IT")
@@ -194,16 +196,17 @@ describe("with a screen reader", () => {
       expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true })
     }
     const kept = JSON.parse(readFileSync(join(folder, ".snowglobe/lessons.json"), "utf8"))
-    expect(kept["sloppy-quorums"]).toMatchObject({ next: "repair it", isOver: false, answers: "b" })
+    expect(kept["sloppy-quorums"]).toMatchObject({ next: "repair it", isOver: false, answers: "bb" })
     using terminal = open()
     await terminal.until("Which lesson?")
     expect(terminal.output()).toContain("at 4 REPAIR IT, 2 faults: par")
     terminal.press("11\ra\r\r")
     await terminal.until("--repair a")
     await terminal.ended
+    expect(terminal.output()).toContain("The invariant holds in 40 runs with fix a.")
     // The screen wraps this line, but the output has it whole, so that it can be copied.
     expect(terminal.output()).toContain(
-      "To share: npx snowglobe lesson sloppy-quorums --answers b --faults isolate:n3@2400ms+950ms,isolate:n4@2400ms+950ms --repair a",
+      "To share: npx snowglobe lesson sloppy-quorums --answers bb --faults isolate:n3@2400ms+950ms,isolate:n4@2400ms+950ms --repair a",
     )
   })
 })

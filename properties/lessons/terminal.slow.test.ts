@@ -52,6 +52,11 @@ describe.concurrent("in a terminal", () => {
     terminal.press("y")
     await until("This is another run.")
 
+    for (const _ of lesson.questions.slice(1)) {
+      terminal.press(" a ")
+      await until("reason:")
+    }
+
     terminal.press(" ")
     await until("nothing yet")
     const { challenge } = lesson
@@ -77,6 +82,10 @@ describe.concurrent("in a terminal", () => {
     terminal.press("q")
     expect(await terminal.ended).toMatchObject({ code: 0, sane: true, mainScreen: true })
     const kept = JSON.parse(readFileSync(join(notes, ".snowglobe/lessons.json"), "utf8"))
-    expect(kept[lesson.name]).toMatchObject({ isOver: true, answers: wrong, repair: good })
+    expect(kept[lesson.name]).toMatchObject({
+      isOver: true,
+      answers: wrong.padEnd(lesson.questions.length, "a"),
+      repair: good,
+    })
   })
 })

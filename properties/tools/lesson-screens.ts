@@ -9,12 +9,14 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
-import { type Lesson, LessonRunner, lessons } from "#lessons"
+import { type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#systems"
-import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
+import { parseTalk, searchInSteps, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
+import { fixSearchOf } from "../../src/lessons/search.ts"
 import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
+import { Playback } from "../../src/ui/search/playback.ts"
 import { parseArguments, patternOf, positive, usageError } from "./arguments.ts"
-import { lessonFrameOf, talkFrameOf } from "./headless.ts"
+import { lessonFrameOf, searchFrameOf, talkFrameOf } from "./headless.ts"
 import { settle, walk } from "./lesson-walk.ts"
 
 const { values: flags, positionals } = parseArguments({
@@ -29,9 +31,21 @@ const folder = positionals[0] ?? usageError("name a folder, as in: npm run gener
 const [width, height] = [positive("columns", flags.columns), positive("rows", flags.rows)]
 const only = patternOf("only", flags.only)
 
+/** The result of the search for each fix. */
+function* screensOfSearches(lesson: Lesson, number: number): Generator<string> {
+  for (const [nth, repair] of lesson.repairs.entries()) {
+    const playback = new Playback({ ...fixSearchOf(new LessonRunner(scenarios), lesson, repair), first: 0 })
+    Array.from(searchInSteps(playback))
+    while (playback.frame(5000));
+    yield `=== ${number} search ${letterOf(nth)}\n${searchFrameOf(playback, width, height)}\n`
+  }
+}
+
 function* screensOfLesson(lesson: Lesson, number: number): Generator<string> {
-  for (const { label, guide } of walk(new LessonRunner(scenarios), lesson, number, { width, height }))
+  for (const { label, guide } of walk(new LessonRunner(scenarios), lesson, number, { width, height })) {
+    if (label === "summary 1" && lesson.search === "required") yield* screensOfSearches(lesson, number)
     yield `=== ${number} ${label}\n${lessonFrameOf(guide, width, height)}\n`
+  }
 }
 
 function* screensOfTalk(): Generator<string> {

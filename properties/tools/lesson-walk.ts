@@ -36,10 +36,13 @@ const skipToAnswer = (guide: Guide, letter: string): void => {
   while (guide.advance());
 }
 
+/** The walk stays within its lesson. */
+const navigation = { open: () => {}, goHome: () => {}, next: undefined }
+
 /** Yields the resting screens of a lesson. `number` is the lesson's position in the course. */
 export function* walk(runner: LessonRunner, lesson: Lesson, number: number, size: Size): Generator<RestingScreen> {
   const options = { lesson, number, runner, scenarios, size, keep: () => {}, share: () => "…", now: () => 0 }
-  const open = () => new Guide({ ...options, notes: noProgress })
+  const open = () => new Guide({ ...options, navigation, notes: noProgress })
   const guide = open()
   yield* after(guide, "intro")
   for (const [nth, { answers }] of lesson.questions.entries()) {
@@ -63,6 +66,6 @@ export function* walk(runner: LessonRunner, lesson: Lesson, number: number, size
   yield* after(guide, "repair", "enter")
   for (const [nth, repair] of lesson.repairs.entries())
     yield* after(guide, `verify ${letterOf(nth)} ${runner.passes(lesson, repair) ? "passes" : "fails"}`, letterOf(nth))
-  guide.press("space")
+  while (guide.scene().step === "verify") guide.press("space")
   for (let page = 1; guide.exit === "no"; page++, guide.press("space")) yield* after(guide, `summary ${page}`)
 }

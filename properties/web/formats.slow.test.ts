@@ -273,6 +273,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     await click("space", "✔ reached")
     await click("space", "4 REPAIR IT")
     await click("a", "✔ a ")
+    await untilLessonShows(page, "shake replication/lost-write --design ack=quorum --design promote=fenced --invariant")
     await click("space", "--repair a")
     await page.until(showsCard)
     expect(await accessibilityViolations(page)).toEqual([])
@@ -326,6 +327,12 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     await untilLessonShows(page, "This is another run.")
     await untilVerdict("✔ holds")
     expect(page.problems()).toEqual([])
+    for (const { prompt } of questions.slice(1)) {
+      await press(page, " ")
+      await untilLessonShows(page, prompt)
+      await press(page, "a")
+      await untilLessonShows(page, "The reason: ")
+    }
     await press(page, " ")
     await press(page, isPuzzle(challenge) ? challenge.par : "???")
     await untilLessonShows(page, "✔ reached")

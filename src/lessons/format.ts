@@ -3,8 +3,17 @@
  * for pipes and screen readers.
  */
 import * as Result from "effect/Result"
-import { formatDuration, type RunResult, replayCommand } from "#simulator/run"
-import { beside, wrap } from "#simulator/text"
+import { type ShakeResult, shake } from "#search"
+import {
+  allFaultsOf,
+  describeFaultWithTime,
+  formatDuration,
+  type Input,
+  type RunResult,
+  replayCommand,
+  withNamesOf,
+} from "#simulator/run"
+import { beside, plural, wrap } from "#simulator/text"
 import { byChapter } from "./course/index.ts"
 import {
   type ChallengeAttempt,
@@ -22,6 +31,7 @@ import type { Lesson, Measurement, Question, Repair, Rule } from "./lesson.ts"
 import { formatStepName, type LessonProgress, type LessonStep, letterOf, noProgress } from "./progress.ts"
 import { type Headline, nounOf, type Occurrence, type RuleOutcome, rulesOf } from "./rule.ts"
 import { isPassed, type LessonRunner, type TrialResult } from "./runner.ts"
+import { type FixSearch, fixSearchOf, searchCommand } from "./search.ts"
 import type { TutorLine } from "./tutor/step.ts"
 
 const kindNames = { safety: "Safety invariant:", liveness: "Liveness invariant:", bound: "Cost bound:" }
@@ -265,6 +275,43 @@ export const gradeRepair = (runner: LessonRunner, lesson: Lesson, nth: number) =
 export const formatRepairResults = (runner: LessonRunner, lesson: Lesson): Lines =>
   lesson.repairs.flatMap((_, nth) => gradeRepair(runner, lesson, nth).lines)
 
+const describeSearch = (
+  { scenario, conclusions }: FixSearch,
+  { violation, defect, inconclusive }: ShakeResult,
+): Lines => {
+  if (defect !== undefined) return [`Run ${defect.run + 1} has ended in an error: ${defect.line}`]
+  if (inconclusive !== undefined) return [`The verdict is unknown: ${inconclusive}.`, conclusions.unknown]
+  if (violation === undefined) return [conclusions.holds]
+  const { run, drawnFrom, input, result } = violation
+  const sizeOf = (each: Input) =>
+    `${plural(each.operations.length, "call")} and ${plural(allFaultsOf(scenario, each).length, "fault")}`
+  return [
+    `Run ${run + 1} fails. Shrinking reduces its ${sizeOf(drawnFrom)} to ${sizeOf(input)}.`,
+    ...allFaultsOf(scenario, input).map((fault) => `Fault: ${describeFaultWithTime(fault)}.`),
+    ...result.invariants.flatMap((each) =>
+      each.violation ? `Violation: ${withNamesOf(input, each.violation.because)}.` : [],
+    ),
+    conclusions.violated,
+  ]
+}
+
+/** Yields the command of each search that tests a fix, and then its result, which takes a few seconds. `chosen` is the student's letter. */
+export function* formatSearch(runner: LessonRunner, lesson: Lesson, chosen?: string): Generator<Lines> {
+  for (const repair of repairsToSearch(runner, lesson, chosen)) {
+    const search = fixSearchOf(runner, lesson, repair)
+    const subject = lesson.repairsAreTests ? "the design" : `fix ${letterOf(lesson.repairs.indexOf(repair))}`
+    yield ["", `A search tests ${subject} in up to ${search.numRuns} runs:`, `  ${searchCommand(search)}`]
+    yield describeSearch(search, shake(search.scenario, search)).flatMap((text) => beside("", text, width, 2))
+  }
+}
+
+/** The chosen fix. Without a choice, a required search tests all fixes, and an optional one those that pass their trials. */
+const repairsToSearch = (runner: LessonRunner, lesson: Lesson, chosen?: string): readonly Repair[] => {
+  if (lesson.search === undefined) return []
+  if (chosen !== undefined) return lesson.repairs.filter((_, nth) => letterOf(nth) === chosen)
+  return lesson.repairs.filter((repair) => lesson.search === "required" || runner.passes(lesson, repair))
+}
+
 const stepFormatters = (runner: LessonRunner, lesson: Lesson): Readonly<Record<LessonStep, () => Lines>> => ({
   predict: () => lesson.questions.flatMap(formatQuestion),
   watch: () => [
@@ -292,8 +339,10 @@ const stepFormatters = (runner: LessonRunner, lesson: Lesson): Readonly<Record<L
 /** Yields a whole lesson with its solutions, step by step, for output that is not interactive. */
 export function* formatLesson(runner: LessonRunner, lessonNumber: number, lesson: Lesson): Generator<Lines> {
   yield formatLessonTitle(lessonNumber, lesson)
-  for (const [step, format] of Object.entries(stepFormatters(runner, lesson)))
+  for (const [step, format] of Object.entries(stepFormatters(runner, lesson))) {
     yield [...formatStepHeading(step as LessonStep), ...format()]
+    if (step === "verify") yield* formatSearch(runner, lesson)
+  }
 }
 
 /** Adds ANSI styles: bold headings, a red ✗ and a green ✔. The styles carry no extra information. */

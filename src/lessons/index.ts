@@ -14,6 +14,7 @@ export {
   formatQuestion,
   formatRepairResults,
   formatRepairs,
+  formatSearch,
   formatStepHeading,
   formatSummary,
   formatTimeSpent,
@@ -53,6 +54,7 @@ export {
 } from "./prove.ts"
 export { agreesWith, type Headline, invariantsOf } from "./rule.ts"
 export { LessonRunner, type RunnableInput, withRunClock } from "./runner.ts"
+export type { FixSearch } from "./search.ts"
 export {
   blankLine,
   hint,

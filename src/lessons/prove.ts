@@ -3,6 +3,7 @@
  * the trials separate correct repairs from flawed ones. It also searches for a `par`, so that an author need not find one by hand.
  */
 import * as Result from "effect/Result"
+import { shake } from "#search"
 import { formatFaults } from "#simulator/run"
 import { firstFailedTrial, formatFailure, formatTrialMarks } from "./format.ts"
 import {
@@ -18,6 +19,7 @@ import {
 import { type Challenge, invariantOf, type Lesson } from "./lesson.ts"
 import { invariantsOf, readRule } from "./rule.ts"
 import type { LessonRunner } from "./runner.ts"
+import { fixSearchOf } from "./search.ts"
 
 /** The fault kinds that the search tries. Each has a duration and targets one node. */
 const candidateKinds = ["isolate", "pause", "crash"] as const
@@ -123,6 +125,19 @@ function* proveParIsVisible(runner: LessonRunner, lesson: Lesson): Generator<Pro
       yield proved(false, `${formatFaults([fault])} in par must start at one of the moments, and end at a later one`)
 }
 
+/** Checks that the lesson's search, if it has one, confirms each fix that passes its trials. If those are tests, it must find the bug. */
+function* proveSearch(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
+  if (lesson.search === undefined) return
+  for (const repair of lesson.repairs.filter((each) => runner.passes(lesson, each))) {
+    const search = fixSearchOf(runner, lesson, repair)
+    const { verdict, runs } = shake(search.scenario, search)
+    yield proved(
+      verdict === (lesson.repairsAreTests ? "violated" : "holds"),
+      `${repair.text}: the search ends in run ${runs} with “${verdict}”`,
+    )
+  }
+}
+
 /** Yields the result of every check of a lesson. If `par` is empty, it searches for one. */
 export function* proveLesson(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
   yield* proveRule(runner, lesson)
@@ -134,4 +149,5 @@ export function* proveLesson(runner: LessonRunner, lesson: Lesson): Generator<Pr
     yield proved(false, par === undefined ? "no single fault was found for par" : `write par: ${JSON.stringify(par)}`)
   }
   yield* proveTrials(runner, lesson)
+  yield* proveSearch(runner, lesson)
 }

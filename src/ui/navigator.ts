@@ -174,6 +174,7 @@ export class Navigator implements ScreenModel<AppScene> {
   #pressOnSearch(playback: Playback, key: string): void {
     const exit = playback.press(key)
     if (exit === "report") this.exit = "quit"
+    if (exit === "back") this.#close()
     if (exit !== "open" || playback.moment === undefined) return
     const session = { input: playback.moment.input, isCounterexample: true }
     this.#open({ _tag: "run", scenario: playback.search.scenario, session })

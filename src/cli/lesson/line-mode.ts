@@ -20,6 +20,7 @@ import {
   formatQuestion,
   formatRepairResults,
   formatRepairs,
+  formatSearch,
   formatStepHeading,
   formatStepName,
   formatSummary,
@@ -199,6 +200,7 @@ const runLesson = Effect.fnUntraced(function* (
       yield* io.print(formatRepairs(lesson))
       const repair = yield* choose(io, lesson.repairs)
       yield* io.print([...formatStepHeading("verify"), ...formatRepairResults(runner, lesson)])
+      for (const lines of formatSearch(runner, lesson, repair)) yield* io.print(lines)
       yield* waitForEnter
       tutor.finishStep(repair === undefined ? {} : { repair })
     }

@@ -85,16 +85,17 @@ const parseRun = (scenarios: readonly Scenario[], [name = "", ...words]: readonl
 const maxRuns = 1000
 
 /** Feeds a playback from a search in this process. It yields after each run, so that a slide stays responsive. */
-export function* searchInSteps(playback: Playback, runs = maxRuns): Interruptible<void> {
-  const { scenario, seed, design } = playback.search
+export function* searchInSteps(playback: Playback, runs = playback.search.numRuns ?? maxRuns): Interruptible<void> {
+  const { scenario, seed, design, invariant } = playback.search
+  const batch = { seed, design, ...(invariant !== undefined && { invariant }) }
   for (let nth = 0; nth < runs; nth++) {
     const [found] = toShrink(
-      sweep(scenario, { seed, design, onChecked: (run) => playback.addRun(run) }, nth, nth + 1).findings,
+      sweep(scenario, { ...batch, onChecked: (run) => playback.addRun(run) }, nth, nth + 1).findings,
     )
     yield
     if (playback.marks.at(-1) === "error") return playback.end("error", `Run ${nth + 1} has ended in an error.`)
     if (found === undefined) continue
-    shrinkFound(scenario, { seed, design }, found, { onStep: (step) => playback.addStep(step) })
+    shrinkFound(scenario, batch, found, { onStep: (step) => playback.addStep(step) })
     return playback.end("violated")
   }
   const isComplete = Object.values(playback.exercised).every((count) => count > 0)

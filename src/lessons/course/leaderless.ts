@@ -60,6 +60,7 @@ export const quorums: Lesson = {
     { text: "R = 2 and W = 2", parameters: { r: 2, w: 2 } },
   ],
   trials: [{ text: "the link from n2 to n1 is slow" }, { text: "n3 is down", faults: "crash:n3@500+2500" }],
+  search: "optional",
   takeaway:
     "In leaderless replication, a read sees the last acknowledged write if R + W > N, because the 2 quorums then share a replica.",
   example: "In Apache Cassandra, QUORUM for both reads and writes gives R + W > N. The level ONE for both does not.",
@@ -130,6 +131,7 @@ export const sloppyQuorums: Lesson = {
     { text: "a partition splits the owners" },
     { text: "n3 and n4 are isolated during the write", faults: "isolate:n3@500+2850,isolate:n4@500+2850" },
   ],
+  search: "optional",
   takeaway:
     "A sloppy quorum keeps accepting writes in a partition, but R + W > N then no longer guarantees that a read sees them.",
   example: "Riak uses sloppy quorums by default. Its options PR and PW demand responses from a key's own replicas.",

@@ -289,7 +289,7 @@ export const cdcToOlap: CardSpec = {
     return [
       sequence(
         run,
-        { actors: { c2: "slow client", store: "database", olap: "copy" } },
+        { actors: { c2: "client", store: "database", olap: "copy" } },
         sentRequests(Store, "append").map(({ request: { at } }) =>
           at === late.at ? mark(`row ${timeOf(at)}`, "warn", 1) : undefined,
         ),

@@ -6,6 +6,7 @@
 import {
   agreesWith,
   blankLine,
+  type FixSearch,
   type Headline,
   hint,
   type KeyHint,
@@ -34,7 +35,7 @@ import { Session } from "../session/session.ts"
 import type { Size } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 
-interface GuideOptions extends Omit<TutorOptions, "display"> {
+interface GuideOptions extends Omit<TutorOptions, "display" | "search"> {
   readonly number: number
   readonly scenarios: readonly Scenario[]
   /** The wall clock in milliseconds, which limits the time that a frame spends on views and cards. */
@@ -102,7 +103,8 @@ export class Guide {
       ...(now && { now }),
       ...(size && { size }),
     })
-    this.#tutor = new Tutor({ ...options, display: this.#stage })
+    const open = (search: FixSearch) => navigation?.open({ _tag: "search", search: { ...search, first: 0 } })
+    this.#tutor = new Tutor({ ...options, display: this.#stage, search: navigation && { _tag: "screen", open } })
   }
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */
@@ -148,7 +150,7 @@ export class Guide {
     const { overlay, typing } = controller.scene()
     if (overlay !== undefined || typing || key === "escape") controller.press(key)
     else if (key === "q" || key === "ctrl+c") this.exit = "quit"
-    // A search would replace the run that the lesson describes.
+    // Only the tutor starts a search, because an earlier one would solve the challenge.
     else if (this.#tutor.press(key) || key === "s") return
     else if (this.#tutor.step === "summary") {
       if ((key === "space" || key === "enter") && !this.advance()) this.#finish()

@@ -52,7 +52,15 @@ export class LessonPanel {
     this.#options = options
     const share = (notes: LessonProgress) => withLoadFlags(submissionCommand(lesson, notes), load)
     const display = new PageDisplay(viewer, invariantsOf(lesson.rule), share(noProgress))
-    this.#tutor = new Tutor({ lesson, runner, display, share, notes: noProgress, keep: () => {} })
+    this.#tutor = new Tutor({
+      lesson,
+      runner,
+      display,
+      share,
+      search: { _tag: "command", load },
+      notes: noProgress,
+      keep: () => {},
+    })
     element("lesson").innerHTML = panel
     this.#listen()
     this.#draw()

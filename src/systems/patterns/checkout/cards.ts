@@ -13,6 +13,8 @@ export const chargedTwice: CardSpec = {
   views: (run, { subjects }) => {
     const attempts = sentRequests(ServicesApi, "do").filter(({ request }) => subjects.includes(request.op))
     const [first] = run.events(attempts)
+    const charges = appended(Steps).filter(({ op }) => subjects.includes(op))
+    const [firstCharge] = run.events(charges)
     const isRetry = (entry: number) => entry !== first?.entry
     return [
       sequence(
@@ -23,16 +25,16 @@ export const chargedTwice: CardSpec = {
             ? mark(`timeout: retry, key ${key === first?.value.request.key ? "A" : "B"}`, "plain", 2)
             : "pay, key A",
         ),
-        appended(Steps)
-          .filter(({ op }) => subjects.includes(op))
-          .map(({ key }) => (key === first?.value.request.key ? "card charged" : mark("card charged twice", "bad", 3))),
+        charges.map((_, { entry }) =>
+          entry === firstCharge?.entry ? "card charged" : mark("card charged twice", "bad", 3),
+        ),
         responses(ServicesApi, "do")
           .filter(({ request }) => subjects.includes(request.op))
           .mapAccum(
             () => false,
             (isRepeated, { request: { key } }) => {
-              const again = key === first?.value.request.key ? mark("key A is already paid", "ok") : "paid"
-              return [true, [isRepeated ? again : mark("paid (not in time)", "warn", 1)]]
+              if (key !== first?.value.request.key) return [true, ["paid"]]
+              return [true, [isRepeated ? mark("key A is already paid", "ok") : mark("paid (not in time)", "warn", 1)]]
             },
           ),
       ),

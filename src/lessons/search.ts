@@ -1,0 +1,93 @@
+/**
+ * The property-based test of a fix: a search for a run that violates the lesson's invariant. It adds to the trials, and never overrules
+ * them, because a short search misses the bugs that need several precise faults.
+ */
+import * as Result from "effect/Result"
+import type { Verdict } from "#simulator/consistency"
+import { DefinitionError, type Design } from "#simulator/kit"
+import { type Scenario, shellQuote, withParameters } from "#simulator/run"
+import { launcher } from "#simulator/text"
+import type { Lesson, Repair } from "./lesson.ts"
+import { letterOf } from "./progress.ts"
+import { nounOf } from "./rule.ts"
+import type { LessonRunner } from "./runner.ts"
+
+/** This many runs take a few seconds. */
+const numRuns = 40
+
+/** The options of `shake` that test a fix. */
+export interface FixSearch {
+  /** The lesson's scenario. Neither the search nor shrinking changes the parameters that the lesson or the fix has set. */
+  readonly scenario: Scenario
+  readonly seed: number
+  readonly design: Design
+  readonly invariant: string
+  readonly numRuns: number
+  /** What each verdict means for the fix. */
+  readonly conclusions: Readonly<Record<Verdict, string>>
+}
+
+/** Says why the trials reject a fix although a search finds no violation. Returns undefined if they accept it. */
+const whyRejected = (runner: LessonRunner, lesson: Lesson, repair: Repair): string | undefined => {
+  for (const [nth, trial] of runner.trials(lesson, repair).entries()) {
+    const { unmet } = runner.runTrial(lesson, trial)
+    if (unmet === undefined) continue
+    const when = `when ${lesson.trials[nth]?.text}`
+    return unmet.rule === lesson.rule
+      ? `It fails ${when}, and the search has missed that case. One counterexample outweighs any number of passes.`
+      : `The search checks only this rule, and the fix fails another one ${when}: ${unmet.rule.text}`
+  }
+  return undefined
+}
+
+const conclusionsOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): FixSearch["conclusions"] => {
+  const noun = nounOf(lesson.rule)
+  const holds = `The ${noun} holds in ${numRuns} runs`
+  if (lesson.repairsAreTests === true) {
+    const bug = `the bug in which ${lesson.trials.at(-1)?.text}`
+    const missed = `The search has missed ${bug}.`
+    return { violated: `A generated test has found ${bug}.`, holds: `${holds}. ${missed}`, unknown: missed }
+  }
+  const letter = letterOf(lesson.repairs.indexOf(repair))
+  const violated = `This counterexample proves that fix ${letter} violates the ${noun}.`
+  const why = whyRejected(runner, lesson, repair)
+  if (why !== undefined)
+    return {
+      violated,
+      holds: `${holds}, but fix ${letter} stays rejected. ${why}`,
+      unknown: `Fix ${letter} stays rejected, because it has failed a trial.`,
+    }
+  return {
+    violated,
+    holds: `${holds} with fix ${letter}. That is evidence, and not proof: a run that the search has not tried could still violate it.`,
+    unknown: `Only the trials support fix ${letter}.`,
+  }
+}
+
+/**
+ * The search that tests a fix. If the repairs are tests, the search takes their place, and looks for the bug of the last trial.
+ * Throws if the lesson's rule is a measure, or if the scenario refuses the parameters.
+ */
+export const fixSearchOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): FixSearch => {
+  const refuse = (why: string) => new DefinitionError(`${lesson.title}: ${why}`)
+  const { invariant } = lesson.rule
+  if (invariant === undefined) throw refuse("a search needs a rule with an invariant; remove `search`")
+  const { scenario, input } = runner.input(lesson, lesson.repairsAreTests ? { ...lesson.trials.at(-1) } : repair)
+  return {
+    scenario: Result.getOrThrowWith(withParameters(scenario, input.size), refuse),
+    seed: input.seed,
+    design: input.design,
+    invariant,
+    numRuns,
+    conclusions: conclusionsOf(runner, lesson, repair),
+  }
+}
+
+/** The command that runs the same search. */
+export const searchCommand = ({ scenario, seed, design, invariant, numRuns }: FixSearch): string =>
+  [
+    `${launcher} shake ${scenario.name}`,
+    ...Object.entries(design).map(([choice, value]) => `--design ${choice}=${value}`),
+    ...Object.entries(scenario.fixed ?? {}).map(([name, value]) => `--param ${name}=${value}`),
+    `--invariant ${shellQuote(invariant)} --runs ${numRuns} --seed ${seed}`,
+  ].join(" ")
