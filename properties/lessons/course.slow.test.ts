@@ -2,7 +2,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { formatSummary, isPuzzle, type Lesson, lessons } from "#lessons"
+import { formatSummary, isPuzzle, type Lesson, lessons, type Question } from "#lessons"
 
 /** The text that a student reads, apart from the definitions and the references. */
 const textOf = ({
@@ -60,6 +60,20 @@ describe.each(lessons)("$name", (lesson) => {
 describe("the course", () => {
   it("has a different name for each lesson", () => {
     expect(new Set(lessons.map(({ name }) => name)).size).toBe(lessons.length)
+  })
+
+  // In every question, a higher value is a worse outcome. The proofs check that the answer without `rightIf` is the right one.
+  it.each<[string, (answers: Question["answers"]) => Question["answers"]]>([
+    ["the worse outcome", (answers) => answers.toSorted((a, b) => b.value - a.value)],
+    ["the better outcome", (answers) => answers.toSorted((a, b) => a.value - b.value)],
+    ["the first letter", (answers) => answers],
+    ["the last letter", (answers) => answers.toReversed()],
+  ])("gives at most 2 of 3 points to a student who always chooses %s", (_, rank) => {
+    const all = lessons.flatMap(({ questions }) => questions)
+    for (const questions of [all, all.filter(({ answers }) => answers.length === 2)]) {
+      const right = questions.filter(({ answers }) => rank(answers)[0]?.rightIf === undefined)
+      expect(3 * right.length).toBeLessThanOrEqual(2 * questions.length)
+    }
   })
 
   it("leads to every exercise, and to no other file", () => {

@@ -37,6 +37,23 @@ export const quorums: Lesson = {
         },
       ],
     },
+    {
+      prompt:
+        "In another run, the slow link leads to n3. With W = 1, n2 again acknowledges the write as soon as it has stored it. What does the read at n1 return now?",
+      on: { faults: "latency:n2->n3=150ms@870+400" },
+      at: "890ms",
+      reveal: { at: "960ms", marks: "read x = 2" },
+      measure: staleRead,
+      answers: [
+        {
+          text: "the new value",
+          value: 0,
+          because:
+            "a write goes to all N replicas, and W only says how many must respond. So most reads are fresh, which hides the flaw from tests",
+        },
+        { text: "the old value", value: 1, rightIf: {}, because: "if the slow link leads to n1" },
+      ],
+    },
   ],
   challenge: {
     setting: "All links are fast now. c2 writes at 900 ms, and c1 reads at n1 at 950 ms.",
@@ -77,6 +94,9 @@ export const quorums: Lesson = {
   ],
 }
 
+/** Both writes of `dynamo/sloppy-quorum`, and its read after the partition. */
+const withoutEarlyRead = ["p1", "p2", "g4"]
+
 export const sloppyQuorums: Lesson = {
   name: "sloppy-quorums",
   title: "Sloppy quorums: R + W > N in a partition",
@@ -106,6 +126,27 @@ export const sloppyQuorums: Lesson = {
           value: 0,
           rightIf: { design: { quorum: "strict" } },
           because: "with a strict quorum, in which only the 3 owners count",
+        },
+      ],
+    },
+    {
+      prompt:
+        "In another run, c1 waits. n3 and n4 have missed the write, and c2 never repeats it. The partition heals at 4.5 s. What does c1 read from them at 6.5 s?",
+      on: { operations: withoutEarlyRead },
+      at: "4.3s",
+      reveal: { at: "6.6s", marks: "read x = 2" },
+      measure: staleRead,
+      answers: [
+        {
+          text: "the old value",
+          value: 1,
+          rightIf: { operations: withoutEarlyRead, faults: "partition:n1+n2+n5+c2|n3+n4+c1@500+6400" },
+          because: "if the partition has not healed by then",
+        },
+        {
+          text: "the new value",
+          value: 0,
+          because: "the stand-ins deliver the write once they reach its owners, which is hinted handoff",
         },
       ],
     },
