@@ -1,7 +1,7 @@
 /** Tests of formatting speeds, and of fitting and scrolling text. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { firstThatFits, firstVisible, formatSpeed, truncate } from "../../src/ui/format.ts"
+import { firstThatFits, firstVisible, formatSpeed, truncate, truncateAmong } from "../../src/ui/format.ts"
 
 describe("formatting", () => {
   it.each([
@@ -63,4 +63,10 @@ describe("scrolling", () => {
       }),
     )
   })
+})
+
+it("texts with a common start keep the words that distinguish them", () => {
+  const texts = ["one disk has it.", "a quorum has it."].map((end) => `The primary acknowledges a write once ${end}`)
+  expect(texts.map((text) => truncateAmong(text, texts, 30))).toEqual(["… one disk has it.", "… a quorum has it."])
+  expect(texts.map((text) => truncateAmong(text, texts, 60))).toEqual(texts)
 })

@@ -20,6 +20,18 @@ export const truncate = (text: string, width: number): string => {
   return `${isSplit ? kept.replace(/\d+$/, "") : kept}${glyphs.ellipsis}`
 }
 
+/** Fewer common words than this, such as "The primary", are still needed as the subject. */
+const minCommonWords = 3
+
+/** Truncates one of several texts. A start that it shares with another one goes first, so that the words that distinguish it remain. */
+export const truncateAmong = (text: string, all: readonly string[], width: number): string => {
+  if (columnsOf(text) <= width) return text
+  const words = text.split(" ")
+  const commonWith = (other: readonly string[]) => words.findIndex((word, nth) => word !== other[nth])
+  const common = Math.max(...all.map((other) => commonWith(other.split(" "))))
+  return truncate(common < minCommonWords ? text : `${glyphs.ellipsis} ${words.slice(common).join(" ")}`, width)
+}
+
 /** Returns the first visible row of a scrolling list, so that the selected row is centred where possible. */
 export const firstVisible = (rows: number, chosen: number, height: number): number =>
   clamp(chosen - Math.floor(height / 2), 0, rows - height)

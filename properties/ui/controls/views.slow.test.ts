@@ -63,3 +63,23 @@ it("the view gives way to the board when the run continues after its script", ()
   expect(settle(controller).scene().page).toBe("view")
   expect(wait(press(controller, "space"), controller.session.scriptEnd / 1000).scene().page).toBe("board")
 })
+
+it.each([
+  [["x"], "✗ n3 down"],
+  [["c"], "! n3 isolated"],
+  [["z"], "‖ n3 paused"],
+  [["f", "p"], "! n3 partitioned"],
+  [["f", "s"], "! n3 slow"],
+])("the servers above a view show the fault of the keys %j", (keys, shown) => {
+  const controller = wait(press(select(openScenario("replication/compare-and-set"), "n3"), ...keys), 20)
+  expect(textOf(controller)).toContain(shown)
+})
+
+it.each([
+  ["replication/disruptive-follower", 1, /n3's epoch [^\n]*3.*reaches epoch 3/s],
+  ["replication/expired-lease", 2, /new value, on n2.*saves the client's write/s],
+])("%s pauses at step %i only once all of its caption has happened", (scenario, step, shown) => {
+  const controller = openScenario(scenario)
+  for (let nth = 0; nth < step; nth++) settle(press(controller, "space"))
+  expect(textOf(controller, 80, 24)).toMatch(shown)
+})

@@ -194,3 +194,15 @@ describe("any view", () => {
     )
   })
 })
+
+it("an area of a chart fills the line of a limit exactly if it exceeds that limit", () =>
+  fc.assert(
+    fc.property(fc.integer({ min: 20, max: 90 }), fc.constantFrom(-1, 1), (limit, excess) => {
+      const layers = [{ label: "", tone: "bad", values: [0, 0, limit + excess] }] as const
+      const axes = { kind: "chart", title: "load", from: 0, to: 10, every: 1, max: 100 } as const
+      const card = cardWith({ ...axes, layers, bands: [], pins: [], limit: { value: limit, label: "limit" } })
+      const [line] = /.*╌ limit/.exec(painted(card, 80, 24).text) ?? expect.fail()
+      expect(line.includes("▒")).toBe(excess > 0)
+    }),
+    { numRuns: 30 },
+  ))

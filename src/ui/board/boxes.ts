@@ -16,7 +16,7 @@ export interface BoxContext {
 }
 
 export const colourOf = (trouble: string): Colour => (trouble === "DOWN" ? "bad" : "warn")
-const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "PAUSED" ? "‖" : "!")
+export const signOf = (trouble: string): string => (trouble === "DOWN" ? "✗" : trouble === "PAUSED" ? "‖" : "!")
 
 /** The badge of some troubles, the worst first. Its short form counts the others, as in `DOWN+1`. */
 export const badgeOf = (troubles: readonly string[], prefix = ""): TextSpan => {
@@ -97,10 +97,19 @@ const linesOf = ({ left = [], right = [] }: BoardRow, width: number): readonly s
   return typeof text === "string" && right.length === 1 && room > 4 ? wrap(text, room) : [""]
 }
 
+/** A list with fewer lines than this has none to spare for the count of its hidden rows. Its box shows that count. */
+const minCountedLines = 3
+
+/** The number of rows that the short lists of a box hide. */
+const hiddenRowsOf = (rows: readonly (readonly [BoardRow, number])[]): number =>
+  rows
+    .filter(([{ isUncounted }, lines]) => !isUncounted && lines < minCountedLines)
+    .flatMap(([{ list = [] }, lines]) => list.slice(lines).filter(({ drop = 0 }) => drop === 0)).length
+
 const drawList = (scene: BoxContext, { list: all = [], isUncounted }: BoardRow, rect: Rect): void => {
   const { x, width, height } = rect
   const rows = all.filter(({ drop = 0 }, nth) => drop === 0 || nth < height)
-  const fit = rows.length > height && height > 2 && !isUncounted ? height - 1 : height
+  const fit = rows.length > height && height >= minCountedLines && !isUncounted ? height - 1 : height
   const isFirst = ({ isPinned, node }: BoardRow) => isPinned === true || (node !== undefined && node === scene.selected)
   const ranked = [...rows.filter(isFirst), ...rows.filter((row) => !isFirst(row))].slice(0, fit)
   /** The first rows by rank, in the order of the list, with a line for each jump in their positions. */
@@ -192,6 +201,8 @@ const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readon
   const fits = (spans: readonly TextSpan[]) =>
     widthOfSpans([...title, ...spans], spans.every((each) => each === note) ? 2 : Number(shown.length < 2)) < width - 2
   const links = brokenLinks(cluster, nodes, scene.peersOf ?? (() => []))
+  const hidden = hiddenRowsOf(rows)
+  const more: readonly TextSpan[] = hidden === 0 ? [] : [[[` +${hidden} more `, ` +${hidden}`], "dim"]]
   target(scene, nodes[0], rect)
   const drawRows = (left: number, columns: number) => {
     let top = y + 1
@@ -207,7 +218,7 @@ const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readon
     const shares = box.rows.find(({ meter }) => meter !== undefined)?.meter
     const indent = Math.max(5, widthOfSpans(title, 0) + 1)
     const spare = width - indent - Math.max(6, widthOfSpans(right, 0))
-    sheet.line(x, y, width, title, right)
+    sheet.line(x, y, width, title, widthOfSpans(right) > 0 ? right : more)
     drawRows(x + 1, width - 1)
     if (shares && spare > 2 && height === 1)
       sheet.marks.push({ kind: "meter", x: x + indent, y, width: spare, height, shares })
@@ -221,7 +232,7 @@ const drawBox = (scene: BoxContext, box: Box, rect: Rect, rows: readonly (readon
   sheet.line(x + 1, y, width - 2, title, corner)
   const below = badge.filter((each) => !corner.includes(each))
   const hasLinks = links !== undefined && widthOfSpans([links]) + widthOfSpans(below, 1) < width - 2
-  sheet.line(x + 1, y + height - 1, width - 2, hasLinks ? [links] : [], below)
+  sheet.line(x + 1, y + height - 1, width - 2, hasLinks ? [links] : [], below.length > 0 || hasLinks ? below : more)
   const pad = width >= 24 ? 2 : 1
   drawRows(x + pad, width - 2 * pad)
 }

@@ -1,4 +1,5 @@
 /** Boards: the fold of a trace into the live picture of a system, and its layout as marks that any painter can draw. */
+export { signOf } from "./boxes.ts"
 export { regionalFaults } from "./cluster.ts"
 export { type NamedJourney, RunBoard } from "./fold.ts"
 export { layOutRing } from "./hash-ring.ts"

@@ -1,5 +1,6 @@
 /** The scenario's views, as far as the run has got. If a node is selected, the servers are in one row above them, so that one can be crashed. */
 
+import { signOf } from "#ui/board"
 import { sumAll } from "effect/Number"
 import { Box } from "ink"
 import { memo } from "react"
@@ -11,18 +12,21 @@ import { glyphs } from "../terminal/glyphs.ts"
 import { Picture } from "./picture.tsx"
 import { Cell, Row, Span } from "./text.tsx"
 
-const states = {
-  up: [glyphs.alive, "", "ok"],
-  paused: [glyphs.paused, " paused", "warn"],
-  stopping: [glyphs.paused, " stopping", "warn"],
-  down: [glyphs.down, " down", "bad"],
-} as const
+interface Server {
+  readonly isSelected: boolean
+  readonly glyph: string
+  readonly tone: "ok" | "warn" | "bad"
+  readonly name: string
+}
 
 /** If the servers do not fit, it shows those around the selected one. */
 const Servers = ({ scene: { view, board }, width }: Omit<SceneProps, "height">) => {
-  const all = view.cast.flatMap(({ id, client }, node) => {
-    const [glyph, word, tone] = states[view.healthOf(node)]
-    return client ? [] : { isSelected: id === board.selected, glyph, tone, name: ` ${id}${word}` }
+  const all = view.cast.flatMap(({ id, client }): Server | [] => {
+    if (client) return []
+    // The board has the same troubles in its badges.
+    const [trouble, isSelected] = [view.board.cluster.troubleOf(id), id === board.selected]
+    if (trouble === undefined) return { isSelected, glyph: glyphs.alive, tone: "ok", name: ` ${id}` }
+    return { isSelected, glyph: signOf(trouble), tone: trouble === "DOWN" ? "bad" : "warn", name: ` ${id} ${trouble.toLowerCase()}` }
   })
   const chosen = all.findIndex(({ isSelected }) => isSelected)
   let [from, to] = [0, all.length]

@@ -2,7 +2,7 @@
 import { Spacer } from "ink"
 import { wrapHard } from "#simulator/text"
 import { widest } from "../diagrams/sheet.ts"
-import { firstVisible, truncate } from "../format.ts"
+import { firstVisible, truncateAmong } from "../format.ts"
 import type { MenuItem, MenuOverlay } from "../scene.ts"
 import { columnsOf, type Size } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
@@ -29,10 +29,12 @@ export const menuHeight = (menu: MenuOverlay, width: number, count = menu.items.
 interface ChoiceProps {
   readonly item: MenuItem
   readonly isSelected: boolean
+  /** The descriptions of all items. */
+  readonly descriptions: readonly string[]
   readonly columns: ReturnType<typeof measure>["columns"]
 }
 
-const Choice = ({ item, isSelected, columns }: ChoiceProps) => (
+const Choice = ({ item, isSelected, descriptions, columns }: ChoiceProps) => (
   <Row>
     <Cell width={2} tone="focus">
       {isSelected && glyphs.cursor}
@@ -44,7 +46,7 @@ const Choice = ({ item, isSelected, columns }: ChoiceProps) => (
       {item.label}
     </Cell>
     <Cell width={columns.description} tone={isSelected ? "plain" : "dim"}>
-      {columns.description > 1 && truncate(item.description, columns.description)}
+      {columns.description > 1 && truncateAmong(item.description, descriptions, columns.description)}
     </Cell>
     <Spacer />
     <Span tone="dim">{item.note}</Span>
@@ -56,6 +58,7 @@ export const Menu = ({ menu, width, height }: Size & { readonly menu: MenuOverla
   const { choices, details, detailRows, columns } = measure(menu, width)
   const rows = Math.max(1, height - 2 - detailRows)
   const first = firstVisible(items.length, chosen, rows)
+  const descriptions = choices.map(({ description }) => description)
   const selected = items[chosen]
   const position = selected && items.length > rows ? `${choices.indexOf(selected) + 1}/${choices.length}` : undefined
   return (
@@ -67,7 +70,7 @@ export const Menu = ({ menu, width, height }: Size & { readonly menu: MenuOverla
             <Span tone="dim">{item.description}</Span>
           </Row>
         ) : (
-          <Choice key={nth} item={item} isSelected={item === selected} columns={columns} />
+          <Choice key={nth} item={item} isSelected={item === selected} descriptions={descriptions} columns={columns} />
         ),
       )}
       <Spacer />

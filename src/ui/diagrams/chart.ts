@@ -173,17 +173,27 @@ class Plot {
     const { limit } = this.#chart
     if (limit === undefined) return
     const { left, width } = this.#axis
-    const row = clamp(Math.floor(this.#rowsOf(limit.value)), 0, this.#rows)
+    const height = this.#rowsOf(limit.value)
+    const row = clamp(Math.floor(height), 0, this.#rows)
     const [y, text] = [this.#yOf(row), ` ${limit.label} `]
     const length = columnsOf(text)
     const start = range(0, width - length).findLast((column) => this.#sheet.isFree(left + column, y, length + 2))
     if (start === undefined) this.#sheet.omit(text)
     for (const column of range(0, width).filter((each) => this.#sheet.isFree(left + each, y, 1))) {
       const letter = start === undefined ? undefined : [...text][column - start]
-      const look = this.#textOn(this.#layerAt(column, row + 0.5))
-      if (letter === undefined) this.#sheet.canvas.put(left + column, y, "╌", look)
-      else this.#sheet.write(left + column, y, letter, look)
+      // The line is in the middle of its row. An area fills that cell exactly if it reaches the limit.
+      const look = this.#textOn(this.#layerAt(column, height - 1e-9))
+      // Without backgrounds, the line would hide that an area just exceeds it.
+      const [peak, isBare] = [this.#peak(column, 1), !this.#sheet.canvas.hasBackgrounds]
+      if (letter !== undefined) this.#sheet.write(left + column, y, letter, look)
+      else if (isBare && peak > height + 1e-9 && peak < row + 1.25) this.#paintPeak(column, y, height)
+      else this.#sheet.canvas.put(left + column, y, "╌", look)
     }
+  }
+
+  #paintPeak(column: number, y: number, height: number): void {
+    const { pattern, ink } = this.#lookOf(this.#layerAt(column, height))
+    this.#sheet.canvas.put(this.#axis.left + column, y, pattern, ink)
   }
 
   /** Says that all values are 0, because an empty plot would look like missing data. A chart that is still growing says nothing. */

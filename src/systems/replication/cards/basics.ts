@@ -389,7 +389,7 @@ export const expiredLease: CardSpec = {
   prefer: "read=lease",
   views: (run, { subjects }) => {
     const [{ write, read, version }, end, to] = [writeAndRead(run, subjects), leaseEnd(run), 3.4]
-    const { n1 = [], n2 = [] } = roleLanes(run, { n2: 2 })
+    const { n1 = [], n2 = [] } = roleLanes(run)
     const jump = run.first(faults.filter(({ kind }) => kind === "jump"))
     const isFooled = run.uses("read=wall-clock-lease")
     const versionsRead = sends.map(({ message }, { operation }) =>
@@ -408,7 +408,7 @@ export const expiredLease: CardSpec = {
             { from: end, to, label: isFooled ? mark("expired, but looks valid", "bad", 1) : mark("expired", "dim") },
           ],
           n2,
-          write: [{ from: write.to, label: "new value, on n2" }],
+          write: [{ from: write.to, label: mark("new value, on n2", "ok", 2) }],
           read: [
             { from: read.to, label: mark(`${isNew ? "new value" : "old"}, from ${source}`, isNew ? "ok" : "bad", 3) },
           ],

@@ -21,6 +21,8 @@ const writesLane = (run: Recording, step?: number) => {
 }
 
 const epochsOfN3 = sends.map(({ message }, { node }) => (node === "n3" && epochOf(message)) || undefined)
+/** The epoch that n3 has reached when it returns. */
+const isolatedEpoch = (run: Recording): number => run.last(epochsOfN3, run.bands()[0]?.to).value
 const laterEpochsAtN1 = deliveries.filter(({ message }, { node }) => node === "n1" && epochOf(message) > 1)
 
 export const disruptiveFollower: CardSpec = {
@@ -28,10 +30,11 @@ export const disruptiveFollower: CardSpec = {
   hook: "a returning replica deposes a healthy primary",
   headings: ["Raise the epoch at once", "Hold a pre-vote first"],
   prefer: "guard=both",
-  views: (run) => {
+  views: (run, { problem }) => {
+    const reached = isolatedEpoch(problem)
     const epochs = run
       .events(epochsOfN3)
-      .map(({ at, value }) => ({ at, value: mark(`${value}`, value > 1 ? "bad" : "dim", value === 2 ? 1 : undefined) }))
+      .map(({ at, value }) => ({ at, value: mark(`${value}`, value > 1 ? "bad" : "dim", value === reached ? 1 : undefined) }))
     const roles = roleLanes(run)
     const [deposed] = run.events(laterEpochsAtN1)
     const [first, second, ...later] = roles.n1 ?? []
@@ -47,8 +50,7 @@ export const disruptiveFollower: CardSpec = {
     ]
   },
   text: (problem, fix) => {
-    const returnsAt = problem.bands()[0]?.to
-    const epoch = problem.last(epochsOfN3, returnsAt).value
+    const epoch = isolatedEpoch(problem)
     return {
       answer: prose`Yes. Writes stop for ${slowestWrite(problem).millis / 1000} s.`,
       steps: [
