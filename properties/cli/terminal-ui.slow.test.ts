@@ -45,6 +45,16 @@ describe("the terminal UI", () => {
     expect(screen.text()).toContain("npx snowglobe replay sg1.")
   })
 
+  it("run PATTERN --tui opens the first scenario at --at, and Esc leads to its row on the home screen", async () => {
+    using screen = open(["run", "checkout", "--tui", "--at", "200ms"])
+    await screen.until("‖ 0.20 s")
+    screen.press("\u001b")
+    await screen.until("▸watch Idempotency key")
+    screen.press("q")
+    expect(await screen.ended).toMatchObject({ code: 0 })
+    expect(screen.text()).toContain("checkout/charged-twice, seed 1")
+  })
+
   it("replay --tui opens paused at --at, and continues to the input's violation", async () => {
     using screen = open(["replay", token, "--tui", "--at", "3500ms"])
     await screen.until("‖ 3.50 s")

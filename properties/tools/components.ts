@@ -17,6 +17,5 @@ export const { LessonScreen } = await import("../../src/ui/screens/lesson.tsx")
 export const { RunScreen } = await import("../../src/ui/screens/run.tsx")
 export const { SearchScreen } = await import("../../src/ui/screens/search.tsx")
 export const { TalkScreen } = await import("../../src/ui/screens/talk.tsx")
-export const { TopScreen } = await import("../../src/ui/screens/top.tsx")
 
 hooks.deregister()

@@ -20,5 +20,5 @@ export interface Navigation {
   /** Closes all screens but the home screen. */
   readonly goHome: () => void
   /** The scenario or the lesson that follows this one. Opening it replaces this screen. */
-  readonly next: { readonly title: string; readonly open: () => void } | undefined
+  readonly next: { readonly concept: string; readonly open: () => void } | undefined
 }

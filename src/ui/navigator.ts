@@ -2,6 +2,7 @@
  * The model of the whole terminal UI: a stack of screens above the home screen. Only the top one receives keys and time, so the user
  * finds the others as they were. Esc closes what is open within the top screen, such as a menu, or else that screen.
  */
+import { isTour } from "./home/sections.ts"
 import type { Lesson, LessonProgress } from "#lessons"
 import { Controller, type ControllerOptions } from "./controls/controller.ts"
 import { Home, type HomeOptions, type HomeScene } from "./home/home.ts"
@@ -62,7 +63,8 @@ export class Navigator implements ScreenModel<AppScene> {
     this.home = new Home(options, (destination) => this.#open(destination))
     if (options.first === "lessons") this.home.selectUnfinishedLesson()
     else {
-      this.home.select(options.first)
+      // After the first minute, the cursor is on the systems, so that the arrows show what each one offers.
+      if (options.first._tag !== "run" || !isTour(options.first.scenario)) this.home.select(options.first)
       this.#open(options.first)
     }
   }
@@ -116,7 +118,7 @@ export class Navigator implements ScreenModel<AppScene> {
     return {
       open: (other) => this.#open(other),
       goHome: () => this.#goHome(),
-      next: next && { title: next.label, open: () => this.#continueWith(next.destination) },
+      next: next && { concept: next.label.replace(/: .*/, ""), open: () => this.#continueWith(next.destination) },
     }
   }
 

@@ -12,6 +12,8 @@ export interface TutorOptions extends StepContext {
   readonly keep: (notes: LessonProgress) => void
   /** Builds the command that grades the submission again. It is absent if the lesson is presented to an audience. */
   readonly share?: (notes: LessonProgress) => string
+  /** The label of the key that ends the lesson. Default: "next lesson". */
+  readonly endLabel?: string
   /** A solution to replay. The lesson then starts at its challenge. */
   readonly shown?: string
   /** The index of the question that a talk shows. Default: 0. */
@@ -163,7 +165,7 @@ export class Tutor {
   /** The key hints of the current step. In a talk, space and enter are left out, because they always advance to the next slide. */
   get hints(): readonly KeyHint[] {
     if (this.#isIntroduction) return [hint("space", "continue")]
-    const hints = this.#act?.hints ?? [hint("space", "next lesson")]
+    const hints = this.#act?.hints ?? [hint("space", this.#options.endLabel ?? "next lesson")]
     return this.#options.share === undefined ? hints.filter(({ keys }) => keys !== "space" && keys !== "enter") : hints
   }
 }

@@ -3,7 +3,7 @@ import * as Result from "effect/Result"
 import { chapters, lessons as course, type Lesson } from "#lessons"
 import { type Design, isCorrect, violatedBy } from "#simulator/kit"
 import { findByName, openToken, type Scenario } from "#simulator/run"
-import { listed } from "#simulator/text"
+import { firstFew, listed } from "#simulator/text"
 import { folderOf, quietScenarioOf, topics } from "#systems"
 import type { Destination } from "../navigation.ts"
 
@@ -49,7 +49,7 @@ export interface Section {
 // Rows
 
 const isStorm = ({ name }: Scenario): boolean => name.endsWith("/storm")
-const isTour = ({ opening }: Scenario): boolean => opening?.tourFrom !== undefined
+export const isTour = ({ opening }: Scenario): boolean => opening?.tourFrom !== undefined
 
 const playRow = (scenario: Scenario, label: string): LinkRow => ({
   kind: "play",
@@ -81,6 +81,8 @@ const watchRow = (scenario: Scenario): LinkRow => ({
   destination: { _tag: "run", scenario, session: {} },
 })
 
+const shouldHold = "This design has no known flaw, so a search should find no violation."
+
 /** The scenario's own design, and each one that differs from it in one choice. The flawed ones precede the correct ones. */
 const designRows = (scenario: Scenario): readonly LinkRow[] => {
   const row = (kind: RowText["kind"], label: string, description: string, design: Design): LinkRow => ({
@@ -90,26 +92,21 @@ const designRows = (scenario: Scenario): readonly LinkRow[] => {
   const others = Object.entries(scenario.system.designs).flatMap(([name, choice]) =>
     Object.entries(choice.values).flatMap(([value, declared]) => {
       if (value === (scenario.design[name] ?? choice.default)) return []
-      const [label, design] = [`${name}=${value}`, { [name]: value }]
-      if (isCorrect(declared)) return row("correct", label, declared.description, design)
-      return row("flawed", label, `${declared.description} It violates ${listed(violatedBy(declared))}.`, design)
+      const [label, design] = [`${name}=${value}: ${declared.description}`, { [name]: value }]
+      if (isCorrect(declared)) return row("correct", label, shouldHold, design)
+      return row("flawed", label, `This design can violate ${firstFew(violatedBy(declared))}.`, design)
     }),
   )
   return [
-    row(
-      "correct",
-      "The default design",
-      "Every choice has its default value, so a search should find no violation.",
-      {},
-    ),
     ...others.filter(({ kind }) => kind === "flawed"),
     ...others.filter(({ kind }) => kind === "correct"),
+    row("correct", "The default design", shouldHold, {}),
   ]
 }
 
 const testRow = (storm: Scenario): HomeRow => ({
   kind: "test",
-  label: `Search for a bug: break ${storm.system.name} with random faults`,
+  label: `Random faults: let a search break ${storm.system.name}`,
   description:
     "Choose a design. A property-based test injects random faults until an invariant is violated, and shrinks that run.",
   name: storm.name,
@@ -176,7 +173,7 @@ const mainSystems: Readonly<Record<string, readonly [title: string, byHand: stri
   dynamo: ["Leaderless quorums", "write, read, isolate a replica"],
   queue: ["Message queues", "publish messages, crash a worker"],
   projection: ["CQRS projections", "send commands, read the views"],
-  geodns: ["GeoDNS failover", "send requests, take out a region"],
+  geodns: ["GeoDNS failover", "start traffic, take out a region"],
 }
 
 const systemSections = ({ scenarios: all }: Contents): readonly Section[] =>

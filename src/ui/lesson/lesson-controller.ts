@@ -75,6 +75,9 @@ const isNavigationKey = (key: string, step: LessonStep): boolean => {
   return group === "look" || (group === "time" && step !== "predict")
 }
 
+/** What space does at the end of a lesson. */
+const endLabelOf = ({ next }: Navigation): string => (next === undefined ? "finish" : `next lesson: ${next.concept}`)
+
 export class Guide {
   readonly #lesson: Lesson
   readonly #number: number
@@ -104,7 +107,7 @@ export class Guide {
       ...(size && { size }),
     })
     const open = (search: FixSearch) => navigation?.open({ _tag: "search", search: { ...search, first: 0 } })
-    this.#tutor = new Tutor({ ...options, display: this.#stage, search: navigation && { _tag: "screen", open } })
+    this.#tutor = new Tutor({ ...options, ...(navigation && { endLabel: endLabelOf(navigation) }), display: this.#stage, search: navigation && { _tag: "screen", open } })
   }
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */
