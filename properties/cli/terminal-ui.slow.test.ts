@@ -49,7 +49,7 @@ describe("the terminal UI", () => {
     using screen = open(["run", "checkout", "--tui", "--at", "200ms"])
     await screen.until("‖ 0.20 s")
     screen.press("\u001b")
-    await screen.until("▸watch Idempotency key")
+    await screen.until("▸watch  Idempotency key")
     screen.press("q")
     expect(await screen.ended).toMatchObject({ code: 0 })
     expect(screen.text()).toContain("checkout/charged-twice, seed 1")

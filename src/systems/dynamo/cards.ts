@@ -190,7 +190,7 @@ export const sloppyQuorum: CardSpec = {
     return {
       answer: `Stale data: ${stale}, after x = 2 was acknowledged.`,
       steps: [
-        `${a} and the stand-ins ${standIns.join(", ")} accept x = 2.`,
+        `x = 2 goes to ${a} and the stand-ins ${standIns.join(", ")}.`,
         `Across the partition, ${b} and ${c} return ${stale}.`,
         "After the partition, hints deliver x = 2.",
       ],

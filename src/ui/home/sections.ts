@@ -3,7 +3,7 @@ import * as Result from "effect/Result"
 import { chapters, lessons as course, type Lesson } from "#lessons"
 import { type Design, isCorrect, violatedBy } from "#simulator/kit"
 import { findByName, openToken, type Scenario } from "#simulator/run"
-import { firstFew, listed } from "#simulator/text"
+import { listed } from "#simulator/text"
 import { folderOf, quietScenarioOf, topics } from "#systems"
 import type { Destination } from "../navigation.ts"
 
@@ -70,7 +70,7 @@ const lessonRow = (lesson: Lesson): LinkRow => ({
 const titleOf = (scenario: Scenario): string => {
   const { card, name } = scenario
   if (card !== undefined) return `${card.concept}: ${card.hook}`
-  return isStorm(scenario) ? `Steady traffic: ${name}` : name
+  return isStorm(scenario) ? `A sample run: ${name}` : name
 }
 
 const watchRow = (scenario: Scenario): LinkRow => ({
@@ -94,7 +94,7 @@ const designRows = (scenario: Scenario): readonly LinkRow[] => {
       if (value === (scenario.design[name] ?? choice.default)) return []
       const [label, design] = [`${name}=${value}: ${declared.description}`, { [name]: value }]
       if (isCorrect(declared)) return row("correct", label, shouldHold, design)
-      return row("flawed", label, `This design can violate ${firstFew(violatedBy(declared))}.`, design)
+      return row("flawed", label, `Can a search expose this flaw? The design is known to violate ${violatedBy(declared)[0]}.`, design)
     }),
   )
   return [
@@ -106,7 +106,7 @@ const designRows = (scenario: Scenario): readonly LinkRow[] => {
 
 const testRow = (storm: Scenario): HomeRow => ({
   kind: "test",
-  label: `Random faults: let a search break ${storm.system.name}`,
+  label: `Search: break ${storm.system.name} with random faults`,
   description:
     "Choose a design. A property-based test injects random faults until an invariant is violated, and shrinks that run.",
   name: storm.name,

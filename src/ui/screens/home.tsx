@@ -81,7 +81,7 @@ const linesOf = (label: string, width: number): readonly { readonly concept: str
 }
 
 const Rows = ({ scene: { title, rows, chosen }, width, height, onRow }: HomeProps) => {
-  const kindWidth = widest(rows.map(({ kind }) => kind))
+  const kindWidth = widest(rows.map(({ kind }) => kind)) + 1
   // The borders, the cursor, the mark of a lesson and the margins of a label take 6 columns.
   const room = width - kindWidth - 6
   const lines = rows.flatMap((row, index) =>

@@ -183,8 +183,8 @@ export const revokedPermission: CardSpec = {
         copiesOf(permission).map(({ value: row }) =>
           row ? mark(formatValue(permission, row.value), "plain", 1) : mark("dropped", "ok"),
         ),
-        sentRequests(Database, "save").map(() => mark("revoke", "plain", 2)),
-        writesOf(permission).map(() => "revoked"),
+        sentRequests(Database, "save").map(() => "revoke"),
+        writesOf(permission).map(() => mark("revoked", "plain", 2)),
         feedOf("cache1").map(({ rows }) => (rows.length > 0 ? mark("changed", "ok") : undefined)),
         responses(Cache, "get").map((reply, { operation }) => {
           if (!reply.isOk || operation !== next.operation) return undefined

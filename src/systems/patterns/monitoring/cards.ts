@@ -132,7 +132,7 @@ export const clockSkew: CardSpec = {
     return {
       answer: prose`No: ${problem.metric("lines before their cause")} lines precede their cause.`,
       steps: [
-        `${caller} logs its start, and calls ${callee}.`,
+        `${caller} logs its start before it calls ${callee}.`,
         prose`${callee}'s later line is dated ${lead} ms earlier.`,
         "The sorted log shows the callee first.",
       ],

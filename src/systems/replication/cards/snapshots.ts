@@ -200,7 +200,7 @@ export const retryAfterSnapshot: CardSpec = {
     steps: [
       "The acknowledgement of w1 is lost.",
       "n1 replaces w1 and w2 with a snapshot.",
-      "c1 retries w1, and n1 appends it again.",
+      "c1 retries w1, which n1 no longer recognizes.",
     ],
     why: "A primary recognizes a retry by finding its request id in the log. Compaction has deleted that entry, so the retry looks like a new write.",
     fix: `Keep a table of request ids with the snapshot. The retry gets its first result, and the value stays ${finalValue(fix)}.`,
