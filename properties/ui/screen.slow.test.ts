@@ -49,7 +49,7 @@ describe("a frame", () => {
         const scene = { ...sceneOf(name), card: undefined }
         const rows = frameOf(scene, width, height).split("\n")
         expect(rows[0]).toMatch(/^ SNOWGLOBE {2}\S+ .*[✔✗…] \S/)
-        expect(rows.at(-1)).toMatch(/(q quit|esc close|any key closes)$/)
+        expect(rows.at(-1)).toMatch(/(q quit|esc close)$/)
         if (scene.overlay === undefined) expect(rows.at(-2)).toMatch(/^ [━─▲✗●]+ +[▸‖■] [\d.]+ s$/)
       }),
       { numRuns: 60 },
