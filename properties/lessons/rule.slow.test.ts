@@ -1,5 +1,5 @@
 /** Tests where a lesson's rule fails, also for rules and faults that no built-in lesson has. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { LessonRunner, lessons, lessonsIn, proveRule, type Rule } from "#lessons"
 import { viewsInSteps } from "#search/report"

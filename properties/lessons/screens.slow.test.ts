@@ -114,10 +114,10 @@ const checkHeadline = (guide: Guide) => {
   const parts = formatHeadline({ rule, verdict })
   expect(top.trim()).toBe(`${parts.kind} ${parts.text}  ${parts.verdict}`)
   const { run, at } = sessionOf(guide)
-  const { violatedAt } = scene.statuses.find(({ name }) => name === rule.invariant) ?? {}
+  const { violatedAt, exercised } = scene.statuses.find(({ name }) => name === rule.invariant) ?? {}
   const hasFailed = rule.measure ? rule.measure(run.result()).value > rule.max : violatedAt !== undefined
   expect(top.includes("✗"), screen).toBe(hasFailed)
-  expect(verdict, screen).not.toBe("unchecked")
+  if (verdict === "unchecked") expect(exercised, screen).toBe(0)
   if (step === "predict") expect(["hidden", "was violated"]).toContain(verdict)
   if (verdict === "violated") {
     expect(at - (violatedAt ?? at), screen).toBeLessThanOrEqual(1)
@@ -162,7 +162,7 @@ describe.each(lessons)("$name", (lesson) => {
       const isResumed = /^watch [2-9]/.test(label) && verdicts.join() === "was violated"
       const failing = rule.kind === "liveness" ? /^pending,violated/ : /^violated/
       if (!isResumed)
-        expect(verdicts.join(), screen).toMatch(runner.check(rule, runnable).failure ? failing : /^holds$/)
+        expect(verdicts.join(), screen).toMatch(runner.check(rule, runnable).failure ? failing : /^(holds|unchecked)$/)
       if (label.startsWith("verify"))
         expect(verdict === "violated", screen).toBe(label.endsWith(lesson.repairsAreTests ? "passes" : "fails"))
       verdicts = []

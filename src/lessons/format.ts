@@ -41,7 +41,7 @@ const verdicts = {
   pending: { verdict: "not decided", look: "dim" },
   "holds so far": { verdict: "✔ holds so far", look: "ok" },
   holds: { verdict: "✔ holds", look: "ok" },
-  unchecked: { verdict: "not checked", look: "dim" },
+  unchecked: { verdict: "not exercised", look: "dim" },
   "was violated": { verdict: "✗ was violated", look: "bad" },
   violated: { verdict: "✗ violated", look: "bad" },
 } as const

@@ -64,11 +64,10 @@ const rowChanges = merge(
   memoryChanges(CachedRows).map(({ key, value }) => ({ key, row: value, isCopy: true })),
 ).mapAccum(
   () => ({ rows: new Map<string, number | undefined>(), copies: new Map<string, number | undefined>() }),
-  (versions, { key, row, isCopy }): [typeof versions, Label[]] => {
+  (versions, { key, row, isCopy }) => {
     versions[isCopy ? "copies" : "rows"].set(key, row?.version)
-    if (row === undefined) return [versions, ["empty"]]
     const isStale = (versions.copies.get(key) ?? Infinity) < (versions.rows.get(key) ?? unwritten.version)
-    const text = `score = ${row.value}`
+    const text = row === undefined ? "empty" : `score = ${row.value}`
     return [versions, [isStale ? mark(`${text}: ${isCopy ? "stale" : "cache is stale"}`, "bad") : text]]
   },
 )
