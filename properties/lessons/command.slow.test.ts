@@ -141,12 +141,12 @@ describe("a custom lesson", () => {
 describe("in the terminal UI", () => {
   const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
 
-  it("opens the menu, starts the chosen lesson, and saves the progress", async () => {
+  it("opens the home screen, starts the chosen lesson, and saves the progress", async () => {
     const open = () => openPty(["/bin/sh", "-c", `cd ${folder} && exec "$0" "$1" lesson`, process.execPath, bin])
     {
       using terminal = open()
-      await terminal.until("Replication and consensus")
-      terminal.press("10\r")
+      await terminal.until("1. Invariants")
+      terminal.press("/quorums\r")
       await terminal.until("write quorum:")
       terminal.press(" ")
       await terminal.until("The link from n2 to n1 takes 150 ms.")
@@ -160,9 +160,9 @@ describe("in the terminal UI", () => {
       expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true, mainScreen: true })
     }
     using terminal = open()
-    terminal.press("10")
-    await terminal.until("at 3 BREAK IT")
-    terminal.press("q")
+    terminal.press("/quorums")
+    await terminal.until("BREAK IT")
+    terminal.press("\u0003")
     await terminal.ended
   })
 })

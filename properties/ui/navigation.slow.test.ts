@@ -31,7 +31,8 @@ const textOf = (navigator: Navigator): string =>
   canvasOf(TopScreen, { scene: navigator.scene(), width: 80, height: 24 }).toString()
 const keyBarOf = (navigator: Navigator) => textOf(navigator).split("\n").at(-1)
 const runOf = ({ top }: Navigator): Controller => (top?._tag === "run" ? top.model : expect.fail("No run is open."))
-const rowOf = ({ home }: Navigator): HomeRow => home.scene().rows[home.scene().chosen ?? -1] ?? expect.fail("No row is selected.")
+const rowOf = ({ home }: Navigator): HomeRow =>
+  home.scene().rows[home.scene().chosen ?? -1] ?? expect.fail("No row is selected.")
 
 const searchAtOnce: NavigatorOptions["search"] = (playback) => {
   Array.from(searchInSteps(playback, 60))
@@ -65,7 +66,9 @@ describe("the home screen", () => {
 
   const visitAll = (navigator: Navigator, rows: readonly HomeRow[]): void => {
     for (const row of rows) {
-      const right = textOf(navigator).replace(/^.{25}/gm, "").replace(/[│\s]/g, "")
+      const right = textOf(navigator)
+        .replace(/^.{25}/gm, "")
+        .replace(/[│\s]/g, "")
       expect(right, "no label is cut").toContain(`▸${row.kind}${row.label.replaceAll(" ", "")}`)
       press(navigator, "enter")
       if ("designs" in row) visitAll(navigator, row.designs)
@@ -89,7 +92,10 @@ describe("the home screen", () => {
 
   it("lists what --load brings, and the recent runs that can be replayed", () => {
     const navigator = open("lessons", everything)
-    const rowsOf = (key: string) => press(navigator, key).home.scene().rows.map(({ kind, name }) => `${kind} ${name}`)
+    const rowsOf = (key: string) =>
+      press(navigator, key)
+        .home.scene()
+        .rows.map(({ kind, name }) => `${kind} ${name}`)
     expect(rowsOf("y")).toEqual(["play turnstile", "learn mine", "test turnstile/storm", "watch turnstile/storm"])
     expect(rowsOf("r")).toHaveLength(1)
     expect(runOf(press(navigator, "enter")).session.run.input).toEqual(failover.script(7))

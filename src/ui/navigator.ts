@@ -2,10 +2,11 @@
  * The model of the whole terminal UI: a stack of screens above the home screen. Only the top one receives keys and time, so the user
  * finds the others as they were. Esc closes what is open within the top screen, such as a menu, or else that screen.
  */
-import { isTour } from "./home/sections.ts"
+
 import type { Lesson, LessonProgress } from "#lessons"
 import { Controller, type ControllerOptions } from "./controls/controller.ts"
 import { Home, type HomeOptions, type HomeScene } from "./home/home.ts"
+import { isTour } from "./home/sections.ts"
 import { Guide, type LessonScene } from "./lesson/lesson-controller.ts"
 import { Presenter, type PresenterOptions, type Slide } from "./lesson/talk-controller.ts"
 import type { Destination, Navigation } from "./navigation.ts"

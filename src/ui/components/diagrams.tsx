@@ -1,10 +1,10 @@
 /** The scenario's views, as far as the run has got. If a node is selected, the servers are in one row above them, so that one can be crashed. */
 
-import { signOf } from "#ui/board"
 import { sumAll } from "effect/Number"
 import { Box } from "ink"
 import { memo } from "react"
 import { deepEqual } from "#simulator/util"
+import { signOf } from "#ui/board"
 import { type Moment, momentOf, paintViews } from "../diagrams/moment.ts"
 import type { SceneProps } from "../scene.ts"
 import { columnsOf, type Size } from "../terminal/canvas.ts"
@@ -26,7 +26,12 @@ const Servers = ({ scene: { view, board }, width }: Omit<SceneProps, "height">) 
     // The board has the same troubles in its badges.
     const [trouble, isSelected] = [view.board.cluster.troubleOf(id), id === board.selected]
     if (trouble === undefined) return { isSelected, glyph: glyphs.alive, tone: "ok", name: ` ${id}` }
-    return { isSelected, glyph: signOf(trouble), tone: trouble === "DOWN" ? "bad" : "warn", name: ` ${id} ${trouble.toLowerCase()}` }
+    return {
+      isSelected,
+      glyph: signOf(trouble),
+      tone: trouble === "DOWN" ? "bad" : "warn",
+      name: ` ${id} ${trouble.toLowerCase()}`,
+    }
   })
   const chosen = all.findIndex(({ isSelected }) => isSelected)
   let [from, to] = [0, all.length]

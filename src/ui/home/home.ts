@@ -224,7 +224,7 @@ export class Home {
     if (lesson === undefined || this.#progressOf(row) === undefined) return row.description
     const { runner, notesOf } = this.#options
     const progress = [formatLessonProgress(runner, lesson, notesOf(lesson)), formatTimeSpent(notesOf(lesson))]
-    return `${row.description} Your progress: ${progress.filter((part) => part !== "").join(", ")}.`
+    return `Your progress: ${progress.filter((part) => part !== "").join(", ")}. ${row.description}`
   }
 
   get #hints(): readonly KeyHint[] {

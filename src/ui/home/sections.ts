@@ -94,7 +94,12 @@ const designRows = (scenario: Scenario): readonly LinkRow[] => {
       if (value === (scenario.design[name] ?? choice.default)) return []
       const [label, design] = [`${name}=${value}: ${declared.description}`, { [name]: value }]
       if (isCorrect(declared)) return row("correct", label, shouldHold, design)
-      return row("flawed", label, `Can a search expose this flaw? The design is known to violate ${violatedBy(declared)[0]}.`, design)
+      return row(
+        "flawed",
+        label,
+        `Can a search expose this flaw? The design is known to violate ${violatedBy(declared)[0]}.`,
+        design,
+      )
     }),
   )
   return [

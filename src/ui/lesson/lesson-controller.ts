@@ -107,7 +107,12 @@ export class Guide {
       ...(size && { size }),
     })
     const open = (search: FixSearch) => navigation?.open({ _tag: "search", search: { ...search, first: 0 } })
-    this.#tutor = new Tutor({ ...options, ...(navigation && { endLabel: endLabelOf(navigation) }), display: this.#stage, search: navigation && { _tag: "screen", open } })
+    this.#tutor = new Tutor({
+      ...options,
+      ...(navigation && { endLabel: endLabelOf(navigation) }),
+      display: this.#stage,
+      search: navigation && { _tag: "screen", open },
+    })
   }
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */

@@ -229,7 +229,8 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
       const left: BoardRow["left"] = [[labelOf(region), hue(region)]]
       if (!cluster.isUp(id) && down === undefined) return { left }
       if (down?.has(region)) return { left, right: [["down", "bad", "bold"]], isPinned: true }
-      if (!missed.startsWith("0")) return { left, right: [[[`${missed} missed`, missed], "warn", "bold"]], isPinned: true }
+      if (!missed.startsWith("0"))
+        return { left, right: [[[`${missed} missed`, missed], "warn", "bold"]], isPinned: true }
       return { left, right: [canDecide ? ["up", "ok"] : [["up? too few probers", "up?"], "warn", "bold"]] }
     })
     return { id, title: [id, id.replace("nameserver", "ns")], rows: [{ list: rows, lines: rows.length }] }
