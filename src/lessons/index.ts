@@ -1,6 +1,6 @@
 /** The lessons, and the code that runs, grades and verifies them. */
 
-export { byChapter, chapters, lessons } from "./course/index.ts"
+export { chapters, lessons } from "./course/index.ts"
 export {
   colourLessonLine,
   formatAttempt,
