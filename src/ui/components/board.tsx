@@ -61,21 +61,49 @@ const NodeBox = memo(
   deepEqual,
 )
 
-/** The wires, dots, rings and levels, as one picture that is just large enough for them. */
+const touch = (a: Rect, b: Rect): boolean =>
+  a.x <= b.x + b.width && b.x <= a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height
+
+const unionOf = (a: Rect, b: Rect): Rect => {
+  const [x, y] = [Math.min(a.x, b.x), Math.min(a.y, b.y)]
+  return {
+    x,
+    y,
+    width: Math.max(a.x + a.width, b.x + b.width) - x,
+    height: Math.max(a.y + a.height, b.y + b.height) - y,
+  }
+}
+
+const boundsOf = (drawing: ShapeMark): Rect => {
+  if (drawing.kind === "wire")
+    return drawing.path.map(([x, y]): Rect => ({ x, y, width: 1, height: 1 })).reduce(unionOf)
+  const { x, y, width, height } = drawing
+  return { x, y, width, height }
+}
+
+/** Adds a rectangle to others that do not touch each other, and merges it with those that it touches. */
+const withArea = (areas: readonly Rect[], rect: Rect): readonly Rect[] => {
+  const touched = areas.find((area) => touch(area, rect))
+  if (touched === undefined) return [...areas, rect]
+  return withArea(
+    areas.filter((area) => area !== touched),
+    unionOf(touched, rect),
+  )
+}
+
+/** The wires, dots, rings and levels. Ink parses each row of a picture in which a dot has moved, so the pictures are small. */
 const Drawings = ({ drawings }: { readonly drawings: readonly ShapeMark[] }) => {
-  const rects = drawings.flatMap((each): readonly Rect[] =>
-    each.kind === "wire" ? each.path.map(([x, y]) => ({ x, y, width: 1, height: 1 })) : [each],
-  )
-  if (rects.length === 0) return null
-  const [x, y] = [Math.min(...rects.map((each) => each.x)), Math.min(...rects.map((each) => each.y))]
-  const width = Math.max(...rects.map((each) => each.x + each.width))
-  const height = Math.max(...rects.map((each) => each.y + each.height))
-  const rect = { x, y, width: width - x, height: height - y }
-  return (
-    <Box {...placed(rect)}>
-      <Picture {...rect} paint={(canvas) => paintDrawings(canvas.within({ x: -x, y: -y, width, height }), drawings)} />
-    </Box>
-  )
+  const bounded = drawings.map((drawing) => ({ drawing, bounds: boundsOf(drawing) }))
+  const areas = bounded.map(({ bounds }) => bounds).reduce<readonly Rect[]>(withArea, [])
+  return areas.map((area, nth) => {
+    const own = bounded.filter(({ bounds }) => contains(area, bounds)).map(({ drawing }) => drawing)
+    const board = { x: -area.x, y: -area.y, width: area.x + area.width, height: area.y + area.height }
+    return (
+      <Box key={nth} {...placed(area)}>
+        <Picture {...area} paint={(canvas) => paintDrawings(canvas.within(board), own)} />
+      </Box>
+    )
+  })
 }
 
 /** Places marks in the enclosing box. */
