@@ -71,7 +71,7 @@ describe("without a terminal", () => {
     [1, "b", "isolate:n1@880+60", "a"],
   ])("exits with %i for the answer %s, the faults %s and the fix %s", async (expected, answers, faults, repair) => {
     const { code, out } = await runLesson("quorums", "--answers", answers, "--faults", faults, "--repair", repair)
-    expect([code, out.includes("✗")]).toEqual([expected, expected === 1])
+    expect([code, /✗(?! violated)/.test(out)]).toEqual([expected, expected === 1])
   })
 
   it("does not accept faults that reach the goal without the lesson's mechanism", async () => {

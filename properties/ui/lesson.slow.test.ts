@@ -162,7 +162,7 @@ describe("the picture of a lesson", () => {
     press("space", "c")
     for (let tenths = 0; tenths < 300; tenths++) guide.frame(100)
     expect(guide.scene().scene).toMatchObject({ mode: "paused", card: undefined })
-    expect(screen()).toMatch(/2 servers = 0 healthy .* 2 booting.*machine1 +booting/s)
+    expect(screen()).toMatch(/✗ violated.*machine1 +booting.*machine2 +booting/s)
   })
 
   it.each([

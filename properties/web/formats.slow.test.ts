@@ -284,7 +284,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     const file = join(folder, "liveness.html")
     expect(runBuilt("lesson", "cache-aside", "--save", file)).toBe(0)
     const page = await browser.open(file, true)
-    await untilLessonShows(page, "1 PREDICT")
+    await untilLessonShows(page, "After a cache miss")
     await press(page, " a")
     await untilLessonShows(page, "This leads to the failure.")
     expect(await page.evaluate(`${byId("rule")}.textContent`)).toMatch(/^Liveness invariant: .* not decided$/)
