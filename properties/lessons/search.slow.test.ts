@@ -6,7 +6,7 @@ import { resolveSetup } from "#simulator/run"
 import { folderOf, scenarios } from "#systems"
 import { searchInSteps } from "../../src/cli/lesson/talk-file.ts"
 import { defaultSearch } from "../../src/cli/watched-search.ts"
-import { fixSearchOf } from "../../src/lessons/search.ts"
+import { repairSearchOf } from "../../src/lessons/search.ts"
 import { Navigator } from "../../src/ui/navigator.ts"
 import { withoutStacks } from "../systems/play.ts"
 import { searchFrameOf } from "../tools/headless.ts"
@@ -86,7 +86,7 @@ it("every lesson on an invariant of the cluster or a main system has a search", 
 it("every random run has the design and the parameters of its fix", () => {
   for (const lesson of lessons.filter(({ search }) => search !== undefined))
     for (const repair of lesson.repairs) {
-      const search = fixSearchOf(runner, lesson, repair)
+      const search = repairSearchOf(runner, lesson, repair)
       const { design = {}, parameters = {} } = repair
       for (let nth = 0; nth < 8; nth++) {
         const setup = resolveSetup(search.scenario, inputOfBatch(search.scenario, search, nth, false))

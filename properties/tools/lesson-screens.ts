@@ -12,7 +12,7 @@ import * as Result from "effect/Result"
 import { type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#systems"
 import { parseTalk, searchInSteps, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
-import { fixSearchOf } from "../../src/lessons/search.ts"
+import { repairSearchOf } from "../../src/lessons/search.ts"
 import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
 import { Playback } from "../../src/ui/search/playback.ts"
 import { parseArguments, patternOf, positive, usageError } from "./arguments.ts"
@@ -34,7 +34,7 @@ const only = patternOf("only", flags.only)
 /** The result of the search for each fix. */
 function* screensOfSearches(lesson: Lesson, number: number): Generator<string> {
   for (const [nth, repair] of lesson.repairs.entries()) {
-    const playback = new Playback({ ...fixSearchOf(new LessonRunner(scenarios), lesson, repair), first: 0 })
+    const playback = new Playback({ ...repairSearchOf(new LessonRunner(scenarios), lesson, repair), first: 0 })
     Array.from(searchInSteps(playback))
     while (playback.frame(5000));
     yield `=== ${number} search ${letterOf(nth)}\n${searchFrameOf(playback, width, height)}\n`

@@ -31,7 +31,7 @@ import type { Lesson, Measurement, Question, Repair, Rule } from "./lesson.ts"
 import { formatStepName, type LessonProgress, type LessonStep, letterOf, noProgress } from "./progress.ts"
 import { type Headline, nounOf, type Occurrence, type RuleOutcome, rulesOf } from "./rule.ts"
 import { isPassed, type LessonRunner, type TrialResult } from "./runner.ts"
-import { type FixSearch, fixSearchOf, searchCommand } from "./search.ts"
+import { type RepairSearch, repairSearchOf, searchCommand } from "./search.ts"
 import type { TutorLine } from "./tutor/step.ts"
 
 const kindNames = { safety: "Safety invariant:", liveness: "Liveness invariant:", bound: "Cost bound:" }
@@ -276,7 +276,7 @@ export const formatRepairResults = (runner: LessonRunner, lesson: Lesson): Lines
   lesson.repairs.flatMap((_, nth) => gradeRepair(runner, lesson, nth).lines)
 
 const describeSearch = (
-  { scenario, conclusions }: FixSearch,
+  { scenario, conclusions }: RepairSearch,
   { violation, defect, inconclusive }: ShakeResult,
 ): Lines => {
   if (defect !== undefined) return [`Run ${defect.run + 1} has ended in an error: ${defect.line}`]
@@ -298,7 +298,7 @@ const describeSearch = (
 /** Yields the command of each search that tests a fix, and then its result, which takes a few seconds. `chosen` is the student's letter. */
 export function* formatSearch(runner: LessonRunner, lesson: Lesson, chosen?: string): Generator<Lines> {
   for (const repair of repairsToSearch(runner, lesson, chosen)) {
-    const search = fixSearchOf(runner, lesson, repair)
+    const search = repairSearchOf(runner, lesson, repair)
     const subject = lesson.repairsAreTests ? "the design" : `fix ${letterOf(lesson.repairs.indexOf(repair))}`
     yield ["", `A search tests ${subject} in up to ${search.numRuns} runs:`, `  ${searchCommand(search)}`]
     yield describeSearch(search, shake(search.scenario, search)).flatMap((text) => beside("", text, width, 2))

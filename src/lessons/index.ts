@@ -54,7 +54,7 @@ export {
 } from "./prove.ts"
 export { agreesWith, type Headline, invariantsOf } from "./rule.ts"
 export { LessonRunner, type RunnableInput, withRunClock } from "./runner.ts"
-export type { FixSearch } from "./search.ts"
+export type { RepairSearch } from "./search.ts"
 export {
   blankLine,
   hint,

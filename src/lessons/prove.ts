@@ -19,7 +19,7 @@ import {
 import { type Challenge, invariantOf, type Lesson } from "./lesson.ts"
 import { invariantsOf, readRule } from "./rule.ts"
 import type { LessonRunner } from "./runner.ts"
-import { fixSearchOf } from "./search.ts"
+import { repairSearchOf } from "./search.ts"
 
 /** The fault kinds that the search tries. Each has a duration and targets one node. */
 const candidateKinds = ["isolate", "pause", "crash"] as const
@@ -42,12 +42,12 @@ export const findPar = (runner: LessonRunner, lesson: Lesson): string | undefine
 }
 
 /** The result of one check of a lesson, and its description. */
-export interface ProofResult {
+interface ProofResult {
   readonly holds: boolean
   readonly text: string
 }
 
-export const proved = (holds: boolean, text: string): ProofResult => ({ holds, text })
+const proved = (holds: boolean, text: string): ProofResult => ({ holds, text })
 
 /** Checks the kind of the rule, and that no question is asked after its run has violated the rule out of the student's sight. */
 export function* proveRule(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
@@ -129,7 +129,7 @@ function* proveParIsVisible(runner: LessonRunner, lesson: Lesson): Generator<Pro
 function* proveSearch(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
   if (lesson.search === undefined) return
   for (const repair of lesson.repairs.filter((each) => runner.passes(lesson, each))) {
-    const search = fixSearchOf(runner, lesson, repair)
+    const search = repairSearchOf(runner, lesson, repair)
     const { verdict, runs } = shake(search.scenario, search)
     yield proved(
       verdict === (lesson.repairsAreTests ? "violated" : "holds"),

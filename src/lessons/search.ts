@@ -16,7 +16,7 @@ import type { LessonRunner } from "./runner.ts"
 const numRuns = 40
 
 /** The options of `shake` that test a fix. */
-export interface FixSearch {
+export interface RepairSearch {
   /** The lesson's scenario. Neither the search nor shrinking changes the parameters that the lesson or the fix has set. */
   readonly scenario: Scenario
   readonly seed: number
@@ -40,7 +40,7 @@ const whyRejected = (runner: LessonRunner, lesson: Lesson, repair: Repair): stri
   return undefined
 }
 
-const conclusionsOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): FixSearch["conclusions"] => {
+const conclusionsOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): RepairSearch["conclusions"] => {
   const noun = nounOf(lesson.rule)
   const holds = `The ${noun} holds in ${numRuns} runs`
   if (lesson.repairsAreTests === true) {
@@ -68,7 +68,7 @@ const conclusionsOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): Fi
  * The search that tests a fix. If the repairs are tests, the search takes their place, and looks for the bug of the last trial.
  * Throws if the lesson's rule is a measure, or if the scenario refuses the parameters.
  */
-export const fixSearchOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): FixSearch => {
+export const repairSearchOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): RepairSearch => {
   const refuse = (why: string) => new DefinitionError(`${lesson.title}: ${why}`)
   const { invariant } = lesson.rule
   if (invariant === undefined) throw refuse("a search needs a rule with an invariant; remove `search`")
@@ -84,7 +84,7 @@ export const fixSearchOf = (runner: LessonRunner, lesson: Lesson, repair: Repair
 }
 
 /** The command that runs the same search. */
-export const searchCommand = ({ scenario, seed, design, invariant, numRuns }: FixSearch): string =>
+export const searchCommand = ({ scenario, seed, design, invariant, numRuns }: RepairSearch): string =>
   [
     `${launcher} shake ${scenario.name}`,
     ...Object.entries(design).map(([choice, value]) => `--design ${choice}=${value}`),

@@ -48,8 +48,7 @@ export const quorums: Lesson = {
         {
           text: "the new value",
           value: 0,
-          because:
-            "a write goes to all N replicas, and W only says how many must respond. So most reads are fresh",
+          because: "a write goes to all N replicas, and W only says how many must respond. So most reads are fresh",
         },
         { text: "the old value", value: 1, rightIf: {}, because: "if the slow link leads to n1" },
       ],

@@ -4,7 +4,7 @@ import type { Lesson, Rule } from "../lesson.ts"
 import type { LessonStep, Submission } from "../progress.ts"
 import type { Headline, RuleFailure } from "../rule.ts"
 import type { LessonRunner, RunnableInput } from "../runner.ts"
-import type { FixSearch } from "../search.ts"
+import type { RepairSearch } from "../search.ts"
 
 /** A line of text beside the run. `lead` is a highlighted label to its left. */
 export interface TutorLine {
@@ -83,7 +83,7 @@ export interface StepContext {
   readonly display: RunDisplay
   /** How the search of a fix is offered: on a screen of its own, or as a command with the files of `--load`. A talk offers none. */
   readonly search?:
-    | { readonly _tag: "screen"; readonly open: (search: FixSearch) => void }
+    | { readonly _tag: "screen"; readonly open: (search: RepairSearch) => void }
     | { readonly _tag: "command"; readonly load: readonly string[] }
     | undefined
 }

@@ -6,7 +6,6 @@
 import {
   agreesWith,
   blankLine,
-  type FixSearch,
   type Headline,
   hint,
   type KeyHint,
@@ -14,6 +13,7 @@ import {
   type LessonStep,
   legSeconds,
   type Passage,
+  type RepairSearch,
   type RunDisplay,
   type RunnableInput,
   Tutor,
@@ -106,7 +106,7 @@ export class Guide {
       ...(now && { now }),
       ...(size && { size }),
     })
-    const open = (search: FixSearch) => navigation?.open({ _tag: "search", search: { ...search, first: 0 } })
+    const open = (search: RepairSearch) => navigation?.open({ _tag: "search", search: { ...search, first: 0 } })
     this.#tutor = new Tutor({
       ...options,
       ...(navigation && { endLabel: endLabelOf(navigation) }),
