@@ -10,13 +10,13 @@ import { type RunSpec, recorded } from "../../src/lessons/lesson.ts"
 const runner = new LessonRunner(scenarios)
 const named = (name: string) => lessons.find((each) => each.name === name) ?? expect.fail(`There is no lesson ${name}.`)
 
-it("a bound on a count fails at the event that exceeds it", () => {
+it("a bound on a count fails at the event that exceeds it", async () => {
   const runnable = runner.input(named("projections"), {})
   const result = runner.execute(runnable)
   const events = recorded(result, "EventAppended")
   const measure: Rule["measure"] = (run) => ({ value: recorded(run, "EventAppended").length, text: "" })
   const failureOf = (max: number) => runner.check({ kind: "bound", text: "", measure, max }, runnable).failure
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...events.entries()), ([max, { at }]) => {
       expect(failureOf(max)?.at).toSatisfy((found) => at <= found && found <= at + result.virtualMicros / 10_000 + 1)
     }),

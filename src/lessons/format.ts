@@ -29,7 +29,7 @@ import {
 } from "./grading.ts"
 import type { Lesson, Measurement, Question, Repair, Rule } from "./lesson.ts"
 import { formatStepName, type LessonProgress, type LessonStep, letterOf, noProgress } from "./progress.ts"
-import { type Headline, nounOf, type Occurrence, type RuleOutcome, rulesOf } from "./rule.ts"
+import { nounOf, type Occurrence, type RuleHeadline, type RuleOutcome, rulesOf } from "./rule.ts"
 import { isPassed, type LessonRunner, type TrialResult } from "./runner.ts"
 import { type RepairSearch, repairSearchOf, searchCommand } from "./search.ts"
 import type { TutorLine } from "./tutor/step.ts"
@@ -47,7 +47,7 @@ const verdicts = {
 } as const
 
 /** The 3 parts of a headline, and the look of its verdict. */
-export const formatHeadline = ({ rule, verdict }: Headline) => ({
+export const formatHeadline = ({ rule, verdict }: RuleHeadline) => ({
   kind: kindNames[rule.kind],
   text: rule.text,
   ...verdicts[verdict],
@@ -153,7 +153,7 @@ const width = 80
 
 export const wrapLessonText = (text: string): Lines => wrap(text, width)
 
-const headlineText = (headline: Headline): string => {
+const headlineText = (headline: RuleHeadline): string => {
   const { kind, text, verdict } = formatHeadline(headline)
   return `${kind} ${text}  ${verdict}`
 }

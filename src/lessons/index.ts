@@ -52,7 +52,7 @@ export {
   proveRule,
   proveTrials,
 } from "./prove.ts"
-export { agreesWith, type Headline, invariantsOf } from "./rule.ts"
+export { agreesWith, invariantsOf, type RuleHeadline } from "./rule.ts"
 export { LessonRunner, type RunnableInput, withRunClock } from "./runner.ts"
 export type { RepairSearch } from "./search.ts"
 export {

@@ -16,7 +16,7 @@ export interface RuleFailure extends Occurrence {
 }
 
 /** The line above a lesson's picture. */
-export interface Headline {
+export interface RuleHeadline {
   readonly rule: Rule
   /** It is `hidden` while the student predicts it. Liveness is `pending` until its deadline. A run may leave an invariant `unchecked`. */
   readonly verdict: "hidden" | "pending" | "holds so far" | "holds" | "unchecked" | "violated" | "was violated"
@@ -31,7 +31,8 @@ export const invariantsOf = ({ invariant }: Rule): readonly string[] => (invaria
 export const nounOf = ({ kind }: Rule): string => (kind === "bound" ? "bound" : "invariant")
 
 /** The verdict of a rule that has not failed yet. */
-export const openVerdictOf = ({ kind }: Rule): Headline["verdict"] => (kind === "liveness" ? "pending" : "holds so far")
+export const openVerdictOf = ({ kind }: Rule): RuleHeadline["verdict"] =>
+  kind === "liveness" ? "pending" : "holds so far"
 
 export interface RuleReading extends Measurement {
   readonly isViolated: boolean

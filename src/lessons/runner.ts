@@ -17,7 +17,6 @@ import {
   withFaults,
 } from "#simulator/run"
 import { finish, type Interruptible } from "#simulator/util"
-import { withStudentFaults } from "./grading.ts"
 import type { Lesson, Repair, Rule, RunSpec } from "./lesson.ts"
 import { checkRule, eventsPerSlice, type RuleFailure, type RuleOutcome, rulesOf } from "./rule.ts"
 
@@ -161,8 +160,6 @@ export class LessonRunner {
     const { challenge, questions, repairs } = lesson
     const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? each.on ?? []))
     for (const spec of [{}, ...answers, challenge.on]) yield* this.checkInSlices(lesson.rule, this.input(lesson, spec))
-    const solved = withStudentFaults(this, lesson, challenge.par)
-    if (solved._tag === "Success") yield* this.checkInSlices(lesson.rule, solved.success)
     for (const repair of repairs) {
       for (const trial of this.trials(lesson, repair)) yield* this.#runTrialInSlices(lesson, trial)
       if (lesson.cost !== undefined) yield* this.executeInSlices(this.input(lesson, repair))

@@ -25,7 +25,7 @@ import {
 } from "../grading.ts"
 import type { Challenge, Puzzle } from "../lesson.ts"
 import { indexOfLetter, letterOf, lettersOf, type Submission } from "../progress.ts"
-import { type Headline, openVerdictOf } from "../rule.ts"
+import { openVerdictOf, type RuleHeadline } from "../rule.ts"
 import type { RunnableInput } from "../runner.ts"
 import { ProgressMeter } from "./progress-meter.ts"
 import { Showing } from "./showing.ts"
@@ -106,7 +106,7 @@ export class ChallengeStep implements StepHandler {
     return this.#replay?.showing.isPaused === true
   }
 
-  get headline(): Headline {
+  get headline(): RuleHeadline {
     if (this.#replay !== undefined) return this.#replay.showing.headline
     const { lesson, runner } = this.#context
     const { rule } = lesson
@@ -290,7 +290,7 @@ export class PuzzleStep implements StepHandler {
     this.#showing = this.#show()
   }
 
-  get headline(): Headline {
+  get headline(): RuleHeadline {
     return this.#showing.headline
   }
 

@@ -1,7 +1,7 @@
 /** Plays a run for the student. It pauses where the rule fails in that run, and knows the verdict at the displayed time. */
 import { formatCause, formatFailure } from "../format.ts"
 import type { Rule } from "../lesson.ts"
-import { type Headline, openVerdictOf, type RuleFailure } from "../rule.ts"
+import { openVerdictOf, type RuleFailure, type RuleHeadline } from "../rule.ts"
 import type { RunnableInput } from "../runner.ts"
 import { type Passage, type RunDisplay, type StepContext, type TutorLine, violationAt } from "./step.ts"
 
@@ -42,7 +42,7 @@ export class Showing {
   readonly #runnable: RunnableInput
   readonly #passage: Passage
   /** The verdict of the whole run. */
-  readonly #verdict: Headline["verdict"]
+  readonly #verdict: RuleHeadline["verdict"]
 
   constructor({ lesson, runner, display }: StepContext, runnable: RunnableInput, options: ShowingOptions) {
     const { rule = lesson.rule, marks } = options
@@ -81,7 +81,7 @@ export class Showing {
     else if (from !== undefined) this.#display.play(this.#runnable, { ...this.#passage, from })
   }
 
-  get headline(): Headline {
+  get headline(): RuleHeadline {
     const { rule, failure } = this.#passage
     if (failure === undefined || this.#head < failure.at)
       return { rule, verdict: this.isAtEnd ? this.#verdict : openVerdictOf(rule) }

@@ -2,7 +2,7 @@
 import type { Fault, FaultFamily } from "#simulator/world"
 import type { Lesson, Rule } from "../lesson.ts"
 import type { LessonStep, Submission } from "../progress.ts"
-import type { Headline, RuleFailure } from "../rule.ts"
+import type { RuleFailure, RuleHeadline } from "../rule.ts"
 import type { LessonRunner, RunnableInput } from "../runner.ts"
 import type { RepairSearch } from "../search.ts"
 
@@ -92,7 +92,7 @@ export interface StepContext {
 export interface StepHandler {
   readonly step: LessonStep
   /** The rule of the displayed run, with its verdict at the displayed time. */
-  readonly headline: Headline
+  readonly headline: RuleHeadline
   /** Whether a run is on its way to its last stop, and space leads there. */
   readonly isWatching?: boolean
   readonly lines: readonly TutorLine[]

@@ -1,8 +1,9 @@
 /** Guides a student through the steps of a lesson, and records the submission. It never reads the wall clock. */
+import type { Interruptible } from "#simulator/util"
 import { definitionsOf, referencesOf } from "../format.ts"
-import { isPuzzle } from "../grading.ts"
+import { isPuzzle, withStudentFaults } from "../grading.ts"
 import { completeStep, type LessonProgress, type LessonStep, type Submission, startingProgress } from "../progress.ts"
-import type { Headline } from "../rule.ts"
+import type { RuleHeadline } from "../rule.ts"
 import { ChallengeStep, PuzzleStep } from "./challenge.ts"
 import { QuestionStep, RepairStep } from "./multiple-choice.ts"
 import { blankLine, hint, type KeyHint, type StepContext, type StepHandler, type TutorLine } from "./step.ts"
@@ -20,6 +21,13 @@ export interface TutorOptions extends StepContext {
   readonly question?: number
 }
 
+/** Checks every run of a lesson ahead of time, including its solution. */
+function* prefetch({ lesson, runner }: StepContext): Interruptible<void> {
+  yield* runner.prefetch(lesson)
+  const solved = withStudentFaults(runner, lesson, lesson.challenge.par)
+  if (solved._tag === "Success") yield* runner.checkInSlices(lesson.rule, solved.success)
+}
+
 export class Tutor {
   readonly #options: TutorOptions
   #notes: LessonProgress
@@ -33,7 +41,7 @@ export class Tutor {
   constructor(options: TutorOptions) {
     this.#options = options
     this.#notes = startingProgress(options.notes)
-    this.#prefetch = options.runner.prefetch(options.lesson)
+    this.#prefetch = prefetch(options)
     const step = this.#notes.next ?? "predict"
     this.#isIntroduction = step === "predict" && options.shown === undefined && options.share !== undefined
     if (options.shown !== undefined) this.#act = this.#challenge(options.shown)
@@ -143,7 +151,7 @@ export class Tutor {
   }
 
   /** The line above the run. The summary and a puzzle on paper show no run. */
-  get headline(): Headline | undefined {
+  get headline(): RuleHeadline | undefined {
     return this.isTextOnly ? undefined : this.#act?.headline
   }
 

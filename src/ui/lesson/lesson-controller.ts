@@ -6,7 +6,6 @@
 import {
   agreesWith,
   blankLine,
-  type Headline,
   hint,
   type KeyHint,
   type Lesson,
@@ -14,6 +13,7 @@ import {
   legSeconds,
   type Passage,
   type RepairSearch,
+  type RuleHeadline,
   type RunDisplay,
   type RunnableInput,
   Tutor,
@@ -51,7 +51,7 @@ export interface LessonScene {
   readonly step: LessonStep
   readonly title: string
   /** The line above the run, if the frame shows one. */
-  readonly headline: Headline | undefined
+  readonly headline: RuleHeadline | undefined
   readonly lines: readonly TutorLine[]
   readonly hints: readonly KeyHint[]
   readonly scene: Scene

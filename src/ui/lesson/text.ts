@@ -1,5 +1,5 @@
 /** Breaks the text of a lesson into rows. The run gets the rows that are left, so a screen needs their number before Ink lays it out. */
-import { blankLine, formatHeadline, type Headline, type TutorLine } from "#lessons"
+import { blankLine, formatHeadline, type RuleHeadline, type TutorLine } from "#lessons"
 import { wrapHard } from "#simulator/text"
 import type { StyledLine } from "../scene.ts"
 import { columnsOf } from "../terminal/canvas.ts"
@@ -49,7 +49,7 @@ export const rowsOfText = (lines: readonly TutorLine[], width: number, isRoomy: 
 }
 
 /** The rule with its kind, followed by its verdict. Only a long rule or a narrow screen needs more than one row. */
-export const rowsOfHeadline = (headline: Headline | undefined, width: number): readonly TextRow[] => {
+export const rowsOfHeadline = (headline: RuleHeadline | undefined, width: number): readonly TextRow[] => {
   if (headline === undefined) return []
   const { kind, text, verdict, look } = formatHeadline(headline)
   const room = Math.max(1, width - columnsOf(verdict) - 2)

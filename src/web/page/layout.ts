@@ -3,7 +3,7 @@
  * caption and the controls at the bottom. The attribute `data-pane` of `#screen` selects the picture: the board, the diagram or the
  * card.
  */
-import { formatHeadline, type Headline as RuleHeadline } from "#lessons"
+import { formatHeadline, type RuleHeadline } from "#lessons"
 import type { PageLayout } from "#ui/board"
 import type { Headline } from "../diagrams/card.ts"
 import { renderBoard, viewBoxOf } from "../svg/board.ts"
