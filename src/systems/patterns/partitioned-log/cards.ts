@@ -127,8 +127,14 @@ const failoverViews =
     }))
     // The lanes grow while the run plays, so an entry is marked only once it is lost.
     const losses = lost.length === 0 ? [] : [{ from: election.at, label: mark(`${lost.length} lost`, "bad") }]
+    // While the run plays, only the lanes are shown, so a broker's outage has its step too.
+    const pinnedRolesOf = (name: string) =>
+      rolesOf(run, name).map(({ at, value }) => {
+        const isOutage = typeof value !== "string" && value.tone === "warn" && at <= time
+        return { at, value: isOutage ? { ...value, step: steps[name] } : value }
+      })
     // A role that lasts for less than 30 ms is too short to draw.
-    const laneOf = (name: string) => spansOf(rolesOf(run, name)).filter(({ from, to = from }) => to - from > 0.03)
+    const laneOf = (name: string) => spansOf(pinnedRolesOf(name)).filter(({ from, to = from }) => to - from > 0.03)
     return [
       offsets(`the logs ${when}`, [...rows, { name: "", role: mark("outcome", "plain", 3), entries: fates }], legend),
       lanes(
