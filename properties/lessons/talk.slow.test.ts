@@ -111,8 +111,8 @@ describe("space, even while a slide still plays,", () => {
 
 it("a talk names a later question by its number", () => {
   expect(screenOf(present("consistent-hashing predict 2"))).toContain("Now the store uses consistent hashing.")
-  expect(parseTalk("quorums watch 2", lessons, scenarios)).toEqual(
-    Result.fail("line 1: quorums has 1 question, and no question 2"),
+  expect(parseTalk("shrinking watch 2", lessons, scenarios)).toEqual(
+    Result.fail("line 1: shrinking has 1 question, and no question 2"),
   )
 })
 
