@@ -1,199 +1,153 @@
 /** The board of a system that defines none: a column for each role in call order, the state of each node, and a tally of calls. */
-
-import { isManual } from "#simulator/consistency"
-import { Kind } from "#simulator/kernel"
 import {
   type BoardCell,
   type BoardColumn,
   type BoardRow,
+  type BoardText,
   type Box,
   clientsBox,
   type LiveBoard,
-  type ShownItem,
-  type ShownState,
 } from "#simulator/kit"
-import { type Input, Run, type Scenario } from "#simulator/run"
 import { plural } from "#simulator/text"
-import { MessageKind } from "#simulator/world"
-import type { LiveCluster, Member } from "./cluster.ts"
+import { range } from "#simulator/util"
+import { tallyOfCalls } from "./calls.ts"
+import type { LiveCluster } from "./cluster.ts"
+import type { Member } from "./members.ts"
+import { type NewestValues, newestValuesOf, rowsOfState } from "./stored-state.ts"
+import type { BaselineSurvey } from "./survey.ts"
 
-/** What the start of a run without faults shows about a scenario. It fixes the columns in advance, so that boxes never move. */
-export interface BaselineSurvey {
-  /** The distance of each role from the clients, in requests. */
-  readonly depths: ReadonlyMap<string, number>
-  /** For each role, the roles to which it sends requests. */
-  readonly callees: ReadonlyMap<string, ReadonlySet<string>>
-  /** The roles whose nodes have reported any state. */
-  readonly stateful: ReadonlySet<string>
-  /** The clients that have calls in the workload. */
-  readonly callers: ReadonlySet<string>
-  /** The length of the workload, in milliseconds. */
-  readonly duration: number
-}
+// The plan, which is the same during the whole run
 
-const surveyedEntries = 3000
 const maxColumns = 4
-/** In a column with more nodes than this, the nodes of a role without state share a box. */
+/** In a column with more boxes than this, the nodes of a role without state share one. */
 const maxBoxes = 4
-const surveys = new WeakMap<Scenario, { readonly key: string; readonly survey: BaselineSurvey }>()
 
-export const surveyOf = (scenario: Scenario, input: Input): BaselineSurvey => {
-  const key = JSON.stringify([input.seed, input.size])
-  const known = surveys.get(scenario)
-  if (known?.key === key) return known.survey
-  // A quiet session has no calls yet, so the script has to show their paths.
-  const { operations } = input.operations.every(({ id }) => isManual(id)) ? scenario.script(input.seed) : input
-  const run = new Run(scenario, { ...input, operations, faults: [] }, { only: "", digest: false, metrics: false })
-  while (!run.ended && run.trace.length < surveyedEntries && run.now < input.calmAt) run.advance(input.calmAt, 200)
-  run.stop()
-  const roles = run.nodeInfos.map(({ role }) => role)
-  /** For each role, the roles to which it has sent a request before it received one from them. */
-  const callees = new Map(roles.map((role) => [role, new Set<string>()]))
-  const context = { name: (node: number) => run.nodeInfos[node]?.id ?? "", isClient: () => false }
-  const picture = scenario.system.picture?.({ ...context, parameters: run.setup.parameters })
-  for (const entry of run.trace) {
-    const { kind, node, peer, detail } = entry
-    picture?.see(entry)
-    const [from = "", to = ""] = [roles[node], roles[peer]]
-    if (kind === Kind.send && detail !== MessageKind.answer && peer >= 0 && from !== to && !callees.get(to)?.has(from))
-      callees.get(from)?.add(to)
-  }
-  const isCalled = (role: string) => [...callees.values()].some((some) => some.has(role))
-  const clients = run.nodeInfos.filter(({ client }) => client).map(({ role }) => role)
-  const senders = roles.filter((role) => callees.get(role)?.size && !isCalled(role))
-  const depths = new Map([...clients, ...senders].map((role) => [role, 0]))
-  // The iteration also visits the roles that it adds, so this is a breadth-first search.
-  for (const [role, depth] of depths)
-    for (const callee of callees.get(role) ?? []) if (!depths.has(callee)) depths.set(callee, depth + 1)
-  const stateful = new Set(roles.filter((_, node) => picture?.node(node)?.holds?.length))
-  const callers = new Set(input.operations.map(({ client }) => client))
-  const survey = { depths, callees, stateful, callers, duration: scenario.script(input.seed).calmAt / 1000 }
-  surveys.set(scenario, { key, survey })
-  return survey
+interface Role {
+  readonly name: string
+  readonly members: readonly Member[]
+  /** Whether its members share a box. */
+  readonly isGrouped: boolean
 }
 
-const looks = {
-  kept: { glyph: "●", colour: "ok" },
-  new: { glyph: "○", colour: "warn" },
-  held: { glyph: "◆", colour: "accent" },
-  wrong: { glyph: "✗", colour: "bad" },
-  stale: { glyph: "≠", colour: "bad" },
-} as const
-
-/** The widest label of a cell, in characters. A log with wider entries is drawn as a list. */
-const maxCellLabel = 7
-
-/** The rows of one of a node's collections. `isStale` is true if another node has a newer version of an item. */
-const rowsOf = ({ name, as, items }: ShownState, isStale: (item: ShownItem) => boolean): readonly BoardRow[] => {
-  const recent = items.slice(-60)
-  if (as === "pile") {
-    const stale = items.filter(isStale).length
-    const cells = items.map((item) => looks[isStale(item) ? "stale" : item.is])
-    const count: BoardRow = {
-      left: [[name]],
-      right: [[`${items.length}`], [stale > 0 ? `, ${stale} stale` : "", "bad"]],
-    }
-    return [count, { cells, lines: 3 }]
-  }
-  if (as === "cells" && recent.every(({ label }) => label.length <= maxCellLabel)) {
-    const cells = items.map(({ is, label }) => ({ ...looks[is], glyph: `${looks[is].glyph}${label}` }))
-    return [{ cells, order: "log", lines: 4 }]
-  }
-  return (as === "cells" ? items.toReversed() : items).map((item): BoardRow => {
-    const { key, label, is, share, holder } = item
-    if (holder !== undefined)
-      return { left: [[[`${key} waits for ${label}, held by ${holder}`, `${key} waits for ${holder}`], "warn"]] }
-    if (share !== undefined)
-      return {
-        left: [[`${key} `]],
-        meter: [[Math.min(1, share), share > 1 ? "bad" : "accent"]],
-        right: [[` ${label}`]],
-      }
-    const look = as === "list" && isStale(item) ? "stale" : is
-    const { glyph, colour } = looks[look]
-    const value: BoardRow["right"] = [look === "kept" ? [label, "strong"] : [`${glyph} ${label}`, colour]]
-    return {
-      left: [[as === "cells" ? [`${name} ${key}`, key] : key, "dim"]],
-      right: value,
-      isPinned: colour === "bad",
-      lines: 3,
-    }
-  })
+/** What a column has. */
+interface Stage {
+  readonly depth: number
+  readonly hasClients: boolean
+  readonly roles: readonly Role[]
 }
 
-/** What the box of a node without state says instead: whose requests its role serves, and which roles it calls. */
-const dutiesOf = (role: string, { callees, stateful }: BaselineSurvey): readonly BoardRow[] => {
-  const served = [...callees].flatMap(([caller, called]) => (called.has(role) ? caller : []))
-  const lines = Object.entries({ calls: [...(callees.get(role) ?? [])], serves: served }).flatMap(([verb, roles]) => {
-    const names = roles.map((each) => each.replace(/^client$/, "clients"))
+const stageOf = (
+  depth: number,
+  servers: readonly Member[],
+  hasClients: boolean,
+  { stateful }: BaselineSurvey,
+): Stage => {
+  const byRole = Map.groupBy(servers, ({ role }) => role)
+  const clientBoxes = hasClients ? 1 : 0
+  // A role that has a column to itself is never grouped.
+  const isCrowded = servers.length + clientBoxes > maxBoxes && byRole.size + clientBoxes > 1
+  const roles = Array.from(byRole, ([name, members]) => ({
+    name,
+    members,
+    isGrouped: isCrowded && members.length > 1 && !stateful.has(name),
+  }))
+  return { depth, hasClients, roles }
+}
+
+/** A stage for each distance from the clients. A role that receives no requests goes last. */
+const stagesOf = (servers: readonly Member[], hasClients: boolean, survey: BaselineSurvey): readonly Stage[] => {
+  const deepest = Math.max(1, ...survey.depths.values())
+  const depthOf = ({ role }: Member) => Math.min(maxColumns - 1, survey.depths.get(role) ?? deepest)
+  return range(0, maxColumns)
+    .map((depth) =>
+      stageOf(
+        depth,
+        servers.filter((server) => depthOf(server) === depth),
+        hasClients && depth === 0,
+        survey,
+      ),
+    )
+    .filter((stage) => stage.hasClients || stage.roles.length > 0)
+}
+
+/** Gives the groups of a stage a column of their own, which leaves theirs to the nodes with state. */
+const withGroupsApart = (stage: Stage): readonly Stage[] => {
+  const { single, grouped } = Object.groupBy(stage.roles, ({ isGrouped }) => (isGrouped ? "grouped" : "single"))
+  if (stage.depth === 0 || single === undefined || grouped === undefined) return [stage]
+  return [
+    { ...stage, roles: single },
+    { ...stage, roles: grouped },
+  ]
+}
+
+/** A longer name and the mark of the selection do not fit on the border of a narrow box. */
+const maxNarrowName = 9
+
+/** The title and the weight of a column. It is narrow if it has only clients and groups. */
+const headingOf = ({ hasClients, roles }: Stage, hasFewStages: boolean): BoardColumn => {
+  // A role such as `n` only names its nodes.
+  const names = roles.map(({ name }) => (name.length > 1 ? name : "servers"))
+  if (hasClients) names.unshift("clients")
+  const title = [names.join(", "), `${names[0]} …`, ""]
+  if (!roles.every(({ isGrouped }) => isGrouped)) return { title, weight: 5 }
+  const narrow = hasFewStages ? 2 : 3
+  return { title, weight: names.some(({ length }) => length > maxNarrowName) ? narrow + 1 : narrow }
+}
+
+// Boxes
+
+/** What the box of a node without state says instead: which roles its role calls, and whose requests it serves. */
+const dutiesOf = (role: string, { callees, stateful }: BaselineSurvey): readonly BoardText[] => {
+  if (stateful.has(role)) return ["empty"]
+  const describe = (verb: string, roles: Iterable<string> = []): BoardText[] => {
+    const names = [...roles].map((name) => (name === "client" ? "clients" : name))
     return names.length === 0 ? [] : [[`${verb} ${names.join(", ")}`, `${verb} ${plural(names.length, "role")}`, verb]]
-  })
-  const texts = stateful.has(role) ? [["empty"]] : lines.length > 0 ? lines : [["no state to show", "–"]]
-  return texts.map((text, nth) => ({ left: [[text, "dim"]], drop: nth }))
+  }
+  const callers = [...callees].filter(([, called]) => called.has(role)).map(([caller]) => caller)
+  const duties = [...describe("calls", callees.get(role)), ...describe("serves", callers)]
+  return duties.length > 0 ? duties : [["no state to show", "–"]]
+}
+
+/** A node that only generates load needs few lines. */
+const boxLines = { usual: 7, source: 2 }
+
+const boxOfServer = (cluster: LiveCluster, server: Member, newest: NewestValues, survey: BaselineSurvey): Box => {
+  const state = rowsOfState(cluster, server, newest)
+  const duties = dutiesOf(server.role, survey).map((text, nth): BoardRow => ({ left: [[text, "dim"]], drop: nth }))
+  const isSource = survey.depths.get(server.role) === 0 && !survey.stateful.has(server.role)
+  // This is the role in the protocol, such as "leader". Not every system reports one.
+  const note = cluster.picture?.node(server.index)?.role ?? ""
+  const lines = isSource ? boxLines.source : boxLines.usual
+  return { id: server.id, note, rows: [{ list: state.length > 0 ? state : duties, lines }] }
+}
+
+const nodesPerLine = 4
+
+/** In the box of the role `web`, the node `web3` is the cell `3`. */
+const boxOfGroup = ({ name, members }: Role): Box => {
+  const nodes = members.map(({ id }) => id)
+  const cells = nodes.map((node): BoardCell => ({ node, glyph: node.replace(name, "") || node, colour: "dim" }))
+  return { id: name, nodes, rows: [{ cells, lines: Math.ceil(nodes.length / nodesPerLine) }] }
 }
 
 export const defaultBoard = (cluster: LiveCluster, survey: BaselineSurvey): LiveBoard => {
-  const { depths, stateful, callers, duration } = survey
   const servers = [...cluster.members.values()].filter(({ client }) => !client)
-  const hasClients = cluster.nodes("client").length > 0
-  const isActive = (id: string) => callers.has(id) || cluster.state.clients.has(id)
-  const deepest = Math.max(1, ...servers.map((each) => depths.get(each.role) ?? 0))
-  const byDepth = Map.groupBy(servers, (each) => Math.min(maxColumns - 1, depths.get(each.role) ?? deepest))
-  const stages = [...new Set([...(hasClients ? [0] : []), ...byDepth.keys()])].sort((a, b) => a - b)
+  const stages = stagesOf(servers, cluster.nodes("client").length > 0, survey)
+  const hasFewStages = stages.length < 3
+  const plan = hasFewStages ? stages.flatMap(withGroupsApart) : stages
+  const isActive = (client: string) => survey.callers.has(client) || cluster.state.clients.has(client)
 
   const draw = () => {
-    const models = new Map(servers.map(({ id, index }) => [id, cluster.picture?.node(index)]))
-    /** The newest value of each key on any node. */
-    const newest = new Map<string, ShownItem & { readonly role: string }>()
-    for (const { id, role } of servers)
-      for (const item of models
-        .get(id)
-        ?.holds?.flatMap(({ as, items }) => (as === "list" || as === "pile" ? items : [])) ?? []) {
-        const known = newest.get(item.key)
-        if (known === undefined || (item.version ?? item.since) > (known.version ?? known.since))
-          newest.set(item.key, { ...item, role })
-      }
-    const boxOf = (member: Member): Box => {
-      const { id } = member
-      const { holds = [], role = "" } = models.get(id) ?? {}
-      // Without versions, only a copy in another role is compared, such as a cache's. The nodes of one role may rightly differ.
-      const isStale = (item: ShownItem) => {
-        const { version = 0, since, label, role } = newest.get(item.key) ?? { ...item, role: "" }
-        return item.version === undefined
-          ? role !== member.role && since > item.since && label !== item.label
-          : item.version < version
-      }
-      const state = holds.flatMap((each) => (each.items.length === 0 ? [] : rowsOf(each, isStale)))
-      const lines = stateful.has(member.role) || depths.get(member.role) !== 0 ? 7 : 2
-      return { id, note: role, rows: [{ list: state.length > 0 ? state : dutiesOf(member.role, survey), lines }] }
-    }
-    const groupOf = (role: string, members: readonly Member[]): Box => {
-      const nodes = members.map(({ id }) => id)
-      const cells = nodes.map((node): BoardCell => ({ node, glyph: node.replace(role, "") || node, colour: "dim" }))
-      return { id: role, nodes, rows: [{ cells, lines: Math.ceil(nodes.length / 4) }] }
-    }
-    const columns = stages.flatMap((depth): BoardColumn[] => {
-      const own = byDepth.get(depth) ?? []
-      const clients = depth === 0 && hasClients ? [clientsBox(cluster, isActive)] : []
-      const byRole = [...Map.groupBy(own, ({ role }) => role)]
-      const isCrowded = own.length + clients.length > maxBoxes && byRole.length + clients.length > 1
-      const isMinor = ([, members]: (typeof byRole)[number]) =>
-        isCrowded && members.length > 1 && !members.some((each) => stateful.has(each.role))
-      const columnOf = (roles: typeof byRole, first: readonly Box[]): BoardColumn => {
-        // A role such as `n` only names its nodes.
-        const names = [...first.map(({ id }) => id), ...roles.map(([role]) => (role.length > 1 ? role : "servers"))]
-        const boxes = roles.flatMap((each) => (isMinor(each) ? groupOf(...each) : each[1].map(boxOf)))
-        // A long name and the mark of the selection do not fit on the border of a narrow box.
-        const extra = names.some(({ length }) => length > 9) ? 1 : 0
-        const weight = roles.every(isMinor) ? (stages.length > 2 ? 3 : 2) + extra : 5
-        return { title: [names.join(", "), `${names[0]} …`, ""], weight, boxes: [...first, ...boxes] }
-      }
-      // If there is room for another column, the groups leave theirs to the nodes with state.
-      const [minor, major] = [byRole.filter(isMinor), byRole.filter((each) => !isMinor(each))]
-      const isSplit = depth > 0 && stages.length < 3 && minor.length > 0 && major.length > 0
-      return isSplit ? [columnOf(major, []), columnOf(minor, [])] : [columnOf(byRole, clients)]
+    const newest = newestValuesOf(cluster, servers)
+    const boxesOf = (role: Role): readonly Box[] =>
+      role.isGrouped ? [boxOfGroup(role)] : role.members.map((server) => boxOfServer(cluster, server, newest, survey))
+    const columns = plan.map((stage): BoardColumn => {
+      const boxes = stage.roles.flatMap(boxesOf)
+      if (stage.hasClients) boxes.unshift(clientsBox(cluster, isActive))
+      return { ...headingOf(stage, hasFewStages), boxes }
     })
-    return { tally: cluster.tallies[0], columns }
+    return { tally: tallyOfCalls(cluster.state), columns }
   }
-  return { draw, crossing: Math.max(100, duration / 100) }
+  // A long workload is played faster: it takes at most 100 crossings, of at least 100 ms.
+  return { draw, crossing: Math.max(100, survey.duration / 100) }
 }

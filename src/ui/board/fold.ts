@@ -8,6 +8,7 @@ import {
   type ClusterViewModel,
   type Colour,
   clone,
+  entryOf,
   isDataLoss,
   isTcpUpkeep,
   type Journey,
@@ -19,12 +20,18 @@ import {
 } from "#simulator/kit"
 import { type Run, withNamesOf } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
-import { type Caption, crossingsRemembered, initialState, LiveCluster, type Member } from "./cluster.ts"
-import { type BaselineSurvey, defaultBoard, surveyOf } from "./default-board.ts"
+import { tallyOfCalls } from "./calls.ts"
+import { type Caption, initialState, LiveCluster } from "./cluster.ts"
+import { defaultBoard } from "./default-board.ts"
+import { lackOfMajority, tallyOfServers } from "./health.ts"
 import { rowsBySide } from "./logs.ts"
+import { idsOf, type Members } from "./members.ts"
+import { crossingsRemembered, RecentMessages } from "./messages.ts"
 import { regionsBySide } from "./partitions.ts"
 import type { StripText } from "./strip.ts"
-import { type Hop, Trails } from "./trail.ts"
+import { type BaselineSurvey, surveyOf } from "./survey.ts"
+import { Trails } from "./trail.ts"
+import type { Hop } from "./wires.ts"
 
 export const isAlarming = ({ terms }: BoardTally): boolean =>
   terms.some(({ count, colour }) => count > 0 && colour === "bad")
@@ -36,7 +43,8 @@ export type NamedJourney = Journey & { readonly name: string }
 /** What the copies of a fold share. */
 interface Setting {
   /** The nodes and clients that the board shows, by id. */
-  readonly members: ReadonlyMap<string, Member>
+  readonly members: Members
+  /** It simulates a run, so it is computed only for a default board. */
   readonly survey: () => BaselineSurvey
   readonly run: Pick<Run, "input" | "setup" | "nodeInfos">
   /** The zoom that is drawn in place of the system's board. */
@@ -49,16 +57,23 @@ interface Saved {
   readonly picture: ClusterViewModel | undefined
 }
 
+/** The defaults of a board, in milliseconds. A call is overdue only after some crossings, and a bar of the strip covers some. */
+const defaults = { crossing: 100, overdue: 150 }
+const crossings = { overdue: 1.5, bar: 2 }
+
 /** The board of a run, or one of its zooms. */
 export class RunBoard {
   readonly cluster: LiveCluster
+  readonly messages: RecentMessages
   /** Whether the system has no board of its own for these parameters. */
   readonly isDefault: boolean
   readonly #setting: Setting
   readonly #kept: object[] = []
-  readonly #listeners: ((entry: Entry) => void)[][] = []
+  /** By kind of entry: the subscriptions of the system's board. */
+  readonly #listeners = new Map<number, ((entry: Entry) => void)[]>()
   readonly #live: LiveBoard
   readonly #trails: Trails
+  /** The model at the latest time, once it has been requested. */
   #drawn: Board | undefined
 
   /** The board before the first entry of a run. */
@@ -69,38 +84,50 @@ export class RunBoard {
     return new RunBoard({ members, run, survey: () => (survey ??= surveyOf(scenario, input)) })
   }
 
+  /** A copy calls the system's board anew, and gives it the `saved` state in place of its initial one. */
   private constructor(setting: Setting, saved?: Saved) {
     const { members, run, survey } = setting
     const { system, parameters, design } = run.setup
-    const name = (node: number) => run.nodeInfos[node]?.id ?? ""
+    this.#setting = setting
+    // Every copy calls `keep` in the same order, so the position of a call identifies its object.
     const keep = <State extends object>(initial: State): State => {
       const state = (saved?.kept[this.#kept.length] ?? initial) as State
       this.#kept.push(state)
       return state
     }
     const on: BoardWatch["on"] = (events, handle) => {
-      const see = listen(events, name, handle, undefined, keep)
-      for (const kind of events.kinds) this.#listeners[kind] = [...(this.#listeners[kind] ?? []), see]
+      const see = listen(events, this.#nameOf, handle, undefined, keep)
+      for (const kind of events.kinds) entryOf(this.#listeners, kind, []).push(see)
     }
-    const isClient = (node: number) => members.get(name(node))?.client === true
-    const picture = saved?.picture ?? system.picture?.({ name, isClient, parameters })
-    const hidden = new Set(run.nodeInfos.flatMap(({ id }) => (members.has(id) ? [] : id)))
+
+    const isClient = (node: number) => members.get(this.#nameOf(node))?.client === true
+    const picture = saved?.picture ?? system.picture?.({ name: this.#nameOf, isClient, parameters })
+    const hidden = new Set(run.nodeInfos.map(({ id }) => id).filter((id) => !members.has(id)))
     const cluster = new LiveCluster(members, keep(initialState()), picture, hidden)
+    this.cluster = cluster
+    this.messages = keep(new RecentMessages())
     this.#trails = keep(new Trails())
+
     const watch = { on, keep, say: cluster.say, countRequest: cluster.countRequest, cluster, parameters, design }
     const own = (setting.zoom ?? system).board?.(watch)
-    this.#setting = setting
-    this.cluster = cluster
     this.isDefault = own === undefined
     this.#live = own ?? defaultBoard(cluster, survey())
-    const overdue = 1000 * (this.#live.overdue ?? Math.max(150, (1.5 * this.crossing) / 1000))
-    cluster.state.requests.timing = { interval: 2 * this.crossing, overdue }
-    cluster.countedCalls = this.#live.strip?.calls
+    this.#configureStrip()
+  }
+
+  /** The id of the node with an index. An entry of no node, such as a fault of the network, has the index -1 and an empty id. */
+  readonly #nameOf = (node: number): string => this.#setting.run.nodeInfos[node]?.id ?? ""
+
+  #configureStrip(): void {
+    const usualOverdue = Math.max(defaults.overdue, (crossings.overdue * this.crossing) / 1000)
+    const { overdue = usualOverdue, strip } = this.#live
+    this.cluster.state.requests.timing = { interval: crossings.bar * this.crossing, overdue: 1000 * overdue }
+    this.cluster.countedCalls = strip?.calls
   }
 
   /** How long a dot takes for its wire at the normal speed, in simulated microseconds. */
   get crossing(): number {
-    return (this.#live.crossing ?? 100) * 1000
+    return (this.#live.crossing ?? defaults.crossing) * 1000
   }
 
   /** The title of a zoom. Any other board has none. */
@@ -115,8 +142,10 @@ export class RunBoard {
   /** One of the `zooms`, before the first entry of the run. */
   zoom(index: number): RunBoard | undefined {
     const zoom = this.zooms[index]
-    const members = new Map([...this.#setting.members].filter(([id]) => zoom?.nodes.concat(zoom.others).includes(id)))
-    return zoom && new RunBoard({ ...this.#setting, members, zoom })
+    if (zoom === undefined) return undefined
+    const ids = [...zoom.nodes, ...zoom.others]
+    const members = new Map([...this.#setting.members].filter(([id]) => ids.includes(id)))
+    return new RunBoard({ ...this.#setting, members, zoom })
   }
 
   /** What the user can select, in reading order: the regions of a grid, or else the ids of nodes. A zoom has only those that it draws. */
@@ -129,11 +158,11 @@ export class RunBoard {
         ? boxes.flatMap(this.cluster.nodesOf)
         : [...rowsBySide(logs, this.cluster).flat(), ...logs.clients].map(({ node }) => node),
     )
-    const servers = [...members.values()].flatMap(({ id, client }) => (client || this.title ? [] : id))
+    const servers = this.#setting.zoom === undefined ? idsOf(members, ({ client }) => !client) : []
     return [...new Set([...drawn, ...servers])].filter((id) => members.has(id))
   }
 
-  /** It adds the number of copied values to `size`. */
+  /** An independent copy, for a snapshot. It adds the number of copied values to `size`. */
   copy(size?: { values: number }): RunBoard {
     return new RunBoard(this.#setting, { kept: clone(this.#kept, size), picture: this.cluster.picture?.copy() })
   }
@@ -144,26 +173,40 @@ export class RunBoard {
     this.cluster.state.micros = at
   }
 
+  /** Applies the next entry of the trace. */
   see(entry: Entry): void {
-    const { kind, node, peer, at, n, value, detail } = entry
-    const { members, run } = this.#setting
-    const member = members.get(run.nodeInfos[node]?.id ?? "")
+    const { kind, node, at, n, value } = entry
+    const id = this.#nameOf(node)
+    const member = this.#setting.members.get(id)
     this.reach(at)
     this.#drawn = undefined
     this.cluster.see(entry, member)
-    if (kind === Kind.deliver || kind === Kind.drop) this.#trails.end(n, at, kind === Kind.deliver)
+    // A member's message may end at a node that a zoom leaves out. No other entry of such a node matters.
+    if (kind === Kind.deliver || kind === Kind.drop) {
+      this.messages.end(entry)
+      this.#trails.end(n, at, kind === Kind.deliver)
+    }
     if (member === undefined && node >= 0) return
-    for (const see of this.#listeners[kind] ?? []) see(entry)
+    for (const see of this.#listeners.get(kind) ?? []) see(entry)
     if (kind === Kind.fact && isDataLoss(value) && value.how !== "expired")
-      this.cluster.say(`${member?.id} ${value.text}.`, "warn")
-    if (kind !== Kind.send || member === undefined) return
-    const [from, to] = [member.id, run.nodeInfos[peer]?.id ?? ""]
+      this.cluster.say(`${id} ${value.text}.`, "warn")
+    if (entry.kind === Kind.send && member !== undefined) this.#onSend(entry)
+  }
+
+  #onSend(entry: Entry<typeof Kind.send>): void {
+    const message = { id: entry.n, from: this.#nameOf(entry.node), to: this.#nameOf(entry.peer), at: entry.at }
+    const style = this.#styleOf(entry, message.from, message.to)
+    if (style === undefined) return
+    if (style.leg !== undefined) this.#trails.send(message.id, message, style.leg)
+    this.messages.send({ ...message, ...style }, crossingsRemembered * this.crossing)
+  }
+
+  /** How a message is drawn, if at all. By default, every request is. */
+  #styleOf({ value, detail }: Entry<typeof Kind.send>, from: string, to: string): MessageStyle | undefined {
     const { flow } = this.#live
-    const isRequest = detail !== MessageKind.answer && !isTcpUpkeep(value)
-    const drawn: MessageStyle | undefined =
-      flow === undefined ? (isRequest ? {} : undefined) : flow(value ?? {}, from, to)
-    if (drawn?.leg) this.#trails.send(n, { from, to, at }, drawn.leg)
-    if (drawn) this.cluster.send({ id: n, from, to, ...drawn, at }, crossingsRemembered * this.crossing)
+    // A response may have no value.
+    if (flow !== undefined) return flow(value ?? {}, from, to)
+    return detail === MessageKind.answer || isTcpUpkeep(value) ? undefined : {}
   }
 
   /** What the board shows at the latest time. Its tally is never empty. */
@@ -176,13 +219,16 @@ export class RunBoard {
   get strip(): StripText {
     const { cluster, model } = this
     const reason = this.withNames(cluster.state.requests.reasonAt(cluster.state.micros))
-    return { label: this.#live.strip?.label ?? "latency", reason, cause: cluster.lackOfMajority(model.majorities) }
+    return { label: this.#live.strip?.label ?? "latency", reason, cause: lackOfMajority(cluster, model.majorities) }
   }
 
   /** The `model` with the wire of one request. Without an id, the board chooses the request. */
   following(id: string | undefined): Board {
     const board = this.#live.draw(id)
-    const tally = [board.tally, ...this.cluster.tallies].find((each) => totalOf(each) > 0) ?? board.tally
+    // While its own tally counts nothing, a board shows one that every system has.
+    const tallies = [board.tally, tallyOfCalls(this.cluster.state), tallyOfServers(this.cluster)]
+    const tally = tallies.find((each) => totalOf(each) > 0) ?? board.tally
+    // `followed` keeps its real id, by which its trail is found.
     return { ...this.withNames({ ...board, tally }), followed: board.followed }
   }
 
@@ -208,7 +254,7 @@ export class RunBoard {
     return withNamesOf(this.#setting.run.input, data)
   }
 
-  /** The tally of this board, or of one of its zooms at the same time. */
+  /** The tally of this board, or of one of its zooms at the same time. A zoom may take its tally from this board, unless its own counts a failure. */
   tallyOf(shown: RunBoard): BoardTally {
     const shared = this.zooms.find(({ title }) => title === shown.title)?.tally?.()
     const isShared = shared !== undefined && totalOf(shared) > 0 && !isAlarming(shown.#live.draw().tally)
@@ -224,11 +270,8 @@ export class RunBoard {
   get health(): "ok" | "warn" | "bad" {
     const { model, cluster } = this
     const counts = (colour: Colour) => model.tally.terms.some((term) => term.count > 0 && term.colour === colour)
+    if (counts("bad")) return "bad"
     const latest = cluster.state.requests.latest(cluster.state.micros, 1)
-    return counts("bad")
-      ? "bad"
-      : counts("warn") || latest.some(({ failed, waiting }) => failed + waiting > 0)
-        ? "warn"
-        : "ok"
+    return counts("warn") || latest.some(({ failed, waiting }) => failed + waiting > 0) ? "warn" : "ok"
   }
 }

@@ -1,75 +1,164 @@
-/** The one drawing of a hash ring, which boards and cards share. */
+/**
+ * The one drawing of a hash ring, which boards and cards share. Lengths are in cell widths. A cell is twice as tall as it is wide, so a
+ * ring of radius r covers 2r columns and r rows. A position on the ring is a share of the turn, clockwise from the top.
+ */
 import { type Colour, type Dial, hueOf } from "#simulator/kit"
 import type { RingView } from "#simulator/run"
-import { type Mark, MarkSheet, type Rect } from "./marks.ts"
+import { range } from "#simulator/util"
+import { type Mark, MarkSheet, type Point, type Rect } from "./marks.ts"
 
-/** The middle of each long arc with one label, as a share of the turn. */
-const labelsOf = (ranges: Dial["ranges"]) => {
-  const starts = ranges.flatMap(({ label }, nth) => (label === ranges.at(nth - 1)?.label ? [] : nth))
-  return starts.flatMap((start, nth) => {
-    const length = (starts[nth + 1] ?? (starts[0] ?? 0) + ranges.length) - start
-    const { label, colour = "dim" } = ranges[start] ?? {}
-    return !label || length < ranges.length / 16 ? [] : { label, colour, at: (start + length / 2) / ranges.length }
-  })
-}
+// Geometry
 
 /** In fewer rows, the ring takes all of them, and has its dots inside. */
 export const minRoomyDialHeight = 13
+const minHeightWithLegend = 21
+/** A smaller ring than the first is not drawn, and one of the second size is 3 cells thick instead of 2. */
+const radii = { least: 4, thick: 19 }
 
-export const drawDial = (sheet: MarkSheet, { ranges, dots, centre, legend }: Dial, area: Rect): void => {
-  const isTight = area.height < minRoomyDialHeight
-  const hasLegend = area.height > 20
-  if (hasLegend) sheet.centre(area.x, area.y + area.height - 1, area.width, legend)
-  // Lengths are in cell widths. The dots need 2 cells on each side of the ring, and 1 above and below it.
-  const height = Math.min(area.height - Number(hasLegend) - (isTight ? 0 : 2), Math.floor((area.width - 4) / 2))
-  if (height < 4) return
-  const [radius, thickness] = [height, height > 18 ? 3 : 2]
-  const x = area.x + Math.floor(area.width / 2) - radius
-  const y = area.y + Math.floor((area.height - Number(hasLegend) - height) / 2)
-  sheet.marks.push({ kind: "ring", x, y, width: 2 * radius, height, thickness, segments: ranges })
-  const hole = radius - thickness
-  const labels = labelsOf(ranges)
-  const hasLabelsInside = hole > 11 && labels.length > 0
-  const taken = new Set<string>()
-  const put = (left: number, top: number, text: string, ...look: [Colour, "bold"?]) => {
-    const cells = Array.from(text, (_, offset) => `${left + offset} ${top}`)
-    if (cells.some((cell) => taken.has(cell)) || left < area.x || left + text.length > area.x + area.width) return false
-    for (const cell of cells) taken.add(cell)
-    sheet.write(left, top, [[text, ...look]])
-    return true
+/** A ring with its upper left corner. `hole` is its inner radius. */
+interface Ring {
+  readonly x: number
+  readonly y: number
+  readonly radius: number
+  readonly hole: number
+  /** Whether it has no room for dots around it. */
+  readonly isTight: boolean
+}
+
+/** The largest ring in the middle of an area. The dots need 2 cells on each side of it, and 1 above and below it. */
+const ringIn = ({ x, y, width, height }: Rect): Ring => {
+  const isTight = height < minRoomyDialHeight
+  const radius = Math.min(isTight ? height : height - 2, Math.floor((width - 4) / 2))
+  const hole = radius - (radius >= radii.thick ? 3 : 2)
+  return { x: x + Math.floor(width / 2) - radius, y: y + Math.floor((height - radius) / 2), radius, hole, isTight }
+}
+
+/** Where a text of some width starts, if it is centred on the position `at`, at a distance from the centre. */
+const pointAt = ({ x, y, radius }: Ring, at: number, distance: number, width: number): Point => [
+  Math.floor(x + radius + distance * Math.sin(2 * Math.PI * at) - (width - 1) / 2),
+  Math.floor(y + (radius - distance * Math.cos(2 * Math.PI * at)) / 2),
+]
+
+/** The distance from the middle of a row up or down to the centre. Each edge of the row is 1 nearer or farther. */
+const offsetOfRow = ({ y, radius }: Ring, row: number): number => Math.abs(2 * (row - y) + 1 - radius)
+
+/** Half the width of a circle, at a vertical offset from its centre. */
+const halfChord = (radius: number, offset: number): number => Math.sqrt(Math.max(0, radius ** 2 - offset ** 2))
+
+/** Distances from the ring: of a dot, of a label inside it, of a label outside it without and with dots, and of the text within labels. */
+const clearances = { dot: 1.7, innerLabel: 3, tightLabel: 0.5, outerLabel: 2.2, centre: 5.5 }
+
+/** Where a text starts if it is left or right of the ring and its dots, in the row of the position `at`. */
+const pointBeside = (ring: Ring, at: number, width: number): Point => {
+  const { x, radius, isTight } = ring
+  const [, row] = pointAt(ring, at, radius - 1, width)
+  const outer = radius + (isTight ? clearances.tightLabel : clearances.outerLabel)
+  const half = Math.ceil(halfChord(outer, Math.max(0, offsetOfRow(ring, row) - 1)))
+  const isLeft = Math.sin(2 * Math.PI * at) < 0
+  return [isLeft ? x + radius - half - width : x + radius + half, row]
+}
+
+// Text
+
+/** Writes the texts of a ring so that none covers another. */
+class Lettering {
+  readonly sheet: MarkSheet
+  readonly #area: Rect
+  readonly #taken = new Set<string>()
+
+  constructor(sheet: MarkSheet, area: Rect) {
+    this.sheet = sheet
+    this.#area = area
   }
-  /** Where a text is centred on a share of the turn, at a distance from the centre. */
-  const around = (at: number, distance: number, width: number) =>
-    [
-      Math.floor(x + radius + distance * Math.sin(2 * Math.PI * at) - (width - 1) / 2),
-      Math.floor(y + (radius - distance * Math.cos(2 * Math.PI * at)) / 2),
-    ] as const
-  /** Where a text is left or right of the ring and its dots, in the row of a share of the turn. */
-  const beside = (at: number, width: number) => {
-    const [, top] = around(at, radius - 1, width)
-    const fromMiddle = Math.max(0, Math.abs(2 * (top - y) + 1 - radius) - 1)
-    const half = Math.ceil(Math.sqrt((radius + (isTight ? 0.5 : 2.2)) ** 2 - fromMiddle ** 2))
-    return [x + radius + (Math.sin(2 * Math.PI * at) < 0 ? -half - width : half), top] as const
+
+  reserve([x, y]: Point, width: number): void {
+    for (const column of range(x, x + width)) this.#taken.add(`${column} ${y}`)
   }
-  const lines = centre.slice(0, Math.max(1, Math.floor(hole * (isTight ? 0.4 : 0.6))))
+
+  #isFree([x, y]: Point, width: number): boolean {
+    if (x < this.#area.x || x + width > this.#area.x + this.#area.width) return false
+    return range(x, x + width).every((column) => !this.#taken.has(`${column} ${y}`))
+  }
+
+  /** Writes a text at the first of some points that is free, if any. */
+  write(points: readonly Point[], span: readonly [text: string, colour: Colour, look?: "bold"]): void {
+    const [{ length }] = span
+    const point = points.find((each) => this.#isFree(each, length))
+    if (point === undefined) return
+    this.reserve(point, length)
+    this.sheet.write(...point, [span])
+  }
+}
+
+/** An arc gets a label if it has at least this share of the turn. */
+const minLabelledArc = 1 / 16
+/** Labels may go into a hole of the first radius, and all of them do from the second on. */
+const holes = { allowsLabels: 8, hasLabels: 12 }
+
+/** The label of each long arc, with the position of its middle. An arc is a run of ranges with one label, and may pass the top. */
+const labelsOf = (ranges: Dial["ranges"]) =>
+  ranges.flatMap(({ label, colour }, start) => {
+    if (!label || label === ranges.at(start - 1)?.label) return []
+    let length = 1
+    while (ranges[(start + length) % ranges.length]?.label === label) length++
+    if (length < minLabelledArc * ranges.length) return []
+    return [{ label, colour: colour === "badFill" ? "bad" : colour, at: (start + length / 2) / ranges.length } as const]
+  })
+
+/** The places for a label, the best first. */
+const pointsOfLabel = (ring: Ring, at: number, width: number): readonly Point[] => {
+  const inside = pointAt(ring, at, ring.hole - clearances.innerLabel, width)
+  if (ring.hole >= holes.hasLabels) return [inside]
+  const beside = pointBeside(ring, at, width)
+  return ring.hole >= holes.allowsLabels ? [beside, inside] : [beside]
+}
+
+/** A dot whose place outside the ring is taken goes inside. */
+const pointsOfDot = (ring: Ring, at: number): readonly Point[] => {
+  const inside = pointAt(ring, at, ring.hole - clearances.dot, 1)
+  return ring.isTight ? [inside] : [pointAt(ring, at, ring.radius + clearances.dot, 1), inside]
+}
+
+/** Draws the first lines of the centre within a circle of the radius `room`, and keeps a blank on each side of them. */
+const drawCentre = (lettering: Lettering, ring: Ring, centre: Dial["centre"], room: number): void => {
+  const { sheet } = lettering
+  // A tight ring leaves more of its hole to the dots.
+  const shareOfRows = ring.isTight ? 0.4 : 0.6
+  const lines = centre.slice(0, Math.max(1, Math.floor(ring.hole * shareOfRows)))
+  const top = ring.y + Math.round((ring.radius - lines.length) / 2)
+  const earlierMarks = sheet.marks.length
   for (const [nth, spans] of lines.entries()) {
-    const row = y + Math.round((height - lines.length) / 2) + nth
-    const fromMiddle = Math.abs(2 * (row - y) + 1 - radius) + 1
-    const half = Math.floor(Math.sqrt(Math.max(0, (hole - (hasLabelsInside ? 5.5 : 0)) ** 2 - fromMiddle ** 2)))
-    const first = sheet.marks.length
-    sheet.centre(x + radius - half, row, 2 * half, spans)
-    for (const mark of sheet.marks.slice(first))
-      if (mark.kind === "text")
-        for (let offset = -1; offset <= mark.width; offset++) taken.add(`${mark.x + offset} ${row}`)
+    const half = Math.floor(halfChord(room, offsetOfRow(ring, top + nth) + 1))
+    sheet.centre(ring.x + ring.radius - half, top + nth, 2 * half, spans)
   }
-  for (const { at, label, colour } of labels) {
-    const inside = hole > 7 ? [around(at, hole - 3, label.length)] : []
-    const places = hasLabelsInside ? inside : [beside(at, label.length), ...inside]
-    places.some((place) => put(...place, label, colour === "badFill" ? "bad" : colour, "bold"))
-  }
-  // A dot whose place outside the ring is taken goes inside.
-  const distances = isTight ? [hole - 1.7] : [radius + 1.7, hole - 1.7]
-  for (const { at, glyph, colour } of dots) distances.some((each) => put(...around(at, each, 1), glyph, colour))
+  for (const mark of sheet.marks.slice(earlierMarks))
+    if (mark.kind === "text") lettering.reserve([mark.x - 1, mark.y], mark.width + 2)
+}
+
+/** Draws a ring. Where its texts compete for cells, the centre comes first, then the labels, and then the dots. */
+export const drawDial = (sheet: MarkSheet, { ranges, dots, centre, legend }: Dial, area: Rect): void => {
+  const hasLegend = area.height >= minHeightWithLegend
+  if (hasLegend) sheet.centre(area.x, area.y + area.height - 1, area.width, legend)
+  const ring = ringIn(hasLegend ? { ...area, height: area.height - 1 } : area)
+  const { x, y, radius, hole } = ring
+  if (radius < radii.least) return
+  sheet.marks.push({
+    kind: "ring",
+    x,
+    y,
+    width: 2 * radius,
+    height: radius,
+    thickness: radius - hole,
+    segments: ranges,
+  })
+
+  const lettering = new Lettering(sheet, area)
+  const labels = labelsOf(ranges)
+  const hasLabelsInside = hole >= holes.hasLabels && labels.length > 0
+  drawCentre(lettering, ring, centre, hasLabelsInside ? hole - clearances.centre : hole)
+  for (const { at, label, colour } of labels)
+    lettering.write(pointsOfLabel(ring, at, label.length), [label, colour, "bold"])
+  for (const { at, glyph, colour } of dots) lettering.write(pointsOfDot(ring, at), [glyph, colour])
 }
 
 /** Lays out the ring of a card. The keys that have moved get larger dots. */

@@ -1,4 +1,6 @@
 /** Highlights the items that a sentence names. It reads only the text of marks, so it works on every board. */
+
+import { escape as escapeRegExp } from "effect/RegExp"
 import type { RunBoard } from "./fold.ts"
 import type { Mark } from "./marks.ts"
 
@@ -8,18 +10,33 @@ const word = /[a-z][a-z\d]*(?:-[a-z\d]+)*/gi
 /** The form of an item's name: a key such as `x`, or a numbered item such as `w15` or `s1a`. */
 const itemName = /^([x-z]|[a-z]+\d+[a-z]?)$/
 
-/** Turns the parts of texts that `find` returns into chips. A part keeps its colour, unless it is grey. */
-const withChips = (marks: readonly Mark[], find: (text: string) => readonly RegExpExecArray[]): readonly Mark[] =>
-  marks.flatMap((mark): readonly Mark[] => {
-    if (mark.kind !== "text" || mark.look === "chip") return [mark]
-    const cuts = [0, ...find(mark.text).flatMap(({ index, 0: part }) => [index, index + part.length])]
-    const colour = mark.colour === "dim" || mark.colour === "faint" ? "strong" : mark.colour
-    return cuts.flatMap((from, nth): readonly Mark[] => {
-      const text = mark.text.slice(from, cuts[nth + 1])
-      const piece = { ...mark, x: mark.x + from, width: text.length, text }
-      return text === "" ? [] : [nth % 2 === 0 ? piece : { ...piece, colour, look: "chip" }]
-    })
+type TextMark = Extract<Mark, { readonly kind: "text" }>
+
+/** Splits a text around some of its parts, which become chips. A chip keeps its colour, unless that is grey. */
+const splitAt = (mark: TextMark, matches: readonly RegExpExecArray[]): readonly TextMark[] => {
+  const colour = mark.colour === "dim" || mark.colour === "faint" ? "strong" : mark.colour
+  const slice = (from: number, to: number): TextMark => ({
+    ...mark,
+    x: mark.x + from,
+    width: to - from,
+    text: mark.text.slice(from, to),
   })
+  const pieces: TextMark[] = []
+  let done = 0
+  for (const match of matches) {
+    const end = match.index + match[0].length
+    pieces.push(slice(done, match.index), { ...slice(match.index, end), colour, look: "chip" })
+    done = end
+  }
+  pieces.push(slice(done, mark.text.length))
+  return pieces.filter(({ text }) => text !== "")
+}
+
+/** Turns the parts of texts that `find` returns into chips. */
+const withChips = (marks: readonly Mark[], find: (text: string) => readonly RegExpExecArray[]): readonly Mark[] =>
+  marks.flatMap((mark): readonly Mark[] =>
+    mark.kind === "text" && mark.look !== "chip" ? splitAt(mark, find(mark.text)) : [mark],
+  )
 
 /** Returns the marks with a chip for each node, region, key or numbered item of `sentence`. */
 export const withNamedMarked = (marks: readonly Mark[], sentence: string, board: RunBoard): readonly Mark[] => {
@@ -31,9 +48,11 @@ export const withNamedMarked = (marks: readonly Mark[], sentence: string, board:
 }
 
 /** Finds a phrase in a text, except where it is part of a longer word or number. */
-export const findPhrase = (text: string, phrase: string): readonly RegExpExecArray[] => [
-  ...text.matchAll(new RegExp(`(?<![\\w.+])${phrase.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&")}(?!\\w|\\.\\d)`, "g")),
-]
+export const findPhrase = (text: string, phrase: string): readonly RegExpExecArray[] => {
+  // The phrase "3" is not in "w3", "1.3", "+3", "30" or "3.5".
+  const pattern = new RegExp(`(?<![\\w.+])${escapeRegExp(phrase)}(?!\\w|\\.\\d)`, "g")
+  return [...text.matchAll(pattern)]
+}
 
 /** Returns the marks with a chip for each occurrence of `phrase`. */
 export const withPhraseMarked = (marks: readonly Mark[], phrase: string | undefined): readonly Mark[] =>

@@ -1,17 +1,17 @@
-/** The layout of replicated logs: a row for each node, and a column for each index. A partition is a line between its sides. */
+/**
+ * A table of replicated logs. Each node has a row, with its fields and its entries, and the clients share the last line. The wires run on
+ * the left, and a partition is a line between its sides.
+ */
 import type { LogTable, LogTableRow, TextSpan } from "#simulator/kit"
-import { type BoxContext, badgeOf, target } from "./boxes.ts"
+import { badgeOf } from "./badges.ts"
 import type { LiveCluster } from "./cluster.ts"
+import { addTarget, type BoxContext } from "./context.ts"
+import { columnsOf, drawEntries } from "./log-entries.ts"
 import { formFor, type Rect } from "./marks.ts"
-import { brokenLinks, drawPartition, sidesOf } from "./partitions.ts"
-import type { Hop, Place } from "./trail.ts"
-import { drawHops } from "./wires.ts"
-
-/** The offsets of a row's fields from its left edge, and their total width. */
-const fields = { role: 5, epoch: 15, timer: 21, width: 28 } as const
-/** Below this width, the entries go under the fields. */
-const minWidthBeside = 56
-const gapWidth = 2
+import { drawPartition } from "./partition-lines.ts"
+import { brokenLinks, sidesOf } from "./partitions.ts"
+import { drawHops } from "./routing.ts"
+import type { Hop, Place } from "./wires.ts"
 
 /** The rows, grouped by the sides of a partition. */
 export const rowsBySide = ({ rows }: LogTable, cluster: LiveCluster): readonly (readonly LogTableRow[])[] =>
@@ -20,166 +20,170 @@ export const rowsBySide = ({ rows }: LogTable, cluster: LiveCluster): readonly (
     cluster,
   ).map((side) => rows.filter(({ node }) => side.includes(node)))
 
-/** A column: its position in `LogTable.indexes`, its log index, and its offset in cells. */
-interface Column {
-  readonly nth: number
-  readonly index: number
-  readonly offset: number
-  readonly followsGap: boolean
-}
+// The fields of a node
 
-/** The most important columns that fit, in log order, and the width of one. */
-const columnsOf = ({ indexes, rows }: LogTable, room: number): readonly [readonly Column[], number] => {
-  const labels = [...indexes.map(String), ...rows.flatMap(({ entries }) => entries.map((each) => each?.glyph ?? ""))]
-  // A short log gets wide columns, so that their notes are whole words.
-  const least = indexes.length * 9 <= room ? 8 : room > 80 ? 4 : 3
-  const step = 1 + Math.max(least, ...labels.map(({ length }) => length))
-  for (let count = Math.min(indexes.length, Math.floor(room / step)); count > 0; count--) {
-    const chosen = indexes.slice(0, count).toSorted((a, b) => a - b)
-    let end = 0
-    const columns = chosen.map((index, position): Column => {
-      const followsGap = index > (chosen[position - 1] ?? 0) + 1
-      end += step + (followsGap ? gapWidth : 0)
-      return { nth: indexes.indexOf(index), index, offset: end - step, followsGap }
-    })
-    if (end <= room) return [columns, step]
-  }
-  return [[], step]
+/** The offset of each field from the left edge of its row, and its width. */
+const fields = {
+  role: { offset: 5, width: 10 },
+  epoch: { offset: 15, width: 4 },
+  timer: { offset: 21, width: 5 },
+  remarks: { offset: 5, width: 22 },
 }
+const widthOfFields = 28
 
 const nameOf = ({ selected }: BoxContext, node: string): TextSpan =>
   node === selected ? [`▸${node}`, "mark", "chip"] : [` ${node}`, "strong", "bold"]
 
+/** The `room` lines below a node's role: its troubles, its broken links within its `side`, and its remark. */
+const remarksOf = (cluster: LiveCluster, { node, remark }: LogTableRow, side: readonly LogTableRow[], room: number) => {
+  // DOWN takes the place of the role.
+  const troubles = cluster.troublesOf(node).filter((each) => each !== "DOWN")
+  const links = brokenLinks(cluster, [node], () => side.map((each) => each.node))
+  if (room === 0) return []
+  // The faults share a line rather than hide each other.
+  if (troubles.length + links.length > room) return [[badgeOf(troubles), ...links]]
+  const spans = [...troubles.map((each) => badgeOf([each])), ...links]
+  if (remark !== undefined) spans.push(remark)
+  return spans.slice(0, room).map((span) => [span])
+}
+
 const drawFields = (
-  scene: BoxContext,
+  context: BoxContext,
   row: LogTableRow,
   side: readonly LogTableRow[],
   { x, y, height }: Rect,
 ): void => {
-  const { sheet, cluster } = scene
-  const { node, role, epoch, timer, votes, remark } = row
-  const troubles = cluster.troublesOf(node)
-  const others = troubles.filter((each) => each !== "DOWN")
-  sheet.write(x, y, [nameOf(scene, node)])
-  sheet.line(x + fields.role, y, fields.epoch - fields.role, [troubles.includes("DOWN") ? badgeOf(["DOWN"]) : role])
-  sheet.line(x + fields.epoch, y, 4, [], [epoch])
-  if (votes !== undefined) sheet.line(x + fields.timer, y, 5, [votes])
-  else if (timer !== undefined)
-    sheet.marks.push({ kind: "meter", x: x + fields.timer, y, width: 5, height: 1, shares: [timer] })
-  const links = brokenLinks(cluster, [node], () => side.map((each) => each.node))
-  const cuts = links === undefined ? [] : [links]
-  const spans = [...others.map((each) => badgeOf([each])), ...cuts, ...(remark === undefined ? [] : [remark])]
-  // The faults share a line rather than hide each other.
-  const isCrowded = others.length + cuts.length >= Math.max(2, height)
-  const lines = isCrowded ? [[badgeOf(others), ...cuts]] : spans.map((span) => [span])
-  for (const [nth, line] of lines.slice(0, height - 1).entries())
-    sheet.line(x + fields.role, y + 1 + nth, fields.width - fields.role - 1, line)
+  const { sheet, cluster } = context
+  const { role, epoch, timer, remarks } = fields
+  const isDown = cluster.troubleOf(row.node) === "DOWN"
+  sheet.write(x, y, [nameOf(context, row.node)])
+  sheet.line(x + role.offset, y, role.width, [isDown ? badgeOf(["DOWN"]) : row.role])
+  sheet.line(x + epoch.offset, y, epoch.width, [], [row.epoch])
+  if (row.votes !== undefined) sheet.line(x + timer.offset, y, timer.width, [row.votes])
+  else if (row.timer !== undefined)
+    sheet.marks.push({ kind: "meter", x: x + timer.offset, y, width: timer.width, height: 1, shares: [row.timer] })
+  for (const [nth, line] of remarksOf(cluster, row, side, height - 1).entries())
+    sheet.line(x + remarks.offset, y + 1 + nth, remarks.width, line)
 }
 
-/** Draws a node's entries, the mark of its commit index, and below them a label for each run of entries with the same note. */
-const drawEntries = (
-  { sheet }: BoxContext,
-  row: LogTableRow,
-  columns: readonly Column[],
-  step: number,
-  { x, y, height }: Rect,
-): void => {
-  const runs: { readonly note: TextSpan; readonly from: number; to: number }[] = []
-  if (row.commit === 0) sheet.write(x - 1, y, [["┃", "strong", "bold"]])
-  for (const { nth, index, offset, followsGap } of columns) {
-    const entry = row.entries[nth]
-    if (followsGap && entry !== undefined) sheet.write(x + offset - gapWidth, y, [["…", "dim"]])
-    if (entry === undefined) continue
-    const { glyph, colour, isMarked, note } = entry
-    sheet.write(x + offset, y, [[glyph.padEnd(step - 1), colour, isMarked ? "chip" : "bold"]])
-    if (index === row.commit) sheet.write(x + offset + step - 1, y, [["┃", "strong", "bold"]])
-    const last = runs.at(-1)
-    if (last !== undefined && String(last.note) === String(note)) last.to = offset + step - 1
-    else runs.push({ note, from: offset, to: offset + step - 1 })
-  }
-  for (const { note, from, to } of height > 1 ? runs : []) {
-    const label = [note[0]].flat().find(({ length }) => length <= to - from) ?? ""
-    sheet.write(x + from, y + 1, [[`${label} `.padEnd(to - from, "─").slice(0, to - from), note[1] ?? "dim"]])
+// Clients
+
+const maxClientWidth = 30
+
+/** A client's name, its status, and the nodes that it cannot reach. If only one of the last two fits, that is the nodes. */
+const spansOfClient = (
+  context: BoxContext,
+  { node, status }: LogTable["clients"][number],
+  { rows }: LogTable,
+  room: number,
+) => {
+  const { cluster } = context
+  const name: TextSpan[] = [nameOf(context, node), [" "]]
+  const withStatus = [...name, cluster.troubleOf(node) === "DOWN" ? badgeOf(["DOWN"]) : status]
+  const links = brokenLinks(cluster, [node], () => rows.map((row) => row.node))
+  if (links.length === 0) return withStatus
+  const withLinks: TextSpan[][] = [
+    [...withStatus, [" "], ...links],
+    [...name, ...links],
+  ]
+  return withLinks.find((spans) => formFor(spans, room) !== undefined) ?? withStatus
+}
+
+/** Draws the clients side by side. The wires are on the left, so the `caller` of a request comes first. */
+const drawClients = (context: BoxContext, table: LogTable, caller: string | undefined, line: Rect): void => {
+  const clients = table.clients.toSorted((a, b) => Number(b.node === caller) - Number(a.node === caller))
+  const step = Math.min(maxClientWidth, Math.floor(line.width / clients.length))
+  for (const [nth, client] of clients.entries()) {
+    const rect = { ...line, x: line.x + nth * step, width: step - 1 }
+    context.sheet.line(rect.x, rect.y, rect.width, spansOfClient(context, client, table, rect.width))
+    addTarget(context, client.node, rect)
   }
 }
 
-/** Draws the clients side by side. Each has its status, or the nodes that it cannot reach. */
-const drawClients = (scene: BoxContext, { clients, rows }: LogTable, { x, y, width }: Rect): void => {
-  const step = Math.min(30, Math.floor(width / clients.length))
-  for (const [nth, { node, status }] of clients.entries()) {
-    const links = brokenLinks(scene.cluster, [node], () => rows.map((row) => row.node))
-    const spans: TextSpan[] = [
-      nameOf(scene, node),
-      [" "],
-      scene.cluster.troubleOf(node) === "DOWN" ? badgeOf(["DOWN"]) : status,
-    ]
-    const forms: TextSpan[][] =
-      links === undefined
-        ? []
-        : [
-            [...spans, [" "], links],
-            [...spans.slice(0, 2), links],
-          ]
-    scene.sheet.line(x + nth * step, y, step - 1, forms.find((form) => formFor(form, step - 1) !== undefined) ?? spans)
-    target(scene, node, { x: x + nth * step, y, width: step - 1, height: 1 })
-  }
+// The table
+
+/** The cells that the wires have on the left. */
+const wireMargin = 3
+/** Below this width, the entries go under the fields. */
+const minWidthBeside = 56
+/** Both shapes of a table: the lines of its headings, the least lines of a row, and the offset of a row's entries. */
+const shapes = {
+  beside: { headings: 1, minHeight: 1, entries: { x: widthOfFields, y: 0 } },
+  stacked: { headings: 2, minHeight: 4, entries: { x: 2, y: 2 } },
 }
+/** The lines from one row to the next. From `spaced` on, the last of them is blank, and from `roomy` on, the last 2 usually are. */
+const pitches = { spaced: 3, roomy: 5, most: 6 }
 
 /** The number of lines that a table needs where its entries go under its fields. */
-export const stackedHeightOf = ({ rows }: LogTable): number => 5 * rows.length + 3
+export const stackedHeightOf = ({ rows }: LogTable): number =>
+  shapes.stacked.headings + (shapes.stacked.minHeight + 1) * rows.length + 1
 
-/** Draws a table, with a wire on its left for the first of the hops to each row. */
-export const drawLogs = (scene: BoxContext, table: LogTable, area: Rect, hops: readonly Hop[]): void => {
-  const { sheet, cluster } = scene
-  const [x, width] = [area.x + 3, area.width - 3]
+/**
+ * Divides `lines` among the rows. If there is room, each row is followed by a line that a partition can use, so that rows do not move when
+ * one begins. Otherwise each partition takes an extra line.
+ */
+const spacingOf = (lines: number, rows: number, partitions: number) => {
+  const pitch = Math.min(pitches.most, Math.floor((lines + 1) / rows))
+  if (pitch >= pitches.spaced) return { pitch, height: pitch - 1, extraPerPartition: 0 }
+  const height = Math.floor((lines - partitions) / rows)
+  return { pitch: height, height, extraPerPartition: 1 }
+}
+
+/** The wires share one lane, so each node gets only the first of the hops to it. A triangle would look like the mark of the selection. */
+const firstHopsTo = (places: ReadonlyMap<string, Place>, hops: readonly Hop[]): readonly Hop[] =>
+  [...places.keys()]
+    .map((node) => hops.find(({ from, to }) => to === node && places.has(from)))
+    .filter((hop) => hop !== undefined)
+    .map((hop) => ({ ...hop, arrowhead: "→" }))
+
+/** Draws a table, or nothing if the area is too small for all its rows. */
+export const drawLogs = (context: BoxContext, table: LogTable, area: Rect, hops: readonly Hop[]): void => {
+  const { sheet, cluster } = context
+  const x = area.x + wireMargin
+  const width = area.width - wireMargin
   const isBeside = width >= minWidthBeside
-  const [left, headings] = isBeside ? [x + fields.width, 1] : [x + 2, 2]
+  const { headings, minHeight, entries } = isBeside ? shapes.beside : shapes.stacked
   const sides = rowsBySide(table, cluster)
-  const free = area.height - headings - 1
-  // A row keeps its last line for a partition if there is room, so that rows do not move when one begins.
-  const pitch = Math.min(6, Math.floor((free + 1) / table.rows.length))
-  const isTight = pitch < 3
-  const height = isTight ? Math.floor((free - sides.length + 1) / table.rows.length) : pitch - 1
-  if (height < (isBeside ? 1 : 4) || width < fields.width) return
-  const [columns, step] = columnsOf(table, x + width - left)
-  sheet.write(x + fields.role, area.y, [["role      epoch timer", "dim"]])
-  for (const { index, offset } of columns) sheet.write(left + offset, area.y + headings - 1, [[`${index}`, "dim"]])
+  const { pitch, height, extraPerPartition } = spacingOf(
+    area.height - headings - 1,
+    table.rows.length,
+    sides.length - 1,
+  )
+  if (height < minHeight || width < widthOfFields) return
+
+  const columns = columnsOf(table, width - entries.x)
+  sheet.write(x + fields.role.offset, area.y, [["role      epoch timer", "dim"]])
+  for (const { index, offset } of columns)
+    sheet.write(x + entries.x + offset, area.y + headings - 1, [[`${index}`, "dim"]])
+
   const places = new Map<string, Place>()
+  const drawNode = (row: LogTableRow, side: readonly LogTableRow[], y: number) => {
+    const rect = { x, y, width, height }
+    places.set(row.node, { column: 0, y, left: x, right: x + width })
+    addTarget(context, row.node, rect)
+    drawFields(context, row, side, isBeside ? rect : { ...rect, height: entries.y })
+    const isDown = cluster.troubleOf(row.node) === "DOWN"
+    sheet.dimmedIf(isDown, () => drawEntries(sheet, row, columns, { ...rect, x: x + entries.x, y: y + entries.y }))
+  }
   let y = area.y + headings
   for (const [nth, side] of sides.entries()) {
     if (nth > 0) {
-      y += Number(isTight)
-      const line = y - (isBeside && pitch > 4 ? 2 : 1)
+      y += extraPerPartition
+      const line = isBeside && pitch >= pitches.roomy ? y - 2 : y - 1
       drawPartition(sheet, [
         [x, line],
         [x + width - 1, line],
       ])
     }
     for (const row of side) {
-      places.set(row.node, { column: 0, y, left: x, right: x + width })
-      target(scene, row.node, { x, y, width, height })
-      drawFields(scene, row, side, { x, y, width, height: isBeside ? height : 2 })
-      sheet.isDimmed = cluster.troubleOf(row.node) === "DOWN"
-      drawEntries(scene, row, columns, step, { x: left, y: isBeside ? y : y + 2, width, height })
-      sheet.isDimmed = false
-      y += isTight ? height : pitch
+      drawNode(row, side, y)
+      y += pitch
     }
   }
-  // The wires are on the left, so the client of a request comes first in its line.
-  const caller = table.clients.find(({ node }) => hops.some(({ from, to }) => from === node || to === node))
-  const clients = table.clients.toSorted((a, b) => Number(b === caller) - Number(a === caller))
-  const line = { x, y: Math.min(y, area.y + area.height - 1), width, height: 1 }
-  drawClients(scene, { ...table, clients }, line)
-  if (caller !== undefined) places.set(caller.node, { column: 0, y: line.y, left: x, right: x + width })
-  const latest = [...places.keys()].flatMap(
-    (node) => hops.find(({ from, to }) => to === node && places.has(from)) ?? [],
-  )
-  // A triangle would look like the mark of the selected node.
-  drawHops(
-    sheet,
-    latest.map((hop) => ({ ...hop, arrowhead: "→" })),
-    places,
-    4,
-    area,
-  )
+
+  const caller = table.clients.find(({ node }) => hops.some(({ from, to }) => from === node || to === node))?.node
+  const clientLine = { x, y: Math.min(y, area.y + area.height - 1), width, height: 1 }
+  drawClients(context, table, caller, clientLine)
+  if (caller !== undefined) places.set(caller, { column: 0, y: clientLine.y, left: x, right: x + width })
+  drawHops(sheet, firstHopsTo(places, hops), { places, gutter: wireMargin + 1, area })
 }

@@ -1,83 +1,89 @@
-/** Finds a free way for each wire of a board that is no grid. A wire that has none is not drawn. */
-import { cellsAlong, type MarkSheet, type Point, type Rect } from "./marks.ts"
-import { drawWires, type Hop, type Place, type Wire } from "./trail.ts"
+/** How messages are drawn: a wire from the row of their sender to the row of their receiver, with a dot for each. */
+import type { Colour } from "#simulator/kit"
+import { cellAt, type Mark, type MarkSheet, type Point, type Rect } from "./marks.ts"
 
-/** The ways from one place to another, the best first. They leave the middle of a gutter to the line of a partition. */
-function* waysOf(from: Place, to: Place, gutter: number, area: Rect): Generator<readonly Point[]> {
-  const inset = gutter > 7 ? 2 : 1
-  /** The cell at which a wire meets a place, and the lanes of the gutter on that side, the nearest first. */
-  const sideOf = ({ left, right }: Place, direction: number) => {
-    const port = direction > 0 ? right : left - 1
-    return [port, [inset, gutter - 1 - inset].map((offset) => port + direction * offset)] as const
-  }
-  const direction = Math.sign(to.column - from.column)
-  for (const side of direction === 0 ? [1, -1] : [direction]) {
-    const [[start, lanes], [end, last]] = [sideOf(from, side), sideOf(to, direction === 0 ? side : -side)]
-    const through = (...corners: readonly Point[]) => cellsAlong([[start, from.y], ...corners, [end, to.y]])
-    if (Math.abs(to.column - from.column) < 2) {
-      for (const lane of direction > 0 ? lanes.toReversed() : lanes) yield through([lane, from.y], [lane, to.y])
-      continue
-    }
-    // It passes the columns in between on any free row.
-    const detourOf = (y: number) => Math.abs(y - from.y) + Math.abs(y - to.y)
-    const rows = Array.from({ length: area.height }, (_, nth) => area.y + nth).sort((a, b) => detourOf(a) - detourOf(b))
-    const [first = start, second = end] = [lanes[1], last[1]]
-    for (const y of rows) yield through([first, from.y], [first, y], [second, y], [second, to.y])
-  }
+/** A message on a wire. It has covered the share `progress` of its way. */
+export interface Dot {
+  /** The number of the message. */
+  readonly id: number
+  readonly progress: number
+  readonly colour?: Colour | undefined
+  /** Whether the message ends here. */
+  readonly isLost?: boolean
 }
 
-/** Whether a cell of an area is free of all that is drawn so far. */
-const freeCellsOf = ({ marks, targets }: MarkSheet, { x, y, width, height }: Rect) => {
-  const isTaken = new Uint8Array((x + width) * (y + height))
-  const rects = marks.flatMap((mark): readonly Rect[] =>
-    mark.kind === "wire" ? mark.path.map(([x, y]) => ({ x, y, width: 1, height: 1 })) : [mark],
-  )
-  for (const rect of [...rects, ...targets])
-    for (let row = Math.round(rect.y); row < Math.round(rect.y) + rect.height; row++)
-      isTaken.fill(1, row * (x + width) + rect.x, row * (x + width) + Math.min(x + width, rect.x + rect.width))
-  return ([column, row]: Point) => column >= x && column < x + width && isTaken[row * (x + width) + column] === 0
+/** The messages from one node to another. */
+export interface Hop {
+  readonly from: string
+  readonly to: string
+  readonly state: "unsent" | "moving" | "delivered" | "dropped"
+  readonly dots?: readonly Dot[]
+  /** Default: that of its state. */
+  readonly colour?: Colour
+  /** Default: a triangle. */
+  readonly arrowhead?: string
 }
 
-const passes = ({ path }: Wire, [x, y]: Point): boolean => path.some((cell) => cell[0] === x && cell[1] === y)
-
-/** Whether one wire ends in a cross that could be taken for that of another, which works. */
-const crossesOut = (one: Wire, other: Wire): boolean =>
-  one.state === "dropped" && other.state !== "dropped" && passes(other, one.path.at(-1) as Point)
-
-/** Whether two wires touch although they have no box in common. A reader then cannot see which nodes they join. */
-const areTangled = (one: Wire, other: Wire, places: ReadonlyMap<string, Place>): boolean => {
-  const boxesOf = ({ from, to }: Wire) => [from, to].map((node) => places.get(node)?.box ?? node)
-  const theirs = boxesOf(other)
-  return !boxesOf(one).some((box) => theirs.includes(box)) && one.path.some((cell) => passes(other, cell))
+/** A hop with the cells that it passes. */
+export interface Wire extends Hop {
+  readonly path: readonly Point[]
 }
 
-/** Draws hops between the places of their nodes, within an area whose columns are `gutter` cells apart. Earlier hops take precedence. */
-export const drawHops = (
-  sheet: MarkSheet,
-  hops: readonly Hop[],
-  places: ReadonlyMap<string, Place>,
-  gutter: number,
-  area: Rect,
-  isMoving = false,
-): void => {
-  if (hops.length === 0) return
-  const isFree = freeCellsOf(sheet, area)
-  const wires: Wire[] = []
-  /** Adds the wire of a hop on its first way that `isClear`. Returns whether there is one. */
-  const route = (hop: Hop, isClear: (wire: Wire) => boolean): boolean => {
-    const [from, to] = [places.get(hop.from), places.get(hop.to)]
-    if (from === undefined || to === undefined || (from.column === to.column && from.y === to.y)) return false
-    for (const path of waysOf(from, to, gutter, area)) {
-      const wire = { ...hop, path }
-      if (!path.every(isFree) || !isClear(wire)) continue
-      if (wires.some((other) => crossesOut(wire, other) || crossesOut(other, wire))) continue
-      wires.push(wire)
-      return true
-    }
-    return false
-  }
-  const crowded = hops.filter((hop) => !route(hop, (wire) => !wires.some((other) => areTangled(wire, other, places))))
-  // A moving dot shows where its wire leads, so that wire may share any lane.
-  if (isMoving) for (const hop of crowded) if (hop.dots?.length) route(hop, () => true)
-  drawWires(sheet, wires)
+/** The row of a node. Its text covers the cells from `left` until before `right`. */
+export interface Place {
+  /** The id of its box, if it has one. */
+  readonly box?: string
+  readonly column: number
+  readonly y: number
+  readonly left: number
+  readonly right: number
+}
+
+/** A moving message stays clear of the arrowhead. */
+const maxProgress = 0.99
+
+/** The share of its wire that a dot has covered after a part of its duration. */
+export const progressOf = (elapsed: number, duration: number): number =>
+  Math.min(maxProgress, elapsed / Math.max(1, duration))
+
+/** Where wires share a cell, the later state in this list is on top. */
+const colours: Readonly<Record<Hop["state"], Colour>> = {
+  unsent: "warn",
+  dropped: "dim",
+  moving: "dim",
+  delivered: "accent",
+}
+
+/** The last cell of a wire has an arrowhead, or a cross if its latest message was dropped. */
+const headOf = ({ path, state, arrowhead, colour = colours[state] }: Wire): Mark & Rect => {
+  const [before, end] = path.slice(-2) as [Point, Point]
+  const head = { kind: "text", ...cellAt(end), look: "bold" } as const
+  if (state === "dropped") return { ...head, text: "✗", colour: "bad" }
+  const triangle = before[0] < end[0] ? "▸" : "◂"
+  return { ...head, text: arrowhead ?? triangle, colour: colour === "border" ? "dim" : colour }
+}
+
+/** Where dots share a cell, the later glyph in this list is on top. A heartbeat is small, so that it is fainter even without colours. */
+const dotGlyphs = { heartbeat: "•", message: "●", lost: "✗" }
+
+const markOfDot = ({ id, progress, colour = "accent", isLost }: Dot, { path }: Wire) => {
+  const cell = path[Math.floor(progress * (path.length - 1))] as Point
+  const dot = { kind: "message", id, ...cellAt(cell) } as const
+  if (isLost) return { ...dot, text: dotGlyphs.lost, colour: "bad" as const }
+  return { ...dot, text: colour === "dim" ? dotGlyphs.heartbeat : dotGlyphs.message, colour }
+}
+
+/** Draws wires with their dots. A dashed one is yet to be sent. */
+export const drawWires = (sheet: MarkSheet, wires: readonly Wire[]): void => {
+  // An idle wire has the colour of a border, and is below all others.
+  const rankOf = ({ state, colour }: Hop) => (colour === "border" ? -1 : Object.keys(colours).indexOf(state))
+  const sorted = wires.toSorted((a, b) => rankOf(a) - rankOf(b))
+  for (const { path, state, colour = colours[state] } of sorted)
+    sheet.marks.push({ kind: "wire", path, colour, isDashed: state === "unsent" })
+  const glyphs = Object.values(dotGlyphs)
+  const dots = sorted
+    .flatMap((wire) => wire.dots?.map((dot) => markOfDot(dot, wire)) ?? [])
+    .sort((a, b) => glyphs.indexOf(a.text) - glyphs.indexOf(b.text))
+  const topmost = new Map([...dots, ...sorted.map(headOf)].map((mark) => [`${mark.x} ${mark.y}`, mark]))
+  sheet.marks.push(...topmost.values())
 }

@@ -1,0 +1,89 @@
+/** The captions that every system gets, for its faults and for the health of its nodes. The cluster has applied each entry beforehand. */
+import { type Entry, Kind } from "#simulator/kernel"
+import { describeFault } from "#simulator/run"
+import { listed } from "#simulator/text"
+import { type Fault, faultShape } from "#simulator/world"
+import type { LiveCluster } from "./cluster.ts"
+import { idsOf, type Member, serversIn } from "./members.ts"
+import { cutsOffNodes, isRegional } from "./reachability.ts"
+
+/** What later captions depend on. */
+export interface NarrationState {
+  /** The index of the last entry that shuts nodes down for good: a promotion, or the start of the recovery phase. */
+  shutdownEntry?: number
+  /** When each large region has last lost or regained its power. One caption then stands for those of its nodes. */
+  readonly powerChanges: Map<string, number>
+}
+
+/** A caption names at most this many nodes. */
+const maxNamed = 3
+
+/** The faults that the entries of their nodes describe better. */
+const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
+
+/** Reports a recovery. It is green only if nothing else is wrong. */
+const sayRecovery = (cluster: LiveCluster, text: string): void => {
+  const hasTrouble = [...cluster.members.keys()].some((id) => cluster.troubleOf(id) !== undefined)
+  cluster.say(text, hasTrouble ? "plain" : "ok")
+}
+
+/** Names the members that a fault cuts off, if there are any. Not every board draws clients, so they are named only without servers. */
+const subjectOfCut = ({ members, reachability }: LiveCluster, fault: Fault): string | undefined => {
+  const cutOff = reachability.cutOffBy(fault)
+  const servers = idsOf(members, ({ id, client }) => cutOff.includes(id) && !client)
+  const named = servers.length > 0 ? servers : idsOf(members, ({ id }) => cutOff.includes(id))
+  if (named.length === 0) return undefined
+  if (named.length <= maxNamed) return listed(named)
+  return isRegional(fault) ? fault.target : `${named.length} nodes`
+}
+
+const takesOutLargeRegion = ({ members }: LiveCluster, fault: Fault): boolean =>
+  isRegional(fault) && faultShape(fault.kind).process === "ended" && serversIn(members, fault.target).length > maxNamed
+
+const onFault = (cluster: LiveCluster, { at, index, value: fault }: Entry<typeof Kind.fault>): void => {
+  const { narration } = cluster.state
+  if (fault.kind === "promote") narration.shutdownEntry = index
+  if (cutsOffNodes(fault)) {
+    const subject = subjectOfCut(cluster, fault)
+    if (subject !== undefined) cluster.say(`A partition cuts off ${subject}.`, "warn")
+  } else if (takesOutLargeRegion(cluster, fault)) {
+    narration.powerChanges.set(fault.target, at)
+    cluster.say(`The region ${fault.target} goes down, with all its nodes.`, "bad")
+  } else if (!describedByNodes.includes(fault.kind)) cluster.say(`Fault: ${describeFault(fault)}.`, "warn")
+}
+
+const onHeal = (cluster: LiveCluster, { at, value: fault }: Entry<typeof Kind.heal>): void => {
+  const { faults, narration } = cluster.state
+  const { family, process } = faultShape(fault.kind)
+  // If another partition replaces this one, its caption stays.
+  const isSuccessor = (other: Fault) => other.kind === "partition" && other.at === at
+  if (fault.kind === "partition" && [...faults.values()].some(isSuccessor)) return
+  if (cutsOffNodes(fault)) {
+    const subject = subjectOfCut(cluster, fault)
+    if (subject !== undefined) sayRecovery(cluster, `A partition that cut off ${subject} heals.`)
+  } else if (takesOutLargeRegion(cluster, fault)) {
+    narration.powerChanges.set(fault.target, at)
+    cluster.say(`The outage of the region ${fault.target} ends.`)
+  } else if (family !== "node" && process === undefined)
+    sayRecovery(cluster, `The fault ends: ${describeFault(fault)}.`)
+}
+
+/** Reports the start or the end of a fault. Other entries have no caption. */
+export const narrateFaults = (cluster: LiveCluster, entry: Entry): void => {
+  if (entry.kind === Kind.fault) onFault(cluster, entry)
+  if (entry.kind === Kind.heal) onHeal(cluster, entry)
+  if (entry.kind === Kind.calm) cluster.state.narration.shutdownEntry = entry.index
+}
+
+/** Reports an entry that has changed the health of a server. */
+export const narrateHealth = (cluster: LiveCluster, { kind, cause, at }: Entry, { id, region }: Member): void => {
+  const { shutdownEntry, powerChanges } = cluster.state.narration
+  const isShutDown = cause === shutdownEntry
+  const isReportedByRegion = powerChanges.get(region) === at && !isShutDown && kind !== Kind.pause
+  if (isReportedByRegion) return
+  if (kind === Kind.pause) cluster.say(`${id} pauses.`, "warn")
+  else if (kind === Kind.resume) sayRecovery(cluster, `${id} runs again.`)
+  else if (kind === Kind.boot) sayRecovery(cluster, `${id} restarts.`)
+  else if (isShutDown) cluster.say(`${id} is shut down for the rest of the run.`, "bad")
+  else cluster.say(kind === Kind.crash ? `${id} crashes.` : `${id} stops.`, "bad")
+}
