@@ -26,7 +26,11 @@ export const printPrebuilt = async (args: readonly string[]): Promise<boolean> =
     const { launcher } = await import("#simulator/text")
     return (stdout.isTTY && stdout.hasColors() ? colouredHelp : help).replaceAll("npx snowglobe", launcher)
   }
-  const text = only === "list" ? await list() : only === "--help" ? await helpText() : version
+  const read = async () => {
+    if (only === "list") return list()
+    return only === "--help" ? helpText() : version
+  }
+  const text = await read()
   // A reader such as `head` may close the pipe early.
   await new Promise((resolve) => stdout.on("error", resolve).write(text, resolve))
   return true

@@ -70,7 +70,8 @@ export const goalOf = ({ rule, challenge }: Lesson, hasFaults = false): string =
 
 /** Says whether an answer is right, and gives the reason. */
 export const formatGrade = ({ isRight, right, reading }: GradedAnswer): string => {
-  const verdict = isRight === undefined ? "" : isRight ? "Right: " : "Not in this run. The answer is: "
+  const graded = isRight ? "Right: " : "Not in this run. The answer is: "
+  const verdict = isRight === undefined ? "" : graded
   return `${verdict}${right.text} (${reading.text}). The reason: ${right.because}.`
 }
 
@@ -98,7 +99,12 @@ export const criteriaOf = (lesson: Lesson): readonly string[] => {
 
 /** One mark per trial: ✔ if the repair passed, ✗ if it failed, and · if the trial has not finished. */
 export const formatTrialMarks = (lesson: Lesson, results: readonly (TrialResult | undefined)[]): string =>
-  results.map((result) => (result === undefined ? "·" : isPassed(lesson, result) ? "✔" : "✗")).join(" ")
+  results
+    .map((result) => {
+      if (result === undefined) return "·"
+      return isPassed(lesson, result) ? "✔" : "✗"
+    })
+    .join(" ")
 
 /** The first finished trial that a repair failed, with the reason. */
 export const firstFailedTrial = (
@@ -135,17 +141,19 @@ export const formatLessonProgress = (
   { next, isOver, solution }: LessonProgress,
 ): string => {
   const score = solution === undefined ? undefined : scoreOf(runner, lesson, solution)
-  return [
-    ...(isOver ? ["done"] : next === undefined ? [] : [`at ${formatStepName(next)}`]),
-    ...(score === undefined
-      ? []
-      : [`${formatScore(score)}${isBetterScore(parOf(runner, lesson), score) ? "" : ": par"}`]),
-  ].join(", ")
+  const parts: string[] = []
+  if (isOver) parts.push("done")
+  else if (next !== undefined) parts.push(`at ${formatStepName(next)}`)
+  if (score !== undefined)
+    parts.push(`${formatScore(score)}${isBetterScore(parOf(runner, lesson), score) ? "" : ": par"}`)
+  return parts.join(", ")
 }
 
 /** The time spent on a lesson, or "" if it is under 1 s. */
-export const formatTimeSpent = ({ seconds }: LessonProgress): string =>
-  seconds < 1 ? "" : seconds < 60 ? `${Math.round(seconds)} s` : `${Math.round(seconds / 60)} min`
+export const formatTimeSpent = ({ seconds }: LessonProgress): string => {
+  if (seconds < 1) return ""
+  return seconds < 60 ? `${Math.round(seconds)} s` : `${Math.round(seconds / 60)} min`
+}
 
 type Lines = readonly string[]
 

@@ -215,7 +215,8 @@ export const checkMatrixRow = (
         const violation = violations.get(invariant)
         const times = exercised.get(invariant) ?? 0
         const isPass = expected !== "undeclared" && isTested(invariant) && !unfinished.has(invariant)
-        const observed = violation !== undefined ? "violated" : isPass ? "holds" : "unknown"
+        const withoutViolation = isPass ? "holds" : "unknown"
+        const observed = violation === undefined ? withoutViolation : "violated"
         const input = violation && shorter(violation, invariant)
         return {
           ...cell,

@@ -145,8 +145,10 @@ const sumCounts = <Name extends string>(
  * Whether `a` is closer to a violation than `b`. The order is total, so the result does not depend on the order of the
  * chunks.
  */
-const isNearer = (a: SafetyMargin, b: SafetyMargin): boolean =>
-  a.value !== b.value ? a.value < b.value : a.at !== b.at ? a.at < b.at : a.what < b.what
+const isNearer = (a: SafetyMargin, b: SafetyMargin): boolean => {
+  if (a.value !== b.value) return a.value < b.value
+  return a.at !== b.at ? a.at < b.at : a.what < b.what
+}
 
 const nearestOf = (
   left: Readonly<Record<string, SafetyMargin>>,
@@ -439,10 +441,11 @@ export interface CheckedRun {
   readonly violated?: string
 }
 
-const outcomeOf = ({ tally: { exercised, verdicts }, findings: [finding] }: SweepResult) =>
-  finding?._tag === "violation"
-    ? ({ exercised, verdict: "violated", violated: finding.invariant } as const)
-    : ({ exercised, verdict: finding ? "error" : verdicts.holds > 0 ? "holds" : "unknown" } as const)
+const outcomeOf = ({ tally: { exercised, verdicts }, findings: [finding] }: SweepResult) => {
+  if (finding?._tag === "violation") return { exercised, verdict: "violated", violated: finding.invariant } as const
+  if (finding !== undefined) return { exercised, verdict: "error" } as const
+  return { exercised, verdict: verdicts.holds > 0 ? "holds" : "unknown" } as const
+}
 
 export interface SweepOptions extends BatchOptions {
   /** Continues after a finding. */

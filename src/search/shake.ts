@@ -110,6 +110,11 @@ export const shrinkFound = (
   })
 }
 
+const verdictOfSearch = (hasFindings: boolean, isConclusive: boolean) => {
+  if (hasFindings) return "violated"
+  return isConclusive ? "holds" : "unknown"
+}
+
 /** Builds the result of a batch from its tally, its findings in the order of the runs, and its shrunk violations. */
 export const toShakeResult = (
   scenario: Scenario,
@@ -132,7 +137,7 @@ export const toShakeResult = (
   const inconclusive = findings.length > 0 ? undefined : whyInconclusive(scenario, tally, options.invariant)
   return {
     ...tally,
-    verdict: findings.length > 0 ? "violated" : inconclusive === undefined ? "holds" : "unknown",
+    verdict: verdictOfSearch(findings.length > 0, inconclusive === undefined),
     ...(inconclusive !== undefined && { inconclusive }),
     violations: violations.map((each) => ({
       ...each,

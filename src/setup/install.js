@@ -47,11 +47,9 @@ const install = async () => {
   const { npm_execpath: npm = "" } = process.env
   const options = { cwd: root, stdio: ["inherit", 2, 2] }
   // On Windows, `npm` is a batch file, which only a shell can start.
-  const child = npm.endsWith("npm-cli.js")
-    ? spawn(process.execPath, [npm, "ci"], options)
-    : process.platform === "win32"
-      ? spawn("npm ci", { ...options, shell: true })
-      : spawn("npm", ["ci"], options)
+  const spawnFromPath = () =>
+    process.platform === "win32" ? spawn("npm ci", { ...options, shell: true }) : spawn("npm", ["ci"], options)
+  const child = npm.endsWith("npm-cli.js") ? spawn(process.execPath, [npm, "ci"], options) : spawnFromPath()
   // Kill npm on a signal. Otherwise it keeps running for a while, and interferes with the next install.
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"]
   const kill = () => child.kill("SIGKILL")

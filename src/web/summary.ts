@@ -19,8 +19,10 @@ export const formatVerdict = ({ violation, result }: Pick<Film, "violation" | "r
 }
 
 /** The CSS class of a verdict. A run that is unfinished, or that an error ended, is never "ok". */
-export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "result">): "bad" | "ok" | "dim" =>
-  violation !== undefined || result?.verdict === "violated" ? "bad" : result?.verdict === "holds" ? "ok" : "dim"
+export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "result">): "bad" | "ok" | "dim" => {
+  if (violation !== undefined || result?.verdict === "violated") return "bad"
+  return result?.verdict === "holds" ? "ok" : "dim"
+}
 
 /** The design choices of a run that differ from the defaults, as `choice=value` pairs. */
 export const formatDesign = (scenario: Scenario, input: Pick<Input, "design" | "size">): string => {

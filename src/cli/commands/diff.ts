@@ -40,7 +40,8 @@ export const diff = Command.make(
     yield* Console.log(json ? JSON.stringify(diffJson(difference)) : formatDiff(difference, { ascii }).join("\n"))
     // If a run was stopped early, equal traces do not prove that the runs are identical.
     const isWhole = first.outcome !== "stopped" && second.outcome !== "stopped"
-    yield* exitWith(!difference.same ? 1 : isWhole ? 0 : 2)
+    const codeIfSame = isWhole ? 0 : 2
+    yield* exitWith(difference.same ? codeIfSame : 1)
   }),
 ).pipe(
   Command.withDescription("Compare two runs and show where they diverge"),

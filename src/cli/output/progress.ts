@@ -46,16 +46,18 @@ export const formatProgress = (
       : (millis / (tally.runs - resumedRuns)) * (of - tally.runs),
     until === undefined ? Number.POSITIVE_INFINITY : until - millis,
   )
+  const coverage = (): readonly string[] => {
+    if (untested.length > 0) return [`not checked yet: ${untested.join(", ")}`]
+    return leastChecked === undefined
+      ? []
+      : [`least checked: ${leastChecked} (${tally.exercised[leastChecked] ?? 0} runs)`]
+  }
   return [
     `${tally.runs}${of === undefined ? "" : ` of ${of}`} runs`,
     `${Math.round(((tally.runs - resumedRuns) / Math.max(1, millis)) * 1000)}/s`,
     left === Number.POSITIVE_INFINITY ? formatClock(millis) : `${formatClock(Math.max(0, left))} left`,
     progress.findings > 0 ? `${progress.findings} to report` : "no violation so far",
-    ...(untested.length > 0
-      ? [`not checked yet: ${untested.join(", ")}`]
-      : leastChecked === undefined
-        ? []
-        : [`least checked: ${leastChecked} (${tally.exercised[leastChecked] ?? 0} runs)`]),
+    ...coverage(),
   ].join(" · ")
 }
 

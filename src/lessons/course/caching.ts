@@ -97,12 +97,10 @@ export const coldCache: Lesson = {
       reveal: { at: "59s", marks: "441 of 1050 requests" },
       measure: readMetric(
         "late until",
-        (seconds) =>
-          seconds < 1
-            ? "no response is late"
-            : seconds < 60
-              ? `responses are late until ${Math.round(seconds)} s`
-              : "responses stay late",
+        (seconds) => {
+          if (seconds < 1) return "no response is late"
+          return seconds < 60 ? `responses are late until ${Math.round(seconds)} s` : "responses stay late"
+        },
         10,
       ),
       answers: [

@@ -137,11 +137,8 @@ export const formatDesign = (
     ...paragraph(reason ?? system.invariants.find((each) => each.name === name)?.description ?? "", width, 6),
   ]
   const { command, scenario } = exampleOf(scenarios, system, { [choice]: value })
-  const verdict = isDefault
-    ? "the default design"
-    : violatedBy(declared).length > 0
-      ? "a flawed design"
-      : "a correct alternative"
+  const alternative = violatedBy(declared).length > 0 ? "a flawed design" : "a correct alternative"
+  const verdict = isDefault ? "the default design" : alternative
   const answer = (value: string, label: string) =>
     paragraph(`${label}: ${question.values[value]?.description}`, width, 2)
   const main = declared.breaks.length > 0 ? declared.breaks : violatedBy(declared)

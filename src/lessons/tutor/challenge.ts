@@ -204,12 +204,14 @@ export class ChallengeStep implements StepHandler {
     const { lesson, runner } = this.#context
     const [faults, attempt, best, par] = [this.#faults, this.#attempt, this.#score, parOf(runner, lesson)]
     const score = attempt?.score ?? scoreOfFaults(faults)
-    const verdict = this.#grade === undefined ? "" : attempt?.isMet === true ? "  ✔ reached" : "  ✗ not reached"
+    const graded = attempt?.isMet === true ? "  ✔ reached" : "  ✗ not reached"
+    const verdict = this.#grade === undefined ? "" : graded
     const record = best === undefined || this.#best === attempt?.solution ? "" : `; your best: ${formatScore(best)}`
+    const lookIfUnmet = verdict === "" ? "dim" : "warn"
     return {
       lead: this.#isShown ? "Run" : "You",
       text: `${faults.length === 0 ? "nothing yet" : formatScore(score)}${verdict}  (par: ${formatScore(par)}${record})`,
-      look: attempt?.isMet === true ? "ok" : verdict === "" ? "dim" : "warn",
+      look: attempt?.isMet === true ? "ok" : lookIfUnmet,
     }
   }
 

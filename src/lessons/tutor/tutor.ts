@@ -116,7 +116,8 @@ export class Tutor {
   /** Ends the current step without a key, and records what the learner typed, if anything. Skipping a choice also skips its result. */
   finishStep(given: Submission = {}): void {
     const { step } = this
-    this.#goOn(step === "predict" ? "watch" : step === "repair it" ? "verify" : step, given)
+    if (step === "predict") this.#goOn("watch", given)
+    else this.#goOn(step === "repair it" ? "verify" : step, given)
   }
 
   #goOn(step: LessonStep, typed?: Submission): void {

@@ -140,8 +140,10 @@ const split = (code: string) => {
 
 const isIdentifier = (name: string): boolean => /^[A-Z_$][\w$]*$/i.test(name)
 
-const accessOf = ({ from, name }: Reexport): string =>
-  `__import${from}${name === "*" ? "" : isIdentifier(name) ? `.${name}` : `[${JSON.stringify(name)}]`}`
+const accessOf = ({ from, name }: Reexport): string => {
+  if (name === "*") return `__import${from}`
+  return isIdentifier(name) ? `__import${from}.${name}` : `__import${from}[${JSON.stringify(name)}]`
+}
 
 /** Matches the helpers that esbuild puts first. A cycle of imports can call a module's functions before its body has run. */
 const helpers = /^(?:\nvar __\w+ = (?:Object\.[\w.]+;|\[".*|\([\w, ]*\) => .*(?:\n[ }].*)*))*/

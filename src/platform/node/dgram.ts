@@ -287,8 +287,11 @@ export const simulatedDnsPromises = {
 
 const lookupWithCallback = (host: string, ...args: readonly unknown[]): void => {
   const found = lookup(host, args[0])
-  const results =
-    found instanceof Error ? [found] : Array.isArray(found) ? [null, found] : [null, found.address, found.family]
+  const callbackArguments = () => {
+    if (found instanceof Error) return [found]
+    return Array.isArray(found) ? [null, found] : [null, found.address, found.family]
+  }
+  const results = callbackArguments()
   setImmediate(() => callbackIn(args)?.(...results))
 }
 

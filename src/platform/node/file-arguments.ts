@@ -46,9 +46,13 @@ export const integerOf = (value: unknown, name: string, min = 0, max = Number.MA
 
 export const descriptorOf = (value: unknown): number => integerOf(value, "fd", 0, 2 ** 31 - 1)
 
+const decodedPath = (value: unknown): unknown => {
+  if (value instanceof URL) return posixUrl.fileURLToPath(value)
+  return value instanceof Uint8Array ? `${Buffer.from(value)}` : value
+}
+
 export const pathOf = (value: unknown): string => {
-  const path =
-    value instanceof URL ? posixUrl.fileURLToPath(value) : value instanceof Uint8Array ? `${Buffer.from(value)}` : value
+  const path = decodedPath(value)
   if (typeof path !== "string") return invalid("ERR_INVALID_ARG_TYPE", "path", value)
   return path.includes("\0") ? invalid("ERR_INVALID_ARG_VALUE", "path", value) : withSlashes(path)
 }
@@ -117,10 +121,15 @@ export const rangeOf = (
   return [buffer.subarray(from, from + count), positionOf(position)]
 }
 
+const dateOrSecondsInMillis = (time: unknown): number => {
+  if (time instanceof Date) return time.getTime()
+  return typeof time === "number" ? time * 1000 : Number.NaN
+}
+
 /** Converts a `Date`, or seconds since 1970, to microseconds since the start of the run. */
 export const microsOf = (time: unknown): number => {
   const seconds = typeof time === "string" ? Number(time) : time
-  const millis = seconds instanceof Date ? seconds.getTime() : typeof seconds === "number" ? seconds * 1000 : Number.NaN
+  const millis = dateOrSecondsInMillis(seconds)
   return Number.isFinite(millis)
     ? Math.round((millis - epochMillis) * 1000)
     : invalid("ERR_INVALID_ARG_TYPE", "time", time)

@@ -283,7 +283,8 @@ export const fileCalls = (system: SystemCalls, isSync: boolean) => {
     },
     *rm(given, options) {
       const [path, { force, recursive }] = [pathOf(given), optionsOf(options)]
-      const stats = yield* ignoring(force ? (isSync && recursive ? absent : ["ENOENT"]) : [], stat("lstat", path))
+      const ignoredByForce = isSync && recursive ? absent : ["ENOENT"]
+      const stats = yield* ignoring(force ? ignoredByForce : [], stat("lstat", path))
       if (stats?.isDirectory() && !recursive) throw usageError("ERR_FS_EISDIR", "Path is a directory", "rm", path)
       if (stats !== undefined) yield* ignoring(["ENOENT"], removeAll(path, stats.isDirectory()))
     },

@@ -196,7 +196,10 @@ export const simulatedFs = (os: OperatingSystem) => {
 
   for (const [name, call] of Object.entries<FileCall>(calls)) {
     const fields = transfers[name]
-    const valuesOf = (result: unknown) => (fields ? (result as unknown[]) : result === undefined ? [] : [result])
+    const valuesOf = (result: unknown) => {
+      if (fields) return result as unknown[]
+      return result === undefined ? [] : [result]
+    }
     const now = (...args: unknown[]) => valuesOf(runNow(system, (syncCalls[name] as FileCall)(...args)))[0]
     const later = (...args: unknown[]) => {
       const callback = callbackIn(args)

@@ -136,7 +136,8 @@ export class OperatingSystem {
   /** The addresses of this node and of a peer, if one of them has sent to `destination`. */
   endsOf(peer: string, destination: string, isSender: boolean): readonly [local: string, remote: string] {
     const source = destination.startsWith("127.") ? "127.0.0.1" : destination
-    const from = peer === this.network.self ? source : isSender ? this.address : this.network.addressOf(peer)
+    const addressOfSender = () => (isSender ? this.address : this.network.addressOf(peer))
+    const from = peer === this.network.self ? source : addressOfSender()
     return isSender ? [from, destination] : [destination, from]
   }
 

@@ -76,13 +76,19 @@ const copyDrives = (directory: Directory): void => {
   }
 }
 
+/** The class that simulates an entry of a folder. A socket or a device has none. */
+const classOf = (type: { isDirectory(): boolean; isFile(): boolean }) => {
+  if (type.isDirectory()) return Directory
+  return type.isFile() ? Inode : undefined
+}
+
 const copyEntries = (directory: Directory, { path, trail }: Origin): void => {
   for (const entry of readdirSync(trail[0], { withFileTypes: true })) {
     const file = join(trail[0], entry.name)
     const target = entry.isSymbolicLink() ? follow(file) : { source: file, type: entry }
     // A link to a directory on the trail would make the tree infinite.
     if (target === undefined || trail.includes(target.source)) continue
-    const Class = target.type.isDirectory() ? Directory : target.type.isFile() ? Inode : undefined
+    const Class = classOf(target.type)
     const origin: Origin = { path: `${path}/${entry.name}`, trail: [target.source, ...trail] }
     if (Class !== undefined) origins.set(install(directory, entry.name, Class, origin.path), origin)
   }

@@ -83,8 +83,10 @@ const manifests = new Map<string, Manifest>()
 /** The nearest package.json above a file. */
 export const manifestOf = (file: string): Manifest => {
   const [folder, parent] = [dirname(file), dirname(dirname(file))]
-  const read = (path: string): Manifest =>
-    existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : parent === folder ? {} : manifestOf(folder)
+  const read = (path: string): Manifest => {
+    if (existsSync(path)) return JSON.parse(readFileSync(path, "utf8"))
+    return parent === folder ? {} : manifestOf(folder)
+  }
   const manifest = manifests.get(folder) ?? read(join(folder, "package.json"))
   manifests.set(folder, manifest)
   return manifest

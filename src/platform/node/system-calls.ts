@@ -98,7 +98,9 @@ export class SystemCalls {
       note: (what, value) => {
         const { path, how } = value
         const isSync = what === "sync" && how === undefined
-        const text = what === "write" ? this.#describe(path, how) : isSync ? `fsync ${path}` : value.text
+        let { text } = value
+        if (what === "write") text = this.#describe(path, how)
+        if (isSync) text = `fsync ${path}`
         host.note(what, text === undefined ? value : { ...value, text: label + text })
       },
     })

@@ -57,6 +57,12 @@ export const isAllowedInScripts = (name: string): boolean =>
 export const isStateless = (name: string): boolean =>
   onData.has(name) || evaluating.has(name) || (inLua.has(name) && !blocking.has(name))
 
+/** The number of values that follow an option of XREAD or XREADGROUP. */
+const valueCountOf = (option: string): number => {
+  if (option === "group") return 2
+  return option === "noack" || option === "streams" ? 0 : 1
+}
+
 /** The positions of the options of XREAD or XREADGROUP by their names, and the keys of its streams. */
 export const streamOptionsOf = (command: Command) => {
   const options = new Map<string, number>()
@@ -64,7 +70,7 @@ export const streamOptionsOf = (command: Command) => {
   for (let word = ""; at < command.length && word !== "streams"; ) {
     word = command[at]?.toLowerCase() ?? ""
     options.set(word, at)
-    at += word === "group" ? 3 : word === "noack" || word === "streams" ? 1 : 2
+    at += 1 + valueCountOf(word)
   }
   return { options, keys: command.slice(at, (at + command.length) / 2) }
 }
@@ -90,11 +96,8 @@ export const refusedIn = (name: string, command: Command): string | undefined =>
 export const timeoutOf = (name: string, command: Command) => {
   if (!blocking.has(name)) return undefined
   const isStream = name.startsWith("x")
-  const before = isStream
-    ? streamOptionsOf(command).options.get("block")
-    : name.endsWith("mpop")
-      ? 0
-      : command.length - 2
+  const beforeInPop = name.endsWith("mpop") ? 0 : command.length - 2
+  const before = isStream ? streamOptionsOf(command).options.get("block") : beforeInPop
   if (before === undefined) return undefined
   const text = command[before + 1] ?? ""
   const isUsual = (isStream ? /^(0|[1-9]\d{0,17})$/ : /^(\d{1,15}(\.\d*)?|\.\d+)(e-?\d)?$/).test(text)

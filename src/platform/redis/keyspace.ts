@@ -65,12 +65,11 @@ const commandsIn = (log: string): readonly Command[] =>
 const isBracket = ([name = ""]: Command): boolean => /^(multi|exec)$/i.test(name)
 
 /** The position of the real deadline in a write, or 0. */
-const deadlineIn = (write: Command): number =>
-  /^pexpireat$/i.test(write[0] ?? "")
-    ? 2
-    : /^set$/i.test(write[0] ?? "")
-      ? write.findLastIndex((word, nth) => nth > 2 && /^pxat$/i.test(word)) + 1
-      : 0
+const deadlineIn = (write: Command): number => {
+  const name = write[0]?.toLowerCase()
+  if (name === "pexpireat") return 2
+  return name === "set" ? write.findLastIndex((word, nth) => nth > 2 && /^pxat$/i.test(word)) + 1 : 0
+}
 
 export class Keyspace extends Stepper {
   readonly server: RedisServer
@@ -157,7 +156,8 @@ export class Keyspace extends Stepper {
       if (at === 2) return `PEXPIRE ${format(words[0])}${left}`
       // The later words of XCLAIM have a real time.
       const count = at === 0 ? 3 : 2
-      const rest = at > 0 ? ` PX${left}` : words.length > count ? " …" : ""
+      const ellipsis = words.length > count ? " …" : ""
+      const rest = at > 0 ? ` PX${left}` : ellipsis
       return `${format([name.toUpperCase(), ...words.slice(0, count)])}${rest}`
     })
   }

@@ -48,8 +48,10 @@ const isWords = (value: unknown): boolean =>
   value.every((word) => typeof word === "string" || typeof word === "number")
 
 const toCommand = (words: Words): Command => words.map((word) => toBytes(String(word)))
-const toJson = (value: RespValue): unknown =>
-  typeof value === "string" ? toText(value) : Array.isArray(value) ? value.map(toJson) : value
+const toJson = (value: RespValue): unknown => {
+  if (typeof value === "string") return toText(value)
+  return Array.isArray(value) ? value.map(toJson) : value
+}
 
 /** Executes a command of the node's definition. `where` names it in errors. */
 const query = (keyspace: Keyspace, where: string, command: Command): RespValue => {

@@ -137,7 +137,8 @@ export class RedisSession implements ClientInfo {
     else {
       this.#transaction = undefined
       if (name === "reset") this.protocol = 2
-      this.#execute(name, command, name === "exec" ? (queued ?? []) : name === "discard" && queued ? [["MULTI"]] : [])
+      if (name === "exec") this.#execute(name, command, queued ?? [])
+      else this.#execute(name, command, name === "discard" && queued ? [["MULTI"]] : [])
     }
   }
 

@@ -62,8 +62,8 @@ const load = (keyspace: Keyspace, script: string): string | Error => {
 
 const evaluate = (keyspace: Keyspace, name: string, [, given = "", keys = "", ...words]: Command): Step => {
   const script = name.startsWith("evalsha") ? keyspace.scripts.get(given.toLowerCase()) : given
-  const loaded =
-    script === undefined ? noScript : script === given ? load(keyspace, script) : keyspace.server.load(script)
+  const loadScript = (source: string) => (source === given ? load(keyspace, source) : keyspace.server.load(source))
+  const loaded = script === undefined ? noScript : loadScript(script)
   if (loaded instanceof Error) return constant(`-${loaded.message}\r\n`)
   // The context must not pass for a missing key.
   const context = Number(keys) > words.length ? [] : [keyspace.context()]

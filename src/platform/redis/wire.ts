@@ -67,7 +67,8 @@ export const sortPushes = (bytes: string, hasUnsubscribed: boolean): string => {
   for (const frame of framesOf(bytes)) {
     const [kind, , channel, message] = [frame.value].flat()
     const isConfirmation = hasUnsubscribed && String(kind).endsWith("unsubscribe")
-    const key = kind === "pmessage" ? `${channel} ${message}` : isConfirmation ? "" : undefined
+    const keyOfConfirmation = isConfirmation ? "" : undefined
+    const key = kind === "pmessage" ? `${channel} ${message}` : keyOfConfirmation
     if (key === undefined || key !== runs.at(-1)?.key) runs.push({ key, frames: [] })
     runs.at(-1)?.frames.push(frame)
   }

@@ -54,7 +54,10 @@ export const mergeDelays = (reduction: Reduction): void => {
       replacementsOf(target, group, input.calmAt).some((merged) =>
         reduction.tryCandidate({
           ...input,
-          faults: input.faults.flatMap((fault) => (fault === group[0] ? merged : group.includes(fault) ? [] : fault)),
+          faults: input.faults.flatMap((fault) => {
+            if (fault === group[0]) return merged
+            return group.includes(fault) ? [] : fault
+          }),
         }),
       ),
     )

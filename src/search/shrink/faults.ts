@@ -57,6 +57,9 @@ export const simplifyFaults = (reduction: Reduction): void => {
   }
 }
 
+/** By kind of target: the indexes of its lists of nodes. */
+const listsOfTarget: Readonly<Record<string, readonly number[]>> = { groups: [0, 1], nodes: [0] }
+
 /** Removes nodes from each partition, and from each fault on a list of nodes. It removes halves first, so a large group needs few runs. */
 export const narrowGroups = (reduction: Reduction): void => {
   const { nodes } = clusterOf(reduction)
@@ -65,7 +68,7 @@ export const narrowGroups = (reduction: Reduction): void => {
     const sidesOf = ({ target }: Fault) =>
       targetKind === "nodes" ? [nodesOf(target, nodes)] : (groupsOf(target) ?? [])
     const current = () => reduction.smallest.faults.find((each) => each.id === id) as Fault
-    for (const side of targetKind === "groups" ? [0, 1] : targetKind === "nodes" ? [0] : []) {
+    for (const side of listsOfTarget[targetKind] ?? []) {
       const tryWith = (members: readonly string[]): boolean => {
         const sides = sidesOf(current()).map((each, nth) => (nth === side ? members : each).join("+"))
         const faults = reduction.smallest.faults.map((each) =>
@@ -102,7 +105,10 @@ export const mergeIntoOutages = (reduction: Reduction): void => {
     const at = Math.min(...group.map((fault) => fault.at))
     const end = Math.max(...group.map((fault) => endOf(fault, input.calmAt)))
     const merged = { id: first.id, ...outage, at, for: end - at }
-    const faults = input.faults.flatMap((fault) => (fault === first ? merged : group.includes(fault) ? [] : fault))
+    const faults = input.faults.flatMap((fault) => {
+      if (fault === first) return merged
+      return group.includes(fault) ? [] : fault
+    })
     return reduction.tryCandidate({ ...input, faults })
   }
   const once = (): boolean => {
@@ -144,7 +150,10 @@ export const removeAndSwapNodes = (reduction: Reduction): void => {
   const nodes = [...new Set(input.faults.flatMap((fault) => affectedNodes(fault, cluster)))].slice(0, maxSwapped)
   const end = input.calmAt === input.until && { calmAt: input.until + extraTime, until: input.until + extraTime }
   const trySwap = (a: string, b: string): boolean => {
-    const swap = (name: string) => (name === a ? b : name === b ? a : name)
+    const swap = (name: string) => {
+      if (name === a) return b
+      return name === b ? a : name
+    }
     const swapIn = (target: string) => target.split(/(->|[|+#])/).map(swap)
     const faults = rest.map((fault) => ({ ...fault, target: swapIn(fault.target).join("") }))
     return reduction.tryCandidate({ ...input, ...end, faults })

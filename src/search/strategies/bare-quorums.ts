@@ -72,7 +72,8 @@ export const bareQuorums = (run: Run, prng: Prng, calls: readonly Operation[]): 
       const node = run.nodeInfos[entry.node]
       if (node?.client === false && at > injectedAt) {
         const weight = isOfCall ? 1 : rarity / 4
-        const restartWeight = isResponse ? weight : kind === Kind.send || kind === Kind.sync ? weight / 10 : 0
+        const minorWeight = kind === Kind.send || kind === Kind.sync ? weight / 10 : 0
+        const restartWeight = isResponse ? weight : minorWeight
         if (rule.restarts && prng.chance(restartChance * restartWeight)) toRestart ??= node.id
         if (kind === Kind.write && !stalls.has(node.id) && prng.chance(stallChance * weight)) toStall ??= node.id
       }

@@ -170,6 +170,12 @@ const roundRobinByClass = (points: readonly InjectionPoint[]): readonly Injectio
   return rounds.flat()
 }
 
+/** The kind of fault of which a composite one consists. */
+const mainKindOf = <Kind extends string>(kind: Kind | "blackout" | "burst") => {
+  if (kind === "blackout") return "bounce"
+  return kind === "burst" ? "crash" : kind
+}
+
 /**
  * The faults for each run of an exhaustive search, given an input without faults. `after` keeps only those that follow
  * a matching step.
@@ -181,7 +187,7 @@ export const exhaustiveFaults = (
   after = "",
 ): readonly InjectionPoint["faults"][] => {
   const { excluded = [] } = scenario.faultLimits ?? {}
-  const main = kind === "blackout" ? "bounce" : kind === "burst" ? "crash" : kind
+  const main = mainKindOf(kind)
   if (excluded.includes(main))
     throw new DefinitionError(`${scenario.name}: a search of every ${kind} needs ${main} faults, but they are excluded`)
   const recorded = run(scenario, faultFree, { digest: false, metrics: false })

@@ -61,7 +61,8 @@ export const interruptions = (run: Run, prng: Prng, calls: readonly Operation[])
       const step = owner ? `${typeNameOf(owner.operation.call)} ${++owner.responses}` : `${client.role} ${server.role}`
       // Half of the calls pass a new step, so that later steps are reached too. No lock protects a single read, so few pass that.
       const isPreferred = owner === undefined || place === "after a single read"
-      if (!prng.chance(tried.has(step) ? 0.1 : isPreferred ? 0.9 : 0.5)) return false
+      const chanceIfNew = isPreferred ? 0.9 : 0.5
+      if (!prng.chance(tried.has(step) ? 0.1 : chanceIfNew)) return false
       tried.add(step)
       if (owner !== undefined && !prng.chance(abortShare)) {
         const types = byClass(prng.shuffle(calls).map((each) => [typeNameOf(each.call), each]))

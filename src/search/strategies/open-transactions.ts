@@ -76,11 +76,11 @@ export const followStatements = (run: Run) => {
     if (client === undefined || server === undefined) return undefined
     const text = segment.messages?.map(({ head }) => head).join("; ") ?? ""
     const { protocol, evicts } = servers.get(server.id) ?? {}
+    const placeInServer = protocol === "redis" ? placeInRedis : placeOf
+    const placeElsewhere = isResponse && !client.client ? "after a remote call" : undefined
     const place: Place | undefined = servers.has(server.id)
-      ? (protocol === "redis" ? placeInRedis : placeOf)(segment.id.replace(/'$/, ""), text, isResponse)
-      : isResponse && !client.client
-        ? "after a remote call"
-        : undefined
+      ? placeInServer(segment.id.replace(/'$/, ""), text, isResponse)
+      : placeElsewhere
     return place && { place, text, client, server, protocol, evicts }
   }
 }

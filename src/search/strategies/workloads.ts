@@ -38,12 +38,11 @@ const withDefaults = (
   const varied = variedIn(scenario, drawn)
   const size = Object.entries(scenario.system.parameters)
     .filter(([name]) => varied.includes(name))
-    .map(([name, each]) => [
-      name,
-      (each.isInterval ? (shortestIntervals ? each.min : drawn.size[name]) : choose(name, each.max, each.min)) ??
-        scenario.parameters[name] ??
-        each.default,
-    ])
+    .map(([name, each]) => {
+      const interval = shortestIntervals ? each.min : drawn.size[name]
+      const chosen = each.isInterval ? interval : choose(name, each.max, each.min)
+      return [name, chosen ?? scenario.parameters[name] ?? each.default]
+    })
   return { ...drawn, size: applyConstraints(scenario, { ...Object.fromEntries(size), ...scenario.fixed }, varied) }
 }
 
@@ -78,9 +77,10 @@ export const sparseWorkload = (scenario: Scenario, prng: Prng): Input => {
   const drawn = randomInput(scenario, prng)
   const names = variedIn(scenario, drawn)
   const extreme = prng.below(3) === 0 ? prng.pick(names) : undefined
-  const sized = withDefaults(scenario, drawn, (name, max) =>
-    name !== extreme ? sometimesDrawn(scenario, drawn, name, prng) : names.length > 1 ? max : drawn.size[name],
-  )
+  const sized = withDefaults(scenario, drawn, (name, max) => {
+    if (name !== extreme) return sometimesDrawn(scenario, drawn, name, prng)
+    return names.length > 1 ? max : drawn.size[name]
+  })
   return { ...sized, operations: drawn.operations.slice(0, maxOperations) }
 }
 

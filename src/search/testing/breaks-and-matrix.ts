@@ -120,15 +120,13 @@ export const matrix = (system: AnySystem, options: MatrixOptions = {}): Promise<
         const name = spellDesign(variant.design) || "the default"
         const { cells, defect } = checkMatrixRow(scenario, variant, { seed, runs: numRuns })
         if (defect !== undefined) return [`${name}: ${defect.line}${replaySuffix(scenario, defect.input)}`]
-        return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) =>
-          agrees
-            ? []
-            : declared === "can-break"
-              ? [`${name}: the token in counterexamples no longer violates ${invariant}`]
-              : [
-                  `${name}: ${invariant} is declared as ${declared}, but the result is ${observed} in ${runs} runs, ${exercised} of which checked it${replaySuffix(scenario, input)}`,
-                ],
-        )
+        return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) => {
+          if (agrees) return []
+          if (declared === "can-break") return [`${name}: the token in counterexamples no longer violates ${invariant}`]
+          return [
+            `${name}: ${invariant} is declared as ${declared}, but the result is ${observed} in ${runs} runs, ${exercised} of which checked it${replaySuffix(scenario, input)}`,
+          ]
+        })
       })
       if (wrong.length > 0)
         throw new Error([`${system.name}: some designs do not behave as declared`, ...wrong].join("\n"))

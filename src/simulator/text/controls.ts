@@ -6,7 +6,8 @@ const controls = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu
 const symbolOf = (char: string): string => {
   if (char === "\n") return "⏎"
   const code = char.charCodeAt(0)
-  return code < 0x20 ? String.fromCharCode(0x2400 + code) : code === 0x7f ? "␡" : "�"
+  if (code < 0x20) return String.fromCharCode(0x2400 + code)
+  return code === 0x7f ? "␡" : "�"
 }
 
 /**

@@ -207,8 +207,10 @@ export const isOutage = (fault: Fault): boolean => {
 }
 
 /** The time at which a fault ends, in microseconds. `calmAt` is the start of the recovery phase. */
-export const endOf = (fault: Fault, calmAt: number): number =>
-  faultShape(fault.kind).instant ? fault.at : fault.for === undefined ? calmAt : fault.at + fault.for
+export const endOf = (fault: Fault, calmAt: number): number => {
+  if (faultShape(fault.kind).instant) return fault.at
+  return fault.for === undefined ? calmAt : fault.at + fault.for
+}
 
 /** How long a `late` fault delays its message, in microseconds; 0 for other kinds. It has no duration, but has an effect for that long. */
 export const messageDelayOf = ({ kind, value = 0 }: Fault): number => (delaysOneMessage(kind) ? value : 0)

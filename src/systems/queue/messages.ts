@@ -100,8 +100,10 @@ export const messageStates = ["ready", "leased", "delayed", "done", "dead", "dro
 export type MessageState = (typeof messageStates)[number]
 
 /** Formats a state for a sentence such as "m1 is being processed". */
-export const formatState = (state: MessageState): string =>
-  state === "leased" ? "being processed" : state === "dead" ? "a dead letter" : state
+export const formatState = (state: MessageState): string => {
+  if (state === "leased") return "being processed"
+  return state === "dead" ? "a dead letter" : state
+}
 
 /** A broker has added a message to its topic. */
 export const Enqueued = Schema.TaggedStruct("Enqueued", { id: Schema.String, op: Schema.String })

@@ -194,6 +194,7 @@ export class Guide {
     // Until the card is computed, and below it, there is only the takeaway.
     const isBrief = summary !== undefined || (step === "summary" && this.#summary.isWorking)
     const other = page === undefined && !isTextOnly && hint("tab", "next page")
+    const back = this.#page > 0 ? [hint("←", "back")] : []
     return {
       step,
       headline,
@@ -202,7 +203,7 @@ export class Guide {
       hints: [
         ...(this.#isInTalk || isBrief ? [hint("space", "continue")] : []),
         ...(isBrief ? [] : hints),
-        ...(other ? [other] : this.#page > 0 ? [hint("←", "back")] : []),
+        ...(other ? [other] : back),
         hint("q", "quit"),
       ],
       isTextOnly,

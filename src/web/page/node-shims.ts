@@ -126,12 +126,11 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 /** The subset of `Buffer` that encoding a token needs. */
 export const Buffer = {
-  from: (of: string | Uint8Array | readonly number[], as?: string): Uint8Array =>
-    typeof of !== "string"
-      ? Bytes.from(of)
-      : as === "base64url"
-        ? Bytes.from(atob(of.replaceAll("-", "+").replaceAll("_", "/")), (each) => each.charCodeAt(0))
-        : Bytes.from(bytesOf(of)),
+  from: (of: string | Uint8Array | readonly number[], as?: string): Uint8Array => {
+    if (typeof of !== "string") return Bytes.from(of)
+    if (as !== "base64url") return Bytes.from(bytesOf(of))
+    return Bytes.from(atob(of.replaceAll("-", "+").replaceAll("_", "/")), (each) => each.charCodeAt(0))
+  },
   alloc: (size: number): Uint8Array => Bytes.from(Array<number>(size).fill(0)),
   byteLength: (text: string): number => bytesOf(text).length,
 }

@@ -21,8 +21,10 @@ const isoDateTime = /^[+-]?\d{4,6}-\d\d-\d\dT[\d:.]+$/i
 const hasZone = /\d:\d\d.*(?:z|[+-]\d)|\b(?:UTC?|GMT|[ECMP][SD]T)\b/i
 
 /** Adds UTC to a date string that JavaScript would parse as local time. */
-const zoned = (text: string): string =>
-  isoDateTime.test(text) ? `${text}Z` : isoDate.test(text) || hasZone.test(text) ? text : `${text} UTC`
+const zoned = (text: string): string => {
+  if (isoDateTime.test(text)) return `${text}Z`
+  return isoDate.test(text) || hasZone.test(text) ? text : `${text} UTC`
+}
 
 const { parse, UTC } = Date
 

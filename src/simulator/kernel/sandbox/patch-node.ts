@@ -198,7 +198,8 @@ const wrapModules = (): void => {
     const module = withoutWarning(() => load(`node:${name}`))
     const close = (owner: Owner, key: string) => {
       const hasCallback = (name === "fs" || name === "dns") && !key.includes("watch")
-      const refusal = name.endsWith("/promises") ? refusingAsync : hasCallback ? refusingWithCallback : refusing
+      const withoutPromise = hasCallback ? refusingWithCallback : refusing
+      const refusal = name.endsWith("/promises") ? refusingAsync : withoutPromise
       const hint = owner !== module && name !== "child_process" ? realClassHint : plainNodeHint
       const refused: BuiltinReplacement = (...call) =>
         refusal(`${key} of node:${name}`, runningRuntime() === undefined ? instead : hint)(...call)

@@ -90,7 +90,9 @@ const signPss = (digest: Buffer, hash: string, key: KeyObject, saltLength = -2):
   const { privateEncrypt, constants } = nodeCrypto()
   const bits = bitsOf(key) - 1
   const room = Math.ceil(bits / 8) - digest.length - 2
-  const salt = seededBytes(saltLength >= 0 ? saltLength : saltLength === -1 ? digest.length : room)
+  // A negative length is a constant: -1 means that of the digest, and the others mean the most that fits.
+  const impliedLength = saltLength === -1 ? digest.length : room
+  const salt = seededBytes(saltLength >= 0 ? saltLength : impliedLength)
   const salted = digestOf(hash, Buffer.alloc(8), digest, salt)
   const block = masked(Buffer.concat([Buffer.alloc(room - salt.length), Buffer.of(1), salt]), salted, hash)
   const encoded = BigInt.asUintN(bits, numberOf(Buffer.concat([block, salted, Buffer.of(0xbc)])))

@@ -211,8 +211,10 @@ const immediate = (task: Task, ...args: readonly unknown[]) => {
 const [realNextTick, realQueueMicrotask] = [process.nextTick, queueMicrotask]
 
 /** Node raises a timeout to at least 1 ms and drops its fraction, so timeouts run after immediates. */
-const delayOf = (millis: number): number =>
-  runningRuntime() === undefined ? millis : millis >= 1 && millis < 2 ** 31 ? Math.trunc(millis) : 1
+const delayOf = (millis: number): number => {
+  if (runningRuntime() === undefined) return millis
+  return millis >= 1 && millis < 2 ** 31 ? Math.trunc(millis) : 1
+}
 
 export const timers = {
   // The kernel drains Node's own queues after each event, so plain Node programs get the same task order as in production.

@@ -60,7 +60,7 @@ const indeterminateErrors = new Set(["Unknown", "CallTimeout", "TimeoutError"])
 const failureOutcome = (error: unknown): Effect.Effect<Outcome> =>
   Effect.withFiber((fiber) => {
     const { _tag: tag = "", reason } = (error ?? {}) as { readonly _tag?: string; readonly reason?: unknown }
-    const message = typeof reason === "string" ? reason : tag === "" ? formatReason(error) : tag
+    const message = typeof reason === "string" ? reason : tag || formatReason(error)
     const isUnknown = fiber.getRef(CurrentCause).pendingRequests > 0 || indeterminateErrors.has(tag)
     return Effect.succeed(isUnknown ? unknown(tag === "CallTimeout" ? "no answer in time" : message) : refused(message))
   })

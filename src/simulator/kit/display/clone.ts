@@ -10,7 +10,9 @@ export const clone = <A>(root: A, size = { values: 0 }): A => {
     if (value instanceof Date || ArrayBuffer.isView(value)) return structuredClone(value)
     const known = copies.get(value)
     if (known !== undefined) return known
-    const collection = value instanceof Map ? new Map() : value instanceof Set ? new Set() : undefined
+    let collection: Map<unknown, unknown> | Set<unknown> | undefined
+    if (value instanceof Map) collection = new Map()
+    if (value instanceof Set) collection = new Set()
     const copy = collection ?? (Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value)))
     copies.set(value, copy)
     return copy

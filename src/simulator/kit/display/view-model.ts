@@ -260,8 +260,9 @@ class StatePicture implements ClusterViewModel {
     const all = [...(this.#collections.get(index)?.values() ?? [])]
     // The system's own views replace the automatic ones.
     const custom = all.filter(({ name }) => Object.hasOwn(this.#spec.views, name))
+    const roleWithoutTerm = this.#followers.has(index) ? "follower" : ""
     return {
-      role: term !== undefined ? "leader" : this.#followers.has(index) ? "follower" : "",
+      role: term !== undefined ? "leader" : roleWithoutTerm,
       isLeader: term !== undefined,
       holds: (custom.length > 0 ? custom : all).map(({ shown }) => shown),
     }

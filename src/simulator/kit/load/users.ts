@@ -122,7 +122,8 @@ export const users = Effect.fnUntraced(function* <R>({
     const isProbe = isOpen && first > 0 && now() >= probesAt
     // Reject other requests until the probe's result is known, which is after its timeout.
     if (isProbe) probesAt = Number.POSITIVE_INFINITY
-    const sent = isProbe ? [1] : isOpen ? [] : [first, ...due]
+    const admitted = isOpen ? [] : [first, ...due]
+    const sent = isProbe ? [1] : admitted
     const size = sent.reduce<number>((sum, each = 0) => sum + each, 0)
     const again = isOpen ? 0 : size - first
     yield* record(Attempts, { first: size - again, again })

@@ -247,7 +247,8 @@ export const checkFault = (fault: Fault, world: FaultTargets): string | undefine
   const where = `in ${quote(formatFault(fault))}`
   // A client has no disk or clock of its own, and is never restarted.
   const onNodes = family !== "network" && targetKind !== "region"
-  const known = targetKind === "region" ? world.regions : onNodes ? world.nodes : [...world.nodes, ...world.clients]
+  const members = onNodes ? world.nodes : [...world.nodes, ...world.clients]
+  const known = targetKind === "region" ? world.regions : members
   for (const name of namesIn(fault.target, targetKind) ?? []) {
     if (name === "*" || known.includes(name)) continue
     if (onNodes && world.clients.includes(name)) {
@@ -292,7 +293,8 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
   const slash = setting?.indexOf("/") ?? -1
   const bare = setting !== undefined && slash < 0
   const onlyMode = bare && (unit === "none" || modes.includes(setting))
-  const mode = onlyMode ? setting : slash < 0 ? undefined : setting?.slice(0, slash)
+  const beforeSlash = slash < 0 ? undefined : setting?.slice(0, slash)
+  const mode = onlyMode ? setting : beforeSlash
   const valueText = onlyMode ? undefined : setting?.slice(slash + 1)
   const value = valueText === undefined ? undefined : parseValue(valueText, unit)
   if (setting === "") return Result.fail(`missing value after = ${where}; ${like}`)
@@ -303,7 +305,8 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
   const [start = "", length, ...more] = rest.slice(when + 1).split("+")
   const at = parseTime(start)
   const duration = length === undefined ? undefined : parseTime(length)
-  const noTime = at === undefined ? start : length !== undefined && duration === undefined ? length : more[0]
+  const badAfterStart = length !== undefined && duration === undefined ? length : more[0]
+  const noTime = at === undefined ? start : badAfterStart
   if (at === undefined || noTime !== undefined) {
     return Result.fail(`${quote(noTime ?? "")} is not a valid time ${where}; write it like 2s, 1500ms or 250us`)
   }

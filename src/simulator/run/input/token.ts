@@ -134,7 +134,8 @@ const column = (names: readonly string[]): string | readonly string[] => {
 }
 const fromColumn = (names: unknown): unknown => {
   if (typeof names !== "string") return names ?? []
-  return names === "" ? [] : names.startsWith("=") ? unpacked(names) : names.split(" ")
+  if (names === "") return []
+  return names.startsWith("=") ? unpacked(names) : names.split(" ")
 }
 
 /**
@@ -197,13 +198,14 @@ const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: 
   const operations = isScript ? [] : (split?.manual ?? input.operations)
   const calls = operations.map((operation) => operation.call)
   const [faults, faultIds] = faultColumns(input.faults)
+  const workload = split ? { ...split.traffic, calls } : calls
   const row = [
     [stamp(input.seed, digest), versions.snowglobe, versions.effect].concat(invariant ?? []).join(" "),
     input.scenario,
     [input.until, input.calmAt, ...operations.map((operation) => operation.at)].map(shortTime).join(" "),
     column(operations.map((operation) => operation.id)),
     column(operations.map((operation) => operation.client)),
-    isScript ? scriptMarker : split ? { ...split.traffic, calls } : calls,
+    isScript ? scriptMarker : workload,
     faults,
     column(input.core),
     orZero(input.size),

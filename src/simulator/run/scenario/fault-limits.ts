@@ -72,8 +72,10 @@ export const combineLimits = (base: FaultLimits, more: FaultLimits): FaultLimits
 })
 
 /** The field that says how long a fault lasts. A late message has a delay instead of a duration. */
-const lengthField = ({ kind }: Fault) =>
-  delaysOneMessage(kind) ? "value" : faultShape(kind).instant ? undefined : "for"
+const lengthField = ({ kind }: Fault) => {
+  if (delaysOneMessage(kind)) return "value"
+  return faultShape(kind).instant ? undefined : "for"
+}
 
 /** A generated fault with its length moved into the allowed range. Returns undefined if its kind is excluded. */
 export const limitFault = ({ excluded, duration }: FaultLimits, fault: Fault, calmAt: number): Fault | undefined => {

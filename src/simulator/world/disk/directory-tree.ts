@@ -198,12 +198,8 @@ export class DiskImage {
   #decideSteps(mode: PowerLoss, random: NextRandom, report: LossReport): void {
     const steps = this.pending
     this.pending = []
-    const keptCount =
-      mode === "kept"
-        ? steps.length
-        : mode === "torn" && steps.length > 0
-          ? uniformBelow(random(), steps.length + 1)
-          : 0
+    const tornAt = mode === "torn" && steps.length > 0 ? uniformBelow(random(), steps.length + 1) : 0
+    const keptCount = mode === "kept" ? steps.length : tornAt
     steps.forEach((step, i) => {
       const kept = mode === "scattered" ? uniformBelow(random(), 2) === 1 && this.#possible(step) : i < keptCount
       if (kept) keep(step)

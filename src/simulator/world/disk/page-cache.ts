@@ -180,7 +180,8 @@ export class Inode extends Attributes {
     const truncation = isOrdered ? pending.findIndex(({ bytes }) => bytes === undefined) : -1
     const possible = truncation < 0 ? pending.length : truncation
     const isTorn = mode === "torn" || (isOrdered && mode === "scattered")
-    const keptCount = mode === "kept" ? pending.length : isTorn ? uniformBelow(random(), possible + 1) : 0
+    const tornAt = isTorn ? uniformBelow(random(), possible + 1) : 0
+    const keptCount = mode === "kept" ? pending.length : tornAt
     const allocated = this.#durable.length
     pending.forEach((change, i) => {
       const isUnordered = !isOrdered || (i < possible && change.at + (change.bytes?.length ?? 0) <= allocated)
@@ -217,6 +218,7 @@ export class Inode extends Attributes {
       }
       from = to
     }
-    return kept === 0 ? "lost" : kept < bytes.length ? "torn" : "kept"
+    if (kept === 0) return "lost"
+    return kept < bytes.length ? "torn" : "kept"
   }
 }

@@ -35,6 +35,8 @@ const reflects = (values: readonly number[], write: Write): boolean => {
   return [...later].some(({ value }) => value === null || values.includes(value))
 }
 
+const nameOfCall = { get: "read", put: "write", delete: "delete" } as const
+
 export const board: BoardSpec = (watch) => {
   const { on, keep, say, cluster } = watch
   const { n = 1, r = 1, w = 1 } = watch.parameters
@@ -88,16 +90,15 @@ export const board: BoardSpec = (watch) => {
   })
   on(returns(Calls), ({ call: { _tag, key }, outcome }, { node }) => {
     const client = entryOf(clients, node, {})
-    const what = _tag === "get" ? "read" : _tag === "put" ? "write" : _tag
+    const what = nameOfCall[_tag]
     if (outcome._tag !== "ok") {
       const isSent = client.write !== undefined
       const how = isSent ? "in doubt" : "failed"
       client.result = { left: [[[`${what} of ${key} ${how}`, `${what} ${how}`], "bad", "bold"]] }
+      const firstPhase = client.isUpdate ? ` in its first phase, a read from R = ${plural(r, "owner")}` : ""
       const phase = quorums.get(node)?.isWritingBack
         ? `, after read repair has waited for W = ${plural(w, "copy")}`
-        : client.isUpdate
-          ? ` in its first phase, a read from R = ${plural(r, "owner")}`
-          : ""
+        : firstPhase
       const outcome = isSent ? "is not acknowledged, but may still take effect" : `fails${phase}`
       say(`${node}'s ${what} of ${key} ${outcome}.`, "warn")
     } else if (Array.isArray(outcome.value)) {
@@ -174,15 +175,15 @@ export const board: BoardSpec = (watch) => {
       const action = isFirstPhase ? [`reads ${key} to update it`, `reads ${key} first`] : `${kind}s ${key}`
       const isCutOff = !cluster.isUp(coordinator) || cluster.isCut(id, coordinator) || cluster.isCut(coordinator, id)
       const isAwaited = !result?.right
-      const route: TextSpan =
-        isAwaited && isWritingBack
-          ? [[`read repair needs W = ${w}`, `repair: W = ${w}`], "warn"]
-          : isAwaited && isCutOff
-            ? [[`cannot reach ${coordinator}`, `via ${coordinator} ✗`], "warn"]
-            : // The quorum is that of the coordinator, whose response may be slow or lost.
-              result === undefined && status[1] === "warn" && members.size >= size
-              ? [[`no response from ${coordinator} yet`, `awaits ${coordinator}`], "warn"]
-              : [[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]
+      const describeRoute = (): TextSpan => {
+        if (isAwaited && isWritingBack) return [[`read repair needs W = ${w}`, `repair: W = ${w}`], "warn"]
+        if (isAwaited && isCutOff) return [[`cannot reach ${coordinator}`, `via ${coordinator} ✗`], "warn"]
+        // The quorum is that of the coordinator, whose response may be slow or lost.
+        if (result === undefined && status[1] === "warn" && members.size >= size)
+          return [[`no response from ${coordinator} yet`, `awaits ${coordinator}`], "warn"]
+        return [[`coordinator: ${coordinator}`, `via ${coordinator}`], "dim"]
+      }
+      const route = describeRoute()
       const pending: BoardRow = { left: [[action]], right: status[1] === "warn" ? [status] : [] }
       const votes = `${members.size} of ${kind === "read" ? "R" : "W"} = ${size}`
       const others = ownersOf(key).filter((node) => !members.has(node))
@@ -244,11 +245,8 @@ export const board: BoardSpec = (watch) => {
     crossing: 120,
     flow: ({ _tag }) => {
       if (_tag === "read" || _tag === "fetch") return {}
-      return _tag === "hint"
-        ? { colour: "info" }
-        : _tag === "write" || _tag === "store"
-          ? { colour: "accent" }
-          : undefined
+      if (_tag === "hint") return { colour: "info" }
+      return _tag === "write" || _tag === "store" ? { colour: "accent" } : undefined
     },
     draw,
   }

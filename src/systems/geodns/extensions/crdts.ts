@@ -73,7 +73,8 @@ export const mergeRecords = <A>(
   return Object.fromEntries(
     keys.map((key) => {
       const [a, b] = [one[key], other[key]]
-      return [key, a === undefined ? (b as A) : b === undefined ? a : merge(a, b)]
+      if (a === undefined) return [key, b as A]
+      return [key, b === undefined ? a : merge(a, b)]
     }),
   )
 }
@@ -190,8 +191,10 @@ export type Timestamp = readonly [millis: number, counter: number, region: strin
 
 export const earliest: Timestamp = [0, 0, ""]
 
-export const isLater = ([millis, counter, region]: Timestamp, than: Timestamp): boolean =>
-  millis !== than[0] ? millis > than[0] : counter !== than[1] ? counter > than[1] : region > than[2]
+export const isLater = ([millis, counter, region]: Timestamp, than: Timestamp): boolean => {
+  if (millis !== than[0]) return millis > than[0]
+  return counter !== than[1] ? counter > than[1] : region > than[2]
+}
 
 /**
  * The next timestamp of a hybrid logical clock (Kulkarni et al. 2014, "Logical Physical Clocks"). It follows the wall clock, but is

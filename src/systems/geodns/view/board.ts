@@ -86,7 +86,8 @@ const countVisits = ({ on, keep, countRequest }: BoardWatch): void => {
     const isSend = kind === Kind.send
     const isResponse = detail === MessageKind.answer
     const isVisit = (value as { readonly _tag?: string } | undefined)?._tag === "visit"
-    const sentAt = isSend && !isResponse ? (isVisit ? time : undefined) : open.get(cause)
+    const visitedAt = isVisit ? time : undefined
+    const sentAt = isSend && !isResponse ? visitedAt : open.get(cause)
     if (sentAt === undefined) return
     open.delete(cause)
     // A user records the outcome as soon as the response arrives.
@@ -112,7 +113,8 @@ const reportFailovers = ({ on, keep, say, cluster }: BoardWatch): void => {
     for (const region of cluster.nodes("region"))
       for (const city of cluster.nodes("users")) {
         const [key, isUp] = [`${region} ${city}`, cluster.isUp(region)]
-        const how = isUp ? "was cut off" : kind === pause ? "paused" : "went down"
+        const stopped = kind === pause ? "paused" : "went down"
+        const how = isUp ? "was cut off" : stopped
         if (isUp && !cluster.isCut(city, region) && !cluster.isCut(region, city)) outages.delete(key)
         else entryOf(outages, key, { since: time, how })
       }

@@ -64,7 +64,8 @@ export const lostNode: CardSpec = {
     const { crash, before, after } = movesOf(run)
     const entry = (owner: string, key: number) => {
       const previous = before.owners[key]
-      const tone = owner === previous ? "plain" : previous === crash.node ? "warn" : "bad"
+      const toneOfMove = previous === crash.node ? "warn" : "bad"
+      const tone = owner === previous ? "plain" : toneOfMove
       return { label: owner.replace("cache", ""), tone, isCommitted: true } as const
     }
     return [

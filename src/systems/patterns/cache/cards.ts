@@ -189,9 +189,10 @@ export const revokedPermission: CardSpec = {
           if (!reply.isOk || operation !== next.operation) return undefined
           return reply.response === null ? "miss" : formatValue(permission, reply.response.value)
         }),
-        entries.map(({ id, response }) =>
-          id !== next.operation ? undefined : response.allowed ? mark("gets in", "bad", 3) : mark("denied", "ok"),
-        ),
+        entries.map(({ id, response }) => {
+          if (id !== next.operation) return undefined
+          return response.allowed ? mark("gets in", "bad", 3) : mark("denied", "ok")
+        }),
       ),
       lanes(
         { title: "the user's permission", to: 400 },
@@ -334,13 +335,10 @@ export const replacedLeaderboard: CardSpec = {
           from: from - 0.001,
           to: shown.at + 0.005,
         },
-        feedOf("leaderboard").map(({ since, asOf }) =>
-          since === 0
-            ? mark("all scores", "plain", 1)
-            : since < version && version <= asOf
-              ? mark("change", "plain", 2)
-              : undefined,
-        ),
+        feedOf("leaderboard").map(({ since, asOf }) => {
+          if (since === 0) return mark("all scores", "plain", 1)
+          return since < version && version <= asOf ? mark("change", "plain", 2) : undefined
+        }),
         writesOf(key).map((row) => (row.version === version ? after : undefined)),
         standings.map((text) => (text === before ? mark(`swap: ${text}`, "bad", 3) : text)),
         successes(Site, "top").map(({ id, response: { players } }) =>

@@ -40,11 +40,8 @@ export const accesses = successes(Site, "score", "read", "grant", "revoke", "ent
   const { call, response } = operation
   const key = call._tag === "score" || call._tag === "read" ? scoreKey(call.player) : permissionKey(call.player)
   if ("wrote" in response) return { key, wrote: response.wrote, value: valueWritten(call) }
-  return {
-    key,
-    read: response.read,
-    value: "score" in response ? response.score : response.allowed ? granted : revoked,
-  }
+  if ("score" in response) return { key, read: response.read, value: response.score }
+  return { key, read: response.read, value: response.allowed ? granted : revoked }
 })
 
 /** Revocations, and the reads that grant access. */

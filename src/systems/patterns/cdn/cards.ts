@@ -34,7 +34,8 @@ export const purgeRace: CardSpec = {
       sentRequests(Edge, "purge").map((_, { entry }) => (receiverOf(run, entry) === "edge4" ? "purge" : undefined)),
       contents.map(({ url, release, cache }) => {
         if (url !== "/") return undefined
-        return mark(`${ageOf(release)} page`, cache === "hit" ? "bad" : release > 1 ? "ok" : "plain")
+        const toneOfMiss = release > 1 ? "ok" : "plain"
+        return mark(`${ageOf(release)} page`, cache === "hit" ? "bad" : toneOfMiss)
       }),
       memoryChanges(CachedContent).map(({ key, value }) => {
         if (key !== "/" || value === undefined) return undefined
@@ -69,9 +70,10 @@ export const staleOrigin: CardSpec = {
     sequence(
       run,
       { actors: { edge3: "edge", origin1: "origin", origin2: "origin" }, from: 1, to: 2 },
-      stored(InstalledRelease).map(({ value: { files, pages } }, { node }) =>
-        files > pages ? "has new logo" : node === "origin1" ? mark("has new page", "plain", 1) : undefined,
-      ),
+      stored(InstalledRelease).map(({ value: { files, pages } }, { node }) => {
+        if (files > pages) return "has new logo"
+        return node === "origin1" ? mark("has new page", "plain", 1) : undefined
+      }),
       gets.map(({ request: { url } }) => (url === "/" ? "get page" : `get ${url}`)),
       contents.map(({ url, release }) =>
         url === "/" ? "new page" : mark(`${ageOf(release)} logo`, release > 1 ? "ok" : "bad", 2),

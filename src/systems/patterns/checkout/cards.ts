@@ -91,9 +91,10 @@ export const outbox: CardSpec = {
         ),
         facts(Enqueued).map(({ op }) => (op === order ? mark("queued", "ok") : undefined)),
         exits.map((_, { node }) => (node === "shop" ? mark("crashes", isFix ? "warn" : "bad", 3) : undefined)),
-        responses(ShopApi, "order").map(({ request, isOk }) =>
-          request.id !== order ? undefined : isOk ? "accepted" : mark("timeout", "bad"),
-        ),
+        responses(ShopApi, "order").map(({ request, isOk }) => {
+          if (request.id !== order) return undefined
+          return isOk ? "accepted" : mark("timeout", "bad")
+        }),
       ),
       chart(
         {

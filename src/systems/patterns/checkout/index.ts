@@ -80,7 +80,10 @@ const queueConfig = { groups: [ordersGroup], leaseDuration, maxAttempts: 4, maxD
 
 /** Emits +1 for each step of kind `action`, and −1 for each compensation. */
 const count = (action: StepKind, compensation?: StepKind) =>
-  appended(Steps).map(({ kind }) => (kind === action ? 1 : kind === compensation ? -1 : undefined))
+  appended(Steps).map(({ kind }) => {
+    if (kind === action) return 1
+    return kind === compensation ? -1 : undefined
+  })
 
 export const checkout = defineSystem({
   name: "checkout",

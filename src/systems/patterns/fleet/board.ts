@@ -57,14 +57,11 @@ export const board: BoardSpec = ({ on, keep, say, cluster, parameters }) => {
     fleet.failed += first - inTime
   })
 
-  const stateOf = (id: string): keyof typeof states =>
-    !cluster.isUp(id)
-      ? "unavailable"
-      : !servers.has(id)
-        ? "booting"
-        : servers.get(id)?.isHealthy
-          ? "healthy"
-          : "unhealthy"
+  const stateOf = (id: string): keyof typeof states => {
+    if (!cluster.isUp(id)) return "unavailable"
+    if (!servers.has(id)) return "booting"
+    return servers.get(id)?.isHealthy ? "healthy" : "unhealthy"
+  }
   const rowOf = (node: string): BoardRow => ({
     node,
     left: [[node], [servers.has(node) ? ` v${servers.get(node)?.release}` : "", "dim"]],

@@ -160,8 +160,10 @@ export const fleet = defineSystem({
   invariants,
   labels: [
     labels(Machine, {
-      sync: ({ assignment: next }) =>
-        next === null ? "" : next.release === null ? "run nothing" : `run release ${next.release.number}`,
+      sync: ({ assignment: next }) => {
+        if (next === null) return ""
+        return next.release === null ? "run nothing" : `run release ${next.release.number}`
+      },
     }),
     labels(Fleet, {
       release: ({ failsPercent }) => `publish a ${failsPercent > 0 ? "bad " : ""}release`,

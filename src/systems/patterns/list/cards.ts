@@ -51,11 +51,8 @@ export const trimRace: CardSpec = {
       const entries = pushes.map((events, nth) => {
         const isCut = nth * size < run.parameter("batch")
         const isStored = events.every((event) => batch.includes(event))
-        return {
-          label: show(events),
-          tone: isStored ? ("info" as const) : isCut ? ("bad" as const) : ("plain" as const),
-          isCommitted: isCut,
-        }
+        const toneIfMissing = isCut ? "bad" : "plain"
+        return { label: show(events), tone: isStored ? "info" : toneIfMissing, isCommitted: isCut } as const
       })
       return { name, role: "", entries }
     }

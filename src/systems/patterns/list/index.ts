@@ -83,9 +83,10 @@ export const list = defineSystem({
   },
   state: {
     events: itemSet(
-      transitions.map(({ event, state }) => ({
-        [event]: state === "gone" ? null : state === "lost" || state === "stored again" ? "wrong" : "here",
-      })),
+      transitions.map(({ event, state }) => {
+        if (state === "gone") return { [event]: null }
+        return { [event]: state === "lost" || state === "stored again" ? "wrong" : "here" }
+      }),
     ),
   },
   labels: [

@@ -92,8 +92,10 @@ export const clockSkew: CardSpec = {
     const servers = [caller, callee]
     const lines = logOf(run).filter((line) => line.request === request && servers.includes(serverOf(line)))
     const textOf = (line: LogLine) => (isStart(line) ? "start" : "done")
-    const toneOf = (line: LogLine): Tone =>
-      serverOf(line) === callee && isStart(line) ? (isFix ? "ok" : "bad") : "plain"
+    const toneOf = (line: LogLine): Tone => {
+      if (serverOf(line) !== callee || !isStart(line)) return "plain"
+      return isFix ? "ok" : "bad"
+    }
     const notes = lines.map((line) => {
       const written = isStart(line) ? run.events(requests(Server, "handle")) : run.events(responses(Server, "handle"))
       const event = written.find(({ node, operation }) => node === serverOf(line) && operation === request)

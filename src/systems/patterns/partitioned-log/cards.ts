@@ -397,7 +397,8 @@ export const rebalance: CardSpec = {
       },
       sentRequests(DatabaseApi, "write").map(({ request }, { entry }) => {
         const label = `offset ${request.offset}, gen ${request.generation}`
-        return entry === newest.entry ? mark(label, "plain", 2) : entry === stale.entry ? label : undefined
+        if (entry === newest.entry) return mark(label, "plain", 2)
+        return entry === stale.entry ? label : undefined
       }),
       effects.map((effect) =>
         effect.generation === generation && effect.offset === offset

@@ -87,7 +87,8 @@ export const deadlock: CardSpec = {
           const stuck = { from: requested, to: granted, label: mark(`waits for ${"BA"[nth]}, forever`, "bad", 3) }
           const queued = { from: requested, to: granted, label: mark("queued", "dim") }
           const held = { from: granted, to: commits.get(id) ?? run.end, label: mark("holds", nth, nth + 1) }
-          const own = granted === run.end ? [stuck] : granted > requested ? [queued, held] : [held]
+          const ifGranted = granted > requested ? [queued, held] : [held]
+          const own = granted === run.end ? [stuck] : ifGranted
           return [`${"AB"[nth]}: ${counter} row`, own] as const
         }),
     )

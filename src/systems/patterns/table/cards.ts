@@ -62,7 +62,8 @@ export const eightCounters: CardSpec = {
     const page = pageTime.random / 1000
     const spans = tables.map((name, nth) => {
       const from = start + 2 * nth * page
-      const step = nth === 0 ? 1 : nth === counters - 1 ? 2 : undefined
+      const laterStep = nth === counters - 1 ? 2 : undefined
+      const step = nth === 0 ? 1 : laterStep
       const label = mark("row + index page", isFix ? "ok" : "bad", step)
       return [name, [{ from, to: from + 2 * page, label }]] as const
     })

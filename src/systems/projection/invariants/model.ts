@@ -9,7 +9,8 @@ import type { Changes, Row } from "../summaries.ts"
 export const centsOf = ({ body }: Event): number => {
   if (body._tag === "voided" && body.currency === "EUR") return -body.amount
   if (body._tag !== "added") return 0
-  return body.version === 1 ? body.amount * 100 : body.currency === "EUR" ? body.amount : 0
+  if (body.version === 1) return body.amount * 100
+  return body.currency === "EUR" ? body.amount : 0
 }
 
 interface Payment {

@@ -18,9 +18,10 @@ const restored = (as: "here" | "wrong", ...states: readonly MessageState[]) =>
 /** The pending messages and dead letters of a broker, and the current message of a worker. */
 export const queueState = {
   waiting: itemSet(
-    facts(StateChanged).map(({ id, to }) => ({
-      [id]: to === "leased" ? "held" : to === "done" || to === "dead" ? null : "here",
-    })),
+    facts(StateChanged).map(({ id, to }) => {
+      if (to === "done" || to === "dead") return { [id]: null }
+      return { [id]: to === "leased" ? "held" : "here" }
+    }),
     facts(TopicReset).map(() => []),
     restored("here", "ready", "delayed"),
   ),

@@ -252,10 +252,13 @@ export const splitBrain: CardSpec = {
         : entry(request, lost.includes(request) ? "bad" : "plain", acknowledged.includes(request))
     const [{ from = 0, to = 0 } = {}] = run.bands()
     const elected = new Set(run.events(facts(Elected)).flatMap(({ node, at }) => (at > from && at < to ? node : [])))
+    const roleOf = (name: string) => {
+      if (name === "n1") return mark("old primary", "plain", 3)
+      return elected.has(name) ? mark("new primary", "bad") : "candidate"
+    }
     const rows = replicasOf(run).map((name, nth) => ({
       name,
-      role:
-        name === "n1" ? mark("old primary", "plain", 3) : elected.has(name) ? mark("new primary", "bad") : "candidate",
+      role: roleOf(name),
       isCutBelow: nth < 2,
       entries: observed.of(name).entries().map(cell),
     }))

@@ -12,7 +12,10 @@ export const compareAndSet: CardSpec = {
   headings: ["Compare when the request arrives", "Compare when the entry is applied"],
   views: (run) => {
     const [first, second] = updatesOf(run).map(({ id }) => id)
-    const nameOf = (value: string | null | undefined) => (value === first ? "A" : value === second ? "B" : "old")
+    const nameOf = (value: string | null | undefined) => {
+      if (value === first) return "A"
+      return value === second ? "B" : "old"
+    }
     return [
       sequence(
         run,

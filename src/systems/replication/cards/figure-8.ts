@@ -18,8 +18,12 @@ export const figure8: CardSpec = {
   prefer: "commit=own-epoch",
   views: (run, { isFix }) => {
     const { at, after } = stagesOf(run)
-    const cell = ({ request, epoch }: EntryId) =>
-      entry(`${request || "no-op"} e${epoch}`, request === "w1" ? "ok" : request ? (isFix ? "plain" : "bad") : "dim")
+    const toneOf = (request: string) => {
+      if (request === "w1") return "ok"
+      if (request === "") return "dim"
+      return isFix ? "plain" : "bad"
+    }
+    const cell = ({ request, epoch }: EntryId) => entry(`${request || "no-op"} e${epoch}`, toneOf(request))
     // With `commit=own-epoch`, every log starts with the no-op entry of epoch 1.
     const logsOf = (title: string, time: number, roles: Readonly<Record<string, Label>>) =>
       logs(

@@ -12,7 +12,8 @@ const formatMembers = (members: readonly string[]): string => `{${members.join()
 /** A configuration is shown by its members, and the no-op entry of an epoch by that epoch. */
 const labelOf = ({ request, epoch }: EntryId): string => {
   const members = membersIn(request)
-  return members ? formatMembers(members) : request ? "write" : `epoch ${epoch}`
+  if (members) return formatMembers(members)
+  return request ? "write" : `epoch ${epoch}`
 }
 
 const configurationsOfN1 = facts(Appended).map(({ request }, { node }) =>

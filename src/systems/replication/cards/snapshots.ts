@@ -170,7 +170,8 @@ export const retryAfterSnapshot: CardSpec = {
     const appended = run.events(facts(Appended)).filter(({ node }) => node === "n1")
     const entries = appended.map(({ value: { request, lsn } }, nth) => {
       const isRepeated = appended.findIndex(({ value }) => value.request === request) < nth
-      const tone = isRepeated ? "bad" : request === "" ? "dim" : "plain"
+      const usualTone = request === "" ? "dim" : "plain"
+      const tone = isRepeated ? "bad" : usualTone
       return {
         label: request === "" ? "start" : `a = ${request}`,
         tone,

@@ -41,7 +41,9 @@ export const transfer: CardSpec = {
         },
         sentRequests(ShardRpcs, "update").map(({ request: { change } }) => {
           if (!("amount" in change)) return undefined
-          return `${change._tag === "begin" ? "transfer" : change.amount < 0 ? "debit" : "credit"} ${Math.abs(change.amount)}`
+          const amount = Math.abs(change.amount)
+          if (change._tag === "begin") return `transfer ${amount}`
+          return change.amount < 0 ? `debit ${amount}` : `credit ${amount}`
         }),
         facts(Stored)
           .map(({ content }) => {

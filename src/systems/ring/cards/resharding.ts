@@ -80,13 +80,10 @@ export const flipFirst: CardSpec = {
       sequence(
         run,
         { actors: { [missed.read.node]: "reader", [donor]: "old shard", [recipient]: "new shard", m1: "coordinator" } },
-        published.map(({ step }) =>
-          step === "opening"
-            ? mark("cutover", isFix ? "ok" : "plain", 1)
-            : step === "announcing"
-              ? "starts the move"
-              : undefined,
-        ),
+        published.map(({ step }) => {
+          if (step === "opening") return mark("cutover", isFix ? "ok" : "plain", 1)
+          return step === "announcing" ? "starts the move" : undefined
+        }),
         readRequests(missed),
         readResponses(missed, 2),
         copies(missed, (value, isBackfill) =>

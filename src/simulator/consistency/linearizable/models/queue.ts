@@ -27,7 +27,8 @@ export const queue = (): Model<readonly ModelValue[], QueueInput, unknown> => ({
   stepUnknown: (state, input) => (input._tag === "enqueue" ? [...state, input.value] : state.slice(1)),
   format: (input, outcome) => {
     if (input._tag === "enqueue") return formatOutcome(`enqueue ${formatValue(input.value)}`, outcome)
-    const answer = outcome._tag === "ok" ? (isEmpty(outcome.value) ? "empty" : formatValue(outcome.value)) : undefined
+    const formatItem = (item: unknown) => (isEmpty(item) ? "empty" : formatValue(item))
+    const answer = outcome._tag === "ok" ? formatItem(outcome.value) : undefined
     return formatOutcome("dequeue", outcome, answer)
   },
   keyOf: ({ key = "" }) => key,

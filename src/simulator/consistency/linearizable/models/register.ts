@@ -59,7 +59,8 @@ export const casRegister = (initial: ModelValue = null): Model<ModelValue, CasRe
   dependsOn: (input, outcome) => {
     if (input._tag === "write") return undefined
     if (input._tag === "cas" && failed(outcome)) return (mutation) => writtenValue(mutation) !== input.expected
-    const seen = input._tag === "cas" ? input.expected : outcome._tag === "ok" ? outcome.value : undefined
+    const returned = outcome._tag === "ok" ? outcome.value : undefined
+    const seen = input._tag === "cas" ? input.expected : returned
     return (mutation) => writtenValue(mutation) === seen
   },
 })
