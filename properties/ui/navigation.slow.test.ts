@@ -187,6 +187,13 @@ describe("the end", () => {
     expect(press(navigator, "space").scene()._tag).toBe("home")
   })
 
+  it("of the fix leads to a search that names its design, and points home after that", () => {
+    const navigator = open(toRun("cluster/first-minute"))
+    for (const key of ["space", "x", "enter"]) settle(runOf(press(navigator, key)))
+    expect(textOf(press(navigator, "s"))).toContain("without the fix (ack=local)")
+    expect(textOf(press(navigator, "escape"))).toMatch(/Press Esc for all systems and lessons.*esc home/s)
+  })
+
   it("of the first minute points to the home screen", () => {
     const navigator = open(toRun("cluster/first-minute"), { search: searchAtOnce })
     settle(runOf(press(navigator, "space", "s", "end", "end", "enter")))

@@ -71,6 +71,7 @@ export class Tour {
   /** The end of a beat at which the run has paused last. */
   #pause: { readonly run: Session["run"]; readonly key: string; readonly at: number } | undefined
   #isHurried = false
+  #hasSearched = false
   /** The microseconds that playback may still advance. */
   #budget = 0
 
@@ -267,6 +268,7 @@ export class Tour {
     const controller = this.#controller
     const { focus } = controller
     const { name, result, region } = this.#beat
+    if (key === "s" && name === "fix") this.#hasSearched = true
     // The instruction names a region, also if a node was selected on another page.
     if ((key === "x" || key === "c") && (name === "chance" || name === "waiting") && !focus.isZoomed)
       focus.select(this.#targetOf(region))
@@ -307,6 +309,11 @@ export class Tour {
   get searchedDesign(): Design {
     const { design } = this.#session.run.input
     return this.#has(this.#fix) ? { ...design, ...this.#flaw } : design
+  }
+
+  /** The search must say that it lacks the fix, or its violation would seem to refute the fix. */
+  get searchedDesignName(): string | undefined {
+    return this.#has(this.#fix) ? `without the fix (${spellDesign(this.#flaw)})` : undefined
   }
 
   // The screen
@@ -360,7 +367,9 @@ export class Tour {
     const more = [hint("1-5", "open a tier"), hint("d", "designs")]
     return open
       ? [
-          "You chose this outage. Press s to let a property-based test find one.",
+          this.#hasSearched
+            ? "Press Esc for all systems and lessons, or s to search again."
+            : "You chose this outage. Press s to let a property-based test find one.",
           [hint("s", "search"), ...more, ...(player.isPlaying ? [play] : [hint("space", "continue")])],
         ]
       : ["That was the first minute. Press Esc for all systems and lessons.", more]
