@@ -61,7 +61,8 @@ describe("the home screen", () => {
     if (destination._tag === "run") expect(runOf(navigator).session.scenario.name).toBe(destination.scenario.name)
     if (destination._tag === "lesson") expect(textOf(navigator)).toContain(destination.lesson.title)
     if (destination._tag === "search") expect(top.scene).toHaveProperty("search", destination.search)
-    expect(keyBarOf(navigator)).toContain("esc home")
+    // A search returns to the list of designs.
+    expect(keyBarOf(navigator)).toContain(destination._tag === "search" ? "esc back" : "esc home")
   }
 
   const visitAll = (navigator: Navigator, rows: readonly HomeRow[]): void => {

@@ -202,7 +202,8 @@ export class Navigator implements ScreenModel<AppScene> {
   scene(): AppScene {
     const { top } = this
     if (top === undefined) return { _tag: "home", scene: this.home.scene(), wayUp: undefined }
-    const wayUp = this.#stack.length === 1 && !usesEscape(top) ? "home" : "back"
+    const leadsHome = this.#stack.length === 1 && !usesEscape(top) && !this.home.showsDesigns
+    const wayUp = leadsHome ? "home" : "back"
     switch (top._tag) {
       case "run":
         return { _tag: "run", scene: top.model.scene(), wayUp }

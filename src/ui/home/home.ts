@@ -107,6 +107,11 @@ export class Home {
     return list
   }
 
+  /** Whether the designs of a test are listed, in place of the rows of a section. */
+  get showsDesigns(): boolean {
+    return this.#path.length > 1
+  }
+
   // The cursor
 
   /** Moves the cursor into the section with a key, if there is one. Without `row`, it goes to where it was in that section. */
@@ -228,7 +233,7 @@ export class Home {
   }
 
   get #hints(): readonly KeyHint[] {
-    const always = [hint("↑↓", "select"), hint("enter", this.#path.length > 1 ? "search" : "open")]
+    const always = [hint("↑↓", "select"), hint("enter", this.showsDesigns ? "search" : "open")]
     if (this.#field !== undefined) return [...always, hint("esc", "cancel")]
     return [
       ...always,

@@ -109,9 +109,22 @@ const designRows = (scenario: Scenario): readonly LinkRow[] => {
   ]
 }
 
+/** What a sentence calls each main system. */
+const systemNouns: Readonly<Record<string, string>> = {
+  cluster: "the whole cluster",
+  replication: "the replicated log",
+  ring: "the hash ring",
+  dynamo: "the leaderless store",
+  queue: "the message queue",
+  projection: "the projections",
+  geodns: "the DNS failover",
+}
+
+const nounOf = ({ system }: Scenario): string => systemNouns[system.name] ?? `the ${system.name} system`
+
 const testRow = (storm: Scenario): HomeRow => ({
   kind: "test",
-  label: `Search: break ${storm.system.name} with random faults`,
+  label: `Search: find a bug in ${nounOf(storm)}`,
   description:
     "Choose a design. A property-based test injects random faults until an invariant is violated, and shrinks that run.",
   name: storm.name,
