@@ -331,7 +331,7 @@ describe("a quiet session", () => {
     ["dynamo", "d down down 4 enter", "R and W cannot exceed N"],
     ["ring", "e w 9 9 9 9 enter", "These arguments do not match"],
     ["projection", "e w 9 9 9 9 enter", "payment must be from 0 to"],
-    ["ring", "d / = j u m p enter m enter", "jump hashing numbers its shards without gaps."],
+    ["ring", "d / = j u m p enter m up up up enter", "jump hashing numbers its shards without gaps."],
     ["queue", "g", "queue has no call to read with."],
     ["register", "m", "register has a fixed set of nodes."],
   ])("%s says why `%s` is impossible", (system, keys, reason) => {

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type Lesson, lessons, noProgress } from "#lessons"
 import { encodeToken, scenarioOf } from "#simulator/run"
-import { folderOf, scenarioNamed, scenarios, systems } from "#systems"
+import { folderOf, quietScenarioOf, scenarioNamed, scenarios, systems } from "#systems"
 import { searchInSteps } from "../../src/cli/lesson/talk-file.ts"
 import type { Controller } from "../../src/ui/controls/controller.ts"
 import type { HomeRow } from "../../src/ui/home/sections.ts"
@@ -201,5 +201,26 @@ describe("the end", () => {
     settle(runOf(press(navigator, "enter")))
     expect(textOf(navigator)).toMatch(/Press Esc for all systems and lessons.*esc home/s)
     expect(textOf(press(navigator, "escape"))).toMatch(/▸s Start here.*Invariants.*Shrinking/s)
+  })
+})
+
+describe("the opening", () => {
+  const openQuiet = (name: string) =>
+    open({ _tag: "run", scenario: quietScenarioOf(name, scenarios) ?? expect.fail(name), session: { isQuiet: true } })
+
+  it.each([
+    ["ring", "m to add or remove a shard"],
+    ["replication", "m to add or remove a replica"],
+    ["cluster", "x to take out a region"],
+    ["geodns", "x to take out a region"],
+    ["queue", 'w to send "publish"'],
+  ])("of a quiet %s offers %s, also in the key bar", (name, offer) => {
+    const navigator = openQuiet(name)
+    expect(textOf(navigator).replace(/\s+/g, " ")).toContain(offer)
+    expect(keyBarOf(navigator)).toContain(` ${offer.charAt(0)} `)
+  })
+
+  it("of the members' menu is on a spare one", () => {
+    expect(textOf(press(openQuiet("ring"), "m"))).toMatch(/▸\s*add s4/)
   })
 })

@@ -8,6 +8,7 @@ import type { ShardSet } from "./messages.ts"
 type Resize = { readonly _tag: "resize" } & ShardSet
 
 export const membership: Membership<Resize, "shards" | "spare"> = {
+  noun: "shard",
   candidates: ({ shards, spare }) => shardNames(shards + spare),
   changes: facts(Published).map(({ map }) => ({ version: map.epoch, members: namesIn(map.now) })),
   changeTo: (members, _, { placement = "ring" }) => {

@@ -29,14 +29,10 @@ export const isViolatedOnlyAtEnd = ({ system, expects, about }: Scenario): boole
 /** By this time in microseconds, the nodes of a quiet system have started and have elected their leaders. */
 const quietOpening = 500_000
 
-/** A scenario without the question and the card of its script. */
+/** A scenario without the question and the card of its script. The controls prompt for its keys instead. */
 export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => ({
   ...scenario,
-  opening: {
-    at: quietOpening,
-    question:
-      "Press e to choose a request, or t to start background traffic. Change the members with m, or split the network with |.",
-  },
+  opening: { at: quietOpening, question: "" },
 })
 
 /**

@@ -5,6 +5,8 @@ type Values<Parameters extends string> = Readonly<Record<Parameters, number>>
 
 /** How replicas or shards join and leave a running system. */
 export interface Membership<Call, Parameters extends string = string> {
+  /** What the UI calls a member, such as "shard". The default is "member". */
+  readonly noun?: string
   /** The names of all possible members. Until the first of the `changes`, all of them are members. */
   readonly candidates: (parameters: Values<Parameters>) => readonly string[]
   /** The members that nodes have agreed on. Those with the highest version are current. */
