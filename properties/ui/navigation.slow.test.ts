@@ -220,6 +220,13 @@ describe("the opening", () => {
     expect(keyBarOf(navigator)).toContain(` ${offer.charAt(0)} `)
   })
 
+  it("of a scenario says that its chart is being computed, if that takes long", () => {
+    const { name } = scenarios.find((each) => each.name.endsWith("/retry-storm")) ?? expect.fail()
+    const clock = { millis: 0 }
+    const navigator = open(toRun(name), { terminal: { now: () => (clock.millis += 500), wake: () => {} } })
+    expect(textOf(navigator)).toContain("The chart is being computed")
+  })
+
   it("of the members' menu is on a spare one", () => {
     expect(textOf(press(openQuiet("ring"), "m"))).toMatch(/▸\s*add s4/)
   })
