@@ -114,3 +114,30 @@ describe("the key s", () => {
     expect((await ended).code).toBe(0)
   })
 })
+
+describe("if drawing fails", () => {
+  /** A module that makes the first frame with a given text throw. */
+  const failingAt = (text: string): string => {
+    const source = `
+      const { write } = process.stdout
+      process.stdout.write = function (chunk, ...rest) {
+        if (!String(chunk).includes("${text}")) return write.call(this, chunk, ...rest)
+        process.stdout.write = write
+        throw new Error("broken frame")
+      }`
+    return `data:text/javascript,${encodeURIComponent(source)}`
+  }
+
+  it.each([
+    ["a run", "run replication/lost-write --tui", "x", "violated"],
+    ["a search that a run has started", "run replication/lost-write --tui", "s", "VIOLATED"],
+    ["shake --tui", "shake replication/storm --design ack=local --jobs 1 --tui", "", "VIOLATED"],
+  ])("in %s, the terminal is restored, and has the verdict and the token", async (_, command, key, text) => {
+    using pty = openPty([process.execPath, "--import", failingAt(text), bin, ...command.split(" ")])
+    await pty.until("q quit")
+    pty.press(key)
+    expect(await pty.ended).toMatchObject({ code: 4, mainScreen: true, cursor: true, mouse: false, sane: true })
+    const printed = pty.output().split("\u001b[?1049l").at(-1)
+    expect(printed).toMatch(/violated.*replay \S*sg\d\..*internal error: Error: broken frame/is)
+  })
+})
