@@ -31,9 +31,12 @@ export class SlicedComputation<A> {
 
   /** Computes one slice. `now` is the wall clock in milliseconds. */
   work(now: (() => number) | undefined): void {
-    const deadline = (now?.() ?? 0) + sliceMillis
-    const hasTime = (steps: number) => (now === undefined ? steps < sliceSteps : now() < deadline)
-    for (let steps = 0; this.isWorking && hasTime(steps); steps++) this.step()
-    this.startedAt ??= now?.()
+    if (now === undefined) {
+      for (let steps = 0; this.isWorking && steps < sliceSteps; steps++) this.step()
+      return
+    }
+    const deadline = now() + sliceMillis
+    while (this.isWorking && now() < deadline) this.step()
+    this.startedAt ??= now()
   }
 }

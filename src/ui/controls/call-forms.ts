@@ -4,7 +4,7 @@
  */
 import { isObject, isString } from "effect/Predicate"
 import type * as Schema from "effect/Schema"
-import { selectorsField } from "#simulator/kit"
+import { assert, selectorsField } from "#simulator/kit"
 import { drawValues, isByHand, type ResolvedSetup, type Run, type Scenario } from "#simulator/run"
 
 export type Call = { readonly _tag: string; readonly [field: string]: Schema.Json }
@@ -25,7 +25,17 @@ export interface CallForm {
   readonly fields: readonly Field[]
 }
 
-const [samples, maxListed] = [200, 20]
+interface CallForms {
+  readonly all: readonly CallForm[]
+  /** The forms that the keys for writing and reading send, if the system has such calls. */
+  readonly write: CallForm | undefined
+  readonly read: CallForm | undefined
+}
+
+/** The number of calls that are sampled of each kind. */
+const samples = 200
+/** A field with more distinct values than this is open. */
+const maxListed = 20
 
 export const valueAt = (whole: unknown, path: readonly string[]): unknown =>
   path.reduce((value, name) => (isObject(value) ? value[name] : undefined), whole)
@@ -37,28 +47,35 @@ export const withValue = <A>(whole: A, [name, ...rest]: readonly string[], value
   return Object.fromEntries(fields.filter(([, each]) => each !== undefined)) as A
 }
 
+/** Orders numbers and booleans by value, and everything else by the length of its JSON. */
 const bySimplicity = (a: unknown, b: unknown): number => {
   if (typeof a === typeof b && (typeof a === "number" || typeof a === "boolean")) return Number(a) - Number(b)
-  const [left = "", right = ""] = [JSON.stringify(a), JSON.stringify(b)]
+  const [left, right] = [JSON.stringify(a), JSON.stringify(b)]
   return left.length - right.length || (left < right ? -1 : 1)
 }
 
-const fieldsOf = (all: readonly unknown[], path: readonly string[] = []): readonly Field[] => {
+const haveSameKeys = (objects: readonly object[]): boolean =>
+  new Set(objects.map((each) => Object.keys(each).join())).size === 1
+
+const distinct = (values: readonly unknown[]): readonly unknown[] => [
+  ...new Map(values.map((each) => [JSON.stringify(each), each])).values(),
+]
+
+/** The fields at or below `path`, given the value that each sampled call has there. */
+const fieldsOf = (sampled: readonly unknown[], path: readonly string[] = []): readonly Field[] => {
   // Nested objects of different shapes are a union or a dictionary, whose fields cannot be mixed.
-  if (all.every(isObject) && (path.length === 0 || new Set(all.map((each) => Object.keys(each).join())).size === 1))
-    return [...new Set(all.flatMap(Object.keys))]
-      .filter((name) => name !== selectorsField)
-      .flatMap((name) =>
-        fieldsOf(
-          all.map((each) => each[name]),
-          [...path, name],
-        ),
-      )
-  const distinct = [...new Map(all.map((each) => [JSON.stringify(each), each]))]
-  const values = distinct.sort(([, a], [, b]) => bySimplicity(a, b)).map(([, value]) => value)
+  if (sampled.every(isObject) && (path.length === 0 || haveSameKeys(sampled))) {
+    const names = [...new Set(sampled.flatMap(Object.keys))].filter((name) => name !== selectorsField)
+    const valuesOf = (name: string) => sampled.map((each) => each[name])
+    return names.flatMap((name) => fieldsOf(valuesOf(name), [...path, name]))
+  }
+  const present = distinct(sampled.filter((each) => each !== undefined)).toSorted(bySimplicity)
+  const values = sampled.includes(undefined) ? [undefined, ...present] : present
+  // A constant, such as the tag, leaves nothing to choose.
   return values.length < 2 ? [] : [{ path, values, isOpen: values.length > maxListed }]
 }
 
+// If a system declares no write or read, these verbs identify them.
 const reads = /^(get|read|show|look|list|fetch|find|query|search|view|visit|browse|count|balance|status)/i
 const writes = /^(put|write|set|add|create|insert|update|change|publish|send|post|order|buy)/i
 
@@ -68,36 +85,46 @@ const keysOf = (scenario: Scenario): readonly string[] =>
     ? [...new Set(scenario.script(1).operations.map(({ call }) => valueAt(call, ["key"])))].filter(isString)
     : []
 
-const deriveForms = (scenario: Scenario, { system, parameters }: ResolvedSetup) => {
+/** Gives a call the nth of the named keys, if there are any and the call has a key. */
+const withKey = (call: Call, keys: readonly string[], nth: number): Call =>
+  keys.length > 0 && "key" in call ? withValue(call, ["key"], keys[nth % keys.length]) : call
+
+/** A call that refers to earlier responses has a selector for each. The selector 0 picks the latest response. */
+const latestSelectorsOf = (call: Call): readonly number[] | undefined => {
+  const selectors = call[selectorsField]
+  return Array.isArray(selectors) ? selectors.map(() => 0) : undefined
+}
+
+/** The form of one kind of call, from samples of that kind. */
+const formOf = ({ system }: ResolvedSetup, keys: readonly string[], sampled: readonly Call[]): CallForm => {
+  const calls = sampled.map((call, nth) => withKey(call, keys, nth))
+  const [simplest] = calls.toSorted(bySimplicity)
+  assert(simplest !== undefined, "each kind of call has samples")
+  const declared = [system.manual?.write, system.manual?.read].find((each) => each?._tag === simplest._tag)
+  const initial = declared === undefined ? simplest : (system.keep?.(declared) as Call)
+  const call = withValue(withKey(initial, keys, 0), [selectorsField], latestSelectorsOf(simplest))
+  return { call, isDeclared: declared !== undefined, fields: fieldsOf(calls) }
+}
+
+const deriveForms = (scenario: Scenario, setup: ResolvedSetup): CallForms => {
+  const { system, parameters } = setup
   const keys = keysOf(scenario)
-  const withKey = <A extends object | undefined>(call: A, nth: number): A =>
-    keys.length > 0 && call && "key" in call ? { ...call, key: keys[nth % keys.length] } : call
-  const { write, read } = system.manual ?? {}
-  const all = (system.callKinds?.(parameters) ?? []).map((kind): CallForm => {
-    const calls: Call[] = drawValues(kind, { seed: 1, numRuns: samples }).map(withKey)
-    const simplest = calls.toSorted(bySimplicity)[0] as Call
-    const declared = [write, read].find((each) => each?._tag === simplest._tag)
-    // The selector 0 refers to the latest response.
-    const latest = (simplest[selectorsField] as readonly number[] | undefined)?.map(() => 0)
-    const call = withValue(
-      withKey(declared ? (system.keep?.(declared) as Call) : simplest, 0),
-      [selectorsField],
-      latest,
-    )
-    return { call, isDeclared: declared !== undefined, fields: fieldsOf(calls) }
-  })
-  const named = (isWanted: (tag: string) => boolean) => all.find(({ call }) => isWanted(call._tag))
+  const kinds = system.callKinds?.(parameters) ?? []
+  const all = kinds.map((kind) => formOf(setup, keys, drawValues(kind, { seed: 1, numRuns: samples })))
+  const find = (declaredTag: string | undefined, verbs: RegExp) =>
+    all.find(({ call }) => (declaredTag === undefined ? verbs.test(call._tag) : call._tag === declaredTag))
   return {
     all,
-    write: named((tag) => (write ? tag === write._tag : writes.test(tag))) ?? named((tag) => !reads.test(tag)),
-    read: named((tag) => (read ? tag === read._tag : reads.test(tag))),
+    write: find(system.manual?.write?._tag, writes) ?? all.find(({ call }) => !reads.test(call._tag)),
+    read: find(system.manual?.read?._tag, reads),
   }
 }
 
-const known = new WeakMap<ResolvedSetup, ReturnType<typeof deriveForms>>()
+/** The key bar needs the forms in every frame, so they are sampled only once. */
+const known = new WeakMap<ResolvedSetup, CallForms>()
 
 /** The forms of all calls of a system, and those that the keys for writing and reading send. */
-export const formsOf = ({ scenario, setup }: Pick<Run, "scenario" | "setup">): ReturnType<typeof deriveForms> => {
+export const formsOf = ({ scenario, setup }: Pick<Run, "scenario" | "setup">): CallForms => {
   const forms = known.get(setup) ?? deriveForms(scenario, setup)
   known.set(setup, forms)
   return forms

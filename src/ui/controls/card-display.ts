@@ -86,10 +86,9 @@ export class CardDisplay {
   hints(size: Size, next: readonly KeyHint[]): readonly KeyHint[] {
     const [left, right] =
       this.shown?.card.problem.tone === "bad" ? ["the problem", "the fix"] : ["the first run", "the other run"]
-    return [
-      ...(this.#narrator.change === undefined ? [] : [hint("enter", `play ${right}`)]),
-      hint("d", this.flipsSides(size) ? `show ${this.#side === "fix" ? left : right}` : "designs"),
-      ...[...next, hint("r", "restart"), hint(":", "source, report")],
-    ]
+    const hiddenSide = this.#side === "fix" ? left : right
+    const play = this.#narrator.change === undefined ? [] : [hint("enter", `play ${right}`)]
+    const flip = hint("d", this.flipsSides(size) ? `show ${hiddenSide}` : "designs")
+    return [...play, flip, ...next, hint("r", "restart"), hint(":", "source, report")]
   }
 }

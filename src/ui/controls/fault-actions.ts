@@ -1,10 +1,16 @@
 /** Injects and heals faults. The board's captions report their effects, so a notice appears only if nothing could be done. */
 
-import { type FaultKind, faultShape } from "#simulator/world"
+import { type Fault, type FaultKind, faultShape } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
 import type { FaultRequest } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
-import { deliveryMenu, faultRows } from "./menus.ts"
+import { deliveryMenu, faultRows } from "./fault-menus.ts"
+
+/** Whether a fault targets this very node, and has ended its process. */
+const keepsDown = ({ kind, target }: Fault, node: string): boolean => {
+  const { process, targetKind } = faultShape(kind)
+  return process === "ended" && targetKind === "node" && target === node
+}
 
 export class FaultActions {
   readonly #controller: Commands
@@ -17,27 +23,31 @@ export class FaultActions {
   toggle(kind: FaultKind): void {
     const { node, session, focus } = this.#controller
     if (focus.region !== undefined) {
-      const row = faultRows(this.#controller, node).find((each) => each.kind === regionalFaults[kind])
-      if (row === undefined)
-        this.#controller.notify("That fault applies to one node. Click it, or open its tier with 1 to 5.")
-      else row.act?.()
+      this.#chooseRow(regionalFaults[kind], "That fault applies to one node. Click it, or open its tier with 1 to 5.")
       return
     }
     const health = session.view.healthOf(focus.selected)
-    if (kind === "crash" && (health === "down" || health === "stopping")) {
-      const ids = session.view.activeFaults.flatMap(({ fault: { kind, target, id } }) =>
-        faultShape(kind).process === "ended" && faultShape(kind).targetKind === "node" && target === node.id ? id : [],
-      )
-      const { gone = false, bootedAt = 0 } = session.run.world.directory.node(node.id) ?? {}
-      if (ids.length > 0) this.heal(ids)
-      else if (gone && bootedAt <= session.at)
-        this.#controller.notify(`${node.id} is shut down for the rest of the run.`)
-      else this.#controller.notify(`${node.id} is down because of another fault. Press h to heal all faults.`)
-      return
-    }
-    const row = faultRows(this.#controller, node).find((each) => each.kind === kind)
-    if (row === undefined) this.#controller.notify(`${node.id} is a client, so only network faults apply to it.`)
-    else row.act?.()
+    const isDown = health === "down" || health === "stopping"
+    if (kind === "crash" && isDown) this.#restart(node.id)
+    else this.#chooseRow(kind, `${node.id} is a client, so only network faults apply to it.`)
+  }
+
+  /** Does what the fault's row in the menu does. If the selection has no such row, it shows `refusal`. */
+  #chooseRow(kind: FaultKind | undefined, refusal: string): void {
+    const row = faultRows(this.#controller, this.#controller.node).find((each) => each.kind === kind)
+    if (row === undefined) this.#controller.notify(refusal)
+    else row.act()
+  }
+
+  /** Heals the faults that keep a node down, or says why it cannot restart. */
+  #restart(node: string): void {
+    const { view, run, at } = this.#controller.session
+    const causes = view.activeFaults.filter(({ fault }) => keepsDown(fault, node))
+    const state = run.world.directory.node(node)
+    const isShutDown = state?.gone === true && state.bootedAt <= at
+    if (causes.length > 0) this.heal(causes.map(({ fault }) => fault.id))
+    else if (isShutDown) this.#controller.notify(`${node} is shut down for the rest of the run.`)
+    else this.#controller.notify(`${node} is down because of another fault. Press h to heal all faults.`)
   }
 
   inject(request: FaultRequest): void {
@@ -75,6 +85,8 @@ export class FaultActions {
     this.#controller.change((session) =>
       delivery === undefined ? session.stopIntercepting() : session.inject(delivery),
     )
-    this.#controller.player[this.offerDelivery() ? "pause" : "resume"]()
+    const hasAnotherMessage = this.offerDelivery()
+    if (hasAnotherMessage) this.#controller.player.pause()
+    else this.#controller.player.resume()
   }
 }

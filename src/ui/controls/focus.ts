@@ -1,4 +1,6 @@
-/** What the user looks at on a board: the selected node or region, and the zoom that is open in place of the board. */
+/** What the user looks at on a board: the selected node or region, and the open zoom, which is a board of one tier or shard. */
+
+import { assert } from "#simulator/kit"
 import type { NodeInfo } from "#simulator/run"
 import type { RunBoard } from "#ui/board"
 import type { Session } from "../session/session.ts"
@@ -11,7 +13,7 @@ export class Focus {
   region: string | undefined
   /** The index of the open zoom among those of the board. */
   #zoom: number | undefined
-  /** A zoom reads the trace only while it is open, so that the others cost nothing. It has seen the entries before `index`. */
+  /** A cache of the open zoom's board, which has seen the trace entries before `index`. Closed zooms cost nothing. */
   #fold: { readonly run: Session["run"]; readonly board: RunBoard; index: number } | undefined
 
   /** Selects the node or region `name`, or else the first region or the leader. */
@@ -24,7 +26,10 @@ export class Focus {
   /** The selected node. */
   get node(): NodeInfo {
     const { cast } = this.#session.view
-    return (cast[this.selected] ?? cast[0]) as NodeInfo
+    // A replay with fewer nodes may lack the selected one.
+    const node = cast[this.selected] ?? cast[0]
+    assert(node !== undefined, "a run has a node")
+    return node
   }
 
   /** The regions that can be selected, which are the rows of a grid. */
@@ -46,7 +51,9 @@ export class Focus {
   /** Selects the next or the previous node, in the order of the board or else among all servers. */
   move(direction: number, isOnBoard: boolean): void {
     const { cast, board } = this.#session.view
-    const ids = isOnBoard ? (this.zoom() ?? board).order : cast.flatMap(({ id, client }) => (client ? [] : id))
+    const servers = cast.filter(({ client }) => !client).map(({ id }) => id)
+    const ids = isOnBoard ? (this.zoom() ?? board).order : servers
+    // The order of a grid lists regions instead of nodes.
     const current = ids.includes(this.node.id) ? this.node.id : this.node.region
     this.select(ids.at((ids.indexOf(current) + Math.sign(direction)) % ids.length))
   }
@@ -57,24 +64,33 @@ export class Focus {
 
   /** Opens a zoom of a column, or the next one if one is open. The selection stays in its region. Returns false if there is none. */
   zoomIn(column: number): boolean {
-    const { board, cast } = this.#session.view
-    const near = [this.node, ...cast.filter(({ region }) => region === this.node.region)].map(({ id }) => id)
-    const { zooms } = board
-    const own = zooms.filter((zoom) => zoom.column === column)
-    const open = own.findIndex((zoom) => zoom === zooms[this.#zoom ?? -1])
-    const next =
-      open >= 0
-        ? own[(open + 1) % own.length]
-        : (near.flatMap((node) => own.filter(({ nodes }) => nodes.includes(node)))[0] ?? own[0])
-    if (next === undefined) return false
-    this.#zoom = zooms.indexOf(next)
+    const zoom = this.#nextZoomOf(column)
+    if (zoom === undefined) return false
+    this.#zoom = this.#session.view.board.zooms.indexOf(zoom)
     this.#fold = undefined
-    this.select(near.find((id) => next.nodes.includes(id)) ?? next.nodes[0])
+    this.select(this.#nearbyNodes.find((id) => zoom.nodes.includes(id)) ?? zoom.nodes[0])
     return true
   }
 
+  /** The ids of the selected node, and then of all nodes in its region. */
+  get #nearbyNodes(): readonly string[] {
+    const neighbours = this.#session.view.cast.filter(({ region }) => region === this.node.region)
+    return [this.node, ...neighbours].map(({ id }) => id)
+  }
+
+  /** The zoom after the open one in a column, or else the one nearest to the selection. */
+  #nextZoomOf(column: number): RunBoard["zooms"][number] | undefined {
+    const { zooms } = this.#session.view.board
+    const inColumn = zooms.filter((zoom) => zoom.column === column)
+    const open = this.#zoom === undefined ? undefined : zooms[this.#zoom]
+    if (open?.column === column) return inColumn[(inColumn.indexOf(open) + 1) % inColumn.length]
+    const [nearest] = this.#nearbyNodes.flatMap((id) => inColumn.filter(({ nodes }) => nodes.includes(id)))
+    return nearest ?? inColumn[0]
+  }
+
   zoomOut(): void {
-    this.#zoom = this.#fold = undefined
+    this.#zoom = undefined
+    this.#fold = undefined
     this.select(this.node.region)
   }
 
@@ -87,8 +103,9 @@ export class Focus {
       this.#fold = board && { run, board, index: 0 }
     }
     const fold = this.#fold
-    while (fold !== undefined && fold.index < index) fold.board.see(run.trace.entry(fold.index++))
-    fold?.board.reach(at)
-    return fold?.board
+    if (fold === undefined) return undefined
+    while (fold.index < index) fold.board.see(run.trace.entry(fold.index++))
+    fold.board.reach(at)
+    return fold.board
   }
 }

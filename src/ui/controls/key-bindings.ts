@@ -1,11 +1,15 @@
 /** The table of commands. Key dispatch, the footer, the help and the command menu are all generated from it, so they cannot disagree. */
 
+import { assert } from "#simulator/kit"
 import type { FaultKind } from "#simulator/world"
 import { formsOf } from "./call-forms.ts"
 import { callMenu, memberMenu, partitionMenu, sizeParameters } from "./cluster-menus.ts"
+import { commandMenu } from "./command-menu.ts"
 import type { Commands } from "./commands.ts"
-import { commandMenu, designMenu, faultKeys, faultMenu } from "./menus.ts"
+import { designMenu } from "./design-menu.ts"
+import { faultKeys, faultMenu } from "./fault-menus.ts"
 import { sendDefault, switchTraffic } from "./request-actions.ts"
+import { isAtEnd } from "./session-state.ts"
 
 export interface Binding {
   readonly group: "time" | "requests" | "faults" | "look" | "session"
@@ -29,15 +33,19 @@ const afterFaultsStop = ({ session }: Commands): string | undefined =>
   session.view.faultsStopped ? "Faults have stopped. Press ← to go back, or r to restart." : undefined
 
 /** Creates a binding that toggles a fault on the selected node. */
-const faultBinding = (kind: FaultKind, hint: string, description?: string): Binding => ({
-  group: "faults",
-  keys: [faultKeys[kind] ?? ""],
-  shown: faultKeys[kind] ?? "",
-  hint,
-  description,
-  disabledReason: afterFaultsStop,
-  act: ({ faultActions }) => faultActions.toggle(kind),
-})
+const faultBinding = (kind: FaultKind, hint: string, description?: string): Binding => {
+  const key = faultKeys[kind]
+  assert(key !== undefined, `the fault ${kind} has a key`)
+  return {
+    group: "faults",
+    keys: [key],
+    shown: key,
+    hint,
+    description,
+    disabledReason: afterFaultsStop,
+    act: ({ faultActions }) => faultActions.toggle(kind),
+  }
+}
 
 /** Creates a binding for using the cluster by hand. A lesson has none of them, because it grades only its own kinds of faults. */
 const byHand = (key: string, hint: string, more: Pick<Binding, "act" | "description" | "disabledReason">): Binding => ({
@@ -50,12 +58,13 @@ const byHand = (key: string, hint: string, more: Pick<Binding, "act" | "descript
   disabledReason: (controller) => {
     const { options, session } = controller
     if (options.isLesson === true) return "This key is not available in a lesson."
-    if (session.view.faultsStopped || (session.run.ended && session.at === session.head))
+    if (session.view.faultsStopped || isAtEnd(session))
       return "The run accepts no more actions. Press ← to go back, or r to restart."
     return more.disabledReason?.(controller)
   },
 })
 
+/** Disables a binding if the system has no client, or no call of the kind that the binding sends. */
 const withoutCall =
   (kind: "write" | "read" | "all") =>
   ({ session }: Commands): string | undefined => {
@@ -241,10 +250,12 @@ const byKey = new Map(bindings.flatMap((binding) => binding.keys.map((key) => [k
 export const bindingOf = (key: string): Binding | undefined => byKey.get(key)
 
 /** Returns the lines of the help page, which fits the smallest terminal without the key that has opened it. */
-export const helpLines = (): readonly string[] =>
-  bindings.flatMap(({ shown, description }, nth) => {
-    if (description === undefined || shown === "?") return []
-    const next = bindings.findIndex((each, index) => index > nth && each.description !== undefined)
-    const keys = bindings.slice(nth, next < 0 ? undefined : next).map((each) => each.shown)
-    return `${keys.join(" ").padEnd(8)}${description}`
-  })
+export const helpLines = (): readonly string[] => {
+  const lines: { readonly keys: string[]; readonly description: string }[] = []
+  for (const { shown, description } of bindings) {
+    if (shown === "?") continue
+    if (description === undefined) lines.at(-1)?.keys.push(shown)
+    else lines.push({ keys: [shown], description })
+  }
+  return lines.map(({ keys, description }) => `${keys.join(" ").padEnd(8)}${description}`)
+}

@@ -15,6 +15,15 @@ import type { TraceList, TracePanelState } from "./trace-list.ts"
 /** Whether the views can be shown. */
 type Progress = Pick<Player, "isPastScript" | "isPreparing" | "isOverdue">
 
+/** Where a key shows its result. */
+interface Screen {
+  readonly overlays: Overlays
+  notify(text: string): void
+}
+
+/** The number of rows by which Page Up and Page Down move. */
+const pageRows = 10
+
 export class Pager {
   /** The page that the user has chosen, and the index of the selected invariant. */
   page: PageName = "board"
@@ -35,11 +44,11 @@ export class Pager {
   }
 
   /** The pages in the order of `tab`. The scenario's view comes first if the board cannot show its subject. */
-  get #pages(): readonly PageName[] {
+  get #pages(): readonly [PageName, ...PageName[]] {
     const { scenario, view } = this.#session
     if (scenario.card === undefined) return ["board", "trace", "invariants"]
     const isViewFirst = scenario.opening?.showsView ?? view.board.isDefault
-    return [isViewFirst ? "view" : "board", isViewFirst ? "board" : "view", "trace", "invariants"]
+    return isViewFirst ? ["view", "board", "trace", "invariants"] : ["board", "view", "trace", "invariants"]
   }
 
   /** Whether the chosen page is a list with its own selection and keys. */
@@ -52,14 +61,14 @@ export class Pager {
   }
 
   openFirst(): void {
-    this.page = this.#pages[0] ?? "board"
+    this.page = this.#pages[0]
   }
 
   turn(): void {
     const pages = this.#pages
     // The board stands in for a view that has nothing to show, so it would appear twice.
     const shown = this.shown
-    do this.page = pages[(pages.indexOf(this.page) + 1) % pages.length] ?? "board"
+    do this.page = pages[pages.indexOf(this.page) + 1] ?? pages[0]
     while (this.shown === shown && !this.#progress.isPreparing)
   }
 
@@ -70,25 +79,49 @@ export class Pager {
   }
 
   /** Handles the keys of the trace and the invariants. Returns whether the key was one of them. */
-  press(key: string, screen: { readonly overlays: Overlays; notify(text: string): void }): boolean {
-    const [session, tracePanel, page] = [this.#session, this.#tracePanel, this.page]
-    const status = session.invariantStatuses[this.invariant]
-    const entry = page === "trace" ? this.rows(1)[0]?.entry.index : undefined
-    const describe = this.list().describe
-    if (this.#requestPath !== undefined) this.#requestPath = undefined
-    else if (!this.isList) return false
-    else if (key === "escape" && tracePanel.filter !== "") tracePanel.filter = ""
+  press(key: string, screen: Screen): boolean {
+    if (this.showsRequest) {
+      this.#requestPath = undefined
+      return true
+    }
+    if (this.page === "trace") return this.#pressOnList(key) || this.#pressOnTrace(key, screen)
+    if (this.page === "invariants") return this.#pressOnList(key) || this.#pressOnInvariants(key, screen)
+    return false
+  }
+
+  #pressOnList(key: string): boolean {
+    if (key === "escape" && this.#tracePanel.filter !== "") this.#tracePanel.filter = ""
     else if (key === "escape") this.openFirst()
-    else if (key === "pageup" || key === "pagedown") this.move(key === "pageup" ? -10 : 10)
-    else if (key === "enter" && page === "invariants" && status) screen.overlays.open(invariantPage(session, status))
-    else if (key === "/" && page === "trace") tracePanel.typing = true
-    else if (key === "a" && page === "trace") tracePanel.toggleAll()
-    else if (key === "enter" && entry !== undefined) screen.overlays.open(eventPage(session, describe, entry))
-    else if (key === "v" && entry !== undefined) {
-      this.#requestPath = requestPath(session, describe, entry)
-      if (this.#requestPath === undefined) screen.notify("No client request caused this event.")
-    } else return false
+    else if (key === "pageup") this.move(-pageRows)
+    else if (key === "pagedown") this.move(pageRows)
+    else return false
     return true
+  }
+
+  #pressOnInvariants(key: string, screen: Screen): boolean {
+    const status = this.#session.invariantStatuses[this.invariant]
+    if (key !== "enter" || status === undefined) return false
+    screen.overlays.open(invariantPage(this.#session, status))
+    return true
+  }
+
+  #pressOnTrace(key: string, screen: Screen): boolean {
+    const [selected] = this.rows(1)
+    if (key === "/") this.#tracePanel.typing = true
+    else if (key === "a") this.#tracePanel.toggleAll()
+    else if (key === "enter" && selected !== undefined) this.#showEvent(selected.entry.index, screen)
+    else if (key === "v" && selected !== undefined) this.#showRequestOf(selected.entry.index, screen)
+    else return false
+    return true
+  }
+
+  #showEvent(entry: number, screen: Screen): void {
+    screen.overlays.open(eventPage(this.#session, this.list().describe, entry))
+  }
+
+  #showRequestOf(entry: number, screen: Screen): void {
+    this.#requestPath = requestPath(this.#session, this.list().describe, entry)
+    if (this.#requestPath === undefined) screen.notify("No client request caused this event.")
   }
 
   list(): TraceList {
@@ -108,9 +141,12 @@ export class Pager {
     return this.#session.at >= decidedAt ? views : views.filter(isTimed)
   }
 
+  /** The page on the screen. It differs from the chosen one while a request is drawn, or if there is no view to show. */
   get shown(): PageName {
+    if (this.views.length > 0) return "view"
+    if (this.page !== "view") return this.page
     // The page stays empty during a short wait for its views, because the board would only flash.
-    const isAwaited = this.page === "view" && this.#progress.isPreparing && !this.#progress.isOverdue
-    return this.views.length > 0 || isAwaited ? "view" : this.page === "view" ? "board" : this.page
+    const isAwaited = this.#progress.isPreparing && !this.#progress.isOverdue
+    return isAwaited ? "view" : "board"
   }
 }

@@ -2,19 +2,30 @@
 import { declarationOf } from "#simulator/kit"
 import type { Session, ViolationInfo } from "../session/session.ts"
 
+const isSubject = ({ scenario }: Session, invariant: string): boolean => scenario.about.includes(invariant)
+
+/** Built-in invariants apply to every system, so no system lists them. */
+const isBuiltIn = ({ scenario }: Session, invariant: string): boolean =>
+  !scenario.system.invariants.some(({ name }) => name === invariant)
+
+/** A flawed design declares what it `breaks`, and what else it `canBreak`. If the former is the subject, the latter is a side effect. */
+const isSideEffect = (session: Session, invariant: string): boolean => {
+  const { breaks, canBreak } = declarationOf(session.scenario.system, session.run.setup.design)
+  return breaks.some((each) => isSubject(session, each)) && Object.hasOwn(canBreak, invariant)
+}
+
+/** Whether the user has changed the run since a violation, or at all if there is none. */
+const hasUserActedSince = ({ actions, isChanged }: Session, previous: ViolationInfo | undefined): boolean =>
+  previous === undefined ? isChanged || actions.length > 0 : actions.some(({ at }) => at > previous.at)
+
 /** Whether a violation pauses playback. An unchanged scenario ignores system invariants that it is not about. */
 export const pausesAt = (session: Session, { name, entry }: ViolationInfo): boolean => {
-  const { scenario, run, violations, actions, isChanged } = session
-  if (scenario.about.includes(name)) return true
-  // If the scenario is about an invariant in the design's `breaks`, those in its `canBreak` are only side effects.
-  const { breaks, canBreak } = declarationOf(scenario.system, run.setup.design)
-  if (breaks.some((each) => scenario.about.includes(each)) && Object.hasOwn(canBreak, name)) return false
+  if (isSubject(session, name)) return true
+  if (isSideEffect(session, name)) return false
+  if (isBuiltIn(session, name)) return true
+  const earlier = session.violations.filter((each) => each.entry < entry)
+  // The scenario's own violation stays the subject, and keeps its diagram.
+  if (earlier.some((each) => isSubject(session, each.name))) return false
   // Only the first violation after each action of the user pauses the run.
-  const earlier = violations.filter((each) => each.entry < entry)
-  const previous = earlier.at(-1)
-  const isCaused = previous === undefined ? isChanged || actions.length > 0 : actions.some(({ at }) => at > previous.at)
-  // The scenario's own violation stays the subject, and keeps its picture.
-  if (isCaused && !earlier.some((each) => scenario.about.includes(each.name))) return true
-  // Built-in invariants, which apply to every system, always pause.
-  return !scenario.system.invariants.some((each) => each.name === name)
+  return hasUserActedSince(session, earlier.at(-1))
 }

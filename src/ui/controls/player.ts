@@ -8,12 +8,22 @@ import { openingOf } from "../session/opening.ts"
 import type { Session, ViolationInfo } from "../session/session.ts"
 import type { Narrator } from "./narrator.ts"
 import { pausesAt } from "./pause-rule.ts"
+import { hasDesign, isAtEnd } from "./session-state.ts"
 
 /** How long time stands still for the steps or the views, in wall milliseconds. If they take longer, the run continues on its board. */
 const maxWaitMillis = 400
 
 /** The wall seconds in which a view fills, and a quiet replay gets to the next action. */
 const [viewSeconds, idleSeconds] = [25, 3]
+
+/** Playback is at most this many times slower than the scenario's pace. Steps that are only moments apart do not need seconds. */
+const maxSlowdown = 50
+
+/** A jump beyond the latest caption covers this many wall seconds of playback, and checks this many times for a new caption. */
+const jumpAhead = { seconds: 2, checks: 50 }
+
+/** A replay starts this many wall seconds before the user's first action. */
+const leadSeconds = 2
 
 /** A run that opens at a requested time shows a violation that is at most this many microseconds old. */
 const recentMicros = 2000
@@ -57,7 +67,7 @@ export class Player {
   #checkedRun: Session["run"] | undefined
   #playback: Playback
   /** The names of the violations that no longer pause the run. */
-  #known = new Set<string>()
+  #skippedViolations = new Set<string>()
 
   /** Runs the session to its initial pause. With `at`, runs to that time instead, past any violations. */
   constructor(session: Session, narrator: Narrator, stage: Stage, options: PlayerOptions, at?: number) {
@@ -65,13 +75,25 @@ export class Player {
     this.#narrator = narrator
     this.#stage = stage
     this.#options = options
-    // Nodes boot in the first microsecond.
-    const opens = at ?? Math.max(1, openingOf(session.scenario, session.originalFaults).at)
-    while (session.head < opens && !session.run.ended && (at !== undefined || this.#nextViolation === undefined))
-      session.pass(opens - session.head)
-    if (at !== undefined) this.#skipViolationsUntil(at - recentMicros - 1)
-    this.opensAt = this.#playsFrom = session.head
+    if (at === undefined) this.#runToOpening()
+    else this.#runTo(at)
+    this.opensAt = session.head
+    this.#playsFrom = session.head
     this.#playback = at === undefined ? "waiting" : "paused"
+  }
+
+  #runToOpening(): void {
+    const session = this.#session
+    // Nodes boot in the first microsecond.
+    const opening = Math.max(1, openingOf(session.scenario, session.originalFaults).at)
+    while (session.head < opening && !session.run.ended && this.#nextViolation === undefined)
+      session.pass(opening - session.head)
+  }
+
+  #runTo(time: number): void {
+    const session = this.#session
+    while (session.head < time && !session.run.ended) session.pass(time - session.head)
+    this.#skipViolationsUntil(time - recentMicros - 1)
   }
 
   get isPlaying(): boolean {
@@ -103,12 +125,14 @@ export class Player {
 
   /** Whether they have taken too long to wait for. */
   get isOverdue(): boolean {
-    const now = this.#options.now?.() ?? 0
-    return this.isPreparing && now - (this.#narrator.nextWork(this.#needsViews)?.startedAt ?? now) > maxWaitMillis
+    const now = this.#options.now?.()
+    if (now === undefined || !this.isPreparing) return false
+    const startedAt = this.#narrator.nextWork(this.#needsViews)?.startedAt
+    return startedAt !== undefined && now - startedAt > maxWaitMillis
   }
 
-  /** Whether time may advance. */
-  get isReady(): boolean {
+  /** Returns whether time may advance. It starts a rerun if the script needs one to match its card. */
+  prepare(): boolean {
     return this.isOverdue || (!this.isPreparing && this.#followScript())
   }
 
@@ -118,37 +142,49 @@ export class Player {
 
   /** Computes a slice of the card or the views. Returns whether work remains. */
   work(): boolean {
-    const [session, narrator] = [this.#session, this.#narrator]
+    const narrator = this.#narrator
     const lackedSteps = narrator.isScripted && narrator.isExplaining
     if (this.hasWork) narrator.nextWork(this.#needsViews)?.work(this.#options.now)
     if (this.#playback === "unexplained" && !narrator.isExplaining) this.resume()
-    const [first] = lackedSteps && this.isPlaying ? narrator.stops(this.#playsFrom) : []
-    // A script that has overtaken its first step returns to it, unless the user has paused.
-    if (first !== undefined && session.at >= first.at) {
-      session.seek(first.at)
-      this.wait()
-    }
+    if (lackedSteps && this.isPlaying) this.#returnToMissedStep()
     return this.hasWork
+  }
+
+  /** A script that has played on while its card was computed may have overtaken its first step. */
+  #returnToMissedStep(): void {
+    const [first] = this.#narrator.stops(this.#playsFrom)
+    if (first === undefined || this.#session.at < first.at) return
+    this.#session.seek(first.at)
+    this.wait()
   }
 
   /** Makes sure that a script is the run that its card describes. Returns false while that takes a rerun. */
   #followScript(): boolean {
-    const [session, narrator] = [this.#session, this.#narrator]
+    const session = this.#session
+    const narrator = this.#narrator
     if (this.#checkedRun !== session.run && session.actions.length === 0 && narrator.isScripted)
       session.followScriptUntil(narrator.lastNeeded)
     this.#checkedRun = session.run
     return !session.isRerunning
   }
 
-  /** The stops of the run, in order. One without a card's stops ends with its script if that has a question or a view. */
+  /** The times at which the run pauses by itself, in order. */
   get stops(): readonly CaptionStop[] {
-    const [session, narrator] = [this.#session, this.#narrator]
-    const { scenario, actions, scriptEnd, violations } = session
-    const stops = this.#options.stops ?? narrator.stops(this.#playsFrom)
-    const isAnswered = actions.length === 0 ? scenario.needsFault !== true : this.#stage.showsViews()
-    if (stops.length > 0 || !isAnswered || !session.isExtended || scenario.card === undefined) return stops
+    const stops = this.#options.stops ?? this.#narrator.stops(this.#playsFrom)
+    return stops.length === 0 && this.#pausesAtScriptEnd ? [this.#scriptEndStop] : stops
+  }
+
+  /** A run that outlasts its script pauses at the script's end, if that answers its question or completes its view. */
+  get #pausesAtScriptEnd(): boolean {
+    const { scenario, actions, isExtended } = this.#session
+    if (!isExtended || scenario.card === undefined) return false
+    return actions.length === 0 ? scenario.needsFault !== true : this.#stage.showsViews()
+  }
+
+  get #scriptEndStop(): CaptionStop {
+    const { scriptEnd, violations } = this.#session
     const outcome = violations.some(({ at }) => at <= scriptEnd) ? "" : ", and no invariant is violated"
-    return [{ at: scriptEnd, text: `The script has ended${outcome}.` }]
+    return { at: scriptEnd, text: `The script has ended${outcome}.` }
   }
 
   /** Whether the run has paused at a stop that opens no card. */
@@ -161,21 +197,39 @@ export class Player {
     const { at, head, actions, hasTraffic } = this.#session
     if (this.mode !== "replay" || hasTraffic) return 0
     const times = actions.map((each) => each.at)
-    return (times.find((each) => each > at) ?? head) - (times.findLast((each) => each <= at) ?? this.#playsFrom)
+    const previous = times.findLast((each) => each <= at) ?? this.#playsFrom
+    const next = times.find((each) => each > at) ?? head
+    return next - previous
   }
 
   /** The virtual microseconds per wall second, without the user's factor on the speed. */
   get rate(): number {
-    const { at, pace } = this.#session
-    const stops = this.stops
+    const { pace } = this.#session
+    const wanted = this.#rateToNextStop ?? this.#rateWhileIdle ?? this.#rateOfViews ?? pace
+    return Math.max(wanted, pace / maxSlowdown)
+  }
+
+  /** A stop may state how many wall seconds the way to it takes. */
+  get #rateToNextStop(): number | undefined {
+    const { stops } = this
+    const { at } = this.#session
     const next = stops.find((stop) => stop.at > at)
+    if (next?.seconds === undefined) return undefined
     const from = stops.findLast((stop) => stop.at <= at)?.at ?? this.#playsFrom
-    // Steps that are only moments apart do not need seconds.
-    if (next?.seconds !== undefined) return Math.max(pace / 50, (next.at - from) / next.seconds)
-    const toAction = this.#idleMicros / idleSeconds
-    if (toAction > pace) return toAction
-    const end = endOfViews((this.#needsViews && this.#narrator.views()?.views) || [])
-    return Math.max((at < end && (end - this.opensAt) / viewSeconds) || pace, pace / 50)
+    return (next.at - from) / next.seconds
+  }
+
+  get #rateWhileIdle(): number | undefined {
+    const rate = this.#idleMicros / idleSeconds
+    return rate > this.#session.pace ? rate : undefined
+  }
+
+  get #rateOfViews(): number | undefined {
+    const known = this.#needsViews ? this.#narrator.views() : undefined
+    if (known === undefined) return undefined
+    const end = endOfViews(known.views)
+    const isFilling = this.#session.at < end && end !== this.opensAt
+    return isFilling ? (end - this.opensAt) / viewSeconds : undefined
   }
 
   /** Advances by `micros`, or to the next stop, violation or intercepted message. Returns whether time still runs. */
@@ -183,15 +237,10 @@ export class Player {
     const session = this.#session
     const stop = this.stops.find(({ at }) => at > session.at)
     const until = Math.min(session.at + micros, stop?.at ?? Infinity, this.#nextViolation?.at ?? Infinity)
-    // A violation interrupts the run. One that a card expects must not keep it from the other events up to the stop.
-    const isExpected = this.#options.stops !== undefined || (stop !== undefined && this.#narrator.isScripted)
-    let seen: number
-    do {
-      seen = session.violations.length
-      session.pass(until - session.at)
-      if (isExpected) for (const { name } of session.violations.slice(seen)) this.#known.add(name)
-    } while (isExpected && session.violations.length > seen)
-    if (stop !== undefined && (session.at === stop.at || (session.run.ended && session.at === session.head))) {
+    const expectsViolations = this.#options.stops !== undefined || (stop !== undefined && this.#narrator.isScripted)
+    if (expectsViolations) this.#passThroughViolations(until)
+    else session.pass(until - session.at)
+    if (stop !== undefined && (session.at === stop.at || isAtEnd(session))) {
       this.wait()
       if (stop.opensCard) this.#stage.showCard()
     }
@@ -200,29 +249,45 @@ export class Player {
     return this.mode === "live" || this.mode === "replay"
   }
 
+  /** Each violation interrupts `pass`. One that a card expects must not keep the run from the other events up to `until`. */
+  #passThroughViolations(until: number): void {
+    const session = this.#session
+    let countBefore: number
+    do {
+      countBefore = session.violations.length
+      session.pass(until - session.at)
+      for (const { name } of session.violations.slice(countBefore)) this.#skippedViolations.add(name)
+    } while (session.violations.length > countBefore)
+  }
+
   /** The next violation that pauses the run. In a replay, it may be ahead of the displayed time. */
   get #nextViolation(): ViolationInfo | undefined {
     const session = this.#session
     if (this.#options.stops) return undefined
-    return session.violations.find((each) => !this.#known.has(each.name) && pausesAt(session, each))
+    return session.violations.find((each) => !this.#skippedViolations.has(each.name) && pausesAt(session, each))
   }
 
   /** Lets only the violations after a time in microseconds pause the run. */
   #skipViolationsUntil(time: number): void {
-    this.#known = new Set(this.#session.violations.flatMap(({ name, at }) => (at <= time ? name : [])))
+    this.#skippedViolations = new Set(this.#session.violations.flatMap(({ name, at }) => (at <= time ? name : [])))
   }
 
   /** Pauses at a message that has been intercepted, or at a violation that has come on the screen. */
   notice(): void {
-    const [session, narrator] = [this.#session, this.#narrator]
+    const session = this.#session
+    const narrator = this.#narrator
     if (session.isRerunning) return
     if (session.takeHeld() && this.isPlaying) this.#playback = "intercepted"
     const violation = this.#nextViolation
     if (violation === undefined) return
+    const isReached = violation.at <= session.at
     if (narrator.isScripted && narrator.isExplaining) {
-      if (violation.at <= session.at && this.isPlaying) this.#playback = "unexplained"
-    } else if (violation.at <= narrator.lastNeeded) this.#skipViolationsUntil(Infinity)
-    else if (violation.at <= session.at) this.#pauseAt(violation)
+      if (isReached && this.isPlaying) this.#playback = "unexplained"
+      return
+    }
+    const isCoveredByCard = violation.at <= narrator.lastNeeded
+    if (isCoveredByCard) this.#skipViolationsUntil(Infinity)
+    else if (isReached) this.#pauseAt(violation)
   }
 
   #pauseAt(violation: ViolationInfo): void {
@@ -265,15 +330,22 @@ export class Player {
     const later = times.find((at) => at > session.at) ?? Infinity
     if (direction < 0) this.seek(Math.max(1, times.findLast((at) => at < session.at) ?? 0))
     else if (session.at < session.head) this.seek(later)
-    else if (this.isReady) {
-      const [from, count] = [session.at, session.snapshots.captionTimes.length]
-      const until = this.#narrator.isScripted && later < Infinity ? later : from + 2 * speed * this.rate
-      this.resume()
-      let runs = this.mode === "live"
-      while (runs && session.at < until && session.snapshots.captionTimes.length === count)
-        runs = this.play(Math.ceil((until - from) / 50))
-      this.pause()
+    else if (this.prepare()) {
+      const hasNextStep = this.#narrator.isScripted && later < Infinity
+      this.#simulateToCaption(hasNextStep ? later : session.at + jumpAhead.seconds * speed * this.rate)
     }
+  }
+
+  /** Simulates until the board has a new caption, but not beyond `limit`, and pauses there. */
+  #simulateToCaption(limit: number): void {
+    const session = this.#session
+    const captionsBefore = session.snapshots.captionTimes.length
+    const stride = Math.ceil((limit - session.at) / jumpAhead.checks)
+    this.resume()
+    let isRunning = this.mode === "live"
+    while (isRunning && session.at < limit && session.snapshots.captionTimes.length === captionsBefore)
+      isRunning = this.play(stride)
+    this.pause()
   }
 
   /** Applies an action of the user, which resumes a run that waits. An action in the past discards the later violations. */
@@ -287,16 +359,19 @@ export class Player {
   /** Plays the same faults again, with other design values or parameters. */
   redesign(change: Design): void {
     const session = this.#session
-    if (Object.entries(change).every(([name, value]) => session.design[name] === value)) this.#replay(Infinity)
-    else session.redesign(change, () => this.#replay(-1))
+    // The user has seen the violations of the current design, so only those of another one pause the replay.
+    if (hasDesign(session, change)) this.#replay({ skipsViolationsUntil: Infinity })
+    else session.redesign(change, () => this.#replay({ skipsViolationsUntil: -Infinity }))
   }
 
   /** Plays the run from its opening, or from shortly before the user's first fault if that is much later. */
-  #replay(knownUntil: number): void {
+  #replay({ skipsViolationsUntil }: { readonly skipsViolationsUntil: number }): void {
     const session = this.#session
-    const first = session.actions[0]?.at ?? this.opensAt
-    this.#playsFrom = session.actions.length > 0 ? Math.max(1, first - Math.round(2 * session.pace)) : first
-    this.#skipViolationsUntil(knownUntil)
+    const [firstAction] = session.actions
+    const lead = Math.round(leadSeconds * session.pace)
+    this.#playsFrom = firstAction === undefined ? this.opensAt : Math.max(1, firstAction.at - lead)
+    this.#skipViolationsUntil(skipsViolationsUntil)
+    // A message that was intercepted during the rerun must not pause the replay.
     session.takeHeld()
     session.seek(this.#playsFrom)
     this.resume()

@@ -1,5 +1,6 @@
 /** Menu rows that edit a value, and those of a scenario's parameters. */
 
+import * as Record from "effect/Record"
 import { clamp } from "#simulator/util"
 import type { Commands } from "./commands.ts"
 import type { MenuRow } from "./overlays.ts"
@@ -9,6 +10,7 @@ export class Editable<A> {
   value: A
   readonly #values: readonly A[]
   readonly #parse: ((text: string) => A | undefined) | undefined
+  /** The text that the user has typed since the last arrow key. */
   #typed = ""
 
   /** `parse` returns undefined for text that is no value. */
@@ -25,9 +27,14 @@ export class Editable<A> {
       this.value = this.#neighbour(key === "left" ? -1 : 1)
       return true
     }
-    const letter = key === "space" ? " " : key
-    if (key !== "backspace" && [...letter].length > 1) return false
-    const typed = key === "backspace" ? [...this.#typed].slice(0, -1).join("") : this.#typed + letter
+    if (key === "backspace") return this.#accept([...this.#typed].slice(0, -1).join(""))
+    if (key === "space") return this.#accept(`${this.#typed} `)
+    const isCharacter = [...key].length === 1
+    return isCharacter && this.#accept(this.#typed + key)
+  }
+
+  /** Makes a text the value. Returns false if it is no value. */
+  #accept(typed: string): boolean {
     const value = this.#parse?.(typed)
     if (value === undefined) return false
     this.#typed = typed
@@ -36,13 +43,17 @@ export class Editable<A> {
   }
 
   #neighbour(direction: 1 | -1): A {
-    const [values, { value }] = [this.#values, this]
+    const { value } = this
+    const values = this.#values
     const index = values.findIndex((each) => JSON.stringify(each) === JSON.stringify(value))
     if (index >= 0) return values[clamp(index + direction, 0, values.length - 1)] as A
-    return (direction > 0 ? values.find((each) => each > value) : values.findLast((each) => each < value)) ?? value
+    // A typed value may lie between the listed ones, or beyond them.
+    const nearest = direction > 0 ? values.find((each) => each > value) : values.findLast((each) => each < value)
+    return nearest ?? value
   }
 }
 
+/** An empty text and a lone minus sign count as 0, because the user is still typing. */
 export const parseInteger = (text: string): number | undefined =>
   /^-?\d{0,12}$/.test(text) ? Number(text) || 0 : undefined
 
@@ -57,6 +68,16 @@ export const stepsIn = (
     .sort((a, b) => a - b)
 }
 
+/** Replays the run with other values of parameters, or says why it cannot. */
+const replayWith = (controller: Commands, edited: Readonly<Record<string, number>>): void => {
+  const isUnchanged = Object.keys(edited).length === 0
+  const refusal = isUnchanged
+    ? "Change the value with ← and → before you press enter."
+    : controller.session.whyNot(edited)
+  if (refusal === undefined) controller.redesign(Record.map(edited, String))
+  else controller.notify(refusal)
+}
+
 /** Returns a function that lists a row for each parameter. Choosing any of them replays the run with all edited values. */
 export const parameterRows = (controller: Commands, isWanted = (_name: string) => true): (() => readonly MenuRow[]) => {
   const { session } = controller
@@ -66,15 +87,8 @@ export const parameterRows = (controller: Commands, isWanted = (_name: string) =
     .filter(({ name }) => isWanted(name))
     .map((each) => ({ ...each, input: new Editable(each.current, stepsIn(each, each.current), parseInteger) }))
   const act = () => {
-    const edited = all.flatMap(({ name, current, input }) =>
-      input.value === current ? [] : [[name, input.value] as const],
-    )
-    const reason =
-      edited.length === 0
-        ? "Change the value with ← and → before you press enter."
-        : session.whyNot(Object.fromEntries(edited))
-    if (reason === undefined) controller.redesign(Object.fromEntries(edited.map(([name, value]) => [name, `${value}`])))
-    else controller.notify(reason)
+    const edited = all.filter(({ current, input }) => input.value !== current)
+    replayWith(controller, Object.fromEntries(edited.map(({ name, input }) => [name, input.value])))
   }
   return () =>
     all.map(({ name, description, current, input }) => ({

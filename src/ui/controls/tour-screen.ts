@@ -1,0 +1,168 @@
+/** What the first minute shows in each beat: a caption, an instruction and a few keys. Nothing here changes any state. */
+import { hint, type KeyHint } from "#lessons"
+import type { Milestone } from "#simulator/kit"
+import type { LayoutOptions } from "#ui/board"
+import type { DesignRunLabel } from "../session/design-runs.ts"
+import type { Commands } from "./commands.ts"
+import type { Beat } from "./tour-beat.ts"
+import type { Story } from "./tour-story.ts"
+
+/** The tour at the displayed time. */
+interface TourState {
+  readonly controller: Commands
+  readonly story: Pick<Story, "hasFix" | "hasShownLoss" | "names" | "introducedOrder">
+  readonly beat: Beat
+  /** How many steps of the beat have been the caption. */
+  readonly stepsShown: number
+  /** The time at which the run has paused at the beat's conclusion, if it has. */
+  readonly concludedAt: number | undefined
+  readonly hasSearched: boolean
+}
+
+interface Guidance {
+  /** An empty instruction keeps its line, so that the captions do not move. */
+  readonly instruction: string
+  /** Without them, the key bar is the usual one. */
+  readonly hints?: readonly KeyHint[]
+}
+
+export interface TourScreen {
+  readonly board: LayoutOptions
+  readonly hints: Guidance["hints"]
+}
+
+/** The region that x takes out: the selected one, or else the one with the only copy of an order. */
+export const targetRegion = ({ focus, node }: Commands, beat: Beat): string =>
+  focus.region ?? (beat._tag === "chance" ? beat.region : node.region)
+
+/** A conclusion appears only after all steps that lead to it. */
+const showsConclusion = ({ controller, beat, stepsShown, concludedAt }: TourState): boolean => {
+  if (beat.conclusion === undefined) return false
+  return concludedAt !== undefined || (!controller.player.isPlaying && stepsShown === beat.steps.length)
+}
+
+/** Whether the user has played on after the conclusion. */
+const isPastConclusion = ({ controller, beat, concludedAt }: TourState): boolean => {
+  if (beat._tag === "chance") return controller.player.isPlaying
+  return concludedAt !== undefined && controller.session.at > concludedAt
+}
+
+// The instruction and the keys
+
+const restartHint = hint("r", "restart")
+const designsHint = hint("d", "designs")
+const fixHint = hint("enter", "replay with the fix")
+const playHint = ({ player }: Commands): KeyHint => hint("space", player.isPlaying ? "pause" : "play")
+
+/** The way back, if the user is not looking at the whole board. */
+const guideToBoard = ({ pager, focus }: Commands): Guidance | undefined => {
+  if (pager.isList) return { instruction: "Press Esc to return to the board." }
+  if (pager.shown === "view") return { instruction: "Press Tab for the next page." }
+  if (focus.isZoomed) return { instruction: "Press Esc to return to the whole cluster." }
+  return undefined
+}
+
+const guideToOutage = ({ controller, beat }: TourState): Guidance => {
+  const { player, session } = controller
+  const takeOut = `take out ${targetRegion(controller, beat)}`
+  if (beat._tag === "chance" && !player.isPlaying)
+    return { instruction: `Press x to ${takeOut}.`, hints: [hint("x", takeOut), hint("space", "next order")] }
+  if (beat._tag === "waiting" && !session.hasTraffic)
+    return { instruction: "Press t to let the customers order again." }
+  const instruction = player.isPlaying
+    ? "The run pauses at the next confirmed order that has only 1 copy."
+    : "Press space to play until a confirmed order has only 1 copy."
+  return { instruction, hints: [playHint(controller), hint("x", takeOut)] }
+}
+
+const guideToStory = ({ controller, story }: TourState): Guidance => {
+  const { session, focus, node } = controller
+  if (session.view.activeFaults.length > 0) return { instruction: "Press h to heal every fault." }
+  if (story.hasShownLoss) return { instruction: "Press r to restart the first minute." }
+  return { instruction: `Press x to take out ${focus.region ?? node.id} with this design.` }
+}
+
+const guideThroughSteps = ({ controller, beat }: TourState): Guidance => ({
+  instruction: controller.player.isPlaying ? "" : "Press space to continue.",
+  hints: [playHint(controller), beat._tag === "loss" ? fixHint : hint("enter", "skip")],
+})
+
+const guideAfterMiss = ({ player }: Commands, region: string): Guidance => {
+  if (player.isPlaying) return { instruction: "Press h to end the outage." }
+  return {
+    instruction: `Press space to bring ${region} back, and to try again.`,
+    hints: [hint("space", "try again"), restartHint],
+  }
+}
+
+const guideAfterLoss = ({ story }: TourState): Guidance => ({
+  instruction: `Press Enter to replay the same fault, and to ${story.names.fix}.`,
+  hints: [fixHint, hint("tab", "why"), designsHint, restartHint],
+})
+
+const guideAfterFix = ({ controller, hasSearched }: TourState): Guidance => {
+  const { session, player } = controller
+  const explore = [hint("1-5", "open a tier"), designsHint]
+  if (!session.open)
+    return { instruction: "That was the first minute. Press Esc for all systems and lessons.", hints: explore }
+  const instruction = hasSearched
+    ? "Press Esc for all systems and lessons, or s to search again."
+    : "You chose this outage. Press s to let a property-based test find one."
+  return {
+    instruction,
+    hints: [hint("s", "search"), ...explore, hint("space", player.isPlaying ? "pause" : "continue")],
+  }
+}
+
+const guidanceOf = (tour: TourState): Guidance => {
+  const { controller, beat, story } = tour
+  if (beat._tag === "intro") return { instruction: "", hints: [hint("any key", "skip the introduction")] }
+  const wayBack = guideToBoard(controller)
+  if (wayBack !== undefined) return wayBack
+  if (beat._tag === "waiting" || beat._tag === "chance") return guideToOutage(tour)
+  if (beat._tag === "free") return guideToStory(tour)
+
+  if (!showsConclusion(tour)) return guideThroughSteps(tour)
+  if (beat._tag === "miss") return guideAfterMiss(controller, beat.region)
+  if (beat._tag === "loss" && !story.hasFix) return guideAfterLoss(tour)
+  if (beat._tag === "fix") return guideAfterFix(tour)
+  // The run has failed in a way that the story does not cover.
+  return { instruction: "Press Enter to see what is violated, and why." }
+}
+
+// The board
+
+/** A paused run shows its latest step, because the user may have moved in time. */
+const currentStep = ({ controller, beat, stepsShown }: TourState): Milestone | undefined =>
+  controller.player.isPlaying ? beat.steps[stepsShown - 1] : beat.steps.at(-1)
+
+const captionOf = (tour: TourState): LayoutOptions["caption"] => {
+  if (showsConclusion(tour)) return tour.beat.conclusion
+  const step = currentStep(tour)
+  if (step?.sentence === undefined)
+    return tour.beat._tag === "intro"
+      ? { text: "Follow one order through an online shop.", colour: "strong" }
+      : undefined
+  if (step.column === undefined) return { text: step.sentence, colour: step.colour ?? "strong" }
+  return { text: step.sentence, label: `${step.column + 1}`, colour: "accent" }
+}
+
+/** A replay shows the journey of the lost order beside its new one, under the names of the last two designs. */
+const comparisonOf = (beat: Beat, labels: readonly DesignRunLabel[]): LayoutOptions["compared"] => {
+  const [earlier, current] = labels.slice(-2)
+  if (beat._tag !== "fix" || earlier === undefined || current === undefined) return undefined
+  return { earlier: beat.loss.journey, names: [earlier.label, current.label] }
+}
+
+/** The id is known before the order is placed, which keeps the board from following another one until then. */
+const followedOrder = ({ beat, story }: TourState): string | undefined =>
+  beat.journey?.id ?? (beat._tag === "fix" ? beat.loss.journey.id : story.introducedOrder)
+
+export const tourScreen = (tour: TourState, labels: readonly DesignRunLabel[]): TourScreen => {
+  const { instruction, hints } = guidanceOf(tour)
+  const column = currentStep(tour)?.column
+  // The board then chooses its own caption and order.
+  if (isPastConclusion(tour)) return { board: { instruction, column }, hints }
+  const compared = comparisonOf(tour.beat, labels)
+  return { board: { instruction, column, caption: captionOf(tour), followed: followedOrder(tour), compared }, hints }
+}
