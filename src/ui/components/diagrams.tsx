@@ -39,13 +39,14 @@ const Servers = ({ scene: { view, board }, width }: Omit<SceneProps, "height">) 
     if (chosen < to - 1) to--
     else from++
   }
+  const dimIfHealthy = (tone: (typeof all)[number]["tone"]) => (tone === "ok" ? "dim" : tone)
   return (
     <Row gap={1}>
       {all.slice(from, to).map(({ isSelected, glyph, tone, name }) => (
         <Span key={name}>
           <Span tone="mark">{isSelected ? glyphs.cursor : " "}</Span>
           <Span tone={tone}>{glyph}</Span>
-          <Span tone={isSelected ? "mark" : tone === "ok" ? "dim" : tone}>{name}</Span>
+          <Span tone={isSelected ? "mark" : dimIfHealthy(tone)}>{name}</Span>
         </Span>
       ))}
       {to - from < all.length && <Cell tone="dim">{` +${all.length - to + from}`}</Cell>}

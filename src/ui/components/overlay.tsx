@@ -10,8 +10,10 @@ import { Menu, menuHeight } from "./menu.tsx"
 import { Panel } from "./panel.tsx"
 import { Lines } from "./text.tsx"
 
-const textOf = (line: PageLine): string =>
-  typeof line === "string" ? line : "text" in line ? line.text : line.map(textOf).join("")
+const textOf = (line: PageLine): string => {
+  if (typeof line === "string") return line
+  return "text" in line ? line.text : line.map(textOf).join("")
+}
 
 /** Scrollable text in the middle of the screen, such as the help. */
 const TextPage = ({ title, lines, scroll, width, height }: Extract<Overlay, { readonly _tag: "page" }> & Size) => {

@@ -39,7 +39,8 @@ export const Timeline = ({ scene, width, onSeek }: TimelineProps) => {
   const ref = useMouse(({ what, x }) => {
     if (what === "press" || what === "drag") onSeek?.(Math.round(clamp((x - 0.5) / track, 0, 1) * horizon))
   })
-  const sign = mode === "live" || mode === "replay" ? glyphs.cursor : mode === "over" ? glyphs.square : glyphs.paused
+  const stoppedSign = mode === "over" ? glyphs.square : glyphs.paused
+  const sign = mode === "live" || mode === "replay" ? glyphs.cursor : stoppedSign
   return (
     <Box ref={ref} flexShrink={0} paddingX={1}>
       <Picture width={track} height={1} paint={(canvas) => paintTrack(canvas, scene)} />

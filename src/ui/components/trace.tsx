@@ -15,7 +15,8 @@ import { Cell, Row, Span } from "./text.tsx"
 const badgeOf = (scene: Scene): string => {
   const { filter, typing, scroll, showsAll, matches } = scene
   const back = scroll > 0 ? `${glyphs.up}${scroll}  ` : ""
-  const text = typing ? `${filter}█` : filter === "" ? (showsAll ? "all" : "key events") : filter
+  const unfiltered = showsAll ? "all" : "key events"
+  const text = typing ? `${filter}█` : filter || unfiltered
   const found = matches === undefined ? "" : `  ${formatInteger(matches)} found`
   return `${back}/ filter: ${text}${found}`
 }
@@ -49,7 +50,8 @@ interface EventProps extends TraceRow {
 
 const Event = memo((props: EventProps) => {
   const { entry, who, text, tone, isHighlighted, cast, isSelected, timeWidth, actorWidth, width } = props
-  const textTone = isHighlighted && tone !== "bad" ? "strong" : tone === "info" ? "accent" : tone
+  const usualTone = tone === "info" ? "accent" : tone
+  const textTone = isHighlighted && tone !== "bad" ? "strong" : usualTone
   return (
     <Row>
       <Cell width={1} tone={isSelected ? "focus" : "bad"}>

@@ -35,9 +35,19 @@ const paintRing = (canvas: Canvas, { x, y, width, height, thickness, segments }:
       const either = upper ?? lower
       if (either === undefined) continue
       const isSplit = upper && lower && upper.colour !== lower.colour && canvas.hasBackgrounds
-      const glyph = canvas.isColourless ? either.glyph : !upper ? "▄" : !lower || isSplit ? "▀" : "█"
+      const blockWithUpper = lower === undefined || isSplit ? "▀" : "█"
+      const block = upper === undefined ? "▄" : blockWithUpper
+      const glyph = canvas.isColourless ? either.glyph : block
       canvas.put(x + column, y + row, glyph, isSplit ? on(upper.colour, lower.colour) : either.colour)
     }
+}
+
+/** The bit of a direction in the index of a joint: left, right, up or down. */
+const directionBit = (dx: number, dy: number): number => {
+  if (dx < 0) return 1
+  if (dx > 0) return 2
+  if (dy < 0) return 4
+  return dy > 0 ? 8 : 0
 }
 
 /** Paints a wire. `crossed` has the directions of the earlier wires in each cell. */
@@ -45,7 +55,7 @@ const paintWire = (canvas: Canvas, { path, colour, isDashed }: Of<"wire">, cross
   for (const [nth, [x, y]] of path.entries()) {
     let directions = crossed.get(y * canvas.width + x) ?? 0
     for (const [toX = x, toY = y] of [path[nth - 1] ?? [], path[nth + 1] ?? []])
-      directions |= toX < x ? 1 : toX > x ? 2 : toY < y ? 4 : toY > y ? 8 : 0
+      directions |= directionBit(toX - x, toY - y)
     crossed.set(y * canvas.width + x, directions)
     canvas.put(x, y, (isDashed ? dashedJoints : joints)[directions] ?? "", colour)
   }

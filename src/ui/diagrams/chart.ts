@@ -233,11 +233,8 @@ class Plot {
       .toSorted((a, b) => b.margin - a.margin || distance(a.column) - distance(b.column))
     const { fill, pattern } = this.#lookOf(nth)
     if (inside !== undefined) {
-      const look = !sheet.canvas.hasBackgrounds
-        ? tone
-        : tone === "ok"
-          ? style(fill, "inverse", "bold")
-          : on("strong", fill)
+      const filled = tone === "ok" ? style(fill, "inverse", "bold") : on("strong", fill)
+      const look = sheet.canvas.hasBackgrounds ? filled : tone
       sheet.write(left + inside.column, this.#yOf(inside.row), ` ${label} `, look)
       return
     }

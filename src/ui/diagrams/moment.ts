@@ -53,14 +53,10 @@ export const momentOf = (scene: Scene): Moment => {
   const { views, mode, board } = scene
   const now = secondsOf(scene.view.at)
   // While time runs, it is rounded, so that most frames can reuse the painted cells.
-  const times = views.map((each) =>
-    !isTimed(each)
-      ? 0
-      : mode === "live" || mode === "replay"
-        ? lastChange(each, now)
-        : mode === "broken"
-          ? afterEffect(each, now)
-          : now,
-  )
+  const times = views.map((each) => {
+    if (!isTimed(each)) return 0
+    if (mode === "live" || mode === "replay") return lastChange(each, now)
+    return mode === "broken" ? afterEffect(each, now) : now
+  })
   return { views, times, step: board.caption?.step ?? 0, marked: board.marked }
 }

@@ -115,7 +115,10 @@ const isDrawable = (glyph: string): boolean => cellOf(glyph.codePointAt(0) ?? 0)
 export const inkOf = (tone: Tone): ColourRole => (typeof tone === "number" ? hueOf(tone) : tone)
 
 /** Returns a sign that distinguishes success from failure without colour, followed by a space. */
-export const signOf = (tone: Tone): string => (tone === "ok" ? "✔ " : tone === "bad" ? "✗ " : "")
+export const signOf = (tone: Tone): string => {
+  if (tone === "ok") return "✔ "
+  return tone === "bad" ? "✗ " : ""
+}
 
 export const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(columnsOf))
 

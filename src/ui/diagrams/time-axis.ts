@@ -20,8 +20,11 @@ const [standard, compact] = [
 export const formatNumber = (value: number): string => (value >= 1e6 ? compact : standard).format(value)
 
 /** Returns the unit for times up to `to`, and its length in seconds. */
-const unitOf = (to: number, length: number): readonly [name: string, seconds: number] =>
-  length >= 3 * 3600 ? ["h", 3600] : length >= 600 ? ["min", 60] : to < 1 ? ["ms", 0.001] : ["s", 1]
+const unitOf = (to: number, length: number): readonly [name: string, seconds: number] => {
+  if (length >= 3 * 3600) return ["h", 3600]
+  if (length >= 600) return ["min", 60]
+  return to < 1 ? ["ms", 0.001] : ["s", 1]
+}
 
 /** Returns round times within an interval, with their labels. They divide it into at most `count` parts. */
 export const timeTicks = (

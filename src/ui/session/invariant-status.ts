@@ -49,12 +49,14 @@ export const statusesOf = (
       // A liveness invariant counts as unchecked while it is still waiting.
       const isTested =
         tested !== undefined && tested.entry < index && (kind !== "eventually" || (calm && waits === undefined))
+      const stateIfIntact = isTested ? "holds" : "untested"
+      const whyUntested = isTested ? undefined : waits
       return {
         name,
         kind,
         description,
-        state: broken ? "broken" : isTested ? "holds" : "untested",
-        reason: broken ? violation.because : isTested ? undefined : waits,
+        state: broken ? "broken" : stateIfIntact,
+        reason: broken ? violation.because : whyUntested,
         untolerated: broken ? untolerated && formatUntolerated(untolerated) : undefined,
         violatedAt: broken ? violation.at : undefined,
         testedAt: isTested || broken ? (tested ?? violation)?.at : undefined,
@@ -63,7 +65,10 @@ export const statusesOf = (
       }
     },
   )
-  const rank = ({ state, isAbout }: InvariantStatus) => (state === "broken" ? 0 : isAbout ? 1 : 2)
+  const rank = ({ state, isAbout }: InvariantStatus) => {
+    if (state === "broken") return 0
+    return isAbout ? 1 : 2
+  }
   return statuses.sort((a, b) => rank(a) - rank(b))
 }
 
