@@ -19,7 +19,8 @@ const clusterKeys = ({ scenario, view }: Session): readonly string[] => {
   return [`m to add or remove a ${membership.noun ?? "member"}`, crash]
 }
 
-const alternatives = new Intl.ListFormat("en", { type: "disjunction" })
+/** Even two keys get a comma, because one of them may contain an "or". */
+const offer = (keys: readonly string[]): string =>
+  keys.length === 1 ? `Press ${keys[0]}.` : `Press ${keys.slice(0, -1).join(", ")}, or ${keys.at(-1)}.`
 
-export const quietPrompt = (session: Session): string =>
-  `Press ${alternatives.format(requestKeys(session))}. Press ${alternatives.format(clusterKeys(session))}.`
+export const quietPrompt = (session: Session): string => `${offer(requestKeys(session))} ${offer(clusterKeys(session))}`
