@@ -136,7 +136,8 @@ describe("if drawing fails", () => {
     using pty = openPty([process.execPath, "--import", failingAt(text), bin, ...command.split(" ")])
     await pty.until("q quit")
     pty.press(key)
-    expect(await pty.ended).toMatchObject({ code: 4, mainScreen: true, cursor: true, mouse: false, sane: true })
+    const restored = { mainScreen: true, cursor: true, bracketedPaste: false, mouse: false, sane: true }
+    expect(await pty.ended).toEqual({ code: 4, ...restored })
     const printed = pty.output().split("\u001b[?1049l").at(-1)
     expect(printed).toMatch(/violated.*replay \S*sg\d\..*internal error: Error: broken frame/is)
   })

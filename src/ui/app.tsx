@@ -4,7 +4,7 @@ import { type ComponentType, useEffect, useSyncExternalStore } from "react"
 import { Span } from "./components/text.tsx"
 import { useKeys } from "./hooks/use-keys.ts"
 import { MouseContext } from "./hooks/use-mouse.ts"
-import { useTerminal } from "./hooks/use-terminal.ts"
+import { resetModes, useTerminal } from "./hooks/use-terminal.ts"
 import { ThemeContext } from "./hooks/use-theme.ts"
 import type { Store } from "./store.ts"
 import { colourLevel, paletteOf, themeOf } from "./terminal/ansi.ts"
@@ -92,6 +92,8 @@ export const runApp = async <Scene,>(
   })
   store.finished.then(() => end({ by: "quit" }), fail)
   await ink.waitUntilExit().catch(fail)
+  // After an error within Ink's own output, React does not clean up the effects that have set the modes.
+  if (ended?.by === "error") stdout.write(resetModes)
   unwatch()
   printed.restore()
   return { ...(ended ?? { by: "quit" }), printed: printed.lines }

@@ -7,6 +7,9 @@ import { askBackground, mouseMode } from "../terminal/input.ts"
 const modes = (isOpen: boolean): string => `${mouseMode(isOpen)}\u001b[?7${isOpen ? "l" : "h"}`
 const clearScreen = "\u001b[H\u001b[J"
 
+/** Undoes those modes, and the bracketed paste that Ink turns on. */
+export const resetModes = `${modes(false)}\u001b[?2004l`
+
 /** How long to wait for SIGTSTP to take effect, in milliseconds. */
 const stopMillis = 50
 
