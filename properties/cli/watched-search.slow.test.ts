@@ -139,6 +139,6 @@ describe("if drawing fails", () => {
     const restored = { mainScreen: true, cursor: true, bracketedPaste: false, mouse: false, sane: true }
     expect(await pty.ended).toEqual({ code: 4, ...restored })
     const printed = pty.output().split("\u001b[?1049l").at(-1)
-    expect(printed).toMatch(/violated.*replay \S*sg\d\..*internal error: Error: broken frame/is)
+    expect(printed).toMatch(/✗ \w+-[\w-]+.*replay sg\d\..*internal error: Error: broken frame/s)
   })
 })
