@@ -1,72 +1,122 @@
-/** Replaces the random ids of generated operations, such as `o29zar`, by numbers that a reader can follow. */
+/**
+ * Gives operations names that a reader can follow: “o29zar overwrites o1k3f” becomes “#2 overwrites #1”.
+ *
+ * The ids themselves cannot change, because tokens and random draws depend on them. Systems and invariants also put them into sentences
+ * of their own. So `operationNamesOf` chooses the names, and `withOperationNames` replaces the ids in the finished text.
+ */
 import { operationName } from "#simulator/consistency"
-import type { Input } from "../input/input.ts"
+import type { Input, Operation } from "../input/input.ts"
 
 /** The display name of each renamed operation, by id. */
 export type OperationNames = Readonly<Record<string, string>>
 
-/** A generated id is `o` and a number in base 36. One of up to 3 letters can be a word, such as `of`, which must stay as it is. */
-const isGenerated = (id: string): boolean => /^o[0-9a-z]{1,5}$/.test(id) && !/^[a-z]{1,3}$/.test(id)
+type Workload = Pick<Input, "operations"> & Partial<Pick<Input, "scenario">>
 
-/** A script numbers its operations from 1, after the first letter of their calls, such as `o17` for an order. */
-const isScripted = ({ id, call }: Input["operations"][number], nth: number): boolean =>
-  id === `o${nth + 1}` || (/^o[1-9]\d*$/.test(id) && /^o/i.test(Object(call)._tag))
+/** Where an id comes from. An input does not record that, so `originOf` reads it from the spelling. */
+type Origin =
+  /** A search draws `o` and a number in base 36, such as `o29zar`. */
+  | { readonly _tag: "Random" }
+  /** A script numbers its operations from 1, after the first letter of their calls, such as `w3` for a write. */
+  | { readonly _tag: "Script"; readonly number: number }
+  /** An id such as `o17` has both spellings. */
+  | { readonly _tag: "Ambiguous"; readonly number: number; readonly fitsScript: boolean }
+  /** Any other id was chosen by a person, and is never replaced. */
+  | { readonly _tag: "Chosen" }
 
-type Named = Pick<Input, "operations"> & Partial<Pick<Input, "scenario">>
+/** `position` is the operation's place in its input, from 1. */
+const originOf = ({ id, call }: Operation, position: number): Origin => {
+  // Replacing an id such as `of` or `one` would damage the sentences that have that word.
+  const mayBeWord = /^[a-z]{1,3}$/.test(id)
+  const looksRandom = /^o[0-9a-z]{1,5}$/.test(id) && !mayBeWord
+  const looksNumbered = /^[a-z]\d+$/.test(id)
+  if (!looksNumbered) return { _tag: looksRandom ? "Random" : "Chosen" }
 
-/**
- * The ids that are left of the script of a random scenario, if shrinking has left gaps in their numbers. An id that a call has as a value
- * must stay as it is.
- */
-const leftOfScript = ({ operations, scenario }: Named): readonly string[] => {
-  // The letter need not match the call, which shrinking may have replaced by a simpler one.
-  const ids = operations.map(({ id }) => id).filter((id) => /^[a-z]\d+$/.test(id))
-  if (!scenario?.endsWith("/storm") || ids.every((id) => Number(id.slice(1)) <= operations.length)) return []
-  const values = new Set(JSON.stringify(operations.map(({ call }) => call)).split(/\W+/))
-  return ids.filter((id) => !values.has(id))
+  const number = Number(id.slice(1))
+  if (!looksRandom) return { _tag: "Script", number }
+
+  // A script gives `o17` to its 17th operation, or to a call such as `order`. It writes no leading zero.
+  const callStartsWithO = /^o/i.test(Object(call)._tag)
+  const fitsScript = (number === position || callStartsWithO) && !id.startsWith("o0")
+  return { _tag: "Ambiguous", number, fitsScript }
+}
+
+const isSurelyRandom = (origin: Origin): boolean =>
+  origin._tag === "Random" || (origin._tag === "Ambiguous" && !origin.fitsScript)
+
+const mayBeRandom = ({ _tag }: Origin): boolean => _tag === "Random" || _tag === "Ambiguous"
+
+type ParsedOperation = Operation & { readonly origin: Origin }
+
+/** The numbered ids, if shrinking has left gaps between them: `w3` and `r41` read better as `#1` and `#2`. */
+const idsWithGaps = (operations: readonly ParsedOperation[]): readonly string[] => {
+  const numbered = operations.flatMap(({ id, origin }) => ("number" in origin ? { id, number: origin.number } : []))
+  const hasGaps = numbered.some(({ number }) => number > operations.length)
+  if (!hasGaps) return []
+  // A call may have a key or a value that is spelled like an id, and that must stay as it is.
+  const wordsInCalls = new Set(JSON.stringify(operations.map(({ call }) => call)).split(/\W+/))
+  return numbered.map(({ id }) => id).filter((id) => !wordsInCalls.has(id))
+}
+
+const idsToReplace = ({ operations, scenario }: Workload): ReadonlySet<string> => {
+  const parsed = operations.map((operation, nth) => ({ ...operation, origin: originOf(operation, nth + 1) }))
+  // The script of a `*/storm` scenario is arbitrary. Any other script keeps its numbers, by which a reader can look its operations up.
+  const withGaps = scenario?.endsWith("/storm") ? idsWithGaps(parsed) : []
+  const comesFromSearch = withGaps.length > 0 || parsed.some(({ origin }) => isSurelyRandom(origin))
+  if (!comesFromSearch) return new Set()
+  // In the input of a search, the ambiguous ids count as random too.
+  const random = parsed.filter(({ origin }) => mayBeRandom(origin)).map(({ id }) => id)
+  return new Set([...random, ...withGaps])
 }
 
 /** Names generated operations `#1`, `#2` and so on, in order of time. The operations of a script keep their ids, unless it was shrunk. */
-export const operationNamesOf = (input: Named): OperationNames => {
-  const { operations } = input
-  const left = new Set(leftOfScript(input))
-  if (left.size === 0 && operations.every((each, nth) => !isGenerated(each.id) || isScripted(each, nth))) return {}
-  const inTime = operations.toSorted((a, b) => a.at - b.at)
-  return Object.fromEntries(
-    inTime.flatMap(({ id }, nth) => (isGenerated(id) || left.has(id) ? [[id, `#${nth + 1}`]] : [])),
-  )
+export const operationNamesOf = (workload: Workload): OperationNames => {
+  const replaced = idsToReplace(workload)
+  const inTime = workload.operations.toSorted((a, b) => a.at - b.at)
+  const names: Record<string, string> = {}
+  for (const [nth, { id }] of inTime.entries()) {
+    if (replaced.has(id)) names[id] = `#${nth + 1}`
+  }
+  return names
 }
 
-/** An id such as `c2` also names a client, so a text refers to that operation as `call 2`, and to what it wrote as `change 2`. */
-const renamedWord = (word: string, names: OperationNames): string => {
-  const id = word.replace(/^(call|change) /, "c")
-  const isClient = operationName(word) !== word
-  if (isClient || !Object.hasOwn(names, id)) return word
-  return word.startsWith("change ") ? `change ${names[id]}` : `${names[id]}`
-}
+/**
+ * What may refer to an operation in a text: any whole word, or a phrase. The id `c2` also names a client, so a text refers to that
+ * operation as `call 2` (see `operationName`), and to what it wrote as `change 2`.
+ */
+const possibleReference = /(call|change) (\d+)\b|\w[\w-]*/g
 
-const renamed = (value: unknown, names: OperationNames): unknown => {
-  if (typeof value === "string")
-    return value.replace(/(?:call|change) \d+\b|\w[\w-]*/g, (word) => renamedWord(word, names))
-  if (Array.isArray(value)) return value.map((each) => renamed(each, names))
-  if (value?.constructor !== Object) return value
-  return Object.fromEntries(
-    Object.entries(value).map(([key, each]) => [
-      key,
-      key === "replay" || key === "shrink" ? each : renamed(each, names),
-    ]),
-  )
+const renameInText = (text: string, names: OperationNames): string =>
+  text.replace(possibleReference, (reference, noun?: string, number?: string) => {
+    const isClient = operationName(reference) !== reference
+    const id = noun === undefined ? reference : `c${number}`
+    if (isClient || !Object.hasOwn(names, id)) return reference
+    return noun === "change" ? `change ${names[id]}` : `${names[id]}`
+  })
+
+/** The fields of a report that hold shell commands, which work only with the real ids. */
+const commandFields = new Set(["replay", "shrink"])
+
+const renameInData = (data: unknown, names: OperationNames): unknown => {
+  if (typeof data === "string") return renameInText(data, names)
+  if (Array.isArray(data)) return data.map((item) => renameInData(item, names))
+  if (data?.constructor !== Object) return data
+  const fields = Object.entries(data).map(([field, value]) => [
+    field,
+    commandFields.has(field) ? value : renameInData(value, names),
+  ])
+  return Object.fromEntries(fields)
 }
 
 /** Renames the operations in every string of plain data, except in the commands `replay` and `shrink`. */
 export const withOperationNames = <A>(data: A, names: OperationNames): A =>
-  Object.keys(names).length === 0 ? data : (renamed(data, names) as A)
+  Object.keys(names).length === 0 ? data : (renameInData(data, names) as A)
 
-const known = new WeakMap<object, OperationNames>()
+/** The terminal UI renames text in every frame, so the names of a list of operations are computed once. */
+const cachedNames = new WeakMap<Workload["operations"], OperationNames>()
 
 /** Gives the operations of an input the names that its report has for them. */
-export const withNamesOf = <A>(input: Named, data: A): A => {
-  const { operations } = input
-  if (!known.has(operations)) known.set(operations, operationNamesOf(input))
-  return withOperationNames(data, known.get(operations) ?? {})
+export const withNamesOf = <A>(workload: Workload, data: A): A => {
+  const names = cachedNames.get(workload.operations) ?? operationNamesOf(workload)
+  cachedNames.set(workload.operations, names)
+  return withOperationNames(data, names)
 }
