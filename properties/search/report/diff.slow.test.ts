@@ -5,8 +5,9 @@ import { type Difference, diff, diffRowsOf, formatDiff } from "#search/report"
 import { Kind } from "#simulator/kernel"
 import { type Input, parseFaults, run } from "#simulator/run"
 import type { Fault } from "#simulator/world"
-import { align, inputDifferences, type Pair } from "../../../src/search/report/diff/diff.ts"
+import { align, type Pair } from "../../../src/search/report/diff/diff.ts"
 import type { SharedEntry } from "../../../src/search/report/diff/entry-identity.ts"
+import { inputDifferences } from "../../../src/search/report/diff/inputs.ts"
 import { flawedDesigns, scenarioOf, smallestOf } from "./findings.ts"
 
 const faults = (text: string, firstOrdinal = 1): readonly Fault[] => {

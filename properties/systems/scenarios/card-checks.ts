@@ -1,10 +1,10 @@
 /** Checks the card of a scenario against independent reruns. */
 
 import { expect, vi } from "vitest"
+import { cardInSteps, pinsOf } from "#search/report"
 import { isCorrect, parseDesign } from "#simulator/kit"
 import { type Card, type CardSpec, type CardView, type Input, parseFaults, run, type Scenario } from "#simulator/run"
 import { finish } from "#simulator/util"
-import { cardInSteps, pinsOf } from "../../../src/search/report/card/card.ts"
 import { neededFaults } from "../../../src/search/report/card/cause.ts"
 import { choicesOf, withChange } from "../../../src/search/report/card/fix.ts"
 import type { Rerunner } from "../../../src/search/report/card/rerunner.ts"

@@ -1,17 +1,11 @@
 /** Explanations of runs: the reports of a violation and of a pass, timelines, and the differences between two runs. */
 export { findDivergence } from "./analysis/reruns.ts"
 export { invariantToExplain } from "./card/analysis.ts"
-export {
-  cardInSteps,
-  cardOf,
-  cardOfPass,
-  isScript,
-  type KnownViews,
-  pinsOf,
-  scriptCardInSteps,
-  viewsInSteps,
-} from "./card/card.ts"
+export { cardInSteps, cardOf, cardOfPass, scriptCardInSteps } from "./card/card.ts"
 export { withChange } from "./card/fix.ts"
+export { type KnownViews, viewsInSteps } from "./card/known-views.ts"
+export { pinsOf } from "./card/pins.ts"
+export { isScript } from "./card/script.ts"
 export { type Difference, diff } from "./diff/diff.ts"
 export { formatDiff } from "./diff/format.ts"
 export { diffRowsOf } from "./diff/rows.ts"

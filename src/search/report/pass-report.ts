@@ -71,6 +71,8 @@ export interface PassedBatch {
 const width = 80
 const left = 10
 const uncheckedIndent = 16
+const maxAimedTypes = 3
+const maxAimedLines = 4
 const signs = { holds: "✔", unknown: "?" } as const
 
 /** Formats how close an invariant came to a violation. */
@@ -92,35 +94,45 @@ const verdictOf = (batch: PassedBatch): string => {
   if (verdict === "unknown") {
     return `no violation, but the result is inconclusive: ${inconclusive}`
   }
-  const checked = Object.keys(exercised).filter((name) => exercised[name] !== 0)
-  if (every !== undefined) {
-    const all = Object.keys(exercised)
-    return `${claimOf(every, after)} ${all.length === 1 ? all[0] : checked.length < all.length ? "an invariant that was checked" : "an invariant"}`
+  const names = Object.keys(exercised)
+  const areAllChecked = names.every((name) => exercised[name] !== 0)
+  if (every === undefined) {
+    const which = areAllChecked ? "every invariant" : "every invariant that the scenario is about"
+    return `no violation, and ${which} was checked`
   }
-  const which =
-    checked.length === Object.keys(exercised).length ? "every invariant" : "every invariant that the scenario is about"
-  return `no violation, and ${which} was checked`
+  if (names.length === 1) return `${claimOf(every, after)} ${names[0]}`
+  return `${claimOf(every, after)} ${areAllChecked ? "an invariant" : "an invariant that was checked"}`
 }
 
+/** A run does not list the invariants that do not apply to its design, nor those that `--invariant` leaves out. */
+const invariantsOf = ({ scenario, runs, exercised }: PassedBatch) =>
+  scenario.system.invariants
+    .filter(({ name }) => runs === 0 || Object.hasOwn(exercised, name))
+    .map(({ name, kind }) => ({ name, kind, checkedIn: exercised[name] ?? 0 }))
+
 /** Names the invariants for which the pass is weak evidence. */
-const cautionOf = (
-  { runs, exercised }: PassedBatch,
-  names: readonly string[],
-  goals: readonly string[],
-): string | undefined => {
-  const never = names.filter((name) => (exercised[name] ?? 0) === 0)
-  // A coverage goal (`sometimes`) is met by a single run.
-  const rare = names.filter((name) => ![...never, ...goals].includes(name) && (exercised[name] ?? 0) < runs * fewRuns)
-  const sentences = [
-    ...(rare.length === 0 ? [] : [`Few runs checked ${listed(rare.map((name) => `${name} (${exercised[name]})`))}.`]),
-    ...(never.length === 0 ? [] : [`No run checked ${listed(never)}.`]),
-  ]
-  return sentences.length === 0 ? undefined : sentences.join(" ")
+const cautionOf = (batch: PassedBatch): string | undefined => {
+  if (batch.verdict !== "holds") return undefined
+  const never: string[] = []
+  const rare: string[] = []
+  for (const { name, kind, checkedIn } of invariantsOf(batch)) {
+    // A coverage goal (`sometimes`) is met by a single run.
+    const isRare = kind !== "sometimes" && checkedIn < batch.runs * fewRuns
+    if (checkedIn === 0) never.push(name)
+    else if (isRare) rare.push(`${name} (${checkedIn})`)
+  }
+  const sentences: string[] = []
+  if (rare.length > 0) sentences.push(`Few runs checked ${listed(rare)}.`)
+  if (never.length > 0) sentences.push(`No run checked ${listed(never)}.`)
+  return sentences.join(" ")
 }
 
 /** The text of the CALLS section. The share is rounded down, so that 100 % means all calls. */
-const formatCalls = ({ calls: { started, succeeded }, unreturned }: PassedBatch): string =>
-  `${succeeded} of ${started} succeeded (${Math.floor((100 * succeeded) / started)} %)${unreturned === 0 ? "" : `, and ${unreturned} never returned`}`
+const formatCalls = ({ calls: { started, succeeded }, unreturned }: PassedBatch): string | undefined => {
+  if (started === 0) return undefined
+  const text = `${succeeded} of ${started} succeeded (${Math.floor((100 * succeeded) / started)} %)`
+  return unreturned === 0 ? text : `${text}, and ${unreturned} never returned`
+}
 
 /** The lines that say in how many runs an invariant was not checked, and why. */
 const uncheckedLines = ({ unchecked }: PassedBatch, name: string): readonly string[] =>
@@ -136,12 +148,12 @@ const targetedLines = ({ scenario, steps = {} }: PassedBatch): readonly string[]
     .map(([step, times]) => [step.replace(/^records ~.*/, "changes its state"), times] as const)
     .sort(([, a], [, b]) => b - a)
   const never = all.filter(([, times]) => times === 0).map(([step]) => step)
-  if (never.length === all.length) return []
-  const max = all.slice(0, Math.min(3, all.length - never.length)).map(([step, times]) => `${step} ${times}`)
-  return [
-    `at ${all.length - never.length} of ${plural(all.length, "type")} of event; most often: ${max.join("; ")}`,
-    ...(never.length === 0 ? [] : [`never aimed at: ${never.join("; ")}`]),
-  ]
+  const aimed = all.filter(([, times]) => times > 0).map(([step, times]) => `${step} ${times}`)
+  if (aimed.length === 0) return []
+  const mostOften = aimed.slice(0, maxAimedTypes).join("; ")
+  const lines = [`at ${aimed.length} of ${plural(all.length, "type")} of event; most often: ${mostOften}`]
+  if (never.length > 0) lines.push(`never aimed at: ${never.join("; ")}`)
+  return lines
 }
 
 /** Advice for the author of a system that seems to have a leader, if the search could not aim at it. */
@@ -163,75 +175,90 @@ const limitLines = ({ scenario, faultsFired, every, limits }: PassedBatch): read
     .filter((kind) => nodesAllowing(kind, targetsOf(scenario)).length > 0)
     .map((kind) => `${nameOfFault(kind)}${faultsFired[kind] ? " (except in saved inputs)" : ""}`)
   const range = duration && [...new Set([duration.min, duration.max])].map(formatDuration).join(" to ")
-  return [
-    ...(limits === undefined ? [] : [formatServiceLimits(scenario, limits)]),
-    ...(names.length === 0 ? [] : [`left out: ${names.join(", ")}`]),
-    ...(range === undefined || every !== undefined ? [] : [`each generated fault lasted ${range}`]),
-  ]
+  const lines: string[] = []
+  if (limits !== undefined) lines.push(formatServiceLimits(scenario, limits))
+  if (names.length > 0) lines.push(`left out: ${names.join(", ")}`)
+  if (range !== undefined && every === undefined) lines.push(`each generated fault lasted ${range}`)
+  return lines
 }
 
-/** Formats the report of a batch without violations, in lines of at most 80 columns. */
-export const formatPass = (batch: PassedBatch, { ascii, brief }: PassOptions = {}): readonly string[] => {
-  const { scenario, seed, verdict, runs, exercised, faultsFired, design, closest = {} } = batch
-  const { every, planned = runs } = batch
-  const section = (heading: string, text: string, max?: number) => beside(` ${heading}`, text, width, left, max)
-  const list = (heading: string, texts: readonly string[], max?: number) =>
-    texts.flatMap((text, nth) => section(nth === 0 ? heading : "", text, max))
-  const all = scenario.system.invariants
-  // A run does not list the invariants that do not apply to its design, nor those that `--invariant` leaves out.
-  const names = all.map(({ name }) => name).filter((name) => runs === 0 || Object.hasOwn(exercised, name))
+/** In how many runs each invariant was checked. A brief report lists only those with too few. */
+const evidenceSection = (batch: PassedBatch, brief: boolean): readonly string[] => {
+  const { scenario, every } = batch
   const rare = every === undefined ? rarelyChecked(scenario, batch, requiredIn(scenario, batch)) : []
-  const evidence = names.flatMap((name) => {
+  const lines = invariantsOf(batch).flatMap(({ name, checkedIn }) => {
     const needs = rare.find((each) => each.name === name)?.needs
-    const checked = `${plural(exercised[name] ?? 0, "run").padStart(12)}  ${name}${needs === undefined ? "" : `   unknown: needs ${needs}`}`
-    return brief && needs === undefined ? [] : [checked, ...uncheckedLines(batch, name)]
+    if (brief && needs === undefined) return []
+    const shortfall = needs === undefined ? "" : `   unknown: needs ${needs}`
+    return [`${plural(checkedIn, "run").padStart(12)}  ${name}${shortfall}`, ...uncheckedLines(batch, name)]
   })
-  const goals = all.flatMap(({ name, kind }) => (kind === "sometimes" ? name : []))
-  const caution = verdict === "holds" ? cautionOf(batch, names, goals) : undefined
-  const hint = hintOf(batch)
+  if (lines.length === 0) return []
+  const table = [" EVIDENCE checked in", ...lines]
+  return brief ? table : ["", ...table, ""]
+}
+
+const formatFired = (fired: readonly (readonly [kind: string, times: number])[], brief: boolean): string => {
+  if (fired.length === 0) return "none"
+  if (brief) return `${fired.reduce((sum, [, times]) => sum + times, 0)} injected (${plural(fired.length, "kind")})`
+  return fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")
+}
+
+/** The text of the FAULTS section. An exhaustive search has the COVERED section instead. */
+const faultLines = ({ scenario, faultsFired, every }: PassedBatch, brief: boolean): readonly string[] => {
+  if (every !== undefined) return []
   const fired = Object.entries(faultsFired)
     .filter(([, times]) => times > 0)
     .sort(([, a], [, b]) => b - a)
-  const faults = brief
-    ? `${fired.reduce((sum, [, times]) => sum + times, 0)} injected (${plural(fired.length, "kind")})`
-    : fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")
   const never = fired.length > 0 || scenario.faultLimits?.isExplicit ? kindsNeverFired(scenario, faultsFired) : []
+  const lines = [formatFired(fired, brief)]
+  if (never.length > 0) lines.push(`never injected: ${never.map(nameOfFault).join(", ")}`)
+  return lines
+}
+
+const marginLines = (batch: PassedBatch): readonly string[] =>
+  invariantsOf(batch).flatMap(({ name }) => {
+    const margin = batch.closest?.[name]
+    return margin === undefined ? [] : formatMargin(name, margin)
+  })
+
+/** A section with one item for each text. */
+const list = (heading: string, texts: readonly string[], maxLines?: number): readonly string[] =>
+  texts.flatMap((text, nth) => beside(nth === 0 ? ` ${heading}` : " ", text, width, left, maxLines))
+
+/** A section without text is left out. */
+const section = (heading: string, text: string | undefined): readonly string[] => (text ? list(heading, [text]) : [])
+
+/** The title and the design. A brief report names only the design values that are not the defaults. */
+const headOf = ({ scenario, seed, verdict, runs, design }: PassedBatch, brief: boolean): readonly string[] => {
+  const outcome = verdict === "holds" ? "holds" : "is unknown"
+  const title = `${signs[verdict]} ${scenario.name} ${outcome} in ${plural(runs, "run")}, seed ${seed}`
+  if (brief) return [title, ...section("DESIGN", designChangesOf(scenario, { design, size: {} }).join(" "))]
   const choices = Object.entries(design).map(([choice, value]) => `${choice}=${value}`)
-  const chosen = brief ? designChangesOf(scenario, { design, size: {} }) : choices
-  const parameters = changedParametersOf(scenario, scenario.fixed)
-  const gap = brief ? [] : [""]
+  return [title, ...beside("", scenario.summary, width, 2), ...section("DESIGN", choices.join(" "))]
+}
+
+const detailsOf = (batch: PassedBatch, brief: boolean): readonly string[] => {
+  if (brief) return ["Add --verbose to see how often each invariant was checked."]
+  return [...list("AIMED", targetedLines(batch), maxAimedLines), ...list("CLOSEST", marginLines(batch))]
+}
+
+/** Formats the report of a batch without violations, in lines of at most 80 columns. */
+export const formatPass = (batch: PassedBatch, { ascii, brief = false }: PassOptions = {}): readonly string[] => {
+  const { scenario, runs, design, every, planned = runs } = batch
+  const tally = { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, warnings: {}, ...batch }
   const lines = [
-    `${signs[verdict]} ${scenario.name} ${verdict === "holds" ? "holds" : "is unknown"} in ${plural(runs, "run")}, seed ${seed}`,
-    ...(brief ? [] : beside("", scenario.summary, width, 2)),
-    ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
-    ...(parameters.length === 0 ? [] : section("PARAMS", parameters.join(" "))),
+    ...headOf(batch, brief),
+    ...section("PARAMS", changedParametersOf(scenario, scenario.fixed).join(" ")),
     ...section("VERDICT", verdictOf(batch)),
-    ...warningsOf(
-      scenario,
-      { retriedChecks: {}, unrecordedFacts: {}, unknownHosts: {}, warnings: {}, ...batch },
-      design,
-    ).flatMap((each) => section("WARNING", each)),
-    ...(caution === undefined ? [] : section("CAUTION", caution)),
-    ...(hint === undefined ? [] : section("HINT", hint)),
-    ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),
-    ...(evidence.length === 0 ? [] : [...gap, " EVIDENCE checked in", ...evidence, ...gap]),
-    ...(batch.calls.started === 0 ? [] : section("CALLS", formatCalls(batch))),
-    ...(every === undefined
-      ? list("FAULTS", [
-          fired.length === 0 ? "none" : faults,
-          ...(never.length === 0 ? [] : [`never injected: ${never.map(nameOfFault).join(", ")}`]),
-        ])
-      : []),
+    ...warningsOf(scenario, tally, design).flatMap((warning) => section("WARNING", warning)),
+    ...section("CAUTION", cautionOf(batch)),
+    ...section("HINT", hintOf(batch)),
+    ...section("COVERED", every && coveredBy(every, runs, planned)),
+    ...evidenceSection(batch, brief),
+    ...section("CALLS", formatCalls(batch)),
+    ...list("FAULTS", faultLines(batch, brief)),
     ...list("LIMITS", limitLines(batch)),
-    ...(brief
-      ? ["Add --verbose to see how often each invariant was checked."]
-      : [
-          ...list("AIMED", targetedLines(batch), 4),
-          ...list(
-            "CLOSEST",
-            names.flatMap((name) => (closest[name] === undefined ? [] : formatMargin(name, closest[name]))),
-          ),
-        ]),
+    ...detailsOf(batch, brief),
   ].map(printable)
   return ascii === true ? asciiOnly(lines) : lines
 }

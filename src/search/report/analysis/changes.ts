@@ -34,34 +34,76 @@ const differences = (old: unknown, value: unknown, path: readonly string[] = [])
   if (isRecord(old) && isRecord(value) && old._tag === value._tag)
     return Object.keys({ ...old, ...value }).flatMap((name) => differences(old[name], value[name], [...path, name]))
   if (Array.isArray(old) && Array.isArray(value)) {
-    const [lost, gained] = [without(old, value), without(value, old)]
-    const nth = value.indexOf(gained[0])
-    const isEdited = lost.length === 1 && gained.length === 1 && old[nth] === lost[0] && isRecord(lost[0])
-    if (isEdited) return differences(old[nth], value[nth], [...path, `${nth}`])
-    const moves = Object.entries({ loses: lost, gains: gained }).filter(([, items]) => items.length > 0)
-    if (moves.length > 0) return moves.map(([verb, items]) => ({ path, text: `${verb} ${formatField(items)}` }))
+    const ofItems = listDifferences(old, value, path)
+    if (ofItems.length > 0) return ofItems
   }
   return [{ path, text: `${formatField(old)}→${formatField(value)}` }]
 }
 
+/** The items that a list loses and gains, or the changes inside its one edited record. It is empty if only the order differs. */
+const listDifferences = (
+  old: readonly unknown[],
+  list: readonly unknown[],
+  path: readonly string[],
+): readonly Difference[] => {
+  const lost = without(old, list)
+  const gained = without(list, old)
+  const nth = list.indexOf(gained[0])
+  const isEditedInPlace = lost.length === 1 && gained.length === 1 && old[nth] === lost[0] && isRecord(lost[0])
+  if (isEditedInPlace) return differences(old[nth], list[nth], [...path, `${nth}`])
+  const moves: Difference[] = []
+  if (lost.length > 0) moves.push({ path, text: `loses ${formatField(lost)}` })
+  if (gained.length > 0) moves.push({ path, text: `gains ${formatField(gained)}` })
+  return moves
+}
+
+/** The rows of a table or a log by key, or a single value. A deleted row is undefined. */
+type State = Map<string, unknown>
+
+const rowsWrittenBy = ({ things, durable }: StateFact, state: State): State => {
+  const written: State = new Map()
+  // A restart replaces the whole state by what it finds on disk.
+  if (durable === "found") for (const key of state.keys()) written.set(key, undefined)
+  for (const [key, value] of things) written.set(`${key}`, durable === "deleted" ? undefined : value)
+  return written
+}
+
+const rowDifferences = (
+  { of, durable }: StateFact,
+  state: State,
+  key: string,
+  value: unknown,
+): readonly Difference[] => {
+  // What a restart finds is new to the node, even if it had the same value before.
+  const old = durable === "found" && value !== undefined ? undefined : state.get(key)
+  if (of !== "value") return differences(old, value, [key])
+  // The first write of a record changes each of its fields.
+  return differences(isRecord(value) ? (old ?? {}) : old, value)
+}
+
+/** The new value, if a write replaces exactly one existing record or list. */
+const editedBy = ({ things: [only, ...others], durable }: StateFact, state: State): object | undefined => {
+  if (only === undefined || others.length > 0 || durable === "found" || durable === "deleted") return undefined
+  const [key, value] = only
+  return state.get(`${key}`) !== undefined && typeof value === "object" && value !== null ? value : undefined
+}
+
 /** Applies a write to the state that precedes it, and returns what that changes. */
-const apply = (state: Map<string, unknown>, { name, of, things, durable }: StateFact): FieldChange => {
-  const written = things.map(([key, value]) => [`${key}`, durable === "deleted" ? undefined : value] as const)
-  // A restart replaces the whole state by what it finds.
-  const gone = durable === "found" ? [...state.keys()].map((key) => [key, undefined] as const) : []
-  const [[only = "", value] = [], ...others] = written
-  const isEdit = durable !== "found" && others.length === 0 && state.get(only) !== undefined && Object(value) === value
-  const all = [...new Map([...gone, ...written])].flatMap(([key, value]) => {
-    const old = durable === "found" && value !== undefined ? undefined : state.get(key)
-    state.set(key, value)
-    return of === "value" ? differences(old ?? (isRecord(value) ? {} : old), value) : differences(old, value, [key])
+const apply = (state: State, fact: StateFact): FieldChange => {
+  const edited = editedBy(fact, state)
+  const written = rowsWrittenBy(fact, state)
+  const all = [...written].flatMap(([key, value]) => rowDifferences(fact, state, key, value))
+  for (const [key, value] of written) state.set(key, value)
+
+  // A value that changes as a whole has an empty path.
+  const fields = all.map(({ path: [top = ""] }) => {
+    const id = `${fact.name} ${top}`
+    return fact.of === "value" ? { id } : { id, key: top }
   })
+  const names = all.flatMap(({ path }) => path)
+  if (edited === undefined || all.length === 0) return { fields, names }
   const parts = all.map(({ path, text }) => `${path.join(".")} ${text}`.trim())
-  return {
-    fields: all.map(({ path: [top = ""] }) => ({ id: `${name} ${top}`, ...(of !== "value" && { key: top }) })),
-    names: all.flatMap(({ path }) => path),
-    ...(isEdit && all.length > 0 && { labels: [formatPlainData(value), `${name}: ${parts.join(", ")}`] }),
-  }
+  return { fields, names, labels: [formatPlainData(edited), `${fact.name}: ${parts.join(", ")}`] }
 }
 
 /** The change of each write among the entries, by its index. An initial value and a write of the same value change no field. */

@@ -30,11 +30,15 @@ export const proofOf = ({ kind, violation }: ViolatedInvariant): readonly number
 export const causalPastOf = (trace: Trace, violated: ViolatedInvariant): ReadonlySet<number> => {
   const proof = proofOf(violated)
   const past = new Set([...proof, violated.violation.entry])
+  // The walk goes backwards. Once it has met a node, all earlier entries of that node are in the past.
   const nodes = new Set<number>()
   for (let index = violated.violation.entry; index >= 0; index--) {
     const { kind, node, cause } = trace.entry(index)
     const isOfNetwork = kind === Kind.drop || kind === Kind.hold || kind === Kind.duplicate
-    if (proof.length > 0 && !past.has(index) && !nodes.has(isOfNetwork ? trace.entry(cause).peer : node)) continue
+    const affectedNode = isOfNetwork ? trace.entry(cause).peer : node
+    // Without a proof, nothing can be ruled out.
+    const isInPast = proof.length === 0 || past.has(index) || nodes.has(affectedNode)
+    if (!isInPast) continue
     past.add(index)
     if (cause >= 0) past.add(cause)
     if (!isOfNetwork && node >= 0) nodes.add(node)

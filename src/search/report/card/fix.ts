@@ -86,7 +86,8 @@ const requiredParameters = (scenario: Scenario, { size }: Input): Design => {
 /** The invariants that the design values of a change are declared to violate. */
 const flawsOf = (scenario: Scenario, input: Input, change: Design): readonly string[] =>
   choicesOf(scenario, input).flatMap(({ name, values }) => {
-    const declaration = values[change[name] ?? ""]
+    const value = change[name]
+    const declaration = value === undefined ? undefined : values[value]
     return declaration === undefined ? [] : violatedBy(declaration)
   })
 
@@ -137,33 +138,66 @@ export function* findFix(
   runCandidate: Rerunner["checked"],
 ): Interruptible<FixSearch> {
   const { scenario } = rerunner
-  const resets = resetsOf(scenario, input)
-  const unusual = choicesOf(scenario, input).filter((choice) => choice.value !== choice.default)
-  const singles = unusual.flatMap(({ name, value, values }) =>
-    Object.keys(values).flatMap((other): Design[] => (other === value ? [] : [{ [name]: other }])),
-  )
-  const preferred = prefer === undefined ? undefined : parseDesign(prefer)
+  const preferred = prefer === undefined ? {} : parseDesign(prefer)
+  const otherValues = otherValuesOf(scenario, input)
+  const candidates = distinct([preferred, ...resetsOf(scenario, input), ...otherValues])
   const maxEvents = rerunner.events + alternativeEvents
-  const tried = new Set([""])
   const others: Attempt[] = []
-  let fix: Design | undefined
-  for (const change of [preferred ?? {}, ...resets, ...singles]) {
-    if (fix !== undefined && rerunner.events > maxEvents) break
-    if (fix === undefined && singles.includes(change) && unrefutedReset(scenario, input, invariant, others)) break
-    if (tried.has(spellDesign(change)) || (fix !== undefined && !isAlternative(change, fix))) continue
-    tried.add(spellDesign(change))
+  const check = (changed: Input) => rerunner.checked(changed)
+
+  /** It returns undefined if the event budget is used up. */
+  function* attempt(change: Design, runIfCorrect: Rerunner["checked"]): Interruptible<Attempt | undefined> {
     const changed = withChange(scenario, input, change)
-    // A preferred fix may leave another flaw in place, which the scenario needs in order to show the first one.
-    const isLucky = isKnownToViolate(scenario, changed, invariant)
     const [flaw] = flawsOf(scenario, input, change)
-    const isSafe = flaw === undefined && (change === preferred || !isLucky)
-    const result = yield* isSafe && fix === undefined ? runCandidate(changed) : rerunner.checked(changed)
-    if (result === undefined) break
-    const outcome = outcomeOf(result, invariant, isSafe ? "passes" : isLucky ? "lucky" : "flawed")
-    if (outcome === "passes" && fix === undefined) fix = change
-    else others.push({ change, outcome, violated: violationsOf(result)[0] ?? flaw })
+    const declared = declaredOutcome(flaw, isKnownToViolate(scenario, changed, invariant), change === preferred)
+    const result = yield* declared === "passes" ? runIfCorrect(changed) : check(changed)
+    if (result === undefined) return undefined
+    return { change, outcome: outcomeOf(result, invariant, declared), violated: violationsOf(result)[0] ?? flaw }
   }
-  return { fix, others: others.filter(({ change }) => fix === undefined || isAlternative(change, fix)) }
+
+  function* alternativesTo(fix: Design, untried: readonly Design[]): Interruptible<readonly Attempt[]> {
+    const alternatives = others.filter(({ change }) => isAlternative(change, fix))
+    for (const change of untried.filter((each) => isAlternative(each, fix))) {
+      if (rerunner.events > maxEvents) break
+      const tried = yield* attempt(change, check)
+      if (tried === undefined) break
+      alternatives.push(tried)
+    }
+    return alternatives
+  }
+
+  for (const [nth, change] of candidates.entries()) {
+    if (otherValues.includes(change) && unrefutedReset(scenario, input, invariant, others)) break
+    const tried = yield* attempt(change, runCandidate)
+    if (tried === undefined) break
+    if (tried.outcome === "passes")
+      return { fix: change, others: yield* alternativesTo(change, candidates.slice(nth + 1)) }
+    others.push(tried)
+  }
+  return { fix: undefined, others }
+}
+
+/** The changes to each other value of each choice that is not at its default. */
+const otherValuesOf = (scenario: Scenario, input: Input): readonly Design[] =>
+  choicesOf(scenario, input)
+    .filter((choice) => choice.value !== choice.default)
+    .flatMap(({ name, value, values }) =>
+      Object.keys(values)
+        .filter((other) => other !== value)
+        .map((other) => ({ [name]: other })),
+    )
+
+/** Drops empty and repeated changes. */
+const distinct = (changes: readonly Design[]): readonly Design[] => {
+  const spellings = changes.map((change) => spellDesign(change))
+  return changes.filter((change, nth) => spellings[nth] !== "" && spellings.indexOf(spellDesign(change)) === nth)
+}
+
+/** The outcome of a change if its run holds, by the `flaw` of the change itself and by whether the whole design can still violate. */
+const declaredOutcome = (flaw: string | undefined, canStillViolate: boolean, isPreferred: boolean): Outcome => {
+  // A preferred fix may leave another flaw in place, which the scenario needs in order to show the first one.
+  if (flaw === undefined && (isPreferred || !canStillViolate)) return "passes"
+  return canStillViolate ? "lucky" : "flawed"
 }
 
 /**

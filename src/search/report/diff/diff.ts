@@ -3,18 +3,9 @@
  * result is symmetric: swapping the runs only swaps the sides.
  */
 
-import { operationName } from "#simulator/consistency"
-import {
-  firstViolated,
-  formatFault,
-  formatTime,
-  type Operation,
-  type RunResult,
-  resolveSetup,
-  tokenOfRun,
-} from "#simulator/run"
-import { plural } from "#simulator/text"
+import { firstViolated, type RunResult, tokenOfRun } from "#simulator/run"
 import { type SharedEntry, sharedEntriesOf } from "./entry-identity.ts"
+import { inputDifferences } from "./inputs.ts"
 
 /** One of the two runs. */
 export interface Side {
@@ -89,30 +80,37 @@ const compare = (a: RunResult, b: RunResult): Pick<Difference, "common" | "befor
   return { common, before, rows: align(ours.slice(common), theirs.slice(common)) }
 }
 
-/** Compares two runs. Both must have kept their full traces. */
-export const diff = (a: RunResult, b: RunResult): Difference => {
-  const inputs = inputDifferences(a, b)
-  const sides = { a: sideOf(a), b: sideOf(b), inputs }
+const countsOf = (rows: readonly Pair[]): Difference["counts"] => {
   const counts = { together: 0, moved: 0, onlyA: 0, onlyB: 0 }
-  if (a.digest === b.digest) return { same: true, ...sides, common: a.trace.length, before: [], rows: [], counts }
-  // There may be several longest alignments. Ordering the runs by digest makes the choice symmetric.
-  const turn = a.digest > b.digest
-  const { common, before, rows: found } = turn ? compare(b, a) : compare(a, b)
-  const rows = turn ? found.map(swapped) : found
-  const alone = new Set(rows.flatMap(({ a: one, b: other }) => (one === undefined && other ? [other.meaning] : [])))
+  const unmatchedInB = new Set(
+    rows.flatMap(({ a: one, b: other }) => (one === undefined && other ? [other.meaning] : [])),
+  )
   for (const { a: one, b: other } of rows) {
     if (one === undefined) counts.onlyB++
     else if (other !== undefined) counts[one.at === other.at ? "together" : "moved"]++
-    else if (!alone.has(one.meaning)) counts.onlyA++
+    else if (!unmatchedInB.has(one.meaning)) counts.onlyA++
     else {
       // Both runs have this entry in a different order, so it has a row on each side. Count it once.
       counts.moved++
       counts.onlyB--
     }
   }
+  return counts
+}
+
+/** Compares two runs. Both must have kept their full traces. */
+export const diff = (a: RunResult, b: RunResult): Difference => {
+  const inputs = inputDifferences(a, b)
+  const sides = { a: sideOf(a), b: sideOf(b), inputs }
+  if (a.digest === b.digest)
+    return { same: true, ...sides, common: a.trace.length, before: [], rows: [], counts: countsOf([]) }
+  // There may be several longest alignments. Ordering the runs by digest makes the choice symmetric.
+  const isSwapped = a.digest > b.digest
+  const { common, before, rows: found } = isSwapped ? compare(b, a) : compare(a, b)
+  const rows = isSwapped ? found.map(swapped) : found
   const [one, other] = [rows.find((row) => row.a !== undefined)?.a, rows.find((row) => row.b !== undefined)?.b]
   const first = { ...(one !== undefined && { a: one }), ...(other !== undefined && { b: other }) }
-  return { same: false, ...sides, common, before, first, rows, counts }
+  return { same: false, ...sides, common, before, first, rows, counts: countsOf(rows) }
 }
 
 /** A row of the alignment: an entry of both runs, or of only one. */
@@ -123,6 +121,7 @@ export interface Pair {
 
 /** The positions of a longest increasing subsequence (Fredman, 1975). */
 const longestIncreasing = (numbers: readonly number[]): readonly number[] => {
+  // `tails[n]` is the position of the smallest number that ends a subsequence of length n + 1. `before` links each to its predecessor.
   const tails: number[] = []
   const before: number[] = []
   for (const [position, number] of numbers.entries()) {
@@ -167,68 +166,4 @@ export const align = (a: readonly SharedEntry[], b: readonly SharedEntry[]): rea
   }
   between(a.length, b.length)
   return rows
-}
-
-type Settings = Readonly<Record<string, string | number>>
-
-/** The design and the parameters of a run, including those that its input leaves to the scenario or the system. */
-const settingsOf = ({ scenario, input }: RunInput, kind: "design" | "parameters"): Settings =>
-  resolveSetup(scenario, input)[kind]
-
-/** Describes the settings that both runs have, with different values. */
-const diffSettings = (noun: string, a: Settings, b: Settings): readonly string[] =>
-  Object.keys(a)
-    .sort()
-    .filter((key) => Object.hasOwn(b, key) && a[key] !== b[key])
-    .map((key) => `${noun} ${key}: ${a[key]} → ${b[key]}`)
-
-/** Describes the differences between two lists, matched by id. More than 2 differences of a kind are only counted. */
-const diffLists = <A extends { readonly id: string }>(
-  noun: string,
-  a: readonly A[],
-  b: readonly A[],
-  format: (value: A) => string,
-): readonly string[] => {
-  const [inA, inB] = [a, b].map((all) => new Map(all.map((each) => [each.id, each])))
-  const gone = a.filter(({ id }) => inB?.has(id) !== true)
-  const come = b.filter(({ id }) => inA?.has(id) !== true)
-  const changed = a.flatMap((each) => {
-    const other = inB?.get(each.id)
-    return other === undefined || format(each) === format(other) ? [] : [`${noun} ${format(each)} → ${format(other)}`]
-  })
-  const some = (word: string, all: readonly A[]) => {
-    if (all.length === 0) return []
-    return all.length > 2
-      ? [`${word} ${plural(all.length, noun)}`]
-      : all.map((each) => `${word} ${noun} ${format(each)}`)
-  }
-  return [
-    ...(changed.length > 2 ? [`${plural(changed.length, noun)} changed`] : changed),
-    ...some("without", gone),
-    ...some("with", come),
-  ]
-}
-
-const formatOperation = ({ id, client, at, call }: Operation): string =>
-  `${operationName(id)} (${client} at ${formatTime(at)}: ${JSON.stringify(call).replaceAll('"', "")})`
-
-type RunInput = Pick<RunResult, "scenario" | "input">
-
-/** One phrase for each difference between two inputs; empty if they are equal. */
-export const inputDifferences = (one: RunInput, other: RunInput): readonly string[] => {
-  const [a, b] = [one.input, other.input]
-  return [
-    ...(a.scenario === b.scenario ? [] : [`scenario ${a.scenario} → ${b.scenario}`]),
-    ...(a.seed === b.seed ? [] : [`seed ${a.seed} → ${b.seed}`]),
-    ...diffSettings("design", settingsOf(one, "design"), settingsOf(other, "design")),
-    ...diffSettings("size", settingsOf(one, "parameters"), settingsOf(other, "parameters")),
-    ...(a.strategy === b.strategy ? [] : [`strategy ${a.strategy} → ${b.strategy}`]),
-    ...diffLists("operation", a.operations, b.operations, formatOperation),
-    // Use the fault syntax, because the prose format rounds times.
-    ...diffLists("fault", a.faults, b.faults, formatFault),
-    ...(a.calmAt === b.calmAt ? [] : [`faults stop ${formatTime(a.calmAt)} → ${formatTime(b.calmAt)}`]),
-    ...(a.core.join() === b.core.join() ? [] : [`healed nodes ${a.core.join(" ")} → ${b.core.join(" ")}`]),
-    ...(a.until === b.until ? [] : [`end ${formatTime(a.until)} → ${formatTime(b.until)}`]),
-    ...(a.minEnd === b.minEnd ? [] : [`earliest end ${formatTime(a.minEnd ?? 0)} → ${formatTime(b.minEnd ?? 0)}`]),
-  ]
 }

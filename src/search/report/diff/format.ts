@@ -4,7 +4,7 @@ import { asciiOnly, formatDropReason, formatInstant } from "#simulator/run"
 import { beside, cellsOf, cut, padEnd, plural, printable } from "#simulator/text"
 import type { Difference, Side } from "./diff.ts"
 import type { SharedEntry } from "./entry-identity.ts"
-import { type DiffRow, diffRowsOf } from "./rows.ts"
+import { type DiffRow, differs, diffRowsOf, entryOf } from "./rows.ts"
 
 const width = 80
 const cell = 37
@@ -88,46 +88,50 @@ const condensed = (rows: readonly DiffRow[]): readonly string[] => {
   return lines
 }
 
-/** Formats the difference between two runs as lines of text. */
-export const formatDiff = (difference: Difference, options: { readonly ascii?: boolean } = {}): readonly string[] => {
-  const { a, b, inputs, same, common, before, counts } = difference
-  const rows = diffRowsOf(difference)
-  const shown = before
+/** Far from the divergence, nearly everything differs, so only key events are listed. */
+const laterLines = (rows: readonly DiffRow[]): readonly string[] => {
+  const keyEvents = rows.filter((row) => differs(row) && entryOf(row).notable)
+  if (keyEvents.length === 0) return []
+  const lines = ["", "  later key events that occur in only one run", ...keyEvents.slice(0, rowsLater).map(line)]
+  if (keyEvents.length > rowsLater) lines.push(`  and ${keyEvents.length - rowsLater} more`)
+  return lines
+}
+
+const traceLines = (difference: Difference): readonly string[] => {
+  const { same, common, before, counts } = difference
+  if (same) return [`The runs are identical (${plural(common, "event")}).`]
+  const lastCommon = before
     .filter(({ kind }) => kind !== "send" && kind !== "write" && kind !== "sync")
     .slice(-rowsBefore)
     .map((entry): DiffRow => ({ mark: "=", a: entry, b: entry }))
-  const start = Math.max(
-    0,
-    rows.findIndex(({ mark }) => mark !== "="),
-  )
-  const near = rows.slice(start, start + rowsAfter)
-  const later = rows
-    .slice(start + rowsAfter)
-    .filter(({ mark, a: one, b: other }) => mark !== "=" && mark !== "~" && (one ?? other)?.notable === true)
-  const parted = near[0]
-  const partedAt = Math.min(parted?.a?.at ?? Number.POSITIVE_INFINITY, parted?.b?.at ?? Number.POSITIVE_INFINITY)
+  const all = diffRowsOf(difference)
+  const firstDiffering = all.findIndex(({ mark }) => mark !== "=")
+  const rows = all.slice(Math.max(0, firstDiffering))
+  const divergesAt = Math.min(rows[0]?.a?.at ?? Infinity, rows[0]?.b?.at ?? Infinity)
+  return [
+    `The runs are identical for ${plural(common, "event")}, and diverge at ${formatInstant(divergesAt)} ms.`,
+    "",
+    `  ${"A".padEnd(cell)} │ B`,
+    ...lastCommon.map(line),
+    ...condensed(rows.slice(0, rowsAfter)),
+    ...laterLines(rows.slice(rowsAfter)),
+    "",
+    `After that, they share ${counts.together} events at the same time and ${counts.moved} moved events;`,
+    `${counts.onlyA} are only in A, and ${counts.onlyB} are only in B.`,
+    "= identical  ~ different time or order  < only in A  > only in B",
+    "≠ a message or call has a different outcome",
+  ]
+}
+
+/** Formats the difference between two runs as lines of text. */
+export const formatDiff = (difference: Difference, options: { readonly ascii?: boolean } = {}): readonly string[] => {
+  const { a, b, inputs } = difference
   const lines = [
     ...sideLines("A", a),
     ...sideLines("B", b),
     ...beside("inputs", inputs.length === 0 ? "identical" : inputs.join(" · "), width, 8, 6),
     "",
-    ...(same
-      ? [`The runs are identical (${plural(common, "event")}).`]
-      : [
-          `The runs are identical for ${plural(common, "event")}, and diverge at ${formatInstant(partedAt)} ms.`,
-          "",
-          `  ${"A".padEnd(cell)} │ B`,
-          ...shown.map(line),
-          ...condensed(near),
-          ...(later.length === 0 ? [] : ["", "  later key events that occur in only one run"]),
-          ...later.slice(0, rowsLater).map(line),
-          ...(later.length > rowsLater ? [`  and ${later.length - rowsLater} more`] : []),
-          "",
-          `After that, they share ${counts.together} events at the same time and ${counts.moved} moved events;`,
-          `${counts.onlyA} are only in A, and ${counts.onlyB} are only in B.`,
-          "= identical  ~ different time or order  < only in A  > only in B",
-          "≠ a message or call has a different outcome",
-        ]),
+    ...traceLines(difference),
   ].map(printable)
   return options.ascii === true ? asciiOnly(lines) : lines
 }

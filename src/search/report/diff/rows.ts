@@ -1,6 +1,7 @@
 /**
  * Turns an alignment into readable rows: it omits redundant entries, and puts both outcomes of a message in one row.
  */
+import { assert } from "#simulator/kit"
 import type { Difference, Pair } from "./diff.ts"
 import type { SharedEntry } from "./entry-identity.ts"
 
@@ -14,18 +15,31 @@ export interface DiffRow extends Pair {
   readonly mark: Mark
 }
 
+/** The entry of run A in a row, or else that of run B. */
+export const entryOf = ({ a, b }: Pair): SharedEntry => {
+  const entry = a ?? b
+  assert(entry !== undefined, "a row has an entry of at least one run")
+  return entry
+}
+
+/** Whether a row differs in more than its time or order. */
+export const differs = ({ mark }: DiffRow): boolean => mark !== "=" && mark !== "~"
+
 /** The mark of a row. `both` holds the identities that occur anywhere in both runs. */
-const markOf = ({ a, b }: Pair, both: ReadonlySet<string>): Mark => {
+const markOf = (row: Pair, both: ReadonlySet<string>): Mark => {
+  const { a, b } = row
   if (a === undefined || b === undefined) {
-    if (both.has((a ?? b)?.meaning ?? "")) return "~"
+    if (both.has(entryOf(row).meaning)) return "~"
     return a === undefined ? ">" : "<"
   }
-  return a.meaning !== b.meaning ? "≠" : a.at === b.at ? "=" : "~"
+  if (a.meaning !== b.meaning) return "≠"
+  return a.at === b.at ? "=" : "~"
 }
 
 /** Joins the two outcomes of one message into one row, unless a common row lies between them. */
 const joined = (rows: readonly Pair[]): readonly Pair[] => {
   const out: { a?: SharedEntry; b?: SharedEntry }[] = []
+  // The one-sided rows since the last common row. They are in `out` too, so filling in their other side changes the result.
   let open: { a?: SharedEntry; b?: SharedEntry }[] = []
   for (const row of rows) {
     if (row.a !== undefined && row.b !== undefined) {
@@ -50,10 +64,10 @@ const joined = (rows: readonly Pair[]): readonly Pair[] => {
 
 /** The readable rows after the two runs diverge. */
 export const diffRowsOf = ({ rows }: Difference): readonly DiffRow[] => {
-  const isLoud = (each: SharedEntry | undefined) => each !== undefined && !redundant.has(each.kind)
+  const isShown = (each: SharedEntry | undefined) => each !== undefined && !redundant.has(each.kind)
   const inA = new Set(rows.map(({ a }) => a?.meaning))
   const both = new Set(rows.flatMap(({ b }) => (b !== undefined && inA.has(b.meaning) ? [b.meaning] : [])))
-  return joined(rows.filter(({ a, b }) => isLoud(a) || isLoud(b))).map((row) => ({ ...row, mark: markOf(row, both) }))
+  return joined(rows.filter(({ a, b }) => isShown(a) || isShown(b))).map((row) => ({ ...row, mark: markOf(row, both) }))
 }
 
 /** The kinds of entry that directly show a different outcome, and those that may only lead to one. */
@@ -71,18 +85,14 @@ const completed = (rows: readonly DiffRow[], row: DiffRow): DiffRow => {
 
 /**
  * The first row that differs in more than its time, preferring message outcomes, key events and responses. It ignores
- * entries for which `isChanged` holds.
+ * entries for which `isIgnored` holds.
  */
 export const firstSignificantRow = (
   rows: readonly DiffRow[],
-  isChanged: (entry: SharedEntry) => boolean,
+  isIgnored: (entry: SharedEntry) => boolean,
 ): DiffRow | undefined => {
-  const differing = rows.filter(({ mark, a, b }) => {
-    const entry = a ?? b
-    return mark !== "=" && mark !== "~" && entry !== undefined && !isChanged(entry)
-  })
-  const first =
-    differing.find(({ mark, a, b }) => mark === "≠" || (a ?? b)?.notable || decisive.has((a ?? b)?.kind ?? "")) ??
-    differing.find(({ a, b }) => contributing.has((a ?? b)?.kind ?? ""))
+  const differing = rows.filter((row) => differs(row) && !isIgnored(entryOf(row)))
+  const isDecisive = (row: DiffRow) => row.mark === "≠" || entryOf(row).notable || decisive.has(entryOf(row).kind)
+  const first = differing.find(isDecisive) ?? differing.find((row) => contributing.has(entryOf(row).kind))
   return first && completed(rows, first)
 }

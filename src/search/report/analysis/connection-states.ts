@@ -1,0 +1,123 @@
+/** Finds the connections that are in trouble at the time of a violation, and describes them. */
+
+import { type Entry, Kind } from "#simulator/kernel"
+import { isRedisCommand } from "#simulator/kit"
+import { entryFormatter, formatInstant, type RunResult } from "#simulator/run"
+import { plural } from "#simulator/text"
+import { client, otherSide, quoteOf, server, sides, type TracedConnection } from "./connections.ts"
+import { longTransit } from "./fault-attribution.ts"
+import { nodeIdOf } from "./nodes.ts"
+
+/** A loop that has not repeated its blocking command for this many microseconds has stopped. */
+const longSilence = 2_000_000
+
+const timeOf = ({ at }: Entry): string => `${formatInstant(at)} ms`
+
+/** If only one side of a connection has ended, and not just now: that end, the other side, and a clause that says so. */
+export const halfOpen = (result: RunResult, { nodes, ends }: TracedConnection, now: number) => {
+  const openSide = sides.find((side) => ends[side] === undefined)
+  if (openSide === undefined) return undefined
+  const end = ends[otherSide(openSide)]
+  if (end === undefined || now - end.at <= longTransit) return undefined
+  const how = end.kind === Kind.send ? "closed" : "lost"
+  const keeper = nodeIdOf(result, nodes[openSide])
+  const what = `${nodeIdOf(result, end.node)} ${how} the connection at ${timeOf(end)}, but ${keeper} keeps it open`
+  return { openSide, end, what }
+}
+
+/** Whether a Redis connection works, and its last command waits for data. */
+const isListening = ({ ends, command }: TracedConnection): boolean =>
+  ends.length === 0 && isRedisCommand(command?.value) && command.value.result === "waits"
+
+/** It is equal for connections between the same nodes whose blocking commands differ only in their numbers. */
+const loopOf = ({ nodes, blocking }: TracedConnection): string | undefined =>
+  isRedisCommand(blocking?.value) ? `${nodes} ${blocking.value.command.replace(/[\d$.-]+/g, "")}` : undefined
+
+/** The command that still awaits a reply after the server has lost the connection, or a blocking one that no connection has repeated. */
+const finalCommandOf = (connection: TracedConnection, all: readonly TracedConnection[]): Entry | undefined => {
+  const { ends, pending, blocking, command } = connection
+  const isAbandoned = ends[client] === undefined && ends[server] !== undefined && pending?.isAwaited
+  if (isAbandoned) return command
+  if (blocking === undefined || isListening(connection)) return undefined
+  const isRepeated = all.some(
+    (other) => other.blocking && other.blocking.index > blocking.index && loopOf(other) === loopOf(connection),
+  )
+  return isRepeated ? undefined : blocking
+}
+
+/** The Redis connections of the `stuck` nodes that have gone silent, each with its last command that matters. */
+export const silentAmong = (connections: readonly TracedConnection[], now: number, stuck: readonly number[]) => {
+  const silent = new Map<TracedConnection, Entry>()
+  for (const connection of connections.filter(({ nodes }) => stuck.includes(nodes[client]))) {
+    const command = finalCommandOf(connection, connections)
+    if (command !== undefined && now - command.at >= longSilence) silent.set(connection, command)
+  }
+  return silent
+}
+
+/** Clauses about the transaction and the locks of a connection. They end with the server's side. */
+const statesInDatabase = (connection: TracedConnection, all: readonly TracedConnection[]): string[] => {
+  const { ends, name, blockers, transaction, advisoryLock } = connection
+  if (name === undefined || ends[server] !== undefined) return []
+  const waiters = all.filter((other) => other.ends[server] === undefined && other.blockers?.includes(name))
+  const states: string[] = []
+  if (transaction) states.push(`in a transaction since ${timeOf(transaction.begin)}`)
+  if (transaction?.writes) states.push(`has ${plural(transaction.writes, "uncommitted write")}`)
+  if (advisoryLock) states.push(`holds an advisory lock since ${timeOf(advisoryLock)}`)
+  if (waiters.length > 0) states.push(`holds a lock that blocks ${waiters.map((each) => each.name).join(", ")}`)
+  if (blockers) states.push(`awaits a lock of ${blockers.join(", ")}`)
+  return states
+}
+
+const overdueRequestOf = (connection: TracedConnection, now: number): Entry | undefined => {
+  const { ends, pending } = connection
+  if (ends[client] !== undefined || !pending?.isAwaited) return undefined
+  // A Redis command that blocks, or a request that has just been sent, is no sign of trouble.
+  const isNormal = isListening(connection) || now - pending.request.at <= longTransit
+  return isNormal ? undefined : pending.request
+}
+
+/**
+ * One line for each connection that is in a transaction, holds or awaits a lock, awaits a response, or is open at a `stuck` node. One
+ * more line counts the others.
+ */
+export const describeConnections = (
+  result: RunResult,
+  connections: readonly TracedConnection[],
+  now: number,
+  stuck: readonly number[],
+): readonly string[] => {
+  const format = entryFormatter(result)
+  const id = (node: number) => nodeIdOf(result, node)
+  const silent = silentAmong(connections, now, stuck)
+
+  const statesOf = (connection: TracedConnection): readonly string[] => {
+    const states = statesInDatabase(connection, connections)
+    const overdue = overdueRequestOf(connection, now)
+    const lastCommand = silent.get(connection)
+    if (overdue) states.push(`awaits the response to ${quoteOf(format, overdue)} at ${timeOf(overdue)}`)
+    else if (lastCommand) states.push(`has not repeated ${quoteOf(format, lastCommand)} since ${timeOf(lastCommand)}`)
+
+    const stuckSide = sides.find((side) => !connection.ends[side] && stuck.includes(connection.nodes[side]))
+    const half = halfOpen(result, connection, now)
+    if (half && (states.length > 0 || stuckSide !== undefined)) states.push(`half-open, because ${half.what}`)
+    if (stuckSide === undefined || overdue || connection.name !== undefined) return states
+
+    // In an unknown protocol, the last data is the only hint at what a stuck node waits for.
+    const [sent, received] = [connection.sent[stuckSide], connection.received[stuckSide]]
+    if (sent) states.push(`${id(sent.node)} last sent ${quoteOf(format, sent)} at ${timeOf(sent)}`)
+    if (received) states.push(`${id(received.node)} last received data at ${timeOf(received)}`)
+    return states
+  }
+
+  const lines: string[] = []
+  let healthy = 0
+  for (const connection of connections) {
+    const { name, nodes, ends } = connection
+    const states = statesOf(connection)
+    if (states.length > 0) lines.push(`${name || id(nodes[client])}→${id(nodes[server])}: ${states.join("; ")}`)
+    else if (ends.length === 0) healthy++
+  }
+  if (lines.length > 0 && healthy > 0) lines.push(`and ${plural(healthy, "healthy connection")}`)
+  return lines
+}

@@ -1,0 +1,131 @@
+/** Fills in the card that a scenario has written, from the run with the problem and the run with the change. */
+
+import * as Result from "effect/Result"
+import { assert, type Design, spellDesign } from "#simulator/kit"
+import {
+  type Card,
+  type CardLine,
+  type CardSpec,
+  type CardView,
+  parametersOf,
+  type RunResult,
+  toSeconds,
+} from "#simulator/run"
+import type { Interruptible } from "#simulator/util"
+import type { Analysis } from "./analysis.ts"
+import { stepLines } from "./default-card.ts"
+import { choicesOf, triedLines } from "./fix.ts"
+import { pinsOf, timeOfPin, withoutSteps } from "./pins.ts"
+import type { Traced } from "./rerunner.ts"
+
+/** The values that a change replaces, such as `ack=local`. */
+const settingBefore = ({ scenario, input }: RunResult, change: Design): string => {
+  const all = [...choicesOf(scenario, input), ...parametersOf(scenario)]
+  // A design choice and a parameter may have the same name. Only a parameter has a number as its value.
+  const before = (name: string, value: string) =>
+    all.find((each) => each.name === name && (typeof each.value === "number") === /^\d+$/.test(value))
+  return Object.entries(change)
+    .map(([name, value]) => `${name}=${before(name, value)?.value}`)
+    .join(" ")
+}
+
+/** Gives each chart the value axis, and each sequence diagram the clock, that also fits its counterpart on the other side. */
+const withSameScale = (views: readonly CardView[], others: readonly CardView[]): readonly CardView[] =>
+  views.map((view, nth) => {
+    const other = others[nth]
+    if (view.kind === "sequence" && other?.kind === "sequence") {
+      const starts = [view, other].flatMap(({ origin, rows }) => origin ?? rows[0]?.at ?? [])
+      return starts.length === 0 ? view : { ...view, origin: Math.min(...starts) }
+    }
+    return view.kind === "chart" && other?.kind === "chart" ? { ...view, max: Math.max(view.max, other.max) } : view
+  })
+
+/** A side that passes is marked as good only in contrast to one that fails. */
+const tonesOf = (failsBefore: boolean, failsAfter: boolean) => {
+  const passing = failsBefore || failsAfter ? "ok" : "plain"
+  return { before: failsBefore ? "bad" : passing, after: failsAfter ? "bad" : passing } as const
+}
+
+const fixLines = (label: string, fix: string, price: string, tried: readonly CardLine[], { read }: CardSpec) => [
+  { label, text: fix },
+  { label: "Price", text: price },
+  ...tried,
+  { label: "Read", text: read },
+]
+
+/** Fills in a scenario's views and sentences. It throws if they do not fit the runs. `analysis` is absent if the scenario holds. */
+export function* writtenCard(
+  spec: CardSpec,
+  problem: Traced,
+  fixed: Traced,
+  change: Design,
+  analysis?: Analysis,
+): Interruptible<Card> {
+  const { scenario } = problem.result
+  const subjects = analysis?.subjects.map(({ id }) => id) ?? []
+  const left = spec.views(problem, { isFix: false, problem, subjects })
+  yield
+  const right = (spec.otherViews ?? spec.views)(fixed, { isFix: true, problem, subjects }).map(withoutSteps)
+  yield
+  const { answer, steps, times = {}, why, fix, price } = spec.text(problem, fixed, { subjects })
+  const pins = left.flatMap(pinsOf)
+  const unpinned = steps.findIndex((_, nth) => !pins.includes(nth + 1))
+  if (unpinned >= 0) throw new Error(`No view of ${scenario.name} pins step ${unpinned + 1}.`)
+  const decidedAt = toSeconds(analysis?.violated.violation.at ?? problem.result.input.calmAt)
+  const timeOf = (step: number) =>
+    times[step] ?? left.flatMap((view) => timeOfPin(view, step, step === steps.length) ?? [])[0] ?? decidedAt
+  const tones = tonesOf(analysis !== undefined, fixed.result.verdict === "violated")
+  return {
+    scenario: scenario.name,
+    concept: spec.concept,
+    hook: spec.hook,
+    // The opening may prompt for a key, which the user has pressed by now.
+    question: scenario.opening?.question.replace(/^Press .+?\. /, "") ?? "",
+    answer,
+    decidedAt,
+    problem: {
+      tone: tones.before,
+      heading: spec.headings[0],
+      setting: settingBefore(problem.result, change),
+      views: withSameScale(left, right),
+      lines: [
+        ...stepLines(steps.map((text, nth) => ({ at: timeOf(nth + 1), text }))),
+        { label: "Why", text: why },
+        ...(analysis?.rerun ? [{ label: "Rerun", text: analysis.rerun }] : []),
+      ],
+    },
+    fix: {
+      tone: tones.after,
+      heading: spec.headings[1],
+      setting: spellDesign(change),
+      views: withSameScale(right, left),
+      lines: fixLines(analysis ? "Fix" : "Change", fix, price, triedLines(analysis?.others ?? [], analysis?.fix), spec),
+    },
+  }
+}
+
+/**
+ * Adds the written fix and price to a default card whose fix is that of the script. Their numbers come from this run. If the sentences do
+ * not fit it, the price is the script's, and says so.
+ */
+export const withWrittenFix = (
+  card: Card,
+  spec: CardSpec,
+  script: Card,
+  { problem, fixed, subjects }: Analysis,
+): Card => {
+  if (card.fix === undefined || fixed === undefined || card.fix.setting !== script.fix?.setting) return card
+  const [ownFix, ...tried] = card.fix.lines
+  assert(ownFix !== undefined, "the fix of a default card starts with its Fix line")
+  const scriptPrice = script.fix.lines.find(({ label }) => label === "Price")?.text
+  const { fix, price } = Result.getOrElse(
+    Result.try(() => spec.text(problem, fixed, { subjects: subjects.map(({ id }) => id) })),
+    () => ({ fix: ownFix.text, price: `${scriptPrice} (Measured in the scripted run.)` }),
+  )
+  return {
+    ...card,
+    hook: spec.hook,
+    problem: { ...card.problem, heading: spec.headings[0] },
+    fix: { ...card.fix, heading: spec.headings[1], lines: fixLines("Fix", fix, price, tried, spec) },
+  }
+}
