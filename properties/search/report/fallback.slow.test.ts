@@ -1,0 +1,33 @@
+/** A defect in the code that explains a violation does not cost the user the verdict or the token. */
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
+import { holds } from "#search/testing"
+import { RunSteps } from "../../../src/search/report/analysis/steps.ts"
+import { Sections } from "../../../src/search/report/text/sections.ts"
+import { runCliInline } from "../../cli/run-cli.ts"
+import { scenarioOf } from "./findings.ts"
+
+const fail = () => {
+  throw new Error("no ink")
+}
+const verdict = /✗ \S+ is violated in .*\n.+\n WARNING .* no ink\nreplay .*(sg1\.|--seed)/
+const scenario = scenarioOf("replication/storm")
+
+describe.each([
+  ["the analysis", () => vi.spyOn(RunSteps.prototype, "textOf").mockImplementation(fail)],
+  ["the layout", () => vi.spyOn(Sections.prototype, "above").mockImplementation(fail)],
+])("if %s of a report throws", (_, addDefect) => {
+  beforeEach(() => void addDefect())
+  afterEach(() => void vi.restoreAllMocks())
+
+  it("shake prints the verdict and a command that gives the verdict again", async () => {
+    const found = await runCliInline("shake", scenario.name, "--design", "ack=local", "--seed", "1", "--jobs", "1")
+    const command = found.out.split("\n").filter((line) => line.startsWith("replay "))
+    const replayed = await runCliInline(...command.flatMap((line) => line.replace(/.*snowglobe /, "").split(" ")))
+    for (const output of [found, replayed])
+      expect(output).toMatchObject({ code: 1, out: expect.stringMatching(verdict) })
+  })
+
+  it("holds fails with the verdict and the token", async () => {
+    await expect(holds(scenario, { seed: 1, design: { ack: "local" } })).rejects.toThrow(verdict)
+  })
+})
