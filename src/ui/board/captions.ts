@@ -2,7 +2,7 @@
 import type { Colour, TextSpan } from "#simulator/kit"
 import { formatSeconds, wrap } from "#simulator/text"
 import { clamp } from "#simulator/util"
-import type { Caption } from "./cluster.ts"
+import type { Caption } from "./cluster-state.ts"
 import type { RunBoard } from "./fold.ts"
 import { atMostLines, type MarkSheet, type Rect, widthOfSpans } from "./marks.ts"
 import type { LayoutOptions } from "./options.ts"

@@ -3,25 +3,25 @@ import { type Entry, Kind } from "#simulator/kernel"
 import type { Board, BoardTally } from "#simulator/kit"
 import { nameOfFault } from "#simulator/run"
 import { type Fault, faultShape, linkEnds } from "#simulator/world"
-import type { LiveCluster } from "./cluster.ts"
+import type { ObservedCluster, ProcessHealth } from "./cluster-state.ts"
 import { idsOf, type Member, serversIn } from "./members.ts"
 import { cutsOffNodes, isRegional } from "./reachability.ts"
 
-/** The state of a node's process. */
-export type Health = "up" | "down" | "paused"
-
 /** The health that an entry gives its node, if it changes it. */
-export const healthAfter = ({ kind }: Entry): Health | undefined => {
+export const healthAfter = ({ kind }: Entry): ProcessHealth | undefined => {
   if (kind === Kind.boot || kind === Kind.resume) return "up"
   if (kind === Kind.crash || kind === Kind.stopped) return "down"
   return kind === Kind.pause ? "paused" : undefined
 }
 
 /** Nothing is wrong with a client, or with a node that is about to boot, although neither has reported its health. */
-const healthOf = ({ state }: LiveCluster, node: string): Health => state.health.get(node) ?? "up"
+const healthOf = ({ state }: ObservedCluster, node: string): ProcessHealth => state.health.get(node) ?? "up"
 
 /** An isolated node reaches nothing, or only its own isolated region. A partitioned one still reaches some nodes or clients. */
-const separationOf = ({ state, reachability }: LiveCluster, node: string): "isolated" | "partitioned" | undefined => {
+const separationOf = (
+  { state, reachability }: ObservedCluster,
+  node: string,
+): "isolated" | "partitioned" | undefined => {
   const cuts = [...state.faults.values()].filter((fault) => reachability.cutOffBy(fault).includes(node))
   if (cuts.length === 0) return undefined
   return cuts.some(isRegional) || reachability.isAlone(node) ? "isolated" : "partitioned"
@@ -35,7 +35,7 @@ const isShownAt = (fault: Fault, { id, region }: Member): boolean => {
 }
 
 /** The names of a node's faults, except for those that its health or its separation already shows. */
-const otherFaultsOf = (cluster: LiveCluster, member: Member): readonly string[] => {
+const otherFaultsOf = (cluster: ObservedCluster, member: Member): readonly string[] => {
   const isShownByHealth = ({ kind }: Fault) =>
     healthOf(cluster, member.id) !== "up" && faultShape(kind).process !== undefined
   return [...cluster.state.faults.values()]
@@ -44,7 +44,7 @@ const otherFaultsOf = (cluster: LiveCluster, member: Member): readonly string[] 
 }
 
 /** All that is wrong with a member, the worst first: DOWN, PAUSED, ISOLATED, PARTITIONED and the names of other faults. */
-export const troublesOf = (cluster: LiveCluster, member: Member): readonly string[] => {
+export const troublesOf = (cluster: ObservedCluster, member: Member): readonly string[] => {
   const troubles = new Set<string>()
   const health = healthOf(cluster, member.id)
   if (health !== "up") troubles.add(health)
@@ -55,7 +55,7 @@ export const troublesOf = (cluster: LiveCluster, member: Member): readonly strin
 }
 
 /** The most voters that any running voter reaches, including itself. A voter is a node, or a region with any running server. */
-const largestQuorumOf = (cluster: LiveCluster, voters: readonly string[]): number => {
+const largestQuorumOf = (cluster: ObservedCluster, voters: readonly string[]): number => {
   const { members, reachability } = cluster
   const nodesOf = (voter: string) => (members.has(voter) ? [voter] : serversIn(members, voter))
   const running = voters.map((voter) => nodesOf(voter).filter((node) => healthOf(cluster, node) === "up"))
@@ -64,7 +64,7 @@ const largestQuorumOf = (cluster: LiveCluster, voters: readonly string[]): numbe
 }
 
 /** Describes the first of the groups that has no majority, as in "1 of 3 brokers is no majority". */
-export const lackOfMajority = (cluster: LiveCluster, groups: Board["majorities"] = []): string | undefined => {
+export const lackOfMajority = (cluster: ObservedCluster, groups: Board["majorities"] = []): string | undefined => {
   for (const { of, members } of groups) {
     const most = largestQuorumOf(cluster, members)
     if (most === 0) return `none of the ${members.length} ${of} is running`
@@ -74,7 +74,7 @@ export const lackOfMajority = (cluster: LiveCluster, groups: Board["majorities"]
 }
 
 /** Counts the servers that are up and down. */
-export const tallyOfServers = (cluster: LiveCluster): BoardTally => {
+export const tallyOfServers = (cluster: ObservedCluster): BoardTally => {
   const servers = idsOf(cluster.members, ({ client }) => !client)
   const down = servers.filter((id) => healthOf(cluster, id) === "down").length
   return {

@@ -1,19 +1,15 @@
 /** The captions that every system gets, for its faults and for the health of its nodes. The cluster has applied each entry beforehand. */
 import { type Entry, Kind } from "#simulator/kernel"
+import type { BoardWatch } from "#simulator/kit"
 import { describeFault } from "#simulator/run"
 import { listed } from "#simulator/text"
 import { type Fault, faultShape } from "#simulator/world"
-import type { LiveCluster } from "./cluster.ts"
+import type { ObservedCluster } from "./cluster-state.ts"
+import { troublesOf } from "./health.ts"
 import { idsOf, type Member, serversIn } from "./members.ts"
 import { cutsOffNodes, isRegional } from "./reachability.ts"
 
-/** What later captions depend on. */
-export interface NarrationState {
-  /** The index of the last entry that shuts nodes down for good: a promotion, or the start of the recovery phase. */
-  shutdownEntry?: number
-  /** When each large region has last lost or regained its power. One caption then stands for those of its nodes. */
-  readonly powerChanges: Map<string, number>
-}
+type CaptionedCluster = ObservedCluster & Pick<BoardWatch, "say">
 
 /** A caption names at most this many nodes. */
 const maxNamed = 3
@@ -22,13 +18,13 @@ const maxNamed = 3
 const describedByNodes = ["crash", "bounce", "pause", "stop", "power"]
 
 /** Reports a recovery. It is green only if nothing else is wrong. */
-const sayRecovery = (cluster: LiveCluster, text: string): void => {
-  const hasTrouble = [...cluster.members.keys()].some((id) => cluster.troubleOf(id) !== undefined)
+const sayRecovery = (cluster: CaptionedCluster, text: string): void => {
+  const hasTrouble = [...cluster.members.values()].some((member) => troublesOf(cluster, member).length > 0)
   cluster.say(text, hasTrouble ? "plain" : "ok")
 }
 
 /** Names the members that a fault cuts off, if there are any. Not every board draws clients, so they are named only without servers. */
-const subjectOfCut = ({ members, reachability }: LiveCluster, fault: Fault): string | undefined => {
+const subjectOfCut = ({ members, reachability }: CaptionedCluster, fault: Fault): string | undefined => {
   const cutOff = reachability.cutOffBy(fault)
   const servers = idsOf(members, ({ id, client }) => cutOff.includes(id) && !client)
   const named = servers.length > 0 ? servers : idsOf(members, ({ id }) => cutOff.includes(id))
@@ -37,10 +33,10 @@ const subjectOfCut = ({ members, reachability }: LiveCluster, fault: Fault): str
   return isRegional(fault) ? fault.target : `${named.length} nodes`
 }
 
-const takesOutLargeRegion = ({ members }: LiveCluster, fault: Fault): boolean =>
+const takesOutLargeRegion = ({ members }: CaptionedCluster, fault: Fault): boolean =>
   isRegional(fault) && faultShape(fault.kind).process === "ended" && serversIn(members, fault.target).length > maxNamed
 
-const onFault = (cluster: LiveCluster, { at, index, value: fault }: Entry<typeof Kind.fault>): void => {
+const onFault = (cluster: CaptionedCluster, { at, index, value: fault }: Entry<typeof Kind.fault>): void => {
   const { narration } = cluster.state
   if (fault.kind === "promote") narration.shutdownEntry = index
   if (cutsOffNodes(fault)) {
@@ -52,7 +48,7 @@ const onFault = (cluster: LiveCluster, { at, index, value: fault }: Entry<typeof
   } else if (!describedByNodes.includes(fault.kind)) cluster.say(`Fault: ${describeFault(fault)}.`, "warn")
 }
 
-const onHeal = (cluster: LiveCluster, { at, value: fault }: Entry<typeof Kind.heal>): void => {
+const onHeal = (cluster: CaptionedCluster, { at, value: fault }: Entry<typeof Kind.heal>): void => {
   const { faults, narration } = cluster.state
   const { family, process } = faultShape(fault.kind)
   // If another partition replaces this one, its caption stays.
@@ -69,14 +65,14 @@ const onHeal = (cluster: LiveCluster, { at, value: fault }: Entry<typeof Kind.he
 }
 
 /** Reports the start or the end of a fault. Other entries have no caption. */
-export const narrateFaults = (cluster: LiveCluster, entry: Entry): void => {
+export const narrateFaults = (cluster: CaptionedCluster, entry: Entry): void => {
   if (entry.kind === Kind.fault) onFault(cluster, entry)
   if (entry.kind === Kind.heal) onHeal(cluster, entry)
   if (entry.kind === Kind.calm) cluster.state.narration.shutdownEntry = entry.index
 }
 
 /** Reports an entry that has changed the health of a server. */
-export const narrateHealth = (cluster: LiveCluster, { kind, cause, at }: Entry, { id, region }: Member): void => {
+export const narrateHealth = (cluster: CaptionedCluster, { kind, cause, at }: Entry, { id, region }: Member): void => {
   const { shutdownEntry, powerChanges } = cluster.state.narration
   const isShutDown = cause === shutdownEntry
   const isReportedByRegion = powerChanges.get(region) === at && !isShutDown && kind !== Kind.pause

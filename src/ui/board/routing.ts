@@ -7,7 +7,7 @@ import { cellAt, cellsAlong, type MarkSheet, type Point, type Rect } from "./mar
 import { drawWires, type Hop, type Place, type Wire } from "./wires.ts"
 
 /** Where wires run: between the places of their nodes, within an area whose columns are `gutter` cells apart. */
-export interface Field {
+export interface WireField {
   readonly places: ReadonlyMap<string, Place>
   readonly gutter: number
   readonly area: Rect
@@ -46,7 +46,7 @@ const throughRow = (start: Port, y: number, end: Port): Path =>
   ])
 
 /** The ways from one place to another, the best first. */
-function* waysOf(from: Place, to: Place, { gutter, area }: Field): Generator<Path> {
+function* waysOf(from: Place, to: Place, { gutter, area }: WireField): Generator<Path> {
   if (from.column === to.column) {
     for (const side of ["right", "left"] as const) {
       const start = portOf(from, side, gutter)
@@ -95,7 +95,7 @@ const areTangled = (one: Wire, other: Wire, places: ReadonlyMap<string, Place>):
 }
 
 /** Draws a wire for each hop that has a way. Earlier hops take precedence. `isMoving` is whether the run plays. */
-export const drawHops = (sheet: MarkSheet, hops: readonly Hop[], field: Field, isMoving = false): void => {
+export const drawHops = (sheet: MarkSheet, hops: readonly Hop[], field: WireField, isMoving = false): void => {
   if (hops.length === 0) return
   const { places } = field
   const isFree = freeCellsOf(sheet, field.area)
