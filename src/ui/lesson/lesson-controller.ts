@@ -336,9 +336,9 @@ class LessonStage implements RunDisplay {
 
   faultHelp(family: FaultFamily | undefined) {
     return {
-      text: "Select a node with ↑↓. Its menu of faults starts a fault, and also ends it.",
+      text: "Select a node with ↑↓. Press f to start one of its faults, or to end one.",
       shortcuts: `${faultKeysOf(family, this.controller)}. Repeat to undo.`,
-      hints: [hint("↑↓", "select"), hint("f", "faults")],
+      hints: [hint("f", "faults")],
     }
   }
 }
