@@ -32,12 +32,10 @@ export const disruptiveFollower: CardSpec = {
   prefer: "guard=both",
   views: (run, { problem }) => {
     const reached = isolatedEpoch(problem)
-    const epochs = run
-      .events(epochsOfN3)
-      .map(({ at, value }) => ({
-        at,
-        value: mark(`${value}`, value > 1 ? "bad" : "dim", value === reached ? 1 : undefined),
-      }))
+    const epochs = run.events(epochsOfN3).map(({ at, value }) => ({
+      at,
+      value: mark(`${value}`, value > 1 ? "bad" : "dim", value === reached ? 1 : undefined),
+    }))
     const roles = roleLanes(run)
     const [deposed] = run.events(laterEpochsAtN1)
     const [first, second, ...later] = roles.n1 ?? []
