@@ -3,7 +3,7 @@
  *
  *     us-east  SLOW ──────── s1a DOWN ────│──────
  */
-import type { TextSpan } from "#simulator/kit"
+import { assert, type TextSpan } from "#simulator/kit"
 import { range } from "#simulator/util"
 import { badgeOf, colourOf } from "./badges.ts"
 import type { LiveCluster } from "./cluster.ts"
@@ -27,43 +27,50 @@ interface Label {
 
 const widthOf = ({ span }: Label): number => widthOfSpans([span], Form.long)
 
-/** A region is in trouble only if all its servers are. It has the most common of their worst troubles, and those that all share. */
+/** A region is in trouble only if all its servers are. Its main trouble is the most common of their worst, followed by those that all share. */
 const troublesIn = (cluster: LiveCluster, region: string): readonly string[] => {
   const servers = serversIn(cluster.members, region)
   const worst = servers.map((id) => cluster.troubleOf(id))
   const countOf = (trouble: string | undefined) => worst.filter((each) => each === trouble).length
-  const [usual] = worst.toSorted((a, b) => countOf(b) - countOf(a))
-  if (usual === undefined || worst.includes(undefined)) return []
-  return [...new Set([usual, ...cluster.sharedTroublesOf(servers)])]
+  const [main] = worst.toSorted((a, b) => countOf(b) - countOf(a))
+  if (main === undefined || worst.includes(undefined)) return []
+  return [...new Set([main, ...cluster.sharedTroublesOf(servers)])]
 }
 
 const titleOf = ({ selected }: BoxContext, region: string, troubles: readonly string[]): readonly TextSpan[] => {
-  const [worst] = troubles
-  const colour = worst === undefined ? "strong" : colourOf(worst)
+  const [main] = troubles
+  const colour = main === undefined ? "strong" : colourOf(main)
   const name: TextSpan = region === selected ? [`▸ ${region}`, "mark", "chip"] : [region, colour, "bold"]
-  return worst === undefined ? [name] : [name, badgeOf(troubles)]
+  return main === undefined ? [name] : [name, badgeOf(troubles)]
 }
 
-/** The labels for the troubles that nodes have beyond the `regional` ones: a badge for each node, or one that counts those that are alike. */
-const nodeLabelsOf = ({ cluster, selected }: BoxContext, { nodes }: Heading, regional: readonly string[]) => {
-  const troubled = nodes
+/** A node with the troubles that it has beyond those of its region. */
+type TroubledNode = Heading["nodes"][number] & { readonly troubles: readonly string[] }
+
+const troubledNodesOf = (
+  cluster: LiveCluster,
+  { nodes }: Heading,
+  regional: readonly string[],
+): readonly TroubledNode[] =>
+  nodes
     .map((node) => ({ ...node, troubles: cluster.troublesOf(node.id).filter((each) => !regional.includes(each)) }))
     .filter(({ troubles }) => troubles.length > 0)
-  // The selected node has its name in a label of its own.
-  const separate = troubled.map(
-    ({ id, x, troubles }): Label => ({ x, span: badgeOf(troubles, id === selected ? "" : `${id} `) }),
-  )
-  const counted = troubled.flatMap((node): Label[] => {
-    const alike = troubled.filter(({ troubles }) => troubles.join() === node.troubles.join())
-    const subject = alike.length > 1 ? `${alike.length} nodes ` : `${node.id} `
-    return node === alike[0] ? [{ x: 0, span: badgeOf(node.troubles, subject) }] : []
+
+/** The name of the selected node above its column, if it is in this region. */
+const selectionLabels = ({ selected }: BoxContext, { nodes }: Heading): readonly Label[] =>
+  nodes.filter(({ id }) => id === selected).map(({ id, x }) => ({ x, span: [`▸ ${id}`, "mark", "chip"] }))
+
+/** A badge above each node. That of the selected node follows its name, and does not repeat it. */
+const separateBadges = ({ selected }: BoxContext, nodes: readonly TroubledNode[]): readonly Label[] =>
+  nodes.map(({ id, x, troubles }) => ({ x, span: badgeOf(troubles, id === selected ? "" : `${id} `) }))
+
+/** One badge for all nodes with the same troubles, such as `3 nodes DOWN`. */
+const countedBadges = (nodes: readonly TroubledNode[]): readonly TextSpan[] =>
+  Array.from(Map.groupBy(nodes, ({ troubles }) => troubles.join()).values(), (alike) => {
+    const [first] = alike
+    assert(first !== undefined, "a group has a member")
+    return badgeOf(first.troubles, alike.length > 1 ? `${alike.length} nodes ` : `${first.id} `)
   })
-  const selection = nodes
-    .filter(({ id }) => id === selected)
-    .map(({ id, x }): Label => ({ x, span: [`▸ ${id}`, "mark", "chip"] }))
-  const withSelection = (labels: readonly Label[]) => [...selection, ...labels].sort((a, b) => a.x - b.x)
-  return { separate: withSelection(separate), counted: withSelection(counted) }
-}
 
 /** Moves each label left until it ends on the line, and then right until it clears the previous one. */
 const withoutOverlaps = (labels: readonly Label[], line: Rect): readonly Label[] => {
@@ -89,14 +96,24 @@ const drawRule = (sheet: MarkSheet, labels: readonly Label[], { x, y, width }: R
   for (const part of rule.matchAll(/\S+/g)) sheet.write(x + part.index, y, [[part[0], isPartition ? "bad" : "border"]])
 }
 
-export const drawHeading = (context: BoxContext, heading: Heading, line: Rect): void => {
-  const { sheet, cluster } = context
-  const troubles = troublesIn(cluster, heading.region)
-  const title = titleOf(context, heading.region, troubles).map((span) => ({ x: line.x, span }))
-  const { separate, counted } = nodeLabelsOf(context, heading, troubles)
+/** Each node gets a badge of its own if all of those fit. Otherwise the counted badges follow the title, as far as they fit. */
+const labelsOf = (context: BoxContext, heading: Heading, line: Rect): readonly Label[] => {
+  const regional = troublesIn(context.cluster, heading.region)
+  const troubled = troubledNodesOf(context.cluster, heading, regional)
+  const atStart = (span: TextSpan): Label => ({ x: line.x, span })
+  const title = titleOf(context, heading.region, regional).map(atStart)
+  const selection = selectionLabels(context, heading)
   const fits = (label: Label) => label.x + widthOf(label) <= line.x + line.width
-  const preferred = withoutOverlaps([...title, ...separate], line)
-  const labels = preferred.every(fits) ? preferred : withoutOverlaps([...title, ...counted], line).filter(fits)
+
+  const aboveNodes = [...selection, ...separateBadges(context, troubled)].sort((a, b) => a.x - b.x)
+  const separate = withoutOverlaps([...title, ...aboveNodes], line)
+  if (separate.every(fits)) return separate
+  return withoutOverlaps([...title, ...countedBadges(troubled).map(atStart), ...selection], line).filter(fits)
+}
+
+export const drawHeading = (context: BoxContext, heading: Heading, line: Rect): void => {
+  const { sheet } = context
+  const labels = labelsOf(context, heading, line)
   drawRule(sheet, labels, line, heading.isBelowPartition)
   for (const { x, span } of labels) sheet.write(x, line.y, [span])
   sheet.targets.push({ ...line, node: heading.region })
