@@ -72,13 +72,14 @@ const countedBadges = (nodes: readonly TroubledNode[]): readonly TextSpan[] =>
     return badgeOf(first.troubles, alike.length > 1 ? `${alike.length} nodes ` : `${first.id} `)
   })
 
-/** Moves each label left until it ends on the line, and then right until it clears the previous one. */
+/** Moves each label left until it ends on the line, and then right until it clears the previous one. If it then exceeds the line, it is left out. */
 const withoutOverlaps = (labels: readonly Label[], line: Rect): readonly Label[] => {
   let free = line.x
-  return labels.map((label) => {
+  return labels.flatMap((label) => {
     const x = Math.max(free, Math.min(label.x, line.x + line.width - widthOf(label)))
+    if (x + widthOf(label) > line.x + line.width) return []
     free = x + widthOf(label) + 1
-    return { ...label, x }
+    return [{ ...label, x }]
   })
 }
 
@@ -103,12 +104,11 @@ const labelsOf = (context: BoxContext, heading: Heading, line: Rect): readonly L
   const atStart = (span: TextSpan): Label => ({ x: line.x, span })
   const title = titleOf(context, heading.region, regional).map(atStart)
   const selection = selectionLabels(context, heading)
-  const fits = (label: Label) => label.x + widthOf(label) <= line.x + line.width
 
   const aboveNodes = [...selection, ...separateBadges(context, troubled)].sort((a, b) => a.x - b.x)
   const separate = withoutOverlaps([...title, ...aboveNodes], line)
-  if (separate.every(fits)) return separate
-  return withoutOverlaps([...title, ...countedBadges(troubled).map(atStart), ...selection], line).filter(fits)
+  if (separate.length === title.length + aboveNodes.length) return separate
+  return withoutOverlaps([...title, ...countedBadges(troubled).map(atStart), ...selection], line)
 }
 
 export const drawHeading = (context: BoxContext, heading: Heading, line: Rect): void => {
