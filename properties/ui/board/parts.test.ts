@@ -19,3 +19,9 @@ it("a heading keeps the mark of the selection if a badge does not fit", () => {
   drawHeading({ sheet, cluster, selected: "n2" }, heading, { x: 0, y: 0, width: 20, height: 1 })
   expect(sheet.marks).toContainEqual(expect.objectContaining({ text: "▸ n2" }))
 })
+
+it("a zoom has no caption about a node that it leaves out, even if its id has a hyphen", () => {
+  const cluster = clusterOf(["db-10"], ["db-1"])
+  for (const text of ["db-1 crashes.", "db-1->db-10 is slow.", "db-10 crashes."]) cluster.say(text)
+  expect(cluster.state.captions.map(({ text }) => text)).toEqual(["db-10 crashes."])
+})
