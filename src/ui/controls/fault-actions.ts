@@ -70,22 +70,29 @@ export class FaultActions {
     this.#controller.player.resume()
   }
 
-  /** Opens the menu of the oldest intercepted message. Returns false if there is none. */
-  offerDelivery(): boolean {
+  /** Opens the menu of the oldest intercepted message, if there is one. */
+  offerDelivery(): void {
     const { session, overlays } = this.#controller
     const pending = session.pendingMessage
-    if (pending === undefined) return false
+    if (pending === undefined) return
     const title = this.#controller.pager.list().describe(session.run.trace.entry(pending.entry))
     overlays.open(deliveryMenu(this.#controller, title, pending.target))
-    return true
   }
 
-  /** Applies the user's decision to the intercepted message. Without one, it stops intercepting. */
-  decide(delivery: FaultRequest | undefined): void {
-    this.#controller.change((session) =>
-      delivery === undefined ? session.stopIntercepting() : session.inject(delivery),
-    )
-    const hasAnotherMessage = this.offerDelivery()
+  /** Applies the user's decision to the intercepted message. */
+  decide(delivery: FaultRequest): void {
+    this.#controller.change((session) => session.inject(delivery))
+    this.#offerNextOrResume()
+  }
+
+  stopIntercepting(): void {
+    this.#controller.change((session) => session.stopIntercepting())
+    this.#offerNextOrResume()
+  }
+
+  #offerNextOrResume(): void {
+    const hasAnotherMessage = this.#controller.session.pendingMessage !== undefined
+    this.offerDelivery()
     if (hasAnotherMessage) this.#controller.player.pause()
     else this.#controller.player.resume()
   }

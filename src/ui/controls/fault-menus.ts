@@ -220,19 +220,24 @@ export const deliveryMenu = ({ faultActions }: Commands, title: string, target: 
       label: string,
       key: string | undefined,
       description: string,
-      request?: Omit<FaultRequest, "target">,
+      request: Omit<FaultRequest, "target">,
     ): MenuRow => ({
       label,
       key,
       description,
-      act: () => faultActions.decide(request && { ...request, target }),
+      act: () => faultActions.decide({ ...request, target }),
     })
     return [
       row("deliver", "a", "the message arrives normally", { kind: "late", value: 0 }),
       row("delay", faultKeys.late, `the message arrives ${formatDuration(delay)} late`, { kind: "late", value: delay }),
       row("duplicate", faultKeys.twice, "the message arrives twice", { kind: "twice" }),
       row("drop", faultKeys.drop, "the message is lost", { kind: "drop" }),
-      row("stop", "e", "deliver all and stop intercepting"),
+      {
+        label: "stop",
+        key: "e",
+        description: "deliver all and stop intercepting",
+        act: () => faultActions.stopIntercepting(),
+      },
     ]
   },
 })

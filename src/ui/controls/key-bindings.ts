@@ -1,4 +1,4 @@
-/** The table of commands. Key dispatch, the footer, the help and the command menu are all generated from it, so they cannot disagree. */
+/** The table of commands. Key dispatch, the footer and the help are all generated from it, so they cannot disagree. */
 
 import { assert } from "#simulator/kit"
 import type { FaultKind } from "#simulator/world"
@@ -64,15 +64,20 @@ const byHand = (key: string, hint: string, more: Pick<Binding, "act" | "descript
   },
 })
 
+const withoutClients = ({ session }: Commands): string | undefined => {
+  const { clients, system } = session.run.setup
+  return clients.length === 0 ? `${system.name} has no clients. Its nodes work on their own.` : undefined
+}
+
 /** Disables a binding if the system has no client, or no call of the kind that the binding sends. */
 const withoutCall =
-  (kind: "write" | "read" | "all") =>
-  ({ session }: Commands): string | undefined => {
-    const { setup } = session.run
-    if (setup.clients.length === 0) return `${setup.system.name} has no clients. Its nodes work on their own.`
-    return formsOf(session.run)[kind]
-      ? undefined
-      : `${setup.system.name} has no call to ${kind} with. Press e for its calls.`
+  (kind: "write" | "read") =>
+  (controller: Commands): string | undefined => {
+    const { run } = controller.session
+    const reason = withoutClients(controller)
+    if (reason !== undefined) return reason
+    if (formsOf(run)[kind] !== undefined) return undefined
+    return `${run.setup.system.name} has no call to ${kind} with. Press e for its calls.`
   }
 
 /** All bindings, in the order of the help. */
@@ -140,10 +145,10 @@ export const bindings: readonly Binding[] = [
   byHand("g", "read", { disabledReason: withoutCall("read"), act: (controller) => sendDefault(controller, "read") }),
   byHand("e", "requests", {
     description: "edit and send any request; turn background traffic on or off",
-    disabledReason: withoutCall("all"),
+    disabledReason: withoutClients,
     act: (controller) => controller.overlays.open(callMenu(controller)),
   }),
-  byHand("t", "traffic", { disabledReason: withoutCall("all"), act: switchTraffic }),
+  byHand("t", "traffic", { disabledReason: withoutClients, act: switchTraffic }),
   byHand("m", "members", {
     description: "add or remove a member; choose the sides of a partition",
     disabledReason: (controller) => {

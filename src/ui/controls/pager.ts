@@ -84,11 +84,12 @@ export class Pager {
       this.#requestPath = undefined
       return true
     }
-    if (this.page === "trace") return this.#pressOnList(key) || this.#pressOnTrace(key, screen)
-    if (this.page === "invariants") return this.#pressOnList(key) || this.#pressOnInvariants(key, screen)
+    if (this.page === "trace") return this.#pressOnTrace(key, screen)
+    if (this.page === "invariants") return this.#pressOnInvariants(key, screen)
     return false
   }
 
+  /** Handles the keys that both lists have. */
   #pressOnList(key: string): boolean {
     if (key === "escape" && this.#tracePanel.filter !== "") this.#tracePanel.filter = ""
     else if (key === "escape") this.openFirst()
@@ -100,7 +101,7 @@ export class Pager {
 
   #pressOnInvariants(key: string, screen: Screen): boolean {
     const status = this.#session.invariantStatuses[this.invariant]
-    if (key !== "enter" || status === undefined) return false
+    if (key !== "enter" || status === undefined) return this.#pressOnList(key)
     screen.overlays.open(invariantPage(this.#session, status))
     return true
   }
@@ -111,7 +112,7 @@ export class Pager {
     else if (key === "a") this.#tracePanel.toggleAll()
     else if (key === "enter" && selected !== undefined) this.#showEvent(selected.entry.index, screen)
     else if (key === "v" && selected !== undefined) this.#showRequestOf(selected.entry.index, screen)
-    else return false
+    else return this.#pressOnList(key)
     return true
   }
 

@@ -1,14 +1,22 @@
 /**
  * Plays one session: how fast its time passes, where it pauses by itself, and how long it waits for the steps and the views that the
  * narrator is still computing. Only the player starts and pauses playback.
+ *
+ * In each frame, the controller calls these in order:
+ *
+ * 1. `work` computes a slice of the card or the views. `resumeIfExplained` and `returnToMissedStep` then adapt playback to a finished card.
+ * 2. `followScript` starts a rerun if the run differs from the script that its card describes.
+ * 3. `play` advances time, if the player `isReady` and `isPlaying`.
+ * 4. `notice` pauses at an intercepted message, or at a violation if `ViolationPauses` decides so. It is also needed in a frame without
+ *    `play`, because a rerun or a step of the user can reach either.
  */
 import type { Design } from "#simulator/kit"
 import { type CaptionStop, endOfViews } from "../film/story.ts"
 import { openingOf } from "../session/opening.ts"
 import type { Session, ViolationInfo } from "../session/session.ts"
 import type { Narrator } from "./narrator.ts"
-import { pausesAt } from "./pause-rule.ts"
 import { hasDesign, isAtEnd } from "./session-state.ts"
+import { type PausePolicy, ViolationPauses } from "./violation-pauses.ts"
 
 /** How long time stands still for the steps or the views, in wall milliseconds. If they take longer, the run continues on its board. */
 const maxWaitMillis = 400
@@ -39,8 +47,7 @@ const recentMicros = 2000
 type Playback = "playing" | "paused" | "waiting" | "intercepted" | "unexplained"
 
 export interface PlayerOptions {
-  /** The only times at which the run pauses by itself. It then opens on its board, shows no card, and stays paused after a fault. */
-  readonly stops?: readonly CaptionStop[]
+  readonly policy: PausePolicy
   /** The wall clock in milliseconds, which limits the time that a frame spends on a card. */
   readonly now?: (() => number) | undefined
 }
@@ -66,8 +73,7 @@ export class Player {
   /** The latest run that has been compared with the script that its card describes. */
   #checkedRun: Session["run"] | undefined
   #playback: Playback
-  /** The names of the violations that no longer pause the run. */
-  #skippedViolations = new Set<string>()
+  readonly #violations: ViolationPauses
 
   /** Runs the session to its initial pause. With `at`, runs to that time instead, past any violations. */
   constructor(session: Session, narrator: Narrator, stage: Stage, options: PlayerOptions, at?: number) {
@@ -75,6 +81,7 @@ export class Player {
     this.#narrator = narrator
     this.#stage = stage
     this.#options = options
+    this.#violations = new ViolationPauses(session, narrator, options.policy)
     if (at === undefined) this.#runToOpening()
     else this.#runTo(at)
     this.opensAt = session.head
@@ -86,14 +93,18 @@ export class Player {
     const session = this.#session
     // Nodes boot in the first microsecond.
     const opening = Math.max(1, openingOf(session.scenario, session.originalFaults).at)
-    while (session.head < opening && !session.run.ended && this.#nextViolation === undefined)
+    while (session.head < opening && !session.run.ended && this.#violations.candidate === undefined)
       session.pass(opening - session.head)
   }
 
   #runTo(time: number): void {
     const session = this.#session
     while (session.head < time && !session.run.ended) session.pass(time - session.head)
-    this.#skipViolationsUntil(time - recentMicros - 1)
+    this.#violations.dismissUntil(time - recentMicros - 1)
+  }
+
+  get #isNarrated(): boolean {
+    return this.#options.policy._tag === "narrated"
   }
 
   get isPlaying(): boolean {
@@ -120,10 +131,10 @@ export class Player {
   /** Whether the steps or the views are still being computed. */
   get isPreparing(): boolean {
     const narrator = this.#narrator
-    return (narrator.isExplaining && narrator.isScripted) || (this.#needsViews && narrator.isDrawing)
+    return narrator.lacksSteps || (this.#needsViews && narrator.isDrawing)
   }
 
-  /** Whether they have taken too long to wait for. */
+  /** Whether the steps or the views have taken too long to wait for. */
   get isOverdue(): boolean {
     const now = this.#options.now?.()
     if (now === undefined || !this.isPreparing) return false
@@ -131,46 +142,52 @@ export class Player {
     return startedAt !== undefined && now - startedAt > maxWaitMillis
   }
 
-  /** Returns whether time may advance. It starts a rerun if the script needs one to match its card. */
-  prepare(): boolean {
-    return this.isOverdue || (!this.isPreparing && this.#followScript())
+  /** Whether time may advance. */
+  get isReady(): boolean {
+    if (this.#session.isRerunning) return false
+    return !this.isPreparing || this.isOverdue
   }
 
   get hasWork(): boolean {
     return !this.#session.isRerunning && (this.isPreparing || this.#narrator.isExplaining)
   }
 
-  /** Computes a slice of the card or the views. Returns whether work remains. */
-  work(): boolean {
+  /** Computes a slice of the card or the views, and leaves playback as it is. Reports whether that has completed a script's steps. */
+  work(): { readonly hasCompletedSteps: boolean } {
     const narrator = this.#narrator
-    const lackedSteps = narrator.isScripted && narrator.isExplaining
+    const lackedSteps = narrator.lacksSteps
     if (this.hasWork) narrator.nextWork(this.#needsViews)?.work(this.#options.now)
-    if (this.#playback === "unexplained" && !narrator.isExplaining) this.resume()
-    if (lackedSteps && this.isPlaying) this.#returnToMissedStep()
-    return this.hasWork
+    return { hasCompletedSteps: lackedSteps && !narrator.lacksSteps }
   }
 
-  /** A script that has played on while its card was computed may have overtaken its first step. */
-  #returnToMissedStep(): void {
+  /** Ends the wait for a card once that is ready. The next `notice` pauses again if the card does not cover the violation. */
+  resumeIfExplained(): void {
+    if (this.#playback === "unexplained" && !this.#narrator.isExplaining) this.resume()
+  }
+
+  /** Goes back to a script's first step and waits there, if playback has passed it while the steps were computed. */
+  returnToMissedStep(): void {
+    if (!this.isPlaying) return
     const [first] = this.#narrator.stops(this.#playsFrom)
     if (first === undefined || this.#session.at < first.at) return
     this.#session.seek(first.at)
     this.wait()
   }
 
-  /** Makes sure that a script is the run that its card describes. Returns false while that takes a rerun. */
-  #followScript(): boolean {
+  /** Starts a rerun if a script is not the run that its card describes. Each run is checked once, when its steps and views are known. */
+  followScript(): void {
+    if (this.isPreparing) return
     const session = this.#session
     const narrator = this.#narrator
     if (this.#checkedRun !== session.run && session.actions.length === 0 && narrator.isScripted)
       session.followScriptUntil(narrator.lastNeeded)
     this.#checkedRun = session.run
-    return !session.isRerunning
   }
 
   /** The times at which the run pauses by itself, in order. */
   get stops(): readonly CaptionStop[] {
-    const stops = this.#options.stops ?? this.#narrator.stops(this.#playsFrom)
+    const { policy } = this.#options
+    const stops = policy._tag === "directed" ? policy.stops : this.#narrator.stops(this.#playsFrom)
     return stops.length === 0 && this.#pausesAtScriptEnd ? [this.#scriptEndStop] : stops
   }
 
@@ -236,9 +253,10 @@ export class Player {
   play(micros: number): boolean {
     const session = this.#session
     const stop = this.stops.find(({ at }) => at > session.at)
-    const until = Math.min(session.at + micros, stop?.at ?? Infinity, this.#nextViolation?.at ?? Infinity)
-    const expectsViolations = this.#options.stops !== undefined || (stop !== undefined && this.#narrator.isScripted)
-    if (expectsViolations) this.#passThroughViolations(until)
+    const pauseTimes = [stop?.at, this.#violations.candidate?.at].filter((at) => at !== undefined)
+    const until = Math.min(session.at + micros, ...pauseTimes)
+    const isBeforeScriptStop = stop !== undefined && this.#narrator.isScripted
+    if (isBeforeScriptStop || !this.#isNarrated) this.#passThroughViolations(until)
     else session.pass(until - session.at)
     if (stop !== undefined && (session.at === stop.at || isAtEnd(session))) {
       this.wait()
@@ -249,49 +267,40 @@ export class Player {
     return this.mode === "live" || this.mode === "replay"
   }
 
-  /** Each violation interrupts `pass`. One that a card expects must not keep the run from the other events up to `until`. */
+  /** Advances to `until`, and dismisses the new violations on the way. It needs a loop, because `pass` returns at each of them. */
   #passThroughViolations(until: number): void {
     const session = this.#session
     let countBefore: number
     do {
       countBefore = session.violations.length
       session.pass(until - session.at)
-      for (const { name } of session.violations.slice(countBefore)) this.#skippedViolations.add(name)
+      this.#violations.dismiss(session.violations.slice(countBefore))
     } while (session.violations.length > countBefore)
-  }
-
-  /** The next violation that pauses the run. In a replay, it may be ahead of the displayed time. */
-  get #nextViolation(): ViolationInfo | undefined {
-    const session = this.#session
-    if (this.#options.stops) return undefined
-    return session.violations.find((each) => !this.#skippedViolations.has(each.name) && pausesAt(session, each))
-  }
-
-  /** Lets only the violations after a time in microseconds pause the run. */
-  #skipViolationsUntil(time: number): void {
-    this.#skippedViolations = new Set(this.#session.violations.flatMap(({ name, at }) => (at <= time ? name : [])))
   }
 
   /** Pauses at a message that has been intercepted, or at a violation that has come on the screen. */
   notice(): void {
-    const session = this.#session
-    const narrator = this.#narrator
-    if (session.isRerunning) return
-    if (session.takeHeld() && this.isPlaying) this.#playback = "intercepted"
-    const violation = this.#nextViolation
-    if (violation === undefined) return
-    const isReached = violation.at <= session.at
-    if (narrator.isScripted && narrator.isExplaining) {
-      if (isReached && this.isPlaying) this.#playback = "unexplained"
-      return
+    if (this.#session.isRerunning) return
+    const hasIntercepted = this.#session.takeHeld()
+    if (hasIntercepted && this.isPlaying) this.#playback = "intercepted"
+
+    const decision = this.#violations.decide()
+    switch (decision._tag) {
+      case "continue":
+        return
+      case "awaitCard":
+        if (this.isPlaying) this.#playback = "unexplained"
+        return
+      case "coveredByCard":
+        this.#violations.dismissKnown()
+        return
+      case "pause":
+        this.#violations.dismissKnown()
+        this.#pauseAt(decision.violation)
     }
-    const isCoveredByCard = violation.at <= narrator.lastNeeded
-    if (isCoveredByCard) this.#skipViolationsUntil(Infinity)
-    else if (isReached) this.#pauseAt(violation)
   }
 
   #pauseAt(violation: ViolationInfo): void {
-    this.#skipViolationsUntil(Infinity)
     this.wait()
     this.#stage.showViolation(violation)
   }
@@ -327,13 +336,19 @@ export class Player {
     const session = this.#session
     const others = [...this.stops, ...session.violations].map(({ at }) => at)
     const times = session.snapshots.captionTimes.concat(others).sort((a, b) => a - b)
-    const later = times.find((at) => at > session.at) ?? Infinity
-    if (direction < 0) this.seek(Math.max(1, times.findLast((at) => at < session.at) ?? 0))
-    else if (session.at < session.head) this.seek(later)
-    else if (this.prepare()) {
-      const hasNextStep = this.#narrator.isScripted && later < Infinity
-      this.#simulateToCaption(hasNextStep ? later : session.at + jumpAhead.seconds * speed * this.rate)
-    }
+    const previous = times.findLast((at) => at < session.at)
+    const next = times.find((at) => at > session.at)
+    if (direction < 0) this.seek(Math.max(1, previous ?? 0))
+    else if (session.at < session.head) this.seek(next ?? session.head)
+    else this.#jumpBeyondHead(next, speed)
+  }
+
+  /** Jumps into time that has not been simulated. Only a script may go all the way to its next stop. */
+  #jumpBeyondHead(nextStopAt: number | undefined, speed: number): void {
+    this.followScript()
+    if (!this.isReady) return
+    if (this.#narrator.isScripted && nextStopAt !== undefined) this.#simulateToCaption(nextStopAt)
+    else this.#simulateToCaption(this.#session.at + jumpAhead.seconds * speed * this.rate)
   }
 
   /** Simulates until the board has a new caption, but not beyond `limit`, and pauses there. */
@@ -348,10 +363,13 @@ export class Player {
     this.pause()
   }
 
-  /** Applies an action of the user, which resumes a run that waits. An action in the past discards the later violations. */
+  /** Applies an action of the user, which resumes a narrated run that waits. */
   act(action: (session: Session) => void): void {
-    this.#skipViolationsUntil(this.#session.at)
-    if ((this.#playback === "waiting" || this.#playback === "unexplained") && !this.#options.stops) this.resume()
+    // The action replaces all that follows the displayed time, so any later violation is a new one.
+    this.#violations.reset()
+    this.#violations.dismissUntil(this.#session.at)
+    const isWaiting = this.#playback === "waiting" || this.#playback === "unexplained"
+    if (isWaiting && this.#isNarrated) this.resume()
     action(this.#session)
     this.notice()
   }
@@ -360,32 +378,38 @@ export class Player {
   redesign(change: Design): void {
     const session = this.#session
     // The user has seen the violations of the current design, so only those of another one pause the replay.
-    if (hasDesign(session, change)) this.#replay({ skipsViolationsUntil: Infinity })
-    else session.redesign(change, () => this.#replay({ skipsViolationsUntil: -Infinity }))
+    if (hasDesign(session, change)) {
+      this.#violations.dismissKnown()
+      this.#replay()
+      return
+    }
+    session.redesign(change, () => {
+      this.#violations.reset()
+      this.#replay()
+    })
   }
 
   /** Plays the run from its opening, or from shortly before the user's first fault if that is much later. */
-  #replay({ skipsViolationsUntil }: { readonly skipsViolationsUntil: number }): void {
+  #replay(): void {
     const session = this.#session
     const [firstAction] = session.actions
     const lead = Math.round(leadSeconds * session.pace)
     this.#playsFrom = firstAction === undefined ? this.opensAt : Math.max(1, firstAction.at - lead)
-    this.#skipViolationsUntil(skipsViolationsUntil)
     // A message that was intercepted during the rerun must not pause the replay.
     session.takeHeld()
     session.seek(this.#playsFrom)
     this.resume()
   }
 
-  /** Stops all faults, runs to the end, and pauses at the first violation that this has added. */
+  /** Stops all faults, runs to the end, and pauses. A narrated run shows the first violation that this has added, whichever it is. */
   runToEnd(): void {
     const session = this.#session
     const before = session.violations
     session.runToEnd(() => {
       const added = session.violations.find(({ name }) => !before.some((each) => each.name === name))
       this.pause()
-      if (added === undefined || this.#options.stops) this.#skipViolationsUntil(Infinity)
-      else this.#pauseAt(added)
+      this.#violations.dismissKnown()
+      if (added !== undefined && this.#isNarrated) this.#pauseAt(added)
     })
   }
 }

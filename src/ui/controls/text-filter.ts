@@ -4,13 +4,13 @@ import type { MenuItem } from "../scene.ts"
 /** A row may also have a name on the command line. */
 type Searchable = MenuItem & { readonly name?: string }
 
-/** Ranks a row, best first: label prefix, label substring, every word anywhere in the row. Infinity means no match. */
-const rankOf = ({ label, description, name = "" }: Searchable, query: string): number => {
+/** Ranks a row, best first: label prefix, label substring, every word anywhere in the row. A row that does not match has no rank. */
+const rankOf = ({ label, description, name = "" }: Searchable, query: string): number | undefined => {
   const title = label.toLowerCase()
   if (title.startsWith(query)) return 0
   if (title.includes(query)) return 1
   const text = `${label} ${name} ${description}`.toLowerCase()
-  return query.split(" ").every((word) => text.includes(word)) ? 2 : Number.POSITIVE_INFINITY
+  return query.split(" ").every((word) => text.includes(word)) ? 2 : undefined
 }
 
 /** Returns the matching rows, best first. An empty query returns all rows, including headings. */
@@ -19,8 +19,10 @@ export const search = <Item extends Searchable>(rows: readonly Item[], typed: st
   if (query === "") return rows
   return rows
     .filter(({ isHeading }) => isHeading !== true)
-    .map((row) => ({ row, rank: rankOf(row, query) }))
-    .filter(({ rank }) => rank < Number.POSITIVE_INFINITY)
+    .flatMap((row) => {
+      const rank = rankOf(row, query)
+      return rank === undefined ? [] : { row, rank }
+    })
     .sort((a, b) => a.rank - b.rank)
     .map(({ row }) => row)
 }

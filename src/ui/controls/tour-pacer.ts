@@ -90,9 +90,11 @@ export class Pacer {
     const carried = Math.min(this.#budgetMicros, sliceMicros)
     this.#budgetMicros = carried + (this.#speedIn(this.#story.beat) * millis) / 1000
     let isRunning = true
-    while (this.#narrate() === "continue" && isRunning && this.#budgetMicros >= sliceMicros) {
+    let next = this.#narrate()
+    while (next === "continue" && isRunning && this.#budgetMicros >= sliceMicros) {
       this.#budgetMicros -= sliceMicros
       isRunning = player.play(sliceMicros - (session.at % sliceMicros))
+      next = this.#narrate()
     }
   }
 

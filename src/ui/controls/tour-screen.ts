@@ -161,7 +161,7 @@ const followedOrder = ({ beat, story }: TourState): string | undefined =>
 export const tourScreen = (tour: TourState, labels: readonly DesignRunLabel[]): TourScreen => {
   const { instruction, hints } = guidanceOf(tour)
   const column = currentStep(tour)?.column
-  // The board then chooses its own caption and order.
+  // After the conclusion, the board chooses its own caption and order.
   if (isPastConclusion(tour)) return { board: { instruction, column }, hints }
   const compared = comparisonOf(tour.beat, labels)
   return { board: { instruction, column, caption: captionOf(tour), followed: followedOrder(tour), compared }, hints }

@@ -127,7 +127,7 @@ export class Story {
 
   #chanceBeat(): Beat | undefined {
     const { view, at } = this.#session
-    // Until then, too few orders are confirmed to show what the fix costs.
+    // Before the introduction ends, too few orders are confirmed to show what the fix costs.
     if (at < this.introEndsAt) return undefined
     const order = this.#exposedOrders.find(({ isSent }) => !isSent)
     const journey = order && view.board.journeyOf(order.id)

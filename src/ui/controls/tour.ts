@@ -1,11 +1,13 @@
 /**
  * The guided first minute. It follows one order at a time, rests at each of its milestones, and gives one instruction:
  *
- * 1. One order crosses the five columns.
- * 2. The run pauses while a confirmed order has only 1 copy.
- * 3. The user takes out its region, and the order is lost.
- * 4. The same outage is replayed with the fix.
- * 5. A search finds the loss by itself, and its counterexample is explained like the third beat.
+ * 1. One order crosses the five columns (`intro`).
+ * 2. The run plays on (`waiting`), and pauses while a confirmed order has only 1 copy (`chance`).
+ * 3. The user takes out its region (`outage`), and the order is lost (`loss`). If none is (`miss`), the user can heal it and try again.
+ * 4. The same outage is replayed with the fix (`fix`).
+ * 5. A search finds the loss by itself. Its run gets a new tour (`counterexample`), which continues with `loss` and `fix`.
+ *
+ * The names in parentheses are the tags of `Beat`. With other faults or another design, the user leaves this story (`free`).
  *
  * This class handles the keys, and connects three parts: the `Story` derives the current `Beat` from the run, the `Pacer` plays it, and
  * `tourScreen` describes it.
@@ -25,13 +27,26 @@ const skipsIntro = (key: string): boolean => key !== "q" && key !== "?"
 /** The keys that crash and isolate the selection. */
 const isOutageKey = (key: string): boolean => key === "x" || key === "c"
 
+/** What a key does in a beat. */
+type KeyMeaning =
+  /** What it does without a tour. */
+  | { readonly _tag: "usual" }
+  /** Nothing at all. */
+  | { readonly _tag: "ignored" }
+  /** `act` replaces its usual binding. */
+  | { readonly _tag: "action"; readonly act: () => void }
+
+const usual: KeyMeaning = { _tag: "usual" }
+const ignored: KeyMeaning = { _tag: "ignored" }
+const action = (act: () => void): KeyMeaning => ({ _tag: "action", act })
+
 export class Tour {
   /** The time at which the session opens, in microseconds. It is just before the first order to follow. */
   readonly opensAt: number
   readonly #controller: Commands
   readonly #story: Story
   readonly #pacer: Pacer
-  /** Whether the user has started the search of the last beat. */
+  /** Whether the user has started the search of part 5. */
   #hasSearched = false
 
   /** Returns a tour if the scenario has one, and the session plays its script or one of its counterexamples. */
@@ -84,14 +99,11 @@ export class Tour {
 
   // Keys
 
-  /** Returns true if the key has its own meaning in the current beat. Otherwise the caller applies the key's usual binding. */
-  press(key: string): boolean {
+  /** Selects the target of an outage, or records that the search starts. The controller calls it before it handles a key. */
+  beforeKey(key: string): void {
     const { beat } = this.#story
     if (isOutageKey(key)) this.#selectTarget(beat)
     if (key === "s" && beat._tag === "fix") this.#hasSearched = true
-    const action = this.#actionOf(key, beat)
-    action?.()
-    return action !== undefined
   }
 
   /** The instruction names a region, so the fault must hit that, also if a node was selected on another page. */
@@ -101,26 +113,28 @@ export class Tour {
     if (awaitsOutage && !focus.isZoomed) focus.select(targetRegion(this.#controller, beat))
   }
 
-  #actionOf(key: string, beat: Beat): (() => void) | undefined {
+  /** Returns what a key does in the current beat, without doing it. */
+  meaningOf(key: string): KeyMeaning {
+    const { beat } = this.#story
     const { pager, player, faultActions } = this.#controller
-    if (beat._tag === "intro" && skipsIntro(key)) return () => this.#pacer.skipTo(this.#story.introEndsAt)
-    if (pager.shown !== "board") return undefined
-    if (key === "enter") return this.#actionOfEnter(beat)
-    if (key === "tab" && beat._tag === "loss") return () => this.#controller.showCard()
-    if (key === "space" && beat._tag === "miss" && !player.isPlaying) return () => faultActions.healAll()
-    return undefined
+    if (beat._tag === "intro" && skipsIntro(key)) return action(() => this.#pacer.skipTo(this.#story.introEndsAt))
+    if (pager.shown !== "board") return usual
+    if (key === "enter") return this.#meaningOfEnter(beat)
+    if (key === "tab" && beat._tag === "loss") return action(() => this.#controller.showCard())
+    if (key === "space" && beat._tag === "miss" && !player.isPlaying) return action(() => faultActions.healAll())
+    return usual
   }
 
-  #actionOfEnter(beat: Beat): (() => void) | undefined {
+  #meaningOfEnter(beat: Beat): KeyMeaning {
     const controller = this.#controller
-    if (beat._tag === "loss" && !this.#story.hasFix) return () => controller.redesign(this.#story.fix)
+    if (beat._tag === "loss" && !this.#story.hasFix) return action(() => controller.redesign(this.#story.fix))
     // The usual binding shows the violation's card.
-    if (controller.session.violations.length > 0) return undefined
+    if (controller.session.violations.length > 0) return usual
     // One Enter too many must not replace the conclusion with a notice.
-    if (beat.conclusion !== undefined) return () => {}
+    if (beat.conclusion !== undefined) return ignored
     const canSkip = beat._tag === "outage" || beat._tag === "counterexample" || beat._tag === "fix"
-    if (canSkip) return () => this.#pacer.hurry()
-    return () => controller.notify("No order is lost so far, so there is nothing to explain.")
+    if (canSkip) return action(() => this.#pacer.hurry())
+    return action(() => controller.notify("No order is lost so far, so there is nothing to explain."))
   }
 
   // The search

@@ -30,7 +30,8 @@ export class Editable<A> {
     if (key === "backspace") return this.#accept([...this.#typed].slice(0, -1).join(""))
     if (key === "space") return this.#accept(`${this.#typed} `)
     const isCharacter = [...key].length === 1
-    return isCharacter && this.#accept(this.#typed + key)
+    if (!isCharacter) return false
+    return this.#accept(this.#typed + key)
   }
 
   /** Makes a text the value. Returns false if it is no value. */
