@@ -280,6 +280,18 @@ describe("a violation", () => {
 })
 
 describe("navigation", () => {
+  it("scrolls the trace no further than its oldest row, also after a rewind", () => {
+    const controller = turnTo(openScenario(first), "trace")
+    const shown = () => controller.pager.rows(10_000).map(({ entry }) => entry.index)
+    const all = shown()
+    controller.move(-all.length - 5)
+    expect([shown(), controller.scene().scroll]).toEqual([all.slice(-1), all.length - 1])
+    controller.seek(1_000_000)
+    expect(shown()).toEqual(all.slice(-1))
+    press(controller, "down")
+    expect(shown()).toEqual(all.slice(-2))
+  })
+
   it("filters the trace by text, and by negated text", () => {
     const controller = press(turnTo(openScenario(first), "trace"), "/", ..."APPEND", "enter")
     const { rows, matches, filter } = controller.scene()

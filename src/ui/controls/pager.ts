@@ -74,7 +74,7 @@ export class Pager {
 
   /** Moves the selection of a list by a number of rows. */
   move(rows: number): void {
-    if (this.page === "trace") this.#tracePanel.scrollBy(-rows)
+    if (this.page === "trace") this.#tracePanel.scroll = this.list().limitSkip(this.#session.index, this.scroll - rows)
     else this.invariant = clamp(this.invariant + rows, 0, this.#session.invariantStatuses.length - 1)
   }
 
@@ -129,9 +129,15 @@ export class Pager {
     return this.#tracePanel.list(this.#session.describable, this.#session.index)
   }
 
+  /** The number of rows by which the trace on the screen is scrolled back. */
+  get scroll(): number {
+    if (this.page !== "trace") return 0
+    return this.list().limitSkip(this.#session.index, this.#tracePanel.scroll)
+  }
+
   rows(maxRows: number) {
     const { index, violations } = this.#session
-    return this.list().rows(index, maxRows, this.#tracePanel.scroll, violations[0]?.chain)
+    return this.list().rows(index, maxRows, this.scroll, violations[0]?.chain)
   }
 
   /** The views that are true at the displayed time. One without a time axis shows the outcome, so it appears only then. */
