@@ -59,6 +59,30 @@ describe("time", () => {
     expect(settle(controller).scene().violation).toEqual(violation)
   })
 
+  it("pauses the replay of another design at the same violations as a live run", () => {
+    const name = "replication/expired-lease"
+    const input = scenario(name).script(1)
+    const pausesOf = (controller: Controller): readonly string[] => {
+      const names: string[] = []
+      while (controller.session.at < 3_000_000) {
+        controller.frame(100)
+        if (controller.player.isPlaying) continue
+        names.push(`${controller.scene().violation?.name} at ${controller.session.at}`)
+        press(controller, "space")
+      }
+      return names
+    }
+    const live = pausesOf(startScenario(name, { input }, { at: 2_500_000 }))
+    expect(live.length).toBeGreaterThan(1)
+
+    const other = { ...input, design: { ...input.design, read: "confirmed" } }
+    const controller = startScenario(name, { input: other }, { at: 2_500_000 })
+    expect(pausesOf(controller)).toEqual([])
+    controller.redesign({ read: "wall-clock-lease" })
+    while (controller.session.isRerunning) controller.frame(0)
+    expect(pausesOf(controller)).toEqual(live)
+  })
+
   it("runs at the selected speed, from 1/16× to 64×, and by at most 100 ms of wall time in a frame", () => {
     const controller = startScenario(first)
     const passed = (millis = 80) => {

@@ -295,7 +295,7 @@ export class Player {
         this.#violations.dismissKnown()
         return
       case "pause":
-        this.#violations.dismissKnown()
+        this.#violations.dismissUntil(this.#session.at)
         this.#pauseAt(decision.violation)
     }
   }
