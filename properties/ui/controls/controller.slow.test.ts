@@ -8,6 +8,7 @@ import { decodeToken, nameOfFault, Run, run, type Scenario } from "#simulator/ru
 import { type FaultKind, faultKinds, targetsOneMessage } from "#simulator/world"
 import { scenarios } from "#systems"
 import type { Controller } from "../../../src/ui/controls/controller.ts"
+import { designRows } from "../../../src/ui/controls/design-menu.ts"
 import { faultKeys } from "../../../src/ui/controls/fault-menus.ts"
 import { bindings, helpLines } from "../../../src/ui/controls/key-bindings.ts"
 import type { Overlay } from "../../../src/ui/scene.ts"
@@ -281,6 +282,16 @@ it("keys are queued during a rerun, and esc cancels it", () => {
 })
 
 describe("a violation", () => {
+  it("marks a value in the menu of designs only by the run that its row would replay", () => {
+    const controller = settle(press(openScenario(first), "x"))
+    for (const change of [{ retries: "forgotten" }, { ack: "quorum" }]) {
+      controller.redesign(change)
+      while (controller.session.isRerunning) controller.frame(0)
+    }
+    const noteOf = (value: string) => designRows(controller).find(({ label }) => label === value)?.note
+    expect([noteOf("ack=local"), noteOf("retries=remembered")]).toEqual(["✗ flawed", "correct"])
+  })
+
   it("pauses the run, and highlights its causes in the trace", () => {
     const controller = scenes["just broken"]()
     const { mode, violation, rows, head } = controller.scene()

@@ -1,6 +1,6 @@
 /** The menu that replays a run with another design or other parameters. It is generated from the system's design choices. */
 import { type Design, isCorrect, spellDesign, violatedBy } from "#simulator/kit"
-import { differingChoices } from "../session/design-runs.ts"
+import { differingChoices, sameDesign } from "../session/design-runs.ts"
 import type { Session } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
 import { type Menu, type MenuRow, submenu } from "./overlays.ts"
@@ -46,8 +46,9 @@ const noteOf = (
 ): string => {
   const state = design[choice] === value ? "current" : quality
   const wasCompared = differingChoices(designRuns.map((run) => run.design)).includes(choice)
-  const latestRun = designRuns.findLast((run) => run.design[choice] === value)
-  return wasCompared && latestRun !== undefined ? `${verdictMarks[latestRun.verdict]} ${state}` : state
+  // Only the design that this row replays counts. Any other run with the value may have failed because of another choice.
+  const ownRun = designRuns.find((run) => sameDesign(run.design, { ...design, [choice]: value }))
+  return wasCompared && ownRun !== undefined ? `${verdictMarks[ownRun.verdict]} ${state}` : state
 }
 
 /** Returns the values of choices, under the question of each choice. */
