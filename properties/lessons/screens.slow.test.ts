@@ -10,6 +10,7 @@ import {
   LessonRunner,
   type LessonStep,
   lessons,
+  letterOf,
   noProgress,
 } from "#lessons"
 import { formatDuration, type Input, resolveSetup, type Scenario } from "#simulator/run"
@@ -163,8 +164,12 @@ describe.each(lessons)("$name", (lesson) => {
       const failing = rule.kind === "liveness" ? /^pending,violated/ : /^violated/
       if (!isResumed)
         expect(verdicts.join(), screen).toMatch(runner.check(rule, runnable).failure ? failing : /^(holds|unchecked)$/)
-      if (label.startsWith("verify"))
-        expect(verdict === "violated", screen).toBe(label.endsWith(lesson.repairsAreTests ? "passes" : "fails"))
+      if (label.startsWith("verify")) {
+        expect(verdicts.includes("violated"), screen).toBe(label.endsWith(lesson.repairsAreTests ? "passes" : "fails"))
+        const repair = lesson.repairs.find((_, nth) => label.startsWith(`verify ${letterOf(nth)}`))
+        const reason = repair?.because ?? expect.fail(`${label} has no reason.`)
+        for (const text of [withoutBreaks(screen), printed]) expect(text).toContain(reason)
+      }
       verdicts = []
     }
   })

@@ -4,7 +4,7 @@
  *     npm run generate -- screens FOLDER [--columns 80] [--rows 24] [--only PATTERN]
  *
  * Each lesson gets a text file such as `01-invariants.txt`, and the talk gets `talk.txt`. `--only` selects files by name.
- * All of them take about 4 CPU minutes.
+ * The screens are those of a terminal without colours, which fills areas with patterns. All of them take about 4 CPU minutes.
  */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -44,7 +44,7 @@ function* screensOfSearches(lesson: Lesson, number: number): Generator<string> {
 function* screensOfLesson(lesson: Lesson, number: number): Generator<string> {
   for (const { label, guide } of walk(new LessonRunner(scenarios), lesson, number, { width, height })) {
     if (label === "summary 1" && lesson.search === "required") yield* screensOfSearches(lesson, number)
-    yield `=== ${number} ${label}\n${lessonFrameOf(guide, width, height)}\n`
+    yield `=== ${number} ${label}\n${lessonFrameOf(guide, width, height, "none")}\n`
   }
 }
 
@@ -54,7 +54,7 @@ function* screensOfTalk(): Generator<string> {
   const presenter = new Presenter({ beats, runner: new LessonRunner(scenarios), scenarios, begins: () => {}, live })
   do {
     settle(presenter)
-    yield `=== talk ${presenter.nth + 1} ${beats[presenter.nth]?.line}\n${talkFrameOf(presenter, width, height)}\n`
+    yield `=== talk ${presenter.nth + 1} ${beats[presenter.nth]?.line}\n${talkFrameOf(presenter, width, height, "none")}\n`
   } while (presenter.next())
 }
 

@@ -55,6 +55,9 @@ export const formatHeadline = ({ rule, verdict }: RuleHeadline) => ({
 
 const withFullStop = (text: string): string => text.replace(/\.?$/, ".")
 
+export const joinSentences = (...sentences: readonly (string | undefined)[]): string =>
+  sentences.filter((each) => each !== undefined).join(" ")
+
 export const formatCause = ({ at, because }: Occurrence): string =>
   `At ${formatDuration(at)}, ${withFullStop(because)} This leads to the failure.`
 
@@ -76,8 +79,11 @@ export const formatGrade = ({ isRight, right, reading }: GradedAnswer): string =
 }
 
 /** For a wrong answer, describes a different run in which that answer would be right. */
-export const formatAlternative = ({ refuted }: GradedAnswer): string | undefined =>
-  refuted && `“${refuted.answer.text}” is right ${refuted.answer.because}: ${refuted.reading.text}.`
+export const formatAlternative = ({ refuted }: GradedAnswer): string | undefined => {
+  if (refuted === undefined) return undefined
+  const { text, because, remark } = refuted.answer
+  return joinSentences(`“${text}” is right ${because}: ${refuted.reading.text}.`, remark)
+}
 
 /** Measures the cost of a repair in the lesson's own run. Returns undefined if the lesson defines no cost. */
 export const costOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): Measurement | undefined =>
@@ -105,6 +111,13 @@ export const formatTrialMarks = (lesson: Lesson, results: readonly (TrialResult 
       return isPassed(lesson, result) ? "✔" : "✗"
     })
     .join(" ")
+
+/** The heading above the marks of several trials, which numbers their columns. */
+export const trialHeadingOf = ({ trials }: Lesson): readonly TutorLine[] => {
+  if (trials.length === 1) return []
+  const lead = `#  ${trials.map((_, nth) => nth + 1).join(" ")}`
+  return [{ lead, text: `Trial ${trials.map(({ text }, nth) => `${nth + 1}: ${text}.`).join(" ")}`, look: "dim" }]
+}
 
 /** The first finished trial that a repair failed, with the reason. */
 export const firstFailedTrial = (
@@ -275,6 +288,7 @@ export const gradeRepair = (runner: LessonRunner, lesson: Lesson, nth: number) =
   const lines: Lines = [
     ...beside(lead, cost ? `${repair.text} (${cost.text})` : repair.text, width, 12),
     ...(failure ? beside("", failure.text, width, 12) : []),
+    ...(repair.because ? beside("", repair.because, width, 12) : []),
     ...(shown ? formatStops(rule, runner.check(rule, shown)) : []),
   ]
   return { lines, isRight: failure === undefined }

@@ -5,7 +5,7 @@ import { formatFaults, parseTime, withFaults } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
 import { allKinds, type Fault, faultShape } from "#simulator/world"
-import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, RunSpec } from "./lesson.ts"
+import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, Repair, RunSpec } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"
 import { readRule } from "./rule.ts"
 import type { LessonRunner, RunnableInput } from "./runner.ts"
@@ -114,6 +114,14 @@ export const timesOf = (lesson: Lesson, question = lesson.questions[0]) => {
   if (question === undefined) throw new DefinitionError(`${lesson.title} has no question.`)
   const [asked = 0, answered = 0] = ascending(lesson, "at and reveal.at", [question.at, question.reveal.at])
   return { asked: asked - 1, answered }
+}
+
+/** The times between which the trial of a repair is shown, in microseconds. */
+export const trialTimesOf = (lesson: Lesson, { until }: Repair) => {
+  const { asked, answered } = timesOf(lesson)
+  const to = until === undefined ? answered : parseTime(until)
+  if (to === undefined) throw new DefinitionError(`${lesson.title}: until must be a time, such as 2s; got ${until}`)
+  return { from: asked, to, continues: until !== undefined }
 }
 
 /** Whether an earlier question has shown the start of this question's run. */

@@ -96,13 +96,15 @@ const latestFault = ({ input }: RunResult, at: number): Occurrence | undefined =
     : { at: endOf(fault), because: `${name} ends, but its damage remains` }
 }
 
-/** The checker's last evidence from before the recovery phase or, without any, the latest fault. */
+/** The checker's last evidence between the first fault and the recovery phase or, without any, the latest fault. */
 const causeOf = (rule: Rule, result: RunResult, failedAt: number): Occurrence | undefined => {
   const { input, trace } = result
   const { steps = [] } = (rule.invariant !== undefined && invariantOf(result, rule.invariant).violation) || {}
+  const starts = input.faults.map(({ at }) => at).filter((at) => at < failedAt)
+  const firstFaultAt = starts.length > 0 ? Math.min(...starts) : 0
   const evidence = steps
     .map(({ entry, what }) => ({ at: trace.entry(entry).at, because: what }))
-    .filter(({ at }) => at < Math.min(failedAt, input.calmAt))
+    .filter(({ at }) => at >= firstFaultAt && at < Math.min(failedAt, input.calmAt))
   return evidence.sort((a, b) => a.at - b.at).at(-1) ?? latestFault(result, failedAt)
 }
 

@@ -17,13 +17,13 @@ import { findLesson } from "./answers.ts"
 export const tenMinutes = `
 title Snowglobe | How 5 distributed systems fail, and what fixes them # Every slide is a live, deterministic simulation.
 
-section Cluster | What happens when a region fails?      # An order passes through 5 systems, in 3 regions.
+section Cluster | A shop runs in 3 regions, one in each row. An order such as o7 moves from left to right: DNS picks a region, a hash ring picks a shard, a log (WAL) stores it, and a queue feeds it to the views. What happens when a region fails? # An order passes through 5 systems, in 3 regions.
 run cluster/region-lost      # Rows are regions, columns are the next 5 sections, and o7 is an order.
 
 section Invariants | An invariant is a rule that must hold in every run. Ours is that no confirmed order is lost, and the top right corner shows its verdict. Does it hold if shards confirm orders before they copy them? # The last run kept this rule.
 run cluster/lost-order       # Follow the order in brackets, and watch the corner when it is lost.
 
-section Replication | Is an acknowledged write safe?     # A primary copies its log to 2 replicas.
+section Replication | Why was that order lost, and which fix survives a crash? We look at one shard alone. # A primary copies its log to 2 replicas.
 async-replication predict    # Let the audience vote, and press the most popular answer.
 async-replication watch      # The writes survive the crash on n1's disk, but not the failover.
 async-replication verify     # Ask which of these fixes they would have built.
@@ -53,7 +53,7 @@ dns-failover predict         # DNS failover is often described as instant.
 dns-failover watch           # First the probes must fail, and then the caches must expire.
 dns-failover summary         # The outage is the detection time plus the rest of the TTL.
 
-section Grey failure | Is a slow region better than a dead one? The invariants allow an order to fail here, because its customer gets an error and no confirmation. # Back to the whole cluster, with every fix in place.
+section Grey failure | When a region died, no order failed. What if it is only slow? The invariants allow an order to fail here, because its customer gets an error and no confirmation. # Back to the whole cluster, with every fix in place.
 run cluster/slow-region      # A dead region is replaced. A slow one keeps its job.
 
 section Testing | Can a property-based test find our lost order? It tries random orders and outages until the invariant is violated, and then shrinks that run. The customers are c1 to c6, and the shard s1 has the replicas s1a to s1c. # So far, a person has chosen every fault.

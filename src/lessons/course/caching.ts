@@ -60,10 +60,19 @@ export const cacheAside: Lesson = {
   repairs: [
     {
       text: "version each row, and invalidate from db's change feed",
+      because: "The change feed gives the cache the new version, so it ignores the older row.",
       design: { fill: "versioned", update: "change-feed" },
     },
-    { text: "invalidate the entry before the write instead of after it", design: { update: "delete-before" } },
-    { text: "write the new row to both db and the cache (a dual write)", design: { update: "dual-write" } },
+    {
+      text: "invalidate the entry before the write instead of after it",
+      because: "The reader can still cache the old row after the deletion.",
+      design: { update: "delete-before" },
+    },
+    {
+      text: "write the new row to both db and the cache (a dual write)",
+      because: "The reader's old row can still arrive last.",
+      design: { update: "dual-write" },
+    },
   ],
   trials: [{ text: "a read overlaps a write" }],
   takeaway:
@@ -149,10 +158,19 @@ export const coldCache: Lesson = {
   repairs: [
     {
       text: "change nothing: misses for one key already share a query (single flight)",
+      because: "Most misses are for different keys, so db stays overloaded.",
       design: { miss: "single-flight" },
     },
-    { text: "reject queries that have waited 500 ms (load shedding)", design: { overload: "shed" } },
-    { text: "save snapshots of the cache, and restore one at each start", design: { restart: "warm" } },
+    {
+      text: "reject queries that have waited 500 ms (load shedding)",
+      because: "The other queries finish in time and warm the cache, so the failures end after 5 s.",
+      design: { overload: "shed" },
+    },
+    {
+      text: "save snapshots of the cache, and restore one at each start",
+      because: "A snapshot helps after a restart, but a new machine has none.",
+      design: { restart: "warm" },
+    },
   ],
   trials: [{ text: "cache1 is replaced by an empty machine", faults: "wipe:cache1@10s+1" }],
   takeaway:

@@ -9,6 +9,9 @@ const freshReads: Rule = {
   invariant: "reads-are-fresh",
 }
 
+/** A read that waits for its repair needs W replicas too, which would blur what R and W each do in a trial. */
+const plainReads = { "read-repair": "background" }
+
 export const quorums: Lesson = {
   name: "quorums",
   title: "Quorums: choosing N, R and W",
@@ -71,11 +74,27 @@ export const quorums: Lesson = {
     { kind: "liveness", text: "Calls succeed while 1 replica is down.", measure: timeouts("call"), max: 0 },
   ],
   repairs: [
-    { text: "R = 1 and W = 2", parameters: { r: 1, w: 2 } },
-    { text: "R = 1 and W = 3", parameters: { r: 1, w: 3 } },
-    { text: "R = 2 and W = 2", parameters: { r: 2, w: 2 } },
+    {
+      text: "R = 1 and W = 2",
+      because: "1 + 2 is not over 3, so the read can use the one replica that the write skipped.",
+      parameters: { r: 1, w: 2 },
+    },
+    {
+      text: "R = 1 and W = 3",
+      because: "Reads are fresh, but a write needs all 3 replicas.",
+      parameters: { r: 1, w: 3 },
+    },
+    {
+      text: "R = 2 and W = 2",
+      because: "n1 is stale, but any 2 replicas include n2 or n3, which have the write.",
+      until: "955ms",
+      parameters: { r: 2, w: 2 },
+    },
   ],
-  trials: [{ text: "the link from n2 to n1 is slow" }, { text: "n3 is down", faults: "crash:n3@500+2500" }],
+  trials: [
+    { text: "the link from n2 to n1 is slow", design: plainReads },
+    { text: "n3 is down", faults: "crash:n3@500+2500", design: plainReads },
+  ],
   search: "optional",
   takeaway:
     "In leaderless replication, a read sees the last acknowledged write if R + W > N, because the 2 quorums then share a replica.",
@@ -125,6 +144,7 @@ export const sloppyQuorums: Lesson = {
           value: 0,
           rightIf: { design: { quorum: "strict" } },
           because: "with a strict quorum, in which only the 3 owners count",
+          remark: "A write first reads the current version of x, and 1 owner is too few even for that.",
         },
       ],
     },
@@ -164,13 +184,18 @@ export const sloppyQuorums: Lesson = {
     ],
   },
   repairs: [
-    { text: "count only the 3 owners (a strict quorum)", design: { quorum: "strict" } },
-    { text: "keep the stand-ins, but raise W from 2 to 3", parameters: { w: 3 } },
+    {
+      text: "count only the 3 owners (a strict quorum)",
+      because: "c2 reaches only 1 owner, which is too few for R or W. Its write fails, so x = 1 is not stale.",
+      design: { quorum: "strict" },
+    },
+    {
+      text: "keep the stand-ins, but raise W from 2 to 3",
+      because: "n2 and 2 stand-ins make 3, and the read uses none of them.",
+      parameters: { w: 3 },
+    },
   ],
-  trials: [
-    { text: "a partition splits the owners" },
-    { text: "n3 and n4 are isolated during the write", faults: "isolate:n3@500+2850,isolate:n4@500+2850" },
-  ],
+  trials: [{ text: "a partition splits the owners", design: plainReads }],
   search: "optional",
   takeaway:
     "A sloppy quorum keeps accepting writes in a partition, but R + W > N then no longer guarantees that a read sees them.",

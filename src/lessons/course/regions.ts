@@ -34,9 +34,9 @@ export const dnsFailover: Lesson = {
   intro:
     "GeoDNS spreads users over 4 regions. Probes check each region every 10 s, and 3 failures in a row mark it as down. Resolvers cache an address for its TTL of 60 s.",
   scenario: "geodns/region-lost",
-  parameters: { users: 10, room: 600, orders: 0 },
-  operations: [],
+  parameters: { users: 10, room: 600 },
   rule: { kind: "bound", text: "No user goes without a page for over 20 s.", measure: longestWait, max: 20 },
+  showsView: true,
   questions: [
     {
       prompt: "us-east is about to lose power. How long does it take until the last of its users gets a page again?",
@@ -81,9 +81,21 @@ export const dnsFailover: Lesson = {
     ],
   },
   repairs: [
-    { text: "probe every 2 s, and set the TTL to 10 s", parameters: { probe: 2000, ttl: 10_000 } },
-    { text: "keep the probes, but lower the TTL to only 1 s", parameters: { ttl: 1000 } },
-    { text: "keep the TTL, but probe each region every second", parameters: { probe: 1000 } },
+    {
+      text: "probe every 2 s, and set the TTL to 10 s",
+      because: "Detection takes about 7 s, and a cached record lasts at most 10 s more.",
+      parameters: { probe: 2000, ttl: 10_000 },
+    },
+    {
+      text: "keep the probes, but lower the TTL to only 1 s",
+      because: "Detection alone takes about 30 s.",
+      parameters: { ttl: 1000 },
+    },
+    {
+      text: "keep the TTL, but probe each region every second",
+      because: "DNS reacts quickly, but resolvers keep the old record for up to 60 s.",
+      parameters: { probe: 1000 },
+    },
   ],
   trials: [{ text: "us-east loses power" }],
   takeaway:

@@ -52,7 +52,7 @@ export class Showing {
     this.#display = display
     this.#verdict = verdict
     this.#runnable = runnable
-    this.#passage = { from, stops, rule, failure, marks }
+    this.#passage = { from, stops, rule, failure, marks, showsView: lesson.showsView }
     display.play(runnable, this.#passage)
   }
 

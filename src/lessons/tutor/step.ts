@@ -37,6 +37,8 @@ export interface Passage {
   /** The only rule whose failure is reported. */
   readonly rule: Rule
   readonly failure: RuleFailure | undefined
+  /** Whether it plays on the scenario's diagram, even if the scenario opens on its board. */
+  readonly showsView?: boolean | undefined
   /** The text to highlight at the end. */
   readonly marks?: string | undefined
 }

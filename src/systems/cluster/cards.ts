@@ -83,7 +83,7 @@ export const regionLost: CardSpec = {
       steps: [
         prose`DNS marks us-east as down after ${run.first(markedDown).at - faultOf(run).from} s.`,
         prose`Without us-east, retries succeed within ${latenciesOf(run).slowest / 1000} s.`,
-        "us-east is back, and its view catches up.",
+        "us-east is back, with a backlog for its view.",
       ],
       why: "Every log has a replica in each region, so any 2 regions are a quorum with all confirmed orders.",
       fix: prose`A shorter TTL moves customers sooner. The slowest order takes ${latenciesOf(short).slowest / 1000} s.`,
@@ -327,11 +327,44 @@ export const deadLetter: CardSpec = {
   read: "Hohpe and Woolf, Enterprise Integration Patterns (2003)",
 }
 
-const failedPage = (run: Recording) =>
-  required(
-    run.operations(Calls, "look").find(({ outcome }) => outcome._tag !== "ok"),
-    "failed page",
+const pagesOf = (run: Recording) => run.operations(Calls, "look")
+type Page = ReturnType<typeof pagesOf>[number]
+
+/** Whether a page has loaded, but lacks the latest confirmed order of its customer. */
+const isStale = (run: Recording, { client, from, outcome }: Page): boolean => {
+  const placed = run.events(confirmations).filter(({ node, at }) => node === client && at <= from)
+  return outcome._tag === "ok" && outcome.value.count < placed.length
+}
+
+/** A lane for each customer, with the outcome of each page that is opened before the fault ends. The first failure is step 2. */
+const pageLanes = (run: Recording) => {
+  const pages = pagesOf(run).filter(({ from }) => from < faultOf(run).to)
+  const firstFailed = pages.find(({ outcome }) => outcome._tag !== "ok")
+  const spansOfPage = (page: Page) => {
+    const { from, to, outcome } = page
+    if (outcome._tag === "ok")
+      return [{ from: to, label: isStale(run, page) ? mark("lacks an order", "bad") : mark("loads", "ok") }]
+    return [
+      { from, to, label: mark("page waits", "warn") },
+      { from: to, label: mark("fails", "bad", page === firstFailed ? 2 : undefined) },
+    ]
+  }
+  const customers = [...new Set(pages.map(({ client }) => client))].sort()
+  return Object.fromEntries(
+    customers.map((name) => [name, pages.filter(({ client }) => client === name).flatMap(spansOfPage)]),
   )
+}
+
+/** The time from the first order that the queue rejects to the last one. */
+const fullQueueOf = (run: Recording) => {
+  const times = run.events(facts(Queue.Rejected)).map(({ at }) => at)
+  if (times.length === 0) return [{ from: 0, to: run.end, label: "accepts orders" }]
+  const [from, to] = [Math.min(...times), Math.max(...times)]
+  return [
+    { from: 0, to: from, label: "accepts orders" },
+    { from, to, label: mark("full: views stall", "warn", 1) },
+  ]
+}
 
 export const boundedQueue: CardSpec = {
   concept: "Backpressure",
@@ -339,14 +372,14 @@ export const boundedQueue: CardSpec = {
   headings: ["Reject when any queue is full", "Let the backlog grow"],
   prefer: "full=grow",
   views: (run, { problem }) => {
-    const pins = { 1: problem.first(facts(Queue.Rejected)).at, 2: failedPage(problem).to }
-    const frame = {
-      title: "confirmed orders, and a healthy view",
-      to: problem.end,
-      bands: run.bands("eu-west is down"),
-      pins,
-    }
-    return [chart(frame, ...ordersIn(run, "p1"))]
+    const frame = { to: problem.end, bands: run.bands("eu-west is down") }
+    return [
+      lanes(
+        { ...frame, title: "the queue, and the pages of each customer" },
+        { queue: fullQueueOf(run), ...pageLanes(run) },
+      ),
+      chart({ ...frame, title: "confirmed orders, and a healthy view" }, ...ordersIn(run, "p1")),
+    ]
   },
   text: (run, fix) => ({
     answer: prose`The healthy views stop too, and ${failedCalls(run)} pages fail.`,
@@ -384,7 +417,7 @@ const firstFailure = (run: Recording, call: "order" | "look") =>
 
 export const slowRegion: CardSpec = {
   concept: "Grey failure",
-  hook: "slow is worse than dead",
+  hook: "a slow primary is never replaced",
   headings: ["Timeouts suit healthy links", "Timeouts are 0.8 s longer"],
   change: "slack=800",
   views: (run, { problem }) => {
@@ -406,12 +439,7 @@ export const slowRegion: CardSpec = {
   read: "Huang et al., Gray Failure: The Achilles' Heel of Cloud-Scale Systems (2017)",
 }
 
-/** The pages that loaded during the fault, and lack the latest confirmed order of their customer. */
-const stalePages = (run: Recording) =>
-  duringFault(run, "look").all.filter(({ client, from, outcome }) => {
-    const placed = run.events(confirmations).filter(({ node, at }) => node === client && at <= from)
-    return outcome._tag === "ok" && outcome.value.count < placed.length
-  })
+const stalePages = (run: Recording) => duringFault(run, "look").all.filter((page) => isStale(run, page))
 
 export const cutLink: CardSpec = {
   concept: "CAP trade-off",

@@ -158,7 +158,7 @@ const byValue = (row: Row | null): Label | null => row && mark(formatX(row), val
 export const sloppyQuorum: CardSpec = {
   concept: "Sloppy quorum",
   hook: "available in a partition, but stale",
-  headings: ["Stand-ins count towards W", "Only owners count towards W"],
+  headings: ["Stand-ins count in a quorum", "Only owners count in a quorum"],
   views: (run, { isFix }) => {
     const write = lastOf(run.operations(Calls, "put"))
     const isWritten = write.outcome._tag === "ok"

@@ -63,8 +63,8 @@ const ttlOf = (run: Recording) => run.parameter("ttl") / 1000
 export const regionLost: CardSpec = {
   concept: "DNS failover",
   hook: "as slow as detection plus TTL",
-  headings: ["DNS records are cached for 60 s", "DNS records are cached for 10 s"],
-  change: "ttl=10000",
+  headings: ["Slow probes, long TTL", "Fast probes, short TTL"],
+  change: "probe=2000 ttl=10000",
   views: (run) => {
     const outage = run.first(faults).at
     const after = (metric: string) => outage + run.metric(metric)
@@ -89,7 +89,7 @@ export const regionLost: CardSpec = {
         prose`The last record of us-east expires ${longest - detection} s later.`,
       ],
       why: "DNS cannot revoke a cached record. Each user waits for the detection, and then for the rest of the record's TTL (time to live).",
-      fix: prose`With a TTL of ${ttlOf(fix)} s, the last user moves after ${fix.metric("outage, longest")} s instead of ${longest} s.${isOverloaded ? " In both runs, the moved users overload us-west (not drawn)." : ""}`,
+      fix: prose`With probes every ${fix.parameter("probe") / 1000} s and a TTL of ${ttlOf(fix)} s, the last user moves after ${fix.metric("outage, longest")} s instead of ${longest} s.${isOverloaded ? " In both runs, the moved users overload us-west (not drawn)." : ""}`,
       price: prose`Name servers get ${queries(fix) / queries(problem)}× as many queries.`,
     }
   },

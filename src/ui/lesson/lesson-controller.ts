@@ -304,7 +304,8 @@ class LessonStage implements RunDisplay {
   play(playable: RunnableInput, excerpt: Passage): void {
     this.#open(playable, excerpt.from, excerpt.stops, watchSeconds / excerpt.stops.length)
     this.#excerpt = excerpt
-    this.controller.pager.openFirst()
+    if (excerpt.showsView) this.controller.pager.page = "view"
+    else this.controller.pager.openFirst()
     if (!excerpt.stops.includes(excerpt.from)) this.controller.player.resume()
   }
 

@@ -198,7 +198,10 @@ export const board: BoardSpec = (watch) => {
           {
             left: [
               [isFirstPhase ? ["its read: ", ""] : ["quorum: ", ""], "dim"],
-              [votes, members.size < size ? "warn" : "ok"],
+              [
+                isFirstPhase && members.size < size && !isAwaited ? "no quorum" : votes,
+                members.size < size ? "warn" : "ok",
+              ],
             ],
           },
           { cells, drop: 1 },

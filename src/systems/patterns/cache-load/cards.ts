@@ -1,7 +1,7 @@
 /** The explanation cards of the `cache-load` scenarios. */
 import { sumAll } from "effect/Number"
 import { exits, facts, sliceResults } from "#simulator/kit"
-import { type CardSpec, chart, logs, mark, prose, type Recording } from "#simulator/run"
+import { type CardSpec, chart, logs, mark, prose, type Recording, requestLayers } from "#simulator/run"
 import { clientTimeoutMillis, databaseCapacity, Lookups, Placement, QueueDelay } from "./cache-tier.ts"
 
 /** The requests by where they end: at the database, at a query that is already in flight, or at the cache. */
@@ -24,14 +24,14 @@ export const coldRestart: CardSpec = {
   headings: ["Queries wait without a limit", "The database sheds load"],
   prefer: "overload=shed",
   views: (run, { problem }) => {
-    const frame = { to: 60, every: 1 }
+    const frame = { from: 1, to: 60, every: 1 }
     const late = problem.first(queueSeconds.filter((seconds) => seconds > timeoutSeconds)).at
     return [
-      chart({ ...requests, ...frame, pins: { 1: problem.first(exits).at, 3: 45 } }, ...lookupLayers(run)),
       chart(
-        { ...frame, title: "seconds that a query waits for the database", pins: { 2: late } },
-        { label: "wait", tone: "info", peak: run.events(queueSeconds) },
+        { ...frame, title: "requests per second, by outcome", pins: { 1: problem.first(exits).at, 2: late, 3: 45 } },
+        ...requestLayers(run, run.uses("overload=shed") ? "are rejected" : "time out"),
       ),
+      chart({ ...requests, ...frame }, ...lookupLayers(run)),
     ]
   },
   text: (problem, fix) => ({

@@ -213,10 +213,10 @@ export const selfHealingOutage: CardSpec = {
     const frame = { to: 360, every: 6, bands: run.bands("slow database") }
     return [
       chart(
-        { ...frame, title: "servers", pins: { 1: startedAt - 1, 2: startedAt + 15 } },
+        { ...frame, title: "servers", pins: { 1: startedAt - 1, 2: startedAt + 15, 3: from } },
         ...serverLayers(run, "replaced, booting"),
       ),
-      chart({ ...frame, title: "requests per second", pins: { 3: from } }, ...requestsByOutcome(run)),
+      chart({ ...frame, title: "requests per second" }, ...requestsByOutcome(run)),
     ]
   },
   text: (problem, fix) => ({

@@ -117,6 +117,16 @@ const failoverViews =
         entries: observed.of(name, 0).map((id, offset) => cell(id, lost.includes(id) ? "bad" : "plain", offset < end)),
       }
     })
+    // An entry that a follower still has is lost too if the next leader lacks it, so an earlier picture needs that leader's log.
+    const inherited = logsAt(run, election.at)
+      .of(election.node, 0)
+      .map((id) => cell(id, "plain"))
+    const successor = {
+      name: election.node,
+      role: mark("next leader", "info"),
+      entries: inherited.length > 0 ? inherited : [cell("empty", "bad")],
+    }
+    const later = time < election.at ? [successor, { ...successor, name: "others", role: "copy its log" }] : []
     const fates = appends.map(({ id }) => {
       if (!acknowledged.includes(id)) return cell("no ack", "dim", false)
       return lost.includes(id) ? cell("lost", "bad") : cell("kept", "ok")
@@ -136,7 +146,11 @@ const failoverViews =
     // A role that lasts for less than 30 ms is too short to draw.
     const laneOf = (name: string) => spansOf(pinnedRolesOf(name)).filter(({ from, to = from }) => to - from > 0.03)
     return [
-      offsets(`the logs ${when}`, [...rows, { name: "", role: mark("outcome", "plain", 3), entries: fates }], legend),
+      offsets(
+        `the logs ${when}`,
+        [...rows, ...later, { name: "", role: mark("outcome", "plain", 3), entries: fates }],
+        legend,
+      ),
       lanes(
         {
           title: watermark
@@ -196,7 +210,10 @@ export const isrOfOne: CardSpec = {
   concept: "In-sync replicas",
   hook: "acks=all can mean one disk",
   headings: ["min.insync.replicas = 1", "min.insync.replicas = 2"],
-  views: failoverViews({ broker2: 1, broker1: 2 }, 3, (run) => ["when the disk is lost", run.last(diskLosses).at]),
+  views: failoverViews({ broker2: 1, broker1: 2 }, 3, (run) => [
+    "when the disk is lost, and afterwards",
+    run.last(diskLosses).at,
+  ]),
   text: (problem, fix) => {
     const { leader, count } = lossOf(problem)
     const wipe = problem.last(faults).at

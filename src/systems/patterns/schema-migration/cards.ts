@@ -53,7 +53,10 @@ export const backfillBehindTheCursor: CardSpec = {
         { title: "the price moves from a column of euros to one of cents", to },
         {
           "app writes": writtenColumns(run),
-          backfill: [{ ...backfillOf(run), label: mark("fills each row once", "plain", 3) }],
+          backfill: [
+            { ...backfillOf(run), label: "fills each row once" },
+            { from: backfillOf(run).to, label: mark("done", "plain", 3) },
+          ],
           [`row ${order}`]: spansOf(run.events(row)),
         },
       ),

@@ -1,6 +1,16 @@
 /** The explanation cards of the `web` scenarios. */
 import { facts, responses, returns, sentRequests, sliceResults, stationUsage } from "#simulator/kit"
-import { type CardSpec, chart, mark, prose, type Recording, requestLayers, sequence } from "#simulator/run"
+import {
+  type CardSpec,
+  chart,
+  lanes,
+  mark,
+  prose,
+  type Recording,
+  requestLayers,
+  sequence,
+  spansOf,
+} from "#simulator/run"
 import {
   CheckedIn,
   CheckedOut,
@@ -36,18 +46,42 @@ const pageWaits = (run: Recording) =>
     .events(facts(WorkerWait).filter(({ request }) => request === "page"))
     .map(({ at, value: { millis } }) => ({ at: at - millis / 1000, value: millis / 1000 }))
 
+/** When a resource is exhausted, as the given step, and when it is not. */
+const exhaustionOf = (run: Recording, size: number, step: number, used: (busy: number, waiting: number) => number) =>
+  spansOf(
+    run.events(
+      stationUsage("connections").map(({ busy, waiting }) =>
+        used(busy, waiting) >= size ? mark(`all ${size} in use`, "warn", step) : "some free",
+      ),
+    ),
+  )
+
+/** How exhaustion spreads from the connections to the static pages. The last lane has the first page that waits. */
+const exhaustionLanes = (run: Recording) => {
+  const pages = pageWaits(run)
+  const example = pages.find(({ value }) => value > 0)
+  const stateOf = (wait: number) => (wait > 0 ? mark("wait for a worker", "bad", 3) : mark("no wait", "ok"))
+  return {
+    ...(!run.uses("pool=per-request") && { connections: exhaustionOf(run, poolSize, 1, (busy) => busy) }),
+    workers: exhaustionOf(run, workers, 2, (busy, waiting) => busy + waiting),
+    "static pages": spansOf(pages.map(({ at, value }) => ({ at, value: stateOf(value) }))),
+    "first wait": example
+      ? [{ from: example.at, to: example.at + example.value, label: mark(prose`${1000 * example.value} ms`, "bad") }]
+      : [],
+  }
+}
+
 export const slowQuery: CardSpec = {
   concept: "Pool exhaustion",
   hook: "a slow database blocks pages that do not use it",
   headings: ["Wait for a connection forever", prose`Wait at most ${checkoutTimeoutMillis} ms`],
   prefer: "pool=bounded",
   views: (run) => {
-    const frame = { to: 20, every: 0.5, bands: run.bands("db is slow") }
-    const limit = { value: workers, label: "all workers" }
+    const frame = { to: 12, every: 0.5, bands: run.bands("db is slow") }
     return [
-      chart({ ...frame, title: "busy workers of the web server", limit, pins: { 1: 2, 2: 5 } }, ...workerLayers(run)),
+      lanes({ ...frame, title: "the web server's resources, and its static pages" }, exhaustionLanes(run)),
       chart(
-        { ...frame, title: "seconds that a static page waits for a worker", pins: { 3: 12 } },
+        { ...frame, title: "seconds that a static page waits for a worker" },
         { label: "no worker is free", tone: "bad", level: pageWaits(run) },
       ),
     ]
@@ -59,6 +93,7 @@ export const slowQuery: CardSpec = {
       prose`All ${workers} workers block on the database.`,
       "Static pages queue for a worker too.",
     ],
+    times: { 3: 10 },
     why: "A request keeps its worker while it waits for a connection, so all workers end up waiting.",
     fix: prose`A timeout on the wait for a connection keeps workers free. Static pages wait ${fix.metric("a page waited for")} ms.`,
     price: prose`Queries are still slow: ${failedRequests(fix)} requests fail.`,

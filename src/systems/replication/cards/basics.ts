@@ -252,9 +252,10 @@ export const splitBrain: CardSpec = {
         : entry(request, lost.includes(request) ? "bad" : "plain", acknowledged.includes(request))
     const [{ from = 0, to = 0 } = {}] = run.bands()
     const elected = new Set(run.events(facts(Elected)).flatMap(({ node, at }) => (at > from && at < to ? node : [])))
+    const steps: Readonly<Record<string, number>> = { n3: 1, n2: 2 }
     const roleOf = (name: string) => {
       if (name === "n1") return mark("old primary", "plain", 3)
-      return elected.has(name) ? mark("new primary", "bad") : "candidate"
+      return elected.has(name) ? mark("new primary", "bad", steps[name]) : "candidate"
     }
     const rows = replicasOf(run).map((name, nth) => ({
       name,
@@ -264,7 +265,7 @@ export const splitBrain: CardSpec = {
     }))
     // The view starts at the last entry that all nodes have.
     const first = observed.of("n3").commonLength(observed.of("n1"))
-    const roles = roleLanes(run, { n3: 1, n2: 2 })
+    const roles = roleLanes(run, steps)
     return [
       logs({ title: "the logs during the partition", first, legend: ["acknowledged", "not acknowledged"] }, rows),
       lanes({ title: "the role that each node believes it has", from: 0.6, to: 3.4 }, roles),

@@ -128,6 +128,7 @@ export const staleCopy: CardSpec = {
       {
         actors: { [write.node]: "writer", [donor]: "old shard", [recipient]: "new shard", [read.node]: "reader" },
         from: snapshot,
+        bands: run.bands(),
         to: read.at,
       },
       sentRequests(ShardRpcs, "update").map((_, { operation }) =>
