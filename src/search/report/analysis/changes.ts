@@ -22,8 +22,14 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 /** The items of one list that the other does not have. Each item of the other list cancels one. */
 const without = (items: readonly unknown[], others: readonly unknown[]): readonly unknown[] => {
-  const left = Map.groupBy(others, (item) => canonicalJson(item))
-  return items.filter((item) => left.get(canonicalJson(item))?.pop() === undefined)
+  const unmatched = Map.groupBy(others, (item) => canonicalJson(item))
+  const remaining: unknown[] = []
+  for (const item of items) {
+    const matches = unmatched.get(canonicalJson(item)) ?? []
+    if (matches.length > 0) matches.pop()
+    else remaining.push(item)
+  }
+  return remaining
 }
 
 /** The smallest parts in which two values differ, such as `total 1→2` or `queue loses a`. */
@@ -60,64 +66,77 @@ const listDifferences = (
 /** The rows of a table or a log by key, or a single value. A deleted row is undefined. */
 type State = Map<string, unknown>
 
-const rowsWrittenBy = ({ things, durable }: StateFact, state: State): State => {
-  const written: State = new Map()
-  // A restart replaces the whole state by what it finds on disk.
-  if (durable === "found") for (const key of state.keys()) written.set(key, undefined)
-  for (const [key, value] of things) written.set(`${key}`, durable === "deleted" ? undefined : value)
-  return written
+/** A row before and after a write. It is undefined where it does not exist. */
+interface RowWrite {
+  readonly key: string
+  readonly old: unknown
+  readonly value: unknown
 }
 
-const rowDifferences = (
-  { of, durable }: StateFact,
-  state: State,
-  key: string,
-  value: unknown,
-): readonly Difference[] => {
-  // What a restart finds is new to the node, even if it had the same value before.
-  const old = durable === "found" && value !== undefined ? undefined : state.get(key)
+/** A restart replaces the whole state. What it finds on disk is new to the node, even if it had that value before. The rest is gone. */
+const rowsAfterRestart = (found: State, state: State): readonly RowWrite[] =>
+  [...new Set([...state.keys(), ...found.keys()])].map((key) => {
+    const value = found.get(key)
+    return { key, old: value === undefined ? state.get(key) : undefined, value }
+  })
+
+const rowsWrittenBy = ({ things, durable }: StateFact, state: State): readonly RowWrite[] => {
+  const rows: State = new Map(things.map(([key, value]) => [`${key}`, value]))
+  if (durable === "found") return rowsAfterRestart(rows, state)
+  return [...rows].map(([key, value]) => ({
+    key,
+    old: state.get(key),
+    value: durable === "deleted" ? undefined : value,
+  }))
+}
+
+const rowDifferences = ({ of }: StateFact, { key, old, value }: RowWrite): readonly Difference[] => {
   if (of !== "value") return differences(old, value, [key])
-  // The first write of a record changes each of its fields.
+  // A record without a predecessor is compared with an empty one, so that each field is a difference of its own.
   return differences(isRecord(value) ? (old ?? {}) : old, value)
 }
 
 /** The new value, if a write replaces exactly one existing record or list. */
-const editedBy = ({ things: [only, ...others], durable }: StateFact, state: State): object | undefined => {
-  if (only === undefined || others.length > 0 || durable === "found" || durable === "deleted") return undefined
-  const [key, value] = only
-  return state.get(`${key}`) !== undefined && typeof value === "object" && value !== null ? value : undefined
+const editedBy = ([only, ...others]: readonly RowWrite[]): object | undefined => {
+  if (only?.old === undefined || others.length > 0) return undefined
+  return typeof only.value === "object" && only.value !== null ? only.value : undefined
 }
 
-/** Applies a write to the state that precedes it, and returns what that changes. */
-const apply = (state: State, fact: StateFact): FieldChange => {
-  const edited = editedBy(fact, state)
-  const written = rowsWrittenBy(fact, state)
-  const all = [...written].flatMap(([key, value]) => rowDifferences(fact, state, key, value))
-  for (const [key, value] of written) state.set(key, value)
-
+const changeOf = (fact: StateFact, written: readonly RowWrite[]): FieldChange => {
+  const all = written.flatMap((row) => rowDifferences(fact, row))
   // A value that changes as a whole has an empty path.
   const fields = all.map(({ path: [top = ""] }) => {
     const id = `${fact.name} ${top}`
     return fact.of === "value" ? { id } : { id, key: top }
   })
   const names = all.flatMap(({ path }) => path)
+  const edited = editedBy(written)
   if (edited === undefined || all.length === 0) return { fields, names }
   const parts = all.map(({ path, text }) => `${path.join(".")} ${text}`.trim())
   return { fields, names, labels: [formatPlainData(edited), `${fact.name}: ${parts.join(", ")}`] }
 }
 
+/**
+ * A value in memory reports itself when it is created, which is not a step of the protocol. A stored value, whether durable or at risk,
+ * reports only writes and recoveries, so its first fact counts.
+ */
+const isInitialValue = ({ of, durable, isAtRisk }: StateFact, state: State): boolean => {
+  const isStored = durable !== undefined || isAtRisk
+  return of === "value" && state.size === 0 && !isStored
+}
+
 /** The change of each write among the entries, by its index. An initial value and a write of the same value change no field. */
 export const changesIn = (entries: readonly Entry[]): ReadonlyMap<number, FieldChange> => {
-  const states = new Map<string, Map<string, unknown>>()
+  const states = new Map<string, State>()
   const changes = new Map<number, FieldChange>()
   for (const { index, node, value: fact } of entries) {
     if (!isStateFact(fact)) continue
     const id = `${node} ${fact.name}`
-    const isInitial = !states.has(id) && fact.of === "value" && fact.durable === undefined && !fact.isAtRisk
-    const state = states.get(id) ?? new Map<string, unknown>()
+    const state: State = states.get(id) ?? new Map()
+    const written = rowsWrittenBy(fact, state)
+    changes.set(index, isInitialValue(fact, state) ? { fields: [], names: [] } : changeOf(fact, written))
+    for (const { key, value } of written) state.set(key, value)
     states.set(id, state)
-    const change = apply(state, fact)
-    changes.set(index, isInitial ? { fields: [], names: [] } : change)
   }
   return changes
 }

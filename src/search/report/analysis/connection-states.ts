@@ -4,7 +4,16 @@ import { type Entry, Kind } from "#simulator/kernel"
 import { isRedisCommand } from "#simulator/kit"
 import { entryFormatter, formatInstant, type RunResult } from "#simulator/run"
 import { plural } from "#simulator/text"
-import { client, otherSide, quoteOf, server, sides, type TracedConnection } from "./connections.ts"
+import {
+  type ConnectionSide,
+  client,
+  isOpenAt,
+  otherSide,
+  quoteOf,
+  server,
+  sides,
+  type TracedConnection,
+} from "./connections.ts"
 import { longTransit } from "./fault-attribution.ts"
 import { nodeIdOf } from "./nodes.ts"
 
@@ -12,6 +21,8 @@ import { nodeIdOf } from "./nodes.ts"
 const longSilence = 2_000_000
 
 const timeOf = ({ at }: Entry): string => `${formatInstant(at)} ms`
+
+const isOpen = (connection: TracedConnection): boolean => sides.every((side) => isOpenAt(connection, side))
 
 /** If only one side of a connection has ended, and not just now: that end, the other side, and a clause that says so. */
 export const halfOpen = (result: RunResult, { nodes, ends }: TracedConnection, now: number) => {
@@ -26,8 +37,10 @@ export const halfOpen = (result: RunResult, { nodes, ends }: TracedConnection, n
 }
 
 /** Whether a Redis connection works, and its last command waits for data. */
-const isListening = ({ ends, command }: TracedConnection): boolean =>
-  ends.length === 0 && isRedisCommand(command?.value) && command.value.result === "waits"
+const isListening = (connection: TracedConnection): boolean => {
+  const last = connection.command?.value
+  return isOpen(connection) && isRedisCommand(last) && last.result === "waits"
+}
 
 /** It is equal for connections between the same nodes whose blocking commands differ only in their numbers. */
 const loopOf = ({ nodes, blocking }: TracedConnection): string | undefined =>
@@ -35,8 +48,8 @@ const loopOf = ({ nodes, blocking }: TracedConnection): string | undefined =>
 
 /** The command that still awaits a reply after the server has lost the connection, or a blocking one that no connection has repeated. */
 const finalCommandOf = (connection: TracedConnection, all: readonly TracedConnection[]): Entry | undefined => {
-  const { ends, pending, blocking, command } = connection
-  const isAbandoned = ends[client] === undefined && ends[server] !== undefined && pending?.isAwaited
+  const { pending, blocking, command } = connection
+  const isAbandoned = isOpenAt(connection, client) && !isOpenAt(connection, server) && pending?.isAwaited
   if (isAbandoned) return command
   if (blocking === undefined || isListening(connection)) return undefined
   const isRepeated = all.some(
@@ -55,11 +68,11 @@ export const silentAmong = (connections: readonly TracedConnection[], now: numbe
   return silent
 }
 
-/** Clauses about the transaction and the locks of a connection. They end with the server's side. */
+/** Clauses about the transaction and the locks of a connection. There are none once the server has closed or lost it. */
 const statesInDatabase = (connection: TracedConnection, all: readonly TracedConnection[]): string[] => {
-  const { ends, name, blockers, transaction, advisoryLock } = connection
-  if (name === undefined || ends[server] !== undefined) return []
-  const waiters = all.filter((other) => other.ends[server] === undefined && other.blockers?.includes(name))
+  const { name, blockers, transaction, advisoryLock } = connection
+  if (name === undefined || !isOpenAt(connection, server)) return []
+  const waiters = all.filter((other) => isOpenAt(other, server) && other.blockers?.includes(name))
   const states: string[] = []
   if (transaction) states.push(`in a transaction since ${timeOf(transaction.begin)}`)
   if (transaction?.writes) states.push(`has ${plural(transaction.writes, "uncommitted write")}`)
@@ -70,11 +83,54 @@ const statesInDatabase = (connection: TracedConnection, all: readonly TracedConn
 }
 
 const overdueRequestOf = (connection: TracedConnection, now: number): Entry | undefined => {
-  const { ends, pending } = connection
-  if (ends[client] !== undefined || !pending?.isAwaited) return undefined
+  const { pending } = connection
+  if (!isOpenAt(connection, client) || !pending?.isAwaited) return undefined
   // A Redis command that blocks, or a request that has just been sent, is no sign of trouble.
   const isNormal = isListening(connection) || now - pending.request.at <= longTransit
   return isNormal ? undefined : pending.request
+}
+
+/** The moment of the violation, which all diagnoses share. */
+interface Moment {
+  readonly result: RunResult
+  readonly format: (entry: Entry) => string
+  readonly connections: readonly TracedConnection[]
+  readonly silent: ReadonlyMap<TracedConnection, Entry>
+  readonly now: number
+  readonly stuck: readonly number[]
+}
+
+/** The side at which a stuck node keeps the connection open. */
+const stuckSideOf = (connection: TracedConnection, { stuck }: Moment): ConnectionSide | undefined =>
+  sides.find((side) => isOpenAt(connection, side) && stuck.includes(connection.nodes[side]))
+
+/** A clause about a client that awaits a response, or whose loop has stopped. */
+const statesOfClient = (connection: TracedConnection, { format, silent, now }: Moment): readonly string[] => {
+  const overdue = overdueRequestOf(connection, now)
+  if (overdue) return [`awaits the response to ${quoteOf(format, overdue)} at ${timeOf(overdue)}`]
+  const lastCommand = silent.get(connection)
+  return lastCommand ? [`has not repeated ${quoteOf(format, lastCommand)} since ${timeOf(lastCommand)}`] : []
+}
+
+/** In an unknown protocol, the last data is the only hint at what a stuck node waits for. */
+const lastTraffic = (connection: TracedConnection, moment: Moment): readonly string[] => {
+  const { result, format, now } = moment
+  const side = stuckSideOf(connection, moment)
+  if (side === undefined || connection.isDatabase || overdueRequestOf(connection, now)) return []
+  const [sent, received] = [connection.sent[side], connection.received[side]]
+  const states: string[] = []
+  if (sent) states.push(`${nodeIdOf(result, sent.node)} last sent ${quoteOf(format, sent)} at ${timeOf(sent)}`)
+  if (received) states.push(`${nodeIdOf(result, received.node)} last received data at ${timeOf(received)}`)
+  return states
+}
+
+const statesOf = (connection: TracedConnection, moment: Moment): readonly string[] => {
+  const states = [...statesInDatabase(connection, moment.connections), ...statesOfClient(connection, moment)]
+  // Any crash leaves half-open connections behind. They matter only if something depends on them.
+  const matters = states.length > 0 || stuckSideOf(connection, moment) !== undefined
+  const half = halfOpen(moment.result, connection, moment.now)
+  if (half && matters) states.push(`half-open, because ${half.what}`)
+  return [...states, ...lastTraffic(connection, moment)]
 }
 
 /**
@@ -87,36 +143,17 @@ export const describeConnections = (
   now: number,
   stuck: readonly number[],
 ): readonly string[] => {
-  const format = entryFormatter(result)
   const id = (node: number) => nodeIdOf(result, node)
   const silent = silentAmong(connections, now, stuck)
-
-  const statesOf = (connection: TracedConnection): readonly string[] => {
-    const states = statesInDatabase(connection, connections)
-    const overdue = overdueRequestOf(connection, now)
-    const lastCommand = silent.get(connection)
-    if (overdue) states.push(`awaits the response to ${quoteOf(format, overdue)} at ${timeOf(overdue)}`)
-    else if (lastCommand) states.push(`has not repeated ${quoteOf(format, lastCommand)} since ${timeOf(lastCommand)}`)
-
-    const stuckSide = sides.find((side) => !connection.ends[side] && stuck.includes(connection.nodes[side]))
-    const half = halfOpen(result, connection, now)
-    if (half && (states.length > 0 || stuckSide !== undefined)) states.push(`half-open, because ${half.what}`)
-    if (stuckSide === undefined || overdue || connection.name !== undefined) return states
-
-    // In an unknown protocol, the last data is the only hint at what a stuck node waits for.
-    const [sent, received] = [connection.sent[stuckSide], connection.received[stuckSide]]
-    if (sent) states.push(`${id(sent.node)} last sent ${quoteOf(format, sent)} at ${timeOf(sent)}`)
-    if (received) states.push(`${id(received.node)} last received data at ${timeOf(received)}`)
-    return states
-  }
+  const moment = { result, format: entryFormatter(result), connections, silent, now, stuck }
 
   const lines: string[] = []
   let healthy = 0
   for (const connection of connections) {
-    const { name, nodes, ends } = connection
-    const states = statesOf(connection)
-    if (states.length > 0) lines.push(`${name || id(nodes[client])}→${id(nodes[server])}: ${states.join("; ")}`)
-    else if (ends.length === 0) healthy++
+    const { name, nodes } = connection
+    const states = statesOf(connection, moment)
+    if (states.length > 0) lines.push(`${name ?? id(nodes[client])}→${id(nodes[server])}: ${states.join("; ")}`)
+    else if (isOpen(connection)) healthy++
   }
   if (lines.length > 0 && healthy > 0) lines.push(`and ${plural(healthy, "healthy connection")}`)
   return lines

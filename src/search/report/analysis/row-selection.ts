@@ -5,7 +5,7 @@ import { fileOperationOf } from "#simulator/run"
 import { entriesOfClue } from "./clues.ts"
 import { Distance } from "./slice/edges.ts"
 import type { Slice } from "./slice.ts"
-import { isFate, isOwnStop, polling, type RunSteps } from "./steps.ts"
+import { isFate, isOwnStop, minPollingRounds, type RunSteps } from "./steps.ts"
 
 export interface RankedStep {
   readonly entry: Entry
@@ -102,7 +102,7 @@ class RepeatFolder {
     const alike = this.#steps.alike(entry)
     const equal = this.#equalTo(step)
     // The rounds of a polling loop are repeats even if their numbers differ.
-    const isPolling = alike.length >= polling && (!isNear(step) || this.#isFinalCheck(entry))
+    const isPolling = alike.length >= minPollingRounds && (!isNear(step) || this.#isFinalCheck(entry))
     const repeats = isPolling ? alike : equal
     if (repeats.length <= maxRepeats || this.#needsOwnRow(step, equal)) return step
 
@@ -120,7 +120,7 @@ class RepeatFolder {
     if (isOwnStop(this.#trace, entry) || this.#isFinalCheck(entry)) return false
     if (goesDown.has(entry.kind) || comesBack.has(entry.kind)) return true
     // Near the violation, the order of equal steps matters.
-    if (isNear(step) && (equal.length < polling || fileOperationOf(entry))) return true
+    if (isNear(step) && (equal.length < minPollingRounds || fileOperationOf(entry))) return true
     // Of many equal messages, the few that had an effect matter.
     if (entry.kind !== Kind.deliver || !this.#steps.hasEffect(entry)) return false
     return equal.length > maxRepeats && equal.filter((each) => this.#steps.hasEffect(each)).length <= maxRepeats

@@ -20,21 +20,30 @@ import type { Traced } from "./rerunner.ts"
 
 /** The values that a change replaces, such as `ack=local`. */
 const settingBefore = ({ scenario, input }: RunResult, change: Design): string => {
-  const all = [...choicesOf(scenario, input), ...parametersOf(scenario)]
-  // A design choice and a parameter may have the same name. Only a parameter has a number as its value.
-  const before = (name: string, value: string) =>
-    all.find((each) => each.name === name && (typeof each.value === "number") === /^\d+$/.test(value))
+  const before = (name: string, value: string) => {
+    // A design choice and a parameter may have the same name. Only a parameter has a number as its value.
+    const isParameter = /^\d+$/.test(value)
+    const settings = isParameter ? parametersOf(scenario) : choicesOf(scenario, input)
+    return settings.find((each) => each.name === name)
+  }
   return Object.entries(change)
     .map(([name, value]) => `${name}=${before(name, value)?.value}`)
     .join(" ")
 }
+
+/** The time from which a sequence diagram counts. An empty one may have none. */
+const startOf = ({ origin, rows }: Extract<CardView, { kind: "sequence" }>): number | undefined => origin ?? rows[0]?.at
+
+/** The time of a step in the first view that has one for it. */
+const pinnedTimeOf = (views: readonly CardView[], step: number, isLast: boolean): number | undefined =>
+  views.map((view) => timeOfPin(view, step, isLast)).find((time) => time !== undefined)
 
 /** Gives each chart the value axis, and each sequence diagram the clock, that also fits its counterpart on the other side. */
 const withSameScale = (views: readonly CardView[], others: readonly CardView[]): readonly CardView[] =>
   views.map((view, nth) => {
     const other = others[nth]
     if (view.kind === "sequence" && other?.kind === "sequence") {
-      const starts = [view, other].flatMap(({ origin, rows }) => origin ?? rows[0]?.at ?? [])
+      const starts = [view, other].map(startOf).filter((start) => start !== undefined)
       return starts.length === 0 ? view : { ...view, origin: Math.min(...starts) }
     }
     return view.kind === "chart" && other?.kind === "chart" ? { ...view, max: Math.max(view.max, other.max) } : view
@@ -72,9 +81,15 @@ export function* writtenCard(
   const unpinned = steps.findIndex((_, nth) => !pins.includes(nth + 1))
   if (unpinned >= 0) throw new Error(`No view of ${scenario.name} pins step ${unpinned + 1}.`)
   const decidedAt = toSeconds(analysis?.violated.violation.at ?? problem.result.input.calmAt)
-  const timeOf = (step: number) =>
-    times[step] ?? left.flatMap((view) => timeOfPin(view, step, step === steps.length) ?? [])[0] ?? decidedAt
-  const tones = tonesOf(analysis !== undefined, fixed.result.verdict === "violated")
+  const timeOf = (step: number) => {
+    const stated = times[step]
+    if (stated !== undefined) return stated
+    // A view without a time axis shows the state at the verdict.
+    return pinnedTimeOf(left, step, step === steps.length) ?? decidedAt
+  }
+  const isViolated = analysis !== undefined
+  const tried = isViolated ? triedLines(analysis.others, analysis.fix) : []
+  const tones = tonesOf(isViolated, fixed.result.verdict === "violated")
   return {
     scenario: scenario.name,
     concept: spec.concept,
@@ -99,7 +114,7 @@ export function* writtenCard(
       heading: spec.headings[1],
       setting: spellDesign(change),
       views: withSameScale(right, left),
-      lines: fixLines(analysis ? "Fix" : "Change", fix, price, triedLines(analysis?.others ?? [], analysis?.fix), spec),
+      lines: fixLines(isViolated ? "Fix" : "Change", fix, price, tried, spec),
     },
   }
 }

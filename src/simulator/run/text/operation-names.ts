@@ -3,8 +3,16 @@
  *
  * The ids themselves cannot change, because tokens and random draws depend on them. Systems and invariants also put them into sentences
  * of their own. So `operationNamesOf` chooses the names, and `withOperationNames` replaces the ids in the finished text.
+ *
+ * | The ids of an input, in order of time | Their names   | Why                                      |
+ * | ------------------------------------- | ------------- | ---------------------------------------- |
+ * | `o29zar`, `o1k3f`                     | `#1`, `#2`    | A search has drawn them.                 |
+ * | `w1`, `r2`                            | `w1`, `r2`    | A reader can look them up in the script. |
+ * | `w3`, `r41`, in a storm               | `#1`, `#2`    | They remain of a longer, random script.  |
+ * | `o1`, `o2`                            | `o1`, `o2`    | They fit the numbering of a script.      |
+ * | `o1`, `o29zar`                        | `#1`, `#2`    | Beside a random id, `o1` is random too.  |
+ * | `first`, `o29zar`                     | `first`, `#2` | A person has chosen `first`.             |
  */
-import { operationName } from "#simulator/consistency"
 import type { Input, Operation } from "../input/input.ts"
 
 /** The display name of each renamed operation, by id. */
@@ -47,11 +55,11 @@ const mayBeRandom = ({ _tag }: Origin): boolean => _tag === "Random" || _tag ===
 
 type ParsedOperation = Operation & { readonly origin: Origin }
 
-/** The numbered ids, if shrinking has left gaps between them: `w3` and `r41` read better as `#1` and `#2`. */
-const idsWithGaps = (operations: readonly ParsedOperation[]): readonly string[] => {
+/** The numbered ids, if one is too high for so few operations: `w3` and `r41` read better as `#1` and `#2`. */
+const idsOfShrunkScript = (operations: readonly ParsedOperation[]): readonly string[] => {
   const numbered = operations.flatMap(({ id, origin }) => ("number" in origin ? { id, number: origin.number } : []))
-  const hasGaps = numbered.some(({ number }) => number > operations.length)
-  if (!hasGaps) return []
+  const isShrunk = numbered.some(({ number }) => number > operations.length)
+  if (!isShrunk) return []
   // A call may have a key or a value that is spelled like an id, and that must stay as it is.
   const wordsInCalls = new Set(JSON.stringify(operations.map(({ call }) => call)).split(/\W+/))
   return numbered.map(({ id }) => id).filter((id) => !wordsInCalls.has(id))
@@ -60,12 +68,12 @@ const idsWithGaps = (operations: readonly ParsedOperation[]): readonly string[] 
 const idsToReplace = ({ operations, scenario }: Workload): ReadonlySet<string> => {
   const parsed = operations.map((operation, nth) => ({ ...operation, origin: originOf(operation, nth + 1) }))
   // The script of a `*/storm` scenario is arbitrary. Any other script keeps its numbers, by which a reader can look its operations up.
-  const withGaps = scenario?.endsWith("/storm") ? idsWithGaps(parsed) : []
-  const comesFromSearch = withGaps.length > 0 || parsed.some(({ origin }) => isSurelyRandom(origin))
+  const shrunk = scenario?.endsWith("/storm") ? idsOfShrunkScript(parsed) : []
+  const comesFromSearch = shrunk.length > 0 || parsed.some(({ origin }) => isSurelyRandom(origin))
   if (!comesFromSearch) return new Set()
   // In the input of a search, the ambiguous ids count as random too.
   const random = parsed.filter(({ origin }) => mayBeRandom(origin)).map(({ id }) => id)
-  return new Set([...random, ...withGaps])
+  return new Set([...random, ...shrunk])
 }
 
 /** Names generated operations `#1`, `#2` and so on, in order of time. The operations of a script keep their ids, unless it was shrunk. */
@@ -79,19 +87,27 @@ export const operationNamesOf = (workload: Workload): OperationNames => {
   return names
 }
 
-/**
- * What may refer to an operation in a text: any whole word, or a phrase. The id `c2` also names a client, so a text refers to that
- * operation as `call 2` (see `operationName`), and to what it wrote as `change 2`.
- */
-const possibleReference = /(call|change) (\d+)\b|\w[\w-]*/g
+const nameOf = (id: string, names: OperationNames): string | undefined =>
+  Object.hasOwn(names, id) ? names[id] : undefined
+
+/** As a word, `c2` means the client, even if an operation has that id too. */
+const isClientId = (word: string): boolean => /^c\d/.test(word)
+
+const renameWord = (word: string, names: OperationNames): string =>
+  isClientId(word) ? word : (nameOf(word, names) ?? word)
+
+/** A text refers to the operation `c2` as `call 2` (see `operationName`), and to what it wrote as `change 2`. */
+const renamePhrase = (phrase: string, names: OperationNames): string => {
+  const [noun, number] = phrase.split(" ")
+  const name = nameOf(`c${number}`, names)
+  if (name === undefined) return phrase
+  return noun === "change" ? `change ${name}` : name
+}
+
+const phraseOrWord = /(?:call|change) \d+\b|\w[\w-]*/g
 
 const renameInText = (text: string, names: OperationNames): string =>
-  text.replace(possibleReference, (reference, noun?: string, number?: string) => {
-    const isClient = operationName(reference) !== reference
-    const id = noun === undefined ? reference : `c${number}`
-    if (isClient || !Object.hasOwn(names, id)) return reference
-    return noun === "change" ? `change ${names[id]}` : `${names[id]}`
-  })
+  text.replace(phraseOrWord, (match) => (match.includes(" ") ? renamePhrase(match, names) : renameWord(match, names)))
 
 /** The fields of a report that hold shell commands, which work only with the real ids. */
 const commandFields = new Set(["replay", "shrink"])

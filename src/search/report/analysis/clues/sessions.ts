@@ -50,7 +50,7 @@ export const halfOpenConnections = ({ result, violated, steps, stuck, chain }: C
     const half = halfOpen(result, connection, violated.violation.at)
     if (half === undefined || !stuck.includes(connection.nodes[half.openSide])) return []
     // An idle connection in a pool may stay half-open without harm.
-    const isIdleInPool = connection.name !== undefined && !connection.pending?.isAwaited
+    const isIdleInPool = connection.isDatabase && !connection.pending?.isAwaited
     const lastData = connection.received[half.openSide]
     const hasLedToViolation = lastData !== undefined && chain.has(lastData.index)
     return isIdleInPool && !hasLedToViolation ? [] : { entry: half.end, what: half.what }

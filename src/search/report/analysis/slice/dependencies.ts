@@ -7,7 +7,7 @@
 import { type Entry, Kind, type Trace } from "#simulator/kernel"
 import { fileOperationOf } from "#simulator/run"
 import { longTransit } from "../fault-attribution.ts"
-import { isEffect, isOutage, isWrite, pathOf, polling, type RunSteps } from "../steps.ts"
+import { isEffect, isOutage, isWrite, minPollingRounds, pathOf, type RunSteps } from "../steps.ts"
 import { type Edge, edgesTo, edgesToLatest, few, Length } from "./edges.ts"
 
 /** How many earlier steps are searched, how many of a handler's own steps are causes, and how many attempts to send count. */
@@ -148,7 +148,7 @@ export class Dependencies {
     const written = new Set(earlier.filter(isEffect).map(pathOf))
     const recent = earlier.filter((step) => entry.at - step.at < longTransit)
     const operations = recent.filter((step) => fileOperationOf(step) && written.has(pathOf(step)))
-    return edgesToLatest(operations, Length.likely, polling)
+    return edgesToLatest(operations, Length.likely, minPollingRounds)
   }
 
   /** The losses of earlier attempts to send a step's own message, and of what its handler has sent. */

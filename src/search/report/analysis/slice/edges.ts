@@ -46,9 +46,10 @@ export interface Edge {
 export const edgesTo = (entries: readonly (Entry | undefined)[], length: number): readonly Edge[] =>
   entries.filter((entry) => entry !== undefined).map((to) => ({ to, length }))
 
+/** Edges to the first `count` steps of a list. The earliest has the given length, and each later one is a little longer. */
+export const edgesToEarliest = (steps: readonly Entry[], length: number, count = few): readonly Edge[] =>
+  steps.slice(0, count).map((to, nth) => ({ to, length: length + (nth * Length.likely) / count }))
+
 /** Edges to the last `count` steps of a list. The latest has the given length, and each earlier one is a little longer. */
 export const edgesToLatest = (steps: readonly Entry[], length: number, count = few): readonly Edge[] =>
-  steps
-    .slice(-count)
-    .reverse()
-    .map((to, nth) => ({ to, length: length + (nth * Length.likely) / count }))
+  edgesToEarliest(steps.slice(-count).reverse(), length, count)

@@ -2,7 +2,7 @@
 
 import { type Entry, Kind, type Trace } from "#simulator/kernel"
 import type { RunResult } from "#simulator/run"
-import { isOutage, polling, type RunSteps, valuesOf } from "../steps.ts"
+import { isOutage, type RunSteps, valuesOf } from "../steps.ts"
 import { Dependencies } from "./dependencies.ts"
 import { Distance, type Edge, fewOperations, Length } from "./edges.ts"
 
@@ -96,6 +96,6 @@ export class ShortestPaths {
   #isHeartbeat(entry: Entry): boolean {
     const steps = this.#steps
     const isIdle = entry.kind === Kind.deliver && steps.operationOf(entry.index) === "" && !steps.hasEffect(entry)
-    return isIdle && steps.alike(entry).length >= polling
+    return isIdle && steps.isPolling(entry)
   }
 }

@@ -4,18 +4,21 @@ import { type Entry, Kind } from "#simulator/kernel"
 import { allFaultsOf, type RunResult, turningPointsOf } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
 import type { ViolatedInvariant } from "../happened-before.ts"
-import { isEffect, isFate, polling, type RunSteps } from "../steps.ts"
-import { Distance, type Edge, edgesTo, edgesToLatest, few, fewOperations, Length } from "./edges.ts"
+import { isEffect, isFate, type RunSteps } from "../steps.ts"
+import { Distance, type Edge, edgesTo, edgesToEarliest, edgesToLatest, fewOperations, Length } from "./edges.ts"
 import type { SliceFocus } from "./focus.ts"
 import type { ShortestPaths } from "./shortest-paths.ts"
 
 /** The history of a key, or that of the elections, contributes this many steps of one sort. */
 const maxHistory = 8
 
-/** The events that the invariant has read. Without other evidence, they are all that a reader can check. */
+/** The events that the invariant has read. */
 export const eventsRead = ({ read, events, hasEvidence, isLiveness }: SliceFocus): readonly Edge[] => {
+  // The invariant has named its evidence, so whatever else it has read matters less.
   if (hasEvidence) return edgesToLatest(read, Distance.context)
+  // Without evidence, these events are all that a reader can check of a safety violation.
   if (!isLiveness) return edgesToLatest(read, Distance.proof)
+  // No event proves that something never happens. They matter only if the violation has no events of its own.
   return edgesToLatest(read, events.length > 0 ? Distance.context : Distance.essential)
 }
 
@@ -32,7 +35,7 @@ export const historyOfKey = (steps: RunSteps, key: string, distance: number): re
   const effects = history.filter(isEffect)
   const withoutResponses = history.filter((step) => steps.isLost(step) || step.detail !== MessageKind.answer)
   return [
-    ...edgesToLatest(effects.slice(0, few).reverse(), distance),
+    ...edgesToEarliest(effects, distance),
     ...edgesToLatest(effects, distance + Length.certain, maxHistory),
     ...edgesToLatest(withoutResponses, distance + Length.likely, maxHistory),
   ]
@@ -69,14 +72,13 @@ export const unfinishedWork = (steps: RunSteps, { isLiveness, stuck, keys }: Sli
 const lastStateOf = (steps: RunSteps, node: number, keys: ReadonlySet<string>): readonly Edge[] => {
   const local = steps.at(node).filter((step) => step.node === node)
   const changes = steps.lastChanges(local, keys).map(({ step }) => step)
-  const withoutPolling = steps.at(node).filter((step) => steps.alike(step).length < polling)
+  const withoutPolling = steps.at(node).filter((step) => !steps.isPolling(step))
   return [...edgesTo(changes, Distance.essential), ...edgesToLatest(withoutPolling, Distance.context)]
 }
 
 /** A message that is on its way to a node, or else the node's last step. */
 export const lastSignOf = (steps: RunSteps, node: number): readonly Edge[] => {
-  const isInFlight = ({ kind, peer, index }: Entry) =>
-    kind === Kind.send && peer === node && steps.drawnAt(index) === index
+  const isInFlight = (entry: Entry) => entry.kind === Kind.send && entry.peer === node && !steps.hasFate(entry)
   return edgesTo([steps.entries.find(isInFlight) ?? steps.at(node).at(-1)], Distance.related)
 }
 
@@ -95,7 +97,7 @@ export const turningPoints = (
 
 const isMessage = (step: Entry): boolean => isFate(step) || step.kind === Kind.send
 
-/** How a fault begins: with the crashes of the given nodes, or else with its first effect. */
+/** How a fault begins: its injection and the crashes of the given nodes, or else its first two steps that are not messages. */
 const onsetAmong = (affected: readonly Entry[], nodes: ReadonlySet<number>): readonly (Entry | undefined)[] => {
   const local = affected.filter((step) => !isMessage(step) && step.kind !== Kind.heal)
   const crashes = local.filter(({ kind, node }) => kind === Kind.crash && nodes.has(node))
