@@ -85,7 +85,7 @@ export class RunBoard {
     return new RunBoard({ members, run, survey: () => (survey ??= surveyOf(scenario, input)) })
   }
 
-  /** A copy calls the system's board anew, and gives it the `saved` state in place of its initial one. */
+  /** A copy calls the system's board again, and gives it the `saved` state in place of its initial one. */
   private constructor(setting: Setting, saved?: Saved) {
     const { members, run, survey } = setting
     const { system, parameters, design } = run.setup
