@@ -9,3 +9,9 @@ const draw = (row: Partial<ReportRow>) =>
 it.each(["waits", "leaves"] as const)("a message to its own sender that %s is not drawn as delivered", (drawn) => {
   expect(draw({ from: "a", drawn })).toContain("╌ to itself: ping")
 })
+
+it("the number of a fault shifts no lane, even if it has no circle", () => {
+  const row = { at: 0, from: "a", node: "b", text: "ping", drawn: "lost" } as ReportRow
+  const widthWith = (fault: number) => drawRows(["a", "b", "c"], [{ ...row, fault }], 80).at(-1)?.length
+  expect(widthWith(21)).toBe(widthWith(1))
+})
