@@ -133,10 +133,12 @@ export const withWrittenFix = (
   const [ownFix, ...tried] = card.fix.lines
   assert(ownFix !== undefined, "the fix of a default card starts with its Fix line")
   const scriptPrice = script.fix.lines.find(({ label }) => label === "Price")?.text
-  const { fix, price } = Result.getOrElse(
-    Result.try(() => spec.text(problem, fixed, { subjects: subjects.map(({ id }) => id) })),
-    () => ({ fix: ownFix.text, price: `${scriptPrice} (Measured in the scripted run.)` }),
-  )
+  const written = Result.try(() => spec.text(problem, fixed, { subjects: subjects.map(({ id }) => id) }))
+  if (Result.isFailure(written) && scriptPrice === undefined) return card
+  const { fix, price } = Result.getOrElse(written, () => ({
+    fix: ownFix.text,
+    price: `${scriptPrice} (Measured in the scripted run.)`,
+  }))
   return {
     ...card,
     hook: spec.hook,
