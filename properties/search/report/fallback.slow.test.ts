@@ -1,6 +1,12 @@
 /** A defect in the code that explains a violation does not cost the user the verdict or the token. */
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
+
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
 import { holds } from "#search/testing"
+import { run } from "#simulator/run"
+import { RunBoard } from "#ui/board"
+import { styledRun } from "../../../src/cli/output/report.ts"
 import { RunSteps } from "../../../src/search/report/analysis/steps.ts"
 import { Sections } from "../../../src/search/report/text/sections.ts"
 import { runCliInline } from "../../cli/run-cli.ts"
@@ -30,4 +36,18 @@ describe.each([
   it("holds fails with the verdict and the token", async () => {
     await expect(holds(scenario, { seed: 1, design: { ack: "local" } })).rejects.toThrow(verdict)
   })
+})
+
+it("run prints the verdict and the token if the page of --save cannot be drawn", async () => {
+  const defect = vi.spyOn(RunBoard, "of").mockImplementation(fail)
+  onTestFinished(() => defect.mockRestore())
+  const { code, out } = await runCliInline("run", "replication/split-brain", "--save", join(tmpdir(), "undrawn.html"))
+  expect(code).toBe(4)
+  expect(out).toMatch(/✗ .*\nreplay /s)
+})
+
+it("the verdict and the token follow a timeline that cannot be drawn", () => {
+  const result = run(scenario, scenario.script(1), { keep: "nothing" })
+  const lines = styledRun(result, { report: undefined, card: undefined }, { ascii: false, verbose: true })
+  expect(lines.join("\n")).toMatch(/WARNING .*\n.* holds after .*\n.*snowglobe /)
 })

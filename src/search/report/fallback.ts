@@ -3,11 +3,12 @@
  * not lose its result. The commands and `holds` use these functions. `reportOf` and `formatReport` throw, so that tests notice a defect.
  */
 
-import { replayCommand, textSanitizer, withLoadFlags } from "#simulator/run"
+import { type RunResult, replayCommand, textSanitizer, withLoadFlags } from "#simulator/run"
 import { violationOf } from "./card/analysis.ts"
 import type { Finding } from "./finding.ts"
 import { formatReport, type ReportOptions, styled } from "./format.ts"
 import { type Report, reportOf, withLoadFlagsInReport } from "./report.ts"
+import { type FormatOptions, formatRun, verdictLines } from "./run-timeline.ts"
 import { withoutToken } from "./text/sections.ts"
 
 /** What is known about a violation without any analysis. */
@@ -56,5 +57,16 @@ export const formatReportOrVerdict = (report: ReportOrVerdict, options: ReportOp
     return formatReport(report, options)
   } catch (error) {
     return verdictWith(String(error))
+  }
+}
+
+/** Formats a run, or else only the error, the verdict and the command that replays the run. */
+export const formatRunOrVerdict = (result: RunResult, options: FormatOptions): readonly string[] => {
+  try {
+    return formatRun(result, options)
+  } catch (error) {
+    return styled([` WARNING  The timeline could not be drawn: ${String(error)}`, ...verdictLines(result, options)], {
+      ascii: options.ascii === true,
+    })
   }
 }
