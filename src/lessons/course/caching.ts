@@ -98,17 +98,17 @@ export const coldCache: Lesson = {
   intro:
     "The server web gets 1,000 requests per second, and cache1 serves 87 % of them. db can run 300 queries per second. After 1 s, a request times out, and its result is not cached.",
   scenario: "cache-load/cold-restart",
-  rule: { kind: "liveness", text: "The site recovers within 20 s of a fault.", invariant: "recovers-after-faults" },
+  rule: { kind: "liveness", text: "The site recovers after the faults stop.", invariant: "recovers-after-faults" },
   questions: [
     {
-      prompt: "cache1 restarts now, and is empty. When do requests stop timing out?",
+      prompt: "cache1 restarts now, and is empty. When do requests stop failing?",
       at: "10s",
       reveal: { at: "59s", marks: "441 of 1050 requests" },
       measure: readMetric(
         "late until",
         (seconds) => {
-          if (seconds < 1) return "no response is late"
-          return seconds < 60 ? `responses are late until ${Math.round(seconds)} s` : "responses stay late"
+          if (seconds < 1) return "no request fails"
+          return seconds < 60 ? `requests fail until ${Math.round(seconds)} s` : "requests keep failing"
         },
         10,
       ),
