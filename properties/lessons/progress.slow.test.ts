@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { beforeEach, expect, it } from "vitest"
-import { type Lesson, type LessonProgress, lessons, noProgress } from "#lessons"
+import { isPuzzle, type Lesson, type LessonProgress, lessons, noProgress } from "#lessons"
 import { openProgressStore } from "../../src/cli/lesson/answers.ts"
 
 beforeEach(() => {
@@ -20,10 +20,13 @@ const open = () => Effect.runPromise(openProgressStore)
 
 const saved: LessonProgress = { next: "verify", isOver: false, answers: "b", solution: "be", repair: "a", seconds: 9 }
 
-const changesOf = ({ questions, challenge, repairs }: Lesson): readonly Partial<Lesson>[] => [
+const changesOf = ({ questions, challenge, repairs, rule }: Lesson): readonly Partial<Lesson>[] => [
   { questions: questions.map((each) => ({ ...each, answers: each.answers.toReversed() })) },
   { questions: questions.map((each) => ({ ...each, prompt: "Is the opposite true?" })) },
-  { challenge: { ...challenge, goal: "Reach another goal." } },
+  // Only a puzzle has a goal of its own. That of any other challenge is to violate the rule.
+  isPuzzle(challenge)
+    ? { challenge: { ...challenge, goal: "Reach another goal." } }
+    : { rule: { ...rule, text: "Another rule holds." } },
   { repairs: repairs.toReversed() },
 ]
 

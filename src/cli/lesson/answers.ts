@@ -87,7 +87,7 @@ const editionOf = (lesson: Lesson): string => {
   const { questions, challenge, repairs } = lesson
   const texts = [
     questions.map(({ prompt, answers }) => [prompt, answers.map(({ text }) => text)]),
-    [goalOf(lesson), isPuzzle(challenge) ? challenge.pieces : []],
+    [lesson.rule.text, goalOf(lesson), isPuzzle(challenge) ? challenge.pieces : []],
     repairs.map(({ text }) => text),
   ]
   return createHash("sha256").update(JSON.stringify(texts)).digest("hex").slice(0, 12)
