@@ -66,7 +66,11 @@ describe("s", () => {
 
   it.each([
     ["async-replication", "c", /fails another one when a replica is down for 4 s: Writes succeed .* down\./],
-    ["sloppy-quorums", "b", /It fails when n3 and n4 are .* the search has missed that case.* passes\./],
+    [
+      "sloppy-quorums",
+      "b",
+      /It fails when a partition splits the owners, and the search has missed that case.* passes\./,
+    ],
   ])("in %s passes fix %s, which stays rejected", (name, letter, why) => {
     const { press, finishSearch } = studentOf(named(name))
     press(letter, "s")

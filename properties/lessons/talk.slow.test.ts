@@ -123,7 +123,8 @@ it("space alone plays the cluster to its card, and the search to a shrunk counte
     /1 GeoDNS.*us-east +DOWN.*Why .*Grey failure.*Shrinking reduced the input.*confirmed-orders-survive/s,
   )
   expect(screens.find((screen) => screen.includes("1 lost"))).toMatch(/^.*✗ confirmed-orders-survive/)
-  const failing = screens.filter((screen) => /^.*✔/.test(screen) && /[1-9]\d* failed/.test(screen))
+  // A strip counts its failures, even if there are 0. A chart labels them only once it has some.
+  const failing = screens.filter((screen) => /^.*✔/.test(screen) && /(?<!\b0) failed/.test(screen))
   expect(failing).not.toEqual([])
   for (const screen of failing) expect(screen).toMatch(/^.*calls may fail/)
 })

@@ -131,6 +131,8 @@ it("the mouse selects a node, seeks on the timeline, and scrolls the trace", asy
   await text()
   point(32, 10, 38)
   expect((await text()).split("\n")[38]?.indexOf("●")).toBe(10)
+  // At that time, the trace has too few rows to scroll.
+  point(32, 90, 38)
   for (let turns = 0; turns < 3 && !(await text()).includes("╭ trace"); turns++) stdin.write("\t")
   point(64, 10, 10)
   expect(await text()).toContain("↑3  / filter")
