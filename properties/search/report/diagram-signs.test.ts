@@ -11,7 +11,7 @@ it.each(["waits", "leaves"] as const)("a message to its own sender that %s is no
 })
 
 it("the number of a fault shifts no lane, even if it has no circle", () => {
-  const row = { entry: 0, rank: 0, at: 0, from: "a", node: "b", text: "ping", drawn: "lost" } as ReportRow
+  const row: ReportRow = { entry: 0, rank: 0, at: 0, from: "a", node: "b", text: "ping", drawn: "dies" }
   const widthWith = (fault: number) => drawRows(["a", "b", "c"], [{ ...row, fault }], 80).at(-1)?.length
   expect(widthWith(21)).toBe(widthWith(1))
 })
