@@ -46,13 +46,14 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
         socket.send(JSON.stringify({ from: self, ...packet } satisfies Packet), ports[to], "127.0.0.1")
       const handle = ({ from, request, message }: Packet): void => {
         if (handler === undefined) return
+        const dispatch = router?.(message)
         const handled = handler(message, from, "") as Effect.Effect<unknown, unknown>
-        Effect.runForkWith(router?.servicesOf(message) ?? services)(handled).addObserver((ended) => {
-          const exit = router?.responseOf(ended, message) ?? ended
+        Effect.runForkWith(dispatch?.services ?? services)(handled).addObserver((ended) => {
+          const exit = dispatch?.responseOf(ended) ?? ended
           if (Exit.isFailure(exit)) throw new Error(`${self} cannot handle ${JSON.stringify(message)}: ${exit.cause}`)
           if (request !== undefined && exit.value !== undefined)
             post(from, { responseTo: request, message: exit.value })
-          router?.onHandled(message)
+          dispatch?.onHandled?.()
         })
       }
       socket.on("message", (bytes) => {

@@ -1,5 +1,5 @@
 /** What a user provides to `serve`, or declares in an `RpcGroup`, is honoured or refused by name. */
-import { Config, ConfigProvider, Context, Deferred, Effect, Layer, PrimaryKey, Schema } from "effect"
+import { Config, ConfigProvider, Context, Deferred, Effect, Layer, PrimaryKey, Schema, SchemaGetter } from "effect"
 import * as ClusterSchema from "effect/cluster/ClusterSchema"
 import { Rpc, RpcGroup, RpcMiddleware } from "effect/rpc"
 import * as fc from "fast-check"
@@ -75,6 +75,37 @@ describe("a handler", () => {
   })
 })
 
+describe("an interrupted `serve`", () => {
+  const returning = (value: number, millis = 0) =>
+    serve(Calls, { next: () => Effect.delay(Effect.succeed(value), millis) }, { concurrency: 1 })
+  const stopAfter = (millis: number, server: Program<never>, successor: Program<never> = Effect.never) =>
+    Effect.andThen(Effect.timeoutOption(server, millis), successor)
+
+  it("accepts no more requests", () => {
+    expect(outcomeOf(stopAfter(5, returning(2)))).toMatchObject({ _tag: "unknown" })
+  })
+
+  it.each([
+    ["nothing", Effect.never],
+    ["another `serve`", returning(7)],
+  ])("completes its running and its queued requests, if %s follows it", (_, successor) => {
+    const sumOfTwoCalls = () => Effect.zipWith(next(), next(), (a, b) => a + b, { concurrent: true })
+    expect(outcomeOf(stopAfter(20, returning(1, 30), successor), sumOfTwoCalls)).toEqual(two)
+  })
+
+  it("leaves its requests to the latest `serve` that still runs", () => {
+    const property = fc.property(fc.array(fc.boolean(), { maxLength: 4 }), (others) => {
+      const keepsRunning = [true, ...others]
+      const servers = keepsRunning.map((isKept, nth) =>
+        Effect.delay(isKept ? returning(nth) : stopAfter(3, returning(nth)), nth),
+      )
+      const outcome = outcomeOf(Effect.all(servers, { concurrency: "unbounded" }))
+      expect(outcome).toEqual({ _tag: "ok", value: keepsRunning.lastIndexOf(true) })
+    })
+    return fc.assert(property, { numRuns: 20 })
+  })
+})
+
 describe("the options of `serve`", () => {
   it("with `concurrency: 1`, each response leaves before the next request starts", () => {
     const Log = RpcGroup.make(
@@ -125,6 +156,20 @@ describe("a declaration", () => {
     ]
     for (const use of uses) expect(use).toThrow(`the RPC "next" declares ${what}, which`)
   })
+
+  it.each(["encode", "decode"])(
+    "of a Schema that needs a service to %s fails with the name of that service",
+    (step) => {
+      class Cipher extends Context.Service<Cipher, number>()("Cipher") {}
+      const getterOf = (name: string) =>
+        SchemaGetter.transformEffect((n: number) => (name === step ? Cipher.use(Effect.succeed) : Effect.succeed(n)))
+      const Secret = Schema.Int.pipe(Schema.decode({ encode: getterOf("encode"), decode: getterOf("decode") }))
+      const Secrets = RpcGroup.make(Rpc.make("next", { success: Secret }))
+      const server = Effect.provideService(serve(Secrets, { next: () => Effect.succeed(1) }), Cipher, 1)
+      const result = runWith(server, client(Secrets, "server").next)
+      expect(defectOf(result)).toContain('the Schema of the response to "next" needs the service Cipher')
+    },
+  )
 
   it("of the user's own annotation is accepted", () => {
     class Owner extends Context.Service<Owner, string>()("Owner") {}

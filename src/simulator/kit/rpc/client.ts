@@ -135,8 +135,13 @@ class Request {
 
   #read(response: unknown): Exit.Exit<unknown, unknown> {
     const { error, fails, success } = this.#wires
-    if (fails && isFailed(response)) return Exit.fail(error.in(response.error))
-    return Exit.succeed(success.in(response))
+    try {
+      if (fails && isFailed(response)) return Exit.fail(error.in(response.error))
+      return Exit.succeed(success.in(response))
+    } catch (defect) {
+      // This runs outside the caller's fiber, where an exception would end the whole simulation.
+      return Exit.die(defect)
+    }
   }
 
   /** Retries a failed attempt if the error is retryable and the deadline has not passed. */
