@@ -9,7 +9,6 @@ import {
   defaultStormOptions,
   defineScenario,
   endedInError,
-  expandCalls,
   type Input,
   maxRunMicros,
   minSettleMillis,
@@ -21,7 +20,7 @@ import {
   type Script,
   setupShapesOf,
   systemShape,
-  validateDesignAndSize,
+  validateSize,
 } from "#simulator/run"
 import { explicitEndOf, Kind } from "#simulator/world"
 import { run } from "./run.ts"
@@ -94,15 +93,13 @@ export const simulate = <S extends AnySystem>(system: S, options: NoInfer<Simula
     "calls",
   )
   const { calls, faults = [], seed = 1, ...setup } = Is.argument("simulate", shape, options)
-  for (const [nth, { call }] of expandCalls({ calls }).entries())
-    Is.argument("simulate", system.callShape ?? Is.any, call, `calls[${nth}].call`)
 
   // A script without an end validates the calls and faults, and converts their notations.
   const endless = { calls, faults, calmAt: maxRunMicros / 1000, until: maxRunMicros / 1000 }
   const name = `${system.name}/property`
   const draft = defineScenario({ ...setup, system, name, script: endless })
   const input = draft.script(seed)
-  const wrong = validateDesignAndSize(draft, { ...input, size: draft.parameters })
+  const wrong = validateSize(draft, draft.parameters)
   if (wrong !== undefined) throw new DefinitionError(`simulate: ${wrong}`)
 
   const runWith = (wait: number): RunResult => {
