@@ -87,6 +87,16 @@ describe("node:sqlite", () => {
     ])
   })
 
+  it("shows a statement without its comments, and with the spaces of its values", async () => {
+    const { trace } = await onServer(async () => {
+      const database = connect("a.db")
+      database.exec("CREATE TABLE a (note, n)")
+      database.prepare("INSERT INTO a -- it's new\n VALUES (?, ?)").run("a  1.0", 2)
+    })
+    const facts = [...trace].flatMap(({ kind, value }) => (kind === Kind.fact ? formatPlainData(value) : []))
+    expect(facts).toContain("SQLite INSERT INTO a VALUES ('a  1.0', 2)")
+  })
+
   it("reports a missing, read-only or damaged file as SQLite does", async () => {
     const { results } = await onServer(() => {
       const write = (path: string, readOnly = false) =>

@@ -3,6 +3,7 @@ import type * as NodeFs from "node:fs"
 import { posix } from "node:path"
 import type * as Sqlite from "node:sqlite"
 import { refuse } from "#simulator/world"
+import { onOneLine } from "../../decoders/sql-text.ts"
 import { simulatedFs } from "../fs.ts"
 import { currentOs, type OperatingSystem } from "../os.ts"
 import { posixUrl, withSlashes } from "../posix.ts"
@@ -30,11 +31,7 @@ export const freeDatabases = (os: OperatingSystem): void => {
 
 /** The statement on one line, with the values of its parameters. Node binds every number as a float, which prints as `5.0`. */
 const formatStatement = ({ expandedSQL }: Sqlite.StatementSync): string =>
-  expandedSQL
-    .replace(padding, "")
-    .replace(/('[^']*')|(?<=\d)\.0\b/g, "$1")
-    .replace(/\s+/g, " ")
-    .trim()
+  onOneLine(expandedSQL.replace(padding, "")).replace(/('[^']*')|(?<=\d)\.0\b/g, "$1")
 
 /**
  * This class wraps the native one and does not extend it. A native statement keeps its native database alive, so a reference from that
