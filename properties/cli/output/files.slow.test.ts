@@ -128,3 +128,17 @@ describe("a command", () => {
         expect(await runCli(...args, "--save", spell(path))).toEqual(refusal("it is an input of this command"))
   })
 })
+
+describe.runIf(process.platform === "linux")("on a full disk", () => {
+  it.for([
+    ["run", ".json"],
+    ["run", ".svg"],
+    ["shake", ".json"],
+  ] as const)("`%s --save FILE%s` still prints its verdict and its replay command", async ([command, extension]) => {
+    const path = fresh(extension)
+    symlinkSync("/dev/full", path)
+    const { code, out, err } = await runCli(command, name, "--save", path)
+    expect(out).toMatch(/acknowledged-writes-survive.*snowglobe (run|replay) /s)
+    expect([code, err.at(-1)]).toEqual([3, expect.stringContaining("cannot write")])
+  })
+})
