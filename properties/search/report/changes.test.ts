@@ -4,8 +4,10 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { formatReport, invariantToExplain, reportOf } from "#search/report"
+import type { Entry } from "#simulator/kernel"
 import { always, client, defineSystem, durable, facts, leadsTo, notify, record, serve } from "#simulator/kit"
 import { defineScenario, run, type ScriptCall } from "#simulator/run"
+import { changesIn } from "../../../src/search/report/analysis/changes.ts"
 import { runs } from "../../support/thorough/scale.ts"
 
 const { Int } = Schema
@@ -131,3 +133,15 @@ it("a stall is explained by what the node sent first after its fault, and what i
     }),
     { numRuns: runs(3) },
   ))
+
+it("the order of a record's fields is no change", () => {
+  const fields = fc.shuffledSubarray(Object.entries({ a: 1, b: 2, c: 3 }), { minLength: 3 }).map(Object.fromEntries)
+  const lists = fc.array(fields, { minLength: 2, maxLength: 2 })
+  const writeOf = (list: unknown, index: number) =>
+    ({ index, node: 0, value: { _tag: "~holds", name: "list", of: "value", things: [["list", list]] } }) as Entry
+  return fc.assert(
+    fc.property(lists, lists, (before, after) => {
+      expect(changesIn([before, after].map(writeOf)).get(1)?.fields).toEqual([])
+    }),
+  )
+})

@@ -20,12 +20,22 @@ interface Difference {
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> => value?.constructor === Object
 
+const withSortedFields = (value: unknown): unknown => {
+  if (Array.isArray(value)) return value.map(withSortedFields)
+  if (!isRecord(value)) return value
+  const names = Object.keys(value).sort()
+  return Object.fromEntries(names.map((name) => [name, withSortedFields(value[name])]))
+}
+
+/** It is equal for equal values, whatever the order of their fields. */
+const contentOf = (value: unknown): string => canonicalJson(withSortedFields(value))
+
 /** The items of one list that the other does not have. Each item of the other list cancels one. */
 const without = (items: readonly unknown[], others: readonly unknown[]): readonly unknown[] => {
-  const unmatched = Map.groupBy(others, (item) => canonicalJson(item))
+  const unmatched = Map.groupBy(others, contentOf)
   const remaining: unknown[] = []
   for (const item of items) {
-    const matches = unmatched.get(canonicalJson(item)) ?? []
+    const matches = unmatched.get(contentOf(item)) ?? []
     if (matches.length > 0) matches.pop()
     else remaining.push(item)
   }
@@ -36,7 +46,7 @@ const without = (items: readonly unknown[], others: readonly unknown[]): readonl
 const differences = (old: unknown, value: unknown, path: readonly string[] = []): readonly Difference[] => {
   if (old === undefined) return value === undefined ? [] : [{ path, text: `= ${formatField(value)}` }]
   if (value === undefined) return [{ path, text: "is gone" }]
-  if (canonicalJson(old) === canonicalJson(value)) return []
+  if (contentOf(old) === contentOf(value)) return []
   if (isRecord(old) && isRecord(value) && old._tag === value._tag)
     return Object.keys({ ...old, ...value }).flatMap((name) => differences(old[name], value[name], [...path, name]))
   if (Array.isArray(old) && Array.isArray(value)) {
