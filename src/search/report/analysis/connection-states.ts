@@ -42,9 +42,12 @@ const isListening = (connection: TracedConnection): boolean => {
   return isOpen(connection) && isRedisCommand(last) && last.result === "waits"
 }
 
-/** It is equal for connections between the same nodes whose blocking commands differ only in their numbers. */
+/** A timeout, a count or a position in a stream, such as `0.5`, `1700-2` or `$`. The digits in a key such as `queue1` do not match. */
+const numericArgument = / [\d$.-]+(?= |$)/g
+
+/** It is equal for connections between the same nodes whose blocking commands differ only in their numeric arguments. */
 const loopOf = ({ nodes, blocking }: TracedConnection): string | undefined =>
-  isRedisCommand(blocking?.value) ? `${nodes} ${blocking.value.command.replace(/[\d$.-]+/g, "")}` : undefined
+  isRedisCommand(blocking?.value) ? `${nodes} ${blocking.value.command.replace(numericArgument, "")}` : undefined
 
 /** The command that still awaits a reply after the server has lost the connection, or a blocking one that no connection has repeated. */
 const finalCommandOf = (connection: TracedConnection, all: readonly TracedConnection[]): Entry | undefined => {
