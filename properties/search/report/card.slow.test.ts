@@ -18,6 +18,9 @@ import {
   sequence,
   withinEvents,
 } from "#simulator/run"
+import { finish } from "#simulator/util"
+import { read } from "../../../src/search/report/card/rerunner.ts"
+import { writtenCard } from "../../../src/search/report/card/written-card.ts"
 
 const Store = RpcGroup.make(
   Rpc.make("write", { payload: { value: Schema.Int } }),
@@ -268,6 +271,22 @@ describe("the written card", () => {
     ])
     expect(textOf(card, "Price")).toBe("2 are answered, with parameter 4.")
     expect(cardOf(resultOf(holds, { faults: [] }))).toBeUndefined()
+  })
+
+  it("names the parameter's value in this run, and not in the script", () => {
+    const holds = scenarioWith({}, crash, { expects: "holds", card: { ...written, change: "unused=4" } })
+    const card = cardOf(resultOf(holds, { size: { unused: 2 } }), { isWritten: true })
+    expect(card?.problem.setting).toBe("unused=2")
+  })
+
+  it.for([
+    ["holds", "ok"],
+    ["unknown", "plain"],
+  ] as const)("gives the verdict `%s` the tone `%s`, beside a change that fails", ([verdict, tone]) => {
+    const before = finish(read({ ...resultOf(scenarioWith({}, crash)), verdict }))
+    const after = finish(read(resultOf(scenarioWith(memory, crash))))
+    const card = finish(writtenCard(written, before, after, memory))
+    expect([card.problem.tone, card.fix?.tone]).toEqual([tone, "bad"])
   })
 
   it.each<[string, CardSpec["views"]]>([

@@ -5,7 +5,6 @@ import {
   applyConstraints,
   type CardLine,
   type Input,
-  parametersOf,
   type RunResult,
   resizeInput,
   resolveSetup,
@@ -44,11 +43,14 @@ export interface FixSearch {
 /** After it has found a fix, the search tries alternatives until it has used this many events. */
 const alternativeEvents = 50_000
 
+/** A design choice and a parameter may have the same name. The change is then to the parameter if its value is a number. */
+export const isParameterChange = ({ system }: Scenario, name: string, value: string): boolean =>
+  Object.hasOwn(system.parameters, name) && /^\d+$/.test(value)
+
 /** Applies design values and parameters to an input. It throws if a name or a value is unknown. */
 export const withChange = (scenario: Scenario, input: Input, change: Design): Input => {
-  const parameters = new Set(parametersOf(scenario).map(({ name }) => name))
   const { size = [], design = [] } = Object.groupBy(Object.entries(change), ([name, value]) =>
-    parameters.has(name) && /^\d+$/.test(value) ? "size" : "design",
+    isParameterChange(scenario, name, value) ? "size" : "design",
   )
   const designed = { ...input, design: { ...input.design, ...Object.fromEntries(design) } }
   const numbers = Object.fromEntries(size.map(([name, value]) => [name, Number(value)]))

@@ -7,28 +7,26 @@ import {
   type CardLine,
   type CardSpec,
   type CardView,
-  parametersOf,
   type RunResult,
+  resolveSetup,
   toSeconds,
 } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
 import type { Analysis } from "./analysis.ts"
 import { stepLines } from "./default-card.ts"
-import { choicesOf, triedLines } from "./fix.ts"
+import { isParameterChange, triedLines } from "./fix.ts"
 import { pinsOf, timeOfPin, withoutSteps } from "./pins.ts"
 import type { Traced } from "./rerunner.ts"
 
 /** The values that a change replaces, such as `ack=local`. */
 const settingBefore = ({ scenario, input }: RunResult, change: Design): string => {
-  const before = (name: string, value: string) => {
-    // A design choice and a parameter may have the same name. Only a parameter has a number as its value.
-    const isParameter = /^\d+$/.test(value)
-    const settings = isParameter ? parametersOf(scenario) : choicesOf(scenario, input)
-    return settings.find((each) => each.name === name)
-  }
-  return Object.entries(change)
-    .map(([name, value]) => `${name}=${before(name, value)?.value}`)
-    .join(" ")
+  const { design, parameters } = resolveSetup(scenario, input)
+  const settings = Object.entries(change).map(([name, value]) => {
+    const before = isParameterChange(scenario, name, value) ? parameters[name] : design[name]
+    assert(before !== undefined, "a change names a parameter or a design choice")
+    return `${name}=${before}`
+  })
+  return settings.join(" ")
 }
 
 /** The time from which a sequence diagram counts. An empty one may have none. */
@@ -49,10 +47,10 @@ const withSameScale = (views: readonly CardView[], others: readonly CardView[]):
     return view.kind === "chart" && other?.kind === "chart" ? { ...view, max: Math.max(view.max, other.max) } : view
   })
 
-/** A side that passes is marked as good only in contrast to one that fails. */
-const tonesOf = (failsBefore: boolean, failsAfter: boolean) => {
-  const passing = failsBefore || failsAfter ? "ok" : "plain"
-  return { before: failsBefore ? "bad" : passing, after: failsAfter ? "bad" : passing } as const
+/** A side that holds is marked as good only in contrast to one that fails. */
+const toneOf = (own: RunResult["verdict"], other: RunResult["verdict"]): Card["problem"]["tone"] => {
+  if (own === "violated") return "bad"
+  return own === "holds" && other === "violated" ? "ok" : "plain"
 }
 
 const fixLines = (label: string, fix: string, price: string, tried: readonly CardLine[], { read }: CardSpec) => [
@@ -89,7 +87,9 @@ export function* writtenCard(
   }
   const isViolated = analysis !== undefined
   const tried = isViolated ? triedLines(analysis.others, analysis.fix) : []
-  const tones = tonesOf(isViolated, fixed.result.verdict === "violated")
+  const before = problem.result.verdict
+  // The analysis has confirmed that its fix keeps the invariant, even if another one gets no verdict.
+  const after = isViolated && fixed.result.verdict === "unknown" ? "holds" : fixed.result.verdict
   return {
     scenario: scenario.name,
     concept: spec.concept,
@@ -99,7 +99,7 @@ export function* writtenCard(
     answer,
     decidedAt,
     problem: {
-      tone: tones.before,
+      tone: toneOf(before, after),
       heading: spec.headings[0],
       setting: settingBefore(problem.result, change),
       views: withSameScale(left, right),
@@ -110,7 +110,7 @@ export function* writtenCard(
       ],
     },
     fix: {
-      tone: tones.after,
+      tone: toneOf(after, before),
       heading: spec.headings[1],
       setting: spellDesign(change),
       views: withSameScale(right, left),
