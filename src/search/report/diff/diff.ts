@@ -3,6 +3,8 @@
  * result is symmetric: swapping the runs only swaps the sides.
  */
 
+import type { Mutable } from "effect/Types"
+import { assert } from "#simulator/kit"
 import { firstViolated, type RunResult, tokenOfRun } from "#simulator/run"
 import { type SharedEntry, sharedEntriesOf } from "./entry-identity.ts"
 import { inputDifferences } from "./inputs.ts"
@@ -65,17 +67,27 @@ const isSame = (a: SharedEntry, b: SharedEntry): boolean => a.meaning === b.mean
 /** The number of entries of the common prefix that are kept for context. */
 const contextEntries = 12
 
-const swapped = ({ a, b }: Pair): Pair => ({ ...(b !== undefined && { a: b }), ...(a !== undefined && { b: a }) })
+const pairOf = (a: SharedEntry | undefined, b: SharedEntry | undefined): Pair => {
+  const pair: Mutable<Pair> = {}
+  if (a !== undefined) pair.a = a
+  if (b !== undefined) pair.b = b
+  return pair
+}
+
+const swapped = ({ a, b }: Pair): Pair => pairOf(b, a)
+
+const commonPrefixLength = (ours: readonly SharedEntry[], theirs: readonly SharedEntry[]): number => {
+  for (const [position, one] of ours.entries()) {
+    const other = theirs[position]
+    if (other === undefined || !isSame(one, other)) return position
+  }
+  return ours.length
+}
 
 const compare = (a: RunResult, b: RunResult): Pick<Difference, "common" | "before" | "rows"> => {
   const keyed = a.input.seed === b.input.seed
   const [ours, theirs] = [sharedEntriesOf(a, keyed), sharedEntriesOf(b, keyed)]
-  let common = 0
-  for (;;) {
-    const [one, other] = [ours[common], theirs[common]]
-    if (one === undefined || other === undefined || !isSame(one, other)) break
-    common++
-  }
+  const common = commonPrefixLength(ours, theirs)
   const before = ours.slice(Math.max(0, common - contextEntries), common)
   return { common, before, rows: align(ours.slice(common), theirs.slice(common)) }
 }
@@ -108,8 +120,7 @@ export const diff = (a: RunResult, b: RunResult): Difference => {
   const isSwapped = a.digest > b.digest
   const { common, before, rows: found } = isSwapped ? compare(b, a) : compare(a, b)
   const rows = isSwapped ? found.map(swapped) : found
-  const [one, other] = [rows.find((row) => row.a !== undefined)?.a, rows.find((row) => row.b !== undefined)?.b]
-  const first = { ...(one !== undefined && { a: one }), ...(other !== undefined && { b: other }) }
+  const first = pairOf(rows.find((row) => row.a)?.a, rows.find((row) => row.b)?.b)
   return { same: false, ...sides, common, before, first, rows, counts: countsOf(rows) }
 }
 
@@ -119,24 +130,58 @@ export interface Pair {
   readonly b?: SharedEntry
 }
 
-/** The positions of a longest increasing subsequence (Fredman, 1975). */
-const longestIncreasing = (numbers: readonly number[]): readonly number[] => {
-  // `tails[n]` is the position of the smallest number that ends a subsequence of length n + 1. `before` links each to its predecessor.
-  const tails: number[] = []
-  const before: number[] = []
-  for (const [position, number] of numbers.entries()) {
-    let [low, high] = [0, tails.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((numbers[tails[middle] as number] as number) < number) low = middle + 1
-      else high = middle
-    }
-    before[position] = low === 0 ? -1 : (tails[low - 1] as number)
-    tails[low] = position
+/** An entry that both traces have, with its position in each. */
+interface Match {
+  readonly row: Required<Pair>
+  readonly inA: number
+  readonly inB: number
+}
+
+/** The matches, in the order of `a`. */
+const matchesOf = (a: readonly SharedEntry[], b: readonly SharedEntry[]): readonly Match[] => {
+  const byMeaning = new Map(b.map((entry, position) => [entry.meaning, { entry, position }]))
+  return a.flatMap((entry, inA) => {
+    const other = byMeaning.get(entry.meaning)
+    return other === undefined ? [] : { row: { a: entry, b: other.entry }, inA, inB: other.position }
+  })
+}
+
+/** Matches that have the same order in both traces, as a linked list from the last one. */
+interface Chain {
+  readonly last: Match
+  readonly earlier: Chain | undefined
+}
+
+/** The number of chains that a match can extend, by binary search. The chains are sorted by their ends. */
+const countEndingBefore = (chains: readonly Chain[], { inB }: Match): number => {
+  let [low, high] = [0, chains.length]
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2)
+    const chain = chains[middle]
+    assert(chain !== undefined, "the middle is inside the list")
+    if (chain.last.inB < inB) low = middle + 1
+    else high = middle
   }
-  const chain: number[] = []
-  for (let at = tails.at(-1) ?? -1; at >= 0; at = before[at] as number) chain.push(at)
-  return chain.reverse()
+  return low
+}
+
+/** The most matches that are also in the order of `b`: a longest increasing subsequence (Fredman, 1975). */
+const longestChain = (matches: readonly Match[]): readonly Match[] => {
+  // `best[n]` is the chain of n + 1 matches that ends earliest in `b`, and so is the easiest to extend.
+  const best: Chain[] = []
+  for (const match of matches) {
+    const length = countEndingBefore(best, match)
+    best[length] = { last: match, earlier: best[length - 1] }
+  }
+  const latestFirst: Match[] = []
+  for (let chain = best.at(-1); chain !== undefined; chain = chain.earlier) latestFirst.push(chain.last)
+  return latestFirst.reverse()
+}
+
+/** A row for each entry, in order of time. The sort is stable, so `a` comes first at equal times. */
+const unmatchedRows = (ofA: readonly SharedEntry[], ofB: readonly SharedEntry[]): readonly Pair[] => {
+  const timed = [...ofA.map((a) => ({ at: a.at, row: { a } })), ...ofB.map((b) => ({ at: b.at, row: { b } }))]
+  return timed.sort((one, other) => one.at - other.at).map(({ row }) => row)
 }
 
 /**
@@ -144,26 +189,13 @@ const longestIncreasing = (numbers: readonly number[]): readonly number[] => {
  * here every entry is unique, because repeats are numbered. Unmatched entries are ordered by time.
  */
 export const align = (a: readonly SharedEntry[], b: readonly SharedEntry[]): readonly Pair[] => {
-  const inB = new Map(b.map((each, position) => [each.meaning, position]))
-  const shared = a.flatMap((each, position) => {
-    const other = inB.get(each.meaning)
-    return other === undefined ? [] : [{ position, other }]
-  })
-  const kept = longestIncreasing(shared.map(({ other }) => other)).map((at) => shared[at] as (typeof shared)[number])
-  const rows: Pair[] = []
-  let [left, right] = [0, 0]
-  const between = (untilA: number, untilB: number) => {
-    while (left < untilA || right < untilB) {
-      const [one, other] = [a[left], b[right]]
-      const first = right >= untilB || (left < untilA && (one as SharedEntry).at <= (other as SharedEntry).at)
-      if (first) rows.push({ a: a[left++] as SharedEntry })
-      else rows.push({ b: b[right++] as SharedEntry })
-    }
+  const sections: (readonly Pair[])[] = []
+  let [nextA, nextB] = [0, 0]
+  for (const { row, inA, inB } of longestChain(matchesOf(a, b))) {
+    sections.push(unmatchedRows(a.slice(nextA, inA), b.slice(nextB, inB)), [row])
+    nextA = inA + 1
+    nextB = inB + 1
   }
-  for (const { position, other } of kept) {
-    between(position, other)
-    rows.push({ a: a[left++] as SharedEntry, b: b[right++] as SharedEntry })
-  }
-  between(a.length, b.length)
-  return rows
+  sections.push(unmatchedRows(a.slice(nextA), b.slice(nextB)))
+  return sections.flat()
 }
