@@ -138,7 +138,7 @@ describe.runIf(process.platform === "linux")("on a full disk", () => {
     const path = fresh(extension)
     symlinkSync("/dev/full", path)
     const { code, out, err } = await runCli(command, name, "--save", path)
-    expect(out).toMatch(/acknowledged-writes-survive.*snowglobe (run|replay) /s)
+    expect(out).toMatch(/[✔✗] .*snowglobe (run|replay) /s)
     expect([code, err.at(-1)]).toEqual([3, expect.stringContaining("cannot write")])
   })
 })
