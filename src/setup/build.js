@@ -9,24 +9,38 @@ export const built = join(root, "dist")
 /** The file in a build that records which sources it was built from. */
 export const stamp = "sources"
 
-/** Lists the files in a folder recursively. Every command runs this, and Node's `recursive` option is slower. */
+/**
+ * Lists the files in a folder recursively. Every command runs this, and Node's `recursive` option is slower.
+ * Hidden files belong to editors, and a lock file of Emacs is even a broken link.
+ */
 const filesIn = (folder) =>
-  readdirSync(root + folder, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`,
-  )
+  readdirSync(root + folder, { withFileTypes: true })
+    .filter(({ name }) => !name.startsWith("."))
+    .flatMap((entry) => (entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`))
+
+const fingerprintOf = (name) => {
+  const { mtimeMs, size } = statSync(root + name)
+  return `${name} ${size} ${mtimeMs}`
+}
 
 /** A fingerprint of the sources and the dependencies: each file's name, size and modification time. */
 export const sources = () =>
   [...filesIn("src"), "package-lock.json", "node_modules/effect/package.json", "node_modules/fast-check/package.json"]
-    .map((name) => {
-      const { mtimeMs, size } = statSync(root + name)
-      return `${name} ${size} ${mtimeMs}\n`
-    })
-    .join("")
+    .map(fingerprintOf)
+    .join("\n")
 
-export const isBuiltOf = (wanted) => {
+/** What `sources` returned for the last build, if there is one. */
+const builtSources = () => {
   const file = join(built, stamp)
-  return existsSync(file) && readFileSync(file, "utf8") === wanted
+  return existsSync(file) ? readFileSync(file, "utf8") : undefined
+}
+
+export const isBuiltOf = (wanted) => builtSources() === wanted
+
+/** The files in `src` that are new or have changed since the last build. */
+export const changedFiles = () => {
+  const unchanged = new Set(builtSources()?.split("\n"))
+  return filesIn("src").filter((name) => !unchanged.has(fingerprintOf(name)))
 }
 
 export const isWritable = () => {

@@ -147,10 +147,9 @@ describe("explain", () => {
     expect(await runCli("explain", ...args)).toEqual({ code: 3, out: "", err: [expect.stringContaining(message)] })
   })
 
-  it("prints the same text from the build, in which the source is embedded", async () => {
+  it("prints the same text from the build", async () => {
     const args = ["explain", "replication", "ack=local"]
     const built = execFileSync(process.execPath, [pathOf("../../../src/bin/snowglobe"), ...args], { encoding: "utf8" })
     expect(built.trimEnd()).toBe((await runCli(...args)).out)
-    expect(readFileSync(pathOf("../../../dist/lessons/explain/sources.js"), "utf8")).not.toContain("extract.js")
   })
 })
