@@ -87,7 +87,7 @@ const expectFixPasses = (scenario: Scenario, input: Input, setting: string): voi
 /** The terminal UI plays from the opening, and pauses at each step. */
 const expectStepsInOrder = ({ opening }: Scenario, { problem }: Card): void => {
   const steps = problem.lines.flatMap(({ step, at = Number.NaN }) => (step === undefined ? [] : at))
-  const times = [(opening?.at ?? 0) / 1_000_000, ...steps]
+  const times = [(opening?.at ?? 0) / 1000, ...steps]
   expect(times, "the opening and the steps must be in the order of time").toEqual(times.toSorted((a, b) => a - b))
 }
 

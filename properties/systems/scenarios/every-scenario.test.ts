@@ -17,7 +17,7 @@ it("no opening describes the effect of a fault as present before any fault has b
     // A clause after "while" refers to the time of its main clause.
     if (opening === undefined || !presentEffect.test(opening.question.split(/\. | while /)[0] ?? "")) return false
     const { faults } = script(1)
-    return faults.length > 0 && faults.every(({ at }) => at > opening.at)
+    return faults.length > 0 && faults.every(({ at }) => at > opening.at * 1000)
   })
   expect(early.map(({ name }) => name)).toEqual([])
 })

@@ -11,7 +11,7 @@ const announcing = scenarios.filter(
     opening !== undefined &&
     opening.tourFrom === undefined &&
     /\bwill\b|\babout to\b/.test(opening.question) &&
-    script(1).faults.some(({ at }) => at > opening.at),
+    script(1).faults.some(({ at }) => at > opening.at * 1000),
 )
 
 it.each(rotating(announcing, 6))("$name announces its fault only until that has begun", ({ name, opening, script }) => {
@@ -20,7 +20,7 @@ it.each(rotating(announcing, 6))("$name announces its fault only until that has 
     const { question, caption } = controller.scene().board
     return [question, caption?.text].includes(opening?.question)
   }
-  const begins = Math.min(...script(1).faults.flatMap(({ at }) => (at > (opening?.at ?? 0) ? at : [])))
+  const begins = Math.min(...script(1).faults.flatMap(({ at }) => (at > (opening?.at ?? 0) * 1000 ? at : [])))
   expect(showsQuestion()).toBe(true)
   for (let steps = 0; steps < 5 && controller.session.at < begins; steps++) settle(press(controller, "space"))
   expect(controller.session.at).toBeGreaterThanOrEqual(begins)

@@ -25,7 +25,7 @@ const staleRead = defineScenario({
   parameters: { nodes, r: 1, w: 1 },
   expects: "violated",
   about: ["reads-are-fresh"],
-  opening: { at: 850_000, question: "With N = 3, R = 1 and W = 1, does a read see the last write?" },
+  opening: { at: 850, question: "With N = 3, R = 1 and W = 1, does a read see the last write?" },
   card: cards.staleRead,
   script: {
     calls: [put(100, 1, 0), put(900, 2, 0), get(950, 1, 2), get(1500, 1, 2)],
@@ -46,7 +46,7 @@ const notLinearizable = defineScenario({
   expects: "violated",
   about: ["linearizable"],
   opening: {
-    at: 850_000,
+    at: 850,
     question: "With R + W > N, can a client read a new value and then the old one?",
   },
   card: cards.notLinearizable,
@@ -70,7 +70,7 @@ const sloppyQuorum = defineScenario({
   expects: "violated",
   about: ["reads-are-fresh"],
   opening: {
-    at: 2_400_000,
+    at: 2400,
     question: "A partition splits the owners of x. What does a sloppy quorum read?",
   },
   card: cards.sloppyQuorum,
@@ -92,7 +92,7 @@ const lastWriteWins = defineScenario({
   parameters: { nodes },
   expects: "violated",
   about: ["acknowledged-writes-survive"],
-  opening: { at: 450_000, question: "Two clients write x at the same time. Do both writes survive?", showsView: true },
+  opening: { at: 450, question: "Two clients write x at the same time. Do both writes survive?", showsView: true },
   card: cards.lastWriteWins,
   script: { calls: [put(500, 1, 0), put(502, 2, 1), get(600, 1, 2)], calmAt: 1500, until: 10_500 },
   storm,
@@ -108,7 +108,7 @@ const resurrection = defineScenario({
   expects: "violated",
   about: ["deleted-values-stay-deleted"],
   opening: {
-    at: 900_000,
+    at: 900,
     question: `The replica ${third} is down while x is deleted. Does x stay deleted?`,
     selects: third,
   },
@@ -131,7 +131,7 @@ const merkleRepair = defineScenario({
   expects: "holds",
   about: ["replicas-converge"],
   opening: {
-    at: 850_000,
+    at: 850,
     question: `The replica ${third} misses 1 write. How does it find that key among 1,000?`,
     showsView: true,
     selects: third,
@@ -153,7 +153,7 @@ const randomFaults = defineScenario({
   system: dynamo,
   summary: "The leaderless store runs under random faults, with every N, R and W for which R + W > N.",
   topology: { sync: [1, 20] },
-  opening: { at: 900_000, question: "A node crashes, and the network splits. Do reads stay fresh?", showsView: true },
+  opening: { at: 900, question: "A node crashes, and the network splits. Do reads stay fresh?", showsView: true },
   script: {
     calls: [
       get(100, 2, 0),

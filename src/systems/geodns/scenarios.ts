@@ -41,7 +41,7 @@ const regionLost = defineScenario({
   expects: "holds",
   about: ["users-reach-a-live-region"],
   opening: {
-    at: 119_000_000,
+    at: 119_000,
     question: "us-east loses power. For how long will its users go there?",
     selects: "us-east",
   },
@@ -73,7 +73,7 @@ const drill = defineScenario({
   expects: "holds",
   about: ["users-reach-a-live-region", "failback-is-gradual", "regions-converge"],
   opening: {
-    at: 19_000_000,
+    at: 19_000,
     question: "Each region is shut down in turn, us-east first. Can the others take over?",
     selects: "us-east",
   },
@@ -104,7 +104,7 @@ const ignoredTtl = defineScenario({
   expects: "violated",
   about: ["users-reach-a-live-region"],
   opening: {
-    at: 5_000_000,
+    at: 5000,
     question: "us-east loses power, and DNS fails over. Do all of its users move?",
     showsView: true,
     selects: "us-east",
@@ -132,7 +132,7 @@ const anycastBlackHole = defineScenario({
   expects: "violated",
   about: ["users-reach-a-live-region"],
   opening: {
-    at: 9_500_000,
+    at: 9500,
     question: "All regions share one address. us-east crashes. Where does its traffic go?",
     showsView: true,
     selects: "us-east",
@@ -160,7 +160,7 @@ const flapping = defineScenario({
   expects: "violated",
   about: ["no-flapping"],
   opening: {
-    at: 19_000_000,
+    at: 19_000,
     question: "Half of the probes to us-east will be lost. Is it up or down?",
     showsView: true,
     selects: "us-east",
@@ -189,7 +189,7 @@ const cascadingFailure = defineScenario({
   expects: "violated",
   about: ["no-region-is-overrun"],
   opening: {
-    at: 29_500_000,
+    at: 29_500,
     question: "us-west gets the users of a lost region. Can it serve them all?",
     showsView: true,
     selects: "us-west",
@@ -218,7 +218,7 @@ const splitBrain = defineScenario({
   expects: "violated",
   about: ["one-active-region-per-epoch"],
   opening: {
-    at: 3_900_000,
+    at: 3900,
     question: "us-west and ap-southeast will be partitioned. How many regions take orders?",
     selects: "us-west",
   },
@@ -245,7 +245,7 @@ const lastWriteWins = defineScenario({
   expects: "violated",
   about: ["replaced-values-never-return"],
   opening: {
-    at: 1_450_000,
+    at: 1450,
     question: "The clock of us-east is fast. Which of 2 writes to one value is kept?",
     selects: "us-east",
   },
@@ -276,7 +276,7 @@ const staleProfile = defineScenario({
   expects: "violated",
   about: ["sessions-see-their-own-changes"],
   opening: {
-    at: 900_000,
+    at: 900,
     question: "A user saves a new name, and us-east fails. Does the user still see it?",
     selects: "us-east",
   },

@@ -56,7 +56,7 @@ export class Story {
     this.fix = parseDesign(card.prefer)
     this.flaw = Record.filter(this.#original, (_, choice) => choice in this.fix)
     this.names = { flaw: card.headings[0].toLowerCase(), fix: card.headings[1].toLowerCase() }
-    this.introEndsAt = opening.at
+    this.introEndsAt = opening.at * 1000
   }
 
   get hasFix(): boolean {

@@ -1,7 +1,9 @@
 /** A run for exported pages. It is simulated in slices, and its board can be shown at any time that it has reached. */
+
 import { type Input, type InvariantResult, Run, type RunResult, type Scenario } from "#simulator/run"
 import type { ClusterView } from "../session/cluster-view.ts"
 import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts"
+import { openingOf } from "../session/opening.ts"
 import { type FaultMarker, Snapshots } from "../session/snapshots.ts"
 
 export { openingOf } from "../session/opening.ts"
@@ -91,7 +93,7 @@ export class Film {
     const { scenario, input, trace } = this.#run
     const evidence = (this.violation?.evidence ?? []).map((entry) => trace.entry(entry))
     const first = [...input.faults, ...evidence].reduce((min, { at }) => Math.min(min, at), Number.POSITIVE_INFINITY)
-    const start = Number.isFinite(first) ? first : (scenario.opening?.at ?? 0)
+    const start = Number.isFinite(first) ? first : openingOf(scenario, []).at
     return Math.max(0, Math.round(Math.min(start, this.violation?.at ?? start) - leadMicros))
   }
 

@@ -9,14 +9,20 @@ import type { Fault } from "#simulator/world"
 /** By default, a scenario opens this many microseconds before its first fault. */
 const leadMicros = 100_000
 
-export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): ScenarioOpening =>
-  opening ?? {
+/** The opening of a run with these faults. Its `at` is a time of the run, in microseconds. */
+export const openingOf = (
+  { opening }: Scenario,
+  faults: readonly Fault[],
+): { readonly at: number } & Pick<ScenarioOpening, "question" | "selects"> => {
+  if (opening !== undefined) return { ...opening, at: Math.round(opening.at * 1000) }
+  return {
     at: faults.length === 0 ? 0 : Math.max(0, Math.min(...faults.map(({ at }) => at)) - leadMicros),
     question:
       faults.length === 0
         ? "Press x. Does every invariant hold?"
         : "The script injects faults. Does every invariant hold?",
   }
+}
 
 /** Whether the scenario's violation can be detected only after faults have stopped. */
 export const isViolatedOnlyAtEnd = ({ system, expects, about }: Scenario): boolean =>
@@ -26,13 +32,13 @@ export const isViolatedOnlyAtEnd = ({ system, expects, about }: Scenario): boole
     return about.includes(each.name) && (each.kind === "eventually" || (atEnd !== undefined && !atEnd.isSecondCheck))
   })
 
-/** By this time in microseconds, the nodes of a quiet system have started and have elected their leaders. */
-const quietOpening = 500_000
+/** By this time in milliseconds, the nodes of a quiet system have started and have elected their leaders. */
+const quietOpeningMillis = 500
 
 /** A scenario without the question and the card of its script. The controls prompt for its keys instead. */
 export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => ({
   ...scenario,
-  opening: { at: quietOpening, question: "" },
+  opening: { at: quietOpeningMillis, question: "" },
 })
 
 /**
@@ -41,5 +47,8 @@ export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => (
  */
 export const quietTraffic = (scenario: Scenario): Traffic => {
   const { write, read } = scenario.system.manual ?? {}
-  return { switches: [isByHand(scenario) ? quietOpening : 0], tags: write && read && [write._tag, read._tag] }
+  return {
+    switches: [isByHand(scenario) ? quietOpeningMillis * 1000 : 0],
+    tags: write && read && [write._tag, read._tag],
+  }
 }

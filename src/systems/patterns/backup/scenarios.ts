@@ -21,7 +21,7 @@ const missingSegment = defineScenario({
   expects: "violated",
   about: ["losses-stay-within-the-rpo"],
   opening: {
-    at: 57_500_000,
+    at: 57_500,
     question: "primary will not reach archive for 2 hours. What does a later restore lose?",
     selects: "primary",
   },
@@ -53,7 +53,7 @@ const overlappingDumps = defineScenario({
   expects: "violated",
   about: ["one-backup-at-a-time"],
   opening: {
-    at: 1_000_000,
+    at: 1000,
     question: "A nightly backup of standby takes 25 hours. What happens to later ones?",
     selects: "standby",
   },
@@ -71,7 +71,7 @@ const untested = defineScenario({
   expects: "violated",
   about: ["losses-stay-within-the-rpo"],
   opening: {
-    at: 25_000_000,
+    at: 25_000,
     question: "primary loses its disk. Can an untested backup restore all its data?",
     selects: "primary",
   },

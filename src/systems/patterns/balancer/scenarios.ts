@@ -25,7 +25,7 @@ const deadServer = defineScenario({
   expects: "violated",
   about: ["unresponsive-servers-are-avoided"],
   opening: {
-    at: 4_900_000,
+    at: 4900,
     question: "server1 crashes. How long does the balancer still send it requests?",
     selects: "server1",
   },
@@ -50,7 +50,7 @@ const lostCartUpdate = defineScenario({
   parameters: { servers: 2, clients: 2 },
   expects: "violated",
   about: ["cart-changes-are-kept"],
-  opening: { at: 2_900_000, question: "Tabs c1 and c2 add 6 items to 2 carts. Is any item lost?", selects: "c1" },
+  opening: { at: 2900, question: "Tabs c1 and c2 add 6 items to 2 carts. Is any item lost?", selects: "c1" },
   card: cards.lostCartUpdate,
   script: {
     calls: [

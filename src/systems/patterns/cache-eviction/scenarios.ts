@@ -17,7 +17,7 @@ const scanPollution = defineScenario({
   expects: "violated",
   about: ["scans-do-not-flush-the-cache"],
   opening: {
-    at: 280_000,
+    at: 280,
     question: "A batch job scans every key. Do the popular keys stay in the cache?",
     selects: "cache",
   },
@@ -45,7 +45,7 @@ const lruThrashing = defineScenario({
   parameters: { keys: 110, room: 100 },
   about: ["size-stays-within-capacity"],
   opening: {
-    at: 1000,
+    at: 1,
     question: "A loop reads 110 keys, and the cache holds 100. How many reads hit?",
     selects: "cache",
   },

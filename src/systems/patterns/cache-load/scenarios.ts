@@ -16,7 +16,7 @@ const coldRestart = defineScenario({
   expects: "violated",
   about,
   opening: {
-    at: 9_900_000,
+    at: 9900,
     question: "cache1 restarts empty under full load. Does it warm up again?",
     selects: "cache1",
   },
@@ -35,7 +35,7 @@ const lostNode = defineScenario({
   expects: "violated",
   about: ["other-caches-keep-their-keys"],
   opening: {
-    at: 9_900_000,
+    at: 9900,
     question: "cache1, one of 10 cache nodes, crashes. Do only its own keys move?",
     selects: "cache1",
   },
@@ -51,7 +51,7 @@ const stampede = defineScenario({
   summary: "Cache stampede: all clients request one uncached key, and single flight lets them share a query.",
   expects: "holds",
   about,
-  opening: { at: 9_900_000, question: "All users request one uncached key. How many queries reach db?", selects: "db" },
+  opening: { at: 9900, question: "All users request one uncached key. How many queries reach db?", selects: "db" },
   card: cards.stampede,
   script: { calls: [{ at: 10_000, client: 1, call: { _tag: "rush" } }], ...duration },
   storm: stormOptions,

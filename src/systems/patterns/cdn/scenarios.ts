@@ -44,7 +44,7 @@ const purgeRace = defineScenario({
   expects: "violated",
   about: ["purged-content-is-gone"],
   opening: {
-    at: 850_000,
+    at: 850,
     question: "edge4 is purged while it fetches a page. Is the old page gone?",
     selects: "edge4",
   },
@@ -73,7 +73,7 @@ const staleOrigin = defineScenario({
   expects: "violated",
   about: ["urls-are-immutable"],
   opening: {
-    at: 950_000,
+    at: 950,
     question: "origin2 gets a new logo later than origin1. Which logo does an edge cache?",
     selects: "origin2",
   },
@@ -94,7 +94,7 @@ const leakedPage = defineScenario({
   expects: "violated",
   about: ["personal-pages-stay-private"],
   opening: {
-    at: 950_000,
+    at: 950,
     question: "Ann and then Bob load /account through edge4. Whose page does Bob get?",
     selects: "edge4",
   },
@@ -119,7 +119,7 @@ const outage = defineScenario({
   expects: "violated",
   about: ["origin-is-not-overloaded"],
   opening: {
-    at: 4_900_000,
+    at: 4900,
     question: "The CDN will be unreachable for 2 s. Can origin1 and origin2 take over?",
     selects: "origin1",
   },
@@ -144,7 +144,7 @@ const coldEdge = defineScenario({
   summary: "Cold cache: users in Tokyo load an image from a cold edge, a warm edge and the origin.",
   about: ["origin-is-not-overloaded"],
   opening: {
-    at: 950_000,
+    at: 950,
     question: "edge4 in Tokyo has an empty cache. Does it speed up every request?",
     selects: "edge4",
   },
@@ -172,7 +172,7 @@ const fiftyImages = defineScenario({
   summary: "Round trips: a user in Tokyo loads 50 images without a CDN, serially and then over 6 connections.",
   about: ["origin-is-not-overloaded"],
   opening: {
-    at: 950_000,
+    at: 950,
     question: "c4 in Tokyo loads 50 images from the US, one by one. How long does it take?",
     selects: "c4",
   },

@@ -18,7 +18,7 @@ const chargedTwice = defineScenario({
   expects: "violated",
   about: ["charged-at-most-once"],
   opening: {
-    at: 2_900_000,
+    at: 2900,
     question: "c1 pays, and the response is late. How often is the card charged?",
     selects: "c1",
   },
@@ -46,7 +46,7 @@ const outbox = defineScenario({
   expects: "violated",
   about: ["row-and-event-agree"],
   opening: {
-    at: 850_000,
+    at: 850,
     question: "The shop loses messages to its queue. Is every saved order queued?",
     selects: "shop",
   },

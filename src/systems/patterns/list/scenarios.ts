@@ -18,7 +18,7 @@ const trimRace = defineScenario({
   expects: "violated",
   about: ["pushed-is-stored-or-queued"],
   opening: {
-    at: 4_900_000,
+    at: 4900,
     question: "A job reads a list, stores the events, and trims it. Is any lost?",
     selects: "list",
   },

@@ -25,7 +25,7 @@ const leaderAcks = defineScenario({
   summary: "Producer acknowledgements: with acks=1, a partitioned leader acknowledges entries that no follower has.",
   design: { acks: "leader" },
   about: ["acknowledged-writes-survive"],
-  opening: { at: 600_000, question: "The leader will lose contact with its followers. Are its acks safe?" },
+  opening: { at: 600, question: "The leader will lose contact with its followers. Are its acks safe?" },
   card: cards.leaderAcks,
 })
 
@@ -36,7 +36,7 @@ const isrOfOne = defineScenario({
   design: { "min-insync": "one" },
   about: ["acknowledged-writes-survive"],
   opening: {
-    at: 500_000,
+    at: 500,
     question: "With acks=all and 3 replicas, does an entry survive the loss of 1 disk?",
   },
   card: cards.isrOfOne,
@@ -48,7 +48,7 @@ const uncleanElection = defineScenario({
   summary: "Unclean leader election: an out-of-sync replica becomes the leader, and committed entries are truncated.",
   design: { election: "unclean" },
   about: ["acknowledged-writes-survive"],
-  opening: { at: 500_000, question: "Both in-sync replicas crash. Can the third replica take over?" },
+  opening: { at: 500, question: "Both in-sync replicas crash. Can the third replica take over?" },
   card: cards.uncleanElection,
 })
 
@@ -59,7 +59,7 @@ const watermarkTruncation = defineScenario({
   summary: "Leader epochs: a restarted follower truncates to its high watermark, and is then elected (KIP-101).",
   design: { truncate: "high-watermark" },
   about: ["acknowledged-writes-survive"],
-  opening: { at: 500_000, question: "A follower restarts while the leader is down. Does it keep what it had?" },
+  opening: { at: 500, question: "A follower restarts while the leader is down. Does it keep what it had?" },
   card: cards.watermarkTruncation,
 })
 
@@ -70,7 +70,7 @@ const earlyCommit = defineScenario({
   design: { offsets: "before-effect" },
   parameters: { clients: 1, partitions: 1, readers: 1, work: 150 },
   about: ["consumed-in-order"],
-  opening: { at: 400_000, question: "reader1 crashes during a batch. Is every entry processed?", selects: "reader1" },
+  opening: { at: 400, question: "reader1 crashes during a batch. Is every entry processed?", selects: "reader1" },
   card: cards.earlyCommit,
 })
 
@@ -81,7 +81,7 @@ const lateConsumer = defineScenario({
   design: { reset: "latest" },
   about: ["consumed-in-order"],
   opening: {
-    at: 300_000,
+    at: 300,
     question: "reader1 starts after the producer. Does it read every entry?",
     selects: "reader1",
   },
@@ -100,7 +100,7 @@ const rebalance = defineScenario({
   parameters: { work: 60 },
   expects: "violated",
   about: ["consumed-in-order"],
-  opening: { at: 900_000, question: "reader1 pauses and loses its partition. Can it still write?", selects: "reader1" },
+  opening: { at: 900, question: "reader1 pauses and loses its partition. Can it still write?", selects: "reader1" },
   card: cards.rebalance,
   script: {
     calls: [every(45, 60, (at, nth) => ({ at, client: 1, call: { _tag: "append", key: nth % 5 } }), 500)],

@@ -19,7 +19,7 @@ const backfillBehindTheCursor = defineScenario({
   expects: "violated",
   about: ["old-and-new-shape-agree"],
   opening: {
-    at: 3_000_000,
+    at: 3000,
     question: "Rows of store change during a backfill. Is the new column correct?",
     selects: "store",
   },
@@ -48,7 +48,7 @@ const notNull = defineScenario({
   expects: "violated",
   about: ["migration-does-not-block-writes"],
   opening: {
-    at: 3_900_000,
+    at: 3900,
     question: "store adds NOT NULL to a column that is filled. Does that block writes?",
     selects: "store",
   },
@@ -77,7 +77,7 @@ const sharedTable = defineScenario({
   expects: "violated",
   about: ["other-services-keep-working"],
   opening: {
-    at: 900_000,
+    at: 900,
     question: "store replaces a column. Can another team's service still read prices?",
     selects: "store",
   },

@@ -19,7 +19,7 @@ const missingIndex = defineScenario({
   expects: "violated",
   about: ["lookups-are-quick"],
   opening: {
-    at: 900_000,
+    at: 900,
     question: "db has a million rows and no index. How many pages does a lookup read?",
     selects: "db",
   },
@@ -39,7 +39,7 @@ const eightCounters = defineScenario({
   design: { action: "eight-counters" },
   expects: "violated",
   about: ["actions-write-few-pages"],
-  opening: { at: 90_000, question: "One user action updates 8 counters. How many pages does db write?", selects: "db" },
+  opening: { at: 90, question: "One user action updates 8 counters. How many pages does db write?", selects: "db" },
   card: cards.eightCounters,
   script: { calls: [repeated("act", 100, 20, 1), repeated("find", 200, 8, 2)], calmAt: 2500, until: 9000 },
   storm: stormOptions,

@@ -22,7 +22,7 @@ const slowQuery = defineScenario({
   expects: "violated",
   about: ["checkouts-meet-their-deadline", "static-pages-stay-fast"],
   opening: {
-    at: 1_900_000,
+    at: 1900,
     question: "db gets slower. Do static pages, which never query it, stay fast?",
     selects: "db",
   },
@@ -42,7 +42,7 @@ const tooManyConnections = defineScenario({
   parameters: { load: 63 },
   expects: "violated",
   about: ["connections-stay-within-the-pool", "recovers-after-faults"],
-  opening: { at: 4_900_000, question: "db pauses for 1 s. Does it catch up afterwards?", selects: "db" },
+  opening: { at: 4900, question: "db pauses for 1 s. Does it catch up afterwards?", selects: "db" },
   card: cards.tooManyConnections,
   script: { calls: [pages(12)], faults: "pause:db@5s+1s", calmAt: 6000, until: 40_000 },
 })
@@ -56,7 +56,7 @@ const leakedConnections = defineScenario({
   expects: "violated",
   about: ["connections-are-returned"],
   opening: {
-    at: 1_900_000,
+    at: 1900,
     question: "Responses from db will be lost. Does server get its connections back?",
     selects: "db",
   },
@@ -81,7 +81,7 @@ const retryStorm = defineScenario({
   parameters: { load: 70 },
   expects: "violated",
   about: ["recovers-after-faults"],
-  opening: { at: 9_900_000, question: "db will be slow for 10 s. Does the site recover afterwards?", selects: "db" },
+  opening: { at: 9900, question: "db will be slow for 10 s. Does the site recover afterwards?", selects: "db" },
   card: cards.retryStorm,
   script: { calls: [pages(40)], faults: "slow-cpu:db=3x@10s+10s", calmAt: 20_000, until: 60_000 },
 })
@@ -95,7 +95,7 @@ const heavyReport = defineScenario({
   expects: "violated",
   about: ["customers-never-wait-for-reports"],
   opening: {
-    at: 4_900_000,
+    at: 4900,
     question: "A big report runs on the shop's server. Can customers still buy?",
     selects: "server",
   },
@@ -119,7 +119,7 @@ const liveAnalytics = defineScenario({
   parameters: { load: 80, analytics: 80 },
   expects: "violated",
   about: ["recovers-after-faults"],
-  opening: { at: 100_000, question: "Live analytics raise db's load to 144 %. Do customers notice?", selects: "db" },
+  opening: { at: 100, question: "Live analytics raise db's load to 144 %. Do customers notice?", selects: "db" },
   card: cards.liveAnalytics,
   script: { calls: [pages(16)], calmAt: 8000, until: 32_000 },
 })
@@ -133,7 +133,7 @@ const biggerServer = defineScenario({
   parameters: { load: 80 },
   expects: "violated",
   about: ["recovers-after-faults"],
-  opening: { at: 100_000, question: "db has 4 cores. Can it serve the load?", selects: "db" },
+  opening: { at: 100, question: "db has 4 cores. Can it serve the load?", selects: "db" },
   card: cards.biggerServer,
   script: { calls: [pages(16)], calmAt: 8000, until: 32_000 },
 })
