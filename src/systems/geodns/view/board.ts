@@ -22,7 +22,7 @@ import {
 } from "#simulator/kit"
 import { Kind, MessageKind } from "#simulator/world"
 import { type DnsParameters, parametersOf } from "../config.ts"
-import { capacityOf } from "../extensions/admission-control.ts"
+import { serviceTimeOf } from "../extensions/admission-control.ts"
 import { Admission, StatusChanged, Visited } from "../facts.ts"
 import { cityOf } from "../geography.ts"
 import { type Answer, NameServerRpcs, ResolverRpcs, timedOut } from "../messages.ts"
@@ -148,7 +148,7 @@ export const board: BoardSpec = (watch) => {
     visits: merge(sentVisits, facts(Visited)),
     arrivals: facts(Admission).map(({ decision }, { node }) => ({ region: node, isRejected: decision === "rejected" })),
     loadWindow: 2 * parameters.pace,
-    serviceTime: (region) => capacityOf(region, parameters).serviceTime,
+    serviceTime: (region) => serviceTimeOf(region, parameters),
   })
 }
 
