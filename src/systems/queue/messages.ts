@@ -22,6 +22,9 @@ export const poisonBody = "poison"
 /** The body that a producer publishes. It differs for each operation, so that the invariants can detect a mix-up. */
 export const bodyOf = (op: string, isPoison: boolean): string => (isPoison ? poisonBody : `image ${op}`)
 
+/** The name of the consumer group with this index. */
+export const groupName = (index: number): string => `g${index + 1}`
+
 /** A message as a consumer receives it. Attempts are numbered from 1. */
 export const Delivery = Schema.Struct({ group: Schema.String, attempt: Schema.Int, message: Message })
 export type Delivery = typeof Delivery.Type

@@ -4,6 +4,7 @@
  * (Hohpe and Woolf 2003, "Publish-Subscribe Channel" and "Competing Consumers").
  */
 import { variant } from "#simulator/kit"
+import { groupName } from "../messages.ts"
 
 /** Assigns workers to consumer groups, and consumer groups to queues. */
 export class FanOut {
@@ -11,7 +12,7 @@ export class FanOut {
   readonly groups: readonly string[]
 
   constructor(groupCount: number) {
-    this.groups = Array.from({ length: groupCount }, (_, index) => `g${index + 1}`)
+    this.groups = Array.from({ length: groupCount }, (_, index) => groupName(index))
   }
 
   /** Workers are assigned to the groups round-robin. */
