@@ -81,8 +81,8 @@ const formatVerdict = (verdict: Verdict<unknown>, noun: string): readonly string
       ]
     case "too weak":
       return [
-        `✗ Too weak: your rule accepts a bad run of ${design}.`,
-        `Your rule is true for this bad ${noun}:`,
+        `✗ Too weak: your rule accepts a bad ${noun} of ${design}.`,
+        `Your rule is true for this ${noun}:`,
         ...formatEvidence(verdict.evidence, verdict.why),
       ]
     case "unknown":
@@ -94,7 +94,7 @@ const conclude = (tags: ReadonlySet<Verdict<unknown>["_tag"]>): readonly [line: 
   if (tags.has("too strong"))
     return ["Your rule is too strong. Once it accepts the correct design, the flawed ones are tried.", exitCodes.wrong]
   if (tags.has("too weak"))
-    return ["Your rule is too weak. It must also reject each run that has a ✗.", exitCodes.wrong]
+    return ["Your rule is too weak. It must also reject each example that has a ✗.", exitCodes.wrong]
   if (tags.has("unknown")) return ["The result is unknown. Try more runs with --runs.", exitCodes.unknown]
   return ["Your rule is right for these designs and runs. That is evidence, and not proof.", exitCodes.right]
 }

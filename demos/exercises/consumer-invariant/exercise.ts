@@ -4,10 +4,12 @@
  * A queue delivers deposits at least once: it repeats a message until it receives an acknowledgement. A consumer adds each deposit to
  * the balance of an account. The consumer can crash at any step, and the network can lose and reorder messages.
  *
- * You write no consumer. Write the rule that is true in every state of the correct consumer, and false in some state of each of these:
+ * You write no consumer. Write the rule that is true in every state of the correct consumer, and false in every bad state of these:
  * - a consumer that changes the balance and records the message's id in 2 separate writes;
  * - a consumer that remembers only the highest id;
  * - a consumer that acknowledges a message before it writes.
+ *
+ * The rule must be pure: it reads only its argument, and remembers nothing between calls.
  *
  * Check it in the folder `exercises`:
  *   npx tsx consumer-invariant/check.ts

@@ -7,10 +7,12 @@
  *
  * The correct design is Raft. Its primary needs the votes of a majority, and no node votes for a candidate whose log is behind its own.
  *
- * What may a client rely on? Write the rule that is true in every state of Raft, and false in some state of each of these designs:
+ * What may a client rely on? Write the rule that is true in every state of Raft, and false once one of these designs has done harm:
  * - ack=local: the primary acknowledges a write once it is on its own disk;
  * - ack=two: the primary acknowledges a write once 2 nodes have it, whatever the number of nodes;
  * - promote=latest: a node that loses contact with the primary promotes itself, without an election.
+ *
+ * The rule must be pure: it reads only its argument, and remembers nothing between calls.
  *
  * Check it in the folder `exercises`:
  *   npx tsx log-invariant/check.ts

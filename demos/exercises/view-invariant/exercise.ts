@@ -11,6 +11,8 @@
  * - a projector that stops polling after a timeout;
  * - a projector that waits for a full batch of 2 events.
  *
+ * The rule must be pure: it reads only its argument, and remembers nothing between calls.
+ *
  * Check it in the folder `exercises`:
  *   npx tsx view-invariant/check.ts
  */

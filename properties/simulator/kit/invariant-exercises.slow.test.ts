@@ -68,6 +68,9 @@ grades("consumer-invariant", consumer, [
 
 const startsWith = (one: readonly string[], other: readonly string[]) => other.every((write, nth) => one[nth] === write)
 
+const inMajority = (logs: Record<string, readonly string[]>, test: (log: readonly string[]) => boolean) =>
+  2 * Object.values(logs).filter(test).length > Object.keys(logs).length
+
 grades("log-invariant", log, [
   [
     "the primary has every acknowledged write",
@@ -82,7 +85,24 @@ grades("log-invariant", log, [
     "too strong",
     ({ logs }) => Object.values(logs).some((one, _, all) => all.every((other) => startsWith(one, other))),
   ],
+  [
+    "the primary has the writes in the order of their acknowledgements",
+    "too strong",
+    ({ logs, primary, acknowledged }) =>
+      primary === null || logs[primary]?.filter((write) => acknowledged.includes(write)).join() === acknowledged.join(),
+  ],
   ["wrong-no-duplicates.ts", "too weak"],
+  [
+    "a majority has the last acknowledged write",
+    "too weak",
+    ({ logs, acknowledged }) =>
+      acknowledged.slice(-1).every((write) => inMajority(logs, (each) => each.includes(write))),
+  ],
+  [
+    "a majority of the logs are long enough",
+    "too weak",
+    ({ logs, acknowledged }) => inMajority(logs, ({ length }) => length >= acknowledged.length),
+  ],
   [
     "2 of 3 nodes have every acknowledged write",
     "too weak",
@@ -111,6 +131,11 @@ grades("view-invariant", view, [
     "the view is current once after the faults",
     "too weak",
     ({ moments, faultsEnd }) => moments.some(({ time, log, view }) => time > faultsEnd && view === log),
+  ],
+  [
+    "the view ends with 90 % of the events",
+    "too weak",
+    ({ moments }) => moments.slice(-1).every(({ log, view }) => view >= 0.9 * log),
   ],
   ["the view catches up once", "too weak", ({ moments }) => moments.some(({ log, view }) => log > 0 && view === log)],
   [
@@ -141,6 +166,10 @@ describe("the command", () => {
     ["export const invariant = () => {}", /must return true or false, but it returns undefined for/],
     ["export const invariant = ({ balance }) => balance", /it returns 0 for/],
     ["export const invariant = async () => { throw 1 }", /returns a promise; remove async$/],
+    [
+      "let last = 0; export const invariant = ({ balance }) => last <= (last = balance)",
+      /must be pure, but it returns both/,
+    ],
     ["export const rule = () => true", /must export a function named invariant$/],
     ["export const invariant = (", /rule.mjs does not load: /],
   ])("refuses `%s` in one line", async (source, line) => {
