@@ -22,6 +22,16 @@ export const entry = (lsn: number, value: string, more: Partial<LogEntry> = {}):
   ...more,
 })
 
+/** A proxy that overrides some members of an object. */
+export const override = <A extends object>(value: A, changes: Partial<A>): A =>
+  new Proxy(value, {
+    get: (target, name) => {
+      if (Reflect.has(changes, name)) return Reflect.get(changes, name)
+      const member = Reflect.get(target, name, target)
+      return typeof member === "function" ? member.bind(target) : member
+    },
+  })
+
 export type Wrap = (fs: FileSystem.FileSystem) => FileSystem.FileSystem
 
 /** A disk and a process that uses it. After `fuse` disk operations, the process crashes mid-operation. */

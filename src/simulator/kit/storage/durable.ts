@@ -23,8 +23,8 @@ export interface Durable<A> {
 const setOptions = Is.struct({ sync: Is.boolean })
 
 /**
- * Stores one value at `path`. It is a copy of `initial` until the first write. Disk errors are retried forever, and a value that
- * does not match the Schema is a defect.
+ * Stores one value at `path`. It is a copy of `initial` until the first write. A write to a full disk is retried forever.
+ * A failed sync is a defect, and so is a value that does not match the Schema.
  *
  * @example
  * const epoch = yield* Storage.durable("/epoch", Schema.Int, 0)

@@ -29,7 +29,7 @@ export interface Journal<A> {
 
 /**
  * Opens and recovers a journal of plain data in `directory`. Writes must not overlap. Disk errors, including a
- * full disk, are retried forever. `journal`, `durable` and `table` add a Schema, a lock and a view of the state to it.
+ * full disk, are retried forever, but a failed sync is a defect. `journal`, `durable` and `table` add a Schema, a lock and a view of the state to it.
  */
 export const openJournal = <A>(
   directory: string,
@@ -51,8 +51,8 @@ const store = (wal: Wal, records: readonly unknown[]): Effect.Effect<void> =>
   })
 
 /**
- * A log of typed entries at `path`, which grows and shrinks at its end. Disk errors are retried forever, and an entry that does not match the
- * Schema is a defect.
+ * A log of typed entries at `path`, which grows and shrinks at its end. A write to a full disk is retried forever.
+ * A failed sync is a defect, and so is an entry that does not match the Schema.
  *
  * @example
  * const log = yield* Storage.journal("/log", Schema.Int)

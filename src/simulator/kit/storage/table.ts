@@ -24,8 +24,8 @@ export interface Table<Key extends string | number, Row> {
 }
 
 /**
- * A durable key-value table at `path`. The optional key Schema only narrows the key type. Disk errors are retried
- * forever, and a row that does not match the Schema is a defect.
+ * A durable key-value table at `path`. The optional key Schema only narrows the key type. A write to a full disk is retried
+ * forever. A failed sync is a defect, and so is a row that does not match the Schema.
  *
  * @example
  * const accounts = yield* Storage.table("/accounts", Schema.Int)
