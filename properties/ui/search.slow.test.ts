@@ -56,6 +56,25 @@ describe("the playback of a search", () => {
     expect(playback.moment).toMatchObject({ phase: "holds", runs: 20_000, exercised: { linearizable: 10_000 } })
   })
 
+  it("counts the seconds for which it waits for the first run, for a later run and for a step of shrinking", () => {
+    const playback = start()
+    const screenAfter = (millis: number) => {
+      playback.frame(millis)
+      return searchFrameOf(playback, 80, 24).toString()
+    }
+    for (const progress of [
+      () => playback.addRun(finished(0)),
+      () => playback.addRun(finished(1, "violated", inputOf("crash:server@1s", 4))),
+      () => playback.addStep({ input: inputOf("crash:server@1s", 3), because: "", violatedAt: 2e6 }),
+      () => playback.end("violated"),
+    ]) {
+      expect(screenAfter((playback.moment?.millis ?? 0) + 1500)).toContain("working 1 s")
+      expect(screenAfter(1000)).toContain("working 2 s")
+      progress()
+      expect(screenAfter(0)).not.toContain("working")
+    }
+  })
+
   it("can be skipped, stepped, paused and replayed, and enter opens only the final counterexample", () => {
     const playback = start()
     playback.addRun(finished(0))
