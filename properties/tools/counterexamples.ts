@@ -28,6 +28,7 @@ import { type Counterexamples, type Design, parseDesign, type System, spellDesig
 import { type Input, openToken, type RunResult, resolveSetup, run, type Scenario, tokenOfRun } from "#simulator/run"
 import { folderOf, scenarios } from "#systems"
 import { parseArguments } from "./arguments.ts"
+import { withProgress } from "./progress.ts"
 
 /** The number of candidates that shrinking may try for one token. */
 const maxCandidates = 60
@@ -157,7 +158,8 @@ const update = async (name: string): Promise<void> => {
       else collection.add(executeBatchRun(storm, decoded.success))
     }
     const others = flags.add === undefined ? matrixRowsOf(system).slice(1) : []
-    for (const design of flags.design?.map(parseDesign) ?? others.map((each) => each.design))
+    const designs = flags.design?.map(parseDesign) ?? others.map((each) => each.design)
+    for (const design of withProgress(name, designs, spellDesign))
       collection.search(design, Number(flags.seed), Number(flags.runs))
     collection.save(file)
   })

@@ -13,6 +13,7 @@ import { inputOfRun, withBatchDesign } from "#search"
 import { inBatch } from "#simulator/kernel"
 import { type Input, type RunResult, run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
+import { withProgress } from "./progress.ts"
 
 export const fingerprintFile = new URL("../systems/scenarios/fingerprints.tsv", import.meta.url)
 
@@ -71,7 +72,8 @@ if (process.argv[1] === import.meta.filename) {
           ...(isStorm(scenario) ? designFingerprints(scenario) : []),
         ]
       : recorded.filter((line) => line.split(/\s/)[0] === scenario.name)
-  const lines = inBatch(() => selected.flatMap(linesOf))
+  const inTurn = isPrinted ? selected : withProgress("fingerprints", selected, ({ name }) => name)
+  const lines = inBatch(() => Array.from(inTurn, linesOf).flat())
   const text = `${lines.join("\n")}\n`
   if (isPrinted) process.stdout.write(text)
   else writeFileSync(fingerprintFile, text)

@@ -5,8 +5,10 @@
 import { writeFileSync } from "node:fs"
 import { findViolatingRun, seedsInTests, shrinkCases } from "../search/shrink/cases.ts"
 import { firstViolations } from "../search/shrink/first-violations.ts"
+import { withProgress } from "./progress.ts"
 
-const rows = shrinkCases.map((value) => {
+const cases = withProgress("first-violations", shrinkCases, ({ name }) => name)
+const rows = Array.from(cases, (value) => {
   const seeds = Math.max(Number(process.argv[2] ?? 0), seedsInTests[value.name] ?? 0)
   const runs = Array.from({ length: seeds }, (_, nth) =>
     findViolatingRun(value, nth + 1, firstViolations[value.name]?.[nth] ?? 1),
