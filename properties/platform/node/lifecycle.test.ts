@@ -81,6 +81,22 @@ describe("a node is ready", () => {
   ])("or the search says why not: %#", async (nodes, line) => {
     await expect(readyMillis(scenarioWith(nodes))).rejects.toThrow(line)
   })
+
+  it.each([0, 50, 400, 3000])(
+    "or its error is named after 3 starts, if it exits after %i ms without a connection",
+    async (millis) => {
+      let starts = 0
+      const app = async () => {
+        starts++
+        if (millis > 0) await sleep(millis)
+        console.error("PORT is not set")
+        process.exit(1)
+      }
+      await expect(readyMillis(scenarioWith({ db, app }))).rejects.toThrow(/app is not ready .*PORT is not set/)
+      // Each of the 3 trials has its own seed.
+      expect(starts).toBe(9)
+    },
+  )
 })
 
 describe("generated runs", () => {
