@@ -8,6 +8,11 @@ import { seed } from "./thorough/scale.ts"
 // Each file starts with 100 runs for each property, also after a specification has changed that. `holds` would otherwise make up to 1,000.
 fc.configureGlobal({ ...fc.readConfigureGlobal(), seed, numRuns: 100 })
 
+// Many tests expect `holds` to fail, and it announces each violation past the console. An unexpected one still gets its report.
+const announcement = /^snowglobe: \S+ (violates \S+\.\n|is being shrunk)/
+const { write } = Object.getPrototypeOf(process.stderr)
+process.stderr.write = (...args: unknown[]) => announcement.test(String(args[0])) || write.apply(process.stderr, args)
+
 const stat = "/proc/self/stat"
 const hasStat = existsSync(stat)
 

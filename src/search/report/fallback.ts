@@ -21,6 +21,9 @@ interface BareVerdict extends Pick<Report, "scenario" | "invariant" | "because" 
 
 export type ReportOrVerdict = Report | BareVerdict
 
+/** The events that a report may spend on reruns, weighted by `eventCostOf`. Most reports need a small part of that. */
+export const reportEvents = 1_500_000
+
 /** Builds the report of a finding, or else its bare verdict. The commands in either get `--load` flags for the files in `load`. */
 export const reportOrVerdictOf = (
   finding: Finding,

@@ -40,13 +40,14 @@ export const assertInChild = async (
   if (local !== undefined) throw new Error(`${name}: under Jest, an option cannot be a function; remove ${local}`)
   const child = fileURLToPath(new URL("../../cli/assert.js", import.meta.url))
   const input = serialize({ assertion, file, name, options } satisfies AssertionRequest)
-  const { status, signal, stdout, stderr, output } = spawnSync(process.execPath, [child], {
+  const { status, signal, stdout, output } = spawnSync(process.execPath, [child], {
     input,
-    stdio: ["pipe", "pipe", "pipe", "pipe"],
+    // The child prints a violation to standard error before it shrinks the run.
+    stdio: ["pipe", "pipe", "inherit", "pipe"],
     encoding: "utf8",
     maxBuffer: 2 ** 30,
   })
-  const [printed, result] = [`${stdout}${stderr}`.trimEnd(), output[3]]
+  const [printed, result] = [stdout.trimEnd(), output[3]]
   if (printed !== "") console.warn(printed)
   if (!result) throw new Error(`${name}: the child process ended without a result (${signal ?? `exit code ${status}`})`)
   const { failure } = JSON.parse(result) as { readonly failure?: string }

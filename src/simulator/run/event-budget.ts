@@ -2,6 +2,18 @@
  * A budget for the extra runs of a report, which omits what exceeds it. It counts simulated events, so a report is the same on every
  * machine, unless the caller also sets a deadline.
  */
+import { realServersOf } from "./resolve.ts"
+import type { Scenario } from "./scenario/scenario.ts"
+
+/**
+ * The cost of one event of a scenario, relative to an event of an Effect node. Every budget for optional work is in that unit.
+ * The costs are fixed and not measured, so that a seed gives the same counterexample and the same report on every machine.
+ */
+export const eventCostOf = (scenario: Scenario): number => {
+  if (realServersOf(scenario).length > 0) return 50
+  return scenario.system.needsPromises ? 25 : 1
+}
+
 class OverBudget extends Error {}
 
 let remaining = Number.POSITIVE_INFINITY
@@ -11,8 +23,8 @@ export const hasBudget = (): boolean => remaining !== Number.POSITIVE_INFINITY
 
 export const isOverBudget = (): boolean => remaining < 0 || isLate()
 
-export const spendEvents = (events: number): void => {
-  if (hasBudget()) remaining -= events
+export const spendEvents = (scenario: Scenario, events: number): void => {
+  if (hasBudget()) remaining -= events * eventCostOf(scenario)
 }
 
 /** Throws if the budget is used up. `ifBudgetAllows` catches that error. */
@@ -20,7 +32,7 @@ export const checkBudget = (): void => {
   if (isOverBudget()) throw new OverBudget()
 }
 
-/** Calls a function, and limits the runs inside it to about this many events in all. They also end once `deadline` returns true. */
+/** Calls a function, and limits the runs inside it to about this many events of Effect nodes. They also end once `deadline` returns true. */
 export const withinEvents = <A>(events: number, work: () => A, deadline = isLate): A => {
   const before = { remaining, isLate }
   remaining = events
