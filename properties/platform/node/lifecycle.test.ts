@@ -7,7 +7,17 @@ import { describe, expect, it } from "vitest"
 import { executeBatchRun, targetedRun } from "#search"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { always } from "#simulator/kit"
-import { firstViolated, type Input, observingInputs, run, type Scenario, withFaults } from "#simulator/run"
+import {
+  eventCostOf,
+  firstViolated,
+  type Input,
+  ifBudgetAllows,
+  observingInputs,
+  run,
+  type Scenario,
+  withFaults,
+  withinEvents,
+} from "#simulator/run"
 import { sleep } from "../network/simulate.ts"
 import { db, echo, open, polling, query, readyMillis, type Spec, scenarioWith, sleeping } from "./lifecycle.fixtures.ts"
 
@@ -98,6 +108,16 @@ describe("a node is ready", () => {
     },
   )
 })
+
+it("a budget charges the events of a Node program at their cost", () =>
+  outsidePromises(() => {
+    const scenario = scenarioWith({ app: db })
+    const once = () => run(scenario, scenario.script(1))
+    const thriceWithin = (events: number) => withinEvents(events, () => ifBudgetAllows(() => [once(), once(), once()]))
+    const { events } = once()
+    expect(thriceWithin(4 * events)).toBeUndefined()
+    expect(thriceWithin(4 * events * eventCostOf(scenario))).toHaveLength(3)
+  }))
 
 describe("generated runs", () => {
   it.each([300, 20_000])("hold a response for longer than a timeout of %i ms, and then call again", async (timeout) => {

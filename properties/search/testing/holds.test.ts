@@ -8,7 +8,7 @@ import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { holds } from "#search/testing"
 import { always, client, defineSystem, serve, successes } from "#simulator/kit"
-import { decodeToken, defineScenario, encodeToken, type Input, run, tokenOfRun, versions } from "#simulator/run"
+import { decodeToken, defineScenario, encodeToken, type Input, Run, run, tokenOfRun, versions } from "#simulator/run"
 import { oneNode } from "../../../demos/register.ts"
 import { guest } from "../../support/fixtures/guest.ts"
 import { register, rejection, written } from "./holds.fixtures.ts"
@@ -20,6 +20,24 @@ describe("holds", () => {
     expect(message).toContain("npx snowglobe replay sg1.")
     await expect(holds(register, { shrink: "10s" as never })).rejects.toThrow(/^shrink: "10s" is not a duration; pass/)
   })
+
+  it.each([{}, { every: "crash" } as const])(
+    "prints the violation and its replay before it shrinks, with %j",
+    async (options) => {
+      const steps: string[] = []
+      using _ = vi.spyOn(process.stderr, "write").mockImplementation((line) => steps.push(String(line)) > 0)
+      const { result } = Run.prototype
+      using __ = vi.spyOn(Run.prototype, "result").mockImplementation(function (this: Run) {
+        steps.push("run")
+        return result.call(this)
+      })
+      await rejection({ seed: 1, design: written, ...options })
+      const [verdict, , replay, ...later] = steps.slice(steps.findIndex((step) => step !== "run"))
+      expect(verdict).toBe("snowglobe: register/storm violates linearizable.\n")
+      expect(replay).toMatch(/To see the run now: npx snowglobe .* --load /)
+      expect(later.length).toBeGreaterThan(10)
+    },
+  )
 
   it("returns a promise, also when the options are wrong", async () => {
     await expect(holds(register, { design: { write: "nowhere" } })).rejects.toThrow(/nowhere/)

@@ -7,12 +7,11 @@ import type { Scenario } from "./scenario/scenario.ts"
 
 /**
  * The cost of one event of a scenario, relative to an event of an Effect node. Every budget for optional work is in that unit.
- * The costs are fixed and not measured, so that a seed gives the same counterexample and the same report on every machine.
+ * An event of a plain Node program or a real server takes about 1 ms. The costs are fixed and not measured, so that a seed gives the same
+ * counterexample and the same report on every machine.
  */
-export const eventCostOf = (scenario: Scenario): number => {
-  if (realServersOf(scenario).length > 0) return 50
-  return scenario.system.needsPromises ? 25 : 1
-}
+export const eventCostOf = (scenario: Scenario): number =>
+  scenario.system.needsPromises || realServersOf(scenario).length > 0 ? 50 : 1
 
 class OverBudget extends Error {}
 
