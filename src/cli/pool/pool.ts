@@ -11,6 +11,7 @@ import * as Effect from "effect/Effect"
 import {
   lostRun,
   type MatrixRowResult,
+  recoversLater,
   runOfBatch,
   type ShakeResult,
   type ShrinkStep,
@@ -20,6 +21,7 @@ import {
   toShrink,
   type ViolationFinding,
   type ViolationFound,
+  violatingInput,
 } from "#search"
 import type { Input, Scenario } from "#simulator/run"
 import { clamp } from "#simulator/util"
@@ -312,8 +314,11 @@ class ShakeScheduler implements Scheduler {
   #partlyShrunk({ run, invariant, reason }: Pick<ViolationFound, "run" | "invariant" | "reason">): ViolationFound {
     const { input, how } = runOfBatch(this.#scenario, this.#options.batch, run)
     const [, ...steps] = this.#accepted.get(run) ?? []
-    const shrunk = { input: steps.at(-1) ?? input, shrinks: steps.length, tried: this.#shrinks, isCutShort: true }
-    return { invariant, reason, run, drawnFrom: input, how, ...shrunk }
+    const found = { invariant, reason, run, drawnFrom: input, how, tried: this.#shrinks, isCutShort: true }
+    const smallest = steps.at(-1)
+    if (smallest === undefined || recoversLater(this.#scenario, smallest, invariant))
+      return { ...found, input: violatingInput(this.#scenario, input, invariant), shrinks: 0 }
+    return { ...found, input: smallest, shrinks: steps.length }
   }
 
   #reportProgress(): void {
