@@ -13,7 +13,7 @@ import {
   spansOf,
   type ViewContext,
 } from "#simulator/run"
-import { majorityOf, timing } from "../config.ts"
+import { timing } from "../config.ts"
 import { driftMargin } from "../extensions/lease.ts"
 import {
   Appended,
@@ -29,6 +29,7 @@ import {
 } from "../facts.ts"
 import { logChanges, ObservedLogs } from "../invariants/observed-logs.ts"
 import { AppendEntries, Calls, isReply, isRequest, isRequestVote } from "../messages.ts"
+import { majorityOf } from "../raft.ts"
 
 // Roles and logs
 

@@ -1,9 +1,10 @@
 /** The cards of the scenarios about membership change. */
 import { facts, faults } from "#simulator/kit"
 import { type CardSpec, lanes, logs, mark, prose, type Recording, spansOf } from "#simulator/run"
-import { majorityOf, membersIn } from "../config.ts"
+import { membersIn } from "../config.ts"
 import { Appended, Elected, type EntryId, Truncated } from "../facts.ts"
 import { AllCalls, Calls } from "../messages.ts"
+import { majorityOf } from "../raft.ts"
 import { entry, logsAt, replicasOf, roleLanes } from "./basics.ts"
 
 /** Formats members by their numbers, as "{1,2,4}". */

@@ -5,6 +5,7 @@ import {
   available,
   calls,
   type EventOrigin,
+  type Explanation,
   facts,
   monotonicReads,
   plural,
@@ -60,6 +61,16 @@ const explanations: SessionGuaranteeOptions<readonly [epoch: number, lsn: number
 export const readsOwnWrites = readYourWrites(accesses, explanations)
 export const readsAreMonotonic = monotonicReads(accesses, explanations)
 
+/** A response that reports the log position of a write. `what` describes the response. */
+interface Placement {
+  readonly version: LogPosition
+  readonly what: string
+  readonly at?: EventOrigin
+}
+
+/** The result of a read. */
+type Seen = LogPosition & { readonly value: string | null }
+
 /** A write. Its value is the id of its call, so values are unique. */
 interface Write {
   readonly id: string
@@ -67,7 +78,7 @@ interface Write {
   readonly called?: EventOrigin
   rejected?: EventOrigin
   /** The first response that reported the log position of this write. */
-  placed?: { readonly version: LogPosition; readonly what: string; readonly at?: EventOrigin }
+  placed?: Placement
 }
 
 /** The writes, by id and by log position. Of an old one, only its id, key and position are kept, and no trace entries. */
@@ -114,64 +125,76 @@ export const readsReturnWrittenValues = always(
   "A read returns a value that was written to its key and not rejected, with the log position of that write.",
   ({ on, check }) => {
     const writes = new Writes()
-
-    const place = (write: Write, version: LogPosition, what: string, at: EventOrigin): void => {
-      write.placed ??= { version, what, at }
-      const other = writes.at(version.lsn) ?? writes.claim(version.lsn, write)
-      const earlier = other.placed ?? write.placed
-      const { epoch, lsn } = earlier.version
-      check(other.id === write.id && epoch === version.epoch && lsn === version.lsn, () => ({
-        because: `${earlier.what}, but then ${what}`,
-        reason: other.id === write.id ? "one write has two positions" : "two writes have one position",
-        steps: [
-          [earlier.at, earlier.what],
-          [at, what],
-        ],
-      }))
-    }
-
     on(
       calls(Calls, "write", "read-own-write", "compare-and-set"),
       ({ id, call: { key } }, called) => void writes.byId.set(id, { id, key, called }),
     )
-    on(returns(Calls), ({ id, call, outcome }, at) => {
-      const own = call._tag === "read" ? undefined : writes.withId(id)
-      const key = keyName(call.key)
-      const isMismatch = call._tag === "compare-and-set" && outcome._tag === "ok" && outcome.value.wrote === undefined
-      if (own !== undefined && (outcome._tag === "refused" || isMismatch)) {
-        own.rejected = at
-        const { placed } = own
-        if (placed) check(false, () => `${placed.what}, but then the write is rejected`, placed.at ?? at)
-      }
-      if (outcome._tag !== "ok") return
-      const { wrote, saw } = outcome.value
-      if (own !== undefined && !isMismatch) {
-        const what = `${at.node} writes ${key} = ${id}`
-        if (wrote === undefined) check(false, () => `${what}, and the acknowledgement has no log position`)
-        else place(own, wrote, `${what} as ${formatEntry(wrote)}`, at)
-      }
-      if (saw === undefined) {
-        // A write stays acknowledged if the read that follows it times out.
-        const hasTimedOut = own !== undefined && at.time - (own.called?.time ?? 0) >= timing.readDeadline - 1
-        if (call._tag === "read" || isMismatch || (call._tag === "read-own-write" && !hasTimedOut))
-          check(false, () => `${at.node} reads ${key}, and the response has no value`)
-        return
-      }
-      const what = `${at.node} reads ${key} = ${saw.value === "" ? '""' : saw.value} from ${formatEntry(saw)}`
+
+    // 1. All responses agree on the position of a write, and on the write at a position.
+    const checkPosition = (write: Write, reported: Placement): void => {
+      const { epoch, lsn } = reported.version
+      write.placed ??= reported
+      const other = writes.at(lsn) ?? writes.claim(lsn, write)
+      const [earlier, isSameWrite] = [other.placed ?? write.placed, other.id === write.id]
+      const agrees = isSameWrite && earlier.version.epoch === epoch && earlier.version.lsn === lsn
+      check(agrees, () => explainConflict(earlier, reported, isSameWrite))
+    }
+
+    // 2. An acknowledged write has a position.
+    const checkAcknowledgement = (write: Write, version: LogPosition | undefined, at: EventOrigin): void => {
+      const what = `${at.node} writes ${keyName(write.key)} = ${write.id}`
+      if (version === undefined) check(false, () => `${what}, and the acknowledgement has no log position`)
+      else checkPosition(write, { version, what: `${what} as ${formatEntry(version)}`, at })
+    }
+
+    // 3. A rejected write has none.
+    const checkRejection = (write: Write, at: EventOrigin): void => {
+      write.rejected = at
+      const { placed } = write
+      if (placed) check(false, () => `${placed.what}, but then the write is rejected`, placed.at ?? at)
+    }
+
+    // 4. A read returns the initial null, or a write of its key that was not rejected.
+    const checkRead = (key: Write["key"], saw: Seen | undefined, at: EventOrigin) => {
+      if (saw === undefined)
+        return check(false, () => `${at.node} reads ${keyName(key)}, and the response has no value`)
+      const what = `${at.node} reads ${keyName(key)} = ${saw.value === "" ? '""' : saw.value} from ${formatEntry(saw)}`
       if (saw.value === null) return check(saw.lsn === 0, () => `${what}, but no client writes null`)
       const write = writes.withId(saw.value, saw.lsn)
       if (write === undefined) return check(false, () => `${what}, but no client wrote that value`)
-      if (write.key === call.key && write.rejected === undefined) return place(write, saw, what, at)
-      const steps: ViolationStep[] = [
-        [write.called, `${write.called?.node} writes ${keyName(write.key)} = ${saw.value}`],
-        [write.rejected, "the write is rejected"],
-        [at, what],
-      ]
-      const why = write.rejected ? "that write was rejected" : `that value was written to ${keyName(write.key)}`
-      check(false, () => ({ because: `${what}, but ${why}`, steps }))
+      if (write.key !== key || write.rejected !== undefined) return check(false, () => explainRead(write, what, at))
+      checkPosition(write, { version: saw, what, at })
+    }
+
+    on(returns(Calls), ({ id, call, outcome }, at) => {
+      const own = call._tag === "read" ? undefined : writes.withId(id)
+      const isMismatch = call._tag === "compare-and-set" && outcome._tag === "ok" && outcome.value.wrote === undefined
+      if (own !== undefined && (outcome._tag === "refused" || isMismatch)) checkRejection(own, at)
+      if (outcome._tag !== "ok") return
+      const { wrote, saw } = outcome.value
+      if (own !== undefined && !isMismatch) checkAcknowledgement(own, wrote, at)
+      // A write stays acknowledged if the read that follows it times out.
+      const hasTimedOut = own !== undefined && at.time - (own.called?.time ?? 0) >= timing.readDeadline - 1
+      const mustRead = call._tag === "read" || isMismatch || (call._tag === "read-own-write" && !hasTimedOut)
+      if (mustRead || saw !== undefined) checkRead(call.key, saw, at)
     })
   },
 )
+
+const explainConflict = (earlier: Placement, later: Placement, isSameWrite: boolean): Explanation => ({
+  because: `${earlier.what}, but then ${later.what}`,
+  reason: isSameWrite ? "one write has two positions" : "two writes have one position",
+  steps: [earlier, later].map(({ at, what }) => [at, what]),
+})
+
+const explainRead = ({ id, key, called, rejected }: Write, what: string, at: EventOrigin): Explanation => ({
+  because: `${what}, but ${rejected ? "that write was rejected" : `that value was written to ${keyName(key)}`}`,
+  steps: [
+    [called, `${called?.node} writes ${keyName(key)} = ${id}`],
+    [rejected, "the write is rejected"],
+    [at, what],
+  ],
+})
 
 export const availableUnlessSlow = available(
   "Every read and write succeeds while its client reaches the primary of a healthy majority, unless nodes are set to apply entries slowly.",

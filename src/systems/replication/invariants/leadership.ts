@@ -1,6 +1,16 @@
 /** The invariants of leadership: only one majority can elect a primary, which keeps its role exactly while it has one. */
 
-import { always, deliveries, type EventOrigin, exits, facts, faults, sends } from "#simulator/kit"
+import {
+  always,
+  deliveries,
+  type EventOrigin,
+  type Explanation,
+  exits,
+  facts,
+  faults,
+  sends,
+  type Watch,
+} from "#simulator/kit"
 import { faultShape } from "#simulator/world"
 import { maxDrift, membersIn, parameters as ranges, timing } from "../config.ts"
 import { Appended, Elected, Followed } from "../facts.ts"
@@ -52,15 +62,6 @@ export const majoritiesOverlap = always(
   },
 )
 
-interface Primary {
-  readonly elected: EventOrigin
-  readonly epoch: number
-  /** For each node, the latest period in which no gap between the primary's messages was as long as an election timeout. */
-  readonly contacts: Map<string, { since: number; last: number }>
-  /** The first election that began although too many nodes were in contact with the primary. */
-  disruption?: { readonly at: EventOrigin; readonly epoch: number; readonly inContact: readonly string[] }
-}
-
 /**
  * An election begins with the first pre-vote request for it, or else with the first message of its epoch. It is needless
  * if so many other nodes have been in contact with the primary since then that the rest are no majority.
@@ -68,74 +69,121 @@ interface Primary {
 export const healthyPrimaryStays = always(
   "A node deposes a primary only if a majority has lost contact with that primary.",
   ({ on, check, parameters: { nodes = 1, election = ranges.election.default } }) => {
-    const quorumOf = observeQuorums(on, nodes)
-    /** The shortest election timeout on the fastest clock. */
-    const timeout = election / (1 + maxDrift)
-    /** The pre-vote of each node: the epoch that it is for, when it was first requested, and who can grant it. */
-    const polls = new Map<string, { readonly epoch: number; readonly since: number; readonly quorum: Quorum }>()
-    let primary: Primary | undefined
-    let latestEpoch = 0
+    // This is the shortest election timeout on the fastest clock.
+    const contacts = new Contacts(on, observeQuorums(on, nodes), election / (1 + maxDrift))
 
-    const noteContact = ({ node, time }: EventOrigin): void => {
-      const contact = primary?.contacts.get(node)
-      if (contact === undefined) return
-      if (time - contact.last >= timeout) contact.since = time
-      contact.last = time
-    }
-    /** The nodes that make a candidate's election needless, if there are enough of them. */
-    const objectors = ({ node, time }: EventOrigin, epoch: number): readonly string[] | undefined => {
-      const poll = polls.get(node)
-      const { since, quorum } = poll?.epoch === epoch ? poll : { since: time, quorum: quorumOf(node) }
-      const steady = [...(primary?.contacts ?? [])].filter(
-        ([other, contact]) => other !== node && contact.since <= since && time - contact.last < timeout,
-      )
-      const members = quorum.among(steady.map(([other]) => other))
-      return quorum.size - members.length < quorum.majority ? members : undefined
-    }
-
-    on(facts(Elected), ({ epoch }, at) => {
-      if (epoch < latestEpoch) return
-      primary = { elected: at, epoch, contacts: new Map([[at.node, { since: at.time, last: at.time }]]) }
-    })
-    on(facts(Followed), ({ epoch }, { node, time }) => {
-      if (epoch === primary?.epoch) primary.contacts.set(node, { since: time, last: time })
-    })
-    on(exits, (_, { node }) => void primary?.contacts.delete(node))
+    // 1. A node that enters a new epoch ends the primary's claim, unless its election is needless.
     on(sends, ({ message }, at) => {
       const epoch = epochOf(message)
-      if (epoch > latestEpoch) {
-        latestEpoch = epoch
-        const inContact = objectors(at, epoch)
+      if (epoch > contacts.latestEpoch) {
+        const [{ primary }, inContact] = [contacts, contacts.objectorsTo(at, epoch)]
         if (primary !== undefined && inContact !== undefined) primary.disruption ??= { at, epoch, inContact }
-        else primary = undefined
+        else contacts.primary = undefined
       }
-      if (!isPeerMessage(message)) return
-      if (message._tag === "AppendEntries" && message.heartbeat && epoch === primary?.epoch) noteContact(at)
-      if (message._tag !== "PreVote") return
-      const poll = polls.get(at.node)
-      const since = poll?.epoch === epoch + 1 ? poll.since : at.time
-      polls.set(at.node, { epoch: epoch + 1, since, quorum: quorumOf(at.node) })
+      contacts.onSend(message, epoch, at)
       // A pre-vote that must fail exercises the invariant.
-      if (objectors(at, epoch + 1) !== undefined) check(true)
+      const isPreVote = isPeerMessage(message) && message._tag === "PreVote"
+      if (isPreVote && contacts.objectorsTo(at, epoch + 1) !== undefined) check(true)
     })
+
+    // 2. After a needless election has begun, no later epoch may reach the primary.
     on(deliveries, ({ from, message }, at) => {
+      const { primary } = contacts
       if (primary === undefined || !isPeerMessage(message)) return
       const { elected, epoch, disruption } = primary
-      if (message._tag === "AppendEntries" && message.epoch === epoch) noteContact(at)
+      if (message._tag === "AppendEntries" && message.epoch === epoch) contacts.renew(at)
       if (at.node !== elected.node || epochOf(message) <= epoch || disruption === undefined) return
-      const [candidate, inContact] = [disruption.at.node, formatNames(disruption.inContact.toSorted())]
-      check(false, () => ({
-        because: `${candidate} deposed ${at.node}, the primary of epoch ${epoch}, although ${inContact} were in contact`,
-        reason: "",
-        steps: [
-          [elected, `${at.node} becomes primary of epoch ${epoch}`],
-          [disruption.at, `${candidate} enters epoch ${disruption.epoch}, while ${inContact} are in contact`],
-          [at, `${at.node} receives epoch ${epochOf(message)} from ${from}, and must step down`],
-        ],
-      }))
+      check(false, () => explainDisruption(primary, disruption, from, epochOf(message), at))
     })
   },
 )
+
+/** An election that began although too many nodes were in contact with the primary. */
+interface Disruption {
+  readonly at: EventOrigin
+  readonly epoch: number
+  readonly inContact: readonly string[]
+}
+
+interface Primary {
+  readonly elected: EventOrigin
+  readonly epoch: number
+  /** For each node, the latest period in which no gap between the primary's messages was as long as an election timeout. */
+  readonly contacts: Map<string, { since: number; last: number }>
+  /** The first disruption. */
+  disruption?: Disruption
+}
+
+/** Which nodes are in contact with the latest primary, and since when each candidate has tried to replace it. */
+class Contacts {
+  primary: Primary | undefined = undefined
+  /** The highest epoch in any message so far. */
+  latestEpoch = 0
+  /** The pre-vote of each node: the epoch that it is for, when it was first requested, and who can grant it. */
+  readonly #polls = new Map<string, { readonly epoch: number; readonly since: number; readonly quorum: Quorum }>()
+  readonly #quorumOf: (node: string) => Quorum
+  readonly #timeout: number
+
+  constructor(on: Watch["on"], quorumOf: (node: string) => Quorum, timeout: number) {
+    this.#quorumOf = quorumOf
+    this.#timeout = timeout
+    on(facts(Elected), ({ epoch }, at) => {
+      if (epoch < this.latestEpoch) return
+      this.primary = { elected: at, epoch, contacts: new Map([[at.node, { since: at.time, last: at.time }]]) }
+    })
+    on(facts(Followed), ({ epoch }, { node, time }) => {
+      if (epoch === this.primary?.epoch) this.primary.contacts.set(node, { since: time, last: time })
+    })
+    on(exits, (_, { node }) => void this.primary?.contacts.delete(node))
+  }
+
+  onSend(message: unknown, epoch: number, at: EventOrigin): void {
+    this.latestEpoch = Math.max(this.latestEpoch, epoch)
+    if (!isPeerMessage(message)) return
+    if (message._tag === "AppendEntries" && message.heartbeat && epoch === this.primary?.epoch) this.renew(at)
+    if (message._tag !== "PreVote") return
+    const poll = this.#polls.get(at.node)
+    const since = poll?.epoch === epoch + 1 ? poll.since : at.time
+    this.#polls.set(at.node, { epoch: epoch + 1, since, quorum: this.#quorumOf(at.node) })
+  }
+
+  renew({ node, time }: EventOrigin): void {
+    const contact = this.primary?.contacts.get(node)
+    if (contact === undefined) return
+    if (time - contact.last >= this.#timeout) contact.since = time
+    contact.last = time
+  }
+
+  /** The nodes that make a candidate's election needless, if there are enough of them. */
+  objectorsTo({ node, time }: EventOrigin, epoch: number): readonly string[] | undefined {
+    const poll = this.#polls.get(node)
+    const { since, quorum } = poll?.epoch === epoch ? poll : { since: time, quorum: this.#quorumOf(node) }
+    const steady = [...(this.primary?.contacts ?? [])].filter(
+      ([other, contact]) => other !== node && contact.since <= since && time - contact.last < this.#timeout,
+    )
+    const members = quorum.among(steady.map(([other]) => other))
+    return quorum.size - members.length < quorum.majority ? members : undefined
+  }
+}
+
+const explainDisruption = (
+  { elected, epoch }: Primary,
+  disruption: Disruption,
+  from: string,
+  received: number,
+  at: EventOrigin,
+): Explanation => {
+  const [candidate, inContact] = [disruption.at.node, formatNames(disruption.inContact.toSorted())]
+  return {
+    because: `${candidate} deposed ${at.node}, the primary of epoch ${epoch}, although ${inContact} were in contact`,
+    reason: "",
+    steps: [
+      [elected, `${at.node} becomes primary of epoch ${epoch}`],
+      [disruption.at, `${candidate} enters epoch ${disruption.epoch}, while ${inContact} are in contact`],
+      [at, `${at.node} receives epoch ${received} from ${from}, and must step down`],
+    ],
+  }
+}
 
 /** The heartbeats of a primary prevent elections, so it must stop sending them when it cannot commit. */
 export const isolatedPrimaryStepsDown = always(

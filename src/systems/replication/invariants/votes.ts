@@ -1,6 +1,15 @@
 /** The invariant of votes: a vote counts only in its own epoch, and a node cannot take one back, not even by losing its disk. */
 import type { LogPosition } from "#simulator/consistency"
-import { always, type EventOrigin, facts, sends } from "#simulator/kit"
+import {
+  always,
+  type EventOrigin,
+  type Explanation,
+  entryOf,
+  facts,
+  sends,
+  type ViolationStep,
+  type Watch,
+} from "#simulator/kit"
 import { Elected, Rebuilt, Recovered } from "../facts.ts"
 import { isPeerMessage } from "../messages.ts"
 import { formatNames } from "./consensus.ts"
@@ -15,14 +24,6 @@ export const votes = sends.map(({ to, message }, { node }) => {
   return { epoch: message.epoch, candidate: node, end: { epoch: message.lastEpoch, lsn: message.lastLsn } }
 })
 
-/** A request for votes: where the candidate's log ends, and whose votes it needs. */
-interface Campaign {
-  readonly epoch: number
-  readonly end: LogPosition
-  readonly quorum: Quorum
-  readonly at: EventOrigin
-}
-
 /**
  * No node can know how a lost disk has voted. So by the time it is rebuilt, every vote that it could have cast must be harmless:
  * either the node follows a primary of that epoch or a later one, or the candidate can no longer win.
@@ -32,75 +33,158 @@ export const votesAreBinding = always(
   ({ on, check, parameters: { nodes = 1 } }) => {
     const quorumOf = observeQuorums(on, nodes)
     const lostDisks = observeLostDisks(on)
-    const logs = new ObservedLogs()
-    /** The votes of each node, by epoch. */
-    const cast = new Map<string, Map<number, { readonly candidate: string; readonly at: EventOrigin }>>()
-    const campaigns = new Map<string, Campaign>()
-    /** The nodes that have ever voted for a candidate, by the same keys as `campaigns`. */
-    const supporters = new Map<string, Set<string>>()
-    /** The nodes that are being rebuilt: when each restarted, and where its log ended before that. */
-    const losses = new Map<string, { readonly at: EventOrigin; readonly end: LogPosition }>()
+    const { logs, losses } = observeLosses(on, lostDisks)
+    const ballots = new Ballots()
 
-    on(facts(Recovered), (_, at) => {
-      if (lostDisks.has(at.node) && !losses.has(at.node)) losses.set(at.node, { at, end: logs.of(at.node).end })
-    })
-    on(logChanges, (fact, { node }) => logs.update(node, fact))
+    // 1. A node votes only with an intact disk, and for one candidate in each epoch.
     on(votes, ({ epoch, candidate, end }, at) => {
-      const { node } = at
-      if (end !== undefined) campaigns.set(`${epoch} ${node}`, { epoch, end, quorum: quorumOf(node), at })
-      supporters.set(`${epoch} ${candidate}`, (supporters.get(`${epoch} ${candidate}`) ?? new Set<string>()).add(node))
-      const own = cast.get(node) ?? new Map()
-      const first = own.get(epoch) ?? { candidate, at }
-      cast.set(node, own.set(epoch, first))
-      const step = [at, `${node} votes for ${candidate} in epoch ${epoch}`] as const
-      check(!lostDisks.has(node), () => ({
-        because: `${node} votes before it has rebuilt its disk`,
-        steps: [[lostDisks.get(node), `${node} loses its data`], step],
-      }))
-      check(first.candidate === candidate, () => ({
-        because: `${node} votes for both ${first.candidate} and ${candidate} in epoch ${epoch}`,
-        steps: [[first.at, `${node} votes for ${first.candidate} in epoch ${epoch}`], step],
-      }))
+      if (end !== undefined) ballots.open({ epoch, end, quorum: quorumOf(at.node), at })
+      const vote = { epoch, candidate, at }
+      const first = ballots.cast(vote)
+      check(!lostDisks.has(at.node), () => explainEarlyVote(vote, lostDisks.get(at.node)))
+      check(first.candidate === candidate, () => explainSecondVote(first, vote))
     })
-    // An election without a majority is caught here, also if no rival happens to win the same epoch.
+
+    // 2. A primary has a majority of the votes of its own epoch, whether or not a rival wins that epoch too.
     on(facts(Elected), ({ epoch }, at) => {
-      const campaign = campaigns.get(`${epoch} ${at.node}`)
+      const campaign = ballots.campaignOf(at.node, epoch)
       if (campaign === undefined) return
-      const voters = [...(supporters.get(`${epoch} ${at.node}`) ?? [])]
-      check(campaign.quorum.isMetBy(voters), () => ({
-        because: `${at.node} becomes the primary of epoch ${epoch}, in which it has the votes of only ${formatNames(voters)}`,
-        reason: "a primary lacks a majority of the votes",
-        steps: [
-          [campaign.at, `${at.node} requests votes in epoch ${epoch}`],
-          [at, `${at.node} becomes the primary`],
-        ],
-      }))
+      const voters = ballots.votersFor(at.node, epoch)
+      check(campaign.quorum.isMetBy(voters), () => explainMinority(campaign, voters, at))
     })
+
+    // 3. When a node is rebuilt, no candidate of a later epoch for which its lost disk may have voted can still win.
     on(facts(Rebuilt), (_, at) => {
       const { node } = at
-      const [loss, own, current] = [losses.get(node), cast.get(node), logs.of(node).end.epoch]
+      const [loss, current] = [losses.get(node), logs.of(node).end.epoch]
       if (loss === undefined) return
-      losses.delete(node)
-      for (const { epoch, end, quorum, at: began } of campaigns.values()) {
-        if (epoch <= current || began.entry > loss.at.entry) continue
-        const candidate = began.node
-        const vote = own?.get(epoch)?.candidate === candidate ? own?.get(epoch) : undefined
+      for (const campaign of ballots.campaigns) {
+        const { epoch, end, quorum } = campaign
+        if (epoch <= current || campaign.at.entry > loss.at.entry) continue
+        const vote = ballots.voteIn(campaign, node)
         if (vote === undefined && !isAtLeast(end, loss.end)) continue
         const voters = quorum.among(logs.nodes.filter((each) => each === node || isAtLeast(end, logs.of(each).end)))
-        check(!quorum.isMetBy(voters), () => ({
-          because:
-            `${node} is rebuilt in epoch ${current}, but it ${vote ? "has" : "may have"} voted for ${candidate} ` +
-            `in epoch ${epoch}, and ${formatNames(voters)} can still elect ${candidate}`,
-          reason: "a forgotten vote can count",
-          steps: [
-            [began, `${candidate} requests votes in epoch ${epoch}`],
-            [vote?.at, `${node} votes for ${candidate}`],
-            [loss.at, `${node} restarts without its votes`],
-            [at, `${node} counts towards quorums in epoch ${current} again`],
-          ],
-        }))
+        check(!quorum.isMetBy(voters), () => explainLostVote(campaign, vote, voters, { loss, current, at }))
       }
-      for (const epoch of own?.keys() ?? []) if (epoch > current) own?.delete(epoch)
+      losses.delete(node)
+      ballots.releaseAfter(current, node)
     })
   },
 )
+
+// Observations
+
+/** A request for votes: where the candidate's log ends, and whose votes it needs. */
+interface Campaign {
+  readonly epoch: number
+  readonly end: LogPosition
+  readonly quorum: Quorum
+  readonly at: EventOrigin
+}
+
+interface Vote {
+  readonly epoch: number
+  readonly candidate: string
+  readonly at: EventOrigin
+}
+
+class Ballots {
+  /** The keys of both are `epoch candidate`. */
+  readonly #campaigns = new Map<string, Campaign>()
+  readonly #voters = new Map<string, Set<string>>()
+  /** The vote that binds each node, by epoch. */
+  readonly #binding = new Map<string, Map<number, Vote>>()
+
+  get campaigns(): Iterable<Campaign> {
+    return this.#campaigns.values()
+  }
+
+  open(campaign: Campaign): void {
+    this.#campaigns.set(`${campaign.epoch} ${campaign.at.node}`, campaign)
+  }
+
+  /** Returns the node's first vote in that epoch. */
+  cast(vote: Vote): Vote {
+    const { epoch, candidate, at } = vote
+    entryOf(this.#voters, `${epoch} ${candidate}`, new Set()).add(at.node)
+    return entryOf(entryOf(this.#binding, at.node, new Map()), epoch, vote)
+  }
+
+  campaignOf(candidate: string, epoch: number): Campaign | undefined {
+    return this.#campaigns.get(`${epoch} ${candidate}`)
+  }
+
+  votersFor(candidate: string, epoch: number): readonly string[] {
+    return [...(this.#voters.get(`${epoch} ${candidate}`) ?? [])]
+  }
+
+  voteIn({ epoch, at }: Campaign, voter: string): Vote | undefined {
+    const vote = this.#binding.get(voter)?.get(epoch)
+    return vote?.candidate === at.node ? vote : undefined
+  }
+
+  /** Lets a rebuilt node vote again in the later epochs. */
+  releaseAfter(current: number, voter: string): void {
+    const own = entryOf(this.#binding, voter, new Map())
+    for (const epoch of own.keys()) if (epoch > current) own.delete(epoch)
+  }
+}
+
+/** When a node restarted without its data, and where its log ended before that. */
+interface Loss {
+  readonly at: EventOrigin
+  readonly end: LogPosition
+}
+
+const observeLosses = (on: Watch["on"], lostDisks: ReadonlyMap<string, EventOrigin>) => {
+  const [logs, losses] = [new ObservedLogs(), new Map<string, Loss>()]
+  on(facts(Recovered), (_, at) => {
+    if (lostDisks.has(at.node) && !losses.has(at.node)) losses.set(at.node, { at, end: logs.of(at.node).end })
+  })
+  on(logChanges, (fact, { node }) => logs.update(node, fact))
+  return { logs, losses }
+}
+
+// Explanations
+
+const stepOf = ({ epoch, candidate, at }: Vote): ViolationStep => [
+  at,
+  `${at.node} votes for ${candidate} in epoch ${epoch}`,
+]
+
+const explainEarlyVote = (vote: Vote, lostAt: EventOrigin | undefined): Explanation => ({
+  because: `${vote.at.node} votes before it has rebuilt its disk`,
+  steps: [[lostAt, `${vote.at.node} loses its data`], stepOf(vote)],
+})
+
+const explainSecondVote = (first: Vote, second: Vote): Explanation => ({
+  because: `${first.at.node} votes for both ${first.candidate} and ${second.candidate} in epoch ${first.epoch}`,
+  steps: [stepOf(first), stepOf(second)],
+})
+
+const explainMinority = ({ epoch, at: began }: Campaign, voters: readonly string[], at: EventOrigin): Explanation => ({
+  because: `${at.node} becomes the primary of epoch ${epoch}, in which it has the votes of only ${formatNames(voters)}`,
+  reason: "a primary lacks a majority of the votes",
+  steps: [
+    [began, `${at.node} requests votes in epoch ${epoch}`],
+    [at, `${at.node} becomes the primary`],
+  ],
+})
+
+const explainLostVote = (
+  { epoch, at: began }: Campaign,
+  vote: Vote | undefined,
+  voters: readonly string[],
+  { loss, current, at }: { readonly loss: Loss; readonly current: number; readonly at: EventOrigin },
+): Explanation => ({
+  because:
+    `${at.node} is rebuilt in epoch ${current}, but it ${vote ? "has" : "may have"} voted for ${began.node} ` +
+    `in epoch ${epoch}, and ${formatNames(voters)} can still elect ${began.node}`,
+  reason: "a forgotten vote can count",
+  steps: [
+    [began, `${began.node} requests votes in epoch ${epoch}`],
+    [vote?.at, `${at.node} votes for ${began.node}`],
+    [loss.at, `${at.node} restarts without its votes`],
+    [at, `${at.node} counts towards quorums in epoch ${current} again`],
+  ],
+})

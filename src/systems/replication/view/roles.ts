@@ -63,9 +63,9 @@ export const observeStates = ({ on, keep, design }: BoardWatch) => {
     if (epoch === of(node).epoch || of(node).isRestarted) update(node, { epoch, role: "primary", isRestarted: false })
   })
   on(facts(SteppedDown), (_, { node, time }) => update(node, { ...replica, contactAt: time }))
-  // Without fencing, this can be an earlier epoch. A fact names a node with its part, and a board does not.
+  // Without fencing, this can be an earlier epoch.
   on(facts(Followed), ({ epoch, primary }, { node, time }) =>
-    update(node, { ...replica, epoch, primary: primary.replace(/^.*\./, ""), contactAt: time }),
+    update(node, { ...replica, epoch, primary, contactAt: time }),
   )
   on(facts(Applied, SnapshotInstalled), ({ lsn }, { node }) => commit(node, lsn))
   on(facts(Truncated), ({ lsn }, { node }) => update(node, { commit: Math.min(of(node).commit, lsn) }))
