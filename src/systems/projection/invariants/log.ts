@@ -2,7 +2,7 @@
 import { always, calls, type EventOrigin, facts, returns, stored } from "#simulator/kit"
 import { commands, EventAppended, EventWithheld, restarts, withReplays } from "../facts.ts"
 import { Calls, isBegin, StoreJournal } from "../messages.ts"
-import { type Event, upcast } from "../payments.ts"
+import type { Event } from "../payments.ts"
 import { type Command, streamOf } from "./clients.ts"
 
 const at = (position: number | undefined): string => (position === undefined ? "nowhere" : `at position ${position}`)
@@ -94,20 +94,22 @@ export const log = {
       const amounts = new Map<string, number>()
       on(restarts, (part) => void (part === "store" && totals.clear()))
       on(withReplays(EventAppended), ({ event }, now) => {
-        const { stream, request } = event
-        const body = upcast(event.body)
+        const { stream, request, body } = event
         const before = totals.get(stream)
-        if (body._tag === "added") amounts.set(body.item, body.amount)
+        // The amounts in version 1 of an event are whole euros.
+        const unit = body._tag === "added" && body.version === 1 ? 100 : 1
+        if (body._tag === "added") amounts.set(body.item, body.amount * unit)
         if (body._tag === "voided")
           totals.set(stream, { total: (before?.total ?? 0) - (amounts.get(body.item) ?? 0), at: now, request })
         if (body._tag !== "added" && body._tag !== "settled") return
-        const total = (before?.total ?? 0) + (body._tag === "added" ? body.amount : 0)
+        const total = (before?.total ?? 0) + (body._tag === "added" ? body.amount * unit : 0)
+        const stated = body.total * unit
         totals.set(stream, { total, at: now, request })
-        if (before === undefined && body.total === total) return
-        check(body.total === total, () => ({
-          because: `${request}${before ? ` did not see “${before.request}”: it` : ""} gives ${stream} a total of ${body.total} cents, but the correct total is ${total}`,
+        if (before === undefined && stated === total) return
+        check(stated === total, () => ({
+          because: `${request}${before ? ` did not see “${before.request}”: it` : ""} gives ${stream} a total of ${stated} cents, but the correct total is ${total}`,
           required: `${total} cents`,
-          seen: `${body.total} cents`,
+          seen: `${stated} cents`,
           steps: [
             [before?.at, `${stream} has the event of “${before?.request}”`],
             [now, `${request} is appended next, based on the earlier state`],

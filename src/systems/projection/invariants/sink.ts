@@ -1,0 +1,118 @@
+/** The invariants of the analytical store, which is the sink of change data capture. */
+import { always, calls, type EventOrigin, type Explanation, eventually, successes, type Watch } from "#simulator/kit"
+import { Captured, EventAppended, restarts, withReplays } from "../facts.ts"
+import { Calls } from "../messages.ts"
+import { type Event, isPayment, payerOf } from "../payments.ts"
+import { centsOf } from "./model.ts"
+
+export const sinkIsAPrefix = always(
+  "The analytical store holds a prefix of the event log, in order, and its reports match those events.",
+  ({ on, check }) => {
+    const { log, sink, fewestRows } = observeStores(on)
+
+    // 1. Row n is event n of the log, with the amount and the payer of that event.
+    on(withReplays(Captured), ({ sale }, at) => {
+      const [row, previous] = [++sink.rows, sink.lastRow ?? at]
+      sink.lastRow = at
+      const logged = log[row - 1]
+      const isInOrder = sale.position === row && logged?.event.stream === sale.stream
+      check(isInOrder, () => explainOrder(log, row, sale.position, at), previous)
+      if (logged === undefined) return
+      check(
+        sale.cents === logged.cents && sale.user === logged.user,
+        () => `row ${row} of the analytical store has ${formatSale(sale)}, but its event has ${formatSale(logged)}`,
+      )
+    })
+
+    on(successes(Calls, "report"), ({ id, response: { rows, sums } }, { node }) => {
+      // 2. A report covers the rows that were stored when it was requested, and no more than the log has.
+      const least = fewestRows.get(id) ?? 0
+      fewestRows.delete(id)
+      check(
+        rows >= least && rows <= log.length,
+        () =>
+          `${node} gets a report on ${rows} rows, but the analytical store had ${least} and the log has ${log.length}`,
+      )
+
+      // 3. Its sums are those of the events that it covers.
+      const revenues = log[rows - 1]?.revenues ?? {}
+      for (const user of Object.keys({ ...revenues, ...sums })) {
+        const [required, seen] = [revenues[user] ?? 0, sums[user] ?? 0]
+        check(seen === required, () => explainSum(user, required, seen))
+      }
+    })
+  },
+)
+
+export const sinkCatchesUp = eventually(
+  "After faults stop, the analytical store has a row for every event in the log.",
+  withReplays(Captured),
+  ({ on, parameters: { sink = 0 } }) => {
+    let head = 0
+    const stored = new Set<number>()
+    on(restarts, (part) => {
+      if (part === "store") head = 0
+      if (part === "sink") stored.clear()
+    })
+    on(withReplays(EventAppended), ({ event }) => {
+      head = event.position
+    })
+    on(withReplays(Captured), ({ sale }) => void stored.add(sale.position))
+    return () =>
+      sink === 0 || stored.size >= head ? undefined : `the analytical store has ${stored.size} of ${head} events`
+  },
+)
+
+// Observations
+
+/** An event of the log. `user` is "" unless the event belongs to a payment. */
+interface Logged {
+  readonly event: Event
+  readonly user: string
+  readonly cents: number
+  /** The revenue from each user after this event, in cents. */
+  readonly revenues: Readonly<Record<string, number>>
+  readonly at: EventOrigin
+}
+
+const observeStores = (on: Watch["on"]) => {
+  const log: Logged[] = []
+  const sink: { rows: number; lastRow?: EventOrigin } = { rows: 0 }
+  /** For each running report, the fewest rows that the analytical store has had since the call. */
+  const fewestRows = new Map<string, number>()
+  on(restarts, (part) => {
+    if (part === "store") log.length = 0
+    if (part !== "sink") return
+    sink.rows = 0
+    for (const id of fewestRows.keys()) fewestRows.set(id, 0)
+  })
+  on(withReplays(EventAppended), ({ event }, at) => {
+    const [user, cents] = [isPayment(event.stream) ? payerOf(event.stream) : "", centsOf(event)]
+    const revenues = { ...log.at(-1)?.revenues }
+    if (user !== "") revenues[user] = (revenues[user] ?? 0) + cents
+    log.push({ event, user, cents, revenues, at })
+  })
+  on(calls(Calls, "report"), ({ id }) => void fewestRows.set(id, sink.rows))
+  return { log, sink, fewestRows }
+}
+
+// Explanations
+
+const formatSale = ({ cents, user }: Pick<Logged, "cents" | "user">): string => `${cents} cents of ${user || "no user"}`
+
+const explainOrder = (log: readonly Logged[], row: number, position: number, at: EventOrigin): Explanation => ({
+  because: `row ${row} of the analytical store is event ${position} of the log`,
+  required: `event ${row}, ${log[row - 1]?.event.request ?? "which does not exist yet"}`,
+  seen: `event ${position}, ${log[position - 1]?.event.request ?? "which does not exist"}`,
+  steps: [
+    [log[row - 1]?.at, `event ${row} is committed`],
+    [log[position - 1]?.at, `event ${position} is committed`],
+    [at, `event ${position} is stored where event ${row} belongs`],
+  ],
+})
+
+const explainSum = (user: string, required: number, seen: number): Explanation => ({
+  because: `a report says that ${user} has spent ${seen}, but the correct sum is ${required}`,
+  required: `${required}`,
+  seen: `${seen}`,
+})
