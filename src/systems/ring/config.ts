@@ -1,4 +1,4 @@
-/** The parameters and timeouts of the store, and the names of its nodes and keys. */
+/** The parameters and timeouts of the store, the names of its nodes and keys, and its users. */
 
 import type { ParameterConstraint } from "#simulator/kit"
 import { snapshotParameter } from "#systems/replication"
@@ -65,8 +65,6 @@ export const shardNames = (count: number, without: readonly string[] = []): read
 
 export const namesIn = ({ shards, without }: ShardSet): readonly string[] => shardNames(shards, without)
 
-export const hasSameShards = (a: ShardSet, b: ShardSet): boolean => namesIn(a).join() === namesIn(b).join()
-
 /** The inverse of `namesIn`. It has `without` only if the names have a gap. */
 export const shardSetOf = (names: readonly string[]): ShardSet => {
   const last = Math.max(...names.map((name) => Number(name.slice(1))))
@@ -84,12 +82,9 @@ export const dedicatedShard = ({ shards, spare }: Pick<Parameters, "shards" | "s
 export const membersOf = (shard: string, replicas: number): readonly string[] =>
   replicas === 1 ? [shard] : Array.from({ length: replicas }, (_, index) => `${shard}${"abc"[index]}`)
 
-/** In a run with several systems, the id of a node has a prefix, as in `orders.s1`. */
-const withoutPrefix = (node: string): string => node.slice(node.lastIndexOf(".") + 1)
+export const shardOf = (node: string): string => node.replace(/[abc]$/, "")
 
-export const shardOf = (node: string): string => withoutPrefix(node).replace(/[abc]$/, "")
-
-export const isCoordinator = (node: string): boolean => coordinators.includes(withoutPrefix(node))
+export const isCoordinator = (node: string): boolean => coordinators.includes(node)
 
 // Keys
 
@@ -112,3 +107,13 @@ export const userKey = (row: "account" | "posts" | "inbox", user: number, people
 
 /** The inverse of `userKey`. */
 export const userOf = (key: string, people: number): number => Math.ceil((Number(key.slice(1, 4)) * people) / keySpace)
+
+// The social graph
+
+export const ordinaryFollowers = 2
+
+/** The graph is fixed. User 0 is a celebrity with all other users as followers, and every other user has the next 2. */
+export const followersOf = (author: number, people: number): readonly number[] => {
+  const count = author === 0 ? people - 1 : Math.min(ordinaryFollowers, people - 1)
+  return Array.from({ length: count }, (_, index) => (author + 1 + index) % people)
+}

@@ -4,7 +4,7 @@ import { always, type EventOrigin, facts, latest, type Watch } from "#simulator/
 import { shardOf } from "../config.ts"
 import { Adopted, Published, Served, Stored } from "../facts.ts"
 import { type Layout, unwritten, type Version } from "../messages.ts"
-import { ownerIn } from "../router.ts"
+import { requiredOwner } from "./layouts.ts"
 import { formatVersion, learn, type Newest, storedRows } from "./observations.ts"
 
 type OwnerIn = (layout: Layout, key: string) => string
@@ -12,7 +12,7 @@ type OwnerIn = (layout: Layout, key: string) => string
 /** Returns the run's placement function. */
 const watchPlacement = ({ on }: Watch): OwnerIn => {
   const published = latest(on, facts(Published))
-  return (layout, key) => ownerIn(published()?.value.placement ?? "ring", layout, key)
+  return (layout, key) => requiredOwner(published()?.value.placement ?? "ring", layout, key)
 }
 
 /** Calls `verify` for each stored key that a shard takes over, when the first node of that shard opens the new map. */

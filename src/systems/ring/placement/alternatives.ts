@@ -1,4 +1,4 @@
-/** The alternatives to the hash ring, and a measure of how balanced a placement is. */
+/** The alternatives to the hash ring. */
 import { hashPair, hashText } from "#simulator/world"
 import { type HashRing, type Placement, positionOf } from "./hash-ring.ts"
 
@@ -148,10 +148,3 @@ export const withGaps = (
     return ranking.find((node) => nodes.includes(node)) as string
   },
 })
-
-/** The number of keys on each node, and the ratio of the largest number to the mean. */
-export const skew = (placement: Placement, keys: readonly string[]) => {
-  const loads = new Map(placement.nodes.map((node) => [node, 0]))
-  for (const owner of keys.map((key) => placement.owner(key))) loads.set(owner, (loads.get(owner) ?? 0) + 1)
-  return { ratio: keys.length === 0 ? 1 : (Math.max(...loads.values()) * loads.size) / keys.length, loads }
-}

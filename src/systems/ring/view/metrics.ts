@@ -2,10 +2,11 @@
 
 import { type ComputedMetrics, deliveries, facts, hundredths, isFailed, type Metric } from "#simulator/kit"
 import { placementOf } from "../cluster.ts"
-import { everyKey, hasSameShards, shardOf } from "../config.ts"
+import { everyKey, shardOf } from "../config.ts"
 import { Moved, Published, Shed, Stored } from "../facts.ts"
+import { skew } from "../invariants/layouts.ts"
 import { keyOf } from "../messages.ts"
-import { skew } from "../placement/index.ts"
+import { hasSameShards } from "../router.ts"
 
 /** A reshard from its announcement to its end. */
 interface Reshard {
