@@ -2,21 +2,19 @@
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { ClientOperation, DuringFaultsOf } from "#simulator/kit"
 import { timing } from "../config.ts"
-import { preferenceLists } from "../dynamo.ts"
 import type { Calls } from "../messages.ts"
+import { requiredOwners } from "./observations.ts"
 
-export const duringFaults: DuringFaultsOf<ClientOperation<RpcGroup.Rpcs<typeof Calls>>> = ({
-  parameters: { n = 1, r = 1, w = 1 },
-}) => {
-  let preferenceList: ReturnType<typeof preferenceLists> | undefined
+export const duringFaults: DuringFaultsOf<ClientOperation<RpcGroup.Rpcs<typeof Calls>>> = ({ parameters }) => {
+  const { n = 1, r = 1, w = 1 } = parameters
+  const ownersOf = requiredOwners(parameters)
   return {
     // There is no leader to elect, so this is only the time for a node to restart.
     settle: timing.client,
     // The client may try every owner.
     within: n * timing.client,
-    needs: ({ client, call }, { nodes, connected, isCut }) => {
-      preferenceList ??= preferenceLists(nodes("replica"))
-      const owners = preferenceList(call.key).slice(0, n)
+    needs: ({ client, call }, { connected, isCut }) => {
+      const owners = ownersOf(call.key)
       // A read writes its result back to W owners, and a write begins with a read.
       const coordinates = (owner: string) =>
         connected(client, owner) && owners.filter((other) => connected(owner, other)).length >= Math.max(r, w)

@@ -1,8 +1,20 @@
 /** What the invariants observe: the writes that clients send, and the values on each disk. */
-import { type EventOrigin, facts, keptState, merge, stored, successes, type TraceObserver, wipes } from "#simulator/kit"
+import {
+  type EventOrigin,
+  entryOf,
+  facts,
+  keptState,
+  merge,
+  stored,
+  successes,
+  type TraceObserver,
+  wipes,
+} from "#simulator/kit"
+import { positionOf, ring, ringSize } from "#systems/ring/placement"
+import { nodeNames, type Parameters, vnodes } from "../config.ts"
 import { Writing } from "../facts.ts"
 import { Calls, HintsFile, RowsFile } from "../messages.ts"
-import { emptyRow, type Row, valuesOf } from "../versions.ts"
+import { emptyRow, type Row } from "../versions.ts"
 
 /** A write that a client has sent. The links follow from the values that clients have read, not from version vectors. */
 export interface Write {
@@ -77,7 +89,7 @@ const copyOf = (key: string, owner: string, row: Row, at: EventOrigin): Copy => 
   key,
   owner,
   row,
-  values: valuesOf(row),
+  values: row.siblings.map(({ value }) => value),
   at,
 })
 
@@ -98,4 +110,16 @@ export const watchDisks = (observer: TraceObserver): ReadonlyMap<string, Readonl
       for (const [place, { at }] of places) if (at.node === node) places.delete(place)
   })
   return disks
+}
+
+/** Returns a function that gives the N nodes that must own a key: those whose virtual nodes follow it most closely, nearest first. */
+export const requiredOwners = (parameters: Partial<Parameters>): ((key: string) => readonly string[]) => {
+  const virtualNodes = ring(nodeNames(parameters), { vnodes }).vnodes
+  const known = new Map<string, readonly string[]>()
+  const find = (start: number): readonly string[] => {
+    const distanceTo = (position: number) => (position - start + ringSize) % ringSize
+    const clockwise = virtualNodes.toSorted((a, b) => distanceTo(a.position) - distanceTo(b.position))
+    return [...new Set(clockwise.map(({ node }) => node))].slice(0, parameters.n)
+  }
+  return (key) => known.get(key) ?? entryOf(known, key, find(positionOf(key)))
 }

@@ -1,11 +1,9 @@
 /** The invariants of dots and version vectors. A merge trusts both, so a wrong one loses a write as soon as 2 rows meet. */
 import { agreement, always, type EventOrigin, facts, memoryChanges, merge, stored } from "#simulator/kit"
-import { nodeNames } from "../config.ts"
-import { preferenceLists } from "../dynamo.ts"
 import { Writing } from "../facts.ts"
 import { HorizonFile, Synced } from "../messages.ts"
 import type { Row, VersionVector } from "../versions.ts"
-import { copies, formatWrite, Writes, watchDisks } from "./observations.ts"
+import { copies, formatWrite, requiredOwners, Writes, watchDisks } from "./observations.ts"
 
 type StoredSibling = Row["siblings"][number] & { readonly key: string; readonly at: EventOrigin }
 
@@ -31,7 +29,7 @@ export const coveredWritesArePresent = always(
   (watch) => {
     const { on, check, parameters } = watch
     const disks = watchDisks(watch)
-    const preferenceList = preferenceLists(nodeNames(parameters))
+    const ownersOf = requiredOwners(parameters)
     /** The first copy of each value that no client has replaced. */
     const live = new Map<number, StoredSibling>()
     const replaced = new Set<number>()
@@ -62,7 +60,7 @@ export const coveredWritesArePresent = always(
     })
     on(horizons, (horizon, at) => {
       for (const write of live.values()) {
-        if (!preferenceList(write.key).slice(0, parameters.n).includes(at.node)) continue
+        if (!ownersOf(write.key).includes(at.node)) continue
         verify(write, "horizon", horizon, disks.get(write.key)?.get(`${at.node} ${at.node}`)?.values ?? [], at)
       }
     })
