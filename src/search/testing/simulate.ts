@@ -70,8 +70,7 @@ const operationWithout = (kind: typeof Kind.call | typeof Kind.return, result: R
  * Then all faults stop, and the run continues until the system has recovered. To set those times yourself, use `defineScenario` and `run`.
  *
  * A call's id is the first letter of its tag and its position in `calls`, such as `w1` and `r2` below. If a node has that name, the id is
- * `o1n`, `o2n` and so on. In the second phase, the system's invariants may repeat failed calls, with ids such as `repeat-1`.
- * Event streams include those, and `result.calls` does not.
+ * `o1n`, `o2n` and so on. The run has no other calls, so an invariant that needs calls after the faults is unknown.
  *
  * It throws for an invalid design, parameter, call, client or target, and for a call that never starts because an earlier one hangs.
  * If a fast-check property calls it and fails, the error ends with a command that opens the last run in the terminal UI.
@@ -106,7 +105,7 @@ export const simulate = <S extends AnySystem>(system: S, options: NoInfer<Simula
     const calmAt = Math.ceil(lastInputAt(input)) + wait
     const script = { calls, faults, calmAt, until: calmAt + recoveryOf(draft, input) }
     const scenario = defineScenario({ ...setup, system, name, script })
-    return run(scenario, scenario.script(seed))
+    return run(scenario, { ...scenario.script(seed), declaredCallsOnly: true })
   }
 
   for (const wait of waits) {

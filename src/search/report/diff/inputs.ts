@@ -68,6 +68,9 @@ export const inputDifferences = (one: RunInput, other: RunInput): readonly strin
     ...diffValues("faults stop", a.calmAt, b.calmAt, formatTime),
     ...diffValues("healed nodes", a.core.join(" "), b.core.join(" ")),
     ...diffValues("end", a.until, b.until, formatTime),
+    ...diffValues("calls that check recovery", a.declaredCallsOnly, b.declaredCallsOnly, (only) =>
+      only ? "off" : "on",
+    ),
     ...diffValues("earliest end", a.minEnd, b.minEnd, (time = 0) => formatTime(time)),
   ]
 }

@@ -76,6 +76,8 @@ export const Input = Schema.Struct({
   until: Micros,
   /** The earliest end of the run, in microseconds. Without it, the run ends as soon as the system has settled. @internal */
   minEnd: Schema.optionalKey(Micros),
+  /** Set by `simulate`. The checks of recovery then repeat and generate no call. @internal */
+  declaredCallsOnly: Schema.optionalKey(Schema.Literal(true)),
   /**
    * The major version of Node, recorded only if programs awaited promises, whose order may depend on it. It does not
    * affect the run.
