@@ -15,15 +15,17 @@ import {
   type Operation,
   type RunResult,
   resolveSetup,
+  run,
   type Scenario,
   type ScenarioSpec,
   type Script,
   setupShapesOf,
   systemShape,
+  validateInput,
   validateSize,
 } from "#simulator/run"
 import { explicitEndOf, Kind } from "#simulator/world"
-import { run } from "./run.ts"
+import { noteRun } from "./fast-check-plugin.ts"
 
 /** The input of `simulate`. All times are simulated milliseconds. */
 export interface SimulateOptions<S extends AnySystem>
@@ -62,6 +64,10 @@ const operationWithout = (kind: typeof Kind.call | typeof Kind.return, result: R
   return operations.find(({ id }) => !ids.has(id))
 }
 
+const refuse = (problem: string | undefined): void => {
+  if (problem !== undefined) throw new DefinitionError(`simulate: ${problem}`)
+}
+
 /**
  * Runs a system with the given calls and faults, synchronously. Read its result with `Events.collect`. A violation of the system's
  * own invariants is part of that result, and is not thrown.
@@ -73,7 +79,11 @@ const operationWithout = (kind: typeof Kind.call | typeof Kind.return, result: R
  * `o1n`, `o2n` and so on. The run has no other calls, so an invariant that needs calls after the faults is unknown.
  *
  * It throws for an invalid design, parameter, call, client or target, and for a call that never starts because an earlier one hangs.
- * If a fast-check property calls it and fails, the error ends with a command that opens the last run in the terminal UI.
+ * A call is also invalid if it has an index beyond its parameter, or if the parameters switch it off. `fc.assert` rejects with such an
+ * error itself, and reports no counterexample.
+ *
+ * If a fast-check property calls it and fails, the error ends with a command that opens the run in the terminal UI. If the property passes
+ * although no call succeeded or an invariant was violated, one line says so.
  *
  * @example
  * const result = simulate(system, {
@@ -97,24 +107,29 @@ export const simulate = <S extends AnySystem>(system: S, options: NoInfer<Simula
   const endless = { calls, faults, calmAt: maxRunMicros / 1000, until: maxRunMicros / 1000 }
   const name = `${system.name}/property`
   const draft = defineScenario({ ...setup, system, name, script: endless })
+  refuse(validateSize(draft, draft.parameters))
   const input = draft.script(seed)
-  const wrong = validateSize(draft, draft.parameters)
-  if (wrong !== undefined) throw new DefinitionError(`simulate: ${wrong}`)
+  const { parameters } = resolveSetup(draft)
+  for (const [nth, { call }] of input.operations.entries())
+    refuse(system.whyImpossible?.(call, parameters, `calls[${nth}].call`))
 
   const runWith = (wait: number): RunResult => {
     const calmAt = Math.ceil(lastInputAt(input)) + wait
     const script = { calls, faults, calmAt, until: calmAt + recoveryOf(draft, input) }
     const scenario = defineScenario({ ...setup, system, name, script })
-    return run(scenario, { ...scenario.script(seed), declaredCallsOnly: true })
+    // A token holds an unsigned seed, and `fc.integer()` also generates negative ones.
+    const timed: Input = { ...scenario.script(seed >>> 0), declaredCallsOnly: true }
+    refuse(validateInput(scenario, timed))
+    return run(scenario, timed)
   }
 
   for (const wait of waits) {
     const result = runWith(wait)
-    if (operationWithout(Kind.return, result) === undefined) return result
+    if (operationWithout(Kind.return, result) === undefined) return noteRun(result)
   }
   const result = runWith(longestWait)
   const skipped = operationWithout(Kind.call, result)
-  if (skipped === undefined) return result
+  if (skipped === undefined) return noteRun(result)
   throw new DefinitionError(
     `simulate: the call of ${skipped.client} at ${skipped.at / 1000} ms never started, because its earlier calls took more than ${longestWait / 1000} s; give it another client, or end the faults with \`for\``,
   )

@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { journal } from "#simulator/kit"
+import { intBelow, journal } from "#simulator/kit"
 import { Body, Event, State } from "./payments.ts"
 import { Changes, Row } from "./summaries.ts"
 
@@ -38,10 +38,10 @@ export const Calls = RpcGroup.make(
   Rpc.make("rename", { payload: { user: ordinal }, success: Acknowledged }),
   /** Reads the summary of a payment from a view, formatted as text. */
   Rpc.make("show", {
-    payload: { payment: ordinal, view: ordinal },
+    payload: { payment: ordinal, view: intBelow("views") },
     success: Schema.Struct({ saw: KeyAt, shows: Schema.String }),
   }),
-  Rpc.make("rebuild", { payload: { view: ordinal } }),
+  Rpc.make("rebuild", { payload: { view: intBelow("views") } }),
   Rpc.make("report", { success: Revenue }),
   Rpc.make("label", { payload: { product: ordinal }, success: Acknowledged }),
   Rpc.make("withdraw", { payload: { product: ordinal }, success: Acknowledged }),

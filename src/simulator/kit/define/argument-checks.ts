@@ -34,7 +34,7 @@ const describe = (value: unknown): string => {
 }
 
 /** Says that a value does not have a shape. `what` names the value. */
-export const mismatch = ({ name }: Shape, value: unknown, what: string): string =>
+export const mismatch = ({ name }: Pick<Shape, "name">, value: unknown, what: string): string =>
   `${what || "the argument"} is ${describe(value)}; expected ${name}`
 
 /** Returns a value that has the shape, or its copy. Use it during a run, which adds the user's file to the error. */
