@@ -9,7 +9,7 @@ import { deadLetters, deliveries, QueueCalls, queue, storedEffects } from "snowg
 import { acknowledgedWrites, elections, nodeLogs, ReplicationCalls, replication } from "snowglobe/systems/replication"
 import { movedKeys, placementOf, RingCalls, ring, servedKeys } from "snowglobe/systems/ring"
 import { describe, expect, it } from "vitest"
-import { resolveSetup, scenarioOf } from "#simulator/run"
+import { resolveSetup } from "#simulator/run"
 import { wrongInputs } from "../support/fixtures/wrong-inputs.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { publicModules } from "../tools/docs/api.ts"
@@ -28,7 +28,7 @@ describe.each([
   { system: ring, group: RingCalls },
 ])("the docstrings of $system.name", ({ system, group }) => {
   it("name every node and client", () => {
-    const { nodes, clients } = resolveSetup(scenarioOf(system))
+    const { nodes, clients } = resolveSetup(simulate(system, { calls: [] }).scenario)
     for (const { id } of [...nodes, ...clients]) expect(docstringOf(system.name)).toContain(`\`${id}\``)
   })
 

@@ -13,7 +13,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { checkLinearizable, type HistoryEntry, ok, type RegisterInput, register } from "#simulator/consistency"
-import { applyDesign, resolveSetup, scenarioOf } from "#simulator/run"
+import { applyDesign, defineScenario, resolveSetup } from "#simulator/run"
 import { replication } from "#systems/replication"
 import { exit } from "../../../src/cli/process/ownership.ts"
 import type { Response } from "../../../src/systems/replication/messages.ts"
@@ -33,7 +33,7 @@ const healthyMillis = 300
 
 const seconds = Number(values.seconds)
 if (!(seconds > 0)) usageError(`--seconds takes a number above 0, not ${values.seconds}`)
-const scenario = scenarioOf(replication)
+const scenario = defineScenario({ system: replication })
 // Reads that a majority confirms must be linearizable, so any anomaly is a bug.
 const chosen = { read: "confirmed", ...Object.fromEntries(values.design.map((each) => each.split("="))) }
 const applied = applyDesign(scenario, { ...scenario.script(1), size: { clients: 3 } }, chosen)

@@ -36,7 +36,8 @@ export const sourcePage = async (
 ): Promise<DetailPage> => {
   const lines: ListingLine[] = []
   for (const { system, choice, value } of variantsOf(scenario, card)) {
-    const source = systems.includes(system) ? await loadSource(system.name) : undefined
+    const { original = system } = system
+    const source = systems.includes(original) ? await loadSource(original.name) : undefined
     const listing = formatDesign({ system, scenarios, source, load: [] }, choice, value, width)
     if (lines.length > 0) lines.push([], [])
     lines.push(...listing)

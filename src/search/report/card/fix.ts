@@ -1,7 +1,8 @@
 /** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
 
-import { type Design, declarationOf, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
+import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
 import {
+  addedInvariantsOf,
   applyConstraints,
   type CardLine,
   type Input,
@@ -200,6 +201,24 @@ const declaredOutcome = (flaw: string | undefined, canStillViolate: boolean, isP
   // A preferred fix may leave another flaw in place, which the scenario needs in order to show the first one.
   if (flaw === undefined && (isPreferred || !canStillViolate)) return "passes"
   return canStillViolate ? "lucky" : "flawed"
+}
+
+/** What a card says if a correct design violates an invariant that a user has added. The rule is then the more likely mistake. */
+export const describeStrongRule = (
+  { scenario, input, invariants }: RunResult,
+  invariant: string,
+  attempts: readonly Attempt[],
+): string | undefined => {
+  if (!addedInvariantsOf(scenario.system).some(({ name }) => name === invariant)) return undefined
+  if (invariants.some(({ name, untolerated }) => name === invariant && untolerated !== undefined)) return undefined
+  const failing = attempts.flatMap(({ change, outcome }) =>
+    outcome === "fails" ? withChange(scenario, input, change) : [],
+  )
+  const hasCorrectDesign = (each: Input) =>
+    isCorrect(declarationOf(scenario.system, resolveSetup(scenario, each).design)) &&
+    unmetConstraints(scenario, each.size).length === 0
+  if (![input, ...failing].some(hasCorrectDesign)) return undefined
+  return `A correct design violates ${invariant} on this input, so the rule may be too strong.`
 }
 
 /**
