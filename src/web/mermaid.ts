@@ -5,7 +5,7 @@ import { printable } from "./svg/xml.ts"
 
 /** Escapes the characters that Mermaid would parse as syntax, as numeric entities. */
 const escapeMermaid = (text: string): string =>
-  printable(text).replace(/[^\p{L}\p{N} :.,()'“”…→±×✔✗/=*+_-]|-(?=[->x)])/gu, (each) => `#${each.codePointAt(0)};`)
+  printable(text).replace(/[^\p{L}\p{N} :.,()'“”…→±×✔✗⚑/=*+_-]|-(?=[->x)])/gu, (each) => `#${each.codePointAt(0)};`)
 
 /** The Mermaid source of a sequence view. `notes` are sentences that follow the diagram, such as the numbered steps. */
 export const toMermaid = (sequence: SequenceView, notes: readonly string[]): string => {

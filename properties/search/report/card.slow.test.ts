@@ -159,7 +159,8 @@ describe("the cause", () => {
       ),
     )
     expect(textOf(card, "Rerun")).toBe("Passes without the call “compact”. Still fails without “crash server”.")
-    expect(textOf(card, "What")).toBe("c1 calls “compact” (call 3), which the violation needs.")
+    expect(JSON.stringify(card.problem.views)).toContain("compact")
+    expect(textOf(card, "What")).not.toContain("the violation needs")
   })
 })
 

@@ -40,6 +40,19 @@ const decisiveRows: Readonly<Record<string, readonly RegExp[]>> = {
   ],
 }
 
+/** The method in which each bug acts. */
+const flawedMethods: Readonly<Record<string, string>> = {
+  "stale-vote": "countsVoteOf",
+  "forgotten-vote": "becomeFollower",
+  "late-append": "store",
+  "unchecked-commit": "followCommit",
+  "figure-8": "mayCountReplicas",
+  "early-read": "mayRead",
+  "early-change": "mayChange",
+  "truncate-to-watermark": "findDivergence",
+  "truncate-to-own-epoch": "truncate",
+}
+
 describe.each(bugs)("the counterexample for $bug", ({ bug, invariant, scenario }) => {
   const stored = () => {
     const file = new URL(`../../../demos/published-bugs/counterexamples/${bug}.json`, import.meta.url)
@@ -56,9 +69,11 @@ describe.each(bugs)("the counterexample for $bug", ({ bug, invariant, scenario }
   })
 
   if (bug in decisiveRows)
-    it("has a report whose diagram shows the decisive steps", () => {
+    it("has a report whose diagram shows the decisive steps, and marks the flawed method", () => {
       const input = stored()
-      const lines = formatReport(reportOf({ scenario, input, result: run(scenario, input), invariant }))
+      const report = reportOf({ scenario, input, result: run(scenario, input), invariant })
+      expect(report.flaw).toMatchObject({ design: `bug=${bug}`, method: flawedMethods[bug] })
+      const lines = formatReport(report)
       expect(lines.length).toBeLessThanOrEqual(60)
       let rest = lines.slice(lines.findIndex((line) => line.includes("t (ms)")))
       for (const row of decisiveRows[bug] ?? []) {

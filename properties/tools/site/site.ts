@@ -4,6 +4,7 @@ import { type Lesson, LessonRunner, lessons } from "#lessons"
 import { cardOfPass, formatReport, invariantToExplain, reportOf } from "#search/report"
 import { run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
+import { viewLines } from "#ui/diagrams"
 import { exportLesson, exportRun, type SiteLinks } from "#web"
 import { documentsFrom } from "./documents.ts"
 import { homePage, readmeOf, type ScenarioEntry, scenariosPage } from "./indexes.ts"
@@ -61,7 +62,7 @@ const scenarioEntry = async (scenario: Scenario): Promise<ScenarioEntry> => {
   const invariant = invariantToExplain(result)
   const report = invariant === undefined ? undefined : reportOf({ scenario, input: result.input, result, invariant })
   const card = report?.card ?? cardOfPass(result)
-  const broken = report && { invariant: report.invariant, report: formatReport(report) }
+  const broken = report && { invariant: report.invariant, report: formatReport(report, { drawViews: viewLines }) }
   const taught = lessons.filter((lesson) => lesson.scenario === name)
   const site = linksOf(
     path,

@@ -16,6 +16,7 @@ interface BareVerdict extends Pick<Report, "scenario" | "invariant" | "because" 
   /** The error that has prevented the report. */
   readonly failure: string
   readonly card?: undefined
+  readonly flaw?: undefined
   readonly build?: undefined
 }
 

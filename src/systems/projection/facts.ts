@@ -66,7 +66,10 @@ const schemas = [
 type PastSchema = (typeof schemas)[number]
 
 /** A component (`store`, `sink`, `catalogue` or a view) has started. `past` lists what it recovered from its disk, in order. */
-const Reloaded = Schema.TaggedStruct("Reloaded", { part: Schema.String, past: Schema.Array(Schema.Union(schemas)) })
+export const Reloaded = Schema.TaggedStruct("Reloaded", {
+  part: Schema.String,
+  past: Schema.Array(Schema.Union(schemas)),
+})
 
 export const Fact = Schema.Union([...schemas, Reloaded])
 export type Fact = typeof Fact.Type

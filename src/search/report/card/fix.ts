@@ -273,3 +273,7 @@ export const triedLines = (attempts: readonly Attempt[], fix: Design = {}): read
       return { mark, text: `${subject}${what}.` }
     })
     .map((line, nth) => ({ ...line, label: nth === 0 ? "Tried" : "" }))
+
+/** The design choices of an input that have a flawed value. */
+export const flawedChoicesOf = (scenario: Scenario, input: Input) =>
+  choicesOf(scenario, input).filter(({ value, values }) => values[value] && !isCorrect(values[value]))
