@@ -20,6 +20,9 @@ const hasUserActedSince = ({ actions, isChanged }: Session, previous: ViolationI
 
 /** Whether a violation pauses playback. An unchanged scenario ignores system invariants that it is not about. */
 export const pausesAt = (session: Session, { name, entry }: ViolationInfo): boolean => {
+  const reported = session.reportedInvariant
+  const isPastReported = session.violations.some((each) => each.name === reported && each.entry < entry)
+  if (reported !== undefined && !isPastReported) return name === reported
   if (isSubject(session, name)) return true
   if (isSideEffect(session, name)) return false
   if (isBuiltIn(session, name)) return true
