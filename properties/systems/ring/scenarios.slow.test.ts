@@ -52,6 +52,12 @@ describe("a reshard without faults", () => {
   })
 })
 
+it.each([1, 2, 3])("the retries during the first election of %i replicas are no overload", (replicas) => {
+  const { system, parameters } = named("by-hand")
+  const core = system.nodes({ ...parameters, replicas }).map(({ id }) => id)
+  expect(violated(play("by-hand", { size: { replicas }, core }))).toEqual([])
+})
+
 describe("a shard of three nodes", () => {
   const withFault = (replicas: number, faultText: string, more: Partial<Input> = {}) => {
     const { system, parameters } = named("join-under-load")
