@@ -11,7 +11,7 @@ import { runs } from "../../support/thorough/scale.ts"
 const Api = RpcGroup.make(Rpc.make("job"), Rpc.make("ping"))
 
 /** A sender repeats a job for `millis`, and then sends pings forever. The faults stop after 8 s. */
-const verdictOf = (pause: number, millis: number, core = ["sender", "receiver"]) => {
+const verdictOf = (pause: number, millis: number, core = ["sender", "receiver"], isLoad = false) => {
   const { job, ping } = client(Api, "receiver")
   const sender = Effect.gen(function* () {
     for (let elapsed = 0; ; elapsed += pause) {
@@ -23,7 +23,12 @@ const verdictOf = (pause: number, millis: number, core = ["sender", "receiver"])
     name: "repeater",
     description: "A sender repeats a request.",
     nodes: { sender, receiver: serve(Api, { job: () => Effect.void, ping: () => Effect.void }) },
-    invariants: { "work-ends": workEnds(({ _tag }) => _tag === "ping") },
+    invariants: {
+      "work-ends": workEnds(
+        ({ _tag }) => _tag === "ping",
+        () => isLoad,
+      ),
+    },
     tolerates: { absent: 1 },
   })
   const scenario = defineScenario({ system, script: { calls: [], calmAt: 8000, until: 30_000 } })
@@ -43,6 +48,17 @@ it("is violated by a request that repeats forever", () =>
     fc.property(pause, (pause) => verdictOf(pause, Number.POSITIVE_INFINITY) === "violated"),
     { numRuns: runs(10) },
   ))
+
+it.each([
+  [3, "violated"],
+  [15, "holds"],
+])("gives endless polls with pauses of %i ms the verdict %s", (pause, verdict) => {
+  expect(verdictOf(pause, 0)).toBe(verdict)
+})
+
+it("allows a workload at any rate", () => {
+  expect(verdictOf(3, Number.POSITIVE_INFINITY, undefined, true)).not.toBe("violated")
+})
 
 it("allows endless retries to a node that stays down", () => {
   expect(verdictOf(500, Number.POSITIVE_INFINITY, ["sender"])).toBe("holds")

@@ -45,5 +45,6 @@ export const backlogInvariants = {
   "the-queue-drains": queueDrains,
   "work-ends": workEnds(
     (message) => GeoDns.isPeriodic(message) || Queue.isPeriodic(message) || Cqrs.isPeriodic(message),
+    GeoDns.isLoad,
   ),
 }

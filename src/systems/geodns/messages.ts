@@ -106,8 +106,12 @@ export const Site = RpcGroup.make(
   Rpc.make("buy", { success: ServedBy }),
 )
 
-const periodicRequests = new Set(["probe", "report", "announce", "resolve", "query", "route", "visit"])
+const periodicRequests = new Set(["probe", "report", "announce"])
+const userRequests = new Set(["resolve", "query", "route", "visit"])
 
-/** Whether a message repeats by design: a health check, an announcement, the users' background load, or a heartbeat of the log. */
+/** Whether a message belongs to the users' background load, whose rate grows with their number. */
+export const isLoad = ({ _tag }: { readonly _tag: string }): boolean => userRequests.has(_tag)
+
+/** Whether a message repeats by design: a health check, an announcement, or a heartbeat of the log. */
 export const isPeriodic = (message: { readonly _tag: string }): boolean =>
   periodicRequests.has(message._tag) || Wal.isPeriodic(message)
