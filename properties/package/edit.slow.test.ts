@@ -53,7 +53,7 @@ const edit = (file: string, change: (text: string) => string): (() => void) => {
 
 /** The bug of "Break a system on purpose" in properties/README.md. */
 const plantBug = () =>
-  edit("src/systems/queue/consumer.ts", (text) => text.replace("deduplicate: true", "deduplicate: !true"))
+  edit("src/systems/queue/algorithm/consumer.ts", (text) => text.replace("deduplicate: true", "deduplicate: !true"))
 
 const snowglobe = (command: string) =>
   spawnSync(process.execPath, [bin, ...command.split(" ")], { cwd: clone, encoding: "utf8" })
@@ -104,7 +104,7 @@ describe("an edit takes effect", () => {
 })
 
 it.each([
-  ["src/systems/queue/consumer.ts", []],
+  ["src/systems/queue/algorithm/consumer.ts", []],
   ["src/ui/screens/search.tsx", []],
   ["src/cli/pool/worker.ts", ["shake", "queue", "--tui"]],
   ["src/index.ts", ["list", "--load", "demos/register.ts"]],

@@ -133,7 +133,7 @@ class Collection {
     ]
     writeFileSync(file, text.join("\n"))
     execFileSync("biome", ["format", "--write", fileURLToPath(file)], { stdio: "ignore" })
-    const path = `src/systems/${this.#system.name}/counterexamples.ts`
+    const path = fileURLToPath(file)
     if (isNew) console.log(`Created ${path}. Import it in index.ts, and pass \`counterexamples\` to defineSystem.`)
     else if (designs.length === 0) console.log(`${path} has no tokens left. Delete it, and its import in index.ts.`)
     for (const cell of this.#stale) fail(`${this.#system.name}: the token of "${cell}" no longer shows a violation`)
@@ -145,7 +145,9 @@ const update = async (name: string): Promise<void> => {
   const system = storm?.system
   if (storm === undefined || system === undefined)
     return fail(`there is no system ${name} with a scenario ${name}/storm`)
-  const file = new URL(`../../src/systems/${folderOf(name)}/counterexamples.ts`, import.meta.url)
+  const folder = new URL(`../../src/systems/${folderOf(name)}/`, import.meta.url)
+  const designs = new URL("designs/", folder)
+  const file = new URL("counterexamples.ts", existsSync(designs) ? designs : folder)
   const { counterexamples }: { readonly counterexamples: Counterexamples } = existsSync(file)
     ? await import(file.href)
     : { counterexamples: {} }

@@ -99,17 +99,19 @@ describe("explain", () => {
     const { code, out } = await runCli("explain", "replication", "ack=local")
     expect(code).toBe(0)
     expect(out).toMatch(
-      /VIOLATES\n {2}✗ acknowledged-writes-survive\n.*TRY IT.*THE ALGORITHM raft\.ts.*THE VARIANT variants\.ts/s,
+      /VIOLATES\n {2}✗ acknowledged-writes-survive\n.*TRY IT.*THE ALGORITHM algorithm\/raft\.ts.*THE VARIANT designs\/variants\.ts/s,
     )
     const [, line, text = ""] = /^ *(\d+) - (mayAcknowledge.*)$/m.exec(out) ?? []
-    const raft = readFileSync(pathOf("../../../src/systems/replication/raft.ts"), "utf8").split("\n")
+    const raft = readFileSync(pathOf("../../../src/systems/replication/algorithm/raft.ts"), "utf8").split("\n")
     expect(raft[Number(line) - 1]?.trim()).toBe(text)
     expect(out).toMatch(/^ *\d+ \+ +override mayAcknowledge/m)
   })
 
   it("prints them side by side in a wide terminal, with keywords highlighted", async () => {
     const lines = formatDesign(await subjectOf(replication), "ack", "local", 170)
-    expect(lines.map(textOf).join("\n")).toMatch(/^THE ALGORITHM raft\.ts +│ THE VARIANT variants\.ts$/m)
+    expect(lines.map(textOf).join("\n")).toMatch(
+      /^THE ALGORITHM algorithm\/raft\.ts +│ THE VARIANT designs\/variants\.ts$/m,
+    )
     expect(lines.map(textOf).join("\n")).toMatch(/^ *\d+ - .*│ *\d+ \+ +override mayAcknowledge/m)
     expect(lines.flat()).toContainEqual(["keyword", "override"])
   })

@@ -8,8 +8,8 @@ import { Cqrs } from "#systems/projection"
 import { Ring } from "#systems/ring"
 import { sourceOf } from "../../../src/lessons/explain/sources.ts"
 import { scheduleOf } from "../../../src/search/schedule.ts"
-import { confirmations, savedPages } from "../../../src/systems/cluster/ledger.ts"
-import { Calls, GatewayRpcs } from "../../../src/systems/cluster/messages.ts"
+import { Calls, GatewayRpcs } from "../../../src/systems/cluster/algorithm/messages.ts"
+import { confirmations, savedPages } from "../../../src/systems/cluster/invariants/ledger.ts"
 import { runs } from "../../support/thorough/scale.ts"
 import { faults, playing, violated } from "../play.ts"
 
@@ -20,10 +20,10 @@ describe("the seams", () => {
   it("explain finds the code of a design in the system that it comes from", () => {
     const { designs } = sourceOf("cluster")
     expect(designs["ack=local"]).toMatchObject([
-      { file: "../replication/variants.ts", overrides: [{ file: "../replication/raft.ts" }, {}] },
+      { file: "../replication/designs/variants.ts", overrides: [{ file: "../replication/algorithm/raft.ts" }, {}] },
     ])
     // The log has a `read=any` too.
-    expect(designs["read=any"]).toMatchObject([{ file: "../projection/variants.ts" }])
+    expect(designs["read=any"]).toMatchObject([{ file: "../projection/designs/variants.ts" }])
   })
 })
 

@@ -8,9 +8,9 @@ import { cluster } from "#systems/cluster"
 import { GeoDns } from "#systems/geodns"
 import { BrokerApi, Queue } from "#systems/queue"
 import { Ring } from "#systems/ring"
-import { Calls, GatewayRpcs } from "../../../src/systems/cluster/messages.ts"
-import * as projection from "../../../src/systems/projection/messages.ts"
-import { CoordinatorRpcs } from "../../../src/systems/ring/messages.ts"
+import { Calls, GatewayRpcs } from "../../../src/systems/cluster/algorithm/messages.ts"
+import * as projection from "../../../src/systems/projection/algorithm/messages.ts"
+import { CoordinatorRpcs } from "../../../src/systems/ring/algorithm/messages.ts"
 import { faults, playing, violated } from "../play.ts"
 
 const { named } = playing("cluster")
@@ -38,7 +38,10 @@ describe("the seams", () => {
 
   it("no two facts of the five systems have the same tag", () => {
     const cwd = new URL("../../../src/systems/", import.meta.url)
-    const files = globSync("{{geodns,ring,replication,projection}/facts,{queue,cluster}/messages}.ts", { cwd })
+    const files = globSync(
+      "{{geodns,ring,replication,projection}/algorithm/facts,{queue,cluster}/algorithm/messages}.ts",
+      { cwd },
+    )
     const tags = files.flatMap(
       (file) => readFileSync(new URL(file, cwd), "utf8").match(/(?<=TaggedStruct\(")\w+/g) ?? [],
     )

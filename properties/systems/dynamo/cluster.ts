@@ -2,11 +2,11 @@
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { CallTimeout, Network } from "#simulator/world"
-import type { Context } from "../../../src/systems/dynamo/designs.ts"
-import type { Host } from "../../../src/systems/dynamo/host.ts"
-import { type Hint, NodeRpcs } from "../../../src/systems/dynamo/messages.ts"
-import { type DynamoNode, handlersOf, startNode } from "../../../src/systems/dynamo/node.ts"
-import type { Row, VersionVector } from "../../../src/systems/dynamo/versions.ts"
+import type { Host } from "../../../src/systems/dynamo/algorithm/host.ts"
+import { type Hint, NodeRpcs } from "../../../src/systems/dynamo/algorithm/messages.ts"
+import type { Row, VersionVector } from "../../../src/systems/dynamo/algorithm/versions.ts"
+import type { Context } from "../../../src/systems/dynamo/designs/choices.ts"
+import { type DynamoNode, handlersOf, startNode } from "../../../src/systems/dynamo/nodes.ts"
 
 interface Disk {
   readonly rows: Map<string, Row | null>

@@ -1,9 +1,9 @@
 /** Runs the golden scripts of the leaderless store and its variants. The commands below are the whole language of the scripts. */
 import * as Effect from "effect/Effect"
 import { dynamo } from "#systems/dynamo"
-import type { Context } from "../../../src/systems/dynamo/designs.ts"
-import type { Steps } from "../../../src/systems/dynamo/host.ts"
-import { type Row, type VersionVector, valuesOf } from "../../../src/systems/dynamo/versions.ts"
+import type { Steps } from "../../../src/systems/dynamo/algorithm/host.ts"
+import { type Row, type VersionVector, valuesOf } from "../../../src/systems/dynamo/algorithm/versions.ts"
+import type { Context } from "../../../src/systems/dynamo/designs/choices.ts"
 import { goldenScripts } from "../golden.ts"
 import { Cluster, type Message } from "./cluster.ts"
 

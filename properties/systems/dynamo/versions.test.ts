@@ -1,8 +1,8 @@
 /** Tests dotted version vectors against explicit causal histories, and the Merkle tree against a comparison of all keys. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { add, emptyRow, merge, type Row, remove, valuesOf } from "../../../src/systems/dynamo/algorithm/versions.ts"
 import { allLeaves, childrenOf, isLeaf, MerkleTree, root } from "../../../src/systems/dynamo/extensions/merkle-tree.ts"
-import { add, emptyRow, merge, type Row, remove, valuesOf } from "../../../src/systems/dynamo/versions.ts"
 
 /** A row, and its model: the sets of all writes that it has received, and of those that are replaced. */
 interface Modelled {

@@ -1,6 +1,7 @@
 /** The CRDTs: merging is commutative, associative and idempotent, and loses no change. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { type DocumentKind, type DocumentValue, documentKinds } from "../../../src/systems/geodns/algorithm/messages.ts"
 import {
   type Change,
   crdts,
@@ -12,7 +13,6 @@ import {
   type Timestamp,
   valueAfter,
 } from "../../../src/systems/geodns/extensions/crdts.ts"
-import { type DocumentKind, type DocumentValue, documentKinds } from "../../../src/systems/geodns/messages.ts"
 
 const regions = ["us-east", "us-west", "eu-west"]
 

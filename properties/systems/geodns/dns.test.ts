@@ -2,12 +2,12 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Design } from "#simulator/kit"
+import { parametersOf } from "../../../src/systems/geodns/algorithm/config.ts"
+import { everyRegion, namesOf, populations } from "../../../src/systems/geodns/algorithm/geography.ts"
+import type { HealthChecker } from "../../../src/systems/geodns/algorithm/health-check.ts"
+import { timedOut } from "../../../src/systems/geodns/algorithm/messages.ts"
+import { byDistance, byLatency, byWeight, SlowStart } from "../../../src/systems/geodns/algorithm/name-server.ts"
 import { usersOf } from "../../../src/systems/geodns/client.ts"
-import { parametersOf } from "../../../src/systems/geodns/config.ts"
-import { everyRegion, namesOf, populations } from "../../../src/systems/geodns/geography.ts"
-import type { HealthChecker } from "../../../src/systems/geodns/health-check.ts"
-import { timedOut } from "../../../src/systems/geodns/messages.ts"
-import { byDistance, byLatency, byWeight, SlowStart } from "../../../src/systems/geodns/name-server.ts"
 import { classes } from "../../../src/systems/geodns/nodes.ts"
 
 const parameters = parametersOf({ probe: 100, failures: 3, regions: 3 })

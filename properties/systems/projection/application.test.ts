@@ -7,8 +7,8 @@ import { describe, expect, it } from "vitest"
 import type { Outcome } from "#simulator/consistency"
 import { CallTimeout, type Network } from "#simulator/world"
 import { projection } from "#systems/projection"
-import { type Append, Conflict, type Loaded } from "../../../src/systems/projection/messages.ts"
-import { initialState } from "../../../src/systems/projection/payments.ts"
+import { type Append, Conflict, type Loaded } from "../../../src/systems/projection/algorithm/messages.ts"
+import { initialState } from "../../../src/systems/projection/algorithm/payments.ts"
 import { onMachine } from "../../support/fixtures/machine.ts"
 
 /** The store's responses, one per request: the loaded state, a position, an error, or no response. */

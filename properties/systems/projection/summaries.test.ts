@@ -1,7 +1,6 @@
 /** Folding events into a view gives the same result as a join over the write side's tables, for any history. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Tables } from "../../../src/systems/projection/invariants/model.ts"
 import {
   type Added,
   type Body,
@@ -9,9 +8,10 @@ import {
   paymentOf,
   upcast,
   userOf,
-} from "../../../src/systems/projection/payments.ts"
-import { View } from "../../../src/systems/projection/projector.ts"
-import { Poison, Summaries } from "../../../src/systems/projection/summaries.ts"
+} from "../../../src/systems/projection/algorithm/payments.ts"
+import { View } from "../../../src/systems/projection/algorithm/projector.ts"
+import { Poison, Summaries } from "../../../src/systems/projection/algorithm/summaries.ts"
+import { Tables } from "../../../src/systems/projection/invariants/model.ts"
 
 const amount = fc.integer({ min: 1, max: 50 })
 const word = fc.constantFrom("ann", "bob", "eve")

@@ -6,7 +6,13 @@ import { appended, type Events, facts, listen, merge, requests, returns } from "
 import { defineScenario, type Input, run } from "#simulator/run"
 import { queue } from "#systems/queue"
 import { leadership } from "#systems/replication"
-import { AttemptStarted, BrokerApi, Effects, ProducerApi, StateChanged } from "../../../src/systems/queue/messages.ts"
+import {
+  AttemptStarted,
+  BrokerApi,
+  Effects,
+  ProducerApi,
+  StateChanged,
+} from "../../../src/systems/queue/algorithm/messages.ts"
 import { type Commands, goldenScripts } from "../golden.ts"
 import { faults, withoutStacks } from "../play.ts"
 

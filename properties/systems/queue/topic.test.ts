@@ -2,9 +2,9 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { withVariants } from "#simulator/kit"
-import { designs } from "../../../src/systems/queue/designs.ts"
+import type { Topic } from "../../../src/systems/queue/algorithm/queue.ts"
+import { designs } from "../../../src/systems/queue/designs/choices.ts"
 import { BoundedTopic, type BoundedTopicConfig } from "../../../src/systems/queue/extensions/overflow.ts"
-import type { Topic } from "../../../src/systems/queue/queue.ts"
 import { QueueModel } from "./model.ts"
 
 const topicClass = withVariants(BoundedTopic, designs)

@@ -1,9 +1,9 @@
 /** Stand-ins for tests of single classes of the sharded store: a configuration, and a log that commits at once. */
 import * as Effect from "effect/Effect"
 import { ring } from "#systems/ring"
-import { type Cluster, connect, type Host } from "../../../src/systems/ring/cluster.ts"
-import { allShards, coordinators, type Parameters } from "../../../src/systems/ring/config.ts"
-import type { RingDesign } from "../../../src/systems/ring/designs.ts"
+import { allShards, coordinators, type Parameters } from "../../../src/systems/ring/algorithm/config.ts"
+import { type Cluster, connect, type Host } from "../../../src/systems/ring/algorithm/host.ts"
+import type { RingDesign } from "../../../src/systems/ring/designs/choices.ts"
 import type { ExampleCluster } from "../../../src/systems/ring/nodes.ts"
 
 const defaultsOf = (all: Readonly<Record<string, { readonly default: unknown }>>) =>

@@ -1,5 +1,5 @@
 /** Measures by which the tests compare placements. */
-import { type HashRing, type Placement, ringSize } from "../../../src/systems/ring/placement/index.ts"
+import { type HashRing, type Placement, ringSize } from "../../../src/systems/ring/algorithm/placement/index.ts"
 
 const add = (counts: Map<string, number>, node: string, amount = 1): void => {
   counts.set(node, (counts.get(node) ?? 0) + amount)

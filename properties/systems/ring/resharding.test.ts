@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest"
 import { type Events, facts, listen, requests } from "#simulator/kit"
 import { type Input, run } from "#simulator/run"
-import { placementOf } from "../../../src/systems/ring/cluster.ts"
-import { Adopted, Moved, Served } from "../../../src/systems/ring/facts.ts"
-import { ShardRpcs } from "../../../src/systems/ring/messages.ts"
+import { Adopted, Moved, Served } from "../../../src/systems/ring/algorithm/facts.ts"
+import { placementOf } from "../../../src/systems/ring/algorithm/host.ts"
+import { ShardRpcs } from "../../../src/systems/ring/algorithm/messages.ts"
 import { faults, named, violated } from "./play.ts"
 
 const join = named("join-under-load")

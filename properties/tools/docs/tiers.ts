@@ -2,8 +2,8 @@
 import { returns } from "#simulator/kit"
 import { collect, defineScenario, run } from "#simulator/run"
 import { cluster } from "#systems/cluster"
-import { savedPages } from "../../../src/systems/cluster/ledger.ts"
-import { Calls } from "../../../src/systems/cluster/messages.ts"
+import { Calls } from "../../../src/systems/cluster/algorithm/messages.ts"
+import { savedPages } from "../../../src/systems/cluster/invariants/ledger.ts"
 
 const rows = {
   DNS: /^ns/,

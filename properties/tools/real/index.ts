@@ -16,7 +16,7 @@ import { checkLinearizable, type HistoryEntry, ok, type RegisterInput, register 
 import { applyDesign, defineScenario, resolveSetup } from "#simulator/run"
 import { replication } from "#systems/replication"
 import { exit } from "../../../src/cli/process/ownership.ts"
-import type { Response } from "../../../src/systems/replication/messages.ts"
+import type { Response } from "../../../src/systems/replication/algorithm/messages.ts"
 import { parseArguments, usageError } from "../arguments.ts"
 import { machine, type Ports } from "./machine.ts"
 

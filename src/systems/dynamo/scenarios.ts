@@ -1,7 +1,7 @@
 /** The scenarios of the `dynamo` system. */
 import { defineScenario, every, type Scenario, type ScriptCall } from "#simulator/run"
-import * as cards from "./cards.ts"
 import { dynamo } from "./index.ts"
+import * as cards from "./view/cards.ts"
 
 /** A call on a key, whose coordinator is the owner with the index `via`. */
 const call =

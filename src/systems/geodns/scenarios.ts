@@ -2,9 +2,9 @@
 import { defineScenario, every, type Scenario } from "#simulator/run"
 import type { Topology } from "#simulator/world"
 import { withFrequentSnapshots } from "#systems/replication"
-import * as cards from "./cards.ts"
+import type { DocumentKind } from "./algorithm/messages.ts"
 import { earth, geodns } from "./index.ts"
-import type { DocumentKind } from "./messages.ts"
+import * as cards from "./view/cards.ts"
 
 /** Each client is in a city, with a last-mile latency of 10 ms on top of the distance. */
 const worldwide: Partial<Topology> = { remote: [8, 12] }

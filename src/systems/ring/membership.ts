@@ -1,9 +1,9 @@
 /** How a user and a search choose the shards that join or leave. */
 import { facts, type Membership } from "#simulator/kit"
-import { sequentialPlacements } from "./cluster.ts"
-import { namesIn, shardNames, shardSetOf } from "./config.ts"
-import { Published } from "./facts.ts"
-import type { ShardSet } from "./messages.ts"
+import { namesIn, shardNames, shardSetOf } from "./algorithm/config.ts"
+import { Published } from "./algorithm/facts.ts"
+import { sequentialPlacements } from "./algorithm/host.ts"
+import type { ShardSet } from "./algorithm/messages.ts"
 
 type Resize = { readonly _tag: "resize" } & ShardSet
 

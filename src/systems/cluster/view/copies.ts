@@ -2,8 +2,8 @@
 import { type BoardWatch, entryOf, facts } from "#simulator/kit"
 import { Appended, Applied, Wal } from "#systems/replication"
 import { Ring } from "#systems/ring"
-import { shardGroups } from "../config.ts"
-import type { observeStore } from "../ledger.ts"
+import { shardGroups } from "../algorithm/config.ts"
+import type { observeStore } from "../invariants/ledger.ts"
 
 /** The order that a log entry places, if it does. The request of such an entry is "o7 1 for o7 in 1". */
 export const orderOfEntry = ({ request }: { readonly request: string }): string | undefined =>

@@ -8,8 +8,8 @@
  * of every missing row, and replaces all tombstones that it covers. No step depends on a timeout.
  */
 import { extension } from "#simulator/kit"
-import type { Steps } from "../host.ts"
-import { descends, type Row, union, type VersionVector } from "../versions.ts"
+import type { Steps } from "../algorithm/host.ts"
+import { descends, type Row, union, type VersionVector } from "../algorithm/versions.ts"
 import { AntiEntropy } from "./anti-entropy.ts"
 
 export const Tombstones = extension(

@@ -1,8 +1,8 @@
 /** What a call needs while a fault lasts. */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { ClientOperation, DuringFaultsOf } from "#simulator/kit"
-import { timing } from "../config.ts"
-import type { Calls } from "../messages.ts"
+import { timing } from "../algorithm/config.ts"
+import type { Calls } from "../algorithm/messages.ts"
 import { requiredOwners } from "./observations.ts"
 
 export const duringFaults: DuringFaultsOf<ClientOperation<RpcGroup.Rpcs<typeof Calls>>> = ({ parameters }) => {

@@ -10,11 +10,11 @@ import {
   type TraceObserver,
   wipes,
 } from "#simulator/kit"
-import { positionOf, ring, ringSize } from "#systems/ring/placement"
-import { nodeNames, type Parameters, vnodes } from "../config.ts"
-import { Writing } from "../facts.ts"
-import { Calls, HintsFile, RowsFile } from "../messages.ts"
-import { emptyRow, type Row } from "../versions.ts"
+import { positionOf, ring, ringSize } from "#systems/ring/algorithm/placement"
+import { nodeNames, type Parameters, vnodes } from "../algorithm/config.ts"
+import { Writing } from "../algorithm/facts.ts"
+import { Calls, HintsFile, RowsFile } from "../algorithm/messages.ts"
+import { emptyRow, type Row } from "../algorithm/versions.ts"
 
 /** A write that a client has sent. The links follow from the values that clients have read, not from version vectors. */
 export interface Write {

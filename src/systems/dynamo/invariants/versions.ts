@@ -1,8 +1,8 @@
 /** The invariants of dots and version vectors. A merge trusts both, so a wrong one loses a write as soon as 2 rows meet. */
 import { agreement, always, type EventOrigin, facts, memoryChanges, merge, stored } from "#simulator/kit"
-import { Writing } from "../facts.ts"
-import { HorizonFile, Synced } from "../messages.ts"
-import type { Row, VersionVector } from "../versions.ts"
+import { Writing } from "../algorithm/facts.ts"
+import { HorizonFile, Synced } from "../algorithm/messages.ts"
+import type { Row, VersionVector } from "../algorithm/versions.ts"
 import { copies, formatWrite, requiredOwners, Writes, watchDisks } from "./observations.ts"
 
 type StoredSibling = Row["siblings"][number] & { readonly key: string; readonly at: EventOrigin }

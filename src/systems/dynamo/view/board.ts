@@ -14,10 +14,10 @@ import {
   type TextSpan,
   wipes,
 } from "#simulator/kit"
-import { preferenceLists } from "../dynamo.ts"
-import { Detected, Repaired, Writing } from "../facts.ts"
+import { preferenceLists } from "../algorithm/dynamo.ts"
+import { Detected, Repaired, Writing } from "../algorithm/facts.ts"
+import { Calls, NodeRpcs } from "../algorithm/messages.ts"
 import { copies, formatValues, formatWrite, type Write, Writes, watchDisks } from "../invariants/observations.ts"
-import { Calls, NodeRpcs } from "../messages.ts"
 import { observeQuorums } from "./quorums.ts"
 
 /** The states of an owner's copy of a key. Its row and the tally use the same words. */

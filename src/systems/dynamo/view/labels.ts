@@ -1,10 +1,10 @@
 /** Short labels for the calls, messages and facts of the store, for traces and reports. */
 import * as Schema from "effect/Schema"
 import { isStateFact, type Labels, labelFor, labels } from "#simulator/kit"
-import { Detected, Repaired, Writing } from "../facts.ts"
+import { Detected, Repaired, Writing } from "../algorithm/facts.ts"
+import { Calls, Differences, Gossip, Hashes, Hint, NodeRpcs } from "../algorithm/messages.ts"
+import { Row, valuesOf } from "../algorithm/versions.ts"
 import { formatValues } from "../invariants/observations.ts"
-import { Calls, Differences, Gossip, Hashes, Hint, NodeRpcs } from "../messages.ts"
-import { Row, valuesOf } from "../versions.ts"
 
 const formatSiblings = (values: readonly number[]): string => values.join(" and ") || "no value"
 

@@ -1,7 +1,7 @@
 /** Follows the latest request of each client to its coordinator, and from there to the replicas. */
 import { type BoardWatch, calls, deliveries, isFailed, sends, traceEntries } from "#simulator/kit"
 import { Kind } from "#simulator/world"
-import { Calls } from "../messages.ts"
+import { Calls } from "../algorithm/messages.ts"
 
 export interface Quorum {
   readonly kind: "read" | "write"

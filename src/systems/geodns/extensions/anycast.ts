@@ -4,11 +4,11 @@
  */
 import * as Effect from "effect/Effect"
 import { notify } from "#simulator/kit"
-import type { Node, Parameters } from "../config.ts"
-import { regionsOf } from "../geography.ts"
-import { probeTimeout } from "../health-check.ts"
-import { RouterRpcs } from "../messages.ts"
-import { byDistance } from "../name-server.ts"
+import type { Node, Parameters } from "../algorithm/config.ts"
+import { regionsOf } from "../algorithm/geography.ts"
+import { probeTimeout } from "../algorithm/health-check.ts"
+import { RouterRpcs } from "../algorithm/messages.ts"
+import { byDistance } from "../algorithm/name-server.ts"
 
 /** The interval between a region's announcements, in ms. */
 const announceInterval = probeTimeout

@@ -5,7 +5,7 @@
  * The counter, set, register and map keep concurrent changes (Shapiro et al. 2011, "A comprehensive study of Convergent and
  * Commutative Replicated Data Types"). The last-write-wins types at the end of the file keep only one of them.
  */
-import { type DocumentKind, type DocumentValue, documentKinds, type VersionVector } from "../messages.ts"
+import { type DocumentKind, type DocumentValue, documentKinds, type VersionVector } from "../algorithm/messages.ts"
 
 // The sequential model: how documents behave if there is only one copy
 

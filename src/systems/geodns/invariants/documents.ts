@@ -18,12 +18,12 @@ import {
   type Watch,
 } from "#simulator/kit"
 import { Applied, Reset } from "#systems/replication"
-import { parametersOf } from "../config.ts"
+import { parametersOf } from "../algorithm/config.ts"
+import { Edit, OrdersRestored, Persisted, Updated } from "../algorithm/facts.ts"
+import { regionsAmong } from "../algorithm/geography.ts"
+import { type DocumentKind, DocumentRpcs, type DocumentValue, Site, type VersionVector } from "../algorithm/messages.ts"
 import { emptyValue, kindOf, slots } from "../extensions/crdts.ts"
 import { DocumentsFile } from "../extensions/documents.ts"
-import { Edit, OrdersRestored, Persisted, Updated } from "../facts.ts"
-import { regionsAmong } from "../geography.ts"
-import { type DocumentKind, DocumentRpcs, type DocumentValue, Site, type VersionVector } from "../messages.ts"
 import { changeName, documentName } from "../view/labels.ts"
 
 // The history as the regions record it

@@ -3,10 +3,10 @@
  * what the invariants require.
  */
 import { entryOf } from "#simulator/kit"
-import type { DnsParameters, PolicyName } from "../config.ts"
-import { cityOf, distanceOf, namesOf, type Region } from "../geography.ts"
-import { type Report, timedOut } from "../messages.ts"
-import { drawOf } from "../name-server.ts"
+import type { DnsParameters, PolicyName } from "../algorithm/config.ts"
+import { cityOf, distanceOf, namesOf, type Region } from "../algorithm/geography.ts"
+import { type Report, timedOut } from "../algorithm/messages.ts"
+import { drawOf } from "../algorithm/name-server.ts"
 
 /** A region keeps a status for at least as long as the probes for the next status take, in ms. */
 export const minStatusTime = ({ failures, probe }: DnsParameters): number => failures * probe

@@ -21,11 +21,11 @@ import {
   traceEntries,
 } from "#simulator/kit"
 import { Kind, MessageKind } from "#simulator/world"
-import { type DnsParameters, parametersOf } from "../config.ts"
+import { type DnsParameters, parametersOf } from "../algorithm/config.ts"
+import { Admission, StatusChanged, Visited } from "../algorithm/facts.ts"
+import { cityOf } from "../algorithm/geography.ts"
+import { type Answer, NameServerRpcs, ResolverRpcs, timedOut } from "../algorithm/messages.ts"
 import { serviceTimeOf } from "../extensions/admission-control.ts"
-import { Admission, StatusChanged, Visited } from "../facts.ts"
-import { cityOf } from "../geography.ts"
-import { type Answer, NameServerRpcs, ResolverRpcs, timedOut } from "../messages.ts"
 
 const labelOf = (region: string) => [region, region.replace("southeast", "se")]
 

@@ -21,7 +21,7 @@ import {
   stations,
 } from "#simulator/kit"
 import { hashPair } from "#simulator/world"
-import { modulo, rendezvous } from "#systems/ring/placement"
+import { modulo, rendezvous } from "#systems/ring/algorithm/placement"
 
 const batchMillis = 50
 export const clientTimeoutMillis = 1000

@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { client, durable, memory, monotonicClock, record, serve } from "#simulator/kit"
 import type { CallTimeout, Network } from "#simulator/world"
-import { modulo, rendezvous } from "#systems/ring/placement"
+import { modulo, rendezvous } from "#systems/ring/algorithm/placement"
 import { followFeed } from "./database.ts"
 import { Cache, Database, Query, Replica, type Row, Served, Server } from "./messages.ts"
 

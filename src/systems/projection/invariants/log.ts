@@ -1,8 +1,8 @@
 /** The invariants of the write side: acknowledged events are durable, and concurrent commands lose no update. */
 import { always, calls, type EventOrigin, facts, returns, stored } from "#simulator/kit"
-import { commands, EventAppended, EventWithheld, restarts, withReplays } from "../facts.ts"
-import { Calls, isBegin, StoreJournal } from "../messages.ts"
-import type { Event } from "../payments.ts"
+import { commands, EventAppended, EventWithheld, restarts, withReplays } from "../algorithm/facts.ts"
+import { Calls, isBegin, StoreJournal } from "../algorithm/messages.ts"
+import type { Event } from "../algorithm/payments.ts"
 import { type Command, streamOf } from "./clients.ts"
 
 const at = (position: number | undefined): string => (position === undefined ? "nowhere" : `at position ${position}`)

@@ -2,8 +2,8 @@
  * The reference models of the invariants. `Tables` keeps normalized tables and computes each row of a view by a join, so it shares
  * no logic with the projection that it checks.
  */
-import { type Event, isPayment, payerOf, productOf } from "../payments.ts"
-import type { Changes, Row } from "../summaries.ts"
+import { type Event, isPayment, payerOf, productOf } from "../algorithm/payments.ts"
+import type { Changes, Row } from "../algorithm/summaries.ts"
 
 /** The amount of an item that was bought in euros, in cents. It is negative for its removal, and 0 for any other event. */
 export const centsOf = ({ body }: Event): number => {

@@ -1,8 +1,8 @@
 /** The invariants of the analytical store, which is the sink of change data capture. */
 import { always, calls, type EventOrigin, type Explanation, eventually, successes, type Watch } from "#simulator/kit"
-import { Captured, EventAppended, restarts, withReplays } from "../facts.ts"
-import { Calls } from "../messages.ts"
-import { type Event, isPayment, payerOf } from "../payments.ts"
+import { Captured, EventAppended, restarts, withReplays } from "../algorithm/facts.ts"
+import { Calls } from "../algorithm/messages.ts"
+import { type Event, isPayment, payerOf } from "../algorithm/payments.ts"
 import { centsOf } from "./model.ts"
 
 export const sinkIsAPrefix = always(

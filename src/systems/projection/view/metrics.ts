@@ -1,7 +1,7 @@
 /** The metrics of a run: the lag and throughput of each view, and the state of the analytical store and the catalogue. */
 import { type ComputedMetrics, facts, latencyPercentiles, type Metric, successes, toMillis } from "#simulator/kit"
-import { Captured, EventAppended, everyFact, ProductSaved, Reported } from "../facts.ts"
-import { Calls } from "../messages.ts"
+import { Captured, EventAppended, everyFact, ProductSaved, Reported } from "../algorithm/facts.ts"
+import { Calls } from "../algorithm/messages.ts"
 
 /** The measurements of one view. Times are in milliseconds. */
 class Lag {

@@ -4,7 +4,7 @@
  * (Hohpe and Woolf 2003, "Publish-Subscribe Channel" and "Competing Consumers").
  */
 import { variant } from "#simulator/kit"
-import { groupName } from "../messages.ts"
+import { groupName } from "../algorithm/messages.ts"
 
 /** Assigns workers to consumer groups, and consumer groups to queues. */
 export class FanOut {

@@ -1,6 +1,6 @@
 /** The state of each broker, reconstructed from its facts. accounting.ts has the rules. */
 import { entryOf, facts, merge, starts, type Watch } from "#simulator/kit"
-import { formatState, type MessageState, messageStates, type QueueRestored, TopicReset } from "../messages.ts"
+import { formatState, type MessageState, messageStates, type QueueRestored, TopicReset } from "../algorithm/messages.ts"
 
 export const isFinal = (state: MessageState): boolean => state === "done" || state === "dead" || state === "dropped"
 

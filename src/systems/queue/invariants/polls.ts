@@ -12,7 +12,7 @@ import {
   type Watch,
 } from "#simulator/kit"
 import { Appended, Applied, leadership } from "#systems/replication"
-import { BrokerApi, type MessageState, Pinned, QueueRestored, StateChanged, TopicReset } from "../messages.ts"
+import { BrokerApi, type MessageState, Pinned, QueueRestored, StateChanged, TopicReset } from "../algorithm/messages.ts"
 
 export const readyMessagesAreDelivered = always(
   "A worker's poll stays empty only if each ready message shares its key with another unfinished one, or the leader is waiting for its log.",

@@ -1,6 +1,6 @@
 /** The metrics of the queue: latency, depth, attempts and throughput. */
 import { appended, type Events, facts, gauge, hundredths, type MetricsByName, maximum, merge } from "#simulator/kit"
-import { AttemptFailed, AttemptStarted, Effects, Enqueued, StateChanged } from "../messages.ts"
+import { AttemptFailed, AttemptStarted, Effects, Enqueued, StateChanged } from "../algorithm/messages.ts"
 
 /** After each effect: all latencies from enqueue to effect so far, and the time since the first enqueue, in milliseconds. */
 const latencies = merge(facts(Enqueued), appended(Effects)).mapAccum(

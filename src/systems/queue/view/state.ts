@@ -7,7 +7,7 @@ import {
   QueueRestored,
   StateChanged,
   TopicReset,
-} from "../messages.ts"
+} from "../algorithm/messages.ts"
 
 /** The messages of a snapshot that are in one of some states. */
 const restored = (as: "here" | "wrong", ...states: readonly MessageState[]) =>

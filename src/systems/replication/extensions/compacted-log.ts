@@ -4,8 +4,8 @@
  * therefore call `epochAt` and `find` without knowing about compaction.
  */
 import { assert } from "#simulator/kit"
-import { RaftLog } from "../log.ts"
-import type { Snapshot } from "../messages.ts"
+import { RaftLog } from "../algorithm/log.ts"
+import type { Snapshot } from "../algorithm/messages.ts"
 
 /** The epoch of an entry that a snapshot replaces. */
 export const epochIn = (epochs: Snapshot["epochs"], lsn: number): number =>

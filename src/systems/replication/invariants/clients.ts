@@ -18,10 +18,10 @@ import {
   type ViolationStep,
   type Watch,
 } from "#simulator/kit"
+import { snapshotParameter, timing } from "../algorithm/config.ts"
+import { Appended, Applied, lastRecovered, Recovered, Reset, SnapshotInstalled, Truncated } from "../algorithm/facts.ts"
+import { AllCalls, Calls, isReply, keyName } from "../algorithm/messages.ts"
 import { expired, timedOut } from "../client.ts"
-import { snapshotParameter, timing } from "../config.ts"
-import { Appended, Applied, lastRecovered, Recovered, Reset, SnapshotInstalled, Truncated } from "../facts.ts"
-import { AllCalls, Calls, isReply, keyName } from "../messages.ts"
 import { duringFaults } from "./during-faults.ts"
 import { explainedEntries } from "./observed-logs.ts"
 

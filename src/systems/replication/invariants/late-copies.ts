@@ -1,9 +1,9 @@
 /** The invariant of final responses. The network can deliver a copy of a request at any later time, to any later primary. */
 import { formatEntry } from "#simulator/consistency"
 import { always, calls, type EventOrigin, facts, returns } from "#simulator/kit"
-import { clientRequestIn } from "../config.ts"
-import { Appended, Applied } from "../facts.ts"
-import { AllCalls } from "../messages.ts"
+import { clientRequestIn } from "../algorithm/config.ts"
+import { Appended, Applied } from "../algorithm/facts.ts"
+import { AllCalls } from "../algorithm/messages.ts"
 import { explainedEntries } from "./observed-logs.ts"
 
 /** A request that may still take effect: it is in progress, or its outcome is unknown. */

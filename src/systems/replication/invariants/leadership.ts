@@ -12,9 +12,9 @@ import {
   type Watch,
 } from "#simulator/kit"
 import { faultShape } from "#simulator/world"
-import { maxDrift, membersIn, parameters as ranges, timing } from "../config.ts"
-import { Appended, Elected, Followed } from "../facts.ts"
-import { epochOf, isPeerMessage } from "../messages.ts"
+import { maxDrift, membersIn, parameters as ranges, timing } from "../algorithm/config.ts"
+import { Appended, Elected, Followed } from "../algorithm/facts.ts"
+import { epochOf, isPeerMessage } from "../algorithm/messages.ts"
 import { formatNames } from "./consensus.ts"
 import { ObservedLogs } from "./observed-logs.ts"
 import { observeQuorums, observeVoters, type Quorum, supportersOf } from "./quorums.ts"

@@ -20,7 +20,7 @@ import {
   SnapshotTaken,
   snapshotKey,
   Truncated,
-} from "../facts.ts"
+} from "../algorithm/facts.ts"
 
 /** The facts that change the entries of an observed log. */
 export const logChanges = facts(Appended, Truncated, Recovered, SnapshotTaken, SnapshotInstalled)

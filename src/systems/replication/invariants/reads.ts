@@ -1,9 +1,9 @@
 /** The invariants behind linearizable reads. They fail long before an election and a write make a read stale. */
 import { always, type EventOrigin, facts, sends, traceEntries, type Watch } from "#simulator/kit"
 import { Kind, MessageKind } from "#simulator/world"
-import { maxDrift, membersIn, parameters as ranges } from "../config.ts"
-import { Appended, Elected } from "../facts.ts"
-import { isPeerMessage, isReply, isRequest } from "../messages.ts"
+import { maxDrift, membersIn, parameters as ranges } from "../algorithm/config.ts"
+import { Appended, Elected } from "../algorithm/facts.ts"
+import { isPeerMessage, isReply, isRequest } from "../algorithm/messages.ts"
 import { formatNames } from "./consensus.ts"
 import { explainedEntries } from "./observed-logs.ts"
 import { observeLostDisks, observeQuorums, type Quorum } from "./quorums.ts"

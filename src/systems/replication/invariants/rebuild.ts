@@ -1,8 +1,8 @@
 /** Recovery from a lost disk. This file needs no list of replica groups, so every system that has a replicated log can use it. */
 import { type Events, eventually, facts, merge, sends, starts, traceEntries } from "#simulator/kit"
 import { faultShape, Kind } from "#simulator/world"
-import { Rebuilt, Recovered } from "../facts.ts"
-import { isPeerMessage } from "../messages.ts"
+import { Rebuilt, Recovered } from "../algorithm/facts.ts"
+import { isPeerMessage } from "../algorithm/messages.ts"
 import { observeLostDisks } from "./quorums.ts"
 
 /** Emits when a fault that silently corrupts a disk begins or ends. */

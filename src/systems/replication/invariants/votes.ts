@@ -10,8 +10,8 @@ import {
   type ViolationStep,
   type Watch,
 } from "#simulator/kit"
-import { Elected, Rebuilt, Recovered } from "../facts.ts"
-import { isPeerMessage } from "../messages.ts"
+import { Elected, Rebuilt, Recovered } from "../algorithm/facts.ts"
+import { isPeerMessage } from "../algorithm/messages.ts"
 import { formatNames } from "./consensus.ts"
 import { logChanges, ObservedLogs } from "./observed-logs.ts"
 import { isAtLeast, observeLostDisks, observeQuorums, type Quorum } from "./quorums.ts"

@@ -21,10 +21,10 @@ import {
   SnapshotTaken,
   Synced,
   Truncated,
-} from "../facts.ts"
+} from "../algorithm/facts.ts"
+import { Calls, keyName } from "../algorithm/messages.ts"
 import { AcknowledgedWrites, explainedEntries, logChanges, ObservedLogs } from "../invariants/observed-logs.ts"
 import { observeQuorums } from "../invariants/quorums.ts"
-import { Calls, keyName } from "../messages.ts"
 
 /** Counts reads, and those that returned a version older than an acknowledged write. */
 class Staleness {

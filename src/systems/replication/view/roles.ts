@@ -1,7 +1,7 @@
 /** The Raft state of each node, as its messages and facts show it. */
 import { type BoardWatch, deliveries, entryOf, exits, facts, sends, wipes } from "#simulator/kit"
-import { Applied, Elected, Followed, Recovered, SnapshotInstalled, SteppedDown, Truncated } from "../facts.ts"
-import { epochOf, isPeerMessage } from "../messages.ts"
+import { Applied, Elected, Followed, Recovered, SnapshotInstalled, SteppedDown, Truncated } from "../algorithm/facts.ts"
+import { epochOf, isPeerMessage } from "../algorithm/messages.ts"
 
 export interface NodeState {
   epoch: number

@@ -11,7 +11,7 @@ import {
   SteppedDown,
   Synced,
   Truncated,
-} from "../facts.ts"
+} from "../algorithm/facts.ts"
 
 const nameOf = ({ request, epoch }: EntryId): string => (request === "" ? `e${epoch}` : request)
 

@@ -1,9 +1,9 @@
 /** Invariants of the shards' state while a key moves. They fail when a rule of resharding is broken, before a client reads the key. */
 import { isBefore } from "#simulator/consistency"
 import { always, type EventOrigin, facts, latest, type Watch } from "#simulator/kit"
-import { shardOf } from "../config.ts"
-import { Adopted, Published, Served, Stored } from "../facts.ts"
-import { type Layout, unwritten, type Version } from "../messages.ts"
+import { shardOf } from "../algorithm/config.ts"
+import { Adopted, Published, Served, Stored } from "../algorithm/facts.ts"
+import { type Layout, unwritten, type Version } from "../algorithm/messages.ts"
 import { requiredOwner } from "./layouts.ts"
 import { formatVersion, learn, type Newest, storedRows } from "./observations.ts"
 

@@ -1,8 +1,9 @@
 /** What a published layout requires. Routers and shards have their own code for this, which the invariants must not trust. */
-import { type PlacementName, placementOf } from "../cluster.ts"
-import { namesIn } from "../config.ts"
-import type { Layout, ShardSet } from "../messages.ts"
-import type { Placement } from "../placement/index.ts"
+
+import { namesIn } from "../algorithm/config.ts"
+import { type PlacementName, placementOf } from "../algorithm/host.ts"
+import type { Layout, ShardSet } from "../algorithm/messages.ts"
+import type { Placement } from "../algorithm/placement/index.ts"
 
 /** A key belongs to the shard that it hashes to, unless the layout has a route for it. */
 export const requiredOwner = (placement: PlacementName, layout: Layout, key: string): string => {

@@ -1,5 +1,5 @@
 /** The hash space as the board and the cards draw it. */
-import { HashRing, type Placement, positionOf, ringSize } from "../placement/hash-ring.ts"
+import { HashRing, type Placement, positionOf, ringSize } from "../algorithm/placement/hash-ring.ts"
 
 const degrees = 360
 

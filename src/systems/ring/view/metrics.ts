@@ -1,12 +1,12 @@
 /** The metrics of a run: the load on each shard, and the cost of each resharding. */
 
 import { type ComputedMetrics, deliveries, facts, hundredths, isFailed, type Metric } from "#simulator/kit"
-import { placementOf } from "../cluster.ts"
-import { everyKey, shardOf } from "../config.ts"
-import { Moved, Published, Shed, Stored } from "../facts.ts"
+import { everyKey, shardOf } from "../algorithm/config.ts"
+import { Moved, Published, Shed, Stored } from "../algorithm/facts.ts"
+import { placementOf } from "../algorithm/host.ts"
+import { keyOf } from "../algorithm/messages.ts"
+import { hasSameShards } from "../algorithm/router.ts"
 import { skew } from "../invariants/layouts.ts"
-import { keyOf } from "../messages.ts"
-import { hasSameShards } from "../router.ts"
 
 /** A reshard from its announcement to its end. */
 interface Reshard {
