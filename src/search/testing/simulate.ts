@@ -1,11 +1,10 @@
 /** `simulate` runs a system with given calls and faults. It derives the times that a script would have to state. */
 
-import { DefinitionError, Is, traceEntries } from "#simulator/kit"
+import { DefinitionError, Is } from "#simulator/kit"
 import {
   type AnySystem,
   type CallOf,
   callsShape,
-  collect,
   defaultStormOptions,
   defineScenario,
   endedInError,
@@ -57,10 +56,8 @@ const recoveryOf = (scenario: Scenario, { operations }: Input): number => {
 const operationWithout = (kind: typeof Kind.call | typeof Kind.return, result: RunResult): Operation | undefined => {
   if (endedInError(result)) return undefined
   const { operations, calmAt } = result.input
-  const inTime = traceEntries(kind)
-    .filter(({ at }) => at < calmAt)
-    .map(({ value }) => value.id)
-  const ids = new Set(collect(inTime, result))
+  const ids = new Set<string>()
+  for (const entry of result.trace) if (entry.kind === kind && entry.at < calmAt) ids.add(entry.value.id)
   return operations.find(({ id }) => !ids.has(id))
 }
 
