@@ -12,6 +12,10 @@ import { scenarios } from "#systems"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
 const found = {
+  "a node that is no member stops redirecting clients to a silent primary": [
+    "available",
+    "sg1.i1byTKysKvIrNAktjFRAzm2JZYmZOdCshi28jA3NDAwUTEGEgYJxsZKOUr6RQr4ZKLzQQyc5IzEvPVU3NzU3KbUIpDInNbEoD8S0ijaMRXJocn5uQWJRqm5iXopucWoJIkBjdZQKEotKMkEusAIny5o8Y-08U-08EwdTAwOkRKSQZ6KQZ4qalDDSB3I6AuUEAx2lAgNdA6VYAAbLUL",
+  ],
   "a primary that loses its disk before its late heartbeat wins it a majority has lost no write": [
     "acknowledged-writes-survive",
     "sg1.fVTLasMwEPwV4dxaG_ah5yFF0FNpT7mWHBw_QkmVGKtO8vlFKrhOCb3ooBktu6OZfS9eD5uvy_P15W3TiGXa6uZwPF0-u3bftVWuEKs4jeePc1fMDdwoSIYBBKajknVzLcriBFm_f6Ta_gY5m5DXLEnJKXotGWGKjyRBKTPFMof3h7TiVrW9kcojIMAtSitVyx71znkCtNr9Qa2muucGPNGdtzsgq-vaeQa2OqGzvRdxZgKp3BL0Eo3V8ubKIVtIrHlErp4e1o6IzBS9Uw5B5xGNIpwb4dxIq_pOmpm0wHBFndFUc-sRrNSpWJlX1ZE9EkjNSTic4v108Z3IpG_YZ9tAWg0BREARlAhaBCsGOYpBjWJAO4pAIAKhCERiIBqL7TcrCbM",
