@@ -24,7 +24,7 @@ export const counterexamples: Counterexamples = {
   },
   "retry=backoff": {
     "recovers-after-faults":
-      "sg1.jVRdS8MwFP0rl7y6QPPRtH13-mDBCZu4iUjapq4us_O2XbeB_13S6dqHiYM85Cacy_045zyTm3Y8n1xrM_XnMFQbmrTcGqyozmuDNNeNrSsyIq1JTjPjfjcrGSmgu5UKgCa14UCZPqgGmFJA922rgfJgl2VAWSHCJVCmrE6AskZVa2BBqIAy3q4dMBWNAi4j2Q0_XmAw04hBGdV4F08mLQo9ne1qGstpYhftw-3bsjnsF5-e__h-Hz_x8pXb8eZnabI7HFIBfch-H48XMVxj0hyVcj5EsynRyWyjsaMgC0ZkXVhbOJ4qyS6HCil7KGOe-Bv6XxGe6DNxydXlUO77PdQXPLq4iHPhiVWVwa3BgfWpwLvyQyen4xdkCTSVwcoJ3pbOskJvRPSHtvu6SF0xXRdoaty79DpdlXlOvgb2R_LIwywjL986SgD",
+      "sg1.jVRdT4MwFP0rN311TegHBX7A3INEMdmMzhhToGw4JvMCY5j4302ZDh5mXNKH3jbn5n6cc57JdTt9im6jWblZwVhtaJJyb7CiOqsN0kw3RV2RCWlNfJoZd_tZyUABPWyUBzSuDQfK9KdqgCkFtGtbDZR7hzQFynLhr4EyVegYKGtUtQXm-Qoo4-3WAhPRKOAykP3wwyV6C43olUGNN2EUtSj0fHGoaSjncbFs72erdfPZLT8c9-HtLnzk5Ssvprufpcn-cEgEDCH7fTxexHiNcXNUyvkQza5EK7Odxp6CzJuQbV4UueWpkuxyqJBygDLmiL-h_xXhiCETl1xdDuWuO0BdwYOLizgXnlhVGdwbHFmf8pwr17dyOn5BGkNTGays4IvSWpbvTIh-10VX54ktpu8CTY2dTa-TTZll5GtkfyQLHExT8vINS2Ua",
   },
   "retry=circuit-breaker": {
     "retries-stay-within-budget":

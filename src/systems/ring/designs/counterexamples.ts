@@ -76,7 +76,7 @@ export const counterexamples: Counterexamples = {
   },
   "reshard=flip-first": {
     "accounts-are-linearizable":
-      "sg1.XdM9C8IwEAbgv3LcbKFJKq1uWtwUdHIQkRATDDWt5FKEgv9dEhRblxvv4zneE6rNYlE_h3pnDzBOm1Sq69tAmfQ6-4tesvzC8ZLnObBYCg4VB8ZEmeyOZntxK7Fu9qqJjiLBiTFc8LIloz3O0PjOJaTQpbdLF-fjklUTB7JDXIFu0l9pCin7qw0Y78MZOg5OADEgDiSACqB5io1U-sPjdeqCSzR3-8iM9RTw9Yvb-Q0QaQ-",
+      "sg1.XdM9C8IwEAbgv3LcbKBJKv3YrLg5uDmISEgTLDWt5NKl4H-XBMXW5cb7eI73gvpQVft5mFlDsEyb0nqchkBMecP-opcsv3CiEFkGPJZcQCmAc1kku7M93txONv1J99FRJji5hAteDWSNxw1aP7qEFMb0duXifKx5uXKgbo4r0F35ltaQamq7gPE-3KAT4CQQBxJAEigH2qbYKG0-PN6kLlijfXRPZjtPAV-_uF3f8OD5",
     "every-audit-finds-the-total":
       "sg1.fZNNS8QwEIb_ypBrtmAyTb9OexGEXT0ouoJ4CG1Dw27abiZlVfzxkojYg3jOQOZ95nlfmD3sr3F-eHx7voV122IV3jO9dDZkxo4dZWHoszAFfYqmRZo_6GRFIAnKuoZalSAKRBAlKqiuqgRR3k9HcTne7Luni8l3B7yz5hcsJrC45hm8Hsn0nm2Y8ZNLVw5TskG7aRkDa-pVwHkJf8Mn-xGD06B9F2VaPaZk7L9pFUnN2gcbRWmc4A45CU6SE3LKeSs-neSkeCt5i1tRlCXPC8U2zAlwCCSAJBAC5UAqdVa3PWuKtLvv00esYeZk58xYT-G7l0YNZ2HY6xchVtu",
     "feeds-show-what-was-posted":
@@ -112,7 +112,7 @@ export const counterexamples: Counterexamples = {
     "posts-reach-followers":
       "sg1.XZNBDoJADEWv0nQrk7SAiqx07QmIYYEyBBPGIVPYkHh3U9CIdtFtf1_-u-BJZzoXRVPA2rbeyyAm2OrWmsZ3nUoh2jHl-IHGnBHBsojAZHHfYISeCTzvlV3yRypYuU8aRtoq1IJ5ugqqN7W549D6oM-VX821pj_W8M7JkYk2ByKM0DG4GFwCwiAxSAKSgmxnU6qbfRMJdr6LOT68qf147axZ8DzLFwY23y",
     "reads-are-monotonic":
-      "sg1.ddRRa8MgEAfwr3L4aoSoiU3y1LG3QQcrYzDGHmxqmowZU8-MUrbvPnQUUuheRAQ5_N39fSNPm0d199puK42wTFusiEx7w6wbXXDj0MYJi4oXMrHieQ48LqKoocwFMMl3FfBcCWDmqzoBr0RyfKmP1abe4vPH4fxQiXt1ZCddlzr6yguugLRfygavR-yMJxnpvLNJMTjSFBnR1s1jIE25eOo0h1sCk0v50HPonb9WO5ibN_459gaHc7TEXvt9nNTIOWkfhjhNDXKKJU3xoa38tpxaQa2kKChKisVaFpKuFMmI5WAlIAcUgBKwACxTrHVrSKNULOpNKkMaMjq2d_Pu07C_Zv5c_Q_dSvBekvdf4qPD",
+      "sg1.ddRNa8QgEAbgvzJ4NULUfJ9aeitsSz_opfTgZs0mpcasY9p0af970bKwC7sXEUEGn5nXV_Kwuiuun-6Xb_MFx2kLFZEpp5mxo_V2HNowYUHxQCZKnqbAwyKyGvJUAJN8XQFPCwFMf1YL8EpEx5d6V63qR3x-3-5vK3FT7Nii6lwFX3nAFRD3x7LeqRE77UhCOmdNVPSWNFlClLHz6EmTHz11mv05gcnGfKjZ99adqm312RsXjp3GYR8ssVduEyY1cE7K-SFMU4OcYk5jfGgrfwynRlAjKQqKkmJ2JTNJy4IkxHAwEpADCkAJmAHmMdaq1aQpilDU6ViGNGS0bGPn9Ydm_838PfkfulLwXpK3PwrJN0",
     "transfers-keep-the-total":
       "sg1.hZNNS8NAEIb_yjDnLHQnm6zNTSSCPdpSqyJlTbcmNJutmY0Hwf8uSa1s8SDMaT55n5l5xuXdUJetul6sDhB_W-hNx3vbszhYexShtiL4YNrxzEaUZ240VzIHYkjnGkhlIPWVBEUapNYaZJYR0ExBrk9Ay015-z5bidxtmnVTPnbrj1Q83DT3Cz88bZfVD_B0Moqxx8C5Mh1GEo9DOAu8RMvN5yida9Pv-DIY1cQY3-yvW_2f_WdCXHNmiAnue--mEwgeC5WgcX7oAhZE4z4wQSfBEbgUWAITcAqsgLPp001lsZA6G1v3dpqEBXZe7Pzw2lpxWvDXyzc-eTZ",
   },
@@ -134,7 +134,7 @@ export const counterexamples: Counterexamples = {
     "reads-are-monotonic":
       "sg1.dVPBasMwDP0VoXMKluTUaW79iJ1GDyF1s7AlNnbawmD_PuyRzoXUGCOesWQ9vfeOx7Teer7dP6F0W6oYd12wu8nNbnHz2CeFJRZXysgclALS6TAMojRIzSBNAxTzVrIHImEgYY0VegOeGvDM4LkGT6QhEKWIGQbSAgM1SRRPjDP0OgcCvZS8--uy9rUvGi5gMts40wtcb-OmfppGHL8To_GjC-ek0hePmgIf7H8Ro7Yv5JDHgxVOBBPDJBAJIkPM7ljLcYXRd8GWmvpzwMMf-uEPXaG3zn_ZbCt7ubiwYMtKqQp911tsJf8m2JweW7zONxvi6GZ7xp_TLwDRHp",
     "transfers-keep-the-total":
-      "sg1.bdPLqsIwEAbgVxlmbcEmUaq7ekERtyIoBwl1ar2kKZnUxYHz7pKgeCpC1pOZj__fYzEfjab9xeqicvjfNu90zSU5Tq5ETeIrSrz1-hZiFihfbiJjEAwiVTBQQ1ACMgHDfsQrZs3G5ma5LdcHk8vJerddBFAJz_fpeCL_7YDGxnjr1lfWdfFea2IPS2dNVPY25kYb29Yex2nWgeTzb8DgSrsjd4d9_CMDFfbQCDASOAUWwBJYAQ9iA3VBz0UdxXk4xra-k-OzremIf-_q_jwAU22O",
+      "sg1.bdPdisIwEAXgVxnm2oJNWqne-YcK3oriIktop1Y0TcmkCoLvLgnKWlnI9WTm45wfzOfD4fS2E5N0BZ9tc1bVXJLl6EzURK6iyBmnLj5mnvLtJjIGwSDiBNJkAImATMCgH_DyWbMxY73clutfPZaT9X678KASXu_b8UjuvwMaE-KtWlcZ28V7r4k9LK3RQdmZkBulTVs7HMVZB5JPd4_BlbIFd4d9_SM9FfZQC9ASOAYWwBI4AU5DA1VOr0UthXk4wra-kuWTqanAx191D08tLfm",
   },
   "route=router-list": {
     "only-owners-store-keys":
