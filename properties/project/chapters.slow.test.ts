@@ -1,0 +1,38 @@
+/** Each step of a chapter quotes its code, and its command ends as the step says. readme.slow.test.ts checks the generated parts. */
+import { assert, describe, expect, it } from "vitest"
+import { runCliInlineJson } from "../cli/run-cli.ts"
+import { read } from "../tools/docs/sections.ts"
+import { specifications } from "./specifications.fixtures.ts"
+
+/** The invariants that a `run` or a `shake` reports as violated. */
+const violatedBy = async (command: string): Promise<readonly string[]> => {
+  const args = command.split(" ")
+  // Shrinking keeps the invariant, and takes most of the time.
+  const { code, json } = await runCliInlineJson(
+    ...args,
+    ...(args[0] === "shake" ? ["--shrink", "0", "--jobs", "1"] : []),
+  )
+  expect(code).toBe(1)
+  if (args[0] === "shake") return [json.violation.invariant]
+  const invariants: readonly { name: string; verdict: string }[] = json.invariants
+  return invariants.filter(({ verdict }) => verdict === "violated").map(({ name }) => name)
+}
+
+describe.each(specifications)("the chapter of $system", ({ system }) => {
+  const sections = read(`src/systems/${system}/README.md`).split(/^(?=##)/m)
+  const steps = sections.filter((section) => /^### \d\. /.test(section))
+
+  it("has 4 to 7 steps, whose code is generated from the sources", () => {
+    expect([4, 5, 6, 7]).toContain(steps.length)
+    for (const step of steps) {
+      expect(step).toContain("```ts")
+      expect(step.replace(/<!-- (\S+\.ts \S+) -->.*?<!-- \/\1 -->/gs, "")).not.toContain("```ts")
+    }
+  })
+
+  it.each(steps.flatMap((step) => step.match(/(?<=npx snowglobe ).*/g) ?? []))("%s", async (line) => {
+    const [command, invariant] = line.split(/ +# violates /)
+    assert(command && invariant, "The command of a step ends with `# violates INVARIANT`.")
+    expect(await violatedBy(command)).toContain(invariant)
+  })
+})
