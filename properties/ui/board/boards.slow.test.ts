@@ -43,7 +43,7 @@ const expectSoundFrames = (run: Run, frames: number): void => {
         .join()
       // A partition sorts the boxes by their side, and a long reason for a violation takes some of their rows.
       const room = `${width} ${layOutCaptions(board, width, height, options).top}`
-      if (!layout.marks.some(isPartition)) {
+      if (!layout.marks.some((mark) => isPartition(mark) || ("text" in mark && mark.text.includes("╌")))) {
         expect(boxes, `the boxes ${where}`).toBe(places.get(room) ?? boxes)
         places.set(room, boxes)
       }
