@@ -6,18 +6,19 @@ import type { NodeInfo } from "#simulator/run"
 import { formatInteger, formatSeconds } from "#simulator/text"
 import { widest } from "../diagrams/sheet.ts"
 import { truncate } from "../format.ts"
-import type { Scene, SceneProps, TraceRow } from "../scene.ts"
+import type { ListProps, Scene, TraceRow } from "../scene.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type ColourRole, hue } from "../terminal/theme.ts"
 import { Panel } from "./panel.tsx"
 import { Cell, Row, Span } from "./text.tsx"
 
-const badgeOf = (scene: Scene): string => {
+const badgeOf = (scene: Scene, isPassive: boolean): string => {
   const { filter, typing, scroll, showsAll, matches } = scene
   const back = scroll > 0 ? `${glyphs.up}${scroll}  ` : ""
   const unfiltered = showsAll ? "all" : "key events"
   const text = typing ? `${filter}█` : filter || unfiltered
   const found = matches === undefined ? "" : `  ${formatInteger(matches)} found`
+  if (isPassive) return `${text}${found}`
   return `${back}/ filter: ${text}${found}`
 }
 
@@ -66,7 +67,7 @@ const Event = memo((props: EventProps) => {
   )
 })
 
-export const Trace = ({ scene, width, height }: SceneProps) => {
+export const Trace = ({ scene, width, height, isPassive = false }: ListProps) => {
   const rows = scene.rows(height - 2)
   const { cast } = scene.view
   const longestLink = 2 * widest(cast.map(({ id }) => id)) + 1
@@ -76,9 +77,17 @@ export const Trace = ({ scene, width, height }: SceneProps) => {
     width: width - 3,
   }
   return (
-    <Panel title="trace" badge={badgeOf(scene)} badgeTone={scene.typing ? "mark" : "dim"} height={height} paddingX={0}>
+    <Panel
+      title="trace"
+      badge={badgeOf(scene, isPassive)}
+      badgeTone={scene.typing ? "mark" : "dim"}
+      tone={isPassive ? "border" : "focus"}
+      width={width}
+      height={height}
+      paddingX={0}
+    >
       {rows.toReversed().map((row) => (
-        <Event key={row.entry.index} {...row} {...columns} cast={cast} isSelected={row === rows[0]} />
+        <Event key={row.entry.index} {...row} {...columns} cast={cast} isSelected={!isPassive && row === rows[0]} />
       ))}
       {rows.length === 0 && (
         <Box flexGrow={1} alignItems="center" justifyContent="center">

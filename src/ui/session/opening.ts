@@ -36,9 +36,9 @@ export const isViolatedOnlyAtEnd = ({ system, expects, about }: Scenario): boole
 const quietOpeningMillis = 500
 
 /** A scenario without the question and the card of its script. The controls prompt for its keys instead. */
-export const quietScenario = ({ card: _, ...scenario }: Scenario): Scenario => ({
+export const quietScenario = ({ card: _, opening, ...scenario }: Scenario): Scenario => ({
   ...scenario,
-  opening: { at: quietOpeningMillis, question: "" },
+  opening: { at: quietOpeningMillis, question: "", ...(opening?.selects && { selects: opening.selects }) },
 })
 
 /**
