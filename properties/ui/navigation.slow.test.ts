@@ -103,7 +103,7 @@ describe("the home screen", () => {
   })
 
   it("finds rows by their words, and Esc returns to the row before the filter", () => {
-    const navigator = press(open("lessons"), "5", "down")
+    const navigator = press(open("lessons"), "4", "down")
     const before = rowOf(navigator)
     expect(textOf(press(navigator, "/", ..."qqq", "down", "enter"))).toContain("No lesson, scenario or system")
     expect(rowOf(press(navigator, "escape", "/", ..."share one queue")).name).toBe("queue/competing-consumers")

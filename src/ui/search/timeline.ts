@@ -66,11 +66,22 @@ const placesOf = ({ kind, target }: Fault, nodes: ResolvedSetup["nodes"]): reado
   return ends === undefined ? target.split("+") : [ends.find((end) => end !== "*") ?? "*"]
 }
 
+/** With more nodes than this, the outage of one region would look like many faults. */
+const manyNodes = 12
+
+/** Each client has a lane, but those in a place that the scenario's opening has named share one. */
+const clientLanesOf = ({ opening }: Scenario, clients: ResolvedSetup["clients"]): readonly Lane[] =>
+  Array.from(
+    Map.groupBy(clients, ({ id, region }) => opening?.names?.[region] ?? id),
+    ([name, own]) => ({ name, ids: [...new Set(own.map(({ id }) => id))] }),
+  )
+
 /** At most `rows` lanes. If space is short, the clients share one lane, and then the nodes with the fewest faults do. */
-const lanesOf = (nodes: readonly string[], clients: readonly string[], faulty: readonly string[], rows: number) => {
+const lanesOf = (nodes: readonly string[], clients: readonly Lane[], faulty: readonly string[], rows: number) => {
   const own = (id: string): Lane => ({ name: id === "*" ? "all" : id, ids: [id] })
   const isCrowded = nodes.length + clients.length > rows && clients.length > 1
-  const callers = isCrowded ? [{ name: `${clients.length} clients`, ids: clients }] : clients.map(own)
+  const clientIds = clients.flatMap(({ ids }) => ids)
+  const callers = isCrowded ? [{ name: `${clientIds.length} clients`, ids: clientIds }] : clients
   const room = rows - callers.length
   if (nodes.length <= room) return { servers: nodes.map(own), callers }
   const faultsOn = (id: string) => (id === "*" ? faulty.length + 1 : faulty.filter((each) => each === id).length)
@@ -126,10 +137,10 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   const kept = allFaultsOf(scenario, input)
   const all = [...missingIn(kept, allFaultsOf(scenario, fading)), ...kept]
   const regions = [...new Set(nodes.map(({ region }) => region))]
-  // If the nodes do not fit and every fault hits a whole region, each region has one lane.
+  // If the nodes are many or do not fit, and every fault hits a whole region, each region has one lane.
   const isByRegion =
     regions.length > 1 &&
-    setups.some((each) => each.nodes.length >= rows) &&
+    setups.some((each) => each.nodes.length > manyNodes || each.nodes.length >= rows) &&
     all.every(({ target }) => regions.includes(target))
   const faults = all.map((fault) => {
     const { calmAt } = kept.includes(fault) ? input : fading
@@ -141,7 +152,7 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   const serverIds = isByRegion
     ? regions
     : [...new Set([...nodes.map(({ id }) => id), ...faulty])].filter((id) => !callerIds.includes(id))
-  const { servers, callers } = lanesOf(serverIds, callerIds, faulty, rows)
+  const { servers, callers } = lanesOf(serverIds, clientLanesOf(scenario, clients), faulty, rows)
   const lanes = [...servers, ...callers]
 
   const busyUntil = Math.max(0, ...calls.map(({ at }) => at), ...faults.map(({ end }) => end))

@@ -74,6 +74,8 @@ const sentVisits = sends.map(({ to, message }): Visit | undefined => {
   return _tag === "visit" ? { subnet: payload.subnet, region: to } : undefined
 })
 
+const visits: Events<Visit> = merge(sentVisits, facts(Visited))
+
 /** A board follows at most this many visits at once. A crashed region never ends its own. */
 const maxOpenVisits = 2000
 
@@ -104,10 +106,12 @@ const countVisits = ({ on, keep, countRequest }: BoardWatch): void => {
 
 /** Reports how long the failover from a region has taken, whatever the kind of its outage. */
 const reportFailovers = ({ on, keep, say, cluster }: BoardWatch): void => {
-  /** By subnet: the region that last responded to the user. */
+  /** By subnet: the region of the user's latest request, by which the tally also counts that user. */
   const homes = keep(new Map<string, string>())
   /** By region and city: when and how the present outage began. One outage can turn into another. */
   const outages = keep(new Map<string, { readonly since: number; readonly how: string }>())
+  /** By subnet: the dead region that the user is leaving. */
+  const departures = keep(new Map<string, string>())
   const { boot, crash, stopped, pause, resume, fault, heal } = Kind
   on(traceEntries(boot, crash, stopped, pause, resume, fault, heal), ({ kind }, { time }) => {
     for (const region of cluster.nodes("region"))
@@ -119,13 +123,20 @@ const reportFailovers = ({ on, keep, say, cluster }: BoardWatch): void => {
         else entryOf(outages, key, { since: time, how })
       }
   })
-  on(facts(Visited), ({ subnet, region, outcome }, { time }) => {
-    if (outcome === "failed") return
+  on(visits, ({ subnet, region, outcome }, { time }) => {
+    // A user whose lookup has failed has not moved.
+    if (!region) return
     const home = homes.get(subnet) ?? region
     homes.set(subnet, region)
-    const outage = outages.get(`${home} ${cityOf(subnet)}`)
-    if (outage === undefined || [...homes.values()].includes(home)) return
-    say(`The last user leaves ${home}, ${Math.round((time - outage.since) / 1000)} s after it ${outage.how}.`, "ok")
+    const key = `${home} ${cityOf(subnet)}`
+    if (home !== region && outages.has(key)) departures.set(subnet, home)
+    // The move is complete once another region has responded.
+    const left = departures.get(subnet)
+    if (left === undefined || outcome === undefined || outcome === "failed") return
+    departures.delete(subnet)
+    const outage = outages.get(`${left} ${cityOf(subnet)}`)
+    if (outage === undefined || [...homes.values(), ...departures.values()].includes(left)) return
+    say(`The last user leaves ${left}, ${Math.round((time - outage.since) / 1000)} s after it ${outage.how}.`, "ok")
   })
 }
 
@@ -145,7 +156,7 @@ export const board: BoardSpec = (watch) => {
     cached: responses(ResolverRpcs, "resolve").map((each, { node }) =>
       each.isOk ? { resolver: node, ...each.response, subnet: cacheKeyOf(node, each.request.subnet) } : undefined,
     ),
-    visits: merge(sentVisits, facts(Visited)),
+    visits,
     arrivals: facts(Admission).map(({ decision }, { node }) => ({ region: node, isRejected: decision === "rejected" })),
     loadWindow: 2 * parameters.pace,
     serviceTime: (region) => serviceTimeOf(region, parameters),
