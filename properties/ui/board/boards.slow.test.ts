@@ -42,7 +42,9 @@ const expectSoundFrames = (run: Run, frames: number): void => {
         .flatMap((mark) => (mark.kind === "frame" ? [mark.x, mark.y, mark.width, mark.height] : []))
         .join()
       // A partition sorts the boxes by their side, and a long reason for a violation takes some of their rows.
-      const room = `${width} ${layOutCaptions(board, width, height, options).top}`
+      // The cluster's boxes grow when a shard joins.
+      const shards = board.model.regions && board.model.columns[2]?.boxes?.[0]?.rows.length
+      const room = `${width} ${shards} ${layOutCaptions(board, width, height, options).top}`
       if (!layout.marks.some((mark) => isPartition(mark) || ("text" in mark && mark.text.includes("╌")))) {
         expect(boxes, `the boxes ${where}`).toBe(places.get(room) ?? boxes)
         places.set(room, boxes)
