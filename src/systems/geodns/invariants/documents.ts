@@ -358,10 +358,14 @@ export const documentInvariants = {
       return () => {
         for (const region of regionsAmong(core)) {
           const counted = new Set<string>()
+          // A long run has thousands of changes for each document.
+          const visibleByKey = new Map<string, ReadonlySet<string>>()
           for (const [op, { key, at }] of acked) {
             const document = values.get(region)?.get(key) ?? emptyValue
             if (kindOf(key) !== "likes") {
-              if (lineage.survives(op, visibleIn(document))) continue
+              const visible = visibleByKey.get(key) ?? visibleIn(document)
+              visibleByKey.set(key, visible)
+              if (lineage.survives(op, visible)) continue
               const because = `${changeName(op)} was acknowledged, but ${documentName(key)} in ${region} has neither it nor a change whose author had seen it`
               return { because, steps: [[at, `${at.node} gets an ack for ${changeName(op)}`]] }
             }
