@@ -151,13 +151,13 @@ describe("the board", () => {
   }
   const nodeNames = /\b(?:ns\d|[gmbpc]\d|s\d[abc])\b/g
 
-  it("names a node only while that node alone is in trouble, and gives a lost region one badge", () => {
+  it("names a node only while that node alone is in trouble, and gives a badge to a lost region and to each of its 4 boxes", () => {
     expect(at("region-lost", 2).match(nodeNames)).toBeNull()
     const outage = at("region-lost", 4)
-    expect([outage.match(nodeNames), outage.match(/DOWN/g)]).toEqual([null, ["DOWN"]])
+    expect([outage.match(nodeNames), outage.match(/DOWN/g)]).toEqual([null, new Array(5).fill("DOWN")])
     expect(at("region-lost", 2, "crash:s1b@1s+2s,pause:g3@1s+2s").match(/\w+ [A-Z]{4,}/g)).toEqual([
-      "s1b DOWN",
       "g3 PAUSED",
+      "s1b DOWN",
     ])
   })
 
@@ -264,7 +264,7 @@ describe.for([
 
   it("crash, isolate and heal whole regions, and single nodes in a zoom", () => {
     const { press, active } = open()
-    expect(press("down", "x", "down", "c", "right")).toMatch(/us-west +DOWN.*eu-west +ISOLATED/s)
+    expect(press("down", "x", "down", "c", "right")).toMatch(/us-west +DOWN.*eu-west +(!|ISOLATED)(.*ISOLATED){4}/s)
     expect(active()).toEqual(["power:us-west", "sever:eu-west"])
     press("h", "right", "4", "x", "right")
     expect(active()).toEqual(["crash:b3"])
