@@ -59,6 +59,8 @@ export const counterexamples: Counterexamples = {
       "sg1.i1YK9A4OSat08gnNyFdAzm0l5fm6oLBJLdZNTC9KBelHClNYqBlZmBiZKxiBCMNiJR2lfMPKpNI0UKCZIIdPTmJSag7EhJTS5BKoK6DpBmwLUlYxNDC0MDc2KgWZB5ZTKDBUKDBSyM9JLFCAmlCspGOgU62UnJ-bm1miZKWUVJqWBtIMSdhJBkqxAAM6ks",
     "views-are-folds":
       "sg1.VZTLasMwEEV_RczaBo8fxM46LaWli74CIWQhW2NqkCJVttqU_nwZJQFlo8WIueiemas9vDy9vY-nB9pMO5Gm7XuinzmXnvLRajVDliK9QitbLApR8pFj2yIJbLpOYLOqIr1T9YVGbR-fP--5MNQRXZ2i83SUhl8XZvK3YKRiz07-GjoucdLOWxWGJbKk4C2Pvc6gD5NWsTgE7_lXgDXcfbxCIqZlTxoSiQjisrrsh5K0YtPhqioD2453wqFwpbBaOnFRmCErsj8YrDHTAmvowzhy8zlbfQGHfw3Jva",
+    "work-ends":
+      "sg1.ZZPBDoIwEER_ZbNnmkBRMd48E39A46GlIFWglRYb_94s1ITodbOZ2X2ZuWB5F-WGHd_n3QnWbQtmfLB6UA6TNcwvLnYrpNsDe3KeEixaMzwHkxeE7A-Q9q0aRVjE1FT5XwZy0h29-NJ1iFfGXJFlvapSlqaY4DwFm4HlYDphIeo6ipEUvmrn8LhWKBMiqMr0vfZ4QDk1DWktPbBbPuL1AwhTjx",
   },
   "conflict=last-wins": {
     "commands-match-the-log":
