@@ -8,5 +8,5 @@ export const oneEpoch = always("The primary never changes.", ({ on, check }) =>
 
 export const stable = withInvariants(replication, { "one-epoch": oneEpoch })
 
-/** A replay must tell the two copies apart. */
+/** A replay must distinguish the two copies. */
 export const silent = withInvariants(replication, { "never-checked": always("It checks nothing.", () => {}) })
