@@ -1,6 +1,17 @@
 /** `withInvariants` keeps the runs and the types of a system, and refuses what it cannot honour. */
 import { Effect } from "effect"
-import { always, atEnd, type CallOf, type DesignOf, Events, holds, run, scenarioOf, withInvariants } from "snowglobe"
+import {
+  always,
+  atEnd,
+  type CallOf,
+  type DesignOf,
+  Events,
+  holds,
+  run,
+  scenarioOf,
+  sometimes,
+  withInvariants,
+} from "snowglobe"
 import { ReplicationCalls, replication } from "snowglobe/systems/replication"
 import { expect, expectTypeOf, it } from "vitest"
 import { replayCounterexample } from "#search"
@@ -29,6 +40,11 @@ it("keeps the stored counterexamples, which the matrix replays", () => {
 it("is unknown if a rule is never checked, also after another one is added", () => {
   const starts = always("Nodes start.", ({ on, check }) => on(Events.starts, () => check(true)))
   return expect(holds(withInvariants(silent, { starts }), { numRuns: 2 })).rejects.toThrow(/unknown.*never-checked/)
+})
+
+it("names a goal that no run satisfies", () => {
+  const never = sometimes("n9 starts.", ({ on, check }) => on(Events.starts, (_, { node }) => check(node === "n9")))
+  return expect(holds(withInvariants(replication, { never }), { numRuns: 2 })).rejects.toThrow("no run satisfied never")
 })
 
 it.for([
