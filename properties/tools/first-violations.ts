@@ -2,7 +2,9 @@
  * `npm run generate -- first-violations [SEEDS]` regenerates search/shrink/first-violations.ts, which caches the number of the first failing run for each
  * seed. The shrinking tests read it, so that they need not search for those runs.
  */
+import { execFileSync } from "node:child_process"
 import { writeFileSync } from "node:fs"
+import { join } from "node:path"
 import { findViolatingRun, seedsInTests, shrinkCases } from "../search/shrink/cases.ts"
 import { firstViolations } from "../search/shrink/first-violations.ts"
 import { withProgress } from "./progress.ts"
@@ -15,10 +17,12 @@ const rows = Array.from(cases, (value) => {
   )
   return `  ${JSON.stringify(value.name)}: [${runs.join(", ")}],\n`
 })
+const file = join(import.meta.dirname, "../search/shrink/first-violations.ts")
 writeFileSync(
-  new URL("../search/shrink/first-violations.ts", import.meta.url),
+  file,
   `/** Written by \`npm run generate -- first-violations\`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
 export const firstViolations: Readonly<Record<string, readonly number[]>> = {
 ${rows.join("")}}
 `,
 )
+execFileSync("biome", ["format", "--write", file], { stdio: "ignore" })
