@@ -37,6 +37,20 @@ const reflects = (values: readonly number[], write: Write): boolean => {
 
 const nameOfCall = { get: "read", put: "write", delete: "delete" } as const
 
+/** The latest call of a client. */
+interface LatestCall {
+  isUpdate?: boolean
+  write?: string
+  result?: BoardRow
+  /** When it began, and what was acknowledged and what was last read by then. */
+  since?: number
+  required?: readonly Write[]
+  alreadyRead?: readonly Write[] | undefined
+  /** The owners that lacked an acknowledged write at that time. */
+  behind?: readonly string[]
+  isStale?: boolean
+}
+
 export const board: BoardSpec = (watch) => {
   const { on, keep, say, cluster } = watch
   const { n = 1, r = 1, w = 1 } = watch.parameters
@@ -50,19 +64,16 @@ export const board: BoardSpec = (watch) => {
   const disks = watchDisks(watch)
   const quorums = observeQuorums(watch)
   const doubts = keep(new Map<string, Set<string>>())
-  /** For each client: its latest write, the result of its latest call, and what that call must see. */
-  const clients = keep(
-    new Map<
-      string,
-      { isUpdate?: boolean; write?: string; result?: BoardRow; since?: number; required?: readonly Write[] }
-    >(),
-  )
+  const clients = keep(new Map<string, LatestCall>())
+  /** By key: the writes that the latest read has returned. */
+  const lastRead = keep(new Map<string, readonly Write[]>())
 
   /** Whether some values lack an acknowledged write, or include one that was obsolete at a time. */
   const isStale = (values: readonly number[], required: readonly Write[], time = Number.POSITIVE_INFINITY): boolean =>
     required.some((write) => !reflects(values, write)) ||
     values.some((value) => (writes.byValue.get(value)?.obsoletedBy?.acknowledged?.time ?? time) < time)
   const valuesOn = (node: string, owner: string, key: string) => disks.get(key)?.get(`${node} ${owner}`)?.values ?? []
+  const isBehind = (id: string, key: string) => isStale(valuesOn(id, id, key), writes.current(key))
   const hints = () => [...hinted].map((hint) => hint.split(" ") as [holder: string, owner: string, key: string])
 
   on(exits, (_, { node }) => void doubts.delete(node))
@@ -81,13 +92,30 @@ export const board: BoardSpec = (watch) => {
   on(calls(Calls), ({ call: { _tag, key } }, { node, time }) => {
     if (keys.size === 0 && key === "y") keys.add("x")
     keys.add(key)
-    clients.set(node, { isUpdate: _tag !== "get", since: time, required: writes.current(key) })
+    const required = writes.current(key)
+    const behind = ownersOf(key).filter((id) => isBehind(id, key))
+    clients.set(node, { isUpdate: _tag !== "get", since: time, required, alreadyRead: lastRead.get(key), behind })
   })
   on(facts(Writing), (write, { node }) => void Object.assign(entryOf(clients, node, {}), { write: formatWrite(write) }))
   on(sentRequests(NodeRpcs, "hint"), ({ request: { key, owner } }, { node }) => {
     if (!hints().some((hint) => hint[1] === owner))
       say(`${node} sends ${key} to a stand-in, as a hint for ${owner}.`, "warn")
   })
+  const showRead = (node: string, key: string, values: readonly number[]): void => {
+    const client = entryOf(clients, node, {})
+    const text = formatValues(key, values)
+    client.isStale = isStale(values, client.required ?? [], client.since)
+    const missed = client.alreadyRead?.find((write) => !reflects(values, write))
+    const flaw = client.isStale ? "stale" : missed && `misses ${missed.value}`
+    client.result = {
+      left: [[[`read ${text}`, text], flaw ? "bad" : "plain", "bold"]],
+      right: [flaw ? [[`✗ ${flaw}`, "✗"], "bad"] : ["✔", "ok"]],
+    }
+    if (client.isStale) say(`${node} reads ${text}, which misses an acknowledged write.`, "bad")
+    else if (missed) say(`${node} reads ${text}, although an earlier read has returned ${missed.value}.`, "bad")
+    const returned = values.flatMap((value) => writes.byValue.get(value) ?? [])
+    lastRead.set(key, returned)
+  }
   on(returns(Calls), ({ call: { _tag, key }, outcome }, { node }) => {
     const client = entryOf(clients, node, {})
     const what = nameOfCall[_tag]
@@ -102,13 +130,7 @@ export const board: BoardSpec = (watch) => {
       const outcome = isSent ? "is not acknowledged, but may still take effect" : `fails${phase}`
       say(`${node}'s ${what} of ${key} ${outcome}.`, "warn")
     } else if (Array.isArray(outcome.value)) {
-      const text = formatValues(key, outcome.value)
-      const isWrong = isStale(outcome.value, client.required ?? [], client.since)
-      client.result = {
-        left: [[[`read ${text}`, text], isWrong ? "bad" : "plain", "bold"]],
-        right: [isWrong ? [["✗ stale", "✗"], "bad"] : ["✔", "ok"]],
-      }
-      if (isWrong) say(`${node} reads ${text}, which misses an acknowledged write.`, "bad")
+      showRead(node, key, outcome.value)
     } else {
       const text = _tag === "put" ? [`wrote ${client.write}`, `${client.write}`] : `deleted ${key}`
       client.result = { left: [[text, "plain", "bold"]], right: [["✔", "ok"]] }
@@ -128,7 +150,7 @@ export const board: BoardSpec = (watch) => {
     const [main = "x", ...rest] = keys
     const used = [main, ...rest.filter((key) => disks.has(key))]
     const stateOf = (id: string, key: string): keyof typeof states => {
-      if (isStale(valuesOn(id, id, key), writes.current(key))) return "stale"
+      if (isBehind(id, key)) return "stale"
       if (!cluster.isUp(id) || !isReachable(id)) return "away"
       const values = valuesOn(id, id, key)
       const isAcknowledged =
@@ -169,13 +191,16 @@ export const board: BoardSpec = (watch) => {
       if (quorum === undefined) return { id, rows: [{ left: [["no call yet", "dim"]] }, {}, { drop: 1 }, { drop: 2 }] }
       const { kind, key, coordinator, size, members, isWritingBack } = quorum
       const { status } = cluster.client(id)
-      const { isUpdate, result } = clients.get(id) ?? {}
+      const { isUpdate, result, behind, isStale: wasStale } = clients.get(id) ?? {}
       // An update first reads the versions that it replaces.
       const isFirstPhase = isUpdate === true && kind === "read"
       const action = isFirstPhase ? [`reads ${key} to update it`, `reads ${key} first`] : `${kind}s ${key}`
       const isCutOff = !cluster.isUp(coordinator) || cluster.isCut(id, coordinator) || cluster.isCut(coordinator, id)
       const isAwaited = !result?.right
       const describeRoute = (): TextSpan => {
+        // Without this, a stale read would stand beside replicas that are all up to date.
+        const repaired = wasStale && behind?.find((node) => members.has(node) && !isBehind(node, key))
+        if (repaired) return [[`${repaired} has caught up since`, `${repaired} was stale`], "warn"]
         if (isAwaited && isWritingBack) return [[`read repair needs W = ${w}`, `repair: W = ${w}`], "warn"]
         if (isAwaited && isCutOff) return [[`cannot reach ${coordinator}`, `via ${coordinator} ✗`], "warn"]
         // The quorum is that of the coordinator, whose response may be slow or lost.
