@@ -12,7 +12,7 @@ import { defineScenario, type Input, parseFaults, run, type Scenario } from "#si
 import { Network } from "#simulator/world"
 
 /**
- * A liveness invariant: every letter reaches `n2`. If `proves` is set, its checker supplies evidence for a violation.
+ * A liveness property: every letter reaches `n2`. If `proves` is set, its checker supplies evidence for a violation.
  */
 const delivered = (proves: boolean): Invariant => ({
   name: "delivered",

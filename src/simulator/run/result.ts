@@ -77,7 +77,7 @@ export const firstViolated = ({ invariants }: RunResult): InvariantResult | unde
 /**
  * How a run ended.
  *
- * - `done`: all calls returned or the final checks finished, and no liveness invariant is waiting, or `stopAtViolation` ended it.
+ * - `done`: all calls returned or the final checks finished, and no liveness property is waiting, or `stopAtViolation` ended it.
  * - `horizon`: it reached the input's `until`.
  * - `quiescent`: it deadlocked, with no events left.
  * - `budget`: it exceeded the event limit.

@@ -12,7 +12,7 @@ import { heading, pageWidth, prose } from "./lines.ts"
 
 const kinds: Readonly<Record<InvariantKind, string>> = {
   always: "Safety: this invariant is checked at every step, and a violation is final.",
-  eventually: "Liveness: this invariant must become true after faults stop.",
+  eventually: "Liveness: this property must become true after faults stop.",
   sometimes: "Coverage: this must be true at least once, or the run is inconclusive.",
 }
 

@@ -46,7 +46,7 @@ export const statusesOf = (
   const statuses = results.map(
     ({ name, kind, description, violation, tested, exercised, waits, untolerated }): InvariantStatus => {
       const broken = violation !== undefined && violation.entry < index
-      // A liveness invariant counts as unchecked while it is still waiting.
+      // A liveness property counts as unchecked while it is still waiting.
       const isTested =
         tested !== undefined && tested.entry < index && (kind !== "eventually" || (calm && waits === undefined))
       const stateIfIntact = isTested ? "holds" : "untested"

@@ -64,7 +64,7 @@ export const lateArrivals = ({ result, steps }: ClueContext): readonly Clue[] =>
 const overtakes = (fast: Entry, slow: Entry): boolean =>
   fast.node === slow.node && fast.peer === slow.peer && fast.cause > slow.cause && fast.index < slow.index
 
-/** Delayed messages that change what a liveness invariant reads, after a later message has changed that too. */
+/** Delayed messages that change what a liveness property reads, after a later message has changed that too. */
 export const overtakenMessages = (context: ClueContext): readonly Clue[] => {
   const { result, steps, stuck } = context
   if (stuck.length === 0) return []
