@@ -192,7 +192,7 @@ describe("with a screen reader", () => {
       terminal.press("?\rcrash:n1@2s\risolate:n3@2400+950,isolate:n4@2400+950\r")
       await terminal.until("4 REPAIR IT")
       terminal.press("\u0003")
-      await terminal.until("You left lesson 11 at 4 REPAIR IT")
+      await terminal.until("You left lesson 12 at 4 REPAIR IT")
       expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true })
     }
     const kept = JSON.parse(readFileSync(join(folder, ".snowglobe/lessons.json"), "utf8"))

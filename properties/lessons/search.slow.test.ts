@@ -10,6 +10,7 @@ import { repairSearchOf } from "../../src/lessons/search.ts"
 import { Navigator } from "../../src/ui/navigator.ts"
 import { withoutStacks } from "../systems/play.ts"
 import { searchFrameOf } from "../tools/headless.ts"
+import { screensOfCounterexample } from "../tools/lesson-walk.ts"
 import { navigatorOptions } from "../ui/navigation.fixtures.ts"
 
 withoutStacks()
@@ -30,6 +31,12 @@ const studentOf = (lesson: Lesson) => {
       for (const key of keys) navigator.press(key)
       const { _tag, scene } = navigator.scene()
       return _tag === "lesson" ? scene.step : _tag
+    },
+    /** Opens the counterexample, and returns the screen at its violation. */
+    watchCounterexample: () => {
+      navigator.press("enter")
+      const screens = [...screensOfCounterexample(navigator.lastRun ?? expect.fail("No run is open."), 80, 24)]
+      return screens.at(-1)?.replace(/\s+/g, " ")
     },
     finishSearch: () => {
       const playback = navigator.top?._tag === "search" ? navigator.top.model : expect.fail("No search is open.")
@@ -65,7 +72,7 @@ describe("s", () => {
   })
 
   it.each([
-    ["async-replication", "c", /fails another one when a replica is down for 4 s: Writes succeed .* down\./],
+    ["async-replication", "c", /fails another one when the primary is down for 4 s: Writes succeed .* down\./],
     [
       "sloppy-quorums",
       "b",
@@ -78,6 +85,19 @@ describe("s", () => {
     expect(screen).toContain(`holds in 40 runs, but fix ${letter} stays rejected.`)
     expect(screen).toMatch(why)
   })
+})
+
+it.each([
+  ["invariants", "b", /\+ 1 lost/],
+  ["read-your-writes", "a", /reads no value; n\d serves the read while it has/],
+  ["figure-8", "a", /0 safe \+ 1 at risk \+ 1 lost/],
+  ["quorums", "a", /✗ stale.*n1 has caught up since/],
+  ["linearizability", "a", /✗ misses 2.*c1 reads x = 2, c1 reads no x/],
+])("in %s, the counterexample to fix %s shows its failure", (name, letter, failure) => {
+  const { press, finishSearch, watchCounterexample } = studentOf(named(name))
+  press(letter, "s")
+  finishSearch()
+  expect(watchCounterexample()).toMatch(failure)
 })
 
 it("every lesson on an invariant of the cluster or a main system has a search", () => {
@@ -101,6 +121,6 @@ it("every random run has the design and the parameters of its fix", () => {
 
 it("line mode prints the command and the result of a search", () => {
   expect([...formatSearch(runner, named("invariants"), "b")].flat().join(" ")).toMatch(
-    /shake replication\/lost-write --design promote=latest --param lag=0 .* to 1 call and 1\s+fault.*Violation: .*fix b violates/,
+    /shake replication\/lost-write --design promote=fenced --param lag=0 --param election=350 .* to 1 call and 1\s+fault.*Violation: .*fix b violates/,
   )
 })

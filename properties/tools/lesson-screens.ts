@@ -4,8 +4,9 @@
  *     npm run generate -- screens FOLDER [--columns 80] [--rows 24] [--only PATTERN]
  *
  * Each lesson gets a text file such as `01-invariants.txt`, and the talk gets `talk.txt`. `--only` selects files by name.
- * The screens are those of a terminal without colours, which fills areas with patterns. All of them take about 4 CPU minutes.
+ * The screens are those of a terminal without colours, which fills areas with patterns. All of them take about 8 CPU minutes.
  */
+import assert from "node:assert"
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
@@ -14,10 +15,11 @@ import { scenarios } from "#systems"
 import { parseTalk, searchInSteps, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
 import { repairSearchOf } from "../../src/lessons/search.ts"
 import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
-import { Playback } from "../../src/ui/search/playback.ts"
+import { Navigator } from "../../src/ui/navigator.ts"
+import { navigatorOptions } from "../ui/navigation.fixtures.ts"
 import { parseArguments, patternOf, positive, usageError } from "./arguments.ts"
 import { lessonFrameOf, searchFrameOf, talkFrameOf } from "./headless.ts"
-import { settle, walk } from "./lesson-walk.ts"
+import { screensOfCounterexample, settle, walk } from "./lesson-walk.ts"
 
 const { values: flags, positionals } = parseArguments({
   allowPositionals: true,
@@ -31,19 +33,27 @@ const folder = positionals[0] ?? usageError("name a folder, as in: npm run gener
 const [width, height] = [positive("columns", flags.columns), positive("rows", flags.rows)]
 const only = patternOf("only", flags.only)
 
-/** The result of the search for each fix. */
+/** The result of the search for each fix, and the run that `Enter` opens. */
 function* screensOfSearches(lesson: Lesson, number: number): Generator<string> {
   for (const [nth, repair] of lesson.repairs.entries()) {
-    const playback = new Playback({ ...repairSearchOf(new LessonRunner(scenarios), lesson, repair), first: 0 })
-    Array.from(searchInSteps(playback))
-    while (playback.frame(5000));
-    yield `=== ${number} search ${letterOf(nth)}\n${searchFrameOf(playback, width, height)}\n`
+    const search = { ...repairSearchOf(new LessonRunner(scenarios), lesson, repair), first: 0 }
+    const navigator = new Navigator(navigatorOptions({ _tag: "search", search }))
+    const { top } = navigator
+    assert(top?._tag === "search")
+    Array.from(searchInSteps(top.model))
+    while (navigator.frame(5000));
+    const label = `=== ${number} search ${letterOf(nth)}`
+    yield `${label}\n${searchFrameOf(top.model, width, height)}\n`
+    navigator.press("enter")
+    if (navigator.lastRun === undefined) continue
+    for (const screen of screensOfCounterexample(navigator.lastRun, width, height))
+      yield `${label}, counterexample\n${screen}\n`
   }
 }
 
 function* screensOfLesson(lesson: Lesson, number: number): Generator<string> {
   for (const { label, guide } of walk(new LessonRunner(scenarios), lesson, number, { width, height })) {
-    if (label === "summary 1" && lesson.search === "required") yield* screensOfSearches(lesson, number)
+    if (label === "summary 1" && lesson.search !== undefined) yield* screensOfSearches(lesson, number)
     yield `=== ${number} ${label}\n${lessonFrameOf(guide, width, height, "none")}\n`
   }
 }

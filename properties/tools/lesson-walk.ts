@@ -1,9 +1,10 @@
 /** Takes a lesson by its keys, and visits every run that it can show. The test of the screens and lesson-screens.ts both use this. */
 import { isPuzzle, type Lesson, type LessonRunner, letterOf, noProgress } from "#lessons"
 import { scenarios } from "#systems"
+import type { Controller } from "../../src/ui/controls/controller.ts"
 import { Guide } from "../../src/ui/lesson/lesson-controller.ts"
-import type { Presenter } from "../../src/ui/lesson/talk-controller.ts"
 import type { Size } from "../../src/ui/terminal/canvas.ts"
+import { frameOf } from "./headless.ts"
 
 /** A screen that waits for a key. `guide` shows it until the walk continues. */
 export interface RestingScreen {
@@ -12,7 +13,7 @@ export interface RestingScreen {
 }
 
 /** Advances until nothing moves. */
-export const settle = (model: Guide | Presenter): void => {
+export const settle = (model: Pick<Guide, "work" | "frame">): void => {
   for (let frames = 0; frames < 5000; frames++) {
     while (model.work());
     if (!model.frame(250)) return
@@ -68,4 +69,13 @@ export function* walk(runner: LessonRunner, lesson: Lesson, number: number, size
     yield* after(guide, `verify ${letterOf(nth)} ${runner.passes(lesson, repair) ? "passes" : "fails"}`, letterOf(nth))
   while (guide.scene().step === "verify") guide.press("space")
   for (let page = 1; guide.exit === "no"; page++, guide.press("space")) yield* after(guide, `summary ${page}`)
+}
+
+/** The screens at which a counterexample waits, from its start to its violation. */
+export function* screensOfCounterexample(run: Controller, width: number, height: number): Generator<string> {
+  for (let stops = 0; stops < 10; stops++, run.press("space")) {
+    settle(run)
+    yield String(frameOf(run, width, height))
+    if (["broken", "over"].includes(run.scene().mode)) return
+  }
 }

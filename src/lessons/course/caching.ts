@@ -1,6 +1,5 @@
 /** The lessons of the chapter "Caching". */
-import { formatDuration } from "#simulator/run"
-import { type Chapter, invariantOf, type Lesson, outcome, readMetric, recorded } from "../lesson.ts"
+import { type Chapter, invariantOf, type Lesson, outcome } from "../lesson.ts"
 
 /** The 6 interleavings of the puzzle's steps, in the order in which the scenario's clients produce them. */
 const interleavings = ["cadb", "cdab", "cdba", "dcab", "dcba", "dbca"]
@@ -88,107 +87,9 @@ export const cacheAside: Lesson = {
   ],
 }
 
-export const coldCache: Lesson = {
-  name: "cold-cache",
-  title: "Cold cache: a restart under full load",
-  concepts: {
-    "cold cache": "A cache that has just started is empty, so every request for it goes to the database.",
-    "load shedding": "An overloaded server rejects the requests that it cannot finish in time, and finishes the rest.",
-  },
-  intro:
-    "The server web gets 1,000 requests per second, and cache1 serves 87 % of them. db can run 300 queries per second. After 1 s, a request times out, and its result is not cached.",
-  scenario: "cache-load/cold-restart",
-  rule: { kind: "liveness", text: "The site recovers after the faults stop.", invariant: "recovers-after-faults" },
-  questions: [
-    {
-      prompt: "cache1 restarts now, and is empty. When do requests stop failing?",
-      at: "10s",
-      reveal: { at: "59s", marks: "441 of 1050 requests" },
-      measure: readMetric(
-        "late until",
-        (seconds) => {
-          if (seconds < 1) return "no request fails"
-          return seconds < 60 ? `requests fail until ${Math.round(seconds)} s` : "requests keep failing"
-        },
-        10,
-      ),
-      answers: [
-        {
-          text: "at once",
-          value: 10,
-          rightIf: { design: { restart: "warm" } },
-          because: "if the cache restores a snapshot from its disk",
-        },
-        {
-          text: "after about 5 s",
-          value: 15,
-          rightIf: { design: { overload: "shed" } },
-          because: "if db rejects the queries that have waited too long",
-        },
-        {
-          text: "never",
-          value: 83,
-          because: "db's queue is so long that its results come too late to be cached, so the misses continue",
-        },
-      ],
-    },
-  ],
-  challenge: {
-    setting: "Faults must come in the first 11 s.",
-    on: { faults: "none" },
-    moments: {
-      "9s": "cache1 is warm, and serves most of the requests.",
-      "10s": "You can inject faults for 1 more second.",
-    },
-    until: "31s",
-    whyMissed: (result) => {
-      const millis = Math.max(
-        0,
-        ...recorded<{ readonly millis: number }>(result, "QueueDelay").map(({ millis }) => millis),
-      )
-      return `db drained its queue, in which queries waited up to ${formatDuration(1000 * millis)}`
-    },
-    control: { when: "with load shedding", design: { overload: "shed" } },
-    par: "crash:cache1@9s+1s",
-    hints: [
-      "Which node loses its contents in a crash?",
-      "Crash cache1 between 8 s and 9.5 s, and restart it between 9.6 s and 10.5 s.",
-    ],
-  },
-  repairs: [
-    {
-      text: "change nothing: misses for one key already share a query (single flight)",
-      because: "Most misses are for different keys, so db stays overloaded.",
-      design: { miss: "single-flight" },
-    },
-    {
-      text: "reject queries that have waited 500 ms (load shedding)",
-      because: "The other queries finish in time and warm the cache, so the failures end after 5 s.",
-      design: { overload: "shed" },
-    },
-    {
-      text: "save snapshots of the cache, and restore one at each start",
-      because: "A snapshot helps after a restart, but a new machine has none.",
-      design: { restart: "warm" },
-    },
-  ],
-  trials: [{ text: "cache1 is replaced by an empty machine", faults: "wipe:cache1@10s+1" }],
-  takeaway:
-    "If the database cannot carry the load of a cold cache, it needs load shedding, or no result arrives in time to warm the cache.",
-  example:
-    "In September 2010, Facebook's clients deleted a cache key after each failed query. The misses kept the databases overloaded until engineers turned the site off.",
-  read: "Bronson et al., Metastable Failures in Distributed Systems (2021)",
-  file: "src/systems/patterns/cache-load/cache-tier.ts",
-  notes: [
-    "Ask who has restarted a cache to fix an incident.",
-    "db now gets over 3× the load that it can serve.",
-    "The cache was down for only a moment.",
-  ],
-}
-
 export const cachingChapter: Chapter = {
   title: "Caching",
-  lessons: [cacheAside, coldCache],
+  lessons: [cacheAside],
   book: "chapters 11 and 12",
   lectures: "the lecture on Memcached at Facebook",
 }
