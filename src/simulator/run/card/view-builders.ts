@@ -2,7 +2,7 @@
 
 import { sumAll } from "effect/Number"
 import { Kind } from "#simulator/kernel"
-import { attempts, type Events, sliceResults } from "#simulator/kit"
+import { type Events, sliceResults } from "#simulator/kit"
 import { MessageKind } from "#simulator/world"
 import type {
   AxisClock,
@@ -45,7 +45,10 @@ const clip = <A extends TimeBand>(intervals: readonly A[], from: number, to: num
 
 // Chart
 
-/** A layer of a chart, and how its samples become one value for each interval. */
+/**
+ * A layer of a chart, and how its samples become one value for each interval. A chart never draws an event before it happens, so the
+ * sample of an outcome or a latency has the time when its request ended.
+ */
 export type LayerSpec = Pick<ChartLayer, "label" | "tone"> &
   (
     | /** The sum of the samples in the interval, per second. */ { readonly rate: readonly Sample[] }
@@ -124,13 +127,11 @@ export const chart = (options: ChartOptions, ...specs: readonly LayerSpec[]): Ch
 }
 
 /**
- * The 2 layers of the load from the kit's `users`: the requests per second that succeed in time, and those that fail. It matches
- * results to cohorts by their order, so the server must respond to the cohorts in order.
+ * The 2 layers of the load from the kit's `users`: the requests per second that succeed in time, and those that fail. A cohort
+ * counts when its result is recorded, which is after its timeout.
  */
 export const requestLayers = (run: Recording, failed = "fail"): readonly LayerSpec[] => {
-  // The outcome of a cohort is recorded after its timeout, but belongs to the time when it was sent.
-  const sent = run.events(attempts)
-  const cohorts = run.events(sliceResults).map(({ at, value }, nth) => ({ at: sent[nth]?.at ?? at, ...value }))
+  const cohorts = run.events(sliceResults).map(({ at, value }) => ({ at, ...value }))
   return [
     { label: "succeed", tone: "ok", rate: cohorts.map(({ at, inTime }) => ({ at, value: inTime })) },
     {

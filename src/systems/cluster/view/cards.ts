@@ -37,7 +37,7 @@ const failedCalls = (run: Recording): number =>
 const orderLatency = (run: Recording): LayerSpec => ({
   label: "slowest order",
   tone: "info",
-  peak: run.operations(Calls, "order").map(({ from, millis }) => ({ at: from, value: millis })),
+  peak: run.operations(Calls, "order").map(({ to, millis }) => ({ at: to, value: millis })),
 })
 
 /** The confirmed orders over time: those that a view has, and those that it lacks. */

@@ -1,8 +1,19 @@
 /** The explanation cards of the `balancer` scenarios. */
-import { exits, facts, memoryChanges, merge, responses, sentRequests, starts, stored, successes } from "#simulator/kit"
+import {
+  type Events,
+  exits,
+  facts,
+  memoryChanges,
+  merge,
+  responses,
+  sentRequests,
+  starts,
+  stored,
+  successes,
+} from "#simulator/kit"
 import { type CardSpec, chart, lanes, mark, prose, type Recording, sequence, spansOf } from "#simulator/run"
 import { missingItems } from "./invariants.ts"
-import { Ejected, ejectionThreshold, Restored, Sent, TimedOut } from "./load-balancer.ts"
+import { Ejected, ejectionThreshold, Responded, Restored, TimedOut } from "./load-balancer.ts"
 import { Carts, LocalCarts, Sessions, Site } from "./servers.ts"
 
 const detectionSeconds = (run: Recording) => run.metric("milliseconds to eject a dead server") / 1000
@@ -22,13 +33,8 @@ export const deadServer: CardSpec = {
       facts(Ejected).map(() => mark("ejected", "ok", 3)),
     )
     const probes = facts(TimedOut).filter(({ purpose }, { node }) => purpose === "probe" && node === "balancer1")
-    const timedOut = new Set(run.events(facts(TimedOut)).map(({ operation }) => operation))
-    const firstAttempts = (timesOut: boolean) =>
-      run.events(
-        facts(Sent).map(({ purpose }, { operation }) =>
-          Number(purpose === "first" && timedOut.has(operation) === timesOut),
-        ),
-      )
+    const firstAttempts = (outcomes: Events<{ readonly purpose: string }>) =>
+      run.events(outcomes.map(({ purpose }) => Number(purpose === "first")))
     return [
       lanes(
         { title: "server1, and how the balancer treats it", to: 25 },
@@ -40,8 +46,8 @@ export const deadServer: CardSpec = {
       ),
       chart(
         { title: "first attempts per second", to: 25, every: 0.5, pins: { 2: 8 } },
-        { label: "succeed", tone: "ok", rate: firstAttempts(false) },
-        { label: "time out", tone: "bad", rate: firstAttempts(true) },
+        { label: "succeed", tone: "ok", rate: firstAttempts(facts(Responded)) },
+        { label: "time out", tone: "bad", rate: firstAttempts(facts(TimedOut)) },
       ),
     ]
   },

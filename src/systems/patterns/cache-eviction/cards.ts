@@ -31,7 +31,7 @@ const mean = (samples: readonly Sample[]) => samples.reduce((sum, { value }) => 
 /** A scan starts at this interval, in seconds. An average over it hides which keys the scan is reading. */
 const scanInterval = 0.06
 const smoothed = (samples: readonly Sample[]) => (time: number) =>
-  mean(samples.filter(({ at }) => Math.abs(at - time) <= scanInterval / 2))
+  mean(samples.filter(({ at }) => time - scanInterval < at && at <= time))
 
 const headings = ["Evict the least recently used", "Admit by frequency (TinyLFU)"] as const
 

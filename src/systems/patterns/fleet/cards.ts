@@ -1,5 +1,5 @@
 /** The explanation cards of the `fleet` scenarios. */
-import { attempts, facts, responses, stored, successes } from "#simulator/kit"
+import { facts, responses, sliceResults, stored, successes } from "#simulator/kit"
 import { type CardSpec, chart, lanes, mark, prose, type Recording } from "#simulator/run"
 import { assignmentChanges } from "./invariants.ts"
 import { Backlog, Fleet, firstRelease, Machine, Serving, Stopped } from "./messages.ts"
@@ -47,15 +47,18 @@ const serverLayers = (run: Recording, bootingLabel = "booting") =>
     { label: bootingLabel, tone: "info", level: booting(serversOf(run)) },
   ] as const
 
-/** Requests by the time when they were sent. A refusal overtakes earlier responses, so results cannot be matched by their order. */
+/**
+ * A failure counts when the users record it. A server reports its successes only after the users' timeout, when it may have stopped
+ * serving, so those count when they arrive.
+ */
 const requestsByOutcome = (run: Recording) => {
-  const sent = run.events(attempts).map(({ at, value }) => ({ at, value: value.first }))
+  const failed = run.events(sliceResults.map(({ first, inTime }) => first - inTime))
   const served = run
     .events(responses(Machine, "handle"))
     .flatMap(({ value }) => (value.isOk ? { at: value.arrived.time / 1000, value: value.response.inTime } : []))
   return [
     { label: "succeed", tone: "ok", rate: served },
-    { label: "fail", tone: "bad", rate: [...sent, ...served.map(({ at, value }) => ({ at, value: -value }))] },
+    { label: "fail", tone: "bad", rate: failed },
   ] as const
 }
 

@@ -46,6 +46,12 @@ const pageWaits = (run: Recording) =>
     .events(facts(WorkerWait).filter(({ request }) => request === "page"))
     .map(({ at, value: { millis } }) => ({ at: at - millis / 1000, value: millis / 1000 }))
 
+/** The longest wait so far among the static pages that are waiting at a time, in seconds. */
+const longestPageWait = (run: Recording) => {
+  const pages = pageWaits(run)
+  return (time: number) => Math.max(0, ...pages.filter(({ at, value }) => time < at + value).map(({ at }) => time - at))
+}
+
 /** When a resource is exhausted, as the given step, and when it is not. */
 const exhaustionOf = (run: Recording, size: number, step: number, used: (busy: number, waiting: number) => number) =>
   spansOf(
@@ -81,8 +87,8 @@ export const slowQuery: CardSpec = {
     return [
       lanes({ ...frame, title: "the web server's resources, and its static pages" }, exhaustionLanes(run)),
       chart(
-        { ...frame, title: "seconds that a static page waits for a worker" },
-        { label: "no worker is free", tone: "bad", level: pageWaits(run) },
+        { ...frame, title: "seconds that a static page has waited so far" },
+        { label: "no worker is free", tone: "bad", level: longestPageWait(run) },
       ),
     ]
   },
@@ -194,7 +200,7 @@ export const retryStorm: CardSpec = {
         to: 50,
         every: 1,
         bands: run.bands("db is slow"),
-        pins: { 1: 10, 2: 14, 3: 22 },
+        pins: { 1: 11, 2: 15, 3: 22 },
         limit: { value: capacity, label: "normal capacity" },
       },
       ...requestLayers(
@@ -269,7 +275,7 @@ export const liveAnalytics: CardSpec = {
       : { value: capacity / costFactor(run), label: "capacity with analytics" }
     return [
       chart(
-        { title: "customer requests per second", to: 20, every: 2, limit, pins: { 1: 0.5, 3: 12 } },
+        { title: "customer requests per second", to: 20, every: 2, limit, pins: { 1: 2.5, 3: 12 } },
         ...requestLayers(run),
       ),
       chart({ title: "busy workers of the web server", to: 20, every: 0.5, pins: { 2: 4 } }, ...workerLayers(run)),
@@ -300,7 +306,7 @@ export const biggerServer: CardSpec = {
   views: (run) => {
     const limit = { value: run.uses("database=8-cores") ? capacity : capacity / 2, label: "capacity" }
     return [
-      chart({ title: "requests per second", to: 20, every: 2, limit, pins: { 1: 0.5, 2: 12 } }, ...requestLayers(run)),
+      chart({ title: "requests per second", to: 20, every: 2, limit, pins: { 1: 2.5, 2: 12 } }, ...requestLayers(run)),
     ]
   },
   text: (problem, fix) => ({
