@@ -72,11 +72,15 @@ describe("s", () => {
   })
 
   it.each([
-    ["async-replication", "c", /fails another one when the primary is down for 4 s: Writes succeed .* down\./],
+    [
+      "async-replication",
+      "c",
+      /fails another one in the trial “the primary is down for 4 s”: Writes succeed .* down\./,
+    ],
     [
       "sloppy-quorums",
       "b",
-      /It fails when a partition splits the owners, and the search has missed that case.* passes\./,
+      /It fails in the trial “a partition splits the owners”, and the search has missed that case.* passes\./,
     ],
   ])("in %s passes fix %s, which stays rejected", (name, letter, why) => {
     const { press, finishSearch } = studentOf(named(name))

@@ -32,7 +32,7 @@ const whyRejected = (runner: LessonRunner, lesson: Lesson, repair: Repair): stri
   for (const [nth, trial] of runner.trials(lesson, repair).entries()) {
     const { unmet } = runner.runTrial(lesson, trial)
     if (unmet === undefined) continue
-    const when = `when ${lesson.trials[nth]?.text}`
+    const when = `in the trial “${lesson.trials[nth]?.text}”`
     return unmet.rule === lesson.rule
       ? `It fails ${when}, and the search has missed that case. One counterexample outweighs any number of passes.`
       : `The search checks only this rule, and the fix fails another one ${when}: ${unmet.rule.text}`

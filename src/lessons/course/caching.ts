@@ -58,7 +58,7 @@ export const cacheAside: Lesson = {
   },
   repairs: [
     {
-      text: "version each row, and invalidate from db's change feed",
+      text: "invalidate from db's change feed, and refuse older versions",
       because: "The change feed gives the cache the new version, so it ignores the older row.",
       design: { fill: "versioned", update: "change-feed" },
     },

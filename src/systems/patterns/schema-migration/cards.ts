@@ -76,7 +76,7 @@ export const backfillBehindTheCursor: CardSpec = {
         "The backfill never returns to that row.",
       ],
       times: { 3: backfillOf(problem).to },
-      why: "A backfill copies each row once. Only the application can keep the copy up to date afterwards.",
+      why: "A backfill copies each row once. Every later write must update the copy too.",
       fix: prose`Deploy dual writes to every instance first, and then backfill and verify. ${fix.last(rowChanges).value.staleRows} rows are wrong.`,
       price: prose`The backfill waits ${backfillOf(fix).from - backfillOf(problem).from} s for the deployment, and all writes update 2 columns while it runs.`,
     }

@@ -101,7 +101,7 @@ const observeStores = (on: Watch["on"]) => {
 const formatSale = ({ cents, user }: Pick<Logged, "cents" | "user">): string => `${cents} cents of ${user || "no user"}`
 
 const explainOrder = (log: readonly Logged[], row: number, position: number, at: EventOrigin): Explanation => ({
-  because: `row ${row} of the analytical store is event ${position} of the log`,
+  because: `the analytical store copies event ${position} of the log, although event ${row} is next`,
   required: `event ${row}, ${log[row - 1]?.event.request ?? "which does not exist yet"}`,
   seen: `event ${position}, ${log[position - 1]?.event.request ?? "which does not exist"}`,
   steps: [
