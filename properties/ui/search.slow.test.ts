@@ -146,6 +146,20 @@ describe("a frame of a search", () => {
     expect(describeStep(scenario, input, healthy)).toBe("Without “permanent loss of n2”")
   })
 
+  it("names every call at one time, although the lanes do not all fit", () => {
+    const scenario = findByName(scenarios, "ring/three-to-four") ?? expect.fail()
+    const operations = [
+      { id: "a", client: "c1", at: 0, call: { _tag: "resize", shards: 4 } },
+      { id: "b", client: "c2", at: 0, call: { _tag: "get", key: 1 } },
+      { id: "c", client: "c2", at: 0, call: { _tag: "get", key: 2 } },
+    ]
+    const input = { ...scenario.script(1), operations }
+    const playback = start(scenario)
+    playback.addRun(finished(0, "violated", input))
+    playback.addStep({ input, because: "", violatedAt: 1e5 })
+    expect(searchFrameOf(playback, 80, 24).toString()).toMatch(/│ c1 +● \w.*│ c2 +● get \w+, get/s)
+  })
+
   it.each(["replication/storm", "ring/storm", "geodns/storm", "checkout/storm"])(
     "has a lane for every node of %s, and keeps its borders at any size",
     async (name) => {

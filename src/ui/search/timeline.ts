@@ -76,12 +76,26 @@ const clientLanesOf = ({ opening }: Scenario, clients: ResolvedSetup["clients"])
     ([name, own]) => ({ name, ids: [...new Set(own.map(({ id }) => id))] }),
   )
 
-/** At most `rows` lanes. If space is short, the clients share one lane, and then the nodes with the fewest faults do. */
-const lanesOf = (nodes: readonly string[], clients: readonly Lane[], faulty: readonly string[], rows: number) => {
+/** The clients' lanes in `room` rows. Idle clients lose theirs first, because one call can hide another on a shared lane. */
+const fitClients = (clients: readonly Lane[], busy: readonly string[], room: number): readonly Lane[] => {
+  const active = clients.filter(({ ids }) => ids.some((id) => busy.includes(id)))
+  if (active.length <= Math.max(1, room)) return active
+  const ids = clients.flatMap((lane) => lane.ids)
+  return [{ name: `${ids.length} clients`, ids }]
+}
+
+/** At most `rows` lanes. If space is short, the idle nodes share one lane, then the clients do, and then the nodes with the fewest faults. */
+const lanesOf = (
+  nodes: readonly string[],
+  clients: readonly Lane[],
+  faulty: readonly string[],
+  calling: readonly string[],
+  rows: number,
+) => {
   const own = (id: string): Lane => ({ name: id === "*" ? "all" : id, ids: [id] })
-  const isCrowded = nodes.length + clients.length > rows && clients.length > 1
-  const clientIds = clients.flatMap(({ ids }) => ids)
-  const callers = isCrowded ? [{ name: `${clientIds.length} clients`, ids: clientIds }] : clients
+  const isCrowded = nodes.length + clients.length > rows
+  const leastNodeLanes = Math.min(nodes.length, nodes.filter((id) => faulty.includes(id)).length + 1)
+  const callers = isCrowded ? fitClients(clients, [...faulty, ...calling], rows - leastNodeLanes) : clients
   const room = rows - callers.length
   if (nodes.length <= room) return { servers: nodes.map(own), callers }
   const faultsOn = (id: string) => (id === "*" ? faulty.length + 1 : faulty.filter((each) => each === id).length)
@@ -152,7 +166,8 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   const serverIds = isByRegion
     ? regions
     : [...new Set([...nodes.map(({ id }) => id), ...faulty])].filter((id) => !callerIds.includes(id))
-  const { servers, callers } = lanesOf(serverIds, clientLanesOf(scenario, clients), faulty, rows)
+  const calling = calls.map(({ client }) => client)
+  const { servers, callers } = lanesOf(serverIds, clientLanesOf(scenario, clients), faulty, calling, rows)
   const lanes = [...servers, ...callers]
 
   const busyUntil = Math.max(0, ...calls.map(({ at }) => at), ...faults.map(({ end }) => end))
@@ -162,6 +177,18 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   const left = Math.min(20, Math.max(4, ...lanes.map(({ name }) => columnsOf(name)))) + 1
   const width = canvas.width - left
   const columnOf = (at: number) => Math.min(width - 1, Math.floor((at / span) * width))
+
+  /** Calls in one column share a mark and its label, or the last would hide the others. */
+  const callItemsOf = (own: Input["operations"]): readonly Item[] =>
+    [false, true].flatMap((isKept) => {
+      const alike = own.filter((call) => input.operations.includes(call) === isKept)
+      const byColumn = Map.groupBy(alike, ({ at }) => columnOf(at))
+      return Array.from(byColumn, ([x, group]): Item => {
+        const names = calls.length > few ? [] : group.map((call) => formatCall(scenario, isKept ? input : fading, call))
+        const labels = names.length > 1 ? [names.join(", "), `${names.length} calls`] : names
+        return { from: x, to: x, glyphs: [isKept ? glyphs.alive : "×", ""], colour: isKept ? "accent" : "dim", labels }
+      })
+    })
 
   const itemsOn = ({ ids }: Lane): readonly Item[] => [
     ...faults
@@ -173,14 +200,7 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
           ? { ...item, glyphs: [glyphs.fault, glyphs.full], colour: colours[faultShape(fault.kind).family] }
           : { ...item, glyphs: ["×", "╌"], colour: "dim" }
       }),
-    ...calls
-      .filter(({ client }) => ids.includes(client))
-      .map((call): Item => {
-        const isKept = input.operations.includes(call)
-        const labels = calls.length > few ? [] : [formatCall(scenario, isKept ? input : fading, call)]
-        const [x, glyph] = [columnOf(call.at), isKept ? glyphs.alive : "×"]
-        return { from: x, to: x, glyphs: [glyph, ""], colour: isKept ? "accent" : "dim", labels }
-      }),
+    ...callItemsOf(calls.filter(({ client }) => ids.includes(client))),
   ]
 
   const violation = violatedAt === undefined ? undefined : left + columnOf(violatedAt)
