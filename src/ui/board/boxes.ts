@@ -46,16 +46,19 @@ const heightOf = (box: Box, detail: Detail): number => {
   return rows.reduce((sum, { height }) => sum + height, borderLines)
 }
 
-/** If not even all titles fit, the last line counts the hidden boxes. The line above it goes to one that is selected or in trouble. */
+/** If not even all titles fit, the last line counts the hidden boxes. Those that are selected, blamed or in trouble are hidden last. */
 const visibleBoxes = (context: BoxContext, boxes: readonly SidedBox[], height: number): readonly SidedBox[] => {
   if (boxes.length <= height) return boxes
-  const { cluster } = context
-  const shown = boxes.slice(0, height - 1)
-  const firstHidden = (matters: (node: string) => boolean) =>
-    boxes.slice(shown.length).find((box) => cluster.nodesOf(box).some(matters))
-  const urgent =
-    firstHidden((node) => isSelected(context, node)) ?? firstHidden((node) => cluster.troubleOf(node) !== undefined)
-  return urgent === undefined ? shown : [...shown.slice(0, -1), urgent]
+  const { cluster, blamed = [] } = context
+  const withNode = (matters: (node: string) => boolean) => boxes.filter((box) => cluster.nodesOf(box).some(matters))
+  const byUrgency = new Set([
+    ...withNode((node) => isSelected(context, node)),
+    ...boxes.filter((box) => [box.id, ...cluster.nodesOf(box)].some((name) => blamed.includes(name))),
+    ...withNode((node) => cluster.troubleOf(node) !== undefined),
+    ...boxes,
+  ])
+  const shown = [...byUrgency].slice(0, height - 1)
+  return boxes.filter((box) => shown.includes(box))
 }
 
 type NodePlace = readonly [node: string, place: Omit<Place, "column">]

@@ -2,7 +2,7 @@
 import { assert, type BoardColumn } from "#simulator/kit"
 import { clamp } from "#simulator/util"
 import { drawBoxes } from "./boxes.ts"
-import type { LiveCluster } from "./cluster.ts"
+import { type LiveCluster, wordsOf } from "./cluster.ts"
 import type { BoxContext } from "./context.ts"
 import type { RunBoard } from "./fold.ts"
 import { drawDial, minRoomyDialHeight } from "./hash-ring.ts"
@@ -88,7 +88,7 @@ export interface ColumnOptions extends LayoutOptions {
 }
 
 export const drawColumns = (sheet: MarkSheet, board: RunBoard, area: Rect, options: ColumnOptions): void => {
-  const { selected, hops, rate, isRoomy, titleRow = area.y } = options
+  const { selected, violation, hops, rate, isRoomy, titleRow = area.y } = options
   const columns = nonEmptyColumnsOf(board)
   const gutter = isRoomy ? gutters.roomy : gutters.usual
   const isSingle = columns.length === 1 && columns[0]?.boxes !== undefined
@@ -103,7 +103,7 @@ export const drawColumns = (sheet: MarkSheet, board: RunBoard, area: Rect, optio
     columns.map(({ boxes = [] }) => boxes),
     board.cluster,
   )
-  const context = contextOf(sheet, board, arranged, selected)
+  const context = { ...contextOf(sheet, board, arranged, selected), blamed: wordsOf(violation?.because) }
   const places = new Map<string, Place>()
   const drawn: DrawnColumn[] = []
   let { x } = area

@@ -7,6 +7,8 @@ export interface BoxContext {
   readonly cluster: LiveCluster
   /** The name of a member or a region. */
   readonly selected: string | undefined
+  /** The words of the reason for the shown violation, which may name nodes and boxes. */
+  readonly blamed?: readonly string[]
   /** The nodes to which a node shows its broken links. No line of a partition separates it from them. */
   readonly peersOf?: (node: string) => readonly string[]
 }
