@@ -200,7 +200,7 @@ describe("with a screen reader", () => {
     using terminal = open()
     await terminal.until("Which lesson?")
     expect(terminal.output()).toContain("at 4 REPAIR IT, 2 faults: par")
-    terminal.press("11\ra\r\r")
+    terminal.press("12\ra\r\r")
     await terminal.until("--repair a")
     await terminal.ended
     expect(terminal.output()).toContain("The invariant holds in 40 runs with fix a.")
