@@ -26,14 +26,20 @@ export const bullmq = defineNodeSystem({
   client: "./client.js",
   invariants: ({ facts, successes }) => ({
     "completes-once": Invariant.atMostOnce("The job of each call completes once.", facts("completed").map(String)),
-    announced: eventually("The listener learns that each added job has completed.", successes("send"), ({ on }) => {
-      const [added, announced] = [[], new Set()]
-      on(successes("send"), ({ response }) => void added.push(response))
-      on(facts("announced"), (name) => void announced.add(name))
-      return () => {
-        const missing = added.find((name) => !announced.has(name))
-        return missing && `the completion of ${missing} is never announced`
-      }
-    }),
+    announced: eventually(
+      "The listener learns that each added job has completed.",
+      successes("send"),
+      ({ on }) => {
+        const [added, announced] = [[], new Set()]
+        on(successes("send"), ({ response }) => void added.push(response))
+        on(facts("announced"), (name) => void announced.add(name))
+        return () => {
+          const missing = added.find((name) => !announced.has(name))
+          return missing && `the completion of ${missing} is not announced`
+        }
+      },
+      // TCP keepalive frees a stuck listener after 10 minutes, which a search without a deadline would accept.
+      { within: "20 seconds" },
+    ),
   }),
 })
