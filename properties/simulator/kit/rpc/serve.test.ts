@@ -1,5 +1,17 @@
 /** What a user provides to `serve`, or declares in an `RpcGroup`, is honoured or refused by name. */
-import { Config, ConfigProvider, Context, Deferred, Effect, Layer, PrimaryKey, Schema, SchemaGetter } from "effect"
+import {
+  Config,
+  ConfigProvider,
+  Context,
+  Deferred,
+  Effect,
+  FileSystem,
+  Layer,
+  PrimaryKey,
+  Schema,
+  SchemaGetter,
+  type Scope,
+} from "effect"
 import * as ClusterSchema from "effect/cluster/ClusterSchema"
 import { Rpc, RpcGroup, RpcMiddleware } from "effect/rpc"
 import * as fc from "fast-check"
@@ -15,8 +27,9 @@ type Program<A> = Effect.Effect<A, unknown, NodeServices>
 
 /** Makes one call to a server. */
 const runWith = (
-  server: Program<unknown> | Layer.Layer<never, unknown, NodeServices>,
+  server: Effect.Effect<unknown, unknown, NodeServices | Scope.Scope> | Layer.Layer<never, unknown, NodeServices>,
   call: () => Program<number> = next,
+  script: { readonly faults?: string } = {},
 ) =>
   runScript(
     defineSystem({
@@ -27,7 +40,7 @@ const runWith = (
       client: { next: () => call() },
       invariants: {},
     }),
-    { calls: [[10, { _tag: "next" }]], calmAt: 2000 },
+    { calls: [[10, { _tag: "next" }]], calmAt: 2000, ...script },
   )
 const outcomeOf = (...given: Parameters<typeof runWith>) => outcomes(runWith(...given)).o1
 const two = { _tag: "ok", value: 2 }
@@ -103,6 +116,28 @@ describe("an interrupted `serve`", () => {
       expect(outcome).toEqual({ _tag: "ok", value: keepsRunning.lastIndexOf(true) })
     })
     return fc.assert(property, { numRuns: 20 })
+  })
+})
+
+describe.each([
+  ["serve", (handler: Effect.Effect<number>) => serve(Calls, { next: () => handler })],
+  ["serveOthers", (handler: Effect.Effect<number>) => serveOthers(() => handler)],
+])("a handler of %s, while its node stops", (_, serving) => {
+  /** The node closes its file, and then needs time for another finalizer. */
+  const defectAt = (stopAt: number, ending: Effect.Effect<number>) => {
+    const server = Effect.gen(function* () {
+      yield* Effect.addFinalizer(() => Effect.sleep(200))
+      const file = yield* (yield* FileSystem.FileSystem).open("/data", { flag: "w" })
+      yield* serving(file.sync.pipe(Effect.orDie, Effect.delay(50), Effect.andThen(ending)))
+    })
+    return defectOf(runWith(server, () => Effect.delay(next(), 90), { faults: `stop:server@${stopAt}+500` }))
+  }
+
+  it("is not blamed for a file that the node has closed", () =>
+    fc.assert(fc.property(fc.integer({ min: 90, max: 200 }), (at) => defectAt(at, Effect.succeed(2)) === undefined)))
+
+  it("is still blamed for a defect before that", () => {
+    expect(defectAt(500, Effect.die("a bug"))).toContain("a bug")
   })
 })
 
