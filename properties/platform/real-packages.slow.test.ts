@@ -128,6 +128,25 @@ describe.skipIf(!hasRedis)("with a real Redis", () => {
       const { code, out } = await runCli("shake", `${name}/storm`, ...load(system), ...flags)
       expect([code, out]).toEqual([1, expect.stringContaining(`✗ ${invariant}`)])
     })
+
+  if (isThorough)
+    it.each([
+      ["ioredis", "counter"],
+      ["bullmq", "bullmq"],
+    ])("finds no flaw in the correct design of %s", async (system, name) => {
+      const { code, out } = await runCli(
+        "shake",
+        `${name}/storm`,
+        ...load(system),
+        "--seed",
+        "1",
+        "--runs",
+        "200",
+        "--jobs",
+        "1",
+      )
+      expect([code, out]).toEqual([0, expect.stringContaining("holds in 200 runs")])
+    })
 })
 
 describe("the Express tutorial", () => {

@@ -16,7 +16,7 @@ export const bullmq = defineNodeSystem({
     },
     listener: {
       values: {
-        timeout: "The listener reconnects if a read of events takes too long.",
+        timeout: "The listener reconnects if a read of events takes too long, or if TCP keepalive fails.",
         "no-timeout": { description: "The listener waits for events without a timeout.", breaks: ["announced"] },
       },
     },

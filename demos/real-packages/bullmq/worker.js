@@ -17,9 +17,11 @@ export default ({ design, record }) => {
   })
   worker.on("error", () => {}).on("completed", ({ name }) => record("completed", name))
 
+  const hasTimeout = design.listener === "timeout"
   const events = new QueueEvents("mail", {
-    connection: { ...connection, keepAlive: 600_000 },
-    blockingTimeout: design.listener === "timeout" ? 2000 : 0,
+    // `blockingTimeout` covers only the reads of events. If Redis crashes during the handshake, TCP keepalive must detect that.
+    connection: { ...connection, keepAlive: hasTimeout ? 1000 : 600_000 },
+    blockingTimeout: hasTimeout ? 2000 : 0,
     lastEventId: "0",
   })
   events.on("error", () => {}).on("completed", ({ returnvalue }) => record("announced", returnvalue))
