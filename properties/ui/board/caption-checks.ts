@@ -58,7 +58,7 @@ const claims: readonly (readonly [RegExp, (frame: Frame, ...groups: string[]) =>
   [/becomes a dead letter/, ({ facts }) => facts("StateChanged").some(({ value }) => value.to === "dead")],
   [/^(\S+) falls (\d+) events behind/, ({ text }, view, count) => text(view).includes(` ${count} behind`)],
   [/without (\d+) acknowledged messages?\./, ({ term }, count) => term(/lost/) >= Number(count)],
-  [/^A partition cuts off (\w+\d\w?)\./, ({ troubleOf }, node) => troubleOf(node) !== undefined],
+  [/^A partition cuts off (\w+\d\w?)(?:\.| from )/, ({ troubleOf }, node) => troubleOf(node) !== undefined],
   [/^(\S+) catches up/, ({ text }, view) => !/\d behind/.test(text(view))],
 ]
 

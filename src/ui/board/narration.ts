@@ -3,7 +3,7 @@ import { type Entry, Kind } from "#simulator/kernel"
 import type { BoardWatch } from "#simulator/kit"
 import { describeFault } from "#simulator/run"
 import { listed } from "#simulator/text"
-import { type Fault, faultShape } from "#simulator/world"
+import { type Fault, faultShape, groupsOf } from "#simulator/world"
 import type { ObservedCluster } from "./cluster-state.ts"
 import { troublesOf } from "./health.ts"
 import { idsOf, type Member, serversIn } from "./members.ts"
@@ -23,14 +23,26 @@ const sayRecovery = (cluster: CaptionedCluster, text: string): void => {
   cluster.say(text, hasTrouble ? "plain" : "ok")
 }
 
-/** Names the members that a fault cuts off, if there are any. Not every board draws clients, so they are named only without servers. */
-const subjectOfCut = ({ members, reachability }: CaptionedCluster, fault: Fault): string | undefined => {
-  const cutOff = reachability.cutOffBy(fault)
-  const servers = idsOf(members, ({ id, client }) => cutOff.includes(id) && !client)
-  const named = servers.length > 0 ? servers : idsOf(members, ({ id }) => cutOff.includes(id))
+/** Names the members on one side of a fault, if there are any. Not every board draws clients, so they are named only without servers. */
+const nameOfSide = ({ members }: CaptionedCluster, fault: Fault, side: readonly string[]): string | undefined => {
+  const servers = idsOf(members, ({ id, client }) => side.includes(id) && !client)
+  const named = servers.length > 0 ? servers : idsOf(members, ({ id }) => side.includes(id))
   if (named.length === 0) return undefined
   if (named.length <= maxNamed) return listed(named)
   return isRegional(fault) ? fault.target : `${named.length} nodes`
+}
+
+/** Names the members that a fault cuts off. If some server still reaches both sides, it also names the other side. */
+const subjectOfCut = (cluster: CaptionedCluster, fault: Fault): string | undefined => {
+  const cutOff = cluster.reachability.cutOffBy(fault)
+  const subject = nameOfSide(cluster, fault, cutOff)
+  const involved = groupsOf(fault.target)?.flat()
+  if (subject === undefined || involved === undefined) return subject
+  const bystanders = idsOf(cluster.members, ({ id, client }) => !client && !involved.includes(id))
+  if (bystanders.length === 0) return subject
+  const otherSide = involved.filter((id) => !cutOff.includes(id))
+  const others = nameOfSide(cluster, fault, otherSide)
+  return others === undefined ? undefined : `${subject} from ${others}`
 }
 
 const takesOutLargeRegion = ({ members }: CaptionedCluster, fault: Fault): boolean =>
