@@ -8,6 +8,12 @@ import { projection } from "snowglobe/systems/projection"
 import { describe, expect, it } from "vitest"
 import { storm } from "../../support/fixtures/stuck.ts"
 
+/** Runs a module in a new process. */
+const outputOf = (code: string): string => {
+  const args = ["--conditions=snowglobe-source", "--input-type=module", "--eval", code]
+  return execFileSync(process.execPath, args, { cwd: import.meta.dirname, encoding: "utf8", stdio: "pipe" })
+}
+
 describe.for(["cluster", "dynamo", "geodns", "projection", "queue", "replication", "ring"])(
   "the exported %s",
   (name) => {
@@ -18,9 +24,7 @@ describe.for(["cluster", "dynamo", "geodns", "projection", "queue", "replication
       const storm = scenarioOf(system)
       await holds(system, { seed: 2, numRuns: 40 })
       console.log(storm === (await import("snowglobe/systems")).scenarioNamed("${name}/storm"))`
-      const args = ["--conditions=snowglobe-source", "--input-type=module", "--eval", code]
-      const output = execFileSync(process.execPath, args, { cwd: import.meta.dirname, encoding: "utf8" })
-      expect(output).toMatch(/holds in 40 runs.*\ntrue\n$/)
+      expect(outputOf(code)).toMatch(/holds in 40 runs.*\ntrue\n$/)
     })
   },
 )
@@ -39,6 +43,19 @@ it("a system's own module replaces its default storm, but a test does not", () =
   })
   expect(defineScenario({ system })).not.toBe(scenarioOf(system))
 })
+
+it.for(["scenarioOf(system)", 'withInvariants(system, { rule: always("It holds.", () => {}) })'])(
+  "a module cannot define its storm after %s has used the default one",
+  (use) => {
+    const code = `
+      import { Effect } from "effect"
+      import { always, defineScenario, defineSystem, scenarioOf, withInvariants } from "snowglobe"
+      const system = defineSystem({ name: "idle", description: "It idles.", nodes: { server: Effect.void }, invariants: {} })
+      ${use}
+      defineScenario({ system })`
+    expect(() => outputOf(code)).toThrow("the default idle/storm is already in use")
+  },
+)
 
 it("a user's scenario of a built-in system keeps its parameters, and gets no call that they switch off", () =>
   holds(defineScenario({ system: projection, parameters: { views: 2 } }), { numRuns: 20, invariant: "available" }))

@@ -25,6 +25,7 @@ import {
 } from "#simulator/run"
 import { explicitEndOf, Kind } from "#simulator/world"
 import { noteRun } from "./fast-check-plugin.ts"
+import { refuseImpossibleCalls } from "./run.ts"
 
 /** The input of `simulate`. All times are simulated milliseconds. */
 export interface SimulateOptions<S extends AnySystem>
@@ -106,9 +107,7 @@ export const simulate = <S extends AnySystem>(system: S, options: NoInfer<Simula
   const draft = defineScenario({ ...setup, system, name, script: endless })
   refuse(validateSize(draft, draft.parameters))
   const input = draft.script(seed)
-  const { parameters } = resolveSetup(draft)
-  for (const [nth, { call }] of input.operations.entries())
-    refuse(system.whyImpossible?.(call, parameters, `calls[${nth}].call`))
+  refuseImpossibleCalls("simulate", draft, input)
 
   const runWith = (wait: number): RunResult => {
     const calmAt = Math.ceil(lastInputAt(input)) + wait
