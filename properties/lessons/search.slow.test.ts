@@ -60,7 +60,7 @@ it("the first lesson ends with a counterexample for a wrong fix, and with eviden
   })
   expect([press("enter"), press("escape"), press("escape")]).toEqual(["run", "search", "verify"])
   expect(press("c", "enter")).toBe("search")
-  expect(finishSearch().screen).toContain("holds in 40 runs with fix c. That is evidence, and not proof")
+  expect(finishSearch().screen).toMatch(/With fix c, the invariant holds in .* That is evidence, and not proof/)
   expect([press("space"), press("space")]).toEqual(["verify", "summary"])
 })
 
@@ -85,8 +85,10 @@ describe("s", () => {
   ])("in %s passes fix %s, which stays rejected", (name, letter, why) => {
     const { press, finishSearch } = studentOf(named(name))
     press(letter, "s")
-    const { screen } = finishSearch()
-    expect(screen).toContain(`holds in 40 runs, but fix ${letter} stays rejected.`)
+    const { screen, playback } = finishSearch()
+    const checked = playback.marks.filter((mark) => mark === "holds").length
+    expect(playback.marks).toHaveLength(40)
+    expect(screen).toContain(`holds in the ${checked} runs that checked it, but fix ${letter} stays rejected.`)
     expect(screen).toMatch(why)
   })
 })

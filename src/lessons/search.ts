@@ -6,7 +6,7 @@ import * as Result from "effect/Result"
 import type { Verdict } from "#simulator/consistency"
 import { DefinitionError, type Design } from "#simulator/kit"
 import { type Scenario, shellQuote, withParameters } from "#simulator/run"
-import { launcher } from "#simulator/text"
+import { launcher, plural } from "#simulator/text"
 import type { Lesson, Repair } from "./lesson.ts"
 import { letterOf } from "./progress.ts"
 import { nounOf } from "./rule.ts"
@@ -14,6 +14,8 @@ import type { LessonRunner } from "./runner.ts"
 
 /** This many runs take a few seconds. */
 const numRuns = 40
+
+type Conclusions = Readonly<Record<Verdict, string>>
 
 /** The options of `shake` that test a fix. */
 export interface RepairSearch {
@@ -23,8 +25,8 @@ export interface RepairSearch {
   readonly design: Design
   readonly invariant: string
   readonly numRuns: number
-  /** What each verdict means for the fix. */
-  readonly conclusions: Readonly<Record<Verdict, string>>
+  /** What each verdict means for the fix, given the number of runs that checked each invariant. */
+  readonly conclusions: (exercised: Readonly<Record<string, number>>) => Conclusions
 }
 
 /** Says why the trials reject a fix although a search finds no violation. Returns undefined if they accept it. */
@@ -40,9 +42,11 @@ const whyRejected = (runner: LessonRunner, lesson: Lesson, repair: Repair): stri
   return undefined
 }
 
-const conclusionsOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): RepairSearch["conclusions"] => {
+const conclusionsOf = (runner: LessonRunner, lesson: Lesson, repair: Repair, checked = 0): Conclusions => {
   const noun = nounOf(lesson.rule)
-  const holds = `The ${noun} holds in ${numRuns} runs`
+  // A run that checks nothing is no evidence.
+  const runs = checked < numRuns ? `the ${plural(checked, "run")} that checked it` : `${numRuns} runs`
+  const holds = `The ${noun} holds in ${runs}`
   if (lesson.repairsAreTests === true) {
     const bug = `the bug in which ${lesson.trials.at(-1)?.text}`
     const missed = `The search has missed ${bug}.`
@@ -59,7 +63,7 @@ const conclusionsOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): Re
     }
   return {
     violated,
-    holds: `${holds} with fix ${letter}. That is evidence, and not proof: a run that the search has not tried could still violate it.`,
+    holds: `With fix ${letter}, the ${noun} holds in ${runs}. That is evidence, and not proof: a run that the search has not tried could still violate it.`,
     unknown: `Only the trials support fix ${letter}.`,
   }
 }
@@ -79,7 +83,7 @@ export const repairSearchOf = (runner: LessonRunner, lesson: Lesson, repair: Rep
     design: input.design,
     invariant,
     numRuns,
-    conclusions: conclusionsOf(runner, lesson, repair),
+    conclusions: (exercised) => conclusionsOf(runner, lesson, repair, exercised[invariant]),
   }
 }
 
