@@ -48,6 +48,10 @@ const found = {
     "poison-is-dead-lettered",
     "sg1.vZTPSsQwEIdfZZijpjDJttL2tJcFPSjrgn9AlqXZpjaYbUqTUvXpJam7FB_ASw6TIUy-fL-8oTwUh5NMXsXzBhZpQ4YztzMfkd8QgQgLQVIcnYKkMF8FcKJISm8f7_PV511X2e9tu3sK5C600iWtfpRGuxYZ9lY722HZVMYphrUy1Z_Z_6_XD-Oydc_w_FFcrQUVdM0z-rW6luuUYiFcXXKQAuQKagmutT0Y7Tw0HBoBE4dJBLEv4qYM-2rwOsjn4mM6b0MyiaGs_LGNojRmdC2WGTHUnVODj_t-0GpWvla9b-Nh74Md-1l_oyqnsBRZznCywweWnDP0-qTs6LHkRCH2MfgPm6R72blb3P8A60LP",
   ],
+  "a new leader may repeat both the last committed attempt and the attempt after it": [
+    "poison-is-dead-lettered",
+    "sg1.hZPNCsIwDMdfJeS6FtrVbehp4jsoKB5aWllxrGPZ7Ml3lzmVoaIEcgghH__8ckC-X-9cf9m02zPMv60NnkLDPXHrtOW1m0BGhpOeT92UkkJAMbq7IcMgIKQQxtt-E6sdTO2pQoZTD1yddE2OoXW1fhv9X24ufyb33TCv-9rcyHJZiCTLhXiAatKPiColJRkhQyPBpGAUWANRQkwhKoiLEdg5kH3n3UQkNbqlKvS4yq_HGwhfG1",
+  ],
   "a request that waits for a paused server does not count as a slow page": [
     "static-pages-stay-fast",
     "sg1.rZPLCsIwFER_5XK3ppDctLG6ElEXVhRRdCEuUhtf2KpN6-PvJRYFdetmYGZ2h5kFHse9fjJZz6KwiwyvJn4TIT_gHKQT75ZmJ1BCQV0q8ASnM4FUAfgiBBIhPVnt01FZDHbbvSbtzaNOkdu2mJrNJBpeHEf5JChfHOUXxLisdvoHe9Ib8-uXDKtfWpNfTN4ialBAqrQ1QZyzjy7whVR1V1lkWIWQxFBak1u31MPRfU1xhjrTh3uxW1lsNpQ7lss4xByXDwtah7",
