@@ -34,7 +34,9 @@ const start = async (server: string, then: "block" | "idle" | "finished" | "sear
     env,
     stdio: ["pipe", "pipe", "inherit"],
   })
-  await once(child.stdout, "readable")
+  // Reading starts now, because Node discards the output of a child that exits without a reader.
+  const output = text(child.stdout)
+  await once(child.stdout, "data")
   const scripts = processes().filter(({ parent, command }) => parent === child.pid && command.startsWith("/bin/sh"))
   const pidOf = (name: string) => scripts.find(({ command }) => command.includes(name))?.pid ?? Number.NaN
   const pids = { command: child.pid ?? Number.NaN, supervisor: pidOf(folder), guard: pidOf("snowglobe-guard") }
@@ -50,7 +52,7 @@ const start = async (server: string, then: "block" | "idle" | "finished" | "sear
     for (const { pid } of started()) signal(pid, "SIGKILL")
     rmSync(folder, { recursive: true, force: true })
   })
-  return { child, folder, pids, started, leftovers: () => [...started(), ...readdirSync(folder)] }
+  return { child, output, folder, pids, started, leftovers: () => [...started(), ...readdirSync(folder)] }
 }
 
 type Victim = "command" | "supervisor" | "supervisor's group" | "guard"
@@ -71,7 +73,7 @@ describe.each([
   ["postgres", findPostgres() !== undefined],
 ])("the servers of a %s node", (server, isInstalled) => {
   it.runIf(isInstalled).each(cases)("leave nothing behind after %s to %j (%s)", async (name, victims, then) => {
-    const { child, pids, started, leftovers } = await start(server, then)
+    const { output, pids, started, leftovers } = await start(server, then)
     await eventually(() =>
       expect(started()).toContainEqual(
         expect.objectContaining({ command: expect.stringMatching(new RegExp(`^\\S*(${server}|valkey)`)) }),
@@ -82,7 +84,7 @@ describe.each([
     for (const victim of victims) process.kill(victim === "supervisor's group" ? -pids.supervisor : pids[victim], name)
     await eventually(() => expect(leftovers()).toEqual([]))
     if (then === "search")
-      expect(await text(child.stdout)).toBe(
+      expect(await output).toBe(
         `started\n${server}: a signal has ended the supervisor of the servers; run the command again\n`,
       )
   })
