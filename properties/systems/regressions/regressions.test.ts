@@ -44,10 +44,6 @@ const found = {
     "converges",
     "sg1.i1YyTy72Nyk3LDMOd1WCG4wSMqBQMSlWMDY3NlKwtIQES1REoGVUUWkGKHjwBgZ-d4BzUJ6hrbFphYOpgbaliZEOTMjMpMLBxMxU29TIHJFWqrElC0MsKUBHKQdkpZGJhY5Sag4kIShZGZkagBI-OOn7ZGUF5JS5FijFAgAgYfV",
   ],
-  "a primary that is replaying its log does not redeliver a message that is known to have failed": [
-    "poison-is-dead-lettered",
-    "sg1.vZTPSsQwEIdfZZijpjDJttL2tJcFPSjrgn9AlqXZpjaYbUqTUvXpJam7FB_ASw6TIUy-fL-8oTwUh5NMXsXzBhZpQ4YztzMfkd8QgQgLQVIcnYKkMF8FcKJISm8f7_PV511X2e9tu3sK5C600iWtfpRGuxYZ9lY722HZVMYphrUy1Z_Z_6_XD-Oydc_w_FFcrQUVdM0z-rW6luuUYiFcXXKQAuQKagmutT0Y7Tw0HBoBE4dJBLEv4qYM-2rwOsjn4mM6b0MyiaGs_LGNojRmdC2WGTHUnVODj_t-0GpWvla9b-Nh74Md-1l_oyqnsBRZznCywweWnDP0-qTs6LHkRCH2MfgPm6R72blb3P8A60LP",
-  ],
   "a new leader may repeat both the last committed attempt and the attempt after it": [
     "poison-is-dead-lettered",
     "sg1.hZPNCsIwDMdfJeS6FtrVbehp4jsoKB5aWllxrGPZ7Ml3lzmVoaIEcgghH__8ckC-X-9cf9m02zPMv60NnkLDPXHrtOW1m0BGhpOeT92UkkJAMbq7IcMgIKQQxtt-E6sdTO2pQoZTD1yddE2OoXW1fhv9X24ufyb33TCv-9rcyHJZiCTLhXiAatKPiColJRkhQyPBpGAUWANRQkwhKoiLEdg5kH3n3UQkNbqlKvS4yq_HGwhfG1",

@@ -1,0 +1,32 @@
+/** A broker on a log whose commits the test controls. Random runs rarely commit a message and its outcome in one batch. */
+import { Effect, Fiber, Latch } from "effect"
+import { expect, it } from "vitest"
+import { Broker } from "../../../src/systems/queue/algorithm/broker.ts"
+import { type Command, Topic } from "../../../src/systems/queue/algorithm/queue.ts"
+
+const publish = (id: string): Command => ({ _tag: "publish", message: { id, op: id, body: "" }, due: 0, at: 0 })
+
+/** The response to a long poll that is waiting when the leader applies this batch of commands. */
+const deliveryAfter = (batch: readonly Command[]) => {
+  const broker = new Broker(new Topic({ groups: ["g1"], maxAttempts: 4 }, () => {}), 1000, () => 0)
+  const applied = Latch.makeUnsafe(false)
+  broker.log = {
+    isPrimary: () => true,
+    epoch: () => 1,
+    caughtUp: Effect.as(applied.await, true),
+    confirmed: Effect.die("a delivery needs no quorum"),
+    write: () => Effect.die("a delivery writes nothing"),
+  }
+  const poll = Effect.runFork(Effect.gen(() => broker.onReceive("w1", ["g1"])))
+  for (const [nth, command] of batch.entries()) broker.onCommitted(command, `r${nth}`)
+  applied.openUnsafe()
+  return Effect.runPromise(Fiber.join(poll))
+}
+
+it.for<Command>([
+  { _tag: "ack", group: "g1", id: "m1" },
+  { _tag: "nack", group: "g1", id: "m1", attempt: 1, due: 50, expired: false },
+])("a long poll skips a message whose $_tag commits in the same batch", async (outcome) => {
+  const delivery = await deliveryAfter([publish("m1"), outcome, publish("m2")])
+  expect(delivery?.message.id).toBe("m2")
+})
