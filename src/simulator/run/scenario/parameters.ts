@@ -10,7 +10,7 @@ import { drawValues } from "../sample-arbitrary.ts"
 import { applyConstraints, parametersOf, unmetConstraints } from "./constraints.ts"
 import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
 import type { Scenario } from "./scenario.ts"
-import { defaultStormOptions, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
+import { defaultStormOptions, fitCalls, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
 
 /**
  * Applies the scenario's fixed parameters to an input. Added nodes join `core` (the nodes that are healed), and removed nodes leave it.
@@ -123,7 +123,10 @@ export const withParameters = (scenario: Scenario, fixed: ParameterValues = {}):
   return Result.succeed({
     ...scenario,
     fixed,
-    script: (seed, heldUntil) => resizeInput(scenario, scenario.script(seed, heldUntil), scripted),
+    script: (seed, heldUntil) => {
+      const resized = resizeInput(scenario, scenario.script(seed, heldUntil), scripted)
+      return scenario.hasDefaultScript ? fitCalls(scenario, resized) : resized
+    },
     inputs: (inputs instanceof StormArbitrary ? inputs.with({ fixed }) : inputs).map((input: Input) =>
       normaliseInput(scenario, resizeInput(scenario, input, fixed)),
     ),
