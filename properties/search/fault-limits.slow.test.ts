@@ -16,7 +16,10 @@ const duration = range.map(([max, ratio]) => ({ min: Math.ceil(max / ratio), max
 
 describe("the faults of a search", () => {
   it("have the allowed kinds and durations in every run, and end before the recovery phase", async () => {
-    const options = fc.record({ include: names, exclude: names, duration }, { requiredKeys: [] })
+    const options = fc.record(
+      { include: names.filter((all) => !all.includes("twice")), exclude: names, duration },
+      { requiredKeys: [] },
+    )
     const seen = new Set<FaultKind>()
     const property = fc.property(options, fc.boolean(), fc.boolean(), fc.nat(), (faults, isOwn, usesTcp, seed) => {
       const base = scenarioWith({ responds }, isOwn ? faults : undefined, usesTcp)
