@@ -76,6 +76,15 @@ const whyMissing = (scenario: Scenario, script: Input, fixed: ParameterValues): 
   return undefined
 }
 
+/** Names a call of a user's script that makes no sense with these parameter values. */
+const whyImpossible = (scenario: Scenario, { operations }: Input, size: ParameterValues): string | undefined => {
+  if (!scenario.hasUserScript) return undefined
+  const { system, parameters } = resolveSetup(scenario, { size })
+  return operations
+    .map(({ call }, nth) => system.whyImpossible?.(call, parameters, `script.calls[${nth}].call`))
+    .find(Boolean)
+}
+
 /** The values for a script: the fixed ones, and those that a constraint then requires of the parameters that random runs vary. */
 const withRequiredValues = (scenario: Scenario, fixed: ParameterValues): ParameterValues => {
   if (unmetConstraints(scenario, fixed).length === 0) return fixed
@@ -117,7 +126,7 @@ export const withParameters = (scenario: Scenario, fixed: ParameterValues = {}):
   const scripted = withRequiredValues(scenario, fixed)
   const invalid = validateDesignAndSize(scenario, { ...script, size: { ...script.size, ...scripted } })
   if (invalid !== undefined) return Result.fail(invalid)
-  const missing = whyMissing(scenario, script, fixed)
+  const missing = whyMissing(scenario, script, fixed) ?? whyImpossible(scenario, script, scripted)
   if (missing !== undefined) return Result.fail(missing)
   const { inputs } = scenario
   return Result.succeed({
