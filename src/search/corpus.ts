@@ -3,22 +3,40 @@
  * once.
  */
 
-import { mkdirSync, readdirSync } from "node:fs"
+import { existsSync, mkdirSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
-import { formatFileError, type Input, readSaved, type Scenario, saveInput, validateInput } from "#simulator/run"
+import {
+  allFaultsOf,
+  checkOutput,
+  exceedsLimits,
+  formatFault,
+  formatFileError,
+  type Input,
+  noLimits,
+  readSaved,
+  type Scenario,
+  saveInput,
+  validateInput,
+} from "#simulator/run"
 import { quote } from "#simulator/text"
+import { deepEqual } from "#simulator/util"
 
 /** A corpus file is named after the scenario, the violated invariant and the digest. */
 const nameOf = (input: Input, invariant: string, digest: string): string =>
-  `${input.scenario.replaceAll("/", "-")}.${invariant}.${digest.slice(0, 8)}.json`
+  `${input.scenario.replaceAll("/", "-")}.${invariant}.${digest.slice(0, 8)}`
 
 export interface CorpusEntry {
   readonly path: string
   /** The input without its design overrides, so that it can run under any design. */
   readonly input: Input
-  /** Why the input is no longer valid, if the system has changed. */
+  /** Why the search skips the input: the system has changed, or a fault is outside the limits of the search. */
   readonly wrong: string | undefined
+}
+
+const whyOutsideLimits = (scenario: Scenario, input: Input): string | undefined => {
+  const fault = allFaultsOf(scenario, input).find((each) => exceedsLimits(scenario.faultLimits ?? noLimits, each))
+  return fault && `its fault ${formatFault(fault)} is outside the kinds and durations that this search allows`
 }
 
 /**
@@ -40,12 +58,12 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
     if (Result.isFailure(read)) return Result.fail(read.failure)
     if (read.success.input.scenario !== scenario.name) continue
     const input = { ...read.success.input, design: {} }
-    all.push({ path, input, wrong: validateInput(scenario, input) })
+    all.push({ path, input, wrong: validateInput(scenario, input) ?? whyOutsideLimits(scenario, input) })
   }
   return Result.succeed(all)
 }
 
-/** Saves a counterexample to a corpus, and returns the file's path. Fails with a one-line error. */
+/** Saves a counterexample to a corpus, and returns the file's path. If an edited file has its name, the new one gets a number. Fails with a one-line error. */
 export const saveToCorpus = (
   folder: string,
   input: Input,
@@ -57,6 +75,11 @@ export const saveToCorpus = (
   } catch (error) {
     return Result.fail(`cannot write the corpus ${quote(folder)}: ${formatFileError(error)}`)
   }
-  const path = join(folder, nameOf(input, invariant, digest))
-  return Result.map(saveInput(path, input, digest, invariant), () => path)
+  for (let nth = 1; ; nth++) {
+    const path = join(folder, `${nameOf(input, invariant, digest)}${nth === 1 ? "" : `-${nth}`}.json`)
+    if (!existsSync(path) || Result.isSuccess(checkOutput(path)))
+      return Result.map(saveInput(path, input, digest, invariant), () => path)
+    // A formatter changes the text of a file, but not its input.
+    if (deepEqual(Result.getOrUndefined(readSaved(path))?.input, input)) return Result.succeed(path)
+  }
 }
