@@ -38,10 +38,8 @@ export const diff = Command.make(
     const second = yield* runWithLimits(other.scenario, other.input, limits, replayCpuLimit)
     const difference = compare(first, second)
     yield* Console.log(json ? JSON.stringify(diffJson(difference)) : formatDiff(difference, { ascii }).join("\n"))
-    // If a run was stopped early, equal traces do not prove that the runs are identical.
-    const isWhole = first.outcome !== "stopped" && second.outcome !== "stopped"
-    const codeIfSame = isWhole ? 0 : 2
-    yield* exitWith(difference.same ? codeIfSame : 1)
+    if (difference.same === null) return yield* exitWith(2)
+    yield* exitWith(difference.same ? 0 : 1)
   }),
 ).pipe(
   Command.withDescription("Compare two runs and show where they diverge"),

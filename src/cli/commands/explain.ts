@@ -7,7 +7,6 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { formatDesign, formatOverview, type ListingLine, type ListingStyle, loadSource, textOf } from "#lessons/explain"
 import type { System } from "#simulator/kit"
-import { asciiOnly } from "#simulator/run"
 import { formatUnknownName, launcher, quote } from "#simulator/text"
 import { systems } from "#systems"
 import { knownListing } from "../load/catalogue.ts"
@@ -60,7 +59,7 @@ export const explain = Command.make(
     ),
   },
   Effect.fnUntraced(function* ({ system: name, designs }) {
-    const { ascii, load } = yield* root
+    const { load } = yield* root
     const { scenarios, systems: known } = yield* knownListing(load)
     const system = yield* accept(find("system", name, known))
     const values = yield* accept(Result.all(designs.map((text) => parseValue(system, text))))
@@ -68,16 +67,13 @@ export const explain = Command.make(
     const source = isBuiltIn ? yield* Effect.promise(() => loadSource(system.name)) : undefined
     const subject = { system, scenarios, source, load: isBuiltIn ? [] : load }
     const width = Math.max(minWidth, process.stdout.columns || defaultWidth)
-    const all =
+    const lines =
       values.length === 0
         ? formatOverview(subject, width)
         : values.flatMap(([choice, value], nth) => [
             ...(nth === 0 ? [] : [[], []]),
             ...formatDesign(subject, choice, value, width),
           ])
-    const lines = ascii
-      ? all.map((line): ListingLine => line.map(([style, text]) => [style, asciiOnly([text]).join("")]))
-      : all
     yield* printLines(lines.map((line) => (wantsColour() ? paint(line) : textOf(line).trimEnd())))
   }),
 ).pipe(

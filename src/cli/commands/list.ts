@@ -5,7 +5,6 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { asciiOnly } from "#simulator/run"
 import { launcher } from "#simulator/text"
 import { topics } from "#systems"
 import * as flags from "../flags.ts"
@@ -27,12 +26,12 @@ export const list = Command.make(
     json: flags.json,
   },
   Effect.fnUntraced(function* ({ system: name, json }) {
-    const { ascii, load } = yield* root
+    const { load } = yield* root
     const { scenarios, systems } = yield* knownListing(load)
     const all = listJson(scenarios, systems)
     const width = listingWidth()
     const print = (data: typeof all, lines: readonly string[]) =>
-      Console.log(json ? JSON.stringify(data) : (ascii ? asciiOnly(lines) : lines).join("\n"))
+      Console.log(json ? JSON.stringify(data) : lines.join("\n"))
     if (Option.isNone(name)) return yield* print(all, formatOverview(all, groups, width))
     const system = yield* accept(find("system", name.value, all.systems))
     const own = [...scenariosOf(all.scenarios, system.name)]

@@ -9,7 +9,7 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { cardOf, formatCard } from "#search/report"
-import { asciiOnly, parseFaults, type RunResult, run } from "#simulator/run"
+import { parseFaults, type RunResult, run } from "#simulator/run"
 import { launcher } from "#simulator/text"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
@@ -67,7 +67,7 @@ export const root = Command.make("snowglobe", { save: flags.save }).pipe(
         return yield* refuse("--save without a command needs an interactive terminal; use run SCENARIO --save FILE")
       const faults = yield* accept(parseFaults(scenario.card?.faults ?? "none"))
       const lines = formatIntroduction(run(scenario, { ...scenario.script(seed), faults }))
-      yield* Console.log((ascii ? asciiOnly(lines) : lines).join("\n"))
+      yield* Console.log(lines.join("\n"))
     }),
   ),
   Command.withDescription(

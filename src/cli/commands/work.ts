@@ -8,7 +8,7 @@ import { launcher } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios, setUp } from "../load/catalogue.ts"
-import { acceptOr, parseDuration, parseInteger, refuse } from "../usage.ts"
+import { acceptOr, parseInteger, parseRealTime, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
 const defaultLease = 30_000_000
@@ -28,7 +28,7 @@ export const work = Command.make(
     if (url === undefined)
       return yield* refuse(`work needs --queue URL, or the URL in the environment variable ${flags.queueVariable}`)
     const jobs = yield* acceptOr(typed.jobs, availableParallelism(), (text) => parseInteger("jobs", text, 1, 64))
-    const lease = yield* acceptOr(typed.lease, defaultLease, (text) => parseDuration("lease", text, 2_000_000))
+    const lease = yield* acceptOr(typed.lease, defaultLease, (text) => parseRealTime("lease", text, 2_000_000))
     // Loaded on demand, because other commands do not need the SQL modules.
     const { work: begin } = yield* Effect.promise(() => import("../work-queue/remote-worker.ts"))
     yield* begin({ url, code: codeHash(load), load, jobs, lease: Duration.micros(BigInt(lease)) })

@@ -1,5 +1,6 @@
 /** Everything that a command prints passes through here, so control characters from outside never reach the terminal. */
 import * as Console from "effect/Console"
+import { asciiOnly } from "#simulator/run"
 import { escapeControls } from "#simulator/text"
 
 /** Text with our own escape sequences, such as colours. Whatever it quotes must already be free of control characters. */
@@ -11,8 +12,18 @@ export class Styled {
   }
 }
 
+let isAscii = false
+
+/** Applies `--ascii` to all later output, including notes, errors and the status line. */
+export const setAscii = (ascii: boolean): void => {
+  isAscii = ascii
+}
+
+/** Replaces the characters that `--ascii` rules out, if it is given. */
+export const inCharset = (text: string): string => (isAscii ? asciiOnly([text]).join("") : text)
+
 const toSafeText = (values: unknown): string =>
-  values instanceof Styled ? values.text : escapeControls(String(values))
+  inCharset(values instanceof Styled ? values.text : escapeControls(String(values)))
 
 /** A console that escapes control characters in everything except `Styled` text. */
 export const escapingConsole = (console: Console.Console): Console.Console => ({

@@ -4,6 +4,7 @@ import { requiredIn } from "#search"
 import { allFaultsOf, type Scenario } from "#simulator/run"
 import { cut, plural, printable } from "#simulator/text"
 import type { Progress } from "../pool/pool.ts"
+import { inCharset } from "./console.ts"
 
 /** The minimum time between redraws, in real milliseconds. */
 const redrawMillis = 200
@@ -80,7 +81,7 @@ export const statusLine = (terminal: NodeJS.WriteStream = process.stderr) => {
       if (now - wroteAt < redrawMillis) return
       wroteAt = now
       const shown = lines.map((line) => `${cut(printable(line), Math.max(1, (terminal.columns ?? 80) - 1))}\u001b[K`)
-      terminal.write(`${toStart()}${shown.join("\n")}\u001b[J`)
+      terminal.write(`${toStart()}${inCharset(shown.join("\n"))}\u001b[J`)
       height = lines.length
       clearProgress = wipe
     },

@@ -19,7 +19,7 @@ import * as Layer from "effect/Layer"
 import { formatModuleState } from "#search"
 import { DefinitionError } from "#simulator/kit"
 import { type RunResult, versions } from "#simulator/run"
-import { escapingConsole } from "../output/console.ts"
+import { escapingConsole, setAscii } from "../output/console.ts"
 import { exitCodeOf, internalErrorCode } from "../output/json.ts"
 import { formatCliError, joinNegatives, note, printError, type UsageError } from "../usage.ts"
 
@@ -84,6 +84,7 @@ export const invocationOf = <Name extends string, Input, Shared>(
     Console.consoleWith((terminal) =>
       Effect.gen(function* () {
         const status = { code: 0 }
+        setAscii(false)
         const ended = yield* execute(joinNegatives(args)).pipe(
           Effect.as(undefined),
           Effect.provideService(ExitStatus, status),
