@@ -92,8 +92,9 @@ describe("a node's clock", () => {
             last = local
           }
           // Even the slowest clock finishes a sleep in finite time.
-          expect(Number.isSafeInteger(clock.toSimulatedMicros(1_000_000))).toBe(true)
-          expect(clock.toSimulatedMicros(1_000_000)).toBeGreaterThan(0)
+          const end = clock.timeOf(last + 1_000_000, now)
+          expect(Number.isSafeInteger(end)).toBe(true)
+          expect(end).toBeGreaterThan(now)
         }
       }),
     )
@@ -117,24 +118,10 @@ describe("a node's clock", () => {
           ),
         )
         expect(simulation.advance(Number.MAX_SAFE_INTEGER, eventBudget)).toBe("quiescent")
-        const exact = rounded(BigInt(micros) * million, million + BigInt(partsPerMillion))
-        expect(BigInt(woke - before)).toBe(exact)
-        // Rounding to whole microseconds causes an error of at most 1.
-        expect(Math.abs(hardware.elapsed(woke) - started - micros)).toBeLessThanOrEqual(1)
+        expect(hardware.elapsed(woke) - started).toBeGreaterThanOrEqual(micros)
+        expect(hardware.elapsed(woke - 1) - started).toBeLessThan(micros)
       }),
     )
-  })
-
-  it("does not move the end of a sleep that began before the drift changed", () => {
-    const simulation = new Simulation({ seed: 1 })
-    const { hardware, run } = testNode(simulation)
-    const fiber = run(Effect.sleep("10 seconds"))
-    simulation.advance(4_000_000, eventBudget)
-    hardware.setDrift(simulation.now, 500_000)
-    simulation.advance(9_999_999, eventBudget)
-    expect(fiber.pollUnsafe()).toBeUndefined()
-    simulation.advance(10_000_000, eventBudget)
-    expect(fiber.pollUnsafe()).toBeDefined()
   })
 
   it("ends a sleep of zero immediately, and an infinite sleep never", () => {

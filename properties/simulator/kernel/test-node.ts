@@ -30,12 +30,12 @@ export const testNode = (
   strategy: SchedulingStrategy = "fifo",
   node = 0,
 ): TestNode => {
-  const process = new Process(simulation, node, hashText(name), strategy)
   const hardware = new HardwareClock()
+  const process = new Process(simulation, node, hashText(name), strategy, hardware)
   const context = Context.makeUnsafe<never>(
     new Map<string, unknown>([
       [Scheduler.Scheduler.key, process],
-      [Clock.Clock.key, new NodeClock(process, hardware)],
+      [Clock.Clock.key, new NodeClock(process)],
       [Random.Random.key, new NodeRandom(simulation, hashText(name))],
     ]),
   )

@@ -204,6 +204,7 @@ describe("errors", () => {
     ["loss:n1=30%@2s", "'n1' is not a valid target for loss"],
     ["crash:n1->n2@2s", "'n1->n2' is not a valid target for crash"],
     ["crash:*@2s", "'*' is not a valid target for crash"],
+    ["partition:n1|*@2s", "* is valid only as the whole target of swizzle and upgrade, and as an end of the link of"],
     ["partition:n1@2s", "'n1' is not a valid target for partition"],
     ["partition:n1+|n2@2s", "'n1+|n2' is not a valid target for partition"],
     ["drop:n1->n2@2s", "'n1->n2' is not a valid target for drop"],

@@ -641,7 +641,7 @@ describe("disk", () => {
         fc.property(fc.nat(5000), fc.nat(5000), fc.integer({ min: 1, max: 50 }), (min, more, slow) => {
           const times = [1, slow].map((factor) => {
             const disk = new Disk({ sync: [min, min + more] })
-            disk.slowdown.factor = factor
+            disk.slowdown.add(factor, () => {})
             const { sync, until } = begin(disk)
             const answer = sync()
             until(1_000_000)

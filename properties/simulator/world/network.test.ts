@@ -465,8 +465,8 @@ describe("a call", () => {
         world.advance(12 * second, eventBudget)
         const clock = new HardwareClock()
         clock.setDrift(0, partsPerMillion)
-        // The sleep of 1 ms began before the drift did.
-        expect(ended.at).toBe(1000 + clock.toSimulatedMicros(timeout * 1000))
+        const sent = clock.timeOf(1000, 0)
+        expect(ended.at).toBe(clock.timeOf(clock.elapsed(sent) + timeout * 1000, sent))
         expect(ended.how).toEqual(new CallTimeout({ to: "b", millis: timeout }))
         const [question, answer] = messages(world)
         expect(question).toMatchObject({ delivered: [expect.any(Number)], dropped: [] })

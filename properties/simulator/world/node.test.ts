@@ -430,12 +430,8 @@ describe("a node's clock", () => {
     expect(seen(skewed)).toEqual([0, 100, 140, 240, 400, 500, 600])
     expect(seen([fault("jump", "a", 150 * millis, { value: second })])).toEqual([0, 100, 1200, 1300, 1400, 1500, 1600])
     const fast = [fault("drift", "a", 50 * millis, { for: 250 * millis, value: 500_000 })]
-    // The clock is 50 % fast from 50 to 300 ms. The sleep in progress is unaffected, and the 3 that begin in that time take 2/3 as
-    // long.
-    expect(seen(fast)).toEqual([0, 125, 225, 325, 425, 525, 625])
-    // A fault comes before other events of the same time, so a sleep that begins then is already shortened.
-    const prompt = [fault("drift", "a", 100 * millis, { for: 200 * millis, value: 500_000 })]
-    expect(seen(prompt)).toEqual([0, 100, 200, 300, 400, 500, 600])
+    // The clock is 50 % fast from 50 to 300 ms. It gains 125 ms, so one more sleep ends within the run.
+    expect(seen(fast)).toEqual([0, 100, 200, 300, 400, 500, 600, 700])
   })
 })
 

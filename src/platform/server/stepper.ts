@@ -44,8 +44,7 @@ export class Stepper {
 
   /** Runs a task under `cause` after some milliseconds on the node's clock. */
   after(millis: number, cause: Cause, task: () => void): void {
-    const micros = this.#process.clock?.toSimulatedMicros(millis * 1000) ?? 0
-    this.#process.after(micros, runTask, () => this.under(cause, task))
+    this.#process.setTimer(millis, runTask, () => this.under(cause, task))
   }
 
   /** Announces that something expires after some milliseconds on the node's clock, so that the search can aim calls at that time. */
@@ -54,7 +53,7 @@ export class Stepper {
     simulation.onDeadline?.({
       kind,
       millis,
-      at: simulation.now + (clock?.toSimulatedMicros(millis * 1000) ?? 0),
+      at: clock.timeOf(clock.elapsed(simulation.now) + Math.round(millis * 1000), simulation.now),
       isPending,
     })
   }

@@ -6,13 +6,13 @@ import * as Fiber from "effect/Fiber"
 import type * as Random from "effect/Random"
 import { type Cause, causeOf } from "./cause.ts"
 import type { Simulation } from "./event-loop.ts"
-import type { Timer, TimerCallback } from "./event-queue.ts"
+import type { TimerCallback } from "./event-queue.ts"
 import { epochMillis, type HardwareClock } from "./hardware-clock.ts"
 import { hashPair, RandomStream } from "./prng.ts"
 import type { Process } from "./scheduler.ts"
 
 const million = 1_000_000
-const longSleepMicros = 100_000
+const longSleepMillis = 100
 
 interface Sleeper {
   readonly cause: Cause
@@ -49,9 +49,9 @@ export class NodeClock implements Clock.Clock {
   readonly currentTimeNanos: Effect.Effect<bigint>
   readonly monotonicTimeNanos: Effect.Effect<bigint>
 
-  constructor(process: Process, hardware: HardwareClock) {
+  constructor(process: Process) {
     this.#process = process
-    this.#hardware = hardware
+    this.#hardware = process.clock
     this.currentTimeMillis = Effect.sync(() => this.currentTimeMillisUnsafe())
     this.currentTimeNanos = Effect.sync(() => this.currentTimeNanosUnsafe())
     this.monotonicTimeNanos = Effect.sync(() => this.monotonicTimeNanosUnsafe())
@@ -78,12 +78,11 @@ export class NodeClock implements Clock.Clock {
     if (millis <= 0) return Effect.yieldNow
     if (millis === Number.POSITIVE_INFINITY) return Effect.never
     return Effect.callback<void>((resume) => {
-      const { timeline, now } = this.#process.simulation
+      const { timeline } = this.#process.simulation
       const cause = causeOf(Fiber.getCurrent())
-      const micros = this.#hardware.toSimulatedMicros(millis * 1000)
-      const timer: Timer = timeline.set(now + micros, this.#process, wake, { cause, resume } satisfies Sleeper)
+      const timer = this.#process.setTimer(millis, wake, { cause, resume } satisfies Sleeper)
       // A finalizer makes a sleep 20 % slower, so short sleeps have none. If one is interrupted, its timer fires without effect.
-      if (micros < longSleepMicros) return
+      if (millis < longSleepMillis) return
       const seq = timer.seq
       return Effect.sync(() => timeline.cancel(timer, seq))
     })

@@ -19,6 +19,8 @@ export class Timer {
   /** The due time in microseconds. The initial value is a fraction, so that V8 stores the field as a double from the start. */
   at = 0.5
   seq = 0
+  /** The due time on its owner's monotonic clock, in microseconds. It is NaN if the timer runs on simulated time. */
+  deadline = Number.NaN
   owner: TimerOwner | undefined = undefined
   target: TimerCallback | undefined = undefined
   payload: unknown = undefined
@@ -51,6 +53,7 @@ export class Timeline {
     const timer = this.#pool.pop() ?? new Timer()
     timer.at = at
     timer.seq = seq
+    timer.deadline = Number.NaN
     timer.owner = owner
     timer.target = target
     timer.payload = payload
@@ -64,6 +67,14 @@ export class Timeline {
     timer.target = undefined
     timer.payload = undefined
     timer.owner = undefined
+  }
+
+  /** Moves each timer of `owner` that has a deadline to the time that `timeOf` returns for that deadline. */
+  reschedule(owner: TimerOwner, timeOf: (deadline: number) => number): void {
+    for (const timer of this.#heap.splice(0)) {
+      if (timer.owner === owner && !Number.isNaN(timer.deadline)) timer.at = timeOf(timer.deadline)
+      this.#up(timer)
+    }
   }
 
   /** The times and owners of all pending timers that have a live owner, in no particular order. */

@@ -2,7 +2,7 @@
  * The hardware clock of a node: simulated time with skew, drift and jumps.
  *
  * The clock survives restarts. Wall-clock time has all three errors, while monotonic time only drifts. A sleep is measured on the
- * node's clock, so a fast clock wakes early. A change of drift does not move timers that are already set.
+ * node's clock, so a fast clock wakes early.
  */
 
 /** The wall-clock time at which every run begins: 2026-01-01T00:00:00Z, in milliseconds. */
@@ -40,8 +40,11 @@ export class HardwareClock {
     return this.#anchorLocal + (this.#drift === 0 ? since : since + Math.round((since * this.#drift) / million))
   }
 
-  /** Converts a duration on this clock to simulated time, in microseconds. This is the only place that rounds durations. */
-  toSimulatedMicros(micros: number): number {
-    return Math.max(0, Math.round(this.#drift === 0 ? micros : (micros * million) / (million + this.#drift)))
+  /** The first simulated time from `now` on at which this clock has counted `elapsed` microseconds, if it keeps its rate. */
+  timeOf(elapsed: number, now: number): number {
+    const counted = elapsed - this.#anchorLocal
+    // Readings are rounded, so the clock shows a value half a microsecond before it has counted that far.
+    const since = this.#drift === 0 ? counted : Math.ceil(((counted - 0.5) * million) / (million + this.#drift))
+    return Math.max(now, this.#anchorTimeline + since)
   }
 }

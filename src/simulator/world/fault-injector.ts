@@ -1,4 +1,5 @@
 /** The fault injector: it applies each fault to nodes, disks, clocks or links at its start time, and undoes it at its end. */
+import * as Order from "effect/Order"
 import {
   Cause,
   hashPair,
@@ -28,6 +29,8 @@ import type { NodeLifecycle } from "./node/lifecycle.ts"
 interface ActiveEntry {
   readonly fault: Fault
   readonly rank: number
+  /** When it ends, in microseconds, unless the recovery phase begins first. */
+  until: number
   readonly end: () => void
 }
 
@@ -37,6 +40,21 @@ interface ActiveEntry {
  */
 const recoveryRank = 0x1000_0000
 const endRank = recoveryRank + 1
+
+/** What the end of a fault sets in motion: nothing (0), waiting messages or I/O (1), a paused process (2), or a new process (3). */
+const stageOf = ({ kind }: Fault): number => {
+  const { process, messages } = faultShape(kind)
+  if (process !== undefined) return process === "frozen" ? 2 : 3
+  return messages === "held" || kind === "stall" ? 1 : 0
+}
+
+/**
+ * The order of faults that end at one time. No message, I/O or process continues under a fault that is about to end, and the order in
+ * which processes continue does not depend on that of the input.
+ */
+const endOrder = ({ fault: one }: ActiveEntry, { fault: other }: ActiveEntry): number =>
+  stageOf(one) - stageOf(other) ||
+  (faultShape(one.kind).process === undefined ? 0 : Order.String(one.target, other.target))
 
 const swizzleShare = 0.4
 /** How often a rolling restart checks whether a node is back, in microseconds. */
@@ -94,8 +112,42 @@ export class FaultInjector {
   /** Ends the active faults with this id early, at `at` microseconds. Returns whether there are any. */
   heal(id: string, at: number): boolean {
     const found = [...this.#active].filter((each) => each.fault.id === id)
-    for (const { rank, end } of found) this.#simulation.ahead(at, endRank + rank, end)
+    for (const active of found) this.#scheduleEnd(active, at)
     return found.length > 0
+  }
+
+  #scheduleEnd(active: ActiveEntry, at: number): void {
+    active.until = Math.min(active.until, at)
+    this.#simulation.ahead(at, endRank + active.rank, () =>
+      this.#endTogether([...this.#active].filter(({ until }) => until <= at)),
+    )
+  }
+
+  #endTogether(ending: readonly ActiveEntry[]): void {
+    // A dormant fault does not keep a node down if it ends with the fault that did.
+    for (const { fault } of ending) for (const node of this.#nodesOf(fault)) node.dormant.delete(fault)
+    for (const { end } of ending.toSorted(endOrder)) end()
+  }
+
+  /** The nodes whose process or clock a fault affects from its start. */
+  #nodesOf(fault: Fault): readonly Node[] {
+    const { process, family, scheduled } = faultShape(fault.kind)
+    if (scheduled || (process === undefined && family !== "clock")) return []
+    return this.#directory.nodes.filter((node) => targetsNode(fault, node))
+  }
+
+  #onEffect(fault: Fault): () => void {
+    return () => this.fired.add(fault)
+  }
+
+  /** Counts a process or clock fault if its node is running. Otherwise the fault is dormant, and may act later. */
+  #countIfRunning(fault: Fault, node: Node): void {
+    const { process, instant } = faultShape(fault.kind)
+    if (process !== "ended" && (fault.value === 0 || fault.for === 0)) return
+    const isFrozenAlready = process === "frozen" && node.pauses > 0
+    if (node.up && !isFrozenAlready) this.fired.add(fault)
+    // A jump outlasts its instant, and a restart does not.
+    else if (!instant || process === undefined) node.dormant.add(fault, this.#onEffect(fault))
   }
 
   #begin(fault: Fault, rank: number): void {
@@ -106,6 +158,7 @@ export class FaultInjector {
     const number = ++this.#begun
     const recorded = toTraceValue(fault)
     const entry = simulation.trace.append(simulation.now, Kind.fault, 0, target?.index ?? -1, -1, number, -1, recorded)
+    for (const node of this.#nodesOf(fault)) this.#countIfRunning(fault, node)
     const undo = this.#apply(fault, target, entry)
     const end = () => {
       if (!this.#active.delete(active)) return
@@ -114,7 +167,7 @@ export class FaultInjector {
       }
       undo()
     }
-    const active = { fault, rank, end }
+    const active = { fault, rank, until: Number.POSITIVE_INFINITY, end }
     this.#active.add(active)
     if (targetsOneMessage(fault.kind)) {
       // If the target message is being held, the fault applies now. Otherwise it stays active until the message is sent.
@@ -123,7 +176,7 @@ export class FaultInjector {
     }
     const until = endOf(fault, this.#calmAt)
     if (shape.instant) end()
-    else if (until < this.#calmAt) simulation.ahead(until, endRank + rank, end)
+    else if (until < this.#calmAt) this.#scheduleEnd(active, until)
   }
 
   /** Applies a fault, and returns a function that undoes it. */
@@ -138,8 +191,7 @@ export class FaultInjector {
     const value = fault.value ?? 0
     const simulation = this.#simulation
     if (kind === "power") {
-      const hit = this.#directory.nodes.filter((each) => targetsNode(fault, each))
-      if (hit.length > 0) this.fired.add(fault)
+      const hit = this.#nodesOf(fault)
       for (const each of hit) this.#lifecycle.down(each, fault, entry)
       return () => {
         for (const each of hit) this.#lifecycle.up(each)
@@ -147,21 +199,18 @@ export class FaultInjector {
     }
     if (kind === "upgrade") return this.#upgrade(fault, entry)
     if (node === undefined) return nothing
-    this.fired.add(fault)
     const salt = hashPair(hashPair(simulation.seed, RandomStream.fault), hashText(fault.id))
     switch (kind) {
       case "crash":
         this.#lifecycle.down(node, fault, entry)
         return () => this.#lifecycle.up(node)
       case "bounce":
-        if (node.incarnation === undefined) {
-          this.fired.delete(fault)
-          return nothing
-        }
+        if (!node.up) return nothing
         this.#lifecycle.down(node, fault, entry)
         return () => this.#lifecycle.up(node)
       case "wipe":
         this.#lifecycle.down(node, fault, entry)
+        if (!node.disk.isEmpty) this.fired.add(fault)
         node.disk.wipe()
         node.replaced = true
         return () => this.#lifecycle.up(node)
@@ -176,41 +225,38 @@ export class FaultInjector {
         return () => this.#lifecycle.resume(node)
       case "evict":
       case "promote":
-        if (!this.#passToServer(node, fault, new Cause(salt, entry))) this.fired.delete(fault)
+        if (this.#passToServer(node, fault, new Cause(salt, entry))) this.fired.add(fault)
         return nothing
       case "lie":
         node.disk.lying = true
-        return this.#afterLast(fault, () => {
+        return this.#trackOnDisk(node, fault, () => {
           node.disk.lying = false
         })
       case "rot": {
         const spot = node.disk.rot((n) => hashPair(salt, n))
-        if (spot === undefined) this.fired.delete(fault)
-        else {
-          simulation.trace.append(simulation.now, Kind.damage, 0, node.index, -1, spot.offset, entry, {
-            path: spot.path,
-            how: "rot",
-          })
-        }
+        if (spot === undefined) return nothing
+        this.fired.add(fault)
+        const damage = { path: spot.path, how: "rot" }
+        simulation.trace.append(simulation.now, Kind.damage, 0, node.index, -1, spot.offset, entry, damage)
         return nothing
       }
       case "misdirect":
         node.disk.misdirecting = true
-        return this.#afterLast(fault, () => {
+        return this.#trackOnDisk(node, fault, () => {
           node.disk.misdirecting = false
         })
       case "full":
         node.disk.full = true
-        return this.#afterLast(fault, () => {
+        return this.#trackOnDisk(node, fault, () => {
           node.disk.full = false
         })
       case "slow":
-        return node.disk.slowdown.add(value)
+        return node.disk.slowdown.add(value, this.#onEffect(fault))
       case "slow-cpu":
-        return node.slowdown.add(value)
+        return node.slowdown.add(value, this.#onEffect(fault))
       case "stall":
         node.disk.stall()
-        return this.#afterLast(fault, () => node.disk.unstall())
+        return this.#trackOnDisk(node, fault, () => node.disk.unstall())
       case "skew":
         node.clock.offset += value
         return () => {
@@ -220,15 +266,26 @@ export class FaultInjector {
         node.clock.offset += value
         return nothing
       case "drift":
-        node.clock.setDrift(simulation.now, node.clock.drift + value)
-        return () => node.clock.setDrift(simulation.now, node.clock.drift - value)
+        this.#addDrift(node, value)
+        return () => this.#addDrift(node, -value)
     }
   }
 
-  /** The end of a fault that switches something on. If several of them overlap on one node, only the last one switches it off. */
-  #afterLast({ kind, target }: Fault, undo: () => void): () => void {
+  #addDrift({ clock, incarnation }: Node, partsPerMillion: number): void {
+    clock.setDrift(this.#simulation.now, clock.drift + partsPerMillion)
+    incarnation?.process.rescheduleTimers()
+  }
+
+  /**
+   * Tracks a fault that has switched on a mode of a disk, and returns its end. If several of them overlap, only the last one switches the
+   * mode off.
+   */
+  #trackOnDisk({ disk }: Node, fault: Fault, switchOff: () => void): () => void {
+    disk.dormant.add(fault, this.#onEffect(fault))
+    const isAlike = ({ fault: other }: ActiveEntry) => other.kind === fault.kind && other.target === fault.target
     return () => {
-      if (![...this.#active].some(({ fault }) => fault.kind === kind && fault.target === target)) undo()
+      if (![...this.#active].some(isAlike)) switchOff()
+      disk.dormant.delete(fault)
     }
   }
 
@@ -283,11 +340,8 @@ export class FaultInjector {
 
   /** Applies a fault to the links of its target, or of a part of its target. */
   #activate(fault: Fault, target = fault.target): () => void {
-    const active = this.#transport.faults.add({ ...fault, target })
-    return () => {
-      this.#transport.removeFault(active)
-      if (active.hits > 0) this.fired.add(fault)
-    }
+    const active = this.#transport.faults.add({ ...fault, target }, this.#onEffect(fault))
+    return () => this.#transport.removeFault(active)
   }
 
   /**
@@ -324,7 +378,7 @@ export class FaultInjector {
     }
   }
 
-  /** A rolling restart: stops and restarts the nodes one at a time. It waits until a node with TCP is up and listens again. */
+  /** A rolling restart: stops and restarts the nodes one at a time. It waits until each is up again, and listens if it did before. */
   #upgrade(fault: Fault, entry: number): () => void {
     const simulation = this.#simulation
     const servers = this.#directory.nodes.filter((node) => !node.client).map((node) => node.id)
@@ -348,14 +402,14 @@ export class FaultInjector {
         const { incarnation: old } = node
         const listened = old?.tcp?.isListening()
         isBack = () =>
-          listened === undefined ||
+          old === undefined ||
           (node.up && node.incarnation !== old && (!listened || node.incarnation?.tcp?.isListening() === true))
+        if (node.up) this.fired.add(fault)
         stopped = node
         this.#lifecycle.stop(node, entry)
       }
       if (done < due) simulation.at(simulation.now + readinessInterval, proceed)
     }
-    this.fired.add(fault)
     for (const nth of nodes.keys()) {
       simulation.at(start + nth * slice, () => {
         due++
@@ -382,7 +436,7 @@ export class FaultInjector {
       for (const node of this.#directory.nodes) {
         if (!node.client && !core.includes(node.id)) node.gone = true
       }
-      for (const { end } of [...this.#active]) end()
+      this.#endTogether([...this.#active])
       this.#isRecovering = true
       for (const node of this.#directory.nodes) {
         if (node.gone) this.#lifecycle.crash(node, "lost", undefined, entry)

@@ -203,7 +203,7 @@ describe("outside the sandbox", () => {
 
 describe("a node", () => {
   /** Runs a program on a node at 5 ms, and collects what it emits. */
-  const seen = (program: (emit: (what: unknown) => void) => void, clock?: HardwareClock) => {
+  const seen = (program: (emit: (what: unknown) => void) => void, clock = new HardwareClock()) => {
     const simulation = new Simulation({ seed: 1 })
     const process = new Process(simulation, 2, 7, "fifo", clock)
     const emitted: unknown[] = []

@@ -148,7 +148,7 @@ export class FileConnection {
     const expectNoChange = () => {
       if (!this.#hasChanged()) return
       rollBack()
-      this.#os.disk.host.note("refuse", { path: this.#log.path, how: "full" })
+      this.#os.disk.noteNoSpace(this.#log.path)
       throw sqliteError("full")
     }
     if (commits.test(sql)) expectNoChange()

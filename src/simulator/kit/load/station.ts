@@ -146,9 +146,9 @@ export class Station {
     this.#now = Math.max(this.#now, until)
   }
 
-  /** Samples the current speed of the workers. */
+  /** Samples the current speed of the workers, unless they are idle and so use no CPU. */
   updateSpeed(): void {
-    this.#speed = this.#speedNow()
+    if (this.#jobs.size > 0) this.#speed = this.#speedNow()
     this.plan()
   }
 
@@ -198,7 +198,10 @@ export class Station {
     this.busy++
     this.#peakBusy = Math.max(this.#peakBusy, this.busy)
     this.#peakWait = Math.max(this.#peakWait, at - visit.at)
-    if (visit.work !== undefined) this.#jobs.set(this.#clock + visit.work, undefined, noCallback, visit)
+    if (visit.work !== undefined) {
+      if (this.#jobs.size === 0) this.#speed = this.#speedNow()
+      this.#jobs.set(this.#clock + visit.work, undefined, noCallback, visit)
+    }
     visit.begins?.(at)
   }
 }

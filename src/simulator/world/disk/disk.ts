@@ -7,7 +7,8 @@
  */
 import type * as FileSystem from "effect/FileSystem"
 import { uniformBelow, uniformBetween } from "#simulator/kernel"
-import { Slowdown } from "../fault-kinds.ts"
+import { DormantFaults } from "../dormant-faults.ts"
+import { type FaultKind, Slowdown } from "../fault-kinds.ts"
 import type { Range } from "../network/topology.ts"
 import { DiskImage } from "./directory-tree.ts"
 import { Ext4Image } from "./ext4.ts"
@@ -39,8 +40,7 @@ export class Disk {
   #stalled = false
   #waiting: (() => void)[] = []
 
-  /** Whether the trace has an event of this disk. */
-  isUsed = false
+  readonly dormant = new DormantFaults()
   /** While true, creating or growing a file fails. */
   full = false
   /** The slowdown of syncs. */
@@ -59,8 +59,19 @@ export class Disk {
     if (this.#model === "posix") return new DiskImage()
     return new Ext4Image(
       () => this.#now(),
-      () => !this.#stalled && !this.#lying,
+      () => this.#admitWriteBack(),
     )
+  }
+
+  #admitWriteBack(): boolean {
+    if (this.#stalled) this.fire("stall")
+    if (this.#lying) this.fire("lie")
+    return !this.#stalled && !this.#lying
+  }
+
+  /** Reports that the active faults of this kind have changed an operation. */
+  fire(kind: FaultKind): void {
+    this.dormant.fire((fault) => fault.kind === kind)
   }
 
   /** While true, syncs succeed but make nothing durable. The next normal sync covers the skipped changes. */
@@ -85,7 +96,7 @@ export class Disk {
         alive: () => incarnation === this.#incarnation,
         stalled: () => this.#stalled,
         whenFree: (task) => this.#whenFree(task),
-        syncMicros: (random) => Math.round(uniformBetween(random, ...this.#sync) * this.slowdown.factor),
+        syncMicros: (random) => Math.round(uniformBetween(random, ...this.#sync) * this.slowdown.use()),
       },
       host,
     )
@@ -97,6 +108,10 @@ export class Disk {
     let draws = 0
     const { lost, torn, kept, paths } = this.#image.powerLoss(mode, () => random(draws++))
     return { lost, torn, kept, paths: [...paths] }
+  }
+
+  get isEmpty(): boolean {
+    return this.#image.root.cached.size === 0
   }
 
   /** Erases the disk. Active faults remain. */
@@ -112,6 +127,7 @@ export class Disk {
   }
 
   unstall(): void {
+    this.#image.catchUp()
     this.#stalled = false
     const waiting = this.#waiting
     this.#waiting = []
@@ -147,8 +163,12 @@ export class Disk {
   }
 
   #whenFree(task: () => void): void {
-    if (this.#stalled) this.#waiting.push(task)
-    else task()
+    if (!this.#stalled) {
+      task()
+      return
+    }
+    this.fire("stall")
+    this.#waiting.push(task)
   }
 
   #endIncarnation(): void {

@@ -23,7 +23,10 @@ export class Facts extends Context.Service<
 export class Processor extends Context.Service<
   Processor,
   {
-    /** 1 at full speed, 0.2 under a 5× slowdown. In production it is always 1, because the real work takes longer instead. */
+    /**
+     * 1 at full speed, 0.2 under a 5× slowdown. In production it is always 1, because the real work takes longer instead. Call it only
+     * for work that the node does now, because the slowdown then counts as having had an effect.
+     */
     readonly speed: () => number
   }
 >()("snowglobe/Processor") {}
