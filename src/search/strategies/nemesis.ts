@@ -46,6 +46,12 @@ const limited = (run: Run, fault: Fault): Fault | undefined => {
   return allowed && faultLimits.duration && explicitEndOf(allowed) > calmAt ? undefined : allowed
 }
 
+/** Whether two faults count towards the same limit of the budget, other than that of absent nodes. */
+const addUp = (one: Fault, other: Fault): boolean => {
+  const { class: shared } = faultShape(one.kind)
+  return (shared === "damage" || shared === "time") && shared === faultShape(other.kind).class
+}
+
 /** Ends a fault early, unless it has not yet lasted for the scenario's minimum duration. */
 export const heal = (run: Run, id: string): void => {
   const { min } = run.scenario.faultLimits?.duration ?? {}
@@ -91,7 +97,7 @@ export const runWithNemesis = (
     isDue = false
     const more = nextFaults?.(`p${nth++}`).flatMap((each) => (each.at < input.calmAt && limited(run, each)) || []) ?? []
     // Checking the budget is quadratic, so it leaves out the earlier faults that cannot matter.
-    const earlier = run.input.faults.filter(({ kind }) => mode === "survivable" || faultShape(kind).class === "damage")
+    const earlier = run.input.faults.filter((fault) => mode === "survivable" || more.some((each) => addUp(fault, each)))
     const allowed = withinBudget(run.setup, { ...input, faults: [...earlier, ...more] }, mode)
     for (const fault of more) if (allowed.includes(fault) && hasRoom()) run.inject(fault)
   }

@@ -223,7 +223,7 @@ class StatePicture implements ClusterViewModel {
 
   see(entry: Entry): void {
     const { kind, node, value, at } = entry
-    if (kind === Kind.fact && isStateFact(value) && this.#context.onlyLeaders !== true)
+    if (kind === Kind.fact && isStateFact(value))
       applyFact(this.#collection(node, value.name, shapes[value.of]), value, at, this.#spec.ownLabels)
     if (kind === Kind.crash || kind === Kind.stopped) {
       this.#leaders.delete(node)
@@ -294,4 +294,4 @@ interface PictureSpec {
 export const pictureOf =
   (spec: PictureSpec) =>
   (context: ViewModelContext): ClusterViewModel =>
-    new StatePicture(context.onlyLeaders === true ? { ...spec, views: {} } : spec, context)
+    new StatePicture(spec, context)
