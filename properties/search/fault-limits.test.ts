@@ -59,7 +59,8 @@ describe("the faults of a search", () => {
   it.each([
     [{ exclude: ["crsh"] }, "pings: unknown fault to exclude 'crsh'; did you mean crash?"],
     [{ include: "crash" }, "faults.include must be a list"],
-    [["crash"], "faults must have only include, exclude and duration"],
+    [["crash"], 'faults is a list with "crash"; expected an object'],
+    [{ only: ["crash"] }, "faults must have only include, exclude and duration"],
     [{ duration: "40s" }, "must be a duration"],
     [{ duration: { min: 9, max: 2 } }, "min comes before max"],
   ])("are refused in one line: %j", (faults, line) => {

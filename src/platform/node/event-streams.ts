@@ -9,6 +9,7 @@ import {
   type AvailableOptions,
   atEnd,
   available,
+  availableOptions,
   calls,
   type DuringFaultsOf,
   type Events,
@@ -17,6 +18,7 @@ import {
   expectIn,
   facts,
   type InvariantSpec,
+  Is,
   linearizable,
   noLostWrites,
   returns,
@@ -107,8 +109,21 @@ export interface NodeSystemEvents<Inputs> {
 export const groupOf = (names: readonly string[]) =>
   RpcGroup.make(...names.map((name) => Rpc.make(name, { payload: { input: Schema.Unknown }, success: Schema.Unknown })))
 
+const guardMethods = Is.methods<NodeSystemEvents<never>>({
+  calls: { name: Is.string },
+  successes: { name: Is.string },
+  failures: { name: Is.string },
+  facts: { name: Is.string },
+  atEnd: { description: Is.string, check: Is.callback, "options?": Is.object },
+  available: { description: Is.string, "options?": availableOptions },
+  linearizable: { model: Is.model, "translate?": Is.struct({ input: Is.callback, output: Is.callback }) },
+})
+
 /** The streams of a system. They add the name of each fact that they read to `factNames`. */
-export const eventsOf = (
+export const eventsOf: typeof uncheckedEventsOf = (group, factNames) =>
+  guardMethods(uncheckedEventsOf(group, factNames))
+
+const uncheckedEventsOf = (
   group: ReturnType<typeof groupOf>,
   factNames: Set<string>,
 ): NodeSystemEvents<Record<string, unknown>> => ({

@@ -1,11 +1,6 @@
 /** The shapes of the options that the assertions, `run` and `shake` share. */
 import { Is } from "#simulator/kit"
-import { type AnySystem, builtInInvariants, type Scenario, scenarioOf, scenariosIn } from "#simulator/run"
-
-const subjectShape = Is.shape(
-  "a system or a scenario",
-  (value) => !Array.isArray(value) && scenariosIn([value]).length === 1,
-)
+import { type AnySystem, builtInInvariants, type Scenario, scenarioOf, subjectShape } from "#simulator/run"
 
 /** Throws unless the subject of the function `where` is a system or a scenario. */
 export const optionShapesOf = (where: string, subject: Scenario | AnySystem) => {
@@ -14,7 +9,7 @@ export const optionShapesOf = (where: string, subject: Scenario | AnySystem) => 
   return {
     design: Is.record(Is.string),
     invariant: Is.oneOf(...names, ...Object.values(builtInInvariants).map(({ name }) => name)),
-    faults: Is.any,
+    faults: Is.object,
     seed: Is.integer,
     numRuns: Is.atLeast(1),
   }

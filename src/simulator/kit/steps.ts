@@ -9,7 +9,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
-import * as Is from "./define/argument-checks.ts"
+import { Is } from "#simulator/world"
 import type { NodeServices } from "./define/system.ts"
 import { type Fact, record } from "./invariants/event-streams.ts"
 import { notify } from "./rpc/client.ts"
@@ -81,6 +81,17 @@ const returning = <A>(shape: Is.Shape, callback: () => A, what: string): (() => 
   }
 }
 
+const guardSteps = Is.methods<Steps>({
+  run: { change: Is.callback },
+  value: { file: Is.effect },
+  log: { file: Is.effect },
+  sender: { group: Is.group },
+  after: { delay: Is.duration, change: Is.callback },
+  every: { delay: Is.either(Is.effect, Is.duration), change: Is.callback },
+  until: { condition: Is.callback },
+})
+const guardValue = Is.methods<StepValue<unknown>>({ set: { value: Is.any } })
+
 class NodeSteps implements Steps {
   readonly #scope: Scope.Scope
   readonly #lock = Semaphore.makeUnsafe(1)
@@ -127,7 +138,7 @@ class NodeSteps implements Steps {
           this.#writes.add(write)
         },
       }
-      return cell
+      return guardValue(cell)
     })
 
   readonly log: Steps["log"] = (file) =>
@@ -226,7 +237,6 @@ class NodeSteps implements Steps {
  *   send("server2").requestVote({ term: term.value })
  * })
  */
-export const makeSteps: Effect.Effect<Steps, never, Scope.Scope> = Effect.map(
-  Effect.scope,
-  (scope) => new NodeSteps(scope),
+export const makeSteps: Effect.Effect<Steps, never, Scope.Scope> = Effect.map(Effect.scope, (scope) =>
+  guardSteps(new NodeSteps(scope)),
 )

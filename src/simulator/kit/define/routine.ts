@@ -35,8 +35,9 @@ export const routineOf = (
     return refuse('must list tagged Schemas, requests such as [Api, "poll"], or { layer, choices }')
   }
   return all.map((each) => {
-    const { layer, choices: own } = Object(each)
-    if (!Array.isArray(layer) || !Array.isArray(own)) return { tags: [tagOfEvent(each)] }
+    const { layer, choices: own, ...others } = Object(each)
+    if (!Array.isArray(layer) || !Array.isArray(own) || Object.keys(others).length > 0)
+      return { tags: [tagOfEvent(each)] }
     return { tags: layer.map(tagOfEvent), choices: own.map((choice) => known("design choice", choice, choices)) }
   })
 }

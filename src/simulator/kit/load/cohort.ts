@@ -7,9 +7,9 @@ import * as Random from "effect/Random"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { hashPair, uniformBelow } from "#simulator/world"
+import { hashPair, Is, uniformBelow } from "#simulator/world"
 import { addSample, Histogram } from "./histogram.ts"
-import type { Station } from "./station.ts"
+import { type Station, stationShape } from "./station.ts"
 
 /**
  * Maps a hash to a number in [0, 1). Bulk load uses hashes because Effect's `Random` costs more than serving a request.
@@ -64,24 +64,30 @@ export interface CohortRequest {
  *   cohort: (cohort) => Load.serveCohort(cpu, cohort, ({ at, served }) => cpu.join({ at, work: 20, ends: served })),
  * })
  */
-export const serveCohort = Effect.fnUntraced(function* (
-  { group: { now, advance } }: Station,
-  { size, slice, timeout }: Cohort,
-  send: (request: CohortRequest) => void,
-) {
-  const [from, seed] = [now(), yield* Random.nextInt]
-  const took: number[] = []
-  let inTime = 0
-  for (let nth = 0; nth < size; nth++) {
-    const at = from + ((nth + 0.5) * slice) / size
-    const served = (done: number) => {
-      if (done - at > timeout) return
-      inTime++
-      addSample(took, done - at)
+export const serveCohort = Is.guard("serveCohort", {
+  station: stationShape,
+  cohort: Is.having("a cohort", "size", "slice", "timeout"),
+  send: Is.callback,
+})(
+  Effect.fnUntraced(function* (
+    { group: { now, advance } }: Station,
+    { size, slice, timeout }: Cohort,
+    send: (request: CohortRequest) => void,
+  ) {
+    const [from, seed] = [now(), yield* Random.nextInt]
+    const took: number[] = []
+    let inTime = 0
+    for (let nth = 0; nth < size; nth++) {
+      const at = from + ((nth + 0.5) * slice) / size
+      const served = (done: number) => {
+        if (done - at > timeout) return
+        inTime++
+        addSample(took, done - at)
+      }
+      send({ at, chance: hashToUnit(hashPair(seed, nth)), served })
     }
-    send({ at, chance: hashToUnit(hashPair(seed, nth)), served })
-  }
-  yield* Effect.sleep(slice + timeout)
-  advance()
-  return { inTime, took }
-})
+    yield* Effect.sleep(slice + timeout)
+    advance()
+    return { inTime, took }
+  }),
+)

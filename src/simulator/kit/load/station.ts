@@ -4,7 +4,7 @@
  * A node's speed can change at any time, so a station does not compute completion times in advance. It has a work
  * clock, which runs at the current speed of its workers.
  */
-import { Timeline, type TimerCallback } from "#simulator/world"
+import { Is, Timeline, type TimerCallback } from "#simulator/world"
 
 /** The capacity, queue timeout and speed of a station. */
 export interface StationOptions {
@@ -30,6 +30,24 @@ interface StationVisit {
   /** Called when the request times out in the queue. */
   readonly givesUp?: (at: number) => void
 }
+
+const visitShape = Is.struct<StationVisit>(
+  { at: Is.number, work: Is.atLeast(0), begins: Is.callback, ends: Is.callback, givesUp: Is.callback },
+  "at",
+)
+
+/** Whether a visit certainly has its shape. Checking the shape itself would cost more than serving the request. */
+const isUsual = (visit: StationVisit): boolean => {
+  for (const field in visit) {
+    const value = visit[field as keyof StationVisit]
+    const isCallback = typeof value === "function" && (field === "ends" || field === "begins" || field === "givesUp")
+    const isTime = typeof value === "number" && value >= 0 && (field === "at" || field === "work")
+    if (!isCallback && !isTime && value !== undefined) return false
+  }
+  return visit?.at !== undefined
+}
+
+export const stationShape = Is.having("a station of Load.stations", "join", "group")
 
 /** A no-op, because the station polls its `Timeline` of jobs instead of being called back. */
 const noCallback: TimerCallback = { run: () => {} }
@@ -105,6 +123,7 @@ export class Station {
   }
 
   join(visit: StationVisit): void {
+    if (!isUsual(visit)) Is.argument("join", visitShape, visit)
     // The requests of a batch (cohort) join before their arrival times, so insert in order of arrival time.
     const place = this.#placeOf(visit)
     const isFirst = place === this.#first

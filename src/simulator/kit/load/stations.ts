@@ -3,11 +3,11 @@
  */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { type Facts, Kind, monotonicClock, Processor } from "#simulator/world"
+import { type Facts, Is, Kind, monotonicClock, Processor } from "#simulator/world"
 import { isStateFact, stateEmitter } from "../display/node-state.ts"
 import { type Events, traceEntries } from "../invariants/event-streams.ts"
 import { Refused } from "../rpc/client.ts"
-import { Station, type StationGroup, type StationOptions } from "./station.ts"
+import { Station, type StationGroup, type StationOptions, stationShape } from "./station.ts"
 
 /** The default interval at which stations are advanced, in milliseconds. */
 const defaultTickMillis = 50
@@ -67,6 +67,11 @@ export const stationUsage = (name: string): Events<{ readonly busy: number; read
     return busy === undefined ? undefined : { busy, waiting }
   })
 
+const stationOptions = Is.struct<StationOptions>(
+  { workers: Is.atLeast(0), queueTimeout: Is.atLeast(0), speed: Is.callback },
+  "workers",
+)
+
 /**
  * Creates named stations for the lifetime of a node. By default, workers run at the speed of the node's CPU. A longer
  * `tickMillis` (default: 50 ms) makes long runs cheaper, but delays the reaction to speed changes.
@@ -75,31 +80,33 @@ export const stationUsage = (name: string): Events<{ readonly busy: number; read
  * const { cpu } = yield* Load.stations({ cpu: { workers: 4 } })
  * yield* Load.occupyWorker(cpu, 20)
  */
-export const stations = Effect.fnUntraced(function* <const Options extends Readonly<Record<string, StationOptions>>>(
-  options: Options,
-  tickMillis = defaultTickMillis,
-): Effect.fn.Return<{ readonly [Name in keyof Options]: Station }, never, Scope.Scope | Processor | Facts> {
-  const now = yield* monotonicClock
-  const { speed } = yield* Processor
-  const emit = yield* stateEmitter
-  const names = Object.keys(options)
-  const all = grouped(
-    now,
-    Object.values(options).map((each) => ({ speed, ...each })),
-    tickMillis,
-  )
-  const byName = Object.fromEntries(all.map((station, nth) => [names[nth], station]))
-  let before = ""
-  const pass = Effect.sync(() => {
-    all[0]?.group.advance()
-    const busy = formatUsage(byName)
-    const summary = Object.values(busy).join()
-    if (summary !== before) emit({ name: "busy", of: "value", things: [["busy", busy]] })
-    before = summary
-  })
-  yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep(tickMillis), pass)))
-  return byName as { readonly [Name in keyof Options]: Station }
-})
+export const stations = Is.guard("stations", { options: Is.record(stationOptions), "tickMillis?": Is.positive })(
+  Effect.fnUntraced(function* <const Options extends Readonly<Record<string, StationOptions>>>(
+    options: Options,
+    tickMillis = defaultTickMillis,
+  ): Effect.fn.Return<{ readonly [Name in keyof Options]: Station }, never, Scope.Scope | Processor | Facts> {
+    const now = yield* monotonicClock
+    const { speed } = yield* Processor
+    const emit = yield* stateEmitter
+    const names = Object.keys(options)
+    const all = grouped(
+      now,
+      Object.values(options).map((each) => ({ speed, ...each })),
+      tickMillis,
+    )
+    const byName = Object.fromEntries(all.map((station, nth) => [names[nth], station]))
+    let before = ""
+    const pass = Effect.sync(() => {
+      all[0]?.group.advance()
+      const busy = formatUsage(byName)
+      const summary = Object.values(busy).join()
+      if (summary !== before) emit({ name: "busy", of: "value", things: [["busy", busy]] })
+      before = summary
+    })
+    yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep(tickMillis), pass)))
+    return byName as { readonly [Name in keyof Options]: Station }
+  }),
+)
 
 /**
  * Waits until a request is served, or has acquired a worker if `work` is undefined. Fails with `Refused` on a queue
@@ -129,8 +136,9 @@ const visit = Effect.fnUntraced(function* (station: Station, work: number | unde
 /**
  * Waits for a worker and occupies it for `millis` milliseconds at full speed. Fails with `Refused` on a queue timeout.
  */
-export const occupyWorker = (station: Station, millis: number): Effect.Effect<void, Refused> =>
-  Effect.uninterruptible(visit(station, millis))
+export const occupyWorker = Is.guard("occupyWorker", { station: stationShape, millis: Is.atLeast(0) })(
+  (station: Station, millis: number): Effect.Effect<void, Refused> => Effect.uninterruptible(visit(station, millis)),
+)
 
 /** Acquires a worker until `releaseWorker` is called. Fails with `Refused` on a queue timeout. */
 export const acquireWorker = (station: Station): Effect.Effect<void, Refused> =>

@@ -5,6 +5,7 @@ import type { PlatformError } from "effect/PlatformError"
 import type * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
+import { Is } from "#simulator/world"
 import { nameOf, stateEmitter } from "../display/node-state.ts"
 import { type Storage, storage } from "./stored-events.ts"
 import { openWal, type Wal } from "./wal.ts"
@@ -59,47 +60,49 @@ const store = (wal: Wal, records: readonly unknown[]): Effect.Effect<void> =>
  * yield* log.append(7, 8, 9)
  * yield* log.truncate(1) // Only 7 remains.
  */
-export const journal = <A>(path: string, schema: Schema.Codec<A, unknown>): Storage<Journal<A>, number, A> =>
-  storage(path, schema, (wire) =>
-    Effect.gen(function* () {
-      const log = yield* openJournal<unknown>(path)
-      const emit = yield* stateEmitter
-      const lock = yield* Semaphore.make(1)
-      const [name, of] = [nameOf(path), "entries"] as const
-      /** The entries on disk with their positions, so that a truncation can report what it deletes. */
-      const all: (readonly [number, unknown])[] = []
-      const numbered = (entries: readonly unknown[]) => {
-        const before = all.length
-        for (const entry of entries) all.push([all.length + 1, entry])
-        return all.slice(before)
-      }
-      emit({ name, of, things: numbered(log.restored), durable: "found" })
-      return {
-        restored: log.restored.map((entry) => wire.in(entry) as A),
-        isDamaged: log.isDamaged,
-        append: (...entries) =>
-          lock.withPermit(
-            Effect.suspend(() => {
-              const plain = entries.map(wire.out)
-              return Effect.map(log.append(...plain), () =>
-                emit({ name, of, things: numbered(plain), durable: "written" }),
-              )
-            }),
-          ),
-        truncate: (length) =>
-          lock.withPermit(
-            Effect.suspend(() => {
-              if (!Number.isInteger(length) || length < 0)
-                throw new Error(`cannot truncate ${path} to ${length} entries`)
-              if (length >= all.length) return Effect.void
-              return Effect.map(log.truncate(length), () =>
-                emit({ name, of, things: all.splice(length), durable: "deleted" }),
-              )
-            }),
-          ),
-      }
-    }),
-  )
+export const journal = Is.guard("journal", { path: Is.string, schema: Is.schema })(
+  <A>(path: string, schema: Schema.Codec<A, unknown>): Storage<Journal<A>, number, A> =>
+    storage(path, schema, (wire) =>
+      Effect.gen(function* () {
+        const log = yield* openJournal<unknown>(path)
+        const emit = yield* stateEmitter
+        const lock = yield* Semaphore.make(1)
+        const [name, of] = [nameOf(path), "entries"] as const
+        /** The entries on disk with their positions, so that a truncation can report what it deletes. */
+        const all: (readonly [number, unknown])[] = []
+        const numbered = (entries: readonly unknown[]) => {
+          const before = all.length
+          for (const entry of entries) all.push([all.length + 1, entry])
+          return all.slice(before)
+        }
+        emit({ name, of, things: numbered(log.restored), durable: "found" })
+        return {
+          restored: log.restored.map((entry) => wire.in(entry) as A),
+          isDamaged: log.isDamaged,
+          append: (...entries) =>
+            lock.withPermit(
+              Effect.suspend(() => {
+                const plain = entries.map(wire.out)
+                return Effect.map(log.append(...plain), () =>
+                  emit({ name, of, things: numbered(plain), durable: "written" }),
+                )
+              }),
+            ),
+          truncate: (length) =>
+            lock.withPermit(
+              Effect.suspend(() => {
+                if (!Number.isInteger(length) || length < 0)
+                  throw new Error(`cannot truncate ${path} to ${length} entries`)
+                if (length >= all.length) return Effect.void
+                return Effect.map(log.truncate(length), () =>
+                  emit({ name, of, things: all.splice(length), durable: "deleted" }),
+                )
+              }),
+            ),
+        }
+      }),
+    ),
+)
 
 /** Group commit: records that arrive while the disk is busy share the next sync, and take effect in their order on disk. */
 export class GroupCommit<A> {

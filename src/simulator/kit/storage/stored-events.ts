@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
-import { Kind } from "#simulator/world"
+import { Is, Kind } from "#simulator/world"
 import { isStateFact, nameOf } from "../display/node-state.ts"
 import { type Events, events } from "../invariants/event-streams.ts"
 import { type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
@@ -52,17 +52,17 @@ export interface StoredValue<Key, Value> {
  * const Accounts = Storage.table("/accounts", Schema.Int)
  * const balances = Events.stored(Accounts).map(({ value }) => value)
  */
-export const stored = <Key, Value>({
-  file: { path, wire },
-}: Storage<unknown, Key, Value>): Events<StoredValue<Key, Value>> => {
-  const name = nameOf(path)
-  return events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
-    if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined || fact.durable === "deleted") return
-    const restored = fact.durable === "found"
-    for (const [key, value] of fact.things)
-      emit({ key: key as Key, value: wire.read(value) as Value, restored }, cursor)
-  })
-}
+export const stored = Is.guard("stored", { storage: Is.having("a Storage.durable, journal or table", "file") })(
+  <Key, Value>({ file: { path, wire } }: Storage<unknown, Key, Value>): Events<StoredValue<Key, Value>> => {
+    const name = nameOf(path)
+    return events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
+      if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined || fact.durable === "deleted") return
+      const restored = fact.durable === "found"
+      for (const [key, value] of fact.things)
+        emit({ key: key as Key, value: wire.read(value) as Value, restored }, cursor)
+    })
+  },
+)
 
 /** Emits each entry of a journal that is never truncated, once: when it becomes durable, or at recovery if a crash came first. */
 export const appended = <A>(journal: Storage<unknown, number, A>): Events<A> =>

@@ -3,8 +3,7 @@
 import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
-import { Kind } from "#simulator/world"
-import * as Is from "../define/argument-checks.ts"
+import { Is, Kind } from "#simulator/world"
 import { type EmitState, isStateFact, nameOf, stateEmitter } from "../display/node-state.ts"
 import { type Events, events } from "../invariants/event-streams.ts"
 import { snapshotOf } from "../rpc/plain-data.ts"
@@ -23,6 +22,12 @@ export interface Table<Key extends string | number, Row> {
   readonly update: (key: Key, change: (row: Row | undefined) => Row) => Effect.Effect<Row>
 }
 
+const guardMethods = Is.methods<Table<string, unknown>>({
+  get: { key: Is.scalar },
+  set: { key: Is.scalar, row: Is.any },
+  update: { key: Is.scalar, change: Is.callback },
+})
+
 /**
  * A durable key-value table at `path`. The optional key Schema only narrows the key type. A write to a full disk is retried
  * forever. A failed sync is a defect, and so is a row that does not match the Schema.
@@ -31,40 +36,42 @@ export interface Table<Key extends string | number, Row> {
  * const accounts = yield* Storage.table("/accounts", Schema.Int)
  * yield* accounts.set("ann", 100)
  */
-export const table = <Row, Key extends string | number = string | number>(
-  path: string,
-  row: Schema.Codec<Row, unknown>,
-  _key?: Schema.Schema<Key>,
-): Storage<Table<Key, Row>, Key, Row> =>
-  storage(path, row, (wire) =>
-    Effect.gen(function* () {
-      const log = yield* openJournal<readonly [Key, unknown]>(path)
-      const emit = yield* stateEmitter
-      const lock = yield* Semaphore.make(1)
-      const [name, of] = [nameOf(path), "rows"] as const
-      const restored = new Map(log.restored)
-      const rows = new Map([...restored].map(([key, plain]) => [key, wire.in(plain) as Row]))
-      emit({ name, of, things: [...restored], durable: "found" })
-      const update = (key: Key, change: (row: Row | undefined) => Row) =>
-        lock.withPermit(
-          Effect.suspend(() => {
-            const next = change(rows.get(Is.checked(Is.scalar, key, "the key of a row")))
-            const written = [key, wire.out(next)] as const
-            return Effect.map(log.append(written), () => {
-              rows.set(key, next)
-              emit({ name, of, things: [written], durable: "written" })
-              return next
-            })
-          }),
-        )
-      return {
-        get: (key) => rows.get(key),
-        entries: () => rows.entries(),
-        update,
-        set: (key, next) => Effect.asVoid(update(key, () => next)),
-      }
-    }),
-  )
+export const table = Is.guard("table", { path: Is.string, row: Is.schema, "key?": Is.schema })(
+  <Row, Key extends string | number = string | number>(
+    path: string,
+    row: Schema.Codec<Row, unknown>,
+    _key?: Schema.Schema<Key>,
+  ): Storage<Table<Key, Row>, Key, Row> =>
+    storage(path, row, (wire) =>
+      Effect.gen(function* () {
+        const log = yield* openJournal<readonly [Key, unknown]>(path)
+        const emit = yield* stateEmitter
+        const lock = yield* Semaphore.make(1)
+        const [name, of] = [nameOf(path), "rows"] as const
+        const restored = new Map(log.restored)
+        const rows = new Map([...restored].map(([key, plain]) => [key, wire.in(plain) as Row]))
+        emit({ name, of, things: [...restored], durable: "found" })
+        const update = (key: Key, change: (row: Row | undefined) => Row) =>
+          lock.withPermit(
+            Effect.suspend(() => {
+              const next = change(rows.get(key))
+              const written = [key, wire.out(next)] as const
+              return Effect.map(log.append(written), () => {
+                rows.set(key, next)
+                emit({ name, of, things: [written], durable: "written" })
+                return next
+              })
+            }),
+          )
+        return guardMethods<Table<Key, Row>>({
+          get: (key) => rows.get(key),
+          entries: () => rows.entries(),
+          update,
+          set: (key, next) => Effect.asVoid(update(key, () => next)),
+        })
+      }),
+    ),
+)
 
 /** An Effect that creates an in-memory table on a node. It also identifies the table to `memoryChanges`. */
 export interface MemoryTable<Key extends string | number, Row, Shown> extends Effect.Effect<Map<Key, Row>> {
@@ -84,26 +91,33 @@ export interface MemoryTable<Key extends string | number, Row, Shown> extends Ef
  * const cache = yield* Storage.memory<string, number>("cache")
  * cache.set("ann", 100)
  */
-export const memory = <Key extends string | number, Row, Shown = unknown>(
-  name: string,
-  shown: (row: Row) => Shown = (row) => row as unknown as Shown,
-): MemoryTable<Key, Row, Shown> =>
-  Object.assign(
-    Effect.map(stateEmitter, (emit) => new Rows<Key, Row>(emit, name, shown)),
-    { shows: { name } },
-  )
+export const memory = Is.guard("memory", { name: Is.string, "shown?": Is.callback })(
+  <Key extends string | number, Row, Shown = unknown>(
+    name: string,
+    shown: (row: Row) => Shown = (row) => row as unknown as Shown,
+  ): MemoryTable<Key, Row, Shown> =>
+    Object.assign(
+      Effect.map(stateEmitter, (emit) => new Rows<Key, Row>(emit, name, shown)),
+      { shows: { name } },
+    ),
+)
 
 /**
  * Emits each change to a `Storage.memory` table, with an undefined value for a deleted row. A crash clears the table
  * without emitting events.
  */
-export const memoryChanges = <Key extends string | number, Shown>({
-  shows: { name },
-}: Pick<MemoryTable<Key, unknown, Shown>, "shows">): Events<{ readonly key: Key; readonly value: Shown | undefined }> =>
-  events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
-    if (!isStateFact(fact) || fact.name !== name || fact.durable !== undefined) return
-    for (const [key, value] of fact.things) emit({ key: key as Key, value: value as Shown | undefined }, cursor)
-  })
+export const memoryChanges = Is.guard("memoryChanges", { table: Is.having("a Storage.memory", "shows") })(
+  <Key extends string | number, Shown>({
+    shows: { name },
+  }: Pick<MemoryTable<Key, unknown, Shown>, "shows">): Events<{
+    readonly key: Key
+    readonly value: Shown | undefined
+  }> =>
+    events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
+      if (!isStateFact(fact) || fact.name !== name || fact.durable !== undefined) return
+      for (const [key, value] of fact.things) emit({ key: key as Key, value: value as Shown | undefined }, cursor)
+    }),
+)
 
 class Rows<Key extends string | number, Row> extends Map<Key, Row> {
   readonly #emit: (key: Key, value: unknown) => void
