@@ -3,7 +3,7 @@ import { isRegExp } from "node:util/types"
 import * as Duration from "effect/Duration"
 import * as Option from "effect/Option"
 import * as Record from "effect/Record"
-import type { DefinitionCheck, Designs, NodeContext, NodeSpec } from "#simulator/kit"
+import type { DefinitionCheck, Designs, NodeContext, NodeSpec, System } from "#simulator/kit"
 import { loopback } from "./os.ts"
 import { mainOf, type ProcessSettings, type ProgramContext, runServer, type UserProgram } from "./programs.ts"
 import type { Deployment } from "./project-files.ts"
@@ -22,6 +22,7 @@ export interface NodeRole<Context, Count> extends ProcessSettings<Context> {
   /**
    * When the node is ready for generated calls and faults: once a line of its output matches this pattern, or this long after its start
    * (up to 1 minute). By default, it is ready when it listens, or when it has gone idle without listening.
+   * The pattern sees no colour codes, and each write starts a new line.
    */
   readonly ready?: RegExp | Duration.Input
   /** The time between SIGTERM and SIGKILL in a graceful stop, up to 1 minute. A plain number is in milliseconds. Default: 10 s, as in Docker. */
@@ -108,4 +109,22 @@ export const hostsOf = (
       return host
     })
   })
+}
+
+/** A lookup prefers ids, so a host name must not be one. The largest system has all the ids. */
+export const expectNoIds = (
+  hosts: Readonly<Record<string, readonly string[]>>,
+  system: Pick<System, "parameters" | "nodes" | "clients">,
+  expect: DefinitionCheck,
+): void => {
+  const largest = Record.map(system.parameters, ({ max }) => max)
+  const clients = Array.from({ length: system.clients(largest) }, (_, nth) => `c${nth + 1}`)
+  const ids = [...system.nodes(largest).flatMap(({ id, role }) => (id === role ? [] : id.toLowerCase())), ...clients]
+  for (const [role, names] of Object.entries(hosts)) {
+    const id = names.find((name) => ids.includes(name))
+    expect(
+      id === undefined,
+      `nodes.${role}.hosts has "${id}", which is the id of a node or a client; choose another name`,
+    )
+  }
 }

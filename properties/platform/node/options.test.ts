@@ -1,0 +1,48 @@
+/** The options of `defineNodeSystem` mean what their documentation says, or are refused. */
+import { expect, it } from "vitest"
+import { defineNodeSystem } from "#platform/node"
+import { resolveSetup } from "#simulator/run"
+import { sleep } from "../network/simulate.ts"
+import { db, readyMillis, type Spec, scenarioWith } from "./lifecycle.fixtures.ts"
+import { simulate, systemOf } from "./node.fixtures.ts"
+
+it("env has only strings, as in a child process", async () => {
+  const seen: object[] = []
+  const env = { PORT: 3000, DEBUG: false, UNSET: undefined } as never
+  const program = () => void seen.push({ ...process.env })
+  await simulate(
+    systemOf({ given: { env, program }, computed: { env: () => env, program } }, () => ({ call: () => {} })),
+    [""],
+  )
+  expect(seen).toStrictEqual(Array(2).fill({ PORT: "3000", DEBUG: "false" }))
+})
+
+it.each(["ready", "banner\nready\n", "ready\r", "\u001b[32mready\u001b[0m"])(
+  "ready matches a line of %j",
+  async (text) => {
+    const program = () =>
+      sleep(500)
+        .then(() => console.log(text))
+        .then(db)
+    expect(await readyMillis(scenarioWith({ app: { ready: /^ready$/, program } }))).toBe(600)
+  },
+)
+
+it("hosts refuses the id of a numbered node or of a client, which a lookup would find first", () => {
+  const withHost = (host: string) => () =>
+    scenarioWith({ app: { count: 2, program: db }, stub: { hosts: [host], program: db } })
+  for (const host of ["app1", "APP2", "c1", "c12"])
+    expect(withHost(host)).toThrow(`nodes.stub.hosts has "${host.toLowerCase()}", which is the id of`)
+  for (const host of ["app3", "stub1", "c13"]) expect(withHost(host)).not.toThrow()
+})
+
+it("the parameter clients sets the number of clients, also if the user has declared it", () => {
+  const parameters = { clients: { description: "The clients.", min: 1, max: 5, default: 4 } }
+  const clientsWith = (more: Partial<Spec>) => resolveSetup(scenarioWith({ app: db }, more)).clients.length
+  expect([{}, { parameters }, { parameters, clients: 3 }].map(clientsWith)).toEqual([2, 4, 3])
+})
+
+it("clients is refused without calls", () => {
+  const spec = { name: "test", description: "A test.", nodes: { db }, invariants: () => ({}) }
+  expect(() => defineNodeSystem({ ...spec, clients: 3 })).toThrow("add at least one call, or set clients to 0")
+})
