@@ -42,6 +42,7 @@ export interface Steps {
    * Runs `change` as one step, and returns its result once the step has ended. The step writes its changes to disk, file by file in
    * the order of their first change, and then sends its messages. No other step runs in between. `change` is synchronous:
    * it is a defect if it returns an Effect or a promise. To pass an Effect to the caller, return it in a field of an object.
+   * If it throws, this step and all later ones die with that error.
    */
   readonly run: <A>(change: () => A) => Effect.Effect<A, never, NodeServices>
   /** Opens a `Storage.durable` value for use in steps. */
@@ -96,6 +97,8 @@ class NodeSteps implements Steps {
   readonly #scope: Scope.Scope
   readonly #lock = Semaphore.makeUnsafe(1)
   #phase: "idle" | "changing" | "syncing" = "idle"
+  /** The defect of a step that has thrown. Its changes are only in memory, so no other step may follow. */
+  #defect: Effect.Effect<never> | undefined
   /** The files that the current step has changed, each as the Effect that writes its changes. */
   readonly #writes = new Set<Action>()
   #outbox: Action[] = []
@@ -110,9 +113,8 @@ class NodeSteps implements Steps {
   readonly #run: Steps["run"] = (change) =>
     this.#lock.withPermit(
       Effect.suspend(() => {
-        this.#phase = "changing"
-        const result = change()
-        this.#phase = "syncing"
+        if (this.#defect !== undefined) return this.#defect
+        const result = this.#apply(change)
         const actions = [...this.#writes, ...this.#outbox]
         this.#writes.clear()
         this.#outbox = []
@@ -126,6 +128,18 @@ class NodeSteps implements Steps {
         return Effect.uninterruptible(Effect.map(Effect.all(actions, { discard: true }), end))
       }),
     )
+
+  #apply<A>(change: () => A): A {
+    this.#phase = "changing"
+    try {
+      return change()
+    } catch (error) {
+      this.#defect = Effect.die(error)
+      throw error
+    } finally {
+      this.#phase = "syncing"
+    }
+  }
 
   readonly value: Steps["value"] = (file) =>
     Effect.map(file, (durable) => {
@@ -200,6 +214,7 @@ class NodeSteps implements Steps {
 
   readonly #until: Steps["until"] = (condition) =>
     Effect.callback((resume) => {
+      if (this.#defect !== undefined) return resume(this.#defect)
       if (this.#phase === "idle" && condition()) return resume(Effect.void)
       const waiter = { condition, resume }
       this.#waiters.add(waiter)

@@ -48,6 +48,20 @@ describe("withVariants", () => {
     expect(new (withVariants(Client, designs)(design))().steps()).toEqual(["call", "retry"])
   })
 
+  it("gives an omitted choice its default, and refuses an unknown value", () => {
+    const classOf = withVariants(Server, { ...designs, log: { ...designs.log, default: "on" } })
+    expect(new (classOf({}))().steps()).toEqual(["serve", "log"])
+    expect(() => classOf({ log: "onn" })).toThrow('design.log refers to the unknown name "onn"')
+  })
+
+  it("refuses a variant that would drop the overrides before it", () => {
+    const on = { description: "Retries.", variant: variant(Server, () => class extends Server {}) }
+    const classOf = withVariants(Server, { ...designs, retry: { values: { on } } })
+    expect(() => classOf({ log: "on", retry: "on" })).toThrow(
+      "the variant of retry=on must extend the class that it receives",
+    )
+  })
+
   it("builds each combination once", () => {
     const classOf = withVariants(Server, designs)
     expect(classOf({ log: "on", retry: "off" })).toBe(classOf({ retry: "off", log: "on" }))
