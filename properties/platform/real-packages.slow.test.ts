@@ -209,7 +209,7 @@ describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () =>
           expect(found).toMatchObject({ invariant })
           let smallest = inputOfBatch(shop, batch, found?.run ?? 0)
           shrink(shop, smallest, invariant, {
-            maxCandidates: 150,
+            softLimit: 150,
             onStep: ({ input }) => {
               smallest = input
             },

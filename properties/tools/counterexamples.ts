@@ -31,7 +31,7 @@ import { parseArguments } from "./arguments.ts"
 import { withProgress } from "./progress.ts"
 
 /** The number of candidates that shrinking may try for one token. */
-const maxCandidates = 60
+const softLimit = 60
 /** A search that must replace a stale token gets this multiple of the usual number of runs. */
 const staleFactor = 10
 
@@ -93,7 +93,7 @@ class Collection {
       const isKnown =
         (declared[name] !== "holds" && declared[name] !== "undeclared") || this.#tokens[spelled]?.[name] !== undefined
       if (verdict !== "violated" || (isKnown && !this.#stale.has(`${spelled} ${name}`))) continue
-      const small = shrink(this.#storm, input, name, { maxCandidates, anyReason: true }).input
+      const small = shrink(this.#storm, input, name, { softLimit, anyReason: true }).input
       const token = this.#tokenOf(small, name)
       if (token === undefined) continue
       if (spelled === "") {
