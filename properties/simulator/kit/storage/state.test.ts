@@ -75,7 +75,7 @@ it("appended emits the entries of every node's journal once, also after a restar
     calls: Keeper,
     client: client(Keeper, "a"),
     invariants: {
-      positive: never("An entry is negative.", stored(Log), ({ value }) => value < 0 && `it is ${value}`),
+      positive: never("No entry is negative.", stored(Log), ({ value }) => value < 0 && `it is ${value}`),
     },
   })
   const entries = appended(Log).map((value, { node }) => `${node}${value}`)

@@ -53,7 +53,7 @@ export const durable = Is.guard("durable", { path: Is.string, schema: Is.schema,
             Effect.suspend(() => {
               const next = change(cell.value)
               const plain = wire.out(next)
-              return Effect.map(log.append(plain), () => {
+              return log.write([plain], () => {
                 cell.value = next
                 emit(plain, { durable: "written" })
                 return next

@@ -28,27 +28,40 @@ export interface Journal<A> {
   readonly truncate: (length: number) => Effect.Effect<void>
 }
 
+/** An interrupted write still reaches the disk, so the state in memory must follow in a callback, and not after the Effect. */
+interface PlainJournal<A> extends Journal<A> {
+  readonly write: <Result>(entries: readonly A[], onDurable: () => Result) => Effect.Effect<Result>
+  readonly truncate: (length: number, onDurable?: () => void) => Effect.Effect<void>
+}
+
 /**
  * Opens and recovers a journal of plain data in `directory`. Writes must not overlap. Disk errors, including a
  * full disk, are retried forever, but a failed sync is a defect. `journal`, `durable` and `table` add a Schema, a lock and a view of the state to it.
  */
 export const openJournal = <A>(
   directory: string,
-): Effect.Effect<Journal<A>, never, FileSystem.FileSystem | Scope.Scope> =>
+): Effect.Effect<PlainJournal<A>, never, FileSystem.FileSystem | Scope.Scope> =>
   Effect.map(retryForever(openWal({ directory, recover: "checksum" })), ({ wal, recovered }) => ({
     restored: recovered.entries.map(({ value }) => JSON.parse(value) as A),
     isDamaged: recovered.tail === "damaged",
     append: (...entries) => store(wal, entries),
-    truncate: (length) => retryForever(wal.truncate(length)),
+    write: (entries, onDurable) => {
+      let result: ReturnType<typeof onDurable>
+      const written = store(wal, entries, () => {
+        result = onDurable()
+      })
+      return Effect.map(written, () => result)
+    },
+    truncate: (length, onDurable) => retryForever(wal.truncate(length, onDurable)),
   }))
 
-const store = (wal: Wal, records: readonly unknown[]): Effect.Effect<void> =>
+const store = (wal: Wal, records: readonly unknown[], onDurable?: () => void): Effect.Effect<void> =>
   Effect.suspend(() => {
     const entries = records.map((record, nth) => {
       const lsn = wal.last() + 1 + nth
       return { lsn, epoch: 1, author: "", request: String(lsn), key: "", value: JSON.stringify(record) }
     })
-    return retryForever(wal.write(entries))
+    return retryForever(wal.write(entries, onDurable))
   })
 
 /**
@@ -83,9 +96,7 @@ export const journal = Is.guard("journal", { path: Is.string, schema: Is.schema 
             lock.withPermit(
               Effect.suspend(() => {
                 const plain = entries.map(wire.out)
-                return Effect.map(log.append(...plain), () =>
-                  emit({ name, of, things: numbered(plain), durable: "written" }),
-                )
+                return log.write(plain, () => emit({ name, of, things: numbered(plain), durable: "written" }))
               }),
             ),
           truncate: (length) =>
@@ -94,9 +105,7 @@ export const journal = Is.guard("journal", { path: Is.string, schema: Is.schema 
                 if (!Number.isInteger(length) || length < 0)
                   throw new Error(`cannot truncate ${path} to ${length} entries`)
                 if (length >= all.length) return Effect.void
-                return Effect.map(log.truncate(length), () =>
-                  emit({ name, of, things: all.splice(length), durable: "deleted" }),
-                )
+                return log.truncate(length, () => emit({ name, of, things: all.splice(length), durable: "deleted" }))
               }),
             ),
         }

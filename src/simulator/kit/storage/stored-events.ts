@@ -2,11 +2,14 @@
  * Event streams of stored values. The storage helpers emit them, so invariants see a write even if the node crashes
  * before it can record a fact.
  */
+
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type * as Schema from "effect/Schema"
-import type * as Scope from "effect/Scope"
-import { Is, Kind } from "#simulator/world"
+import * as Scope from "effect/Scope"
+import { Is, Kind, Network } from "#simulator/world"
+import { DefinitionError } from "../define/errors.ts"
 import { isStateFact, nameOf } from "../display/node-state.ts"
 import { type Events, events } from "../invariants/event-streams.ts"
 import { type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
@@ -23,6 +26,20 @@ export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never
   }
 }
 
+/** Refuses a file that this node has open, because two writers would overwrite each other's records. */
+const claim = (path: string, context: Context.Context<never>): void => {
+  const memory = Context.getOrUndefined(context, Network)?.memory
+  const owners = (memory?.get(claim) ?? new Map()) as Map<string, Scope.Scope>
+  const file = path
+    .split("/")
+    .filter((part) => part !== "" && part !== ".")
+    .join("/")
+  const owner = owners.get(file)
+  if (owner !== undefined && owner.state._tag !== "Closed")
+    throw new DefinitionError(`${path} is already open; open it once when the node starts, and share the result`)
+  memory?.set(claim, owners.set(file, Context.getUnsafe(context, Scope.Scope)))
+}
+
 export const storage = <Opened, Key, Value>(
   path: string,
   schema: Schema.Codec<Value, unknown>,
@@ -30,7 +47,10 @@ export const storage = <Opened, Key, Value>(
 ): Storage<Opened, Key, Value> => {
   const wire = wireCodecOf(schema, `what is written to ${path}`)
   return Object.assign(
-    Effect.suspend(() => open(wire)),
+    Effect.withFiber(({ context }) => {
+      claim(path, context)
+      return open(wire)
+    }),
     { file: { path, wire } },
   )
 }
@@ -46,7 +66,7 @@ export interface StoredValue<Key, Value> {
 
 /**
  * Emits each value of a `Storage.durable`, `Storage.journal` or `Storage.table` when it becomes durable, and again when
- * it is recovered at startup.
+ * it is recovered at startup. A truncation of a journal emits nothing, and later entries reuse the positions.
  *
  * @example
  * const Accounts = Storage.table("/accounts", Schema.Int)

@@ -56,7 +56,7 @@ export const table = Is.guard("table", { path: Is.string, row: Is.schema, "key?"
             Effect.suspend(() => {
               const next = change(rows.get(key))
               const written = [key, wire.out(next)] as const
-              return Effect.map(log.append(written), () => {
+              return log.write([written], () => {
                 rows.set(key, next)
                 emit({ name, of, things: [written], durable: "written" })
                 return next
@@ -103,8 +103,8 @@ export const memory = Is.guard("memory", { name: Is.string, "shown?": Is.callbac
 )
 
 /**
- * Emits each change to a `Storage.memory` table, with an undefined value for a deleted row. A crash clears the table
- * without emitting events.
+ * Emits each `set` and `delete` of a `Storage.memory` table, with an undefined value for a deleted row. It cannot see a row that
+ * changes in place, so `set` that row again. A crash clears the table without emitting events.
  */
 export const memoryChanges = Is.guard("memoryChanges", { table: Is.having("a Storage.memory", "shows") })(
   <Key extends string | number, Shown>({
@@ -114,7 +114,7 @@ export const memoryChanges = Is.guard("memoryChanges", { table: Is.having("a Sto
     readonly value: Shown | undefined
   }> =>
     events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
-      if (!isStateFact(fact) || fact.name !== name || fact.durable !== undefined) return
+      if (!isStateFact(fact) || fact.name !== name || fact.of !== "rows" || fact.durable !== undefined) return
       for (const [key, value] of fact.things) emit({ key: key as Key, value: value as Shown | undefined }, cursor)
     }),
 )
