@@ -50,7 +50,7 @@ export interface CohortRequest {
   readonly at: number
   /** A random number from 0 to 1, drawn for this request. */
   readonly chance: number
-  /** Marks the request as served at the given time. */
+  /** Marks the request as served at the given time, which cannot precede its arrival. The request counts only once. */
   readonly served: (at: number) => void
 }
 
@@ -79,8 +79,11 @@ export const serveCohort = Is.guard("serveCohort", {
     let inTime = 0
     for (let nth = 0; nth < size; nth++) {
       const at = from + ((nth + 0.5) * slice) / size
+      let isCounted = false
       const served = (done: number) => {
-        if (done - at > timeout) return
+        if (!(done >= at)) Is.argument("served", Is.atLeast(at), done, "the time")
+        if (isCounted || done - at > timeout) return
+        isCounted = true
         inTime++
         addSample(took, done - at)
       }
