@@ -1,8 +1,10 @@
 /** The entry points `snowglobe/systems/NAME`: their docstrings describe the real systems, and their streams agree with what clients see. */
+
+import { readFileSync } from "node:fs"
 import * as fc from "fast-check"
 import { Events, faultSchedule, simulate } from "snowglobe"
-import { ClusterCalls, cluster } from "snowglobe/systems/cluster"
-import { DynamoCalls, dynamo } from "snowglobe/systems/dynamo"
+import { ClusterCalls, cluster, savedPages } from "snowglobe/systems/cluster"
+import { DynamoCalls, dynamo, storedSiblings } from "snowglobe/systems/dynamo"
 import { GeoDnsCalls, geodns, healthChanges } from "snowglobe/systems/geodns"
 import { appendedEvents, ProjectionCalls, projection, viewPositions } from "snowglobe/systems/projection"
 import { deadLetters, deliveries, QueueCalls, queue, storedEffects } from "snowglobe/systems/queue"
@@ -97,26 +99,81 @@ describe("the streams", () => {
     expect(Events.collect(deliveries, result).map(({ attempt }) => attempt)).toEqual([1, 1, 2, 3, 4])
   })
 
-  it("of ring agree with the placement of keys", () => {
-    const resize = { at: 1000, client: 2, call: { _tag: "resize", shards: 1 } } as const
-    const result = simulate(ring, { calls: [...spaced(8, (key) => ({ _tag: "put", key }) as const), resize] })
-    const { owner } = placementOf("ring", 3)
-    const keys = Events.collect(Events.successes(RingCalls, "put"), result).map(({ response }) => response.key)
-    const writes = Events.collect(servedKeys, result).filter(({ isWrite }) => isWrite)
-    expect(writes.map(({ node }) => node)).toEqual(keys.map(owner))
-    const moves = Events.collect(movedKeys, result).map(({ key, from, to }) => `${key} ${from} ${to}`)
-    expect(moves).not.toEqual([])
-    expect(new Set(moves)).toEqual(
-      new Set(keys.filter((key) => owner(key) !== "s1").map((key) => `${key} ${owner(key)} s1`)),
-    )
+  it.for(["", "crash:s2@900+50,crash:s1@1020+50"])(
+    "of ring agree with the placement of keys, with the faults %j",
+    (faults) => {
+      const resize = { at: 1000, client: 2, call: { _tag: "resize", shards: 1 } } as const
+      const result = simulate(ring, { calls: [...spaced(8, (key) => ({ _tag: "put", key }) as const), resize], faults })
+      const { owner } = placementOf("ring", 3)
+      const keys = Events.collect(Events.successes(RingCalls, "put"), result).map(({ response }) => response.key)
+      const writes = Events.collect(servedKeys, result).filter(({ isWrite }) => isWrite)
+      expect(writes.map(({ node }) => node)).toEqual(keys.map(owner))
+      const moves = Events.collect(movedKeys, result).map(({ key, from, to }) => `${key} ${from} ${to}`)
+      expect(moves).not.toEqual([])
+      expect(new Set(moves)).toEqual(
+        new Set(keys.filter((key) => owner(key) !== "s1").map((key) => `${key} ${owner(key)} s1`)),
+      )
+    },
+  )
+
+  it.for([
+    ["never restarts", "", "down healthy"],
+    ["restarts while the region returns", ",crash:nameserver1@115s+10s", "down healthy"],
+    ["restarts while the region is down", ",crash:nameserver1@50s+1s", "down healthy down healthy"],
+  ])("of geodns agree with where a client is sent, if a name server %s", ([, restart, expected]) => {
+    const calls = [110_000, 400_000].map((at) => ({ at, client: 3, call: { _tag: "visit" } as const }))
+    const result = simulate(geodns, {
+      parameters: { clients: 3, users: 0 },
+      calls,
+      faults: `crash:eu-west@0+120s${restart}`,
+    })
+    const changes = healthChanges.filter(({ nameServer }) => nameServer === "nameserver1").map(({ status }) => status)
+    expect(Events.collect(changes, result).join(" ")).toBe(expected)
+    const visits = Events.successes(GeoDnsCalls, "visit").map(({ response }) => response.region)
+    expect(Events.collect(Events.merge(changes, visits), result).slice(-4)).toEqual([
+      "down",
+      "us-east",
+      "healthy",
+      "eu-west",
+    ])
   })
 
-  it("of geodns show a region that is down", () => {
-    const result = simulate(geodns, { parameters: { users: 0 }, calls: [], faults: "crash:eu-west@0+45s" })
-    expect(Events.collect(healthChanges, result)).toContainEqual({
-      nameServer: "nameserver1",
-      region: "eu-west",
-      status: "down",
+  it("of dynamo end with the values that a client reads, on every owner", () =>
+    fc.assert(
+      fc.property(
+        faultSchedule(dynamo, { kinds: ["crash"], targets: ["n1", "n2", "n3"], from: 150, until: 800 }),
+        (faults) => {
+          const get = { at: 9000, client: 1, call: { _tag: "get", key: "x", via: 0 } } as const
+          const calls = [...spaced(3, (via) => ({ _tag: "put", key: "x", via }) as const), get]
+          const result = simulate(dynamo, { parameters: { nodes: 3 }, calls, faults })
+          const [read] = Events.collect(Events.successes(DynamoCalls, "get"), result)
+          const rows = new Map(Events.collect(storedSiblings, result).map(({ node, values }) => [node, values]))
+          expect([...rows.values()]).toEqual(Array(3).fill(read?.response))
+        },
+      ),
+      few,
+    ))
+
+  it.for(["crash", "wipe"])("of cluster end with the page that a customer reads, after a %s of its view", (kind) => {
+    const look = { at: 9000, client: 1, call: { _tag: "look" } } as const
+    const result = simulate(cluster, {
+      calls: [...spaced(3, () => ({ _tag: "order" }) as const), look],
+      faults: `${kind}:p1@4s+100`,
     })
+    const [read] = Events.collect(Events.successes(ClusterCalls, "look"), result)
+    const afterRestart = Events.collect(
+      savedPages.filter((_, { time }) => time > 4000),
+      result,
+    )
+    expect(afterRestart.at(-1)).toEqual({ view: "p1", customer: "c1", count: 3, orders: read?.response.orders })
+  })
+
+  it("are all compared in this file", () => {
+    const text = readFileSync(import.meta.filename, "utf8")
+    const names = exported
+      .filter(({ origin, signature }) => origin.includes("src/systems/") && signature?.includes(": Events<"))
+      .map(({ name }) => name)
+    expect(names).not.toEqual([])
+    expect(names.filter((name) => !text.includes(name))).toEqual([])
   })
 })
