@@ -46,6 +46,7 @@ const grades = <Input extends RunInput, State>(
     it("shows harm in each flawed design, and none in the correct one, under another seed", async () => {
       const verdicts = (await Grader.of(exercise, 2)).grade((state) => exercise.harmIn(state) === undefined)
       expect(verdicts.map(({ _tag }) => _tag)).toEqual(["accepted", "rejected", "rejected", "rejected"])
+      expect(verdicts[0]).toMatchObject({ runs: name === "log-invariant" ? 200 : 100 })
     })
   })
 
