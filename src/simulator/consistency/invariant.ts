@@ -106,6 +106,7 @@ export interface CheckerContext {
     readonly region: string
     readonly client: boolean
   }[]
+  readonly roles?: readonly string[] | undefined
   /** The nodes that are healed after faults have stopped. */
   readonly core: readonly string[]
   /** The values of the system's parameters in this run. */

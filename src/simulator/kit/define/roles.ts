@@ -1,10 +1,11 @@
-/** Expands the roles of a `SystemSpec` into nodes with ids and regions. */
+/** Expands the roles of a `SystemSpec` into nodes with ids and regions, and gives its callbacks their parameters. */
 
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { FaultKind } from "#simulator/world"
 import type { DefinitionCheck } from "./errors.ts"
-import type { NodeContext, NodeGroup, NodeProgram, ValueOrFactory } from "./spec.ts"
+import { strictDesign, strictParameters } from "./known-names.ts"
+import type { AnySpec, NodeContext, NodeGroup, NodeProgram, ValueOrFactory } from "./spec.ts"
 import type { BootContext, ClientSpec, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
 
 // These aliases erase the type parameters of the definition.
@@ -43,6 +44,11 @@ export class NodeLayout {
       Object.fromEntries(Object.entries(parameters).map(([parameter, { max }]) => [parameter, max])),
     ).map(({ id }) => id)
     expect(ids.length > 0, "nodes is empty; define at least one node")
+    const reserved = ids.find((id) => /^c\d+$/.test(id))
+    expect(
+      reserved === undefined,
+      `a node is named "${reserved}", but c1, c2 and so on are the clients; choose another name`,
+    )
     const duplicate = ids.find((id, nth) => ids.indexOf(id) !== nth)
     expect(duplicate === undefined, `two nodes are named "${duplicate}"; node names must be unique`)
   }
@@ -52,8 +58,9 @@ export class NodeLayout {
     return typeof count === "number" ? count : (this.parameters(size)[count] ?? 0)
   }
 
+  /** All parameters, as a user's callback gets them. */
   parameters(size: ParameterValues): ParameterValues {
-    const known = this.#parameters.get(size) ?? { ...this.#defaults, ...size }
+    const known = this.#parameters.get(size) ?? strictParameters({ ...this.#defaults, ...size })
     this.#parameters.set(size, known)
     return known
   }
@@ -118,9 +125,45 @@ export class NodeLayout {
       index: own === undefined ? Number(/\d+$/.exec(id)?.[0] ?? 1) - 1 : ofRole(own.role).indexOf(id),
       nodes: Object.fromEntries(this.roles.map((role) => [role, ofRole(role)])),
       parameters: this.parameters(size),
-      design: design as AnyNodeContext["design"],
+      design: strictDesign(design) as AnyNodeContext["design"],
       bootstrap: bootstrap,
       replaced,
     }
   }
+}
+
+/** Gives strict names to the callbacks that do not get their parameters from the `NodeLayout`. */
+export const withStrictNames = <Spec>(spec: Spec): Spec => {
+  const { weights, constraints, recoveryMillis, metrics, board, manual } = spec as AnySpec
+  const { through, membership } = manual ?? {}
+  const callbacks: Partial<AnySpec> = {
+    ...(typeof weights === "function" && { weights: (size) => weights(strictParameters(size)) }),
+    ...(typeof metrics === "function" && { metrics: (on, size) => metrics(on, strictParameters(size)) }),
+    ...(recoveryMillis && { recoveryMillis: (size, calls) => recoveryMillis(strictParameters(size), calls) }),
+    ...(constraints && {
+      constraints: constraints.map((each) => ({
+        ...each,
+        holds: (size, trip) => each.holds(strictParameters(size), trip),
+      })),
+    }),
+    ...(typeof board === "function" && {
+      board: (watch) =>
+        board({ ...watch, parameters: strictParameters(watch.parameters), design: strictDesign(watch.design) }),
+    }),
+    ...(manual && {
+      manual: {
+        ...manual,
+        ...(through && { through: (call, node, size) => through(call, node, strictParameters(size)) }),
+        ...(membership && {
+          membership: {
+            ...membership,
+            candidates: (size) => membership.candidates(strictParameters(size)),
+            changeTo: (members, size, design) =>
+              membership.changeTo(members, strictParameters(size), strictDesign(design)),
+          },
+        }),
+      },
+    }),
+  }
+  return { ...spec, ...callbacks }
 }
