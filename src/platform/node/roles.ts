@@ -1,9 +1,13 @@
 /** Validates the `nodes` of `defineNodeSystem`: the options of each role, and its host names. */
+
+import { isIPv4 } from "node:net"
 import { isRegExp } from "node:util/types"
 import * as Duration from "effect/Duration"
 import * as Option from "effect/Option"
 import * as Record from "effect/Record"
 import type { DefinitionCheck, Designs, NodeContext, NodeSpec, System } from "#simulator/kit"
+import { isAddress } from "#simulator/world"
+import { isLoopback } from "../addresses.ts"
 import { loopback } from "./os.ts"
 import { mainOf, type ProcessSettings, type ProgramContext, runServer, type UserProgram } from "./programs.ts"
 import type { Deployment } from "./project-files.ts"
@@ -17,7 +21,7 @@ export interface NodeRole<Context, Count> extends ProcessSettings<Context> {
   readonly program: UserPrograms<Context>
   /** The number of nodes, or the parameter that sets it. Default: 1. */
   readonly count?: Count
-  /** The node's host names besides its id, such as `api.stripe.com`. If the role has several nodes, each lookup returns a random one. */
+  /** The node's host names besides its id, such as `api.stripe.com`. If the role has several nodes, each lookup returns a random one. A single node may also have one fixed IPv4 address here. */
   readonly hosts?: readonly string[]
   /**
    * When the node is ready for generated calls and faults: once a line of its output matches this pattern, or this long after its start
@@ -93,9 +97,24 @@ export const hostsOf = (
 ): Record<string, readonly string[]> => {
   const owners = new Map(Object.keys(nodes).map((role) => [role.toLowerCase(), role]))
   return Record.map(nodes, (definition, role) => {
-    const { hosts = [] } = Object(definition instanceof ServerNode ? definition.definition : definition)
+    const { hosts = [], count = 1 } = Object(definition instanceof ServerNode ? definition.definition : definition)
     const where = `nodes.${role}.hosts`
     expect(Array.isArray(hosts), `${where} must be a list, such as ["api.stripe.com"]`)
+    const [address, second] = hosts.filter(isAddress)
+    expect(
+      second === undefined,
+      `${where} has several addresses, but a node has only one; use host names for the others`,
+    )
+    if (address !== undefined) {
+      expect(
+        count === 1,
+        `${where} has "${address}", which its nodes cannot share; use a host name, or a role for each node`,
+      )
+      expect(
+        isIPv4(address) && !isLoopback(address),
+        `${where} has "${address}", which no other node could reach; give an address such as "10.0.0.53"`,
+      )
+    }
     return (hosts as unknown[]).map((given) => {
       const host = String(given).toLowerCase()
       const isName = typeof given === "string" && /^[\w-]+(\.[\w-]+)*$/.test(host)
