@@ -11,6 +11,7 @@ import * as Effect from "effect/Effect"
 import {
   lostRun,
   type MatrixRowResult,
+  nameOfRun,
   recoversLater,
   runOfBatch,
   type ShakeResult,
@@ -22,6 +23,7 @@ import {
   type ViolationFinding,
   type ViolationFound,
   violatingInput,
+  type Wait,
 } from "#search"
 import type { Input, Scenario } from "#simulator/run"
 import { clamp } from "#simulator/util"
@@ -162,6 +164,7 @@ export interface PoolShakeOptions {
   readonly timeMillis?: number
   /** The time limit for shrinking, in real milliseconds. */
   readonly shrinkMillis?: number
+  readonly onWait?: (wait: Wait) => void
   readonly onViolation?: (found: EarlyViolation) => void
   /** How long a run may take before its process is killed, in real milliseconds. */
   readonly watchdogMillis: number
@@ -206,6 +209,8 @@ class ShakeScheduler implements Scheduler {
   /** The inputs that shrinking has accepted so far, by run, starting with the original one. */
   readonly #accepted = new Map<number, Input[]>()
   #smallest: Input | undefined
+  /** The longer waits in progress. The next message of a task ends its wait. */
+  readonly #waits = new Map<Task, Wait>()
   /** Completes when shrinking starts. */
   readonly shrinking = Deferred.makeUnsafe<void>()
   isRepeatable = true
@@ -267,6 +272,7 @@ class ShakeScheduler implements Scheduler {
   }
 
   onMessage(task: Task, message: FromWorker): void {
+    this.#waits.delete(task)
     if (!this.isNeeded(task)) return
     if (message._tag === "shrunk") this.#finishShrinking(message.violation)
     else if (message._tag === "repeated") this.isRepeatable = message.isSame
@@ -286,8 +292,12 @@ class ShakeScheduler implements Scheduler {
   }
 
   #onEvent(task: Task, event: SearchEvent): void {
-    const { viewer, onViolation } = this.#options
+    const { viewer, onViolation, onWait } = this.#options
     viewer?.onEvent(event)
+    if ("wait" in event) {
+      this.#waits.set(task, event.wait)
+      if (viewer === undefined) onWait?.(event.wait)
+    }
     if (task._tag !== "shrink" || !("step" in event)) return
     const accepted = this.#accepted.get(task.found.run) ?? []
     if (accepted.length === 0 && viewer === undefined)
@@ -336,7 +346,14 @@ class ShakeScheduler implements Scheduler {
     const violations = [...this.#violations, ...pending.map((each) => this.#partlyShrunk(each))].sort(
       (a, b) => a.run - b.run,
     )
-    return toShakeResult(this.#scenario, this.#options.batch, tally, findings, violations)
+    const result = toShakeResult(this.#scenario, this.#options.batch, tally, findings, violations)
+    if (findings.length > 0 || this.#waits.size === 0) return result
+    const undecided = [...this.#waits.values()].map(({ run, invariant }) => `${nameOfRun(run)} to satisfy ${invariant}`)
+    return {
+      ...result,
+      verdict: "unknown",
+      inconclusive: `the search was still waiting for ${undecided.join(" and ")}`,
+    }
   }
 }
 
