@@ -35,7 +35,8 @@ export const observeStates = ({ on, keep, design }: BoardWatch) => {
     if (!isPeerMessage(message) || message._tag === "GetStatus") return
     const { epoch } = message
     enter(node, epoch)
-    const isUnfenced = design.fence === "none" && message._tag === "AppendEntriesReply"
+    // A system that reuses the log does not have this choice.
+    const isUnfenced = "fence" in design && design.fence === "none" && message._tag === "AppendEntriesReply"
     if (of(node).isRestarted || isUnfenced) update(node, { epoch, isRestarted: false })
     if (epoch < of(node).epoch) return
     if (message._tag === "AppendEntries") commit(node, message.commit)
