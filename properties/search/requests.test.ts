@@ -80,6 +80,17 @@ describe("a name in include", () => {
       expect(shake(scripted(), { seed, numRuns: 6, faults: { include } }).verdict).toBe("holds")
   })
 
+  it.each([
+    ["drift", "drift:server1=+0%@50+500"],
+    ["jump", "jump:server1=+0@50"],
+    ["latency", "latency:*->*=0@50+500"],
+    ["loss", "loss:*->*=0%@50+500"],
+    ["pause", "pause:server1@150+0"],
+  ] as const)("is not satisfied by a %s of size 0", (kind, faults) => {
+    const { inconclusive } = shake(scripted({ faults }), { seed: 1, numRuns: 1, faults: { include: [kind] } })
+    expect(inconclusive).toContain(`no ${kind} fault took effect`)
+  })
+
   it("is not needed if it is also excluded", () => {
     expect(shake(scripted(), { ...search, faults: { include: ["crash", "wipe"], exclude: ["disk"] } }).verdict).toBe(
       "holds",
