@@ -1,12 +1,22 @@
 /** The invariants of the analytical store, which is the sink of change data capture. */
-import { always, calls, type EventOrigin, type Explanation, eventually, successes, type Watch } from "#simulator/kit"
-import { Captured, EventAppended, restarts, withReplays } from "../algorithm/facts.ts"
+import {
+  facts,
+  wipes,
+  always,
+  calls,
+  type EventOrigin,
+  type Explanation,
+  eventually,
+  successes,
+  type Watch,
+} from "#simulator/kit"
+import { Reloaded, Captured, EventAppended, restarts, withReplays } from "../algorithm/facts.ts"
 import { Calls } from "../algorithm/messages.ts"
 import { type Event, isPayment, payerOf } from "../algorithm/payments.ts"
 import { centsOf } from "./model.ts"
 
 export const sinkIsAPrefix = always(
-  "The analytical store holds a prefix of the event log, in order, and its reports match those events.",
+  "The analytical store holds a prefix of the event log, in order, and its reports match those events. It loses rows only with its disk.",
   ({ on, check }) => {
     const { log, sink, fewestRows } = observeStores(on)
 
@@ -40,6 +50,16 @@ export const sinkIsAPrefix = always(
         const [required, seen] = [revenues[user] ?? 0, sums[user] ?? 0]
         check(seen === required, () => explainSum(user, required, seen))
       }
+    })
+
+    // 4. The rules above start again from the rows that a restart has recovered, so those must be all that were stored.
+    const stored = new Map<string, number>()
+    on(facts(Captured), (_, { node }) => void stored.set(node, sink.rows))
+    on(wipes, (_, { node }) => void stored.delete(node))
+    on(facts(Reloaded), ({ past }, { node }) => {
+      const rows = stored.get(node)
+      if (rows !== undefined && past.length < rows)
+        check(false, () => `${node} recovers ${past.length} of its ${rows} rows`)
     })
   },
 )
