@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { topics } from "#systems"
 import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./baselines.ts"
 import { groups, runLimits } from "./groups.ts"
@@ -21,7 +21,15 @@ import { type Effort, median, medianRatio, sideBySide, type Workload } from "./m
 import { formatTable } from "./table.ts"
 
 /** Enough to execute every workload, and too little for meaningful times. */
-const minimal: Effort = { rounds: 1, roundMillis: 0, warmMillis: 0, runs: 1, warmPasses: 0, periodMillis: 200 }
+const minimal: Effort = {
+  rounds: 1,
+  roundMillis: 0,
+  warmMillis: 0,
+  runs: 1,
+  warmPasses: 0,
+  periodMillis: 200,
+  commandShare: 0.01,
+}
 
 /** Workloads that can run any number of operations. Each counts its operations and throws on a mismatch. */
 const exact: readonly Workload[] = [
@@ -92,10 +100,14 @@ describe("a measurement", () => {
 
 // The groups express and redis install packages.
 it.each(Object.entries(groups).filter(([name]) => name !== "express" && name !== "redis"))(
-  "the group %s runs to its end, with a number in every cell",
-  async (_, group) => {
+  "the group %s shows its progress, and ends with a number in every cell",
+  async (name, group) => {
+    const progress = vi.spyOn(console, "error").mockReturnValue()
+    onTestFinished(() => progress.mockRestore())
     const { rows } = await group(minimal)
-    expect(rows.filter(({ ratio }) => ratio !== undefined).length).toBeGreaterThanOrEqual(3)
+    expect(progress).toHaveBeenCalledWith(expect.stringMatching(/^measuring 1\//))
+    if (name === "commands") expect(rows.map(({ ratio }) => ratio)).toEqual([undefined, undefined])
+    else expect(rows.filter(({ ratio }) => ratio !== undefined).length).toBeGreaterThanOrEqual(3)
     for (const number of rows.flatMap(({ value, ratio }) => [value, ...Object.values(ratio ?? {})])) {
       expect(number).toSatisfy((each: number) => Number.isFinite(each) && each > 0)
     }

@@ -1,5 +1,5 @@
 /**
- * `npm run bench [-- --json] [--only GROUP]...` runs the benchmarks, and prints a table for each group.
+ * `npm run bench [-- --json] [--only GROUP]...` runs the benchmarks, and prints a table for each group. Progress goes to standard error.
  *
  * A ratio over its limit is marked, but it is not an error, because a busy machine can cause it. A workload throws only if it does not
  * do the work that it reports.
@@ -35,6 +35,6 @@ const machine = `Node ${process.version.slice(1)} on ${availableParallelism()} Ã
 if (json) {
   console.log(JSON.stringify({ machine, groups: Object.fromEntries(only.map((name) => [name, measure(name)])) }))
 } else {
-  console.log(`${machine}. Times are medians of CPU time.`)
+  console.log(`${machine}. CPU times are medians of several rounds.`)
   for (const name of only) console.log(`\n${name}: ${formatTable(measure(name))}`)
 }

@@ -4,6 +4,7 @@
  * Each workload is warmed up, and its rounds are made long enough to rise above noise (some machines count CPU time in steps of 4 ms).
  * Ratios are taken within a round, so that a temporary slowdown of the machine affects both sides. The median is reported.
  */
+import { withProgress } from "../progress.ts"
 
 export interface Workload {
   readonly name: string
@@ -23,6 +24,8 @@ export interface Effort {
   readonly warmPasses: number
   /** The length of each of the 5 periods of a long run, in simulated milliseconds. */
   readonly periodMillis: number
+  /** The share of its usual runs that a whole command makes. */
+  readonly commandShare: number
 }
 
 /** Nanoseconds per operation, for each round. */
@@ -54,11 +57,20 @@ const warmUp = async (workload: Workload, effort: Effort): Promise<number> => {
   }
 }
 
+/** Yields the numbers from 1 to `count`, and shows each on standard error. */
+export const eachRound = (count: number): Iterable<number> =>
+  withProgress(
+    "measuring",
+    Array.from({ length: count }, (_, nth) => nth + 1),
+    () => "rounds",
+  )
+
 /** Measures workloads in alternation, so that rounds with the same index are comparable. Returns the rounds of each workload. */
 export const sideBySide = async (workloads: readonly Workload[], effort: Effort): Promise<readonly Rounds[]> => {
   const all: { readonly workload: Workload; readonly size: number; readonly rounds: number[] }[] = []
-  for (const workload of workloads) all.push({ workload, size: await warmUp(workload, effort), rounds: [] })
-  for (let round = 0; round < effort.rounds; round++) {
+  for (const workload of withProgress("calibrating", workloads, ({ name }) => name))
+    all.push({ workload, size: await warmUp(workload, effort), rounds: [] })
+  for (const _ of eachRound(effort.rounds)) {
     for (const { workload, size, rounds } of all) rounds.push((await timed(workload, size)).nanos)
   }
   return all.map(({ rounds }) => rounds)

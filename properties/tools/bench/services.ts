@@ -5,7 +5,7 @@ import type { Scenario } from "#simulator/run"
 import { loadScenarios } from "../../../src/cli/load/catalogue.ts"
 import { findRedis, RedisServer } from "../../../src/platform/redis/server.ts"
 import { realPackage } from "../real-packages.ts"
-import { assertCount, cpuMicros, type Effort, median } from "./measure.ts"
+import { assertCount, cpuMicros, type Effort, eachRound, median } from "./measure.ts"
 import type { Table } from "./table.ts"
 
 const stormOf = async (demo: string): Promise<Scenario> =>
@@ -14,7 +14,7 @@ const stormOf = async (demo: string): Promise<Scenario> =>
 /** Repeats a measurement, after a first one that warms V8 up. */
 const repeated = async <A>(rounds: number, measure: () => Promise<A>): Promise<readonly A[]> => {
   const results = []
-  while (results.length <= rounds) results.push(await measure())
+  for (const _ of eachRound(rounds + 1)) results.push(await measure())
   return results.slice(1)
 }
 

@@ -16,14 +16,15 @@ export interface Table {
 
 const formatNumber = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 }).format
 
-const formatLine = (name: string, cells: readonly string[]): string =>
-  `  ${name.padEnd(24)}${cells.map((cell) => cell.padStart(10)).join("")}`
-
-const formatRow = ({ name, value, ratio }: Row): string => {
-  if (ratio === undefined) return formatLine(name, [formatNumber(value)])
-  const line = formatLine(name, [value, ratio.value, ratio.limit].map(formatNumber))
-  return ratio.value <= ratio.limit ? line : `${line}  over the limit`
+export const formatTable = ({ title, unit, rows }: Table): string => {
+  const width = Math.max(24, ...rows.map(({ name }) => name.length))
+  const formatLine = (name: string, cells: readonly string[]): string =>
+    `  ${name.padEnd(width)}${cells.map((cell) => cell.padStart(10)).join("")}`
+  const formatRow = ({ name, value, ratio }: Row): string => {
+    if (ratio === undefined) return formatLine(name, [formatNumber(value)])
+    const line = formatLine(name, [value, ratio.value, ratio.limit].map(formatNumber))
+    return ratio.value <= ratio.limit ? line : `${line}  over the limit`
+  }
+  const headings = rows.some(({ ratio }) => ratio !== undefined) ? [unit, "ratio", "limit"] : [unit]
+  return [title, formatLine("", headings), ...rows.map(formatRow)].join("\n")
 }
-
-export const formatTable = ({ title, unit, rows }: Table): string =>
-  [title, formatLine("", [unit, "ratio", "limit"]), ...rows.map(formatRow)].join("\n")
