@@ -4,7 +4,7 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "analytics=always": {
     available:
-      "sg1.jZPLCsIwEEV_ZZh1A22TturOB4j42CmCiCQx0ELsI7EpXfjvEhWpO2EYGGY1Z849IXFErpczV48lDNPGHS_0J2qdEl9OMbUQW4iSCEjc5AkkoxGQKBJWAnG5Zi9sl-00Y7uxKFeHebPJWbdfHD1KBpKC776GBI2qK-Mdrrnx_6UswFuhdWFxktKMDs4R7dvn_8dzgBigVcYpA1cBrVXGet14yXV_L6TXJwwD1JUPUJI-fnfIdcd7i4_zEwIxe4",
+      "sg1.jZPLCsIwEEV_ZZh1A22TPnTnYyNad4ogRZI20ELsI7EtXfTfJSpSd8IwMMxqzpx7RdKTbL_O3bhIYJ423vNSfaI2SPHl5FMDvgEv8ID4bRFAEMdAPE-YDEhfKPbCdktWETsuRLU7b9pDwYbT9mJRMsgo2G5rTlDLptbW4YZr-1_KHLyXSpUGlyGN6Owc0b19_n9MHUQHjdS91JAL6IzUxurGK67GR5lZfVzXQVXbAAXh9LtDrgY-GpzSJwk7wX",
   },
   "database=4-cores": {
     available:
@@ -12,11 +12,11 @@ export const counterexamples: Counterexamples = {
   },
   "pool=leaky": {
     "recovers-after-faults":
-      "sg1.i1YyCjes9PWsrMiMKlZAzm1Fqcn5ZalFxbqJaSWpRbppiaU5JcVKOkrlqUnwMNNNLcktMFbQNUrKrCpSMABBcKBZBubmWxQnx4f7RUSCAtAEEnTIIZZUCkmUeLhwd6YkOYDMLU4tKkstUkhJUigtTi0qBiWXnHxQgrewBGktyM_PAaXv1MTsSkj6LjBUigUArhzk",
+      "sg1.i1YyCjes9A0ITzFx91VAzm1Fqcn5ZalFxbqJaSWpRbppiaU5JcVKOkrlqUnwMNNNLcktMFbQNUrKrCpSMABBcKBZBubmWxQnx4f7RUSCAtAEEnTIIZZUCkmUeLhwd6YkOYDMLU4tKkstUkhJUigtTi0qBiWXnHxQgrewBGktyM_PAaXv1MTsSkj6LjBUigUAGTSA",
   },
   "pool=no-timeout": {
     "recovers-after-faults":
-      "sg1.TZPLCsIwFER_JdytCbQNsaVLt25dCEUkbW-gGHMlL9Gvl7RQhFnPYs6ZAej7uJyu57t1Fft_m8eJMvogtInohdHJxgAc3jjumzWN7CSrZVcwrhn28nnclK8OdasUcAjoM3o2jywF9KHQtlR8VYqDdtp-4jIF6Nt1mxeRhR4cibg8kVLclDV1SvkItx83dTL",
+      "sg1.TZPBCoMwEER_Jey1CtWQKh57bm-9iPSQ6ArS1C2bTUr79UUFKcx5DvPedEDfx-3cilyurfp_G2NPCTnkdhTkfLTRS4AM3uj2zcpS11oVul4wrun28sFtyh8PRWUMZBCQE7IanIoBOSy0PS2-GpOBna3_yNQHaKp1mxeRhwZmymV6IkXZlB2LGNMJ7j82xQp",
   },
   "reports=shared": {
     available:
@@ -24,14 +24,14 @@ export const counterexamples: Counterexamples = {
   },
   "retry=backoff": {
     "recovers-after-faults":
-      "sg1.jVRdT4MwFP0rN311TegHBX7A3INEMdmMzhhToGw4JvMCY5j4302ZDh5mXNKH3jbn5n6cc57JdTt9im6jWblZwVhtaJJyb7CiOqsN0kw3RV2RCWlNfJoZd_tZyUABPWyUBzSuDQfK9KdqgCkFtGtbDZR7hzQFynLhr4EyVegYKGtUtQXm-Qoo4-3WAhPRKOAykP3wwyV6C43olUGNN2EUtSj0fHGoaSjncbFs72erdfPZLT8c9-HtLnzk5Ssvprufpcn-cEgEDCH7fTxexHiNcXNUyvkQza5EK7Odxp6CzJuQbV4UueWpkuxyqJBygDLmiL-h_xXhiCETl1xdDuWuO0BdwYOLizgXnlhVGdwbHFmf8pwr17dyOn5BGkNTGays4IvSWpbvTIh-10VX54ktpu8CTY2dTa-TTZll5GtkfyQLHExT8vINS2Ua",
+      "sg1.ZZNBi8IwEIX_SpnrVNgkbWp66kXwKuxNPCTTdBGLrTOJi7A_fonCIizMcR4PPt53hE-7392-xkAHqd5t40jLPbJs_JQibyaf5yRQw3cMf8x0W1hBDc87nmpYPadz4dpL5HtkJI1kkJqfMWCWyIKkBuWMMq3LgtY1W9Vlqf8HFZJ5S2mkZjDWWd3YLGi0cvYjl_JXoBpD9XwtM5qXIkJXJnH18yOdSaDfdoUJx8QP6CF4uizT9DJhNdXawukXsJ3J",
   },
   "retry=circuit-breaker": {
     "retries-stay-within-budget":
-      "sg1.TVPLCsIwEPyVsFcT2FZKoSDoyS_wVHpokkWDUstuYq3gv8t6EIe5zzCPHg6K02vio5j_tzFlTiRO8ri6JeVLmpwv8Uw6tIX8L7h62yKaqkUEC1_2gwX9hgtz6aLfVfjc46YWsCDED2ITvSlCLFr57a6jbRo1rKIrdBASh5Ky80zjlRjewwcM-xG",
+      "sg1.TVPLCsIwEPyVsFcT2FZCoSDoF3jyVHpomkWDomU3Mfbgv8t6EIe5zzCPAQ6KeDwtvpr_tzFlTiRO8rS6mvIl3V0o8Uw6tErhF1y77RBN0yGChS-H0YJ-w81L6WPYNfja46YVsCDET2ITgylCLFr57aGj9V4Nq-gKPcyJ55KyC0zTlRje4wc0wOS",
   },
   "retry=immediate": {
     "recovers-after-faults":
-      "sg1.TZPBCoMwDIZfpeS6FmRbt877hsIOuw7ZodoUCnVCUhXffnSCCLkFfsj3f2ngMd_fr6eqamXE_tsIu2FCYmV9QlLejjExSJix3ZgddWYFEv7TbMGMNCHt7L9ci4M2mei6Eq4VIyNx7jwO2VqjJdivjUsKHUN5PuUDCBMtUELoe3TBJlzF9beCnIPPDw34i3",
+      "sg1.TZPBCoMwDIZfpeS6CrKtm_PuTjvsKrJDtSmUVYWkVfr2oxNEyC3wQ77_SwfPtWnfTWpf8SuO30Y4zAsSF9oGpMLq6AODhBX7ndlZZVYg4T_dHsxIC9LB_tu9PKkqE91WwvQiMhLnzv2cra2UBD1pn4IbGOrrJR9AGChBDW4c0TgdcBPXPkoyBj4_Etf9",
   },
 }
