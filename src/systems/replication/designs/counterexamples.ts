@@ -180,8 +180,8 @@ export const counterexamples: Counterexamples = {
     "atomic-compare-and-set":
       "sg1.i1aqck4zyMwx1c32ClRAzm2JJfm5mcm6yfm5BYlFqbqJeSm6xamQRIYZeEbmxQqGxQqmoOjNNykvS0oHhRtKEGEahHAOPAFBEouRsam5hUVpMVraKM5LLCjOyC_BSAg5IAsswUFRlFpSlAlKN0pp-UXp-SUlqXmQtF5soBQLAAwDS4",
     "reads-return-written-values":
-      "sg1.i1ZyTirLLM4wLzYMTlZAzm0gG4t1i1JLSovydEEmlKTm6ZYl5pSmFivBHYASgkaWRgYGCsYgwsjQ0FTB2NDcHByGQake8WU5hXmgsEQPOZA1uvnlECtSsXmRmKAyAnkKUQaAkrCWraGBgaqDgbZJsQ6sqICII2c9Q1MDUH7TNilGS4jICa04L7GgOCO_BOqWotSSokxQ2lRKyy9KzwcFDCQ_JRumKCQb5ijFAgAGVgY",
+      "sg1.ZZQxDsIwDEWvUnkmkhuoVNgisfYEiCFqQwuCpNguXB-ZoorA4tH-_n7fB3DOuf3wbC4NF99p04lsKMhE0WgHCdE8_HUKDIuAzEFbW8TCakFYQbL3Skj9y6xq0230FIyPneEgmawFpBkau97WG5z4hxGOfuQhyR8Qn_NXiPodetiV-LaBgtBZYYJToj7pJnMA2rKD4wsLD64",
     "responses-are-final":
-      "sg1.i1aqjPJyiSosTC70DlVAzm1FqcUF-XnFqcW6iUWpummZeYk5SnCLUULOyMzMwEABhE1MDJR0lPItMgpMQckRNYxAXtDNL8_TRXUOiodjdZQQORmUELVsDQ0MVB0MtE2KdWAZHiKOnIEMTQ1AuUbbpBh7cjJGJA1QuZEOppGTUnFeYkFxRn4JNGKKUkuKMkEaldLyi9LzS0pS8yA5JtkwRSHZMEcpFgAXyOX",
+      "sg1.i1ZydHR09AmvSAn0LldAzm1FqcUF-XnFqcW6iUWpummZeYk5SnCLUULOyMzMwEABhE0MDJR0lPItMgpMQckRTxiBXQHLwaAUl2eIkiUMTQ1A-QB76jBGxDTIkHQwjZwyivMSC4oz8kug4VyUWlKUCdKolJZflJ5fUpKaB8kAyYY5SrEAF7ql",
   },
 }
