@@ -4,13 +4,13 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "method=dump": {
     "latest-backup-is-restorable":
-      "sg1.i1ZyBIEQM2dPcwsFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAAjXIa",
+      "sg1.i1ZyBIGwwMRIv0AFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAA40Jl",
     "restores-are-exact":
       "sg1.VZNNCoMwEIWvErJVYYyN1E1R6AW6Ll1EnVax_jCJpS569zISRLPIYjLJvHy8d5cFr9vVZVMn9mkjZDJoI0MY4ddUbLDSVN08bcxUlgIIzVtshdYAMpQuFaTOzI2h7Sk5MoN9IsnDx9YxMpTNOJMtXqOXuEbPUNW0H8xVDBDEAOFanajtDS15on2VPWmdGepyiS7b6QkgUDY8PJRkAIFmmb5N-HvCdwhbNVjPbyS2Y21WZ7HeHl0zcrrquZ_k7_EHUg0o",
   },
   "overlap=start": {
     "latest-backup-is-restorable":
-      "sg1.VZPBDoIwDIZfZenZJTgnoidNvHsyMTEeyhgZAWHpBgaf3hSICZce2kv79fuf8Hlcb4rkvb5kYpW2SSqZo6l7L6sgyTKqJXxz-w9vq9VRJ0KnXPdJAhvodqn7HhjfilQkbENpCXgNDg2ScdVgz0pnmu3wVL2RRhEitkU-imUugnG26BtLrInrepo1KXD6PV_bDZYa9HCCEJHi7Hip1GAMvH45mHF",
+      "sg1.VZNND4IwDIb_ytKzJDgnfpw8eDTxqjEeyhhuiox0A4O_3hSICZce2kv79Hlv8Lkcz_J5usqHF7O0DVIlOepX2yQuJGQY1RS-sf2Ht1Ryp1KhMq7rNIUF-FVmvxvGNyMVCetQGgJeg0ODpK3rzEGqrWI7GnJvpF6EiHWR92Kai6CtKdrKEGtifUujJgUOv-drfWeowgb2ECJSHB0vpey0hvsPmdmQ",
   },
   "target=byte": {
     "restores-match-transfers":

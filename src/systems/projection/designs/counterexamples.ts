@@ -124,7 +124,7 @@ export const counterexamples: Counterexamples = {
   },
   "rebuild=no-catch-up": {
     "copied-names-follow":
-      "sg1.XZTRSsMwFIZfJZzbJdC0S9cNhN046tVQqSAiI00zrGubQ7o4xZeXkzmt3oTkBHKSj__LE5QP9WO-L82yvmFT24zD1jZi0L0dxd51nTsBn2K9gEsXKsuYpKGQOZOJTFkS2Q3u_rDZVYdy3uMvx_kUnLfUADiE0fr_6OrQdvTqt9ae_u7phuqoP3o7HCNZ9K4J5jy3wTsKhORwPiImJ3hP_wWs4Lq6A6JA_gqDgZT19ipV72sl89kyy3iUOJbXRa5mxYKCGtcMJcOUuU4j-246Ak_458-FVzA4YfTRvIiAF9Nud9vt5lVV8PwFMH0c",
+      "sg1.XZTRasMgFIZfRc5tFWIS07Qw6M1Kb0bZSgZjlGKMZVlNFFPXjr38OHZds92IHsGjH__nK6ye65ei3ufaPJCxbcq6Vjesl50e2N4aY09Ax1iv4NKpyDLCcSh5QXjCU5JEdr3dHJa76rDKO3fjmI_BeY0NgEIYtP-Prg6twVd_tPr0d082WHfys9P9MZJ13jZBXeY6eIuB4BQuR8TkBO_xv4A53FdPgBTQX6ZcQGW9vkvFeSF4MZllGY0Sx_KiLMSknGJQ45o4TlxKrJGO_DQdgCb06_fCc-gtU_Ko3lhwV9Med-v18l1UsP0GCRWV",
     "positions-never-go-back":
       "sg1.XZPBCgIxDER_JeTcQNtdWfXmP3gTD20ta6Vsi7tVRPx3CVYp5pDbTIZH5oA7nr0kvRmhbVtOc2BAM03cChoTWf4g0aL9wtPdICWojpfqV0DpceG8Uek1XFU_VIy6hRaN9fHjdypu-QdnS4jscQv-XmOjQL7oISvIGlI0Gap6RiHF8yfb4pTImcWdqWR8Hd8L77g",
     "queries-match-the-log":

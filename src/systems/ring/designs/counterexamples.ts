@@ -84,7 +84,7 @@ export const counterexamples: Counterexamples = {
     "likes-are-counted":
       "sg1.jZTBCsIwDIZfJQQ8uUGyuYkDwQkefQLZYXQdK252NhNB8N2lVcHdPOSW8Cdf8ueEZVmWe3vdqMMR5m47a4lrp2Nlb5dJe_nA8AuMKScCHwRpBnHesBexzGA5AZv4Xav0Te0XltNiHj5Vuto1MoehnL17qVHbsdcBWmcnLJgowsH0vZH5cH8WVBGGR-GvfcvZYkfLNRFGODAMCQwpCIMkICnICiQLDquV_og5HZrFAtvejHFrnEz4rF4UU5H",
     "pages-neither-skip-nor-repeat":
-      "sg1.VdPBCsIwDAbgVwk9W1jbTdmu7iB4VZmKSJ2ZK26zNBNE8N2l1cF2yC2EPx_JkRXlVeWH_WWbE4y_zeobEu_Q9DU6Tndjefdw3KFFHW7New54ci6jCHyJFES8AJEkga9IS_Vab867pV15SvWjHNvZZz9kU5ONybx9aqq1u9KUrDHh3kNHpvxGbMZaAa2EVgEJIAmkgGKgJPyKLvFv4jAMZBmrGmN5ZRz17HP6Agwn-d",
+      "sg1.VdPBCoMwDAbgVwk9r2Bbneh1Owy87DBEGGMUjVqmrjQOxmDvPtptoIfcQvjzkZxZVTdqXx5FWnSw_DarOyQ-oZl7dJxuxvLp7rhDizrcmvf848mtjCLwJTIQcQoiSQJfldXqWZyu5c4ePKX6Ui7t7GP-Z1Orjcm8fGrqtWtoTTaYcO-hI1d-I7Zho4BRwqiABJAEUkAxUBJ-Rdf4M3EYBrKctYOxvDWOZva-fAAPnyz",
     "partial-results-are-flagged":
       "sg1.VZNPC4JAEMW_yjDnFnRdtboJERHULQijw2KrSf5jZiUI-u6xi4IdhjkNvPeb926YHa55ursc-3wNy7YNmlw4BRkeG8tCkxFlo6vKOCGe5oxOJioIwI1IXhsFbqfv3vPr6DTGwu7jUJ0nlhKKaAmPC93hQu4w2lnsPyauP84GPzU93MOdE1xhG0IroY2AQ2AJHAEr4Nh3RBdmYkHG3-EWy6YeRFkTW_zefwsnbl",
     "posts-once-in-order":
@@ -138,7 +138,7 @@ export const counterexamples: Counterexamples = {
   },
   "route=router-list": {
     "only-owners-store-keys":
-      "sg1.XZM7DsIwDECvYnlOpDQtFLohjsCEEEMoiajUNlGcgjpwd5R-UMCzh6fn5wse4pz26khnSL_N9u3I7avXnnh0pPmkmeEkcrXGb9unM8Az2ZgSBPB69HGnlODKIsr7V-XtkMDEmykfsAp-0AmyG8IPMDLsMugkdDlQBiSBcqACaBOroYfyd8KqYEhOeZ26nsv4dpOvuewYOm1dq6fatDE2YkghBEOnar0onHEXbM_bhgK-rx8HfZV",
+      "sg1.XZM7DsIwDECvYnlOpDQtFHWDI3RFDKEkoqglIU5BHbg7Sj8o4NnD0_PzEfdx6kd9OwhIv83eu5Hb11174tGR5pNmhpPI1Ro_b5_OAM9ka0oQwJvRx51SgiuLKO9flbdDAhNvpnzAKvhBJ8huCD_AyLDPoJfQ50AZkATKgQqgTayGrspfCKuCITnldep6LuPbTb7msmPotHWdnmrTxtiIIYUQDJ1q9KJwxl2wPe9aCvg-fQAurwP",
     "pages-neither-skip-nor-repeat":
       "sg1.fdPfC4IwEAfwf-XwuYGbrrTHqEAQeulBiB7EDh3-ZKcYQv97bJgYRE-D7XZwH-57c3ZTVLVuGF9OOazT1qU5EmtQ9QVqRqXqWNNqprHD1O6a8fzgiYBAEHApJXAhBDAsxwk4DzjwcOtbyvyauHiuy2OUxFHmqoN-jjPvYuutVbuh_2Wa43L9zUhqMmNSkeqHWaJ_j-uflbLpsRV7z_g4G6fmUAsgDiSAPCAfSNrYpRnOvLodbP7sqZlt87q_AQpPBf",
     "partial-results-are-flagged":
