@@ -11,7 +11,9 @@ export const membership: Membership<Resize, "shards" | "spare"> = {
   noun: "shard",
   candidates: ({ shards, spare }) => shardNames(shards + spare),
   changes: facts(Published).map(({ map }) => ({ version: map.epoch, members: namesIn(map.now) })),
-  changeTo: (members, _, { placement = "ring" }) => {
+  changeTo: (members, _, design) => {
+    // The cluster does not have this choice.
+    const { placement = "ring" } = "placement" in design ? design : {}
     if (members.length === 0) return "The last shard cannot leave, because its keys would have no owner."
     const target = shardSetOf(members)
     return target.without !== undefined && placement in sequentialPlacements
