@@ -167,6 +167,22 @@ describe("Esc", () => {
   })
 })
 
+describe("the talk", () => {
+  it("waits on the question of a run", () => {
+    const navigator = press(open({ _tag: "talk" }), "space", "space")
+    for (let frames = 0; frames < 5; frames++) navigator.frame(100)
+    expect(textOf(navigator)).toMatch(/is about to fail.*‖ 2.80 s/s)
+    expect(textOf(press(navigator, "space"))).toContain("▸ 2.80 s")
+  })
+
+  it("keeps its place while the speaker shows another screen", () => {
+    const navigator = press(open({ _tag: "talk" }), "space")
+    const slide = textOf(navigator)
+    expect(press(navigator, "escape", "3", "enter").scene()._tag).toBe("run")
+    expect(textOf(press(navigator, "escape", "s", "enter"))).toBe(slide)
+  })
+})
+
 describe("the end", () => {
   it("of a scenario offers the next one, and the cursor follows", () => {
     const navigator = open(toRun("dynamo/stale-read"))
