@@ -139,7 +139,7 @@ describe("a large terminal", () => {
         expect(screen).not.toMatch(/\b(s\d[abc]|(c|g|b|p|m|ns)\d)\b/)
       }
     }
-    expect(screenOf(navigator, 200, 55)).toMatch(/a customer in [A-Z].* s\d in \w+-\w+ becomes primary/)
+    expect(screenOf(navigator, 200, 55)).toMatch(/A customer in [A-Z].* s\d in \w+-\w+ becomes primary/)
   })
 })
 

@@ -1,6 +1,7 @@
 /** Checks how a scenario opens in the terminal UI. */
 import { expect } from "vitest"
 import type { Scenario } from "#simulator/run"
+import { proseWith } from "#ui/board"
 import { openScenario, press, settle, textOf } from "./scenes.ts"
 
 const sizes = [
@@ -23,7 +24,8 @@ export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => 
   const controller = openScenario(name, { lasts }, isRunToEnd ? {} : { now: undefined })
   const { mode, board, violations } = controller.scene()
   const question = board.caption?.text ?? ""
-  const expectShown = (text: string) => {
+  const expectShown = (sentence: string, label = "") => {
+    const text = label + proseWith(scenario.system.namesOnBoard, sentence)
     for (const [columns, rows] of sizes) expect(wordsOf(textOf(controller, columns, rows))).toContain(wordsOf(text))
   }
   expect([mode, violations]).toEqual(["paused", []])
@@ -39,7 +41,7 @@ export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => 
   const steps = controller.narrator.card?.problem.lines.filter(({ step }) => step !== undefined) ?? []
   for (const { step, text, at = Number.NaN } of steps) {
     settle(press(controller, "space"))
-    expectShown(`${step} ${text}`)
+    expectShown(text, `${step} `)
     expect(controller.session.at / 1_000_000).toBeCloseTo(at, 4)
   }
   const { card } = settle(press(controller, needsFault ? "x" : "space")).scene().card ?? {}

@@ -5,6 +5,7 @@ import { clamp } from "#simulator/util"
 import type { Caption } from "./cluster-state.ts"
 import type { RunBoard } from "./fold.ts"
 import { atMostLines, type MarkSheet, type Rect, widthOfSpans } from "./marks.ts"
+import { labelWith, proseWith } from "./names.ts"
 import type { LayoutOptions } from "./options.ts"
 
 /** Formats a time in microseconds with about 3 digits: `0.78 s`, `42.5 s`, `211 s`. */
@@ -41,7 +42,10 @@ const sentencesOf = (board: RunBoard, { violation, question, caption, zoom = boa
   const questions: Sentence[] = question === undefined ? [] : [{ text: question, colour: "accent" }]
   if (caption !== undefined) {
     const { label, text, colour = "strong" } = caption
-    return { main: { label: label ? [` ${label} `, colour, "chip"] : undefined, text, colour }, before: questions }
+    return {
+      main: { label: label ? [` ${labelWith(zoom.names, label)} `, colour, "chip"] : undefined, text, colour },
+      before: questions,
+    }
   }
   const [latest, ...earlier] = zoom.captions.toReversed()
   // No term shows this violation, so its reason stays, above the events that follow it.
@@ -66,23 +70,25 @@ const linesOf = (
   const { label, text, colour } = sentence
   const start: Line = label === undefined ? [] : [label, [" "]]
   const indent = widthOfSpans(start)
-  return atMostLines(wrap(board.withNames(text), width - indent), maxLines).map((line, nth): Line => {
-    const words: TextSpan = isBold ? [line, colour, "bold"] : [line, colour]
-    return nth === 0 ? [...start, words] : [[" ".repeat(indent)], words]
-  })
+  return atMostLines(wrap(proseWith(board.names, board.withNames(text)), width - indent), maxLines).map(
+    (line, nth): Line => {
+      const words: TextSpan = isBold ? [line, colour, "bold"] : [line, colour]
+      return nth === 0 ? [...start, words] : [[" ".repeat(indent)], words]
+    },
+  )
 }
 
 /** Fills `rows` with the main sentence, then with the latest requests, and then with the other sentences that fit whole. */
 const fill = (board: RunBoard, options: LayoutOptions, width: number, rows: number): readonly Line[] => {
-  const { requests = [] } = options
+  const { requests = [], zoom = board } = options
   const { main, before = [], after } = sentencesOf(board, options)
-  const lines = linesOf(board, main, width, { maxLines: rows, isBold: true })
+  const lines = linesOf(zoom, main, width, { maxLines: rows, isBold: true })
   const requestRows = Math.min(requests.length, rows - Math.max(1, lines.length))
   const fits = (more: readonly Line[]) => lines.length + more.length + requestRows <= rows
-  const later = linesOf(board, after, width)
+  const later = linesOf(zoom, after, width)
   if (fits(later)) lines.push(...later)
   for (const sentence of before) {
-    const earlier = linesOf(board, sentence, width)
+    const earlier = linesOf(zoom, sentence, width)
     if (!fits(earlier)) break
     lines.unshift(...earlier)
   }
@@ -109,9 +115,9 @@ const captionRows = { usual: 2, roomy: 3, most: 5 }
 
 /** The rows that the captions need. Only a long sentence gets more than usual, so that boxes do not move while a run plays. */
 export const heightOfCaptions = (board: RunBoard, options: LayoutOptions, width: number, isRoomy: boolean): number => {
-  const { requests = [], instruction, hasCaptions = true } = options
+  const { requests = [], instruction, hasCaptions = true, zoom = board } = options
   if (!hasCaptions) return 0
-  const needed = linesOf(board, sentencesOf(board, options).main, width).length + Math.min(1, requests.length)
+  const needed = linesOf(zoom, sentencesOf(board, options).main, width).length + Math.min(1, requests.length)
   const rows = clamp(needed, isRoomy ? captionRows.roomy : captionRows.usual, captionRows.most)
   return instruction === undefined ? rows : rows + 1
 }

@@ -11,6 +11,8 @@ export interface BoxContext {
   readonly blamed?: readonly string[]
   /** The nodes to which a node shows its broken links. No line of a partition separates it from them. */
   readonly peersOf?: (node: string) => readonly string[]
+  /** The most items that any pile of the column has for each of its lines. */
+  readonly density?: number
 }
 
 export const isSelected = ({ selected }: BoxContext, node: string | undefined): node is string =>

@@ -95,23 +95,33 @@ const minLabelledArc = 1 / 16
 /** Labels may go into a hole of the first radius, and all of them do from the second on. */
 const holes = { allowsLabels: 8, hasLabels: 12 }
 
-/** The label of each long arc, with the position of its middle. An arc is a run of ranges with one label, and may pass the top. */
-const labelsOf = (ranges: Dial["ranges"]) =>
+/** An arc is a run of ranges with one label, and may pass the top. `at` is the position of its middle. */
+const arcsOf = (ranges: Dial["ranges"]) =>
   ranges.flatMap(({ label, colour }, start) => {
     if (!label || label === ranges.at(start - 1)?.label) return []
     let length = 1
     while (ranges[(start + length) % ranges.length]?.label === label) length++
-    if (length < minLabelledArc * ranges.length) return []
-    return [{ label, colour: colour === "badFill" ? "bad" : colour, at: (start + length / 2) / ranges.length } as const]
+    const [at, share] = [(start + length / 2) / ranges.length, length / ranges.length]
+    return [{ label, colour: colour === "badFill" ? "bad" : colour, at, share } as const]
   })
 
-/** The places for a label, the best first. */
-const pointsOfLabel = (ring: Ring, at: number, width: number): readonly Point[] => {
-  const inside = pointAt(ring, at, ring.hole - clearances.innerLabel, width)
-  if (ring.hole >= holes.hasLabels) return [inside]
-  const beside = pointBeside(ring, at, width)
-  return ring.hole >= holes.allowsLabels ? [beside, inside] : [beside]
-}
+/** The arcs that get a label: the long ones, and the only arc of an owner. The shortest has the first choice of a place. */
+const labelsOf = (ranges: Dial["ranges"]) =>
+  [...Map.groupBy(arcsOf(ranges), ({ label }) => label).values()]
+    .flatMap((own) => own.filter(({ share }) => own.length === 1 || share >= minLabelledArc))
+    .sort((a, b) => a.share - b.share)
+
+/** The places for a label, the best first. The last ones are a row away, for neighbours with short arcs. */
+const pointsOfLabel = (ring: Ring, at: number, width: number): readonly Point[] =>
+  [0, 1, -1].flatMap((rows) => {
+    const near = at + rows / (Math.PI * ring.hole)
+    const [inside, beside] = [
+      pointAt(ring, near, ring.hole - clearances.innerLabel, width),
+      pointBeside(ring, near, width),
+    ]
+    if (ring.hole >= holes.hasLabels) return [inside, beside]
+    return ring.hole >= holes.allowsLabels ? [beside, inside] : [beside]
+  })
 
 /** A dot whose place outside the ring is taken goes inside. */
 const pointsOfDot = (ring: Ring, at: number): readonly Point[] => {

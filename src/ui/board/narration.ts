@@ -1,12 +1,12 @@
 /** The captions that every system gets, for its faults and for the health of its nodes. The cluster has applied each entry beforehand. */
 import { type Entry, Kind } from "#simulator/kernel"
 import type { BoardWatch } from "#simulator/kit"
-import { describeFault } from "#simulator/run"
 import { listed } from "#simulator/text"
 import { type Fault, faultShape, groupsOf } from "#simulator/world"
 import type { ObservedCluster } from "./cluster-state.ts"
 import { troublesOf } from "./health.ts"
 import { idsOf, type Member, serversIn } from "./members.ts"
+import { labelOfFault } from "./names.ts"
 import { cutsOffNodes, isRegional } from "./reachability.ts"
 
 type CaptionedCluster = ObservedCluster & Pick<BoardWatch, "say">
@@ -57,7 +57,7 @@ const onFault = (cluster: CaptionedCluster, { at, index, value: fault }: Entry<t
   } else if (takesOutLargeRegion(cluster, fault)) {
     narration.powerChanges.set(fault.target, at)
     cluster.say(`The region ${fault.target} goes down, with all its nodes.`, "bad")
-  } else if (!describedByNodes.includes(fault.kind)) cluster.say(`Fault: ${describeFault(fault)}.`, "warn")
+  } else if (!describedByNodes.includes(fault.kind)) cluster.say(`Fault: ${labelOfFault(fault)}.`, "warn")
 }
 
 const onHeal = (cluster: CaptionedCluster, { at, value: fault }: Entry<typeof Kind.heal>): void => {
@@ -72,8 +72,7 @@ const onHeal = (cluster: CaptionedCluster, { at, value: fault }: Entry<typeof Ki
   } else if (takesOutLargeRegion(cluster, fault)) {
     narration.powerChanges.set(fault.target, at)
     cluster.say(`The outage of the region ${fault.target} ends.`)
-  } else if (family !== "node" && process === undefined)
-    sayRecovery(cluster, `The fault ends: ${describeFault(fault)}.`)
+  } else if (family !== "node" && process === undefined) sayRecovery(cluster, `The fault ends: ${labelOfFault(fault)}.`)
 }
 
 /** Reports the start or the end of a fault. Other entries have no caption. */

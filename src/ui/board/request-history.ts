@@ -88,6 +88,12 @@ export class RequestHistory {
     return this.samples.map(([, latency]) => latency).sort((a, b) => a - b)[Math.floor(this.samples.length / 2)]
   }
 
+  /** Whether the latest request has failed, or a recent one has failed or was overdue. The last interval may have only just begun. */
+  isFailingAt(now: number): boolean {
+    if (this.failure !== undefined && this.median === undefined) return true
+    return this.latest(now, 2).some(({ failed, waiting }) => failed + waiting > 0)
+  }
+
   /** The reason for the latest failure, unless requests have long succeeded again. */
   reasonAt(now: number): string | undefined {
     if (this.failure === undefined) return undefined

@@ -21,6 +21,13 @@ export const drawRow = (context: BoxContext, row: BoardRow, rect: Rect): void =>
   else drawText(context, row, rect)
 }
 
+/** The items for each line of a pile, or of the fullest pile in a list. There, a pile can count only on the lines that no other row wants. */
+export const densityOf = ({ row: { isPile, cells = [], list = [] }, height }: SizedRow): number => {
+  if (isPile) return cells.length / height
+  const shortage = Math.max(0, list.reduce((sum, { lines = 1 }) => sum + lines, 0) - height)
+  return Math.max(0, ...list.map((row) => densityOf({ row, height: Math.max(1, (row.lines ?? 1) - shortage) })))
+}
+
 /** If there are more bars than columns, an even sample of them is drawn. */
 const drawLevels = (sheet: MarkSheet, levels: readonly ColouredShare[], { x, y, width, height }: Rect): void => {
   const stride = Math.ceil(levels.length / width)
@@ -46,7 +53,7 @@ const wrappedLinesOf = ({ left = [], right = [] }: BoardRow, width: number): rea
 /** The name of the selected node replaces the left part of its row. If that starts with the name, the rest of it stays. */
 const leftPartOf = (context: BoxContext, { node, left = [] }: BoardRow): readonly TextSpan[] => {
   if (!isSelected(context, node)) return left
-  const name: TextSpan = [node, "mark", "chip"]
+  const name: TextSpan = [[`▸${node}`, `▸${node}`, node], "strong", "bold"]
   return left[0]?.[0] === node ? [name, ...left.slice(1)] : [name]
 }
 

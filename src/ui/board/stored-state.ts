@@ -63,7 +63,7 @@ const rowsOfPile = (name: string, items: readonly Look[]): readonly BoardRow[] =
   const stale = items.filter((look) => look === "stale").length
   return [
     { left: [[name]], right: [[`${items.length}`], [stale > 0 ? `, ${stale} stale` : "", "bad"]] },
-    { cells: items.map((look) => looks[look]), lines: 3 },
+    { cells: items.map((look) => looks[look]), isPile: true, lines: 3 },
   ]
 }
 

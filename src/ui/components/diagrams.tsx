@@ -21,10 +21,16 @@ interface Server {
 
 /** If the servers do not fit, it shows those around the selected one. */
 const Servers = ({ scene: { view, board }, width }: Omit<SceneProps, "height">) => {
-  const all = view.cast.flatMap(({ id, client }): Server | [] => {
-    if (client) return []
+  const { cluster, model } = view.board
+  const servers = view.cast.filter(({ client }) => !client)
+  // A board of regions shows no ids.
+  const places = Map.groupBy(servers, ({ id }) => (model.regions && cluster.members.get(id)?.region) ?? id)
+  const all = Array.from(places, ([id, own]): Server => {
+    const ids = own.map((server) => server.id)
+    const isSelected = [id, ...ids].some((each) => each === board.selected)
     // The board has the same troubles in its badges.
-    const [trouble, isSelected] = [view.board.cluster.troubleOf(id), id === board.selected]
+    const [trouble = ids.some((each) => cluster.troubleOf(each)) ? "DEGRADED" : undefined] =
+      cluster.sharedTroublesOf(ids)
     if (trouble === undefined) return { isSelected, glyph: glyphs.alive, tone: "ok", name: ` ${id}` }
     return {
       isSelected,
@@ -46,7 +52,7 @@ const Servers = ({ scene: { view, board }, width }: Omit<SceneProps, "height">) 
         <Span key={name}>
           <Span tone="mark">{isSelected ? glyphs.cursor : " "}</Span>
           <Span tone={tone}>{glyph}</Span>
-          <Span tone={isSelected ? "mark" : dimIfHealthy(tone)}>{name}</Span>
+          <Span tone={isSelected ? "strong" : dimIfHealthy(tone)}>{name}</Span>
         </Span>
       ))}
       {to - from < all.length && <Cell tone="dim">{` +${all.length - to + from}`}</Cell>}

@@ -1,4 +1,4 @@
-/** The timeline and the clock. The track has the colour of the tally's worst term at each time. */
+/** The timeline and the clock. The track has the colour of the board's health at each time. */
 
 import { Box, Spacer } from "ink"
 import { clamp } from "#simulator/util"

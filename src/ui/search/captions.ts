@@ -3,10 +3,10 @@
 import { isUnresolved } from "#simulator/kit"
 import {
   allFaultsOf,
-  describeFault,
   describeFaultWithTime,
   formatDuration,
   type Input,
+  nameOfFault,
   type Operation,
   resolveSetup,
   type Scenario,
@@ -15,6 +15,7 @@ import {
 import { listed, plural } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
 import type { Fault } from "#simulator/world"
+import { labelOfFault, labelWith } from "#ui/board"
 
 /** The size of an input: `92 calls, 5 faults`. */
 export const formatSize = (scenario: Scenario, input: Input): string =>
@@ -24,6 +25,15 @@ export const formatSize = (scenario: Scenario, input: Input): string =>
 export const formatCall = (scenario: Scenario, input: Input, { call }: Operation): string => {
   if (isUnresolved(call)) return textSanitizer(input)(call._tag)
   return textSanitizer(input)(scenario.system.format(call, undefined, resolveSetup(scenario, input).parameters))
+}
+
+/** A longer label, such as that of a partition of many nodes, would push the rest of its sentence off the screen. */
+const maxLabel = 72
+
+/** A fault in the words of its system's board. */
+export const formatFault = ({ system }: Scenario, fault: Fault, describe?: (fault: Fault) => string): string => {
+  const label = labelWith(system.namesOnBoard, labelOfFault(fault, describe))
+  return label.length > maxLabel ? nameOfFault(fault.kind) : label
 }
 
 /** The calls or faults of `list` that `other` does not have. */
@@ -39,7 +49,8 @@ const mention = <A>(items: readonly A[], noun: string, describe: (item: A) => st
 /** What a step has changed, as a phrase such as `Without “crash n1”`. Of several changes, it names the most important ones. */
 export const describeStep = (scenario: Scenario, before: Input, after: Input): string => {
   const call = (operation: Operation) => formatCall(scenario, after, operation)
-  const faults = (list: readonly Fault[]) => mention(list, "fault", describeFault)
+  const faults = (list: readonly Fault[], describe?: (fault: Fault) => string) =>
+    mention(list, "fault", (fault) => formatFault(scenario, fault, describe))
   const difference = (from: Input, to: Input) => [
     ...faults(missingIn(allFaultsOf(scenario, to), allFaultsOf(scenario, from))),
     ...mention(missingIn(to.operations, from.operations), "call", (each) => formatCall(scenario, from, each)),
@@ -53,7 +64,7 @@ export const describeStep = (scenario: Scenario, before: Input, after: Input): s
     return (item: A) => !old.some((each) => deepEqual({ ...each, ...ignored }, { ...item, ...ignored }))
   }
   const simpler = [
-    ...mention(after.faults.filter(isNew(before.faults, { at: 0 })), "fault", describeFaultWithTime),
+    ...faults(after.faults.filter(isNew(before.faults, { at: 0 })), describeFaultWithTime),
     ...mention(after.operations.filter(isNew(before.operations, { at: 0 })), "call", call),
   ]
   if (simpler.length > 0) return `With a simpler form of ${listed(simpler)}`

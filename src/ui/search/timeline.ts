@@ -2,7 +2,6 @@
 
 import {
   allFaultsOf,
-  describeFault,
   formatDuration,
   type Input,
   isPermanentLoss,
@@ -13,11 +12,12 @@ import {
 } from "#simulator/run"
 import { clamp } from "#simulator/util"
 import { endOf, type Fault, type FaultFamily, faultShape, groupsOf, linkEnds } from "#simulator/world"
+import { labelWith } from "#ui/board"
 import { timeTicks } from "../diagrams/time-axis.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import type { ColourRole } from "../terminal/theme.ts"
-import { formatCall, missingIn } from "./captions.ts"
+import { formatCall, formatFault, missingIn } from "./captions.ts"
 
 interface Timeline {
   readonly scenario: Scenario
@@ -69,10 +69,10 @@ const placesOf = ({ kind, target }: Fault, nodes: ResolvedSetup["nodes"]): reado
 /** With more nodes than this, the outage of one region would look like many faults. */
 const manyNodes = 12
 
-/** Each client has a lane, but those in a place that the scenario's opening has named share one. */
-const clientLanesOf = ({ opening }: Scenario, clients: ResolvedSetup["clients"]): readonly Lane[] =>
+/** Each client has a lane, but those in a place that the board names share one. */
+const clientLanesOf = ({ system }: Scenario, clients: ResolvedSetup["clients"]): readonly Lane[] =>
   Array.from(
-    Map.groupBy(clients, ({ id, region }) => opening?.names?.[region] ?? id),
+    Map.groupBy(clients, ({ id, region }) => system.namesOnBoard?.get(region) ?? id),
     ([name, own]) => ({ name, ids: [...new Set(own.map(({ id }) => id))] }),
   )
 
@@ -174,7 +174,8 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   // A liveness violation comes long after the last fault. Showing that wait would squeeze the input into a few columns.
   const isLate = violatedAt !== undefined && busyUntil > 0 && violatedAt > busyUntil * 8
   const span = Math.max(1000, busyUntil, isLate ? busyUntil * 1.5 : (violatedAt ?? input.calmAt)) * 1.05
-  const left = Math.min(20, Math.max(4, ...lanes.map(({ name }) => columnsOf(name)))) + 1
+  const titleOf = ({ name }: Lane) => labelWith(scenario.system.namesOnBoard, name)
+  const left = Math.min(22, Math.max(4, ...lanes.map(titleOf).map(columnsOf))) + 1
   const width = canvas.width - left
   const columnOf = (at: number) => Math.min(width - 1, Math.floor((at / span) * width))
 
@@ -194,7 +195,7 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
     ...faults
       .filter((each) => each.ids.some((id) => ids.includes(id)))
       .map(({ fault, end }): Item => {
-        const labels = [...(faults.length > few ? [] : [describeFault(fault)]), nameOfFault(fault.kind)]
+        const labels = [...(faults.length > few ? [] : [formatFault(scenario, fault)]), nameOfFault(fault.kind)]
         const item = { from: columnOf(fault.at), to: columnOf(isPermanentLoss(fault) ? span : end), labels }
         return kept.includes(fault)
           ? { ...item, glyphs: [glyphs.fault, glyphs.full], colour: colours[faultShape(fault.kind).family] }
@@ -212,7 +213,7 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
   if (line !== undefined) canvas.fill(line, "│", "bad")
   for (const lane of lanes) {
     const height = servers.includes(lane) ? serverHeight : callerHeight
-    canvas.text(0, y, lane.name, lane.name === lane.ids[0] ? "strong" : "dim", left - 1)
+    canvas.text(0, y, titleOf(lane), lane.name === lane.ids[0] ? "strong" : "dim", left - 1)
     canvas.fill({ x: left, y, width, height: 1 }, canvas.isColourless ? glyphs.between : glyphs.empty, "faint")
     if (line !== undefined) canvas.put(line.x, y, "│", "bad")
     paintItems(canvas.within({ x: left, y, width, height }), itemsOn(lane))

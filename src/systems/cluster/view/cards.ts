@@ -429,10 +429,10 @@ export const slowRegion: CardSpec = {
     const [own, other] = [duringFault(run, "order"), duringFault(patient, "order")]
     const cities = new Set(own.failed.map(({ client }) => cityAt(Number(client.slice(1)) - 1)))
     return {
-      answer: prose`No. ${own.failed.length} of ${own.all.length} orders fail, in ${plural(cities.size, "city")}.`,
+      answer: prose`No. During the fault, ${own.failed.length} of ${own.all.length} orders fail, in ${plural(cities.size, "city")}.`,
       steps: ["DNS marks us-west as down. Customers will leave.", "us-west still leads s2, whose orders time out."],
       why: "The primary of s2 still sends heartbeats, so no replica takes over. But its responses miss the gateway's timeout.",
-      fix: prose`Wait longer for a shard. Then ${other.all.length - other.failed.length} of ${other.all.length} orders succeed. Without it, fewer began, because each failure held up its customer.`,
+      fix: prose`Wait longer for a shard. Then ${other.all.length - other.failed.length} of ${other.all.length} orders during the fault succeed. More begin, because no failure holds up a customer.`,
       price: prose`Orders take up to ${latenciesOf(patient).slowest / 1000} s, and a request to a dead node waits longer too.`,
     }
   },

@@ -22,9 +22,12 @@ const tiers = {
 const replicas = shardGroups({ shards: parameters.shards.max, spare: parameters.spare.max }).flat()
 
 /** What a reader of the board calls each city and node, such as "s1 in eu-west" for `s1c`. */
-export const namesOnBoard: Readonly<Record<string, string>> = Object.fromEntries([
-  ...cities.map((city, nth) => [city, cityNameAt(nth)]),
-  ...Array.from({ length: parameters.clients.max }, (_, nth) => [`c${nth + 1}`, `a customer in ${cityNameAt(nth)}`]),
-  ...replicas.map((id) => [id, `${Ring.shardOf(id)} in ${regionOf(id)}`]),
-  ...Object.entries(tiers).flatMap(([tier, ids]) => ids.map((id) => [id, `the ${tier} in ${regionOf(id)}`])),
+export const namesOnBoard: ReadonlyMap<string, string> = new Map([
+  ...cities.map((city, nth) => [city, cityNameAt(nth)] as const),
+  ...Array.from(
+    { length: parameters.clients.max },
+    (_, nth) => [`c${nth + 1}`, `a customer in ${cityNameAt(nth)}`] as const,
+  ),
+  ...replicas.map((id) => [id, `${Ring.shardOf(id)} in ${regionOf(id)}`] as const),
+  ...Object.entries(tiers).flatMap(([tier, ids]) => ids.map((id) => [id, `the ${tier} in ${regionOf(id)}`] as const)),
 ])

@@ -302,8 +302,9 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
       return { city: cityOf(subnet), region, state, cell }
     })
     const count = (state: (typeof states)[number]["state"]) => states.filter((user) => user.state === state).length
-    const isPartition = states.some(({ state, region }) => state === "misled" && cluster.isUp(region))
-    const target = isPartition ? "an unreachable region" : "a dead region"
+    const isAlive = (region: string) => cluster.isUp(region) || cluster.isPaused(region)
+    const isUnreachable = states.some(({ state, region }) => state === "misled" && isAlive(region))
+    const target = isUnreachable ? "an unreachable region" : "a dead region"
     const cityBox = (id: string): Box => {
       const own = states.filter(({ city }) => city === id)
       const { served = [], waiting = [], new: unseen = [] } = Object.groupBy(own, ({ state }) => state)
@@ -317,7 +318,10 @@ export const dnsBoard = ({ on, keep, say, cluster, design }: BoardWatch, site: S
         const brief = labelOf(region).map((label) => `${served.length} → ${label}`)
         return [[`${count} by ${region}`, ...brief], hue(region)]
       }
-      return { id, rows: [{ cells: own.map(({ cell }) => cell), lines: 2, drop: 1 }, { left: [summary()] }] }
+      return {
+        id,
+        rows: [{ cells: own.map(({ cell }) => cell), isPile: true, lines: 2, drop: 1 }, { left: [summary()] }],
+      }
     }
     const cells = probers.map((node): BoardCell => ({ node, glyph: node.slice(-1), colour: "dim" }))
     const deciders = [...nameServers.map(nameServerBox), { id: "probers", nodes: probers, rows: [{ cells }] }]
