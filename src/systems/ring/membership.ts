@@ -4,13 +4,14 @@ import { namesIn, shardNames, shardSetOf } from "./algorithm/config.ts"
 import { Published } from "./algorithm/facts.ts"
 import { sequentialPlacements } from "./algorithm/host.ts"
 import type { ShardSet } from "./algorithm/messages.ts"
+import { routingLayout } from "./algorithm/router.ts"
 
 type Resize = { readonly _tag: "resize" } & ShardSet
 
 export const membership: Membership<Resize, "shards" | "spare"> = {
   noun: "shard",
   candidates: ({ shards, spare }) => shardNames(shards + spare),
-  changes: facts(Published).map(({ map }) => ({ version: map.epoch, members: namesIn(map.now) })),
+  changes: facts(Published).map(({ map }) => ({ version: map.epoch, members: namesIn(routingLayout(map)) })),
   changeTo: (members, _, design) => {
     // The cluster does not have this choice.
     const { placement = "ring" } = "placement" in design ? design : {}

@@ -238,8 +238,8 @@ export const viewRebuilt: CardSpec = {
 /** The first order that a view shows, and that the new owner of its key lacks at the cutover. */
 const phantomOf = (run: Recording) => {
   const rows = run.events(facts(Ring.Stored)).filter(({ at }) => at <= stepAt(run, "opening"))
-  const { now } = run.last(facts(Ring.Published)).value.map
-  const ownerOf = (id: string) => Ring.placementOf("ring", now.shards, now.without).owner(id)
+  const { after } = run.last(facts(Ring.Published)).value.map
+  const ownerOf = (id: string) => Ring.placementOf("ring", after.shards, after.without).owner(id)
   const { value, node } = required(
     rows.find(
       ({ value: { key } }) => !rows.some((each) => each.value.key === key && Ring.shardOf(each.node) === ownerOf(key)),

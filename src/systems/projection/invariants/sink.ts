@@ -1,16 +1,16 @@
 /** The invariants of the analytical store, which is the sink of change data capture. */
 import {
-  facts,
-  wipes,
   always,
   calls,
   type EventOrigin,
   type Explanation,
   eventually,
+  facts,
   successes,
   type Watch,
+  wipes,
 } from "#simulator/kit"
-import { Reloaded, Captured, EventAppended, restarts, withReplays } from "../algorithm/facts.ts"
+import { Captured, EventAppended, Reloaded, restarts, withReplays } from "../algorithm/facts.ts"
 import { Calls } from "../algorithm/messages.ts"
 import { type Event, isPayment, payerOf } from "../algorithm/payments.ts"
 import { centsOf } from "./model.ts"
@@ -56,10 +56,10 @@ export const sinkIsAPrefix = always(
     const stored = new Map<string, number>()
     on(facts(Captured), (_, { node }) => void stored.set(node, sink.rows))
     on(wipes, (_, { node }) => void stored.delete(node))
-    on(facts(Reloaded), ({ past }, { node }) => {
+    on(facts(Reloaded), ({ restored }, { node }) => {
       const rows = stored.get(node)
-      if (rows !== undefined && past.length < rows)
-        check(false, () => `${node} recovers ${past.length} of its ${rows} rows`)
+      if (rows !== undefined && restored.length < rows)
+        check(false, () => `${node} recovers ${restored.length} of its ${rows} rows`)
     })
   },
 )

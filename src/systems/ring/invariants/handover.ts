@@ -23,12 +23,12 @@ const onCutover = (
   const owner = watchPlacement(watch)
   const [keys, opened] = [new Set<string>(), new Map<string, number>()]
   watch.on(facts(Stored), ({ key }) => void keys.add(key))
-  watch.on(facts(Adopted), ({ map: { epoch, phase, now, other } }, at) => {
+  watch.on(facts(Adopted), ({ map: { epoch, phase, before, after } }, at) => {
     const shard = shardOf(at.node)
     if (phase !== "open" || epoch <= (opened.get(shard) ?? 0)) return
     opened.set(shard, epoch)
     for (const key of keys)
-      if (owner(now, key) === shard && owner(other, key) !== shard) verify(key, owner(other, key), epoch, at)
+      if (owner(after, key) === shard && owner(before, key) !== shard) verify(key, owner(before, key), epoch, at)
   })
 }
 
@@ -62,7 +62,7 @@ export const recipientsHaveServedVersions = always(
         because: `${at.node} has served ${formatVersion(version)} of ${key}, but its recipient ${recipient} has ${formatVersion(has ?? unwritten)} ${when}`,
         steps: [[at, `${at.node} serves ${formatVersion(version)} of ${key}`]],
       }))
-    on(facts(Adopted), ({ map }) => void (map.phase === "announced" && next.set(map.epoch, map.other)))
+    on(facts(Adopted), ({ map }) => void (map.phase === "announced" && next.set(map.epoch, map.after)))
     on(facts(Stored), ({ key, version }, at) => {
       learn(received, `${shardOf(at.node)} ${key}`, { version, id: at.operation, at })
     })

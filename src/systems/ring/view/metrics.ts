@@ -61,8 +61,8 @@ export const metrics: ComputedMetrics = (on) => {
   on(facts(Published), ({ map, step, placement }, { time }) => {
     const current = reshards.at(-1)
     if (current !== undefined && step === "settled" && map.epoch >= epoch) current.duration ??= time - current.since
-    if (map.epoch <= epoch || hasSameShards(map.now, map.other)) return
-    const [before, after] = map.phase === "announced" ? [map.now, map.other] : [map.other, map.now]
+    if (map.epoch <= epoch || hasSameShards(map.before, map.after)) return
+    const { before, after } = map
     // With `reshard=flip-first`, a resharding has no announcement.
     if (map.phase === "announced" || current === undefined || current.duration !== undefined) {
       const more = { since: time, keys: keysStored.size, moved: new Set<string>(), donors: new Set<string>() }
