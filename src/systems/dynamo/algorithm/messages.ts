@@ -9,10 +9,16 @@ const key = Schema.String
 const node = Schema.String
 const Numbers = Schema.Array(Schema.Int)
 
-/** With only 2 keys, writes conflict often. `via` is the index of the owner that the client tries first as the coordinator, unless it has been silent. */
+/**
+ * With only 2 keys, writes conflict often. `via` is the index of the owner that the client tries first as the
+ * coordinator, unless it has been silent.
+ */
 const target = { key: orName(Schema.Literals(["x", "y"])), via: intBelow("n") }
 
-/** A change reads the key first. With `writeVia`, the client then moves to that owner, which may lack what the client has read. */
+/**
+ * A change reads the key first. With `writeVia`, the client then moves to that owner, which may lack what the client
+ * has read.
+ */
 const change = { ...target, writeVia: Schema.optionalKey(intBelow("n")) }
 
 /** `get` returns all siblings. `put` chooses a unique value, and returns it. */

@@ -1,4 +1,7 @@
-/** The read model of the example application: denormalized summaries of payments and users, which a page can show without a join. */
+/**
+ * The read model of the example application: denormalized summaries of payments and users, which a page can show
+ * without a join.
+ */
 import * as Schema from "effect/Schema"
 import { type Added, type Body, type Event, isPayment, Opaque, payerOf, upcast } from "./payments.ts"
 
@@ -86,7 +89,10 @@ export class Summaries {
     return upcast(event.body)
   }
 
-  /** Adds an item to the payment and to its payer. There is no exchange rate, so an item in a foreign currency is a poison event. */
+  /**
+   * Adds an item to the payment and to its payer. There is no exchange rate, so an item in a foreign currency is a
+   * poison event.
+   */
   onAdded(payment: Payment, user: User, event: Event, body: Added): Changes | Poison {
     if (body.version === 2 && body.currency !== "EUR") return new Poison(event, body.currency)
     const { name = payment.name, amount } = body
