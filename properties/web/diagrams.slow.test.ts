@@ -64,6 +64,20 @@ describe.each(Object.values(views))("a view of the kind $kind", (model) => {
   })
 })
 
+it("the label of an event is nearest to its own lifeline, or names its node", () =>
+  fc.assert(
+    fc.property(fc.nat(5), fc.integer({ min: 1, max: 12 }), (from, words) => {
+      const actors = Array.from({ length: 6 }, (_, nth) => ({ name: `n${nth}`, role: "" }))
+      const row = { at: 1, from, label: "word ".repeat(words).trim(), tone: "plain" } as const
+      const { svg, labels } = drawView({ kind: "sequence", actors, rows: [row], bands: [] }, { width: 600, height: 0 })
+      // The headings are written first, and the row's time is last.
+      const centres = labels.map(({ x, width }) => x + width / 2)
+      const distances = centres.slice(0, actors.length).map((x) => Math.abs(x - Number(centres.at(-2))))
+      if (distances[from] !== Math.min(...distances)) expect(svg).toContain(`n${from}: word`)
+      if (words === 1) expect(textsIn(svg)).toContain("word")
+    }),
+  ))
+
 it("two views share the height that they are given", () => {
   const heights = [450, 550].map(
     (height) => drawColumns([[views.chart, views.chart]], { width: 600, height })[0]?.height,
