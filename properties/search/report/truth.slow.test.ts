@@ -2,6 +2,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { formatReport, formatRun, reportOf } from "#search/report"
+import type { Invariant } from "#simulator/consistency"
 import { parseDesign } from "#simulator/kit"
 import { allFaultsOf, drawValues, entryFormatter, run, targetsOf, withOnlyFaults } from "#simulator/run"
 import { scenarioNamed, systems } from "#systems"
@@ -35,6 +36,35 @@ it.each(systems.filter((each) => !isPattern(each)))("no event of $name is printe
     expect([...labels].filter((label) => rawRecord.test(label))).toEqual([])
   }
 })
+
+// Work that is under way looks like work that is stuck, so correct runs reach most explanations.
+it.each(systems.filter((each) => !isPattern(each)))(
+  "a liveness property of $name names an event whenever it waits",
+  (system) => {
+    const [explained, unexplained] = [new Set<string>(), new Set<string>()]
+    const probed = (invariant: Invariant): Invariant => ({
+      ...invariant,
+      checker: (context) => {
+        const checker = invariant.checker(context)
+        const see: typeof checker.see = (entry) => {
+          const violation = checker.see(entry)
+          const because = checker.exercised() > 0 ? checker.waits?.() : undefined
+          if (because !== undefined)
+            (checker.pending?.().steps ? explained : unexplained).add(`${invariant.name}: ${because}`)
+          return violation
+        }
+        return { ...checker, see }
+      },
+    })
+    const storm = {
+      ...scenarioNamed(`${system.name}/storm`),
+      system: { ...system, invariants: system.invariants.map(probed) },
+    }
+    for (const input of drawValues(storm.inputs, { seed, numRuns: runs(4) })) run(storm, input)
+    expect([...unexplained]).toEqual([])
+    expect(explained.size).toBeGreaterThan(0)
+  },
+)
 
 describe("a node that stays down after the faults", () => {
   it("is the cause of a violation that needs no other fault", () => {

@@ -374,7 +374,13 @@ export const documentInvariants = {
             const [min, max] = boundsOf(key)
             if (document.count >= min && document.count <= max) continue
             const expected = min === max ? `${min}` : `${min} to ${max}`
-            return `${region} counts ${document.count} ${documentName(key)}, and ${expected} were acknowledged`
+            return {
+              because: `${region} counts ${document.count} ${documentName(key)}, and ${expected} were acknowledged`,
+              steps: [...acked]
+                .filter(([, each]) => each.key === key)
+                .slice(-3)
+                .map(([op, { at }]) => [at, `${at.node} gets an ack for ${changeName(op)}`]),
+            }
           }
         }
         return undefined
@@ -510,15 +516,26 @@ export const documentInvariants = {
       on(merge(starts, facts(Reset)), (_, { node }) => void orders.set(node, []))
       on(facts(OrdersRestored), (fact, { node }) => void orders.set(node, [...fact.orders]))
       on(facts(Applied), ({ request }, { node }) => void (request !== "" && orders.get(node)?.push(request)))
+      /** By region, and by document or "orders". */
+      const changedAt = new Map<string, EventOrigin>()
+      on(facts(Updated), ({ key }, at) => void changedAt.set(`${at.node} ${key}`, at))
+      on(facts(OrdersRestored), (_, at) => void changedAt.set(`${at.node} orders`, at))
+      on(facts(Applied), ({ request }, at) => void (request !== "" && changedAt.set(`${at.node} orders`, at)))
       return () => {
         const [first = "", ...others] = regionsAmong(core)
         const keys = new Set([...values.values()].flatMap((documents) => [...documents.keys()]))
         for (const other of others) {
-          if (orders.get(first)?.join() !== orders.get(other)?.join())
-            return `${first} and ${other} have different orders`
+          const explain = (key: string, difference: string): Explanation => ({
+            because: `${first} and ${other} have different ${difference}`,
+            steps: [first, other].map((region) => [
+              changedAt.get(`${region} ${key}`),
+              `${region} updates its copy for the last time`,
+            ]),
+          })
+          if (orders.get(first)?.join() !== orders.get(other)?.join()) return explain("orders", "orders")
           for (const key of keys) {
             const [one, two] = [first, other].map((region) => JSON.stringify(values.get(region)?.get(key)))
-            if (one !== two) return `${first} and ${other} have different values of ${documentName(key)}`
+            if (one !== two) return explain(key, `values of ${documentName(key)}`)
           }
         }
         return undefined

@@ -14,6 +14,7 @@ import { Captured, EventAppended, Reloaded, restarts, withReplays } from "../alg
 import { Calls } from "../algorithm/messages.ts"
 import { type Event, isPayment, payerOf } from "../algorithm/payments.ts"
 import { centsOf } from "./model.ts"
+import { observeLog } from "./observed-log.ts"
 
 export const sinkIsAPrefix = always(
   "The analytical store holds a prefix of the event log, in order, and its reports match those events. It loses rows only with its disk.",
@@ -68,18 +69,18 @@ export const sinkCatchesUp = eventually(
   "After faults stop, the analytical store has a row for every event in the log.",
   withReplays(Captured),
   ({ on, parameters: { sink = 0 } }) => {
-    let head = 0
+    const log = observeLog(on)
     const stored = new Set<number>()
     on(restarts, (part) => {
-      if (part === "store") head = 0
       if (part === "sink") stored.clear()
     })
-    on(withReplays(EventAppended), ({ event }) => {
-      head = event.position
-    })
     on(withReplays(Captured), ({ sale }) => void stored.add(sale.position))
-    return () =>
-      sink === 0 || stored.size >= head ? undefined : `the analytical store has ${stored.size} of ${head} events`
+    return () => {
+      if (sink === 0 || stored.size >= log.head) return undefined
+      let missing = 1
+      while (stored.has(missing)) missing++
+      return { because: `the analytical store has ${stored.size} of ${log.head} events`, steps: [log.stepOf(missing)] }
+    }
   },
 )
 

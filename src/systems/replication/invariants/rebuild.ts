@@ -1,5 +1,5 @@
 /** Recovery from a lost disk. This file needs no list of replica groups, so every system that has a replicated log can use it. */
-import { type Events, eventually, facts, merge, sends, starts, traceEntries } from "#simulator/kit"
+import { type EventOrigin, type Events, eventually, facts, merge, sends, starts, traceEntries } from "#simulator/kit"
 import { faultShape, Kind } from "#simulator/world"
 import { Rebuilt, Recovered } from "../algorithm/facts.ts"
 import { isPeerMessage } from "../algorithm/messages.ts"
@@ -38,18 +38,22 @@ export const replicasAreRebuilt = eventually(
     const lostDisks = observeLostDisks(on)
     const replicas = new Set<string>()
     /** The replicas whose replies say that the primary must not count them, whatever they have recorded before. */
-    const abstaining = new Set<string>()
+    const abstaining = new Map<string, EventOrigin>()
     on(facts(Recovered), (_, { node }) => void replicas.add(node))
     on(facts(Recovered, Rebuilt), (_, { node }) => void abstaining.delete(node))
-    on(sends, ({ message }, { node }) => {
-      if (isPeerMessage(message) && message._tag === "AppendEntriesReply" && message.rebuilding) abstaining.add(node)
+    on(sends, ({ message }, at) => {
+      if (isPeerMessage(message) && message._tag === "AppendEntriesReply" && message.rebuilding)
+        abstaining.set(at.node, at)
     })
     return () => {
       const node = core.find((each) => replicas.has(each) && (lostDisks.has(each) || abstaining.has(each)))
       if (node === undefined) return undefined
       return {
         because: `${node} is not rebuilt, so it cannot vote`,
-        steps: [[lostDisks.get(node), `${node} loses the data on its disk`]],
+        steps: [
+          [lostDisks.get(node), `${node} loses the data on its disk`],
+          [abstaining.get(node), `${node} replies that it is still rebuilding`],
+        ],
       }
     }
   },
