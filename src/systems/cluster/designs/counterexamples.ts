@@ -84,7 +84,7 @@ export const counterexamples: Counterexamples = {
   },
   "settle=auto": {
     available:
-      "sg1.dZPBCoJQEEV_5eK6FjOTYMsIf6BtuHjvZRqoSfeZFPTvoUVE0HY2dzics09Gf2iPY75Z3onv2tzVnZp3aqEZGMvLh5VKShixXkEsVUj2glXtwlDf6LaSZ29w-kNqjjP5eu7foVgkkxsUdFR0NFSCSlEZWkGraA0UB4oHJYDqQPWgBtAcaB60AC_wCm_oBb2inzVj53rW5zjr00yzMy-WMTZTUW6I5-RRPAEmlCg",
+      "sg1.VZRBCsIwEEWv8snaRWdCEVy50BOIK3GRhBqFpg39ac8vqQV1_2Hg8d7cTF5OjzDFy7U747c2t7hXv6UW-pmlm76sEiyhbWN2Zmzr4I_GGqCpdzYzsh51X8cDBQMVAy2iICqiRRIkRbKgOFA8KAFUB6oHNYDWgdaDNsALvMJbZEFW5NUaDi7zORZzaJumfoa4AWBXSl8TcXMZP9Jnkcnc3wXhRS",
   },
   "stub=forever": {
     available:
