@@ -1,10 +1,9 @@
 /** The text beside a picture uses the picture's names. Reports and the trace keep the ids, which commands need. */
-import type { System } from "#simulator/kit"
 import { describeFault } from "#simulator/run"
 import { type Fault, parseMessageTarget } from "#simulator/world"
 
 /** What a picture calls nodes and places, by their ids. */
-export type BoardNames = System["namesOnBoard"]
+export type BoardNames = ReadonlyMap<string, string> | undefined
 
 const word = /\w+(?:-\w+)*/g
 
