@@ -2,9 +2,9 @@
 import { Effect, Option, Result, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
-import { always, client, defineScenario, defineSystem, Events, intBelow, run, serve, shake } from "snowglobe"
+import { always, client, defineScenario, defineSystem, Events, intBelow, serve, shake } from "snowglobe"
 import { describe, expect, it } from "vitest"
-import { withParameters } from "#simulator/run"
+import { run, withParameters } from "#simulator/run"
 
 const seat = intBelow("seats")
 type Size = Readonly<Record<"seats" | "mode", number>>

@@ -14,10 +14,11 @@ import {
   Model,
   Refused,
   record,
-  run,
   sometimes,
 } from "snowglobe"
 import { expect, it } from "vitest"
+// The public `run` would warn that these properties pass although an invariant is violated, which is what they expect.
+import { run } from "#simulator/run"
 import { runs } from "../../../support/thorough/scale.ts"
 
 /** An event P or Q, which is also a write or a read of `value` under the key `id`. */
