@@ -84,7 +84,7 @@ export const counterexamples: Counterexamples = {
   },
   "settle=auto": {
     available:
-      "sg1.VZRBCsIwEEWv8snaRWdCEVy50BOIK3GRhBqFpg39ac8vqQV1_2Hg8d7cTF5OjzDFy7U747c2t7hXv6UW-pmlm76sEiyhbWN2Zmzr4I_GGqCpdzYzsh51X8cDBQMVAy2iICqiRRIkRbKgOFA8KAFUB6oHNYDWgdaDNsALvMJbZEFW5NUaDi7zORZzaJumfoa4AWBXSl8TcXMZP9Jnkcnc3wXhRS",
+      "sg1.VZRBCsIwEEWv8snaRWeGIrhy4coriIskaBWSNvjTen2JFtT9h4HHe3NyZTlc4-2Ysj3xW5tf_D2tqcU0s14eX1YZRmjfuY2b-jb4o_EO0LU7qxlF97pt45GCkYqRhkEwKAZDFmRFNlA8KAGUCKoHNYAaQfOgBdAigiAogqEIiqK8reHoC29Tdbu-69pnGFYAvNSaWiJ-rtNH-iLycOcXbiJO",
   },
   "stub=forever": {
     available:
