@@ -8,6 +8,7 @@ import {
   linkEnds,
   messageDelayOf,
   parseMessageTarget,
+  targetsOneMessage,
 } from "#simulator/world"
 import type { Reduction } from "./shrink-state.ts"
 
@@ -63,6 +64,29 @@ export const mergeDelays = (reduction: Reduction): void => {
     )
   }
   while (once());
+}
+
+/** The time at which the last call returns under these faults, or undefined if none returns. */
+const lastReturnUnder = (reduction: Reduction, faults: readonly Fault[]): number | undefined => {
+  const { trace } = reduction.replay({ ...reduction.smallest, faults })
+  const at = [...trace].findLast(({ kind }) => kind === Kind.return)?.at
+  trace.release()
+  return at
+}
+
+/**
+ * Removes several lost or late messages at once, and moves the other faults earlier by the time that the calls gain. Such messages may
+ * only postpone a call until another fault hits it.
+ */
+export const removeDelaysAndAdvance = (reduction: Reduction): void => {
+  const input = reduction.smallest
+  const delays = input.faults.filter(({ kind }) => targetsOneMessage(kind))
+  const rest = input.faults.filter((fault) => !delays.includes(fault))
+  if (delays.length < 2 || rest.length === 0 || !reduction.hasBudget) return
+  const [delayed, prompt] = [lastReturnUnder(reduction, delays), lastReturnUnder(reduction, [])]
+  if (delayed === undefined || prompt === undefined || delayed <= prompt) return
+  const faults = rest.map((fault) => ({ ...fault, at: Math.max(0, fault.at - (delayed - prompt)) }))
+  reduction.tryCandidate({ ...input, faults })
 }
 
 /**
