@@ -88,6 +88,11 @@ it("the removal of dangling items may wait for a slow trigger", () => {
   expect(violated(executeBatchRun(scenario, runOfBatch(scenario, batch, 2)))).toEqual([])
 })
 
+it("longer timeouts do not fail an order whose key moves while a region is lost", () => {
+  const scenario = Result.getOrThrow(withParameters(stormOf("cluster"), { spare: 1, lag: 12, slack: 878 }))
+  expect(violated(executeBatchRun(scenario, runOfBatch(scenario, { seed: 2_147_483_630 }, 18)))).toEqual([])
+})
+
 it("a slow node gets the time to apply its log, unless the user sets the end of the run", () => {
   const { play } = playing("replication")
   const slow = { size: { apply: 2000 }, until: 5_000_000 }
