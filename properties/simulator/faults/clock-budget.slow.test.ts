@@ -27,7 +27,7 @@ interface Limits {
   readonly jump: number
 }
 
-/** Readings are whole microseconds, and each change of a clock's rate rounds once more. */
+/** A clock returns whole microseconds, and each change of its rate rounds once more. */
 const rounding = 3
 
 const probe = (tolerates: Limits, { drift, jump }: Limits) =>

@@ -40,7 +40,7 @@ interface Row {
   readonly formula: (tape: Tape) => boolean
   /** Whether a tape exercises the rule. Otherwise its verdict must be unknown. Default: true. */
   readonly isExercised?: (tape: Tape) => boolean
-  /** The steps that the nodes repeat for ever, after the tape. */
+  /** The steps that the nodes repeat forever, after the tape. */
   readonly loop?: (tape: Tape) => Tape
   /** Whether each call has its own client, so that slow calls overlap the next two steps. */
   readonly overlaps?: boolean
