@@ -1,8 +1,9 @@
 /** The entry points `snowglobe/systems/NAME`: their docstrings describe the real systems, and their streams agree with what clients see. */
 
 import { readFileSync } from "node:fs"
+import { SchemaAST } from "effect"
 import * as fc from "fast-check"
-import { Events, faultSchedule, simulate } from "snowglobe"
+import { type CallOf, Events, faultSchedule, simulate } from "snowglobe"
 import { ClusterCalls, cluster, savedPages } from "snowglobe/systems/cluster"
 import { DynamoCalls, dynamo, storedSiblings } from "snowglobe/systems/dynamo"
 import { GeoDnsCalls, geodns, healthChanges } from "snowglobe/systems/geodns"
@@ -11,7 +12,7 @@ import { deadLetters, deliveries, QueueCalls, queue, storedEffects } from "snowg
 import { acknowledgedWrites, elections, nodeLogs, ReplicationCalls, replication } from "snowglobe/systems/replication"
 import { movedKeys, placementOf, RingCalls, ring, servedKeys } from "snowglobe/systems/ring"
 import { describe, expect, it } from "vitest"
-import { resolveSetup } from "#simulator/run"
+import { type AnySystem, resolveSetup } from "#simulator/run"
 import { wrongInputs } from "../support/fixtures/wrong-inputs.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { publicModules } from "../tools/docs/api.ts"
@@ -19,6 +20,8 @@ import { publicModules } from "../tools/docs/api.ts"
 const exported = publicModules().flatMap(({ exports }) => exports)
 const docstringOf = (wanted: string) =>
   exported.find(({ name }) => name.toLowerCase() === wanted)?.description ?? expect.unreachable()
+
+const mayOmit = (ast: SchemaAST.AST) => SchemaAST.isOptional(ast) || ast.context?.constructorDefault !== undefined
 
 describe.each([
   { system: cluster, group: ClusterCalls },
@@ -34,14 +37,36 @@ describe.each([
     for (const { id } of [...nodes, ...clients]) expect(docstringOf(system.name)).toContain(`\`${id}\``)
   })
 
-  it("list exactly its calls and their fields", () => {
+  it("list exactly its calls and their fields, and mark the optional ones", () => {
     const [, ...rows] = docstringOf(`${system.name}calls`).matchAll(/^\| `(\S+)` \|(.*?)\|/gm)
     const actual = [...group.requests].map(([tag, { payloadSchema }]) => [
       tag,
-      "fields" in payloadSchema ? Object.keys(payloadSchema.fields) : [],
+      "fields" in payloadSchema
+        ? Object.entries(payloadSchema.fields).map(([name, { ast }]) => (mayOmit(ast) ? `${name}?` : name))
+        : [],
     ])
-    expect(rows.map(([, tag, fields]) => [tag, fields?.match(/\w+/g) ?? []])).toEqual(actual)
+    expect(rows.map(([, tag, fields]) => [tag, fields?.match(/[\w?]+/g) ?? []])).toEqual(actual)
   })
+})
+
+const omitting = <Of extends AnySystem>(system: Of, call: CallOf<Of>, defaults: object) => ({
+  system: system as AnySystem,
+  call: call as { readonly _tag: string },
+  defaults,
+})
+
+it.for([
+  omitting(dynamo, { _tag: "put", key: "x" }, { via: 0 }),
+  omitting(geodns, { _tag: "change", what: "cart", nth: 0 }, { slot: 0, undo: false }),
+  omitting(projection, { _tag: "add", payment: 0, euros: 5 }, { product: 0, build: 2, currency: "EUR" }),
+  omitting(projection, { _tag: "show", payment: 0 }, { view: 0 }),
+  omitting(projection, { _tag: "rebuild" }, { view: 0 }),
+  omitting(queue, { _tag: "publish" }, { poison: false, delay: 0 }),
+  omitting(replication, { _tag: "read", key: 0 }, { replica: 0 }),
+  omitting(ring, { _tag: "route", key: 0 }, { apart: true }),
+])("$call._tag of $system.name has the defaults $defaults", ({ system, call, defaults }) => {
+  const { input } = simulate(system, { calls: [{ at: 1000, client: 1, call }] })
+  expect(input.operations[0]?.call).toEqual({ ...call, ...defaults })
 })
 
 it("an input that does not compile is also refused at run time", () => {

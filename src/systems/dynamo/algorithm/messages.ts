@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { durable, intBelow, memory, orName, table, Unknown } from "#simulator/kit"
+import { durable, intBelow, memory, orName, table, Unknown, withDefault } from "#simulator/kit"
 import { Row, VersionVector } from "./versions.ts"
 
 const key = Schema.String
@@ -13,7 +13,7 @@ const Numbers = Schema.Array(Schema.Int)
  * With only 2 keys, writes conflict often. `via` is the index of the owner that the client tries first as the
  * coordinator, unless it has been silent.
  */
-const target = { key: orName(Schema.Literals(["x", "y"])), via: intBelow("n") }
+const target = { key: orName(Schema.Literals(["x", "y"])), via: withDefault(intBelow("n"), 0) }
 
 /**
  * A change reads the key first. With `writeVia`, the client then moves to that owner, which may lack what the client
