@@ -1,6 +1,7 @@
 /** The invariants of a CDN. All but the two about load read only what clients sent and received. */
 import {
   always,
+  assert,
   available,
   calls,
   type EventOrigin,
@@ -34,18 +35,25 @@ const beforeFaults = (on: Watch["on"]): (() => boolean) => {
   return () => lastFault() === undefined
 }
 
-/** When each call began, by its id. */
-const callStarts = (on: Watch["on"]): ((id: string) => number) => {
-  const startedAt = new Map<string, number>()
-  on(calls(Site), ({ id }, { time }) => void startedAt.set(id, time))
-  return (id) => startedAt.get(id) ?? 0
+/** Where each call began, by its id. */
+const callStarts = (on: Watch["on"]): ((id: string) => EventOrigin) => {
+  const starts = new Map<string, EventOrigin>()
+  on(calls(Site), ({ id }, at) => void starts.set(id, at))
+  return (id) => {
+    const start = starts.get(id)
+    assert(start !== undefined, "a call begins before it returns")
+    return start
+  }
 }
 
-/** Follows acknowledged publish calls, and returns the latest release that was published before a time. */
-const publishedBefore = (on: Watch["on"]): ((time: number) => number) => {
-  const published: { readonly release: number; readonly time: number }[] = []
-  on(successes(Site, "publish"), ({ response }, { time }) => void published.push({ release: response, time }))
-  return (before) => published.reduce((max, { release, time }) => (time < before ? Math.max(max, release) : max), 1)
+/** Follows acknowledged publish calls, and returns the latest release that was published at least `millis` ms before an event. */
+const publishedBefore = (on: Watch["on"]): ((event: EventOrigin, millis?: number) => number) => {
+  const published: { readonly release: number; readonly at: EventOrigin }[] = []
+  on(successes(Site, "publish"), ({ response }, at) => void published.push({ release: response, at }))
+  return ({ entry, time }, millis = 0) =>
+    published
+      .filter(({ at }) => at.entry < entry && at.time <= time - millis)
+      .reduce((max, { release }) => Math.max(max, release), 1)
 }
 
 /** The edge that a client uses. */
@@ -210,7 +218,7 @@ export const invariants = {
       const published = publishedBefore(on)
       on(successes(Site, "page", "account"), ({ id, call, response: { release } }, { node }) => {
         const bound = call._tag === "account" && design.personal === "no-store" ? 0 : ttl * maxDrift
-        const min = published(startOf(id) - bound)
+        const min = published(startOf(id), bound)
         check(
           release >= min,
           () =>
@@ -226,19 +234,27 @@ export const invariants = {
       const isFaultless = beforeFaults(on)
       const requested = new Map<string, number>()
       /** By edge: the latest call that fetched all of its images from an origin. */
-      const fetched = new Map<number, { readonly count: number; readonly from: number; readonly until: number }>()
+      const fetched = new Map<
+        number,
+        { readonly count: number; readonly from: EventOrigin; readonly until: EventOrigin }
+      >()
       let [purging, purged] = [0, Number.NEGATIVE_INFINITY]
       on(calls(Site, "purge"), () => void purging++)
-      on(returns(Site, "purge"), (_, { time }) => {
+      on(returns(Site, "purge"), (_, { entry }) => {
         purging--
-        purged = time
+        purged = entry
       })
       on(calls(Site, "images"), ({ id, call }) => void requested.set(id, call.count))
-      on(successes(Site, "images"), ({ id, call: { count, from }, response: { hits } }, { node, time }) => {
+      on(successes(Site, "images"), ({ id, call: { count, from }, response: { hits } }, at) => {
+        const { node, time } = at
         if (!isFaultless()) return
         const last = from === "edge" ? fetched.get(edgeOf(node)) : undefined
         const isCached =
-          last && last.until <= startOf(id) && purging === 0 && purged < last.from && time < last.from + ttl
+          last &&
+          last.until.entry < startOf(id).entry &&
+          purging === 0 &&
+          purged < last.from.entry &&
+          time < last.from.time + ttl
         const min = isCached ? Math.min(count, last.count) : 0
         const max = Math.min(
           count,
@@ -248,7 +264,7 @@ export const invariants = {
           hits >= min && hits <= max,
           () => `${node} has ${hits} cache hits for ${count} images, but earlier requests imply ${min} to ${max}`,
         )
-        if (from === "edge" && hits === 0) fetched.set(edgeOf(node), { count, from: startOf(id), until: time })
+        if (from === "edge" && hits === 0) fetched.set(edgeOf(node), { count, from: startOf(id), until: at })
       })
     },
   ),
