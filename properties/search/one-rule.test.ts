@@ -55,6 +55,11 @@ it("both commands exit with 2 for an unknown verdict", async () => {
   expect(await command("matrix", "unreachable")).toMatchObject({ code: 2 })
 })
 
+it("a matrix that ends in an error does not report that it agrees", async () => {
+  const { code, out } = await command("matrix", "unrepeatable", "--json")
+  expect([code, JSON.parse(out).agrees]).toEqual([4, false])
+})
+
 describe('unknown: "allow"', () => {
   const allowing = { ...search, unknown: "allow" } as const
   it.each(excusable)("excuses the system %s", (name) => holds(scenarios[name], allowing))
@@ -78,6 +83,16 @@ describe("an option that a search would ignore", () => {
 
   it.each([
     [{ every: "crash", faults: { duration: 10 } }, "--every crash --fault-duration 10ms", "cannot be combined"],
+    [
+      { every: "crash", faults: { include: ["crash", "partition"] } },
+      "--every crash --include crash,partition",
+      "injects no partition fault",
+    ],
+    [
+      { every: "burst", faults: { include: ["node", "clock", "network"] } },
+      "--every burst --include node,clock,network",
+      "injects no network fault",
+    ],
     [{ faults: { include: ["crash", "twice"] } }, "--include crash,twice", "no search generates the fault twice"],
   ] as const)("is refused: %j", async (options, flags, line) => {
     await expect(holds(plain, options)).rejects.toThrow(line)

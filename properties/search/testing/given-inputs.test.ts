@@ -81,3 +81,20 @@ describe.each([
 
 it("a script with an untolerated fault passes if it violates nothing", () =>
   holds(scripted(safety(), "wipe:a@100+10"), search))
+
+describe("an input whose calmAt is too early", () => {
+  const scenario = scripted(safety(), "crash:a@700+100")
+
+  it.for([
+    [400_000, "the call p1 at 500ms comes after calmAt at 400ms"],
+    [700_000, "the fault crash:a@700ms+100ms comes after calmAt at 700ms"],
+  ] as const)("is refused at %i µs", async ([calmAt, line]) => {
+    const input = { ...scenario.script(1), calmAt }
+    expect(() => run(scenario, input)).toThrow(line)
+    expect(() => shake(scenario, { ...search, corpus: [input] })).toThrow(line)
+    await expect(holds(scenario, { ...search, examples: [[input]] })).rejects.toThrow(line)
+  })
+
+  it("runs if it also ends then", () =>
+    expect(run(scenario, { ...scenario.script(1), calmAt: 600_000, until: 600_000 }).calls.succeeded).toBe(1))
+})

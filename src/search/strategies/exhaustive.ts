@@ -170,6 +170,10 @@ const roundRobinByClass = (points: readonly InjectionPoint[]): readonly Injectio
   return rounds.flat()
 }
 
+/** The kinds of fault that an exhaustive search can inject. */
+export const injectedKinds = (kind: ExhaustiveKind): readonly Fault["kind"][] =>
+  kind === "burst" ? ["crash", "wipe", "drift", "jump"] : [mainKindOf(kind)]
+
 /** The kind of fault of which a composite one consists. */
 const mainKindOf = <Kind extends string>(kind: Kind | "blackout" | "burst") => {
   if (kind === "blackout") return "bounce"

@@ -38,6 +38,20 @@ export const validateInput = (scenario: Scenario, input: Input): string | undefi
     : undefined
 }
 
+/**
+ * Names a call or a fault that the recovery phase would prevent, as a one-line error. This is for inputs that are written by hand: a
+ * token of the terminal UI keeps the rest of its script.
+ */
+export const whyIgnored = ({ operations, faults, calmAt, until }: Input): string | undefined => {
+  // The run was cut on purpose, and has no recovery phase.
+  if (until <= calmAt) return undefined
+  const [first] = [
+    ...operations.filter(({ at }) => at > calmAt).map(({ id, at }) => `the call ${id} at ${formatTime(at)}`),
+    ...faults.filter(({ at }) => at >= calmAt).map((fault) => `the fault ${formatFault(fault)}`),
+  ]
+  return first && `${first} comes after calmAt at ${formatTime(calmAt)}, when calls and faults stop; raise calmAt`
+}
+
 /** How long the recovery phase is postponed for a late fault without a duration, in microseconds. */
 const defaultLateFaultDuration = 1_000_000
 
