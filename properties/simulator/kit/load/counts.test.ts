@@ -75,6 +75,14 @@ it("counts a cohort whose response never comes as timed out", () => {
   expect(underLoad(atOnce, { send: (cohort) => (cohorts++ % 2 === 0 ? Effect.never : send(cohort)) }).percent).toBe(50)
 })
 
+it.for([100, 1000])("does not recover while every second cohort hangs, with a timeout of %i ms", (timeout) => {
+  let cohorts = 0
+  const hanging = (cohort: Parameters<typeof send>[0]) => (cohorts++ % 2 === 0 ? Effect.never : send(cohort))
+  const { verdict, percent } = underLoad(atOnce, { rate: 100, timeout, send: hanging }, { faults: [] })
+  expect(verdict).toBe("violated")
+  expect(percent).toBeLessThan(55)
+})
+
 it("leaves out the time in the network", () =>
   expect(underLoad(atOnce, {}, { topology: { remote: [300, 300] } }).percent).toBe(100))
 
