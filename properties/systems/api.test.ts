@@ -193,6 +193,12 @@ describe("the streams", () => {
     expect(afterRestart.at(-1)).toEqual({ view: "p1", customer: "c1", count: 3, orders: read?.response.orders })
   })
 
+  it("of cluster do not go back to an older page when a view restarts", () => {
+    const result = simulate(cluster, { calls: spaced(2, () => ({ _tag: "order" }) as const), faults: "bounce:p1@4s" })
+    const counts = savedPages.filter(({ view }) => view === "p1").map(({ count }) => count)
+    expect(Events.collect(counts, result)).toEqual([1, 2, 2])
+  })
+
   it("are all compared in this file", () => {
     const text = readFileSync(import.meta.filename, "utf8")
     const names = exported

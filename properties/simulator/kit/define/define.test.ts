@@ -141,9 +141,11 @@ describe("a system definition", () => {
     })
     expect(Math.abs(often.length - 900)).toBeLessThan(50)
     const value = { _tag: "Slept" }
-    expect([system.isTurningPoint?.(value), system.isTurningPoint?.({ _tag: "Woke" })]).toEqual([true, false])
+    const fact = { index: 0, at: 0, kind: Kind.fact, node: 0, peer: -1, value, detail: 0, n: -1, cause: -1 }
+    expect(system.isTurningPoint?.(fact, () => "server")).toBe(true)
+    expect(system.isTurningPoint?.({ ...fact, value: { _tag: "Woke" } }, () => "server")).toBe(false)
     const meter = system.collectMetrics({ name: () => "server", parameters: { keys: 3 } })
-    meter.see({ index: 0, at: 0, kind: Kind.fact, node: 0, peer: -1, value, detail: 0, n: -1, cause: -1 })
+    meter.see(fact)
     expect(meter.metrics().at(-1)).toEqual({ name: "slept", value: 3, unit: "times" })
   })
 
