@@ -3,7 +3,7 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { defineSystem, Events, Invariant, Model, type RunResult, simulate } from "snowglobe"
-import { expect, it } from "vitest"
+import { expect, it, onTestFinished, vi } from "vitest"
 import { runs } from "../../../support/thorough/scale.ts"
 
 const payload = { value: Schema.Int, millis: Schema.Int }
@@ -73,13 +73,14 @@ const writeThenRead = [
 it.for([
   { invariant: "linearizable", formula: hasLinearOrder },
   { invariant: "fresh", formula: missesNoWrite },
-])("$invariant agrees with a brute-force check of the trace's order", ({ invariant, formula }) =>
-  fc.assert(
-    fc.property(calls, (drawn) => {
-      const result = simulate(register, { calls: drawn })
-      const isViolated = result.invariants.some(({ name, verdict }) => name === invariant && verdict === "violated")
-      expect(isViolated).toBe(!formula(operationsOf(result)))
-    }),
-    { numRuns: runs(100), examples: [[[...writeThenRead]]] },
-  ),
-)
+])("$invariant agrees with a brute-force check of the trace's order", ({ invariant, formula }) => {
+  // `simulate` warns that the property passes although an invariant is violated, which is expected here.
+  const warnings = vi.spyOn(console, "warn").mockReturnValue()
+  onTestFinished(() => warnings.mockRestore())
+  const agrees = fc.property(calls, (drawn) => {
+    const result = simulate(register, { calls: drawn })
+    const isViolated = result.invariants.some(({ name, verdict }) => name === invariant && verdict === "violated")
+    expect(isViolated).toBe(!formula(operationsOf(result)))
+  })
+  return fc.assert(agrees, { numRuns: runs(100), examples: [[[...writeThenRead]]] })
+})
