@@ -39,6 +39,12 @@ describe("holds", () => {
     },
   )
 
+  it("does not announce shrinking under `shrink: 0`", async () => {
+    using stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true)
+    await rejection({ seed: 1, design: written, shrink: 0 })
+    expect(`${stderr.mock.calls}`).not.toContain("shrunk")
+  })
+
   it("returns a promise, also when the options are wrong", async () => {
     await expect(holds(register, { design: { write: "nowhere" } })).rejects.toThrow(/nowhere/)
   })
