@@ -223,7 +223,7 @@ export const untested: CardSpec = {
       ],
       why: "Archiving keeps succeeding, so only a restore can reveal the gap. By then the primary's copy is gone.",
       fix: prose`Test a restore every hour, and make a new base backup if it fails. ${transactionsLost(fix)} transactions are lost.`,
-      price: prose`The whole archive is read ${testsPerDay} times a day.`,
+      price: prose`The scheduler replays the whole archive ${testsPerDay} times a day.`,
     }
   },
   read: "Beyer et al., Site Reliability Engineering (2016), chapter 26",

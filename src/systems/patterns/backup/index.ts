@@ -4,13 +4,17 @@ import { client, defineSystem, facts, gauge, labelFor, labels, maximum, plural }
 import { counterexamples } from "./counterexamples.ts"
 import { baseBackups, commits, invariants, outages, primaryLog } from "./invariants.ts"
 import {
+  Archive,
   archiveServer,
   Change,
+  Contents,
   hour,
   Ledger,
   Primary,
   primary,
   restore,
+  Segment,
+  SegmentDeleted,
   scheduler,
   standby,
   TargetMissed,
@@ -21,6 +25,10 @@ const finishedBackups = baseBackups.filter(({ hours }) => hours !== undefined)
 const recovered = primaryLog
   .filter(({ isStart }) => isStart)
   .map(({ log, lost }) => ({ before: commits([...log, ...lost]).length, after: commits(log).length }))
+
+const recordNames = { out: "debit", in: "credit", commit: "commit" }
+const formatRecords = ({ from, changes }: Segment): string =>
+  changes.length === 0 ? "no log records" : `${plural(changes.length, "log record")}, up to ${from + changes.length}`
 
 export const backup = defineSystem({
   name: "backup",
@@ -117,8 +125,21 @@ export const backup = defineSystem({
     "log missing before the target": gauge(facts(TargetMissed), ({ hours }) => Math.round(hours * 100) / 100, "hours"),
   },
   labels: [
-    labelFor(Change, ({ transaction, kind }) => `${transaction} ${kind}`),
-    labels(Ledger, {}, { restore: ({ rows }) => `${plural(rows.length, "row")} restored` }),
+    labelFor(Change, ({ transaction, kind }) => `${recordNames[kind]} of transaction ${transaction}`),
+    labels(
+      Ledger,
+      { restore: ({ hoursAgo }) => (hoursAgo === 0 ? "restore the latest state" : `restore to ${hoursAgo} h ago`) },
+      {
+        transfer: (number) => `transaction ${number}`,
+        restore: ({ rows }) => `${plural(rows.length, "row")} restored`,
+      },
+    ),
+    labels(Primary, { since: ({ from }) => `read the log after record ${from}` }),
+    labels(Archive, { put: (file) => (file.start === null ? `store ${formatRecords(file)}` : "store a base backup") }),
+    labelFor(Segment, formatRecords),
+    labelFor(Contents, ({ backups }) => plural(backups.length, "intact file")),
+    labelFor(SegmentDeleted, ({ upTo }) => `deletes its log up to record ${upTo}`),
+    labelFor(TargetMissed, ({ hours }) => `misses its target by ${hours.toFixed(1)} h`),
   ],
   tolerates: { damages: ["wipe", "rot"], drift: 100_000, jump: 10_000 },
 })

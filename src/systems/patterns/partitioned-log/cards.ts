@@ -5,6 +5,7 @@ import {
   exits,
   facts,
   faults,
+  listed,
   merge,
   responses,
   sentRequests,
@@ -166,17 +167,15 @@ const failoverViews =
     ]
   }
 
-const names = (ids: readonly string[]) => ids.join(" and ")
-
 /** The answer and the last step of a card about a failover. */
 const lossOf = (run: Recording) => {
   const { election, lost, acknowledged } = failoverOf(run)
   if (lost.length === 0) throw new Error("The first failover loses no entry.")
   return {
     leader: election.node,
-    lost: names(lost),
+    lost: listed(lost),
     count: prose`${lost.length} of ${acknowledged.length} acknowledged entries`,
-    outcome: `The acknowledged ${names(lost)} ${lost.length === 1 ? "is" : "are"} lost.`,
+    outcome: `The acknowledged ${listed(lost)} ${lost.length === 1 ? "is" : "are"} lost.`,
   }
 }
 
@@ -331,11 +330,11 @@ export const earlyCommit: CardSpec = {
     const { offset } = problem.last(facts(Committed), problem.first(faults).at).value
     const { entries, processed } = consumptionOf(fix)
     return {
-      answer: prose`No. The consumer skips ${names(skipped)}.`,
+      answer: prose`No. The consumer skips ${listed(skipped)}.`,
       steps: [
         prose`reader1 fetches a batch, and commits offset ${offset}.`,
         prose`It crashes, and resumes at offset ${offset}.`,
-        `No consumer ever processes ${names(skipped)}.`,
+        `No consumer ever processes ${listed(skipped)}.`,
       ],
       times: { 1: problem.last(facts(Committed), problem.first(faults).at).at, 2: resumptionOf(problem).at },
       why: "The committed offset is all that a restarted consumer knows. It covered entries that were not processed yet.",
@@ -358,7 +357,7 @@ export const lateConsumer: CardSpec = {
       steps: [
         prose`The producer appends ${skipped.length} entries.`,
         "reader1 joins, and finds no committed offset.",
-        `No consumer ever processes ${names(skipped)}.`,
+        `No consumer ever processes ${listed(skipped)}.`,
       ],
       times: {
         1: problem.last(successes(ProducerApi, "append"), resumptionOf(problem).at).at,

@@ -1,8 +1,21 @@
 /** The definition of the `web` system: its designs, parameters, nodes and metrics. */
-import { client, defineSystem, facts, labels, loadMetrics, maximum, plural } from "#simulator/kit"
+import { client, defineSystem, facts, labelFor, labels, loadMetrics, maximum, plural } from "#simulator/kit"
 import { counterexamples } from "./counterexamples.ts"
 import { invariants } from "./invariants.ts"
-import { backgroundLoad, clientTimeoutMillis, database, Server, Site, WorkerWait, webServer } from "./web-server.ts"
+import {
+  Arrived,
+  backgroundLoad,
+  clientTimeoutMillis,
+  Database,
+  Dequeued,
+  database,
+  PoolUsage,
+  Server,
+  Site,
+  Speed,
+  WorkerWait,
+  webServer,
+} from "./web-server.ts"
 
 /** How long a request has waited for a worker, in whole milliseconds. It is 0 unless the request is for a static page. */
 const pageWaits = facts(WorkerWait).map(({ request, millis }) => (request === "page" ? Math.round(millis) : 0))
@@ -112,14 +125,26 @@ export const web = defineSystem({
     return { page: (_, path) => page({ path }), buy: (_, order) => buy({ order }), report }
   },
   invariants,
-  labels: labels(
-    Site,
-    { report: ({ parts }) => `run a report in ${plural(parts, "part")}` },
-    {
-      buy: ({ number }) => `order number ${number}`,
-      report: ({ jobs }) => `${plural(jobs, "job")} to run`,
-    },
-  ),
+  labels: [
+    labels(
+      Site,
+      { report: ({ parts }) => `run a report in ${plural(parts, "part")}` },
+      {
+        buy: ({ number }) => `order number ${number}`,
+        report: ({ jobs }) => `${plural(jobs, "job")} to run`,
+      },
+    ),
+    labels(Server, { cohort: ({ size }) => plural(size, "request") }),
+    labels(Database, { speed: ({ connections }) => plural(connections, "busy connection") }),
+    labelFor(Speed, ({ speed }) => `${Math.round(100 * speed)} % of full speed`),
+    labelFor(Arrived, ({ requests }) => `receives ${plural(requests, "request")}`),
+    labelFor(Dequeued, ({ waited }) => `requests wait up to ${Math.round(waited)} ms for a worker`),
+    labelFor(WorkerWait, ({ request, millis }) => `${request} waits ${Math.round(millis)} ms for a worker`),
+    labelFor(
+      PoolUsage,
+      ({ busy, waited }) => `requests wait up to ${Math.round(waited)} ms for a connection, ${busy} busy`,
+    ),
+  ],
   metrics: {
     ...loadMetrics,
     "a page waited for": maximum(pageWaits, (millis) => millis, "ms"),

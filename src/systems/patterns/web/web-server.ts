@@ -44,9 +44,11 @@ export const Server = RpcGroup.make(
   Rpc.make("report", { payload: report, success: Queued }),
 ).merge(Cohorts)
 
+export const Speed = Schema.Struct({ speed: Schema.Finite })
+
 export const Database = RpcGroup.make(
   /** Reports the number of busy connections, and returns the speed of each, where 1 is full speed. */
-  Rpc.make("speed", { payload: { connections: Schema.Int }, success: Schema.Finite }),
+  Rpc.make("speed", { payload: { connections: Schema.Int }, success: Speed }),
   Rpc.make("query", { payload: { order: Schema.String }, success: Receipt }),
 )
 
@@ -119,7 +121,8 @@ export const webServer = ({ design, parameters }: Config) =>
         ...(design.reports !== "shared" && { reporters: { workers: reportWorkers } }),
       })
       const heartbeat = Effect.gen(function* () {
-        speed = yield* Effect.orElseSucceed(db.speed({ connections: pools.connections.busy }), () => 0)
+        const request = db.speed({ connections: pools.connections.busy })
+        speed = yield* Effect.match(request, { onSuccess: (response) => response.speed, onFailure: () => 0 })
         yield* record(Dequeued, { waited: pools.workers.peak().waited })
         yield* record(PoolUsage, pools.connections.peak())
         yield* Effect.sleep(heartbeatMillis)
@@ -202,7 +205,7 @@ export const database = ({ design }: Config) =>
         speed: ({ connections }) =>
           Effect.sync(() => {
             active = connections
-            return speed()
+            return { speed: speed() }
           }),
         query: ({ order }) => Effect.suspend(() => Effect.andThen(Effect.sleep(queryMillis / speed()), insert(order))),
       }
