@@ -65,7 +65,7 @@ describe("while a reshard is announced", () => {
     const { all } = observe({})
     const compared = all(requests(ShardRpcs, "compare")).map(({ value }) => value.from)
     expect([...new Set(compared)].sort()).toEqual(["s1", "s2", "s3", "s4"])
-    // Each key is copied to the joining shard once, apart from the dual writes.
+    // Each key is copied to the joining shard once, apart from the forwarded writes.
     const copied = all(facts(Moved)).flatMap(({ value: { by, keys } }) => (by === "copy" ? keys : []))
     expect(new Set(copied).size).toBe(copied.length)
   })
