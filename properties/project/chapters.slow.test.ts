@@ -1,21 +1,16 @@
 /** Each step of a chapter quotes its code, and its command ends as the step says. readme.slow.test.ts checks the generated parts. */
 import { assert, describe, expect, it } from "vitest"
-import { runCliInlineJson } from "../cli/run-cli.ts"
+import { runCliInline } from "../cli/run-cli.ts"
 import { read } from "../tools/docs/sections.ts"
 import { specifications } from "./specifications.fixtures.ts"
 
-/** The invariants that a `run` or a `shake` reports as violated. */
-const violatedBy = async (command: string): Promise<readonly string[]> => {
+/** The invariant that the report of a `run` or a `shake` is about. */
+const reportedBy = async (command: string): Promise<string | undefined> => {
   const args = command.split(" ")
   // Shrinking keeps the invariant, and takes most of the time.
-  const { code, json } = await runCliInlineJson(
-    ...args,
-    ...(args[0] === "shake" ? ["--shrink", "0", "--jobs", "1"] : []),
-  )
+  const { code, out } = await runCliInline(...args, ...(args[0] === "shake" ? ["--shrink", "0", "--jobs", "1"] : []))
   expect(code).toBe(1)
-  if (args[0] === "shake") return [json.violation.invariant]
-  const invariants: readonly { name: string; verdict: string }[] = json.invariants
-  return invariants.filter(({ verdict }) => verdict === "violated").map(({ name }) => name)
+  return /^✗ (\S+)/m.exec(out)?.[1]
 }
 
 describe.each(specifications)("the chapter of $system", ({ system }) => {
@@ -33,6 +28,6 @@ describe.each(specifications)("the chapter of $system", ({ system }) => {
   it.each(steps.flatMap((step) => step.match(/(?<=npx snowglobe ).*/g) ?? []))("%s", async (line) => {
     const [command, invariant] = line.split(/ +# violates /)
     assert(command && invariant, "The command of a step ends with `# violates INVARIANT`.")
-    expect(await violatedBy(command)).toContain(invariant)
+    expect(await reportedBy(command)).toBe(invariant)
   })
 })

@@ -34,10 +34,6 @@ const affordable = scenarios.filter(({ name }) => isThorough || !isLong(name))
 const opened = sample(affordable, 3)
 /** The openings that are also run up to their card. */
 const runToEnd = rotating(opened, 8)
-const searched = sample(
-  affordable.filter(({ expects }) => expects === "violated"),
-  2,
-)
 
 describe.each(scenarios.map((each) => [each.name, each] as const))("%s", (name, scenario) => {
   const isCardExpensive = isLong(name) || expensiveCards.includes(name)
@@ -78,10 +74,17 @@ describe.each(scenarios.map((each) => [each.name, each] as const))("%s", (name, 
   if (opened.includes(scenario))
     it("opens paused on a question, and plays its steps", () => expectOpening(scenario, runToEnd.includes(scenario)))
 
-  if (searched.includes(scenario))
+  // The generated tables and `explain` offer `run` as the command that shows the flaw.
+  if (scenario.expects === "violated" && !scenario.needsFault)
+    it("violates one of its invariants in its script", () => {
+      const shown = violationsOf(runs().scripted).filter((each) => scenario.about.includes(each))
+      expect(shown, "Change the script so that it shows the flaw, or set needsFault.").not.toEqual([])
+    })
+
+  if (scenario.needsFault)
     it("violates one of its invariants within 60 runs", () => {
       const isBroken = (result: RunResult) => violationsOf(result).some((each) => scenario.about.includes(each))
       const breaks = (input: Input) => isBroken(run(scenario, input, { keep: "nothing", digest: false }))
-      expect(isBroken(runs().scripted) || drawValues(scenario.inputs, { seed: 1, numRuns: 59 }).some(breaks)).toBe(true)
+      expect(drawValues(scenario.inputs, { seed: 1, numRuns: 59 }).some(breaks)).toBe(true)
     })
 })
