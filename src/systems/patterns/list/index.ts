@@ -40,7 +40,7 @@ export const list = defineSystem({
         },
         "lrange-ltrim": {
           description:
-            "The job reads events with LRANGE, then uses LTRIM to cut the same end of the list that clients push to.",
+            "The job reads a batch without claiming it (LRANGE), and then removes one event fewer, by position (LTRIM).",
           breaks: ["pushed-is-stored-or-queued"],
         },
       },
