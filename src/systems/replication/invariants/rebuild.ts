@@ -1,7 +1,7 @@
 /** Recovery from a lost disk. This file needs no list of replica groups, so every system that has a replicated log can use it. */
 import { type EventOrigin, type Events, eventually, facts, merge, sends, starts, traceEntries } from "#simulator/kit"
 import { faultShape, Kind } from "#simulator/world"
-import { Rebuilt, Recovered } from "../algorithm/facts.ts"
+import { Rebuilt, Recovered, Truncated } from "../algorithm/facts.ts"
 import { isPeerMessage } from "../algorithm/messages.ts"
 import { observeLostDisks } from "./quorums.ts"
 
@@ -12,6 +12,15 @@ const corruptions = traceEntries(Kind.fault, Kind.heal).map(({ kind, value: faul
   return { _tag: "Corrupted", node: fault.target, continues: kind === Kind.fault && !instant } as const
 })
 
+/** Emits once for each rebuild, which begins by deleting the whole log. A repeated `Rebuilt` repairs no later damage. */
+const endsOfRebuilds = facts(Truncated, Rebuilt).mapAccum(
+  () => new Set<string>(),
+  (emptied, fact, { node }) => {
+    if (fact._tag === "Rebuilt") return [emptied, emptied.delete(node) ? [fact] : []]
+    return [fact.lsn === 0 ? emptied.add(node) : emptied, []]
+  },
+)
+
 /**
  * Emits when a rebuild has made a replica healthy again. A replica notices corruption only when it starts. If its disk was corrupted
  * since then, the rebuild does not count, because the next restart may need another one.
@@ -19,7 +28,7 @@ const corruptions = traceEntries(Kind.fault, Kind.heal).map(({ kind, value: faul
 export const rebuilds: Events<typeof Rebuilt.Type> = merge(
   corruptions,
   starts.map(() => ({ _tag: "Started" }) as const),
-  facts(Rebuilt),
+  endsOfRebuilds,
 ).mapAccum(
   () => new Map<string, { readonly continues: boolean }>(),
   (unnoticed, event, { node }) => {
