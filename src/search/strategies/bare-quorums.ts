@@ -101,7 +101,7 @@ export const bareQuorums = (run: Run, prng: Prng, calls: readonly Operation[]): 
       return faults
     },
     onSend: ({ from, to, key }) => {
-      if (sending === undefined || from === to) return undefined
+      if (sending === undefined) return undefined
       const target = `${from}->${to}#${key}`
       const late = (delay: number) => ({ kind: "late", target, value: Math.min(delay, calmAt - run.now) }) as const
       const role = roles.find((each) => each.includes(to))

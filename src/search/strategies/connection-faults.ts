@@ -26,6 +26,7 @@ export const connectionFaults = (run: Run, prng: Prng): Nemesis => {
     isTrigger: ({ kind, node, peer, value }) => {
       isLate = false
       if ((kind !== Kind.send && kind !== Kind.deliver) || (value as TcpSegment | null)?._tag !== "~bytes") return false
+      if (node === peer) return false
       // The rate so far predicts how many segments the run has.
       const expected = (++segments * calmAt) / (run.now + calmAt / 8)
       const isRecovering = segments - lastReset <= recoverySegments

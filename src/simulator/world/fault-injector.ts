@@ -317,8 +317,7 @@ export class FaultInjector {
       const { tcp, process } = node.incarnation ?? {}
       if (tcp === undefined || process === undefined) continue
       for (const peer of nodes) {
-        // A node's connections to itself do not cross the network.
-        const isHit = peer !== node && (covers(node, peer) || (fault.mode !== "one-sided" && covers(peer, node)))
+        const isHit = covers(node, peer) || (fault.mode !== "one-sided" && covers(peer, node))
         const count = isHit ? tcp.countTo(peer.id) : 0
         if (count === 0) continue
         this.fired.add(fault)
