@@ -21,7 +21,7 @@ export interface NodeRole<Context, Count> extends ProcessSettings<Context> {
   readonly program: UserPrograms<Context>
   /** The number of nodes, or the parameter that sets it. Default: 1. */
   readonly count?: Count
-  /** The node's host names besides its id, such as `api.stripe.com`. If the role has several nodes, each lookup returns a random one. A single node may also have one fixed IPv4 address here. */
+  /** The node's host names besides its id, such as `api.stripe.com`. If the role has several nodes, each lookup starts with a random one. A single node may also have one fixed IPv4 address here. */
   readonly hosts?: readonly string[]
   /**
    * When the node is ready for generated calls and faults: once a line of its output matches this pattern, or this long after its start
