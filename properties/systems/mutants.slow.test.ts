@@ -26,3 +26,19 @@ it("every blatant mutant violates an invariant of its system", async () => {
   })
   expect(missed).toEqual([])
 })
+
+it("a mutant's own faults expose it in the first run, and the correct code survives them", async () => {
+  const scripted = systems.flatMap(({ name }) =>
+    mutantsOf(name).flatMap((mutant) => (mutant.faults === undefined ? [] : { name, mutant })),
+  )
+  const results = await search(
+    scripted.flatMap(({ name, mutant }) =>
+      [mutant, { ...mutant, mutated: mutant.original }].map((each) => searchFor(name, each, 1, 1)),
+    ),
+  )
+  expect(scripted).not.toEqual([])
+  for (const [nth, { mutant }] of scripted.entries()) {
+    const outcomes = results.slice(2 * nth, 2 * nth + 2).map(({ found, error }) => error ?? found?.invariant ?? "holds")
+    expect.soft(outcomes, mutant.description).toEqual([mutant.violates ?? "the invariant after `violates:`", "holds"])
+  }
+})

@@ -22,6 +22,8 @@ export interface Mutant {
   readonly design: Design
   /** The invariant that must catch the mutant. By default, any invariant counts. */
   readonly violates?: string
+  /** Faults that expose a mutant which random runs rarely find, in the syntax of `--faults`. They replace those of the script. */
+  readonly faults?: string
   /** The edited file, relative to `src`. */
   readonly file: string
   /** Text that occurs exactly once in the file. */

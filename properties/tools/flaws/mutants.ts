@@ -7,7 +7,7 @@
  *     + Effect.never
  *
  * The first line has the kind (`blatant` or `subtle`) and the bug. The second has the file, relative to `src`, and optionally
- * `scenario:NAME`, `violates:INVARIANT` and a design as `CHOICE=VALUE`. `Mutant` describes these fields.
+ * `scenario:NAME`, `violates:INVARIANT`, `faults:FAULTS` and a design as `CHOICE=VALUE`. `Mutant` describes these fields.
  * The text of the `-` lines must occur exactly once in the file, and may begin or end inside a line. The `+` lines replace it.
  */
 
@@ -29,8 +29,8 @@ export const parseMutants = (text: string, path: string): readonly Mutant[] =>
     const [, kind, description = ""] =
       /^(blatant|subtle): (.+)$/.exec(title) ?? expected(0, '"blatant: BUG" or "subtle: BUG"')
     const [, file = "", options = ""] =
-      /^@ (\S+)((?: (?:scenario:|violates:|[\w-]+=)\S+)*)$/.exec(place) ??
-      expected(1, '"@ FILE [scenario:NAME] [violates:INVARIANT] [CHOICE=VALUE]..."')
+      /^@ (\S+)((?: (?:scenario:|violates:|faults:|[\w-]+=)\S+)*)$/.exec(place) ??
+      expected(1, '"@ FILE [scenario:NAME] [violates:INVARIANT] [faults:FAULTS] [CHOICE=VALUE]..."')
     for (const [nth, line] of edit.entries()) {
       if (!/^[-+]( |$)/.test(line)) expected(2 + nth, '"- ORIGINAL", "+ MUTATED" or an empty line')
     }
@@ -40,7 +40,7 @@ export const parseMutants = (text: string, path: string): readonly Mutant[] =>
       kind: kind as Mutant["kind"],
       description,
       file,
-      ...pairs(/ (scenario|violates):(\S+)/g),
+      ...pairs(/ (scenario|violates|faults):(\S+)/g),
       design: pairs(/ ([\w-]+)=(\S+)/g),
       original: side("-") || expected(2, '"- ORIGINAL"'),
       mutated: side("+"),
