@@ -23,18 +23,29 @@ describe("row locks", () => {
     expect(waited.slice(2)).toEqual(["t2 a", "t3 a"])
   })
 
-  it("reject exactly the requests that would close a wait cycle of any length", async () => {
+  it("abort only the youngest transaction of a cycle, whichever request closes it", async () => {
+    const orders = fc
+      .integer({ min: 2, max: 6 })
+      .chain((length) => fc.shuffledSubarray([...Array(length).keys()], { minLength: length }))
     await fc.assert(
-      fc.property(fc.integer({ min: 2, max: 6 }), (many) => {
+      fc.property(orders, (order) => {
         const locks = new LockManager(true, () => {})
-        const names = Array.from({ length: many }, (_, nth) => `t${nth}`)
-        for (const name of names) acquire(locks, name, `row of ${name}`)
-        const outcomes = names.map((name, nth) => acquire(locks, name, `row of ${names[(nth + 1) % many]}`))
-        expect(outcomes.slice(0, -1).every((fiber) => fiber.pollUnsafe() === undefined)).toBe(true)
-        const last = outcomes.at(-1)
-        expect(last && Effect.runSync(Fiber.join(last))).toBe(false)
+        for (const nth of order.keys()) acquire(locks, `t${nth}`, `row ${nth}`)
+        const requests = order.map((nth) => ({
+          nth,
+          fiber: acquire(locks, `t${nth}`, `row ${(nth + 1) % order.length}`),
+        }))
+        const outcomes = () =>
+          Object.fromEntries(
+            requests
+              .filter(({ fiber }) => fiber.pollUnsafe())
+              .map(({ nth, fiber }) => [nth, Effect.runSync(Fiber.join(fiber))]),
+          )
+        const youngest = order.length - 1
+        expect(outcomes()).toEqual({ [youngest]: false })
+        locks.releaseAll(`t${youngest}`)
+        expect(outcomes()).toEqual({ [youngest]: false, [youngest - 1]: true })
       }),
-      { numRuns: 10 },
     )
   })
 })

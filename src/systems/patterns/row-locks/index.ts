@@ -41,7 +41,7 @@ export const rowLocks = defineSystem({
       description: "How do transactions handle deadlocks?",
       values: {
         ordered: "All transactions lock rows in the same order.",
-        detect: "Deadlock detection aborts and retries the transaction that would close a cycle.",
+        detect: "Deadlock detection aborts and retries the youngest transaction of a cycle.",
         wait: {
           description: "Transactions wait for locks forever, with no lock order and no deadlock detection.",
           breaks: ["transactions-end"],

@@ -32,7 +32,7 @@ export const metrics: ComputedMetrics = (on) => {
     waitsFor.set(id, row)
     longestQueue = Math.max(longestQueue, [...waitsFor.values()].filter((each) => each === row).length)
   })
-  on(facts(Granted), ({ id }) => void waitsFor.delete(id))
+  on(facts(Granted, Aborted), ({ id }) => void waitsFor.delete(id))
   on(facts(Recovered), () => waitsFor.clear())
   on(facts(Aborted), () => void deadlocks++)
   on(traceEntries(Kind.write), ({ n }) => {
