@@ -214,3 +214,21 @@ it("the wider bound for over 15 shards still catches a ring without virtual node
   })
   expect(violated(run(scenario, scenario.script(1)))).toEqual(["load-is-balanced"])
 })
+
+it.for([5, 7, 9])("one shard grows to %i over links of 35 ms", (shards) => {
+  const puts = Array.from({ length: 24 }, (_, key) => ({ at: 100, client: 1, call: { _tag: "put", key } }))
+  const scenario = defineScenario({
+    system: ring,
+    name: "ring/distant-shards",
+    topology: { remote: [35, 36] },
+    parameters: { shards: 1, spare: 8, keys: 24 },
+    script: {
+      calls: [...puts, { at: 1000, client: 1, call: { _tag: "resize", shards } }],
+      calmAt: 4000,
+      until: 24_000,
+    },
+  })
+  const result = run(scenario, scenario.script(1), { keep: "nothing" })
+  expect(violated(result)).toEqual([])
+  expect(figure(result, `1 to ${shards}: took`)).toBeLessThan(10_000)
+})
