@@ -1,7 +1,17 @@
 /** The GeoDNS scenarios: each shows what it claims, and its metrics respond to its parameters. */
+import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { type Input, parseFaults, type RunResult, run, type Scenario } from "#simulator/run"
+import {
+  defineScenario,
+  type Input,
+  parseFaults,
+  type RunResult,
+  run,
+  type Scenario,
+  withParameters,
+} from "#simulator/run"
 import { scenarios } from "#systems"
+import { geodns } from "#systems/geodns"
 import { withoutStacks } from "../play.ts"
 
 withoutStacks()
@@ -251,4 +261,22 @@ describe("a lossy link", () => {
     const changes = (health: string) => metric(runScript("flapping", { design: { health } }), "health status changes")
     expect(changes("each-probe")).toBeGreaterThan(5 * changes("quorum"))
   })
+})
+
+it("advises a timeout with which every city can order", () => {
+  const scenario = defineScenario({
+    system: geodns,
+    name: "geodns/one-order-per-city",
+    topology: scenarioNamed("by-hand").topology,
+    parameters: { clients: 4, users: 0, orders: 1 },
+    script: {
+      calls: [1, 2, 3, 4].map((client) => ({ at: 1500, client, call: { _tag: "buy" } })),
+      calmAt: 6000,
+      until: 7000,
+    },
+  })
+  const refusal = Result.getOrThrow(Result.flip(withParameters(scenario, { timeout: 100 })))
+  const timeout = Number(/try timeout=(\d+)$/.exec(refusal)?.[1])
+  const advised = Result.getOrThrow(withParameters(scenario, { timeout }))
+  expect(run(advised, advised.script(1)).calls).toEqual({ started: 4, succeeded: 4 })
 })
