@@ -3,7 +3,8 @@ import * as fc from "fast-check"
 import { assert, describe, expect, it } from "vitest"
 import { shake, shrinkFound, sweep } from "#search"
 import { type Events, facts, requests, responses, returns, successes } from "#simulator/kit"
-import { collect, type Input, run } from "#simulator/run"
+import { collect, defineScenario, type Input, run } from "#simulator/run"
+import { cluster } from "#systems/cluster"
 import { Cqrs } from "#systems/projection"
 import { Ring } from "#systems/ring"
 import { sourceOf } from "../../../src/lessons/explain/sources.ts"
@@ -15,6 +16,14 @@ import { faults, playing, violated } from "../play.ts"
 
 const { named, play } = playing("cluster")
 const lost = "confirmed-orders-survive"
+
+it.for([1, 2, 3])("an order with a stale map may use its slack at two shards (seed %i)", (seed) => {
+  const resize = { at: 100, client: 1, call: { _tag: "resize", shards: 1, without: ["s1", "s2"] } }
+  const order = { at: 5200, client: 1, call: { _tag: "order" } }
+  const script = { calls: [resize, order], faults: "power:us-east@2s+8s", calmAt: 10_000, until: 30_000 }
+  const scenario = defineScenario({ system: cluster, name: "cluster/stale-map", parameters: { slack: 800 }, script })
+  expect(violated(run(scenario, scenario.script(seed), { keep: "nothing" }))).toEqual([])
+})
 
 describe("the seams", () => {
   it("explain finds the code of a design in the system that it comes from", () => {
