@@ -1,4 +1,4 @@
-/** A written card tells the same story as the rest of its report. */
+/** A written card agrees with the rest of its report. */
 import { expect, it } from "vitest"
 import { runCliInline } from "../../cli/run-cli.ts"
 
