@@ -105,11 +105,11 @@ describe("shake --tui", () => {
 })
 
 describe("the key s", () => {
-  it("searches the storm of the session's system with the session's design, and escape returns", async () => {
+  it("searches the session's scenario with its design, and escape returns", async () => {
     using screen = start("run", "replication/lost-write", "--tui")
     const { at, ended } = screen
     await at("? help", "s")
-    expect(await at("esc back", "\u001b")).toContain("replication/storm  ack=local promote=latest")
+    expect(await at("esc back", "\u001b")).toContain("replication/lost-write  ack=local promote=latest")
     expect(await at("? help", "q")).toContain("replication/lost-write")
     expect((await ended).code).toBe(0)
   })
