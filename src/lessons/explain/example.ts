@@ -1,7 +1,7 @@
 /** Chooses the command that shows what a design does. */
 
 import { type Design, declarationOf, parseDesign, type System, violatedBy } from "#simulator/kit"
-import type { Scenario } from "#simulator/run"
+import { type Scenario, tokenCommand } from "#simulator/run"
 import { launcher } from "#simulator/text"
 
 /** A command line, and the scenario that it runs if that was written for the design. */
@@ -39,7 +39,7 @@ export const exampleOf = (scenarios: readonly Scenario[], system: System, design
     .toSorted((a, b) => otherChoices(a) - otherChoices(b))
   if (scenario) return { command: `${launcher} ${scenario.needsFault ? "shake" : "run"} ${scenario.name}`, scenario }
   const [token] = Object.values(declared.canBreak)
-  if (declared.breaks.length === 0 && token !== undefined) return { command: `${launcher} replay ${token}` }
+  if (declared.breaks.length === 0 && token !== undefined) return { command: tokenCommand(token) }
   const storm = own.find(({ name }) => name.endsWith("/storm")) ?? own[0]
   const flags = pairs.map(([choice, value]) => ` --design ${choice}=${value}`).join("")
   return { command: `${launcher} shake ${storm?.name ?? `${system.name}/storm`}${flags}` }
