@@ -17,16 +17,13 @@ export interface Submission {
 export interface LessonProgress extends Submission {
   /** The step to resume at. It is absent before the lesson starts and after it ends. */
   readonly next?: LessonStep
+  /** Whether the student has ever finished the lesson. */
   readonly isOver: boolean
   /** The wall-clock time spent on the lesson. */
   readonly seconds: number
 }
 
 export const noProgress: LessonProgress = { isOver: false, seconds: 0 }
-
-/** The progress with which a lesson opens. A finished lesson starts again, but keeps its best solution. */
-export const startingProgress = (notes: LessonProgress): LessonProgress =>
-  notes.isOver ? { ...noProgress, ...(notes.solution !== undefined && { solution: notes.solution }) } : notes
 
 /** The progress after `step` is completed. */
 export const completeStep = (step: LessonStep, { next: _, ...notes }: LessonProgress): LessonProgress => {

@@ -168,7 +168,7 @@ const runLesson = Effect.fnUntraced(function* (
     frameAt = now
   })
   const waitForEnter = Effect.andThen(io.prompt("Press Enter to continue"), countTime)
-  const unanswered = [...lesson.questions]
+  const unanswered = lesson.questions.slice(tutor.questionIndex)
   yield* io.print(formatLessonTitle(number, lesson))
   // The title includes the introduction, so the tutor skips it.
   if (tutor.step === "predict") tutor.press("enter")
