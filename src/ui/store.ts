@@ -11,6 +11,8 @@ export interface ScreenModel<Scene> {
   scene(): Scene
   /** Handles a key such as "a", "space" or "shift+left". */
   press(key: string): void
+  /** Handles the characters of a paste, by their key names. Only a text field takes them. */
+  paste?(keys: readonly string[]): void
   /** Advances by the elapsed wall time. Returning false stops the clock until the next update. */
   frame(wallMillis: number): boolean
   /** Does a few milliseconds of background work, such as reruns for a card. Returns whether any remains. */

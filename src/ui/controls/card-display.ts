@@ -16,14 +16,22 @@ type State =
   /** The user or a stop has requested the card. */
   | { readonly _tag: "requested"; readonly violation: ViolationInfo | undefined }
 
+/** What a card would cover. */
+interface Screen {
+  readonly hasDialog: boolean
+  readonly pager: { readonly isList: boolean }
+}
+
 export class CardDisplay {
   readonly #narrator: Narrator
   /** The wall time of the current frame, in milliseconds. */
   readonly #wall: () => number
+  readonly #screen: Screen
   #state: State = { _tag: "closed" }
   #side: SideName = "problem"
 
-  constructor(narrator: Narrator, wall: () => number) {
+  constructor(narrator: Narrator, wall: () => number, screen: Screen) {
+    this.#screen = screen
     this.#narrator = narrator
     this.#wall = wall
   }
@@ -73,6 +81,9 @@ export class CardDisplay {
   get shown(): Scene["card"] {
     const { card } = this.#narrator
     if (card === undefined || this.isClosed || this.isDelayed) return undefined
+    // A list has keys of its own, which a card must not take from a user who has not requested it.
+    const { pager, hasDialog } = this.#screen
+    if (pager.isList && (hasDialog || this.#state._tag === "scheduled")) return undefined
     // A computed card has no question. It is made for debugging, so it never replaces the board by itself.
     return card.question === "" && this.#state._tag === "scheduled" ? undefined : { card, side: this.#side }
   }

@@ -1,14 +1,17 @@
 /** Which keys the key bar offers on the pages of a run. */
 import { hint, type KeyHint } from "#lessons"
-import type { PageName } from "../scene.ts"
 import type { Commands } from "./commands.ts"
 import { type Binding, bindings } from "./key-bindings.ts"
+import type { Pager } from "./pager.ts"
 
 /** The keys of the trace or the invariants. */
-export const listHints = (page: PageName): readonly KeyHint[] => {
-  const common = [hint("tab", "next page"), hint("↑↓", "select"), hint("enter", "details")]
-  if (page !== "trace") return common
-  return [...common, hint("/", "filter"), hint("a", "all"), hint("v", "draw request")]
+export const listHints = (pager: Pager): readonly KeyHint[] => {
+  const turn = hint("tab", "next page")
+  const ofRows = [hint("↑↓", "select"), hint("enter", "details")]
+  if (pager.page !== "trace") return [turn, ...ofRows]
+  const filters = [hint("/", "filter"), hint("a", "all")]
+  if (pager.rows(1).length === 0) return [turn, ...filters]
+  return [turn, ...ofRows, ...filters, hint("v", "draw request")]
 }
 
 /** A script offers its card only after the last step, because the card gives the outcome away. */

@@ -181,6 +181,11 @@ export class Home {
     else this.enter(key)
   }
 
+  paste(keys: readonly string[]): void {
+    const field = this.#field
+    if (field !== undefined) for (const key of keys) this.#type(field, key)
+  }
+
   #goDown(): void {
     const row = this.#path.at(-1)?.chosen
     if (this.#path.length === 0) this.enter(this.#section.key)
