@@ -36,7 +36,7 @@ const expectSoundFrames = (run: Run, frames: number): void => {
       const layout = layOut(board, width, height, options)
       expect(defectsOf(layout, width, height), `${where}, ${width} wide`).toEqual([])
       expect(JSON.stringify(layOut(rewound, width, height, options)), where).toBe(JSON.stringify(layout))
-      const isSelection = (mark: Mark) => mark.kind === "text" && mark.colour === "mark" && mark.text.includes("▸")
+      const isSelection = (mark: Mark) => mark.kind === "text" && mark.colour === "mark" && mark.text.includes("»")
       expect(layout.marks.filter(isSelection), `the box of ${selected} ${where}`).toHaveLength(1)
       const boxes = layout.marks
         .flatMap((mark) => (mark.kind === "frame" ? [mark.x, mark.y, mark.width, mark.height] : []))

@@ -131,7 +131,7 @@ export const defectsOf = ({ marks }: Layout, width: number, height: number): rea
   const belongsOnWire = (mark: Mark) =>
     mark.kind === "wire" ||
     mark.kind === "message" ||
-    (mark.kind === "text" && /^([▸◂→✗]| partition | [\w +]*[A-Z]{3,} )$/.test(mark.text))
+    (mark.kind === "text" && /^([»▸◂→✗]| partition | [\w +]*[A-Z]{3,} )$/.test(mark.text))
   const covered = new Map<number, Mark>()
   const frames = marks.filter((mark) => mark.kind === "frame")
   for (const mark of marks) {

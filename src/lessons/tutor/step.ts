@@ -22,6 +22,8 @@ export const blankLine: TutorLine = { text: "" }
 export interface KeyHint {
   readonly keys: string
   readonly label: string
+  /** Whether the next step needs the key, so that a narrow key bar leaves out others first. */
+  readonly isNeeded?: boolean
 }
 
 export const hint = (keys: string, label: string): KeyHint => ({ keys, label })

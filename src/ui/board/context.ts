@@ -15,6 +15,9 @@ export interface BoxContext {
   readonly density?: number
 }
 
+/** Marks the selected node or region. It differs from the arrowhead of a wire, which may be right beside it. */
+export const cursor = "»"
+
 export const isSelected = ({ selected }: BoxContext, node: string | undefined): node is string =>
   node !== undefined && node === selected
 

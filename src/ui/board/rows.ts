@@ -3,7 +3,7 @@ import type { BoardRow, ColouredShare, TextSpan } from "#simulator/kit"
 import { wrap } from "#simulator/text"
 import { badgeOf } from "./badges.ts"
 import { drawCells, drawLatest } from "./cells.ts"
-import { addTarget, type BoxContext, isSelected } from "./context.ts"
+import { addTarget, type BoxContext, cursor, isSelected } from "./context.ts"
 import { atMostLines, formFor, type MarkSheet, type Rect, shortened, widthOfSpans } from "./marks.ts"
 
 /** A row, and the number of lines that it gets. */
@@ -53,7 +53,7 @@ const wrappedLinesOf = ({ left = [], right = [] }: BoardRow, width: number): rea
 /** The name of the selected node replaces the left part of its row. If that starts with the name, the rest of it stays. */
 const leftPartOf = (context: BoxContext, { node, left = [] }: BoardRow): readonly TextSpan[] => {
   if (!isSelected(context, node)) return left
-  const name: TextSpan = [[`▸${node}`, `▸${node}`, node], "strong", "bold"]
+  const name: TextSpan = [[`${cursor}${node}`, `${cursor}${node}`, node], "strong", "bold"]
   return left[0]?.[0] === node ? [name, ...left.slice(1)] : [name]
 }
 

@@ -9,15 +9,15 @@ const [highest, lowest] = [0.875, 0.125]
 
 const notableFailureShare = 0.1
 
-/** What stands in place of the bar of an interval. A single request that waits, or that fails among others, does not show an outage. */
+/** What stands in place of the bar of an interval. A single request that fails among others does not show an outage. */
 const signOf = ({ succeeded, failed, waiting }: Interval): TextSpan | undefined => {
   if (failed > 0 && failed >= succeeded) return ["✗", "bad"]
   if (failed > 1 && failed / (failed + succeeded) >= notableFailureShare) return ["✗", "warn"]
-  if (succeeded > 0 || waiting > 1) return undefined
-  return waiting === 1 ? ["!", "warn"] : ["·", "faint"]
+  if (succeeded > 0) return undefined
+  return waiting > 0 ? ["!", "warn"] : ["·", "faint"]
 }
 
-/** Draws an interval as a bar for the mean latency of its successes. It is amber if other requests wait or fail, and full if all wait. */
+/** Draws an interval as a bar for the mean latency of its successes. It is amber if other requests wait or fail. */
 const drawInterval = (sheet: MarkSheet, interval: Interval, overdue: number, x: number, y: number): void => {
   const { succeeded, failed, waiting, micros } = interval
   const sign = signOf(interval)
@@ -26,7 +26,7 @@ const drawInterval = (sheet: MarkSheet, interval: Interval, overdue: number, x: 
     return
   }
   // The scale depends only on the board, so two runs can be compared. Its square root keeps small latencies apart.
-  const share = succeeded === 0 ? 1 : Math.sqrt(micros / succeeded / overdue)
+  const share = Math.sqrt(micros / succeeded / overdue)
   const colour = share >= 1 || failed + waiting > 0 ? "warn" : "ok"
   sheet.marks.push({ kind: "level", x, y, width: 1, height: 1, share: [Math.max(lowest, highest * share), colour] })
 }

@@ -4,7 +4,7 @@ import { sumAll } from "effect/Number"
 import { Box } from "ink"
 import { memo } from "react"
 import { deepEqual } from "#simulator/util"
-import { signOf } from "#ui/board"
+import { cursor, signOf } from "#ui/board"
 import { type Moment, momentOf, paintViews } from "../diagrams/moment.ts"
 import type { SceneProps } from "../scene.ts"
 import { columnsOf, type Size } from "../terminal/canvas.ts"
@@ -50,7 +50,7 @@ const Servers = ({ scene: { view, board }, width }: Omit<SceneProps, "height">) 
     <Row gap={1}>
       {all.slice(from, to).map(({ isSelected, glyph, tone, name }) => (
         <Span key={name}>
-          <Span tone="mark">{isSelected ? glyphs.cursor : " "}</Span>
+          <Span tone="mark">{isSelected ? cursor : " "}</Span>
           <Span tone={tone}>{glyph}</Span>
           <Span tone={isSelected ? "strong" : dimIfHealthy(tone)}>{name}</Span>
         </Span>

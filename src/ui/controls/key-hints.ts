@@ -32,8 +32,18 @@ const isOffered = (controller: Commands, binding: Binding): boolean => {
   return binding.disabledReason?.(controller) === undefined
 }
 
+/** A quiet system needs a write while it has no traffic. At its opening, it also shows that it has tiers or members. */
+const isNeeded = ({ session: { isQuiet, actions, scenario, hasTraffic } }: Commands, { shown }: Binding): boolean => {
+  if (!isQuiet) return false
+  if (shown === "w") return !hasTraffic
+  const isSpecial = shown === "1-5" || (shown === "m" && scenario.system.manual?.membership !== undefined)
+  return isSpecial && actions.length === 0
+}
+
 /** The enabled bindings that have a label, in the order of the help. */
 export const bindingHints = (controller: Commands): readonly KeyHint[] =>
   bindings.flatMap((each) =>
-    each.hint !== undefined && isOffered(controller, each) ? hint(each.shown, each.hint) : [],
+    each.hint !== undefined && isOffered(controller, each)
+      ? { ...hint(each.shown, each.hint), isNeeded: isNeeded(controller, each) }
+      : [],
   )

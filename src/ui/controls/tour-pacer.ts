@@ -11,6 +11,8 @@ export const sliceMicros = 5000
 const speeds = { intro: 250_000, outage: 900_000, hurry: 5_000_000 }
 /** The wall milliseconds for which playback rests at a sentence. */
 const reading = { base: 500, perCharacter: 25 }
+/** The opening sentence gets longer, because the whole board is new too. */
+const openingMillis = 3000
 
 /** A step that has been the caption. A rerun has a new `run`, so it shows its steps again. */
 interface ShownStep {
@@ -38,7 +40,7 @@ export class Pacer {
   #lastShown: ShownStep | undefined
   #lastPause: Pause | undefined
   /** The wall time that is left for reading the current step. */
-  #restMillis = 0
+  #restMillis: number
   /** The virtual time by which playback may still advance. */
   #budgetMicros = 0
   #isHurried = false
@@ -46,6 +48,7 @@ export class Pacer {
   constructor(controller: Commands, story: Story) {
     this.#controller = controller
     this.#story = story
+    this.#restMillis = story.introducedOrder === undefined ? 0 : openingMillis
   }
 
   /** How many steps of a beat have been the caption. */
