@@ -1,5 +1,5 @@
 /** Counts the calls of clients and the requests of simulated users, for the tally, the strip and the status of each client. */
-import type { Completion } from "#simulator/consistency"
+import { type Completion, isManual } from "#simulator/consistency"
 import { type Entry, Kind } from "#simulator/kernel"
 import {
   assert,
@@ -18,11 +18,13 @@ interface ClientState {
   succeeded: number
   /** By number: the start of each pending call in microseconds, oldest first. */
   readonly pending: Map<number, number>
+  /** How many of them the user has sent. */
+  pendingByHand: number
   /** The outcome of the call that has returned last. */
   outcome?: Completion["outcome"]["_tag"]
 }
 
-const idleClient = (): ClientState => ({ succeeded: 0, pending: new Map() })
+const idleClient = (): ClientState => ({ succeeded: 0, pending: new Map(), pendingByHand: 0 })
 
 export const noCalls = () => ({
   /** The clients that have made a call, by id. */
@@ -56,17 +58,21 @@ const onCall = (
 ): void => {
   const call = value.call as { readonly _tag: string }
   state.calls.started++
-  entryOf(state.clients, id, idleClient()).pending.set(n, at)
+  const client = entryOf(state.clients, id, idleClient())
+  client.pending.set(n, at)
+  if (isManual(value.id)) client.pendingByHand++
   // A final check is not a request of the workload.
   const isTimed = timed === undefined ? !isCheck(call) : timed.includes(call._tag)
   if (isTimed) state.requests.pending.set(n, at)
   else if (!isCheck(call)) state.untimed.add(n)
 }
 
-const onReturn = (state: CallState, { at, n, value: { outcome } }: Entry<typeof Kind.return>, id: string): void => {
+const onReturn = (state: CallState, { at, n, value }: Entry<typeof Kind.return>, id: string): void => {
   const client = state.clients.get(id)
   assert(client !== undefined, "a call starts before it returns")
+  const { outcome } = value
   client.pending.delete(n)
+  if (isManual(value.id)) client.pendingByHand--
   client.outcome = outcome._tag
   const isUntimed = state.untimed.delete(n)
   if (outcome._tag === "ok") {
@@ -102,11 +108,12 @@ export const overdueAgesOf = ({ clients, micros, requests }: CallState, id: stri
   return Array.from(pending.values(), (since) => micros - since).filter((age) => age > requests.timing.overdue)
 }
 
-const statusOf = ({ pending, outcome }: ClientState, overdueAges: readonly number[]): TextSpan => {
+const statusOf = ({ pending, pendingByHand, outcome }: ClientState, overdueAges: readonly number[]): TextSpan => {
   const [oldest] = overdueAges
   if (overdueAges.length > 1) return [[`${overdueAges.length} calls wait`, `${overdueAges.length} wait`], "warn"]
   if (oldest !== undefined) return [[`waits ${formatSeconds(oldest, 1)} s`, "waits"], "warn"]
-  if (outcome === undefined) return [pending.size === 0 ? "idle" : "waits", "dim"]
+  // The user would take the outcome of an earlier call for that of their own.
+  if (outcome === undefined || pendingByHand > 0) return [pending.size === 0 ? "idle" : "waits", "dim"]
   if (outcome === "ok") return ["✔ ok", "ok"]
   // A call without a response may have taken effect.
   return [[outcome === "unknown" ? "✗ unknown" : "✗ failed", "✗"], "bad"]

@@ -49,9 +49,18 @@ export const paintViews = (canvas: Canvas, { views, times, step, marked }: Momen
   if (marked !== undefined) highlight(canvas, marked)
 }
 
+/** A chart whose axis outlasts its run would seem to fall to 0. `end` is in seconds. */
+const endingAt = (view: CardView, end: number): CardView => {
+  if (view.kind !== "chart") return view
+  const { from, to, every, origin = 0, scale = 1 } = view
+  const intervals = Math.floor(((end - origin) * scale - from) / every)
+  return intervals > 0 ? { ...view, to: Math.min(to, from + intervals * every) } : view
+}
+
 export const momentOf = (scene: Scene): Moment => {
-  const { views, mode, board } = scene
+  const { mode, board } = scene
   const now = secondsOf(scene.view.at)
+  const views = mode === "over" ? scene.views.map((view) => endingAt(view, now)) : scene.views
   // While time runs, it is rounded, so that most frames can reuse the painted cells.
   const times = views.map((each) => {
     if (!isTimed(each)) return 0

@@ -4,7 +4,6 @@ import { isUnresolved } from "#simulator/kit"
 import {
   allFaultsOf,
   describeFaultWithTime,
-  formatDuration,
   type Input,
   nameOfFault,
   type Operation,
@@ -74,5 +73,5 @@ export const describeStep = (scenario: Scenario, before: Input, after: Input): s
   ]
   if (moved.length > 0) return `With ${listed(moved)} moved in time`
   if (after.strategy !== before.strategy) return "With no preemption of fibers"
-  return `With faults until ${formatDuration(after.calmAt)} and a time limit of ${formatDuration(after.until)}`
+  return "With a shorter run"
 }

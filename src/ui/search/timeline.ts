@@ -167,7 +167,10 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
     ? regions
     : [...new Set([...nodes.map(({ id }) => id), ...faulty])].filter((id) => !callerIds.includes(id))
   const calling = calls.map(({ client }) => client)
-  const { servers, callers } = lanesOf(serverIds, clientLanesOf(scenario, clients), faulty, calling, rows)
+  const fitting = lanesOf(serverIds, clientLanesOf(scenario, clients), faulty, calling, rows)
+  // Empty lanes keep the picture still while random runs pass by. A counterexample shows only what it needs.
+  const isShown = ({ ids }: Lane) => violatedAt === undefined || ids.some((id) => faulty.includes(id) || calling.includes(id))
+  const [servers, callers] = [fitting.servers.filter(isShown), fitting.callers.filter(isShown)]
   const lanes = [...servers, ...callers]
 
   const busyUntil = Math.max(0, ...calls.map(({ at }) => at), ...faults.map(({ end }) => end))
@@ -206,7 +209,7 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
 
   const violation = violatedAt === undefined ? undefined : left + columnOf(violatedAt)
   const callerHeight = Math.min(3, Math.floor(rows / lanes.length))
-  const serverHeight = Math.min(4, Math.floor((rows - callers.length * callerHeight) / servers.length))
+  const serverHeight = Math.min(4, Math.floor((rows - callers.length * callerHeight) / Math.max(1, servers.length)))
   const used = servers.length * serverHeight + callers.length * callerHeight
   let y = Math.ceil((rows - used) / 2)
   const line = violation === undefined || isLate ? undefined : { x: violation, y: 0, width: 1, height: rows }
