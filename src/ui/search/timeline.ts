@@ -26,6 +26,8 @@ interface Timeline {
   readonly fading: Input | undefined
   /** In microseconds. */
   readonly violatedAt: number | undefined
+  /** Whether the input is the result of shrinking. */
+  readonly isCounterexample?: boolean
 }
 
 /** One lane, and the nodes or clients that share it. */
@@ -142,7 +144,10 @@ const paintItems = (canvas: Canvas, items: readonly Item[]): void => {
 }
 
 /** The last row of the canvas is the time axis. */
-export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input, violatedAt }: Timeline): void => {
+export const paintTimeline = (
+  canvas: Canvas,
+  { scenario, input, fading = input, violatedAt, isCounterexample }: Timeline,
+): void => {
   const setups = [fading, input].map((each) => resolveSetup(scenario, each))
   const nodes = setups.flatMap((each) => each.nodes)
   const clients = setups.flatMap((each) => each.clients)
@@ -168,8 +173,8 @@ export const paintTimeline = (canvas: Canvas, { scenario, input, fading = input,
     : [...new Set([...nodes.map(({ id }) => id), ...faulty])].filter((id) => !callerIds.includes(id))
   const calling = calls.map(({ client }) => client)
   const fitting = lanesOf(serverIds, clientLanesOf(scenario, clients), faulty, calling, rows)
-  // Empty lanes keep the picture still while random runs pass by. A counterexample shows only what it needs.
-  const isShown = ({ ids }: Lane) => violatedAt === undefined || ids.some((id) => faulty.includes(id) || calling.includes(id))
+  // Empty lanes keep the picture still while the input changes. A counterexample shows only what it needs.
+  const isShown = ({ ids }: Lane) => !isCounterexample || ids.some((id) => faulty.includes(id) || calling.includes(id))
   const [servers, callers] = [fitting.servers.filter(isShown), fitting.callers.filter(isShown)]
   const lanes = [...servers, ...callers]
 
