@@ -120,7 +120,7 @@ it("space alone plays the cluster to its card, and the search to a shrunk counte
   const lines = parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : []))
   const screens = screensOf(present(...lines), 2000)
   expect(screens.join()).toMatch(
-    /1 GeoDNS.*us-east [^\n]*┏ gateway.*DOWN.*Why .*Grey failure.*Shrinking reduced the input.*confirmed-orders-survive/s,
+    /1 GeoDNS.*us-east [^\n]*╭ gateway.*DOWN.*Why .*Grey failure.*Shrinking reduced the input.*confirmed-orders-survive/s,
   )
   expect(screens.find((screen) => screen.includes("1 lost"))).toMatch(/^.*✗ confirmed-orders-survive/)
   // A strip counts its failures, even if there are 0. A chart labels them only once it has some.

@@ -135,7 +135,9 @@ describe("a large terminal", () => {
     for (const key of ["space", "end"]) {
       navigator.press(key)
       for (const screen of [screenOf(navigator), screenOf(navigator, 200, 55)]) {
-        expect(screen).toMatch(/│ us-east .*│ us-west .*│ eu-west .*│ New York /s)
+        if (screen.includes("COUNTEREXAMPLE"))
+          expect(screen).toMatch(/│ (us|eu)-\w+ .*│ (New York|Los Angeles|London) /s)
+        else expect(screen).toMatch(/│ us-east .*│ us-west .*│ eu-west .*│ New York /s)
         expect(screen).not.toMatch(/\b(s\d[abc]|(c|g|b|p|m|ns)\d)\b/)
       }
     }

@@ -46,7 +46,7 @@ it.for([
           const own = nodes.flatMap((id) => kindOf[id] ?? [])
           for (const kind of ["crash", "pause", "isolate"] as const)
             expect(signs[kind].test(chips), `${kind} of ${nodes} in “${chips}”`).toBe(own.includes(kind))
-          expect(frame.colour === "bad").toBe(nodes.every((id) => kindOf[id] === "crash"))
+          expect(frame.colour === "faint").toBe(nodes.every((id) => kindOf[id] === "crash"))
           // A single fault has its word, and the name of its node if the box has others.
           const [only, ...others] = own
           if (only === undefined || others.length > 0 || nodes.some((id) => id === selected)) continue

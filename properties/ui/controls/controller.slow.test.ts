@@ -345,7 +345,10 @@ describe("navigation", () => {
     const controller = openScenario(first)
     expect(textOf(controller, 80, 24)).not.toContain("h heal")
     expect(textOf(press(controller, "c"), 80, 24)).toContain("h heal")
-    for (const line of helpLines()) expect(textOf(press(controller, "escape", "?"), 80, 24)).toContain(line)
+    const help = textOf(press(controller, "escape", "?"), 80, 24)
+    for (const { shown, description, disabledReason } of bindings)
+      if (description !== undefined && shown !== "?")
+        expect(help.includes(description), shown).toBe(disabledReason?.(controller) === undefined)
     expect(press(controller, "w").scene().overlay).toBeUndefined()
   })
 

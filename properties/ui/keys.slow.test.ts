@@ -1,0 +1,186 @@
+/** A key acts on what the screen shows, and the screen offers only keys that act. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { type LessonStep, noProgress } from "#lessons"
+import { scenarioNamed } from "#systems"
+import { searchInSteps } from "../../src/cli/lesson/talk-file.ts"
+import type { NavigatorOptions } from "../../src/ui/navigator.ts"
+import { runs } from "../support/thorough/scale.ts"
+import { toLesson, toRun, toSystem, User } from "./user.ts"
+
+const inRun = () => new User(toRun("replication/lost-write"))
+const inTalk = () => new User({ _tag: "talk" })
+const inRunOfTalk = () => inTalk().does("space space")
+const inLesson = (name: string, next: LessonStep) =>
+  new User(toLesson(name), { notesOf: () => ({ ...noProgress, next }) })
+
+describe("each key in the key bar changes the screen", () => {
+  /** These keys move in a list or in time, and may already be at its end. */
+  const movements = ["↑↓", "←→", ",", ".", "r"]
+  const names: Readonly<Record<string, string>> = { esc: "escape", "←": "left", "1-5": "3", any: "j" }
+
+  /** The keys at the start of each entry, such as `a b c answer`. Quitting would end the walk. */
+  const offeredBy = ({ keyBar }: User): readonly string[] =>
+    keyBar
+      .trim()
+      .split(/ {2,}| · /)
+      .flatMap((entry) => /^(?:(?:\S|space|enter|esc|tab|1-5|any) )+/.exec(entry)?.[0].trim().split(" ") ?? [])
+      .filter((key) => key !== "q" && !movements.includes(key))
+      .map((key) => names[key] ?? key)
+
+  const step = fc.record({
+    detour: fc.constantFrom("", "", "0.5s", "4s", "4s", "tab", "down", "left", "x", "space"),
+    choice: fc.noBias(fc.nat(999)),
+  })
+
+  it.each<readonly [string, () => User]>([
+    ["a scenario", inRun],
+    ["a system that is used by hand", () => new User(toSystem("dynamo"))],
+    ["the first minute", () => new User(toRun("cluster/first-minute"))],
+    ["a question", () => new User(toLesson("quorums"))],
+    ["a challenge", () => inLesson("quorums", "break it")],
+    ["a puzzle", () => inLesson("consistent-hashing", "break it")],
+    ["a repair", () => inLesson("quorums", "repair it")],
+    ["the talk", inRunOfTalk],
+  ])("in %s", (_, open) =>
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 12, maxLength: 12 }), (steps) => {
+        const user = open()
+        let script = ""
+        for (const { detour, choice } of steps) {
+          const before = user.does(detour).screen
+          const offered = offeredBy(user)
+          const key = offered[choice % offered.length] ?? expect.fail(before)
+          script += ` ${detour}`
+          // The searches of this user never finish a run, so they have nothing to skip.
+          if (user.navigator.top?._tag === "search") return
+          if (user.does(key).screen === before) {
+            // A key may change only the speed, which takes a while to show.
+            expect(user.does("1s").screen, `${key} after${script}\n${before}`).not.toBe(
+              open().does(`${script} 1s`).screen,
+            )
+            return
+          }
+          script += ` ${key}`
+          if (user.navigator.top !== undefined) continue
+          user.does("b")
+          script += " b"
+        }
+      }),
+      { numRuns: runs(3), endOnFailure: true },
+    ),
+  )
+})
+
+describe("text", () => {
+  const texts = fc.array(fc.constantFrom(..."qrsxdnabc.?:/1", "space"), { minLength: 4, maxLength: 10 })
+
+  it.each<readonly [string, () => User]>([
+    ["the commands, while an invariant is violated", () => inRun().does("x :")],
+    ["the trace, while an invariant is violated", () => inRun().does("x tab tab /")],
+    [
+      "the trace, while a script reaches its card",
+      () => new User(toRun("dynamo/stale-read")).does("space wait space wait space tab tab /"),
+    ],
+    ["the faults of a challenge", () => inLesson("quorums", "break it").does("f /")],
+    ["the designs in the talk", () => inRunOfTalk().does("d /")],
+    ["the trace in the talk", () => inRunOfTalk().does("tab tab /")],
+    ["the home screen", () => new User("lessons").does("/")],
+  ])("stays in the filter of %s", (_, open) =>
+    fc.assert(
+      fc.property(texts, texts, (typed, pasted) => {
+        const user = open().does(`q ${typed.join(" 3s ")}`)
+        user.navigator.paste(pasted)
+        expect(user.navigator.hasQuit).toBe(false)
+        expect(user.screen).toContain(`q${[...typed, ...pasted].join("").replaceAll("space", " ")}█`)
+        expect(user.keyBar).not.toMatch(/q quit|space continue/)
+      }),
+      { numRuns: runs(2), endOnFailure: true },
+    ),
+  )
+
+  it.each<readonly [string, () => User]>([
+    ["a board", inRun],
+    ["a menu with shortcuts", () => inRun().does("f")],
+    ["a question", () => inLesson("quorums", "predict")],
+    ["the talk", inTalk],
+    ["the home screen", () => new User("lessons")],
+  ])("that is pasted on %s does nothing", (_, open) => {
+    const user = open()
+    const before = user.screen
+    return fc.assert(
+      fc.property(texts, (pasted) => {
+        user.navigator.paste(pasted)
+        expect([user.screen, user.navigator.hasQuit]).toEqual([before, false])
+      }),
+      { numRuns: runs(5), endOnFailure: true },
+    )
+  })
+})
+
+describe("s", () => {
+  const search: NavigatorOptions["search"] = (playback) => {
+    Array.from(searchInSteps(playback, 12))
+    return () => {}
+  }
+
+  it("finds the violation that the parameters of a scenario cause, and names them", () => {
+    expect(new User(toRun("dynamo/stale-read"), { search }).does("s end end").screen).toMatch(
+      /COUNTEREXAMPLE.* r=1 w=1/,
+    )
+  })
+
+  it("searches the storm of a quiet system, until the user sets parameters", () => {
+    expect(new User(toSystem("dynamo")).does("s").screen).toContain("dynamo/storm")
+    const { screen } = new User(toSystem("dynamo"), { search }).does("d down down 1 down 1 enter s end end")
+    expect(screen).toMatch(/COUNTEREXAMPLE.* r=1 w=1/)
+    expect(screen, "no lane of a counterexample is empty").not.toMatch(/^│ \w+ +[─│]+ │$/m)
+  })
+
+  it("keeps the parameters of a recorded run", () => {
+    const scenario = scenarioNamed("dynamo/by-hand")
+    const input = { ...scenario.script(1), size: { r: 1, w: 1 } }
+    expect(new User({ _tag: "run", scenario, session: { input } }).does("s").screen).toMatch(/SEARCHING.* r=1 w=1/)
+  })
+})
+
+it("the trace keeps its keys at a violation", () => {
+  expect(inRun().does("x tab tab wait /").screen).toContain("filter: █")
+})
+
+it("a narrow key bar keeps the tiers of the quiet cluster, and the selection of a board that plays", () => {
+  expect(new User(toSystem("cluster")).keyBar).toContain("1-5 tier")
+  expect(new User(toSystem("replication")).does("t x").keyBar).toMatch(/↑↓ select.*x crash.*h heal/)
+})
+
+describe("a lesson", () => {
+  it("lists only the keys that a question allows", () => {
+    const { screen } = inLesson("quorums", "predict").does("?")
+    expect(screen).toContain("select a node")
+    expect(screen).not.toMatch(/crash, isolate|previous or next|tier|click/)
+  })
+
+  it("has no way to change the design of a challenge", () => {
+    const user = inLesson("quorums", "break it").does("wait")
+    const before = user.screen
+    for (const key of ":ds") expect(user.does(key).screen).toBe(before)
+  })
+})
+
+describe("the talk", () => {
+  it.each(["space", "pageup", "escape", "q"])("returns from a blank screen to the same slide on %s", (key) => {
+    const user = inTalk().does("space")
+    const slide = user.screen
+    expect([user.does(`. ${key}`).screen, user.navigator.hasQuit]).toEqual([slide, false])
+  })
+
+  it("lists none of a run's keys that it uses itself", () => {
+    expect(inRunOfTalk().does("?").screen).not.toMatch(/one event back|search|next scenario/)
+  })
+
+  it("pauses a run with the speaker's fault before it leaves the slide", () => {
+    const user = inRunOfTalk().does("down x 2s space")
+    expect(user.screen).toMatch(/cluster\/region-lost.*‖ [\d.]+ s/s)
+    expect(user.does("space").screen).not.toContain("cluster/region-lost")
+  })
+})
