@@ -123,7 +123,7 @@ const usersGetRelease = (number: number): Observation => [
 const balancer = { scenario: "balancer/dead-server", design: { health: "passive" } }
 const replicas = { scenario: "replication/staleness", design: { read: "session", ack: "quorum" } }
 const caches = { scenario: "cache-load/lost-node", design: { placement: "rendezvous" } }
-const cdn = { scenario: "cdn/outage", design: { fallback: "serve-stale" } }
+const cdn = { scenario: "cdn/outage", design: { fallback: "cached" } }
 const queue = { scenario: "queue/direct-call", design: { handoff: "queue" } }
 const ring = { scenario: "ring/join-under-load" }
 

@@ -23,7 +23,7 @@ const tenths = (value: number): number => Math.round(value * 10) / 10
 export const metrics: ComputedMetrics = (on) => {
   const times: number[] = []
   const waitsFor = new Map<string, string>()
-  let [rows, bytes, longestQueue, deadlocks] = [0, 0, 0, 0]
+  let [rows, bytes, longestQueue, aborts] = [0, 0, 0, 0]
   on(facts(Counted), (fact, { time }) => {
     times.push(time)
     rows += fact.rows
@@ -34,7 +34,7 @@ export const metrics: ComputedMetrics = (on) => {
   })
   on(facts(Granted, Aborted), ({ id }) => void waitsFor.delete(id))
   on(facts(Recovered), () => waitsFor.clear())
-  on(facts(Aborted), () => void deadlocks++)
+  on(facts(Aborted), () => void aborts++)
   on(traceEntries(Kind.write), ({ n }) => {
     bytes += n
   })
@@ -48,7 +48,7 @@ export const metrics: ComputedMetrics = (on) => {
       { name: "rows written for an action", value: tenths(rows / count), unit: "rows" },
       { name: "bytes written for an action", value: Math.round(bytes / count), unit: "bytes" },
       { name: "longest queue for a row", value: longestQueue, unit: "transactions" },
-      { name: "deadlocks", value: deadlocks, unit: "" },
+      { name: "aborts", value: aborts, unit: "" },
     ]
   }
 }
