@@ -57,7 +57,7 @@ describe("holds", () => {
         return next(value, context)
       },
     })
-    const mine = { ...register.script(9), calmAt: 1234 }
+    const mine = register.script(9)
     await holds(register, { seed: 1, numRuns: 12, examples: [[mine]], plugins: [watch], unknown: "allow" })
     expect(seen).toHaveLength(12)
     expect(seen[0]).toEqual(register.script(1))
