@@ -109,12 +109,20 @@ describe("a key", () => {
     ["\u001bx", ["alt+x"]],
     ["\u001bOP\u001b[24~", []],
     ["\u001b[I\u001b[0n", []],
-    ["\u001b[200~ab c\r\n\u001b[31md\u0003\u001b[201~", ["a", "b", "space", "c", "[", "3", "1", "m", "d"]],
   ])("%j is %j", async (bytes, names) => {
     const { stdin, keys } = await openFake()
     stdin.write(bytes)
     await settled()
     expect(keys).toEqual(names)
+  })
+
+  it("is not pressed by a paste, whose printable characters arrive together", async () => {
+    const paste = vi.fn()
+    const { stdin, keys } = await openFake({ paste })
+    stdin.write("\u001b[200~ab c\r\n\u001b[31md\u0003\u001b[201~")
+    await settled()
+    expect(paste).toHaveBeenCalledExactlyOnceWith(["a", "b", "space", "c", "[", "3", "1", "m", "d"])
+    expect(keys).toEqual([])
   })
 
   it("is painted without waiting for the clock or for background work, together with the others of its chunk", async () => {
