@@ -122,6 +122,7 @@ describe("the caption of a step", () => {
     [{ faults: [{ ...crash, for: 1000 }, pause] }, "With a simpler form of “crash server at 1 s for 1 ms”"],
     [{ faults: [{ ...crash, at: 0 }, pause] }, "With “crash server” moved in time"],
     [{ size: { clients: 1 } }, "With clients=1"],
+    [{ calmAt: 1e6, until: 358e6 }, "With a shorter run"],
   ])("names the change %j", (change, caption) => {
     expect(describeStep(register, before, { ...before, ...change })).toBe(caption)
   })
