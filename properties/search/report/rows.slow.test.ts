@@ -28,6 +28,12 @@ it.for([
       "sg1.VZPBCsIwDIZfpfSqhVU9qCcFRRE8KYiIh7pltsx1M-nUvb1kE3WXBFKStF___yR3czfZr9V1kY9Fx20FEZCiYGr1dME6r4IFhSUjuZg4q8ovO60jHUVCjzhyJqEjavitlodNfccbZtsjs2xBduAFNJ5SQNl5L8_mS9uiQppfCzkd_p3_es592fquRJcbrGcD6mnNyz8FQcH45FILg7F1DxAUW0iqGyALrhnf_E1iGhXxEoTA1iy8nMrUvSBRweXQmiYdlc_My_Mbp457",
   },
   {
+    shows: "what the number in a response is",
+    text: /─ transaction 0 ─/,
+    token:
+      "sg1.VVPNDoIwDH6VpWeXwCI6PalXX0BjPIzRwYIO7IBkb28qxIRLD-3XpP1-HlDvrvJc3y6quItV2n6mkqWx7dhLHyUhU7WEb27_ycvV9qAzoTTXPMIGuk9WMnDN00AmRIcEfARHxpBt_IQnpXmpJ_82lEQcTKjKJJapiLbBanwhsUWabqRZ7sqw7gV_OiF5l-AIoQs4u9vtrU4Onl8w7M0",
+  },
+  {
     shows: "rounded measurements",
     text: /4 % of full speed.*up to 251 ms for a connection/,
     token:

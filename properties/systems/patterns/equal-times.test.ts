@@ -31,7 +31,7 @@ it("a restore that has a transfer must have the one that was acknowledged just b
   const system = defineSystem({
     ...base,
     calls: Ledger,
-    client: { transfer: respond(0), restore: respond({ time: 0, rows }) },
+    client: { transfer: respond({ transaction: 0 }), restore: respond({ time: 0, rows }) },
     invariants: { rule: backup["restores-match-transfers"] },
   })
   const calls = withoutPause({ _tag: "transfer" }, { _tag: "transfer" }, { _tag: "restore", hoursAgo: 0 })

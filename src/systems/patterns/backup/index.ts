@@ -12,6 +12,7 @@ import {
   Ledger,
   Primary,
   primary,
+  Receipt,
   restore,
   Segment,
   SegmentDeleted,
@@ -27,6 +28,7 @@ const recovered = primaryLog
   .map(({ log, lost }) => ({ before: commits([...log, ...lost]).length, after: commits(log).length }))
 
 const recordNames = { out: "debit", in: "credit", commit: "commit" }
+const formatReceipt = ({ transaction }: typeof Receipt.Type): string => `transaction ${transaction}`
 const formatRecords = ({ from, changes }: Segment): string =>
   changes.length === 0 ? "no log records" : `${plural(changes.length, "log record")}, up to ${from + changes.length}`
 
@@ -130,12 +132,13 @@ export const backup = defineSystem({
       Ledger,
       { restore: ({ hoursAgo }) => (hoursAgo === 0 ? "restore the latest state" : `restore to ${hoursAgo} h ago`) },
       {
-        transfer: (number) => `transaction ${number}`,
+        transfer: formatReceipt,
         restore: ({ rows }) => `${plural(rows.length, "row")} restored`,
       },
     ),
     labels(Primary, { since: ({ from }) => `read the log after record ${from}` }),
     labels(Archive, { put: (file) => (file.start === null ? `store ${formatRecords(file)}` : "store a base backup") }),
+    labelFor(Receipt, formatReceipt),
     labelFor(Segment, formatRecords),
     labelFor(Contents, ({ backups }) => plural(backups.length, "intact file")),
     labelFor(SegmentDeleted, ({ upTo }) => `deletes its log up to record ${upTo}`),
