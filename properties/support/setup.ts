@@ -11,7 +11,9 @@ fc.configureGlobal({ ...fc.readConfigureGlobal(), seed, numRuns: 100 })
 // Many tests expect `holds` to fail, and it announces each violation past the console. An unexpected one still gets its report.
 const announcement = /^snowglobe: \S+ (violates \S+\.\n|is being shrunk)/
 const { write } = Object.getPrototypeOf(process.stderr)
-process.stderr.write = (...args: unknown[]) => announcement.test(String(args[0])) || write.apply(process.stderr, args)
+// A worker runs many files, and a later one must not remove the wrapper that the sandbox has added since.
+if (process.stderr.write === write)
+  process.stderr.write = (...args: unknown[]) => announcement.test(String(args[0])) || write.apply(process.stderr, args)
 
 const stat = "/proc/self/stat"
 const hasStat = existsSync(stat)
