@@ -32,9 +32,13 @@ export const ownHandle = <A extends object>(handle: A): A => {
   return handle
 }
 
-/** Whether a handle is Snowglobe's own, or the console, whose output the sandbox adds to the trace. */
+/**
+ * Whether a handle is Snowglobe's own, or the console, whose output the sandbox adds to the trace. A `write` that was saved before
+ * Snowglobe was loaded still reaches the console's pipe, and an error there would block the stream forever.
+ */
 export const isAllowedHandle = (handle: object): boolean =>
-  own.has(handle) || handle === process.stdout || handle === process.stderr
+  own.has(handle) ||
+  [process.stdout, process.stderr].some((stream) => handle === stream || handle === Reflect.get(stream, "_handle"))
 
 /** The prototype of an emitter class that Node does not export. `create` is aborted in the constructor, before it opens anything. */
 const prototypeMadeBy = (create: () => unknown): object | undefined => {

@@ -124,12 +124,12 @@ const virtualise = (owner: Owner, name: string, virtual: (sandbox: SandboxState)
 const isFunction = (name: string, value: unknown): boolean =>
   typeof value === "function" && (/^(?:[a-z]|_create|_fork)/.test(name) || ioClasses.test(name))
 
-/** Suppresses the warning of Node 22 that SQLite is experimental. */
-const withoutWarning = <A>(load: () => A): A => {
+/** Suppresses Node's warnings during a call, such as that a module is experimental or deprecated. */
+const withoutWarning = <A>(call: () => A): A => {
   const { emitWarning } = process
   process.emitWarning = () => {}
   try {
-    return load()
+    return call()
   } finally {
     process.emitWarning = emitWarning
   }
@@ -376,7 +376,8 @@ export const outsideSandbox = <A>(call: () => A): A => {
   const inside = sandbox
   sandbox = undefined
   try {
-    return call()
+    // Node would print a warning a tick later, into the trace, and only in the first run that causes it.
+    return inside === undefined ? call() : withoutWarning(call)
   } finally {
     sandbox = inside
   }
