@@ -4,6 +4,7 @@ import { hostname } from "node:os"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
+import { sharedClasses } from "../../../src/platform/node/runtime.ts"
 import { connectionProbes, probes } from "../../support/fixtures/node/replacement-probes.ts"
 import { callOnce, simulate, sleep } from "../network/simulate.ts"
 
@@ -38,4 +39,15 @@ it("gives a restarted node its former host name and pid", async () => {
   const server = () => void ids.push(`${hostname()} ${process.pid}`)
   await simulate({ server }, () => sleep(1000), "crash:server@200+100")
   expect(ids).toEqual(["server 1", "server 1"])
+})
+
+// `BuiltIns` keeps and compares each of these classes forever, so new ones for each process would slow down all later runs.
+it.each(sharedClasses)("all processes get the same classes from node:%s", async (module) => {
+  const classes: unknown[][] = []
+  const load = () => {
+    const members = Object.entries(process.getBuiltinModule(`node:${module}`) as object)
+    classes.push(members.filter(([name, value]) => /^[A-Z]/.test(name) && typeof value === "function"))
+  }
+  await simulate({ a: load, b: load }, () => sleep(1))
+  expect(classes).toEqual([classes[0], classes[0]])
 })

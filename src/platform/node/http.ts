@@ -147,12 +147,14 @@ const ClientRequest = new Proxy(RealRequest, {
   apply: (_, self, args) => Reflect.apply(RealRequest, self, withAgent(ownAgent(), args)),
 })
 
+const httpClasses = { Server: callable(Server), Agent: callable(Agent) }
+const httpsClasses = { Server: callable(SecureServer), Agent: callable(SecureAgent) }
+
 /** `exported` returns the module as the program sees it, because a program may replace `globalAgent`. */
-const moduleOf = (ServerClass: typeof SecureServer, AgentClass: typeof Agent, exported: () => typeof http) => ({
-  Server: callable(ServerClass),
-  createServer: callable(ServerClass),
-  Agent: callable(AgentClass),
-  globalAgent: new AgentClass({ keepAlive: true, scheduling: "lifo", timeout: 5000 }),
+const moduleOf = (classes: { Server: typeof SecureServer; Agent: typeof Agent }, exported: () => typeof http) => ({
+  ...classes,
+  createServer: classes.Server,
+  globalAgent: new classes.Agent({ keepAlive: true, scheduling: "lifo", timeout: 5000 }),
   request: (...args: readonly unknown[]) => request(exported().globalAgent, args),
   get: (...args: readonly unknown[]) => request(exported().globalAgent, args).end(),
 })
@@ -160,7 +162,7 @@ const moduleOf = (ServerClass: typeof SecureServer, AgentClass: typeof Agent, ex
 export const simulatedHttp = (exported: () => typeof http) => ({
   ...allowed(http, "validateHeaderName", "validateHeaderValue"),
   ClientRequest,
-  ...moduleOf(Server, Agent, exported),
+  ...moduleOf(httpClasses, exported),
 })
 
-export const simulatedHttps = (exported: () => typeof http) => moduleOf(SecureServer, SecureAgent, exported)
+export const simulatedHttps = (exported: () => typeof http) => moduleOf(httpsClasses, exported)

@@ -7,7 +7,7 @@ import type * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import * as FileSystem from "effect/FileSystem"
 import * as Scheduler from "effect/Scheduler"
-import type { NodeServices } from "#simulator/kit"
+import { assert, type NodeServices } from "#simulator/kit"
 import {
   CurrentCause,
   Facts,
@@ -174,14 +174,20 @@ export const callbackIn = (args: readonly unknown[]): ((...results: unknown[]) =
 /** The object that a call such as `Server.call(this)` is initializing. */
 let inheritor: object | undefined
 
-/** Lets a class be called without `new`, as Node's own classes can. Its base class must be `inheritable`. */
-export const callable = <C extends new (...args: never[]) => object>(made: C): C =>
-  new Proxy(made, {
+/**
+ * Lets a class be called without `new`, as Node's own classes can. Its base class must be `inheritable`. The result becomes the
+ * `constructor` of the instances, so all processes must share it.
+ */
+export const callable = <C extends new (...args: never[]) => object>(made: C): C => {
+  assert(made.prototype.constructor === made, "a class is made callable only once")
+  made.prototype.constructor = new Proxy(made, {
     apply: (_class, self, args) => {
       inheritor = self instanceof made ? self : undefined
       return Reflect.construct(made, args)
     },
   })
+  return made.prototype.constructor
+}
 
 /** Wraps one of Node's constructors, so that a `callable` subclass can initialize an existing object, which `util.inherits` needs. */
 export const inheritable = <C extends abstract new (...args: never[]) => object>(Real: C): C =>

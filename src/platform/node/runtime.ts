@@ -81,7 +81,7 @@ const replacements: Readonly<Record<string, (runtime: Runtime) => object>> = {
 }
 
 /** The simulated modules whose classes all processes share. */
-const sharedClasses = [
+export const sharedClasses = [
   "net",
   "http",
   "https",

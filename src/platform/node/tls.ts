@@ -133,11 +133,13 @@ class Server extends secure(listening(net.Server)) {
   }
 }
 
+const CallableServer = callable(Server)
+
 export const simulatedTls = {
   ...allowed(tls, "checkServerIdentity", "getCiphers"),
   TLSSocket: callable(TLSSocket),
-  Server: callable(Server),
-  createServer: callable(Server),
+  Server: CallableServer,
+  createServer: CallableServer,
   connect: TLSSocket.open,
   createSecureContext: () => ({ context: { addCACert: () => {} } }),
   getCACertificates: () => [],
