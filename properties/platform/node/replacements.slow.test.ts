@@ -1,5 +1,6 @@
 /** Runs each program in plain Node and in a simulation, and compares what it observes. */
 import { execFileSync } from "node:child_process"
+import net from "node:net"
 import { hostname } from "node:os"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -32,6 +33,14 @@ describe("as in real Node", () => {
   it.each(Object.keys(probes))("%s", compare)
   // Other systems have only one loopback address.
   it.runIf(process.platform === "linux").each(Object.keys(connectionProbes))("%s", compare)
+})
+
+it.each([
+  ["Socket", () => new (class extends net.Socket {})()],
+  ["MessageChannel", () => new (class extends MessageChannel {})()],
+])("refuses a subclass of the real %s, whose methods the simulated object would lack", async (name, create) => {
+  const result = await simulate({ idle: () => {} }, () => void create())
+  expect(result.response).toContain(`c1 used a subclass of ${name} at `)
 })
 
 it("gives a restarted node its former host name and pid", async () => {

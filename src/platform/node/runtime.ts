@@ -126,7 +126,10 @@ const compileWasm = (bytes: Uint8Array): object => {
 
 /** The asynchronous functions of WebAssembly would finish on another thread, after the run. */
 const synchronousWasm: unknown = Object.assign(Object.create(wasm), {
-  Module: new Proxy(wasm.Module, { construct: (_, [bytes]) => compileWasm(bytes) }),
+  Module: new Proxy(wasm.Module, {
+    construct: (real, [bytes], made) =>
+      made.prototype === real.prototype ? compileWasm(bytes) : Reflect.construct(real, [bytes], made),
+  }),
   compile: async (bytes: Uint8Array) => compileWasm(bytes),
   instantiate: async (source: Uint8Array, imports: unknown) => {
     const module = source instanceof wasm.Module ? source : compileWasm(source)

@@ -59,6 +59,8 @@ const isCalledByLoader = (called: (...args: never[]) => unknown): boolean => {
   return inNode.test(here.stack)
 }
 
+const realClassHint = "give the program as the path of a module, because a function keeps the real class"
+
 /** Replaces a function or class inside the sandbox. If `needed` is true, Node's module loader still gets the real one. */
 const wrap = (owner: Owner, name: string, virtual: BuiltinReplacement, needed = false): void => {
   const real = owner[name] as AnyFunction
@@ -67,8 +69,14 @@ const wrap = (owner: Owner, name: string, virtual: BuiltinReplacement, needed = 
     sandbox === undefined || (needed && isCalledByLoader(called))
   const apply = (_: AnyFunction, self: unknown, args: never[]) =>
     isReal(apply) ? Reflect.apply(real, self, args) : virtual(real.bind(self), args, sandbox as SandboxState)
-  const construct = (_: AnyFunction, args: never[], made: AnyFunction) =>
-    isReal(construct) ? Reflect.construct(real, args, made) : (virtual(real, args, sandbox as SandboxState) as object)
+  const construct = (_: AnyFunction, args: never[], made: AnyFunction) => {
+    if (isReal(construct)) return Reflect.construct(real, args, made)
+    const instance = virtual(real, args, sandbox as SandboxState) as object
+    if (made.prototype === real.prototype) return instance
+    if (Object.getPrototypeOf(instance) === real.prototype) return Object.setPrototypeOf(instance, made.prototype)
+    // One object cannot inherit from both the simulated class and a subclass of the real one.
+    return refuse(`a subclass of ${name}`, owner === globalThis ? plainNodeHint : realClassHint)
+  }
   const enumerable = Object.getOwnPropertyDescriptor(owner, name)?.enumerable ?? false
   const value = new Proxy(real, { apply, construct })
   Object.defineProperty(owner, name, { value, configurable: true, enumerable, writable: true })
@@ -92,8 +100,6 @@ const simulatedOr =
     if (typeof simulated !== "function") return otherwise(real, args, state)
     return /^[A-Z]/.test(name) ? Reflect.construct(simulated, args) : simulated(...args)
   }
-
-const realClassHint = "give the program as the path of a module, because a function keeps the real class"
 
 const traps = ["get", "set", "has", "deleteProperty", "ownKeys", "getOwnPropertyDescriptor", "defineProperty"] as const
 
