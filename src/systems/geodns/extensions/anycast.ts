@@ -3,7 +3,7 @@
  * packets to the nearest region that announces it. Users cache nothing, so a failover does not wait for a TTL.
  */
 import * as Effect from "effect/Effect"
-import { notify } from "#simulator/kit"
+import { forever, notify } from "#simulator/kit"
 import type { Node, Parameters } from "../algorithm/config.ts"
 import { regionsOf } from "../algorithm/geography.ts"
 import { probeTimeout } from "../algorithm/health-check.ts"
@@ -19,11 +19,10 @@ const missedAnnouncements = 3
 /** `address=anycast`: each region announces the shared address to the routers of all cities, for as long as the region is up. */
 export const announceForever = ({ id, nodes, parameters }: Node) => {
   const routers = nodes.resolver.map((node) => notify(RouterRpcs, node))
-  const round = Effect.gen(function* () {
+  return forever(function* () {
     for (const { announce } of routers) yield* announce({ region: id })
     yield* Effect.sleep(announceInterval(parameters))
   })
-  return Effect.forever(round)
 }
 
 /** `address=anycast`: a router replaces each city's resolver. It routes every request to the nearest region with a live route. */
