@@ -3,7 +3,7 @@
  * without a join.
  */
 import * as Schema from "effect/Schema"
-import { type Added, type Body, type Event, isPayment, Opaque, payerOf, upcast } from "./payments.ts"
+import { type Added, type Event, isPayment, Opaque, payerOf, upcast } from "./payments.ts"
 
 export const Row = Schema.Union([
   Schema.TaggedStruct("payment", {
@@ -54,10 +54,10 @@ const paymentIn = (rows: Rows, { stream, position: receipt }: Event): Payment =>
 
 /** The event handlers of the read model. They are pure, so replaying the log always gives the same rows. */
 export class Summaries {
-  /** Returns the rows that an event changes. */
+  /** Returns the rows that an event changes. An old event is first converted to the current schema. */
   fold(rows: Rows, event: Event): Changes | Poison {
     const { stream, at } = event
-    const body = this.decode(event)
+    const body = upcast(event.body)
     if (body._tag === "named") return this.onNamed(rows, stream, body.name)
     if (!isPayment(stream)) return {}
     const payment = paymentIn(rows, event)
@@ -84,17 +84,12 @@ export class Summaries {
     }
   }
 
-  /** Returns the body of an event in the current schema. */
-  decode(event: Event): Body {
-    return upcast(event.body)
-  }
-
   /**
    * Adds an item to the payment and to its payer. There is no exchange rate, so an item in a foreign currency is a
    * poison event.
    */
   onAdded(payment: Payment, user: User, event: Event, body: Added): Changes | Poison {
-    if (body.version === 2 && body.currency !== "EUR") return new Poison(event, body.currency)
+    if (body.currency !== "EUR") return new Poison(event, body.currency)
     const { name = payment.name, amount } = body
     return {
       [event.stream]: { ...payment, name, items: payment.items + 1, cents: payment.cents + amount, at: event.at },
