@@ -83,6 +83,23 @@ describe("a handler", () => {
     expect(defectOf(runWith(serve(Calls, { next: handler as () => Effect.Effect<number> })))).toContain(advice)
   })
 
+  it("that forks work for after its response gets advice that keeps the work, until the node ends", () => {
+    type Fork = (work: Effect.Effect<void>) => Effect.Effect<unknown, never, Scope.Scope>
+    const runForking = (fork: Fork, script = {}) => {
+      let isDone = false
+      const work = Effect.map(Effect.sleep(100), () => {
+        isDone = true
+      })
+      const handler = () => Effect.as(fork(work), 1) as Effect.Effect<number>
+      return { defect: defectOf(runWith(serve(Calls, { next: handler }), next, script)), isDone }
+    }
+    expect(runForking(Effect.forkScoped).defect).toContain("use Effect.forkDetach")
+    expect(runForking(Effect.forkDetach)).toEqual({ defect: undefined, isDone: true })
+    expect(runForking(Effect.forkChild).isDone).toBe(false)
+    for (const kind of ["crash", "stop"])
+      expect(runForking(Effect.forkDetach, { faults: `${kind}:server@50+10` }).isDone).toBe(false)
+  })
+
   it("of `toLayer` is refused", () => {
     expect(defectOf(runWith(Calls.toLayer({ next: () => Effect.succeed(1) })))).toContain("use serve(group, handlers)")
   })
