@@ -45,6 +45,15 @@ describe("the playback of a search", () => {
     )
   })
 
+  it("ends a pass with the longest outage of its runs", () => {
+    const playback = start()
+    for (const [run, seconds] of [2, 36, 0].entries())
+      playback.addRun({ ...finished(run), longestOutage: seconds * 1e6 })
+    playback.end("holds", "It holds.")
+    playback.press("end")
+    expect(playback.moment?.caption).toBe("It holds. The longest outage lasted 36 s.")
+  })
+
   it("speeds up, so that 20,000 runs take less than a minute and the first ones can be read", () => {
     const playback = start()
     const input = register.script(1)
