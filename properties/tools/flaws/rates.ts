@@ -30,7 +30,7 @@ export const formatRate = ({ runs, hits }: Rate): string => ((100 * hits) / runs
 /** With fewer hits than this, a rate is too uncertain to be compared. */
 export const minHits = 5
 
-/** With 30 bugs, a change that only renumbers the random draws fails by chance at most 3 times in 100. */
+/** With about 30 bugs, a change that only renumbers the random draws fails by chance at most 3 times in 100. */
 const significance = 0.001
 
 /**
@@ -53,13 +53,15 @@ export const meanChange = (pairs: readonly (readonly [before: Rate, after: Rate]
   return Math.exp(pairs.reduce((sum, [before, after]) => sum + logOf(after) - logOf(before), 0) / pairs.length)
 }
 
-/** A Markdown table of the recorded rates of some systems. */
+/** A Markdown table of the recorded rates of some systems. An entry such as `kafka bug=` selects only the flaws that begin so. */
 export const rateTable = (...systems: readonly string[]): string => {
   const rows = recordedRates().flatMap((rate) => {
     const [system = "", ...flaw] = rate.name.split(" ")
     const apart = rate.hits < minHits ? "too few hits" : Math.round(rate.runs / rate.hits)
     const cells = [`\`${system}\``, `\`${flaw.join(" ")}\``, `${rate.hits} in ${rate.runs.toLocaleString("en")}`]
-    return systems.includes(system) ? [[...cells, formatRate(rate), apart]] : []
+    return systems.some((each) => rate.name.startsWith(each.endsWith("=") ? each : `${each} `))
+      ? [[...cells, formatRate(rate), apart]]
+      : []
   })
   const head = ["System", "Flaw", "Hits in runs", "Hits per 100 runs", "Runs for each hit"]
   return [head, ["---", "---", "--:", "--:", "--:"], ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n")

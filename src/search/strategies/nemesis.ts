@@ -5,6 +5,7 @@
 
 import { type Entry, hashPair, type TraceRetention, uniformBelow } from "#simulator/kernel"
 import {
+  checkFault,
   defaultStormOptions,
   type Input,
   limitFault,
@@ -44,6 +45,13 @@ const limited = (run: Run, fault: Fault): Fault | undefined => {
   const [{ faultLimits = noLimits }, { calmAt }] = [run.scenario, run.input]
   const allowed = limitFault(faultLimits, sometimesKill(run, fault), calmAt)
   return allowed && faultLimits.duration && explicitEndOf(allowed) > calmAt ? undefined : allowed
+}
+
+/** Whether the scenario's limits and the design allow a fault on its own. */
+export const mayInject = (run: Run, fault: Fault): boolean => {
+  const allowed = limited(run, fault)
+  if (allowed === undefined || checkFault(allowed, targetsOf(run.scenario, run.input)) !== undefined) return false
+  return withinBudget(run.setup, { ...run.input, faults: [allowed] }, "any-outage").length > 0
 }
 
 /** Whether two faults count towards the same limit of the budget, other than that of absent nodes. */
