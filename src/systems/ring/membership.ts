@@ -1,5 +1,5 @@
 /** How a user and a search choose the shards that join or leave. */
-import { facts, type Membership } from "#simulator/kit"
+import { facts, type Membership, Refused } from "#simulator/kit"
 import { namesIn, shardNames, shardSetOf } from "./algorithm/config.ts"
 import { Published } from "./algorithm/facts.ts"
 import { sequentialPlacements } from "./algorithm/host.ts"
@@ -15,10 +15,11 @@ export const membership: Membership<Resize, "shards" | "spare"> = {
   changeTo: (members, _, design) => {
     // The cluster does not have this choice.
     const { placement = "ring" } = "placement" in design ? design : {}
-    if (members.length === 0) return "The last shard cannot leave, because its keys would have no owner."
+    if (members.length === 0)
+      return new Refused({ reason: "The last shard cannot leave, because its keys would have no owner." })
     const target = shardSetOf(members)
     return target.without !== undefined && placement in sequentialPlacements
-      ? `Only the last shard can change: ${sequentialPlacements[placement]}.`
+      ? new Refused({ reason: `Only the last shard can change: ${sequentialPlacements[placement]}.` })
       : { _tag: "resize", ...target }
   },
 }

@@ -1,5 +1,6 @@
 /** What a system can declare about its use by hand, in the terminal UI. None of it affects a run. */
 import type { Events } from "../invariants/event-streams.ts"
+import type { Refused } from "../rpc/client.ts"
 
 type Values<Parameters extends string> = Readonly<Record<Parameters, number>>
 
@@ -11,12 +12,12 @@ export interface Membership<Call, Parameters extends string = string> {
   readonly candidates: (parameters: Values<Parameters>) => readonly string[]
   /** The members that nodes have agreed on. Those with the highest version are current. */
   readonly changes: Events<{ readonly version: number; readonly members: readonly string[] }>
-  /** Returns the call that makes these the members, or a sentence that says why that is impossible. */
+  /** Returns the call that makes these the members, or a `Refused` whose `reason` is a sentence that says why that is impossible. */
   readonly changeTo: (
     members: readonly string[],
     parameters: Values<Parameters>,
     design: Readonly<Record<string, string>>,
-  ) => Call | string
+  ) => Call | Refused
 }
 
 /**
