@@ -2,12 +2,32 @@
 import { expect, it } from "vitest"
 import { systems } from "#systems"
 import { sample } from "../support/thorough/scale.ts"
-import { blatantRuns, search, searchFor } from "../tools/flaws/mutant.ts"
+import { blatantRuns, type Mutant, type Search, search, searchFor } from "../tools/flaws/mutant.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"
 
 it("a search for an unknown invariant is an error, not a surviving mutant", async () => {
   const [result] = await search([{ scenario: "queue/storm", design: {}, invariant: "typo", seed: 1, runs: 1 }])
   expect(result?.error).toMatch(/^queue\/storm has no invariant typo; it has .*depth-is-bounded/)
+})
+
+it("a mutant of a system that is used through another has the same result in any order", async () => {
+  // Checkout imports the queue, and only the queue imports this file.
+  const mutant: Mutant = {
+    kind: "blatant",
+    description: "a node never applies an entry",
+    design: {},
+    file: "systems/replication/algorithm/raft.ts",
+    original: "this.host.apply(entry)",
+    mutated: "void entry",
+  }
+  const [mutated, correct] = [
+    searchFor("checkout", mutant, 1, 1),
+    { scenario: "checkout/storm", design: {}, seed: 1, runs: 1 },
+  ]
+  const isFound = async (searches: readonly Search[]) =>
+    (await search(searches)).map(({ found }) => found !== undefined)
+  expect(await isFound([correct, mutated])).toEqual([false, true])
+  expect(await isFound([mutated, correct])).toEqual([true, false])
 })
 
 // One test, because one child process for all mutants is several times faster than one for each system.
