@@ -9,6 +9,7 @@ import { scriptFor } from "./page/bundle.ts"
 import { type DemoExport, type LessonExport, renderDemo, renderLessonPage, renderRunPage } from "./page/html.ts"
 import type { RunExport } from "./summary.ts"
 
+export { bundledFileOf } from "./page/bundle.ts"
 export { boardAt, type LessonExport } from "./page/html.ts"
 export type { SiteLinks } from "./page/layout.ts"
 export { type HtmlDocument, renderDocument } from "./page/shell.ts"

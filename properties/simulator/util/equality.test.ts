@@ -2,6 +2,7 @@
 
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { canonicalJson } from "#simulator/run"
 import { deepEqual, memoized } from "#simulator/util"
 
 describe("deepEqual", () => {
@@ -12,7 +13,7 @@ describe("deepEqual", () => {
       fc.property(
         value,
         value,
-        (one, other) => deepEqual(one, other) === (JSON.stringify(one) === JSON.stringify(other)),
+        (one, other) => deepEqual(one, other) === (canonicalJson(one) === canonicalJson(other)),
       ),
     )
   })
@@ -21,6 +22,7 @@ describe("deepEqual", () => {
     [{ a: undefined }, { b: 2 }],
     [{ a: 1 }, { a: 1, b: undefined }],
     [[1], { 0: 1 }],
+    [[0], [-0]],
     [new Map(), new Map()],
     [() => 1, () => 1],
   ])("rejects different fields, and distinct values that are not plain: %o %o", (one, other) => {

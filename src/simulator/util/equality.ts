@@ -22,10 +22,10 @@ const sameFields = (one: Fields, other: Fields): boolean => {
   return more === 0
 }
 
-/** Compares arrays and plain objects structurally, and all other values by identity. */
+/** Compares arrays and plain objects structurally, and all other values with `Object.is`. */
 export const deepEqual = (one: unknown, other: unknown): boolean => {
-  if (one === other) return true
   if (typeof one !== "object") return Object.is(one, other)
+  if (one === other) return true
   if (Array.isArray(one)) return Array.isArray(other) && sameItems(one, other)
   return isPlainObject(one) && isPlainObject(other) && sameFields(one, other)
 }

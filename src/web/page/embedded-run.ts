@@ -1,11 +1,13 @@
 /** The data that a page embeds about a run. It holds only the input, because the browser simulates the run again. */
-import type { Input, Scenario } from "#simulator/run"
+import type { Input, RunResult, Scenario } from "#simulator/run"
 import type { CardPlayback } from "#ui/film"
 import type { Headline } from "../diagrams/card.ts"
 
 export interface EmbeddedRun {
   /** The input. Its operations are omitted if the seed generates the same ones. */
   readonly input: Omit<Input, "operations"> & Partial<Pick<Input, "operations">>
+  /** How the run ended when it was saved. A demonstration has no result to show. */
+  readonly saved?: SavedResult | undefined
   /** The time at which the animation begins, in microseconds. */
   readonly from: number
   /** The names of the invariants that the page is about. */
@@ -20,6 +22,30 @@ export interface EmbeddedRun {
   readonly demo?: Demo | undefined
   /** The lesson about this run, if any. */
   readonly lesson?: EmbeddedLesson
+}
+
+export interface SavedResult extends Pick<RunResult, "digest" | "verdict"> {
+  readonly violated: readonly string[]
+}
+
+export const savedResultOf = ({ digest, verdict, invariants }: RunResult): SavedResult => ({
+  digest,
+  verdict,
+  violated: invariants.filter((each) => each.verdict === "violated").map(({ name }) => name),
+})
+
+const formatResult = ({ digest, verdict, violated }: SavedResult): string =>
+  `${violated.length === 0 ? `verdict ${verdict}` : `violates ${violated.join(", ")}`}, digest ${digest.slice(0, 8)}`
+
+/** The warning for a run that the browser has simulated differently, if it has. */
+export const formatDifference = (saved: SavedResult, here: SavedResult): string | undefined => {
+  // A search may have checked only one invariant, so the page may find further violations.
+  const isSame =
+    here.digest === saved.digest &&
+    here.verdict === saved.verdict &&
+    saved.violated.every((name) => here.violated.includes(name))
+  if (isSame) return undefined
+  return `This browser's run (${formatResult(here)}) differs from the saved run (${formatResult(saved)}). Do not rely on this page, and replay the run in a terminal.`
 }
 
 export interface Demo {

@@ -12,13 +12,13 @@ import {
   type Question,
   submissionCommand,
 } from "#lessons"
-import { type Input, parseTime, type Scenario, withLoadFlags } from "#simulator/run"
+import { type Input, parseTime, run, type Scenario, withLoadFlags } from "#simulator/run"
 import { layOutPage, type PageLayout } from "#ui/board"
 import { Film, openingOf, storyOf } from "#ui/film"
 import { headlineOf, renderCard } from "../diagrams/card.ts"
 import { formatReplay, type RunExport } from "../summary.ts"
 import { escapeXml } from "../svg/xml.ts"
-import { compactInput, type Demo, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
+import { compactInput, type Demo, type EmbeddedRun, savedResultOf, toScriptJson } from "./embedded-run.ts"
 import { demoRules, type LayoutParts, layoutRules, renderLayout, type SiteLinks } from "./layout.ts"
 import { renderDocument } from "./shell.ts"
 
@@ -90,6 +90,7 @@ export const renderLessonPage = (
   }
   const sent = {
     input: compactInput(scenario, input),
+    saved: savedResultOf(run(scenario, input, { keep: "nothing" })),
     from: at,
     about: invariantsOf(rule),
     load,
@@ -115,7 +116,7 @@ const packScript = (script: string): string => {
   let text = ""
   for (let at = 0; at < bytes.length; at += 4) text += digits(padded.readUInt32BE(at))
   return `<script type="text/plain" id="code" data-size="${bytes.length}">${text.replaceAll(bracket, instead)}</script>
-<script>${start}</script>`
+<script>${showErrors};${start}</script>`
 }
 
 /** The last script that was packed. The pages of a site that share a script come one after another. */
@@ -125,6 +126,9 @@ const embedScript = (script: string): string => {
   if (packed?.script !== script) packed = { script, html: packScript(script) }
   return packed.html
 }
+
+/** A user's code may throw only in a browser, even while the script loads. The page would then stop without a word. */
+const showErrors = `addEventListener("error",({error})=>error&&Object.assign(document.getElementById("warning"),{hidden:false,textContent:"This browser cannot simulate the run ("+error+"). Replay it in a terminal."}))`
 
 const start = `(async()=>{const e=document.getElementById("code"),t=e.textContent,b=new Uint8Array(t.length/5*4);for(let i=0,o=0;i<t.length;){let v=0;for(let n=0;n<5;n++){const c=t.charCodeAt(i++);v=v*85+(c===125?20:c-40)}for(const u of[16777216,65536,256,1])b[o++]=v/u&255}const s=document.createElement("script");s.textContent=await new Response(new Blob([b.subarray(0,e.dataset.size)]).stream().pipeThrough(new DecompressionStream("gzip"))).text();document.head.append(s)})()`
 
@@ -160,7 +164,7 @@ export const renderRunPage = ({ result, card, load, site, broken }: RunExport, s
     more: broken === undefined ? "" : details("Full report", broken.report),
   }
   const explained = card && { story: storyOf(card, from, input.calmAt), outcome: headlineOf(card) }
-  const sent = { input: compactInput(scenario, input), from, about, load, ...explained }
+  const sent = { input: compactInput(scenario, input), saved: savedResultOf(result), from, about, load, ...explained }
   return renderPage(parts, sentence(scenario.summary), sent, script)
 }
 

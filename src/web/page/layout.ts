@@ -17,6 +17,7 @@ export const layoutRules = `
 header>.small{float:right;margin:.35rem 0 0 1rem}
 #headline p{font-size:1.15rem}
 #rule{margin:0}
+#warning{padding:4px 10px;border:2px solid;border-radius:6px;font-weight:600}
 #middle{flex:1;display:flex;gap:8px 24px;padding:6px 0}
 #pictures{position:relative;flex:1;display:flex;gap:24px;min-width:0}
 #pictures>div{flex:1;min-width:0}
@@ -150,7 +151,7 @@ export const renderLayout = ({
   more,
 }: LayoutParts): string =>
   `<div id="screen" data-pane="cluster">
-<header>${site?.navigation ?? `<p class="small">${escapeXml(about)}</p>`}<div id="headline">${renderHeadline(headline)}</div>${rule === undefined ? "" : `<p id="rule" aria-live="polite">${renderRule(rule)}</p>`}</header>
+<header>${site?.navigation ?? `<p class="small">${escapeXml(about)}</p>`}<div id="headline">${renderHeadline(headline)}</div>${rule === undefined ? "" : `<p id="rule" aria-live="polite">${renderRule(rule)}</p>`}<p id="warning" class="bad" role="alert" hidden></p></header>
 <div id="middle">${lesson === undefined ? "" : `<section id="lesson" aria-label="Lesson" tabindex="0">${lesson}</section>`}<div id="pictures"><div id="cluster"><svg role="group" aria-label="The nodes of the cluster, their data and their messages" viewBox="${viewBoxOf(board)}"><g id="still" class="board">${renderBoard(board.marks)}</g><g id="moving" class="board"></g><g id="nodes"></g></svg></div><div id="views"></div><div id="card">${card}</div></div></div>
 ${controls}
 </div>

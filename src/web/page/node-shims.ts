@@ -1,21 +1,9 @@
 /**
- * Browser shims for the parts of Node that the simulator uses. The bundler resolves every `node:…` import to this file, and reports
- * any name that is missing here.
+ * Browser shims for the parts of Node that the simulator uses. The bundler resolves Snowglobe's own `node:…` imports to this file.
+ * They do only what the simulator needs, so a user's code never gets them.
  */
 
-// Comparing and formatting values
-
-export const isDeepStrictEqual = (a: unknown, b: unknown): boolean => {
-  if (Object.is(a, b)) return true
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false
-  if (Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false
-  const [here, there] = [a, b] as Record<string, unknown>[] as [Record<string, unknown>, Record<string, unknown>]
-  const keys = Object.keys(here)
-  return (
-    keys.length === Object.keys(there).length &&
-    keys.every((key) => key in there && isDeepStrictEqual(here[key], there[key]))
-  )
-}
+// Formatting values
 
 /** The default depth of Node's `inspect`. */
 const maxDepth = 2
