@@ -1,4 +1,4 @@
-/** A hash of all the code that a run depends on. Machines with the same hash produce the same runs. */
+/** A hash of the code that is known before the first run. sources.ts covers what only the runs reveal. */
 import { createHash } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs"
 import { createRequire } from "node:module"
@@ -17,20 +17,28 @@ interface Package {
   readonly version: string
 }
 
-const versionIn = (path: string): string => {
+export const versionIn = (path: string): string => {
   const { name, version } = createRequire(import.meta.url)(path) as Package
   return `${name} ${version}`
+}
+
+/** The package.json of the installed package that contains a file, if there is one. */
+export const manifestOf = (path: string): string | undefined => {
+  const [folder] = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(path) ?? []
+  const manifest = folder && join(folder, "package.json")
+  // Generated code, such as Prisma's client, may have none.
+  return manifest !== undefined && existsSync(manifest) ? manifest : undefined
 }
 
 /** The text to hash for a module: the source of a user's file, or the name and version of a package. */
 const fingerprintOf = (url: string): string => {
   if (!url.startsWith("file:")) return url
   const path = fileURLToPath(url)
-  const [folder] = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(path) ?? []
-  return folder === undefined ? readFileSync(path, "utf8") : versionIn(join(folder, "package.json"))
+  const manifest = manifestOf(path)
+  return manifest === undefined ? readFileSync(path, "utf8") : versionIn(manifest)
 }
 
-/** Hashes Snowglobe, its libraries and the `--load` files into 12 hex digits. The paths of the files do not affect the hash. */
+/** Hashes Snowglobe, its libraries, the `--load` files and the programs that they name into 12 hex digits. The paths of the files do not affect the hash. */
 export const codeHash = (load: readonly string[]): string => {
   const sources = readdirSync(ownRoot, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.[jt]sx?$/.test(name))

@@ -35,11 +35,15 @@ const freePort = (): Promise<number> =>
     })
   })
 
+/** The rows of a statement. */
+export const query = (url: string, statement: string): Promise<readonly unknown[]> =>
+  Effect.flatMap(SqlClient, (sql) => sql.unsafe(statement)).pipe(
+    Effect.provide(PgClient.layer({ url: Redacted.make(url) })),
+    Effect.runPromise,
+  )
+
 const clear = (url: string): Promise<unknown> =>
-  Effect.gen(function* () {
-    const sql = yield* SqlClient
-    yield* sql`DROP TABLE IF EXISTS snowglobe_task, snowglobe_batch, snowglobe_queue, snowglobe_queue_migrations`
-  }).pipe(Effect.provide(PgClient.layer({ url: Redacted.make(url) })), Effect.runPromise)
+  query(url, "DROP TABLE IF EXISTS snowglobe_task, snowglobe_batch, snowglobe_queue, snowglobe_queue_migrations")
 
 /** The user or group id for the server, because Postgres refuses to run as root. */
 const idOf = (flag: string): number => {

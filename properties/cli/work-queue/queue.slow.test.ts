@@ -3,15 +3,22 @@
  * database is killed.
  */
 import { type ChildProcess, spawn } from "node:child_process"
-import { fileURLToPath } from "node:url"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { once } from "node:events"
+import { rmSync } from "node:fs"
+import { type AddressInfo, connect, createServer } from "node:net"
+import { fileURLToPath, pathToFileURL } from "node:url"
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { holds } from "#search/testing"
 import { oneNode } from "../../../demos/register.ts"
+import { eventually } from "../../support/eventually.ts"
+import { limited, limitedTo, settings } from "../../support/fixtures/namesakes.ts"
+import { writeFiles } from "../../support/folders.ts"
 import { sample } from "../../support/thorough/scale.ts"
 import { runCli, withoutTimings } from "../run-cli.ts"
-import { type Server, skipReason, startPostgres } from "./postgres.ts"
+import { query, type Server, skipReason, startPostgres } from "./postgres.ts"
+import { bin, createProject, factorFiles, search } from "./service.fixtures.ts"
 
-const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
+const namesakes = fileURLToPath(new URL("../../support/fixtures/namesakes.ts", import.meta.url))
 const shake = ["shake", "replication/storm", "--json"]
 
 if (skipReason !== undefined) console.warn(`cli/work-queue/queue.slow.test.ts is skipped: ${skipReason}`)
@@ -22,15 +29,15 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
   beforeAll(async () => {
     server = await startPostgres()
   })
-  afterAll(async () => {
+  afterEach(() => {
     for (const child of children) child.kill("SIGKILL")
-    await server?.stop()
   })
+  afterAll(() => server?.stop())
 
-  /** Starts a command in a child process. */
-  const start = (...args: readonly string[]) => {
+  /** Starts Node in a child process. */
+  const startNode = (args: readonly string[], cwd?: string) => {
     const env = { ...process.env, SNOWGLOBE_QUEUE: server.url }
-    const child = spawn(process.execPath, [bin, ...args], { env, stdio: ["ignore", "pipe", "pipe"] })
+    const child = spawn(process.execPath, args, { cwd, env, stdio: ["ignore", "pipe", "pipe"] })
     children.add(child)
     const output = { out: "", err: "" }
     child.stdout.on("data", (text) => (output.out += text))
@@ -54,6 +61,7 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
     }
     return { output, ended, waitForLog, kill, end: () => child.kill("SIGTERM") }
   }
+  const start = (...args: readonly string[]) => startNode([bin, ...args])
   const work = () => start("work", "--jobs", "1", "--lease", "2s")
 
   const batches: readonly { readonly which: string; readonly options: readonly string[] }[] = [
@@ -98,6 +106,132 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
     await incompatible.waitForLog(/skipping register\/storm: it needs snowglobe work --load .+register\.ts/)
     await coordinator.waitForLog(/no worker yet, and 1 with different code or --load files/)
   })
+
+  /** A new project with a service, and the commands that run in it. */
+  const project = () => {
+    const folder = createProject()
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    return {
+      work: () => startNode([bin, "work", "--jobs", "1", "--load", "system.ts"], folder),
+      shake: (...args: readonly string[]) => startNode([bin, ...search, "--shrink", "0", ...args], folder),
+      breakFile: (file: keyof ReturnType<typeof factorFiles>) => writeFiles(folder, { [file]: factorFiles(2)[file] }),
+    }
+  }
+  const forgetBatches = () => query(server.url, "DELETE FROM snowglobe_batch")
+  const untilSome = (rows: string) =>
+    eventually(async () => expect(await query(server.url, `SELECT 1 FROM ${rows}`)).not.toEqual([]))
+
+  it("searches a service again after an edit, and stops a worker whose code has changed", async () => {
+    const { work, shake, breakFile } = project()
+    const worker = work()
+    const first = shake("--runs", "3")
+    expect(await first.ended, first.output.err).toEqual({ code: 0 })
+    breakFile("required.cjs")
+    expect(await shake("--runs", "3").ended).toEqual({ code: 1 })
+
+    breakFile("static.ts")
+    await shake("--runs", "3").waitForLog(/no worker yet, and 1 with different code/)
+    // This search has the code with which the worker started.
+    project().shake("--runs", "3")
+    expect(await worker.ended).toEqual({ code: 3 })
+    expect(worker.output.err).toContain("snowglobe: the code has changed since this worker started; start it again\n")
+  })
+
+  it("resumes a search only with the same watchdog and the same files", async () => {
+    const { work, shake, breakFile } = project()
+    const worker = work()
+    await worker.waitForLog(/worker started/)
+    await forgetBatches()
+    const long = ["--runs", "1000000"]
+    const stopped = shake(...long)
+    await untilSome("snowglobe_task WHERE answer IS NOT NULL")
+    stopped.end()
+    await stopped.ended
+    await worker.kill()
+
+    const other = shake(...long, "--watchdog", "600s")
+    await other.waitForLog(/no worker|worker on/)
+    expect(await query(server.url, "SELECT id FROM snowglobe_batch")).toHaveLength(2)
+    await other.kill()
+
+    breakFile("config.json")
+    const resumed = shake(...long)
+    expect(await resumed.ended).toEqual({ code: 3 })
+    expect(resumed.output.err).toContain("a worker's result comes from another version of 'config.json'")
+    work()
+    expect(await shake(...long).ended).toEqual({ code: 1 })
+  })
+
+  it("fails a matrix if two workers have different results for a row", async () => {
+    const matrix = start("matrix", "limited", "--runs", "20", "--load", namesakes)
+    await matrix.waitForLog(/no worker/)
+    await untilSome("snowglobe_task WHERE task->>'scenario' = 'limited/storm'")
+    await query(server.url, "UPDATE snowglobe_task SET differs = true WHERE task->>'scenario' = 'limited/storm'")
+    start("work", "--jobs", "1", "--load", namesakes)
+    expect(await matrix.ended).toEqual({ code: 4 })
+    expect(matrix.output.err).toContain("two workers got different results")
+  })
+
+  it("says in a test that there is no worker", async () => {
+    const test = `
+      import { holds } from "snowglobe"
+      import { limited } from ${JSON.stringify(pathToFileURL(namesakes))}
+      await holds(limited, { numRuns: 20, queue: process.env.SNOWGLOBE_QUEUE })`
+    const waiting = startNode(["--input-type=module", "--eval", test])
+    await waiting.waitForLog(/no worker yet/)
+    start("work", "--jobs", "1", "--load", namesakes)
+    expect(await waiting.ended).toEqual({ code: 0 })
+  })
+
+  it("refuses a test's system that only has the name of an exported one", async () => {
+    start("work", "--jobs", "1", "--load", namesakes)
+    const options = { queue: server.url, numRuns: 20 }
+    await holds(limited, { ...options, faults: { exclude: ["pause"] } })
+    const broken = limitedTo(0)
+    for (const namesake of [broken, { ...limited, invariants: broken.invariants }])
+      await expect(holds(namesake, options)).rejects.toThrow(/^limited\/storm: .* and pass that export$/)
+    settings.value = 2
+    onTestFinished(() => void Object.assign(settings, { value: 1 }))
+    await expect(holds(limited, options)).rejects.toThrow(/^limited\/storm: its scripted run differs in a new process/)
+  })
+
+  it("says that the database is silent, and still ends after --time or a signal", async () => {
+    const url = new URL(server.url)
+    const [host, port] = [url.hostname, Number(url.port || 5432)]
+    let isFrozen = false
+    const proxy = createServer({ allowHalfOpen: true }, (client) => {
+      const database = connect(port, host).on("error", () => {})
+      client.on("error", () => {}).on("data", (bytes) => isFrozen || database.write(bytes))
+      database.pipe(client)
+      onEnd.push(() => void [client.destroy(), database.destroy()])
+    })
+    const onEnd = [() => void proxy.close()]
+    onTestFinished(() => {
+      for (const end of onEnd) end()
+    })
+    await once(proxy.listen(0, "127.0.0.1"), "listening")
+    url.host = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
+    const endless = start(...shake, "--queue", url.href)
+    await endless.waitForLog(/no worker yet/)
+    isFrozen = true
+    const timed = start(...shake, "--queue", url.href, "--time", "1s")
+    await endless.waitForLog(/waiting for the queue: its database has not responded for 5 s/)
+    endless.end()
+    expect([await endless.ended, await timed.ended]).toEqual([{ code: 2 }, { code: 2 }])
+    expect(timed.output.err).toContain("the time is up, and the queue's database has not responded")
+  })
+
+  it.each(["postgres://u:secret%@db/x", "postgres://u:secret@db/x?sslmode=secret", "postgres://u@db/x?port=secret"])(
+    "refuses %s in one line, without the password",
+    async (queue) => {
+      const { code, err } = await runCli("work", "--queue", queue)
+      expect({ code, err }).toEqual({
+        code: 3,
+        err: [expect.stringMatching(/^snowglobe: the queue's URL is invalid \(/)],
+      })
+      expect(err[0]).not.toContain("secret")
+    },
+  )
 
   it("reports an invalid URL or role in one line", async () => {
     const url = server.url.replace("snowglobe", "nobody")

@@ -5,6 +5,7 @@ import * as Effect from "effect/Effect"
 import { SweepAggregator } from "#search"
 import { withFaultLimits, withParameters } from "#simulator/run"
 import { launcher, listed, quote } from "#simulator/text"
+import { deepEqual } from "#simulator/util"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios, setUp } from "../load/catalogue.ts"
@@ -12,6 +13,7 @@ import { checkOutputFlag } from "../output/files.ts"
 import { printShakeOutcome } from "../output/shake-result.ts"
 import { searchDefaults, shakeInPool } from "../pool/pool.ts"
 import { chunkOf, readShard, runRangeOf, type Shard } from "../pool/shard.ts"
+import { sourceChecker } from "../sources.ts"
 import { accept, find, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
@@ -40,17 +42,21 @@ export const merge = Command.make(
     const original = yield* accept(find("scenario", batch.scenario, scenarios))
     const scenario = withFaultLimits(yield* accept(withParameters(original, batch.parameters)), batch.faultLimits)
     yield* setUp([scenario])
-    const code = codeHash(load)
+    const differenceIn = sourceChecker({ code: codeHash(load), load, search: { scenario, batch } })
     for (const [nth, shard] of shards.entries()) {
       const file = quote(typed.files[nth] ?? "")
-      if (shard.code !== code) {
-        return yield* refuse(
-          `${file} comes from different code (${shard.code}, not ${code}); use the same version and the same --load files`,
-        )
-      }
       if (batchOf(shard) !== batchOf(first)) {
         return yield* refuse(
           `${file} comes from a different shake command than ${quote(typed.files[0] ?? "")}; all shards need the same options`,
+        )
+      }
+      const difference = yield* differenceIn(shard.sources)
+      if (difference !== undefined)
+        return yield* refuse(`${file} comes from ${difference}; use the same version and the same --load files`)
+      const twin = shards.findIndex((each) => each.nth === shard.nth)
+      if (!deepEqual(shards[twin]?.swept, shard.swept)) {
+        return yield* refuse(
+          `${quote(typed.files[twin] ?? "")} and ${file} have different results for shard ${shard.nth}/${of}; run that shard again, and pass only its new file`,
         )
       }
     }

@@ -28,6 +28,7 @@ import {
 import type { Input, Scenario } from "#simulator/run"
 import { clamp } from "#simulator/util"
 import { awaitSignal } from "../process/events.ts"
+import type { Source } from "../sources.ts"
 import { openOutcomeLog } from "./outcome-log.ts"
 import {
   type BatchRequest,
@@ -36,6 +37,7 @@ import {
   type SearchEvent,
   type Task,
   type Worker,
+  type WorkerEvent,
   WorkerProcess,
   type WorkerSetup,
 } from "./worker-process.ts"
@@ -159,6 +161,8 @@ export interface PoolShakeOptions {
   readonly sum: SweepAggregator
   /** A shard does not shrink its findings, because `merge` does that. */
   readonly isShard?: boolean
+  /** Receives the sources of the runs, several times. */
+  readonly onSources?: (sources: readonly Source[]) => void
   readonly jobs: number
   /** The time limit for the runs, without shrinking, in real milliseconds. */
   readonly timeMillis?: number
@@ -291,8 +295,12 @@ class ShakeScheduler implements Scheduler {
     this.#vacancies = this.#vacancies.filter(({ run }) => run !== violation.run)
   }
 
-  #onEvent(task: Task, event: SearchEvent): void {
-    const { viewer, onViolation, onWait } = this.#options
+  #onEvent(task: Task, event: WorkerEvent): void {
+    const { viewer, onViolation, onWait, onSources } = this.#options
+    if ("sources" in event) {
+      onSources?.(event.sources)
+      return
+    }
     viewer?.onEvent(event)
     if ("wait" in event) {
       this.#waits.set(task, event.wait)
@@ -366,7 +374,13 @@ export const shakeInPool = Effect.fnUntraced(function* (
   const outcomeLog = options.jobs > 1 ? openOutcomeLog() : undefined
   const closeLog = Effect.sync(() => outcomeLog === undefined || closeSync(outcomeLog))
   const scheduler = new ShakeScheduler(scenario, options, outcomeLog !== undefined)
-  const setup = { load, batch, isWatched: viewer !== undefined, outcomeLog }
+  const setup = {
+    load,
+    batch,
+    isWatched: viewer !== undefined,
+    reportsSources: options.onSources !== undefined,
+    outcomeLog,
+  }
   const timeIsUp = Effect.andThen(Deferred.await(scheduler.shrinking), Effect.sleep(shrinkMillis))
   const pool = Effect.raceFirst(runPool(scheduler, { setup, initialWorkers: 1, watchdogMillis }), timeIsUp)
   const isInterrupted = yield* Effect.ensuring(untilInterrupted(pool, viewer?.stop), closeLog)

@@ -10,18 +10,19 @@ import { plural, quote } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import { exitCodes } from "../output/json.ts"
 import { exitWith } from "../process/invocation.ts"
+import { Source, unionOf } from "../sources.ts"
 import { accept, note } from "../usage.ts"
 import { type PoolShakeOptions, shakeInPool } from "./pool.ts"
 import { BatchRequest } from "./worker-process.ts"
 
 /** The format that this version reads and writes. */
-const shardFormat = 1
+const shardFormat = 2
 const maxShards = 10_000
 
 const Shard = Schema.Struct({
   format: Schema.Literal(shardFormat),
-  /** The code hash of the machine that ran the shard. */
-  code: Schema.String,
+  /** What its runs depend on, starting with the hash of the code. */
+  sources: Schema.Array(Source),
   batch: BatchRequest,
   /** How many runs the whole batch has. */
   runs: Schema.Int,
@@ -69,11 +70,15 @@ export const runShard = Effect.fnUntraced(function* (
 ) {
   const { from, to } = runRangeOf(position)
   const sum = new SweepAggregator(options.batch, from, to)
-  const { isInterrupted, isRepeatable } = yield* shakeInPool(scenario, { ...options, sum, isShard: true })
+  let sources: readonly Source[] = [{ kind: "code", name: scenario.name, value: codeHash(options.load) }]
+  const onSources = (more: readonly Source[]) => {
+    sources = unionOf(sources, more)
+  }
+  const { isInterrupted, isRepeatable } = yield* shakeInPool(scenario, { ...options, sum, isShard: true, onSources })
   if (isInterrupted)
     return yield* Effect.andThen(note(`interrupted, so ${quote(path)} was not written`), exitWith(exitCodes.unknown))
   const { swept } = sum
-  yield* accept(writeShard(path, { ...position, code: codeHash(options.load), swept, isRepeatable }))
+  yield* accept(writeShard(path, { ...position, sources, swept, isRepeatable }))
   const found = swept.findings.length === 0 ? "" : `, ${swept.findings.length} failed`
   yield* Console.log(
     `${scenario.name}: ${plural(swept.tally.runs, "run")}${found}, saved to ${path} for snowglobe merge`,
@@ -85,7 +90,7 @@ export const readShard = (path: string): Result.Result<Shard, string> => {
   const refuse = (what: string) => Result.fail(`cannot read ${quote(path)}: ${what}`)
   try {
     return Result.match(Schema.decodeUnknownResult(ShardJson)(JSON.parse(readFileSync(path, "utf8"))), {
-      onFailure: () => refuse("it is not a file from shake --shard"),
+      onFailure: () => refuse("it is not a file from shake --shard of this version"),
       onSuccess: Result.succeed,
     })
   } catch (error) {

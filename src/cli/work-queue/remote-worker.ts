@@ -11,7 +11,8 @@ import { type Input, withLoadFlags } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { type FromWorker, type Task, WorkerProcess } from "../pool/worker-process.ts"
 import { awaitSignal } from "../process/events.ts"
-import { note, UsageError } from "../usage.ts"
+import { type Source, unionOf } from "../sources.ts"
+import { note, refuse, UsageError } from "../usage.ts"
 import { withQueue, withRetry } from "./database.ts"
 import {
   incompatibleBatches,
@@ -19,6 +20,7 @@ import {
   pendingTask,
   queueOf,
   saveResult,
+  type TaskAnswer,
   type TaskResult,
   workerName,
 } from "./tables.ts"
@@ -34,8 +36,10 @@ interface Lost {
 class TaskRunner {
   readonly #load: readonly string[]
   #worker: WorkerProcess | undefined
-  /** The batch with which the current process was started, as JSON. */
-  #setting = ""
+  /** The id of the latest batch. Each batch gets a new process, which reads the files again. */
+  #batch = ""
+  /** The sources that processes have reported during the current task. */
+  #sources: readonly Source[] = []
   #resume: (response: Effect.Effect<FromWorker | Lost, UsageError>) => void = () => {}
 
   constructor(load: readonly string[]) {
@@ -49,15 +53,13 @@ class TaskRunner {
   }
 
   #spawn({ batch }: JobSettings): WorkerProcess {
-    const setting = JSON.stringify(batch)
-    if (this.#worker !== undefined && this.#setting === setting) return this.#worker
-    this.end()
-    this.#setting = setting
-    this.#worker = new WorkerProcess(
-      { load: this.#load, ...(batch && { batch }) },
+    this.#worker ??= new WorkerProcess(
+      { load: this.#load, reportsSources: true, ...(batch && { batch }) },
       {
         onMessage: (_, message) => {
           if (message._tag !== "alive") this.#resume(Effect.succeed(message))
+          else if (message.event && "sources" in message.event)
+            this.#sources = unionOf(this.#sources, message.event.sources)
         },
         onLost: ({ executing }, why) => {
           this.#worker = undefined
@@ -87,8 +89,13 @@ class TaskRunner {
     })
   }
 
-  execute(setting: JobSettings, task: Task): Effect.Effect<TaskResult, UsageError> {
-    return task._tag === "sweep" ? this.#sweep(setting, task) : this.#checkRow(setting, task)
+  execute(batch: string, setting: JobSettings, task: Task): Effect.Effect<TaskAnswer, UsageError> {
+    if (batch !== this.#batch) this.end()
+    this.#batch = batch
+    this.#sources = []
+    const done: Effect.Effect<TaskResult, UsageError> =
+      task._tag === "sweep" ? this.#sweep(setting, task) : this.#checkRow(setting, task)
+    return Effect.map(done, (result) => ({ result, sources: this.#sources }))
   }
 
   readonly #checkRow = Effect.fnUntraced(function* (this: TaskRunner, setting: JobSettings, task: Task) {
@@ -165,7 +172,10 @@ const consumeTasks = Effect.fnUntraced(function* (
       if (todo === undefined) return
       yield* begin(todo.name)
       const startedAt = performance.now()
-      const answer = yield* runner.execute(todo.setting, todo.task)
+      const answer = yield* runner.execute(batch, todo.setting, todo.task)
+      // The task goes back to the queue, for a worker that still has this code.
+      if (answer.sources.some(({ kind, value }) => kind === "code" && value !== code))
+        return yield* refuse("the code has changed since this worker started; start it again")
       const isSame = yield* withRetry(saveResult(batch, nth, answer, performance.now() - startedAt))
       if (!isSame)
         yield* note(
@@ -173,7 +183,7 @@ const consumeTasks = Effect.fnUntraced(function* (
         )
     }),
   )
-  return yield* Effect.forever(withRetry(one))
+  return yield* Effect.forever(withRetry(one, { mayBlock: true }))
 })
 
 /** Prints a note for each active batch that needs different code or `--load` files. */
@@ -184,7 +194,9 @@ const reportIncompatibleBatches = Effect.fnUntraced(function* ({ code, load }: W
       if (reported.has(id)) continue
       reported.add(id)
       const isLoaded = files.every((file) => load.includes(file)) && load.length === files.length
-      const needs = isLoaded ? "the same code as the machine that submitted it" : withLoadFlags("snowglobe work", files)
+      const needs = isLoaded
+        ? "the same code as the machine that submitted it; after an edit, start this worker again"
+        : withLoadFlags("snowglobe work", files)
       yield* note(`skipping ${name}: it needs ${needs}`)
     }
   })
@@ -206,6 +218,7 @@ export const work = (options: WorkOptions) => {
   })
   return withQueue(
     { url, name: workerName(code, jobs, `${hostname().slice(0, 20)}:${process.pid}`), lease },
-    Effect.raceFirst(all, awaitSignal),
+    all,
+    awaitSignal,
   )
 }

@@ -4,9 +4,19 @@
  * A file or directory is copied from the host when a program first reaches it, and is then durable like any other. Only names and
  * contents are copied, so a run does not depend on the host's timestamps, permissions or inode numbers. Nothing is copied back.
  */
+import { hash } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { join } from "node:path"
-import { Directory, type DiskNode, hashText, Inode, IoError, namesOf, outsideSandbox } from "#simulator/world"
+import {
+  addHostFile,
+  Directory,
+  type DiskNode,
+  hashText,
+  Inode,
+  IoError,
+  namesOf,
+  outsideSandbox,
+} from "#simulator/world"
 import { isWindowsHost } from "./posix.ts"
 import { hostPath, packageRoot, programPath, projectRoot } from "./source-files.ts"
 
@@ -22,6 +32,13 @@ export const deploymentOf = (given: string): Deployment => {
   const folder = realpathSync(given)
   const root = projectRoot(folder)
   return { root, cwd: programPath(root, packageRoot(folder)) }
+}
+
+/** Reads the `file` of the host that programs see at `path`, and records that runs depend on its contents. */
+export const readHostFile = (file: string, path: string): Buffer => {
+  const bytes = readFileSync(file)
+  addHostFile({ file, isInProject: path.startsWith("/app/"), hash: hash("sha256", bytes) })
+  return bytes
 }
 
 interface Origin {
@@ -100,7 +117,7 @@ const copyIn = (node: DiskNode | undefined): void => {
   if (node === undefined || origin === undefined) return
   try {
     outsideSandbox(() => {
-      if (node instanceof Inode) node.install(readFileSync(origin.trail[0]))
+      if (node instanceof Inode) node.install(readHostFile(origin.trail[0], origin.path))
       else if (isWindowsHost && origin.path === "/host") copyDrives(node)
       else copyEntries(node, origin)
     })

@@ -1,11 +1,12 @@
 /** The modules of one project. A file is resolved and compiled once, for all processes and runs. */
-import { readFileSync, realpathSync, statSync } from "node:fs"
+import { realpathSync, statSync } from "node:fs"
 import { createRequire, SourceMap } from "node:module"
 import { dirname, posix, resolve } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { addProgramFile, addSourceMap, outsideSandbox } from "#simulator/world"
 import { compile, compiler, type ModuleWrapper, processScope } from "./compiler.ts"
 import type { ModuleInterface } from "./compiler-thread.ts"
+import { readHostFile } from "./project-files.ts"
 import {
   assignmentsIn,
   attempt,
@@ -129,7 +130,11 @@ export class Project {
   }
 
   source(path: string): string {
-    return remember(this.#sources, path, () => readFileSync(this.onHost(path), "utf8").replace(/^\uFEFF/, ""))
+    return remember(this.#sources, path, () =>
+      readHostFile(this.onHost(path), path)
+        .toString()
+        .replace(/^\uFEFF/, ""),
+    )
   }
 
   /**

@@ -1,0 +1,75 @@
+/** A result is refused where anything that its runs have read is different. Shards and the queue share that check. */
+import { rmSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
+import { writeFiles } from "../support/folders.ts"
+import { skipReason } from "./work-queue/postgres.ts"
+import { createProject, factorFiles, runIn, search } from "./work-queue/service.fixtures.ts"
+
+const [there, here] = [createProject(), createProject()]
+afterAll(() => {
+  for (const folder of [there, here]) rmSync(folder, { recursive: true })
+})
+
+const shard = ["--runs", "3", "--jobs", "1", "--shard", "1/1", "--out"]
+
+describe("the shard of a service", () => {
+  const merge = (env = {}) => runIn(here, ["merge", join(there, "shard.json"), "--load", "system.ts"], env)
+  beforeAll(() => expect(runIn(there, [...search, ...shard, "shard.json"])).toMatchObject({ code: 0 }))
+  afterEach(() => writeFiles(here, factorFiles(1)))
+
+  it("merges in a copy of the project", () => {
+    expect(merge()).toMatchObject({ code: 0, err: "" })
+  })
+
+  it.each([
+    ["static.ts", "different code ("],
+    ["dynamic.ts", "another version of 'dynamic.ts'"],
+    ["required.cjs", "another version of 'required.cjs'"],
+    ["config.json", "another version of 'config.json'"],
+    ["node_modules/factor/package.json", "another version of 'node_modules/factor/package.json'"],
+  ] as const)("is refused after a change to %s", (file, reason) => {
+    writeFiles(here, { [file]: factorFiles(2)[file] })
+    expect(merge()).toEqual({ code: 3, out: "", err: expect.stringContaining(`comes from ${reason}`) })
+  })
+
+  it("is refused if a file is missing", () => {
+    rmSync(join(here, "config.json"))
+    expect(merge()).toMatchObject({ code: 3, err: expect.stringContaining("another version of 'config.json'") })
+  })
+
+  it("is refused if the environment changes the scripted run", () => {
+    expect(merge({ FACTOR: "2" })).toMatchObject({
+      code: 3,
+      err: expect.stringContaining("the scripted run has another"),
+    })
+  })
+})
+
+it.skipIf(skipReason !== undefined)(
+  "a shard is refused if a setup function has filled its database differently",
+  () => {
+    const system = `
+    import { readFileSync } from "node:fs"
+    import { execFileSync } from "node:child_process"
+    import { always } from "snowglobe"
+    import { defineNodeSystem } from "snowglobe/node"
+    import { postgres } from "snowglobe/postgres"
+    const setup = (url) => void execFileSync("psql", [url, "-c", readFileSync("schema.sql", "utf8")])
+    export const stored = defineNodeSystem({
+      name: "stored",
+      description: "A database has a table.",
+      nodes: { db: postgres({ setup, watch: { rows: "SELECT * FROM t" } }) },
+      invariants: ({ facts }) => ({ any: always("It has rows.", ({ on, check }) => on(facts("rows"), () => check(true))) }),
+    })`
+    writeFiles(here, { "stored.ts": system, "schema.sql": "CREATE TABLE t (id int UNIQUE)" })
+    const load = ["--load", "stored.ts"]
+    expect(runIn(here, ["shake", "stored", ...load, ...shard, "stored.json"])).toMatchObject({ code: 0 })
+    expect(runIn(here, ["merge", "stored.json", ...load]).err).toBe("")
+    writeFiles(here, { "schema.sql": "CREATE TABLE t (id int)" })
+    expect(runIn(here, ["merge", "stored.json", ...load])).toMatchObject({
+      code: 3,
+      err: expect.stringContaining("its setup function"),
+    })
+  },
+)
