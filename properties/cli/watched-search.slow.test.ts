@@ -87,6 +87,16 @@ describe("shake --tui", () => {
     expect((await ended).code).toBe(2)
   })
 
+  it("shows the warning of the report if it misses a declared flaw", async () => {
+    const flawed = ["--design", "write=in-memory", "--include", "pause"]
+    using screen = start("shake", ...register, ...flawed, "--runs", "10", "--tui")
+    const { at, ended } = screen
+    const warning = "WARNING The design is declared to violate linearizable, but these runs did not show that."
+    await at("SEARCHING", end)
+    expect(comparable(await at("HOLDS", "q"))).toContain(warning)
+    expect((await ended).out).toContain(warning)
+  })
+
   it.each(["q", "\u0003"])("stops an unfinished search on %j, and does not report a pass", async (key) => {
     using screen = start("shake", ...register, "--time", "1000s", "--tui")
     const { at, ended } = screen

@@ -137,6 +137,21 @@ describe("s", () => {
     expect(screen, "no lane of a counterexample is empty").not.toMatch(/^│ \w+ +[─│]+ │$/m)
   })
 
+  it("warns if its runs miss a flaw of the design", () => {
+    const onlyScript: NavigatorOptions["search"] = (playback) => {
+      Array.from(searchInSteps(playback, 1))
+      return () => {}
+    }
+    const missing = {
+      scenario: scenarioNamed("dynamo/by-hand"),
+      seed: 1,
+      design: { tombstones: "grace-period" },
+      first: 0,
+    }
+    const user = new User({ _tag: "search", search: missing }, { search: onlyScript })
+    expect(user.does("end").screen).toContain("WARNING  The design is declared to violate")
+  })
+
   it("keeps the parameters of a recorded run", () => {
     const scenario = scenarioNamed("dynamo/by-hand")
     const input = { ...scenario.script(1), size: { r: 1, w: 1 } }

@@ -145,6 +145,27 @@ describe("the caption of a step", () => {
 })
 
 describe("a frame of a search", () => {
+  it("shows every warning of the result or refers to the report, and keeps its panels", async () => {
+    const warnings = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 5 })
+    const size = fc.tuple(fc.integer({ min: 80, max: 200 }), fc.integer({ min: 24, max: 60 }))
+    await fc.assert(
+      fc.property(warnings, size, (lengths, [columns, rows]) => {
+        const texts = lengths.map((length, nth) => `${`sign${nth} `.repeat(length)}end.`)
+        const playback = start()
+        playback.addRun(finished(0))
+        playback.end("holds", "It holds.", texts)
+        expect(searchFrameOf(playback, columns, rows).toString()).not.toContain("WARNING")
+        playback.press("end")
+        const screen = searchFrameOf(playback, columns, rows).toString().replace(/\s+/g, " ")
+        expect(screen).toContain("It holds. WARNING sign0")
+        const isComplete = texts.every((text) => screen.includes(`WARNING ${text}`))
+        expect(screen.includes(`Press q to read ${texts.length} warning`)).toBe(!isComplete)
+        expect(screen.match(/╰/g)).toHaveLength(3)
+      }),
+      { numRuns: runs(12) },
+    )
+  })
+
   it("counts and draws a node that stays down as a fault", () => {
     const scenario = findByName(scenarios, "replication/storm") ?? expect.fail()
     const healthy = { ...scenario.script(1), faults: [] }
