@@ -80,6 +80,15 @@ describe("a Unix timestamp", () => {
     ])
       expect(shown(other)).toBe(other)
   })
+
+  it("is left as it is within an id, and converted beside other punctuation", () => {
+    const [shown, now] = [textSanitizer({ until: 30_000_000 }), epochMillis + 100]
+    for (const joint of "-_.:/#@")
+      for (const id of [`n3${joint}${now}`, `${now}${joint}n3`, `7${joint}${now}${joint}0`])
+        expect(shown(`${id} occurs twice`)).toBe(`${id} occurs twice`)
+    for (const text of ["due=T", "due: T.", "[T,T]", "at T: late", "(T)", "T - T"])
+      expect(shown(text.replaceAll("T", `${now}`))).toBe(text.replaceAll("T", "100 ms"))
+  })
 })
 
 describe("text from a system", () => {
