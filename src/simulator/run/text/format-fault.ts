@@ -1,6 +1,13 @@
 /** Formats faults as prose, such as `crash n1 at 4.62 s`. The command-line syntax is in `input/fault-syntax.ts`. */
 
-import { type Fault, formatDuration, formatFaultTarget, nameOfFault, type UntimedFault } from "#simulator/world"
+import {
+  type Fault,
+  formatDuration,
+  formatFaultTarget,
+  formatLength,
+  nameOfFault,
+  type UntimedFault,
+} from "#simulator/world"
 import { isPermanentLoss } from "../input/input.ts"
 
 /** Formats a fault without its time: `crash n1`, `latency n1→n2 +40 ms`. */
@@ -11,7 +18,7 @@ export const describeFault = (fault: UntimedFault): string =>
 
 /** Formats a fault with its time and duration: `crash n1 at 4.62 s for 300 ms`. */
 export const describeFaultWithTime = (fault: Fault): string =>
-  `${describeFault(fault)} at ${formatDuration(fault.at)}${fault.for === undefined ? "" : ` for ${formatDuration(fault.for)}`}`
+  `${describeFault(fault)} at ${formatDuration(fault.at)}${fault.for === undefined ? "" : ` for ${formatLength(fault.for)}`}`
 
 /**
  * The verdict on a violation under faults that exceed the design's budget, with the first 3 of those faults.
