@@ -10,7 +10,7 @@ import { defineNodeSystem } from "snowglobe/node"
 import { describe, expect, it } from "vitest"
 import { Kind, outsidePromises } from "#simulator/kernel"
 import { defineSystem } from "#simulator/kit"
-import { formatFault, formatFaults, type RunResult } from "#simulator/run"
+import { formatFault, formatFaults, faultOf as fromScript, type RunResult } from "#simulator/run"
 import { allKinds, type FaultKind, faultShape, Network } from "#simulator/world"
 import { runs } from "../../support/thorough/scale.ts"
 import { monotonic, type Program, pair, runUnder } from "./probe.ts"
@@ -121,7 +121,7 @@ const ofProcessOrClock = kinds.filter((kind) => faultShape(kind).process || faul
 
 const expectNoEffect = (result: RunResult, fault: string, others = {}) => {
   expect(result.faultsFired).toEqual(others)
-  expect(formatFaults(result.faultsWithoutEffect)).toBe(fault)
+  expect(formatFaults(result.faultsWithoutEffect.map(fromScript))).toBe(fault)
 }
 
 describe("a fault", () => {
