@@ -7,7 +7,7 @@ import { openingOf } from "../session/opening.ts"
 import { type FaultMarker, Snapshots } from "../session/snapshots.ts"
 
 export { openingOf } from "../session/opening.ts"
-export { type CaptionStop, type CardPlayback, storyOf } from "./story.ts"
+export { type CaptionStop, type CardPlayback, storyOf, violationOf } from "./story.ts"
 
 /** Playback starts this many microseconds before the time of interest, to show what led to it. */
 export const leadMicros = 250_000

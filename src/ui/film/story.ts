@@ -1,5 +1,5 @@
 /** The times at which playback pauses to explain a card. The terminal UI and the pages stop at the same ones. */
-import { type Colour, type Design, parseDesign } from "#simulator/kit"
+import { assert, type Colour, type Design, parseDesign } from "#simulator/kit"
 import type { Card, CardView } from "#simulator/run"
 import { extentOf, isTimed } from "../diagrams/growing.ts"
 
@@ -28,9 +28,17 @@ export const endOfViews = (views: readonly CardView[]): number =>
 /** When the last step of a card has happened, in microseconds. */
 export const lastStepOf = ({ problem }: Card): number => toMicros(Math.max(0, ...problem.lines.map(({ at = 0 }) => at)))
 
+/** The sentence with the violation, on a card that has no written answer. It ends the steps. */
+export const violationOf = ({ problem: { lines } }: Card): string => {
+  const others = lines.findIndex(({ label }) => label !== "What" && label !== "")
+  const last = lines.slice(0, others < 0 ? undefined : others).at(-1)
+  assert(last !== undefined, "a card starts with what has happened")
+  return last.text
+}
+
 /** A card's stops, and what its right side changes, if anything. It is plain data, so a page can embed it. */
 export interface CardPlayback {
-  /** A stop for each step, and a last one with the answer. */
+  /** A stop for each step, and a last one with the answer or the violation. */
   readonly stops: readonly CaptionStop[]
   /** The views that pin the steps, if the scenario has written the card. */
   readonly written?: readonly CardView[]
@@ -47,7 +55,7 @@ export const storyOf = (card: Card, from: number, scriptEnd: number): CardPlayba
     at = Math.max(at + 1, toMicros(seconds))
     return [{ at, step, label: String(step), text, seconds: stepSeconds }]
   })
-  const answer = card.answer || "The script has ended."
+  const answer = card.answer || violationOf(card)
   const stops: readonly CaptionStop[] = [
     ...steps,
     { at: Math.max(at + 1, last), text: answer, seconds: endingSeconds, opensCard: true },

@@ -2,6 +2,7 @@
 import { sumAll } from "effect/Number"
 import type { Card, CardLine, CardSide } from "#simulator/run"
 import { signOf } from "#ui/diagrams"
+import { violationOf } from "#ui/film"
 import { boardRules } from "../svg/board.ts"
 import { colours, svgRules } from "../svg/theme.ts"
 import { escapeXml } from "../svg/xml.ts"
@@ -30,11 +31,11 @@ export interface Headline {
 }
 
 /** A written card starts with its concept, question and answer. Any other card starts with the last step: the violation. */
-export const headlineOf = ({ concept, hook, question, answer, problem }: Card): Headline => {
+export const headlineOf = (card: Card): Headline => {
+  const { concept, hook, question, answer } = card
   if (answer !== "") return { title: concept, subtitle: `: ${hook}`, lead: question, answer }
-  const others = problem.lines.findIndex(({ label }) => label !== "What" && label !== "")
-  const violation = problem.lines.slice(0, others < 0 ? undefined : others).at(-1)?.text ?? ""
-  return violation === "" || violation.length > maxHeadline
+  const violation = violationOf(card)
+  return violation.length > maxHeadline
     ? { title: concept, subtitle: `: ${hook}`, lead: "", answer: violation }
     : { title: violation, subtitle: "", lead: `${concept}: ${hook}.`, answer: "" }
 }
