@@ -4,7 +4,7 @@ import { useEffect, useRef } from "react"
 import { askBackground, mouseMode } from "../terminal/input.ts"
 
 /** Line wrap is off, because Ink loses its place if a row wraps, as those of the old frame do after a resize. */
-const modes = (isOpen: boolean): string => `${mouseMode(isOpen)}\u001b[?7${isOpen ? "l" : "h"}`
+const modes = (isOpen: boolean, hasMouse = isOpen): string => `${mouseMode(hasMouse)}\u001b[?7${isOpen ? "l" : "h"}`
 const clearScreen = "\u001b[H\u001b[J"
 
 /** Undoes those modes, and the bracketed paste that Ink turns on. */
@@ -14,7 +14,7 @@ export const resetModes = `${modes(false)}\u001b[?2004l`
 const stopMillis = 50
 
 /** Returns the actions of Ctrl+L and Ctrl+Z. Call it after `useKeys`, whose raw mode keeps the terminal's reports from being echoed. */
-export const useTerminal = (process: NodeJS.Process) => {
+export const useTerminal = (process: NodeJS.Process, hasMouse: () => boolean) => {
   const { suspendTerminal, exit } = useApp()
   const { stdout, write } = useStdout()
   const isSuspended = useRef(false)
@@ -33,7 +33,7 @@ export const useTerminal = (process: NodeJS.Process) => {
     // Stop the whole process group, as a terminal does. Otherwise the shell waits for npm, which waits for its stopped child.
     process.kill(0, "SIGTSTP")
     await new Promise((resolve) => setTimeout(resolve, stopMillis))
-    stdout.write(modes(true))
+    stdout.write(modes(true, hasMouse()))
     // A stopped job gets no signal when the window is resized.
     process.kill(process.pid, "SIGWINCH")
   }
