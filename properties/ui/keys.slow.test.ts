@@ -163,6 +163,25 @@ it("the trace keeps its keys at a violation", () => {
   expect(inRun().does("x tab tab wait /").screen).toContain("filter: █")
 })
 
+it("Esc clears the filter of the trace only on the trace, and leaves the invariants at once", () => {
+  const filtered = () => inRun().does("tab tab / n 1 enter")
+  expect(filtered().screen).toContain("filter: n1")
+  expect(filtered().does("escape").screen).toBe(inRun().does("tab tab").screen)
+  expect(filtered().does("tab escape").screen).toBe(inRun().screen)
+})
+
+it.each<readonly [string, () => User]>([
+  ["a scenario", () => new User(toRun("replication/failover"))],
+  ["a system that is used by hand", () => new User(toSystem("dynamo")).does("w")],
+  ["the first minute", () => new User(toRun("cluster/first-minute")).does("j wait")],
+  ["the first minute's outage", () => new User(toRun("cluster/first-minute")).does("j wait x 1s")],
+])("at the end of %s, the key bar offers to restart, and not to play", (_, open) => {
+  const user = open().does(": e n d enter wait")
+  expect(user.keyBar).toContain("r restart")
+  expect(user.keyBar).not.toContain("space")
+  expect(user.does("r").keyBar).not.toContain("r restart")
+})
+
 it("a narrow key bar keeps the tiers of the quiet cluster, and the selection of a board that plays", () => {
   expect(new User(toSystem("cluster")).keyBar).toContain("1-5 tier")
   expect(new User(toSystem("replication")).does("t x").keyBar).toMatch(/↑↓ select.*x crash.*h heal/)

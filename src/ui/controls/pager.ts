@@ -91,8 +91,7 @@ export class Pager {
 
   /** Handles the keys that both lists have. */
   #pressOnList(key: string): boolean {
-    if (key === "escape" && this.#tracePanel.filter !== "") this.#tracePanel.filter = ""
-    else if (key === "escape") this.openFirst()
+    if (key === "escape") this.openFirst()
     else if (key === "pageup") this.move(-pageRows)
     else if (key === "pagedown") this.move(pageRows)
     else return false
@@ -109,6 +108,7 @@ export class Pager {
   #pressOnTrace(key: string, screen: Screen): boolean {
     const [selected] = this.rows(1)
     if (key === "/") this.#tracePanel.typing = true
+    else if (key === "escape" && this.#tracePanel.filter !== "") this.#tracePanel.filter = ""
     else if (key === "a") this.#tracePanel.toggleAll()
     else if (key === "enter" && selected !== undefined) this.#showEvent(selected.entry.index, screen)
     else if (key === "v" && selected !== undefined) this.#showRequestOf(selected.entry.index, screen)
