@@ -4,7 +4,7 @@ import { DefinitionError } from "#simulator/kit"
 import { formatFaults, parseTime, withFaults } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
-import { allKinds, type Fault, faultShape } from "#simulator/world"
+import { allKinds, type Fault, type FaultKind, faultShape } from "#simulator/world"
 import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, Repair, RunSpec } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"
 import { readRule } from "./rule.ts"
@@ -72,13 +72,17 @@ export interface ChallengeAttempt {
   readonly isMet: boolean
 }
 
+/** Whether a kind of fault may be part of a solution. */
+export const allowsFault = (challenge: Challenge | Puzzle, kind: FaultKind): boolean =>
+  isPuzzle(challenge) || challenge.family === undefined || faultShape(kind).family === challenge.family
+
 /** Returns an error message if a challenge does not allow these faults. */
-const validateFaults = ({ family }: Challenge, faults: readonly Fault[]): string | undefined => {
+const validateFaults = (challenge: Challenge, faults: readonly Fault[]): string | undefined => {
   if (faults.length === 0) return "a solution needs a fault, such as crash:n1@2s"
-  const disallowed = faults.find(({ kind }) => family !== undefined && faultShape(kind).family !== family)
+  const disallowed = faults.find(({ kind }) => !allowsFault(challenge, kind))
   if (disallowed === undefined) return undefined
-  const kinds = allKinds.filter((kind) => faultShape(kind).family === family)
-  return `${disallowed.kind} is not a ${family} fault; this challenge allows only ${kinds.join(", ")}`
+  const kinds = allKinds.filter((kind) => allowsFault(challenge, kind))
+  return `${disallowed.kind} is not a ${challenge.family} fault; this challenge allows only ${kinds.join(", ")}`
 }
 
 /** Adds the student's faults to the challenge's input, or to the run `on`. Fails with a message if they are invalid. */

@@ -2,6 +2,7 @@
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
 import { capitalize } from "effect/String"
 import {
+  allowsFault,
   formatStepName,
   invariantsOf,
   type KeyHint,
@@ -25,6 +26,7 @@ import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
 import { renderRule } from "./layout.ts"
+import { tools } from "./menus.ts"
 import { shortestFault, type Viewer } from "./viewer.ts"
 
 interface LessonOptions {
@@ -101,7 +103,8 @@ export class LessonPanel {
     const { lesson, runner } = this.#options
     if (step === document.body.dataset.step) return
     document.body.dataset.step = step
-    elementOf(HTMLSelectElement, "tool").value = "crash"
+    const tool = tools.find(({ kind }) => allowsFault(lesson.challenge, kind)) ?? tools[0]
+    elementOf(HTMLSelectElement, "tool").value = tool.kind
     if (step !== "summary") return
     const explain = () => runner.summaryInSteps(lesson)
     this.#viewer.show(
