@@ -29,6 +29,11 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
       signals: ["57014", "57P01"],
       large: 600_000,
       queue: [[0, 1, 2], 1],
+      text: [true, true, true, "alice Bob Émile zoe"],
+      defaults: [true, true, true],
+      cursor: ["ok", "lost"],
+      validTimeouts: ["ok"],
+      invalidTimeouts: ["22023", "22023", "22023", "22023"],
     }),
   )("behaves like Postgres in simulated time, with the same trace twice: %s", async (name, expected) => {
     const scenario = probing([name])
@@ -157,6 +162,16 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
       )
     }
     expect(await outsidePromises(() => [0, 1, 2, 3, 4, 5, 6, 7].some(delaysCommit))).toBe(true)
+  })
+
+  it.each([
+    ["realTime", "'now'"],
+    ["realDay", "'tomorrow'"],
+    ["sql: SELECT FROM stamps WHERE at < 'NOW()'", "'NOW()'"],
+    ["defaults", undefined],
+  ])("warns if a request may read the real clock: %s", async (probe, literal) => {
+    const { warnings } = await simulate(probing([probe]))
+    expect(warnings).toEqual(literal === undefined ? [] : [expect.stringContaining(`the string ${literal}.`)])
   })
 
   it("names the likely cause of a run that does not repeat", async () => {

@@ -45,6 +45,12 @@ describe.skipIf(findPostgres() === undefined)("a setup function", () => {
     await expect(holds(scenario)).rejects.toThrow(/^postgres: setup fails: password authentication failed$/)
   })
 
+  it("fails if it never connects to its URL, because it may have migrated another database", async () => {
+    await expect(simulate(probing(["read"], "", { setup: () => {} }))).rejects.toThrow(
+      /^postgres: setup never connected to the URL .*DIRECT_URL$/,
+    )
+  })
+
   it("is given up after 60 s, and the real clock is back", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
     onTestFinished(() => void vi.useRealTimers())

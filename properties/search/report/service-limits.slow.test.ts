@@ -110,7 +110,9 @@ describe("the pass of a service", () => {
     )
   })
 
-  it.skipIf(findPostgres() === undefined)("says that the statements of Postgres do not interleave", async () => {
-    expect(await limitsAfter(service({ app: idle, db: postgres() }), "")).toMatch(/statements do not interleave\.$/)
+  it.skipIf(findPostgres() === undefined)("says where Postgres is kinder than a real server", async () => {
+    expect(await limitsAfter(service({ app: idle, db: postgres() }), "")).toMatch(
+      /statements do not interleave\. .* locks of a lost client .* 2 hours\.$/,
+    )
   })
 })
