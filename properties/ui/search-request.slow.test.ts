@@ -4,6 +4,8 @@ import { sweep } from "#search"
 import { type Design, declarationOf, isCorrect } from "#simulator/kit"
 import { type Input, resolveSetup, type Scenario } from "#simulator/run"
 import { scenarioNamed, scenarios } from "#systems"
+import { defaultSearch } from "../../src/cli/watched-search.ts"
+import { Playback } from "../../src/ui/search/playback.ts"
 import { searchOf } from "../../src/ui/search/request.ts"
 import { Session } from "../../src/ui/session/session.ts"
 
@@ -30,6 +32,16 @@ it.for<readonly [Design, boolean]>([
 ])("the search of projection/counts-twice with %j finds a violation: %s", ([chosen, isFlawed]) => {
   const { scenario, seed, design } = searchIn(open("projection/counts-twice"), chosen)
   expect(sweep(scenario, { seed, design }, 0, isFlawed ? 60 : 5).findings.length > 0).toBe(isFlawed)
+})
+
+it.for<readonly [string, Design]>([
+  ["replication/failover", { change: "before-commit" }],
+  ["replication/storm", { ack: "two" }],
+  ["ring/three-to-four", { placement: "bounded" }],
+])("in %s, the rare flaw %j is found by a known counterexample, before any random run", ([name, chosen]) => {
+  const playback = new Playback(searchIn(open(name), chosen))
+  const { batch, sum } = defaultSearch(playback, [])
+  expect(sweep(playback.search.scenario, batch, sum.next, 0).findings).toMatchObject([{ _tag: "violation" }])
 })
 
 it.for([
