@@ -4,14 +4,14 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Result from "effect/Result"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { inputOfBatch, readCorpus, saveToCorpus } from "#search"
+import { inputOfBatch, readCorpus, saveToCorpus, sweep } from "#search"
 import { holds } from "#search/testing"
 import type { FaultOptions } from "#simulator/kit"
 import { faultLimitsOf, type Input, scenarioOf, validateInput, withFaultLimits, withFaults } from "#simulator/run"
 import { delaysOneMessage, endOf, faultShape } from "#simulator/world"
 import { scenarios } from "#systems"
 import { oneNode } from "../../demos/register.ts"
-import { runCliInlineJson } from "../cli/run-cli.ts"
+import { runCliInline, runCliInlineJson } from "../cli/run-cli.ts"
 import { responds, scenarioWith } from "./fault-limits.fixtures.ts"
 
 it.each([10, 40_000])("each fault of each script lasts a duration of %i ms", (duration) => {
@@ -46,6 +46,15 @@ it.each([
   const search = ["shake", "register", "--load", "demos/register.ts", "--runs", "1", "--jobs", "1"]
   const { err, json } = await runCliInlineJson(...search, "--corpus", corpusOf(crashing), flag, value)
   expect([err, json.runs]).toEqual([notes, 2 - notes.length])
+})
+
+it("a report gives a saved input no run number", async () => {
+  const options = { seed: 1, design: { write: "in-memory" } } as const
+  const [found = expect.fail("No run fails.")] = sweep(register, options, 0, 500).findings
+  const corpus = corpusOf(inputOfBatch(register, options, found.run))
+  const flags = ["--design", "write=in-memory", "--jobs", "1", "--shrink", "0", "--corpus", corpus]
+  const { out } = await runCliInline("shake", "register", "--load", "demos/register.ts", ...flags)
+  expect(out).toMatch(/FOUND +in a saved input, /)
 })
 
 it("holds names the saved inputs that it skips", async () => {
