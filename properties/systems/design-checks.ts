@@ -1,7 +1,8 @@
 /** Checks one row of a system's matrix. */
 import { expect } from "vitest"
-import { checkMatrixRow, type MatrixRow, scriptsOfMatrixRow } from "#search"
+import { checkMatrixRow, type MatrixRow } from "#search"
 import type { Scenario } from "#simulator/run"
+import { scriptsOfDesign } from "#simulator/run"
 import { scenarios } from "#systems"
 
 /** Each system with its storm. */
@@ -11,7 +12,7 @@ export const systems = scenarios
 
 /** Asserts that the search finds the declared violations of a design, and no further one. Another seed than 1 may miss a rare flaw. */
 export const expectAsDeclared = (storm: Scenario, row: MatrixRow, runs: number): void => {
-  const known = scriptsOfMatrixRow(scenarios, storm, row)
+  const known = scriptsOfDesign(scenarios, storm, row.design)
   const { cells, defect } = checkMatrixRow(storm, row, { seed: 1, runs, known })
   expect(defect).toBeUndefined()
   expect(cells.filter(({ agrees }) => !agrees)).toEqual([])

@@ -19,13 +19,21 @@ import {
   matrixRowsOf,
   replayCounterexample,
   runOfBatch,
-  scriptsOfMatrixRow,
   shrink,
   withBatchDesign,
 } from "#search"
 import { inBatch } from "#simulator/kernel"
 import { type Counterexamples, type Design, parseDesign, type System, spellDesign } from "#simulator/kit"
-import { type Input, openToken, type RunResult, resolveSetup, run, type Scenario, tokenOfRun } from "#simulator/run"
+import {
+  type Input,
+  openToken,
+  type RunResult,
+  resolveSetup,
+  run,
+  type Scenario,
+  scriptsOfDesign,
+  tokenOfRun,
+} from "#simulator/run"
 import { folderOf, scenarios } from "#systems"
 import { parseArguments } from "./arguments.ts"
 import { withProgress } from "./progress.ts"
@@ -108,7 +116,7 @@ class Collection {
 
   search(design: Design, seed: number, runs: number): void {
     const storm = this.#storm
-    for (const scripted of scriptsOfMatrixRow(scenarios, storm, matrixRowOf(this.#system, design)))
+    for (const scripted of scriptsOfDesign(scenarios, storm, design))
       this.add(executeBatchRun(storm, { input: withBatchDesign(storm, scripted, design) }))
     const hasStale = () =>
       Object.keys(this.#tokens[spellDesign(design)] ?? {}).some((name) =>
