@@ -46,30 +46,30 @@ describe("the shard of a service", () => {
   })
 })
 
-it.skipIf(skipReason !== undefined)(
-  "a shard is refused if a setup function has filled its database differently",
-  () => {
-    const system = `
+it.skipIf(skipReason !== undefined).each([
+  ["function", '(url) => void execFileSync("psql", [url, "-c", readFileSync("schema.sql", "utf8")])'],
+  ["script", 'readFileSync("schema.sql", "utf8")'],
+])("a shard is refused if a setup %s has filled its database differently", (kind, setup) => {
+  const system = `
     import { readFileSync } from "node:fs"
     import { execFileSync } from "node:child_process"
     import { always } from "snowglobe"
     import { defineNodeSystem } from "snowglobe/node"
     import { postgres } from "snowglobe/postgres"
-    const setup = (url) => void execFileSync("psql", [url, "-c", readFileSync("schema.sql", "utf8")])
+    const setup = ${setup}
     export const stored = defineNodeSystem({
       name: "stored",
       description: "A database has a table.",
       nodes: { db: postgres({ setup, watch: { rows: "SELECT * FROM t" } }) },
       invariants: ({ facts }) => ({ any: always("It has rows.", ({ on, check }) => on(facts("rows"), () => check(true))) }),
     })`
-    writeFiles(here, { "stored.ts": system, "schema.sql": "CREATE TABLE t (id int UNIQUE)" })
-    const load = ["--load", "stored.ts"]
-    expect(runIn(here, ["shake", "stored", ...load, ...shard, "stored.json"])).toMatchObject({ code: 0 })
-    expect(runIn(here, ["merge", "stored.json", ...load]).err).toBe("")
-    writeFiles(here, { "schema.sql": "CREATE TABLE t (id int)" })
-    expect(runIn(here, ["merge", "stored.json", ...load])).toMatchObject({
-      code: 3,
-      err: expect.stringContaining("its setup function"),
-    })
-  },
-)
+  writeFiles(here, { "stored.ts": system, "schema.sql": "CREATE TABLE t (id int UNIQUE)" })
+  const load = ["--load", "stored.ts"]
+  expect(runIn(here, ["shake", "stored", ...load, ...shard, `${kind}.json`])).toMatchObject({ code: 0 })
+  expect(runIn(here, ["merge", `${kind}.json`, ...load]).err).toBe("")
+  writeFiles(here, { "schema.sql": "CREATE TABLE t (id int)" })
+  expect(runIn(here, ["merge", `${kind}.json`, ...load])).toMatchObject({
+    code: 3,
+    err: expect.stringContaining("its setup has filled"),
+  })
+})

@@ -39,7 +39,7 @@ const sourceOfFile = (folder: string, { file, isInProject, hash: value }: HostFi
     : { kind: "package", name: nameOf(manifest), value: versionIn(manifest) }
 }
 
-/** The hash of a scenario's `setup` functions. The comments and the commands of a dump have version numbers and random keys. */
+/** The hash of the SQL that fills a scenario's databases. The comments and the commands of a dump have version numbers and random keys. */
 const setupOf = (scenario: string): string | undefined => {
   const dumps = setupResults.get(scenario)
   return dumps && hash("sha256", dumps.join("\n").replace(/^(?:--|\\(?:un)?restrict ).*\n/gm, ""))
@@ -88,7 +88,7 @@ export const sourceChecker = ({ code, load, search }: OwnCode) => {
           otherVersion()
         )
       case "setup":
-        return value !== setupOf(name) && "a database that its setup function has filled differently"
+        return value !== setupOf(name) && "a database that its setup has filled differently"
       case "script":
         return !isSameScript(value) && "a process in which the scripted run has another trace or verdict"
     }
