@@ -1,10 +1,10 @@
 /** Written by `npm run generate -- first-violations`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
 export const firstViolations: Readonly<Record<string, readonly number[]>> = {
-  "ack=local": [52, 62],
-  "ack=memory": [45, 62],
-  "read=primary": [797],
+  "ack=local": [52, 63],
+  "ack=memory": [45, 63],
+  "read=primary": [935],
   "read=any": [
-    6, 9, 8, 6, 4, 3, 1, 1, 2, 3, 4, 4, 7, 4, 7, 8, 4, 7, 3, 4, 4, 8, 7, 5, 7, 13, 13, 1, 8, 9, 4, 4, 9, 1, 6, 7, 6, 7,
+    6, 9, 8, 6, 4, 3, 1, 1, 2, 3, 4, 4, 7, 4, 7, 8, 4, 7, 3, 4, 4, 8, 7, 5, 7, 13, 14, 1, 8, 9, 4, 4, 9, 1, 6, 7, 6, 7,
     2, 4, 7, 4, 4, 7, 2, 6,
   ],
   "read=sticky": [
