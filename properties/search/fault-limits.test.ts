@@ -52,7 +52,9 @@ describe("the faults of a search", () => {
     const text = formatPass({ ...result, verdict: "holds", scenario, seed: 1, design: {} })
       .join(" ")
       .replace(/\s+/g, " ")
-    expect(text).toContain("LIMITS left out: graceful stop, rolling restart each generated fault lasted 1 s to 3 s")
+    expect(text).toMatch(
+      /LIMITS .*outage.* left out: graceful stop, rolling restart each generated fault lasted 1 s to 3 s/,
+    )
     expect(text.match(/graceful stop/g)).toHaveLength(1)
   })
 
