@@ -12,7 +12,7 @@ export const counterexamples: Counterexamples = {
   },
   "migrate=contract-first": {
     "other-services-keep-working":
-      "sg1.i1YK9A4OSTOxcMlxz1dAzm35JRmpRbrFqUVlmcmpxbrZqakFuuX5RdmZeelKOkrFyRmpuYm6uZnpRajBaGRhZmCgYAQmDCxB0ZufW26WAQpGY-QQS8rMyQFJgvKqkpUxyFGwVAUyKtXB0NzC0MDIqLRY28zAAGQjSFQhv6BYScdAp1oJYjMo9Sfn55UUJSaX6KZlFhWXQFJ2kpFSLAA_fZK",
+      "sg1.VZNPC8IwDMW_SsnVFbIO6_S0uyeZeBEPW8m2sj8dbXUHv7zEIcxLDgnkhV_eu8PlXF6b_c2Wyolt2lzsyMtA_mUNBdkTzXJxvrdTCwkE09FYydG2_h-jyjWiUN-CR36vGxfdMcZsS6y2w8BDziqcMj7q5ypeRUV6yFNU6hl2GpEVuSvcHCDB5A2rMrvfuCn6ykTZWB_i6uxaweMDdJTJ",
     "prices-are-linearizable":
       "sg1.XZMxDsIwDEWvEnmOJYfA0JGBU6AOUWTAQ0jjhAEh7o5cloIP8G0__XeGow23Q0knt7VtUcncMSnjn3g937gkLHLVX4S7fSRyYSJyGOJTBDy0QJMxjFtc7VHXg1ZT7YnZgwWPquzq0sGTf8F3gRU81_vQlAdeRPuA9_wBUnsB",
   },
