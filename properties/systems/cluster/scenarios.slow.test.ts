@@ -25,6 +25,15 @@ it.for([1, 2, 3])("an order with a stale map may use its slack at two shards (se
   expect(violated(run(scenario, scenario.script(seed), { keep: "nothing" }))).toEqual([])
 })
 
+it.for([1, 3])("an order survives the loss of a region during a resharding to %i shards", (shards) => {
+  // Its last attempt reaches a gateway that knows neither the new map nor any new leader.
+  const resize = { at: 20, client: 3, call: { _tag: "resize", shards } }
+  const order = { at: 420, client: 1, call: { _tag: "order" } }
+  const script = { calls: [resize, order], faults: "power:us-east@100+4s", calmAt: 4100, until: 30_000 }
+  const scenario = defineScenario({ system: cluster, name: "cluster/cold-gateway", script })
+  expect(violated(run(scenario, scenario.script(420), { keep: "nothing" }))).toEqual([])
+})
+
 describe("the seams", () => {
   it("explain finds the code of a design in the system that it comes from", () => {
     const { designs } = sourceOf("cluster")
