@@ -75,6 +75,15 @@ describe("a default search finds", () => {
   })
 })
 
+it("interrupts the calls of Effect nodes only with faults that they can have", () => {
+  const scenario = scenarioOf(kafka)
+  for (let nth = 0; nth < 20; nth++) {
+    const { input, begun } = targetedRun(scenario, (drawn) => drawn, 1, nth, "interruptions")
+    begun?.stop()
+    expect(validateInput(scenario, input)).toBeUndefined()
+  }
+})
+
 describe("a long outage", () => {
   const runsOf = (scenario: Scenario) =>
     [1, 2, 3, 4].map((nth) => targetedRun(scenario, (drawn) => drawn, 1, nth, "outage"))
