@@ -157,7 +157,7 @@ describe("a frame of a search", () => {
         expect(searchFrameOf(playback, columns, rows).toString()).not.toContain("WARNING")
         playback.press("end")
         const screen = searchFrameOf(playback, columns, rows).toString().replace(/\s+/g, " ")
-        expect(screen).toContain("It holds. WARNING sign0")
+        expect(screen).toContain("It holds. No run had an outage. WARNING sign0")
         const isComplete = texts.every((text) => screen.includes(`WARNING ${text}`))
         expect(screen.includes(`Press q to read ${texts.length} warning`)).toBe(!isComplete)
         expect(screen.match(/╰/g)).toHaveLength(3)
