@@ -1,4 +1,4 @@
-/** Shrinking passes for delayed messages. A search delays dozens of single messages, where a person would stall one link. */
+/** Shrinking passes for delayed messages and drifting clocks. A search delays dozens of single messages, where a person would stall one link. */
 import { Kind } from "#simulator/kernel"
 import {
   delaysOneMessage,
@@ -105,4 +105,17 @@ export const alignLateMessages = (reduction: Reduction): void => {
     return at === undefined || at <= fault.at ? fault : { ...fault, at: Math.floor((at - 1) / 1000) * 1000 }
   })
   reduction.tryCandidate({ ...input, faults })
+}
+
+/**
+ * Removes all drifts at once, and turns each immediate restart into a crash. Drifting clocks may only make the peers time out before
+ * the node is back.
+ */
+export const tradeDriftsForDowntime = (reduction: Reduction): void => {
+  const input = reduction.smallest
+  const rest = input.faults.filter(({ kind }) => kind !== "drift")
+  if (rest.length === input.faults.length || !rest.some(({ kind }) => kind === "bounce")) return
+  const faults = rest.map((fault) => (fault.kind === "bounce" ? { ...fault, kind: "crash" as const } : fault))
+  // The timeouts now take longer, and so must the crash, which lasts until the recovery phase.
+  reduction.tryCandidate({ ...input, faults, calmAt: 2 * input.calmAt, until: input.until + input.calmAt })
 }
