@@ -3,5 +3,5 @@ import { test } from "vitest"
 import { noViolation } from "./properties.ts"
 
 test("no input violates an invariant", { timeout: 0 }, async () => {
-  await fc.assert(noViolation, { numRuns: 50 })
+  await fc.assert(noViolation)
 })
