@@ -418,6 +418,8 @@ export const checkRowsInPool = Effect.fnUntraced(function* ({
     },
     onLost: (task, run, why) => rows.set(task, { lost: `run ${run + 1} did not finish: ${why}` }),
   }
+  // The first row can take a minute, and a blank terminal would look like a hang.
+  onProgress(0)
   const initialWorkers = Math.min(jobs, tasks.length)
   const isInterrupted = yield* untilInterrupted(runPool(scheduler, { setup, initialWorkers, watchdogMillis }))
   return { rows, isInterrupted }
