@@ -93,6 +93,12 @@ it("longer timeouts do not fail an order whose key moves while a region is lost"
   expect(violated(executeBatchRun(scenario, runOfBatch(scenario, { seed: 2_147_483_630 }, 18)))).toEqual([])
 })
 
+it("a region that warms up slowly sheds the load that it could not serve in time", () => {
+  const scenario = Result.getOrThrow(withParameters(stormOf("geodns"), { warm: 21_419, room: 366 }))
+  const batch = { seed: 1_254_810_429, design: { policy: "weighted", ack: "bounded" } }
+  expect(violated(executeBatchRun(scenario, runOfBatch(scenario, batch, 18)))).toEqual([])
+})
+
 it("a slow node gets the time to apply its log, unless the user sets the end of the run", () => {
   const { play } = playing("replication")
   const slow = { size: { apply: 2000 }, until: 5_000_000 }

@@ -4,7 +4,7 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "address=static-anycast": {
     available:
-      "sg1.VVTNbsMgDH4V5HMikTbRtNz2AjvuspOXeCkqwRGGVHn7CULajAP-MB-y8d83fKT19dnMdlDnbsMVjS2tVsJ2hOqtbbRWzb5fO62hgvXSplD9i8pqxAR42YtS565K_IJVlPpBEhTFXeJSC8dwy5cOZxLyK_nmhC_Kk7DN2gO9dNcnatXi-Sexdnkp8lpkqxw96o39XVmWGt1ElkRZdiM7Ffi-cSrJc_l5mgw7gb5NPyCftLqCBQeCvtFaVxDMTBwD9F06eeYZ-qZLpGT0YP2isdGXAg_BZrqugFfyEnDPsqMJg1kJ-net8_UD_XxQRx7i_GyGPPQkPyO7F_7hwsIFicNFbrz7lifCOHoSgR4kYDBDjW4bUFLO_gA-IeZ",
+      "sg1.VVTNbsMgDH4V5HMikTbVtNz2GNNOXuK2aARnNqTq208Q0nYc8If5kI3_vuAjr_Nv-hRrXrsNV3S-tloN2x6qt76z1nTbfjxZCw2shz6H6l9UVqcuwtNe0rZ0VeZXbJK2N9JoKG0Sl1Y5xWu5DDiTkqwk3Qs-GCFlX7Q7euqOD9SbRfg7szZ5qPJYZW8C3do7y4_xrC2GC3lS4zlMHEzknzvnknwtP6GL46Aw9PkHJFlrG1hwJBg6a20D0c3EKcJwyidhnmHoTpmUje6sMzqfpBZ4jL7QbQO8kmjELcuBLhjdSjC8W1uubyjzTp14TPOjGcrQ0_KM_Fb4uwsLV6QBF73y5luZCNMkpAoDaMToxhbDfUTNOfsD_mF_",
     "traffic-follows-the-policy":
       "sg1.TZOxCoNAEER_ZbnahaikSZcygbRpxOI8V2NyuZXbU7HIv4czSoSFecx2w0yhxlt7vz7Pl6Nj2K8teN00ncGGreVJMDwIe7adid1ac9yyS1OBTFSilivKBQbBuCGgASeSAE6_SciP5NMdZ-BJ2C7uRn8vh95zFX8_zVbNwdGEM_sXWBbUriVLApZdzU4lh9j2uvYkok5Kgg6dQe1moyWoT_kFUtpN",
   },
@@ -26,7 +26,7 @@ export const counterexamples: Counterexamples = {
   },
   "health=one-prober": {
     "dns-omits-dead-regions":
-      "sg1.TVPLCsJADPyVkKu7kG0tgif9Aum5eKhssOK6kU1rEfHfpXZ9hMAME8LAwDS4ncbv6q6s4b9tPqqVy6lX67n1NvHxJFHRYM7wk5ujigjciggNvrf5GlyTHDi5TUWLZUVk5mYNakfWfuNoltHgoHbqG-QT8DBjbC-snG6c3B8vILFKeKsf9tNKyLYZi4wlRB7tXdIZgqht45EDKwSJXiIaMg_suA19h2uUyHb-wuf-BQqcny",
+      "sg1.TVNBCsJADPxKyNVdyLYWwZMevHvwVjxUGqq4bmTTWkT8u7TdqiEww4QwMDAlboc5SNzvevhvWx3Uyu3Sqq25qm3k5iJB0WDKcM7NUUEEbkWEBsctvwb3KCeOblPQYlkQmalZndqetd04mmQ02Kkd-gbpBNxNGKobK8cHR_fHM4is4kd1Zj8th2SbMEuYQ-DePiVewYvaKjTsWcFLqCWgIfPCM1e-PeMaJbCdvvB9_AAT7es",
   },
   "merge=hybrid-clock": {
     "reads-are-fresh":
