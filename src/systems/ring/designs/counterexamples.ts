@@ -115,6 +115,8 @@ export const counterexamples: Counterexamples = {
       "sg1.hZNNS8QwEIb_ypBrGmiSfp8Ub8IKiu5B2UO2269d07SZFJbFHy-JH1QRvMxhZmB4n3nfF3K_ucuun822fzrBOm3-IjJlG6bNaJwZh9o7zFP8QiZyBO5RMRHHJ2BCuQ5YPvMC2N6dJ2DHOcGA8fHYXVSZqm05F5vyAbOZnW8LcfOJV0Atv-sa7GSCsdXiemN_o8Xh4mVhr-zBm2Y1dFaN2DaWRKS1Rgf4zpAqiYjSZhndz_VpcX-B65r_27uITMq6wZupQk4xpSE9tJZvmlMtqJYUBUVJMbkSMZdSLEjzjEREc9ACtATkgAJQAiaAaUi3qhtSJUGwbYJEUpHRsINZ9q8N-_hpiHGbC95LsnsHwLxX",
     "transfers-keep-the-total":
       "sg1.TZMxC8IwEIX_ynFzAk2TQu0WEEcHV3GIbUrFJie5dBH875JqocPN773v3buitdYeT5dozi3s15aTizz6xPLp_UvmyctM2c3lzQrKjZuqaq2gnKoqUI1BgdQAHQo5DX2955Q8P97FCk8uDaXonc1NEQWOicLafSbsjEAXaIkZO9UW9ygwKAg1BA2sgGtgDWyAm3UXrvf__MmvOthhJDnQcp-9_MH43L4ZIke",
+    "work-ends":
+      "sg1.lZTPasMwDIdfReiaBOR_NMkpe4axU9nBXdy1dLaL5VBW2LsPu2Rku83oZh-kz79Pe3wq5zl8vtAFtrbdYrp0LsxcclXYraBkAaWJQCuCziX2MBDBIAi6-8HssEWv4SolJLWDrHrIvSkYVeWmHrWl58_vyWaHm5avsQbaLvkU01-kfL6Xcfhk08w46s1lTjbw0SVs8Ziir_nJsTKzPi4h46jo3-9_iLGcBkONJmpXB7yYhCRqDFG7rqSi1C_DjedJGKKmJyp8BHgJXgELYAmsgDWwqVbbN4ejKS0mVyfEEUPs5rgcPlz3-Mqv128p745",
   },
   "reshard=offline": {
     available:
