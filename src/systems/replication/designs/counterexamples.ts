@@ -10,7 +10,7 @@ export const counterexamples: Counterexamples = {
     "monotonic-reads":
       "sg1.i1ZydPTxNjIrMjT1LldAzm25-Xn5Jfl5mcm6ILuLleCWooSapZmBgYKhoYGBgpGFiYKppZmCbk5OZrqSjlKFmUKFoYlChZEJNAiNFZKNcYaZAZXCA-y7gsSikkyQM63yDKFp18jMTNvMzBJ7akNOY8ZI6QqWnEBlTTrUfpRMFAsASEUn",
     "read-your-writes":
-      "sg1.i1bK9SuOSE2rKgszLldAzm0gG3Ur80uLdMHai5XgtqIEm5G5sYGBgiGIMDU0UjA3AIeae0iFc25ALkgTRljh8ooJXheDc2KeoYORubG2KY5UY4yaPnJARhkaGWJN-2mmpcWGFkqxAA2ZgD",
+      "sg1.i1bK9SuOSI1MSktMCVRAzm0gG3Ur80uLdMHai5XgtqIEm5G5sYGBgiGIMDU0UjA3AIeae0iFc25ALkgTRljh8ooJXheDc2KeoYORubG2KY5UY4yaPnJARhkaGWJN-2mmpcWGFkqxAATkP4",
     "reads-return-written-values":
       "sg1.nZNNCsIwEIWvMmTbDrxJrFZXeoiuxEULCRUkSJI215dQ8A8XxTnAzHyP753VqUwXZwkdvbetXIwcbJqC57IhWc9zf5tsVM8HPhKUVgOkI201iEWG0RGLHsaWWEzwQdUq7yiLoSwbytKUcFcEij8g19AvajZA1QD1vQ_pWoAOflHfHMUA1R74kvQl4c9aOSFn1OUBNXv2",
     "responses-are-final":
@@ -18,13 +18,13 @@ export const counterexamples: Counterexamples = {
   },
   "ack=memory": {
     "atomic-compare-and-set":
-      "sg1.i1bK9SuOSI3Kik8rdFRAzm2JJfm5mcm6yfm5BYlFqbqJeSm6xamQRIYZeEbmxgYGCoYgwtTQSMHcABx27iEVzrkBucWgMEQPMUxziXA2ODvmGToYmRtrm-JIOsaoiSQHZJShkSEiA8BzhIGOUpppabGhhVIsAAdCxn",
+      "sg1.i1bK9SuOSI10So7wslBAzm2JJfm5mcm6yfm5BYlFqbqJeSm6xamQRIYZeEbmxgYGCoYgwtTQSMHcABx27iEVzrkBucWgMEQPMUxziXA2ODvmGToYmRtrm-JIOsaoiSQHZJShkSEiA8BzhIGOUpppabGhhVIsAAOuIe",
     "every-successor-is-complete":
       "sg1.bVXbjtMwEP0VK31sI83FM7aRiiJ-AMEbQjxkc4EF0lqdDWj_Hjkt22S1L47iZE7OOZ45-Vr9_fzr5_MH_vPl4ye3nrYyCs-1zV03mJ0v9aPV3XnKv4cF6i0HKXkAx2WpdXyU6lCdi4kdr60qIO1lqNtTX9vwtKF1HaATNeS919n2KbJ6mu1wa7f6_Yl33Meh46E_CivgbI1P6hFnO9zqsZGYSHC2PUOMmma79-i1H2OKiOkFmEv77_wDShj74UgeUHm2BiECLQT-1_NtT7Z7lEKKcqdADTJhSlQ4RMGgsx2W9LmJoJFpxGFskIVZwgqOGhRUSbKhhzvCkfuW4KgBr8JRoyQOr_xBH3t9aPsjepS0vBdUrt-40eMGi_6FnhatWwzapZZVWeCIKkFiwUjE4MNGNkFEeGUFeWSluD4NEgZFP9seKUIMa5tImFIsz9QjkK6PqiGVGAA23jAGD5Bmezs51nnh34iG8t_4vlzt1Gb7cX6q3gnAPR9fAhMOVQZzE7nszeXYgZsQXUa8uIxSlmBuQnWZ4OImjG4idJl8KWKXKVxcZuzAZRZzmYO57Jd7nzqovv0Dts7y",
     "monotonic-reads":
       "sg1.i1by8q8qMnaLys9z81RAzm25-Xn5Jfl5mcm6ILuLleCWooSakbmRgYGCIYjQzTHOz1TQTS6tLAGxTUsVdI0KiwrAoZgYVmXmk-1RZRlm7ubr4lmGGqrIIYkrwNADQze_PE8X1WNIqk2IiAKcQWcICiFIBs4zdDA0MNA2LMaeTNESJyz5gcqmdDANTZmI3AfPjgY6SgUGSrEAakt_",
     "read-your-writes":
-      "sg1.i1bK9SuOSE00K_VNMlBAzm0gG3Ur80uLdMHai5XgtqIEm5G5sYGBgiGIMDU0UjA3AIeae0iFc25ALkgTRljh8ooJXheDc2KeoYORubG2KY5UY4yaPnJARhkaGSLSPjwzGOgopZmWFhtaKMUCAAYHYM",
+      "sg1.i1bK9SuOSI1KTXP0NVFAzm0gG3Ur80uLdMHai5XgtqIEm5G5sYGBgiGIMDU0UjA3AIeae0iFc25ALkgTRljh8ooJXheDc2KeoYORubG2KY5UY4yaPnJARhkaGSLSPjwzGOgopZmWFhtaKMUCAAFpJD",
     "reads-return-written-values":
       "sg1.i1ZyBIGk4CpLd0cF5NwGsrFYtyi1pLQoTxdkQklqnm5ZYk5parES3AEoIWhobmlgoGBobmCgoFtUnmSkoFtakVWpoFtpVpWhpKNUbmiiUG5oqlBuaAYKVEKhaECZz6DJzsBA29TAQKcgsagkE-RYqzxIsjZ2sDQw0LY0MEBLf4j0hcgx8CxkoKOUZqiQZqwUCwA9Kit",
   },
