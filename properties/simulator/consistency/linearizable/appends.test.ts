@@ -34,3 +34,13 @@ it.each(surroundings)("decides 30 groups of concurrent appends and one get, with
   })
   return fc.assert(property, { numRuns: 5 })
 })
+
+it.each([
+  [1, "holds"],
+  [3, "violated"],
+])("decides a get of the number %i, although the model is made for strings", (seen, verdict) => {
+  const putOf = (value: number) => put(value as unknown as string)
+  const get: Spec = ["g", { _tag: "get", key: "x" }, 1, 10, seen]
+  const history = buildHistory([["a", putOf(1), 0, 5], ["b", putOf(2), 0, 5], get])
+  expect(checkLinearizable(keyValue(), history).verdict).toBe(verdict)
+})
