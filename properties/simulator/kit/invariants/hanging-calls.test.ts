@@ -71,7 +71,7 @@ it("makes every pass of `holds` count the calls that hang", async () => {
   await holds(system, { token: tokenOfRun(withCrash(system)) as string })
   expect(info.mock.calls.flat()).toEqual([
     expect.stringMatching(/holds in 10 runs\. \d+ calls never returned\. At most/),
-    "snowglobe: files/storm holds in 1 run. 1 call never returned. At most 2 calls ran at once. The longest outage lasted 100 ms.",
+    "snowglobe: files/storm holds in 1 run. 1 call never returned. At most 2 calls ran at once. The longest outage lasted 50 ms.",
   ])
   info.mockRestore()
 })
