@@ -158,6 +158,24 @@ describe.each([
   })
 })
 
+it("an ordered connection skips no request while its receiver starts", () => {
+  const Log = RpcGroup.make(Rpc.make("add", { payload: { nth: Schema.Int }, success: Schema.Array(Schema.Int) }))
+  const { add } = client(Log, "server", { ordered: true, timeout: "10 seconds" })
+  const faults = fc.constantFrom("", "pause:server@0+700", "cut:c1->server@0+700", "pause:server@300+700")
+  const property = fc.property(fc.nat(1500), faults, (startup, fault) => {
+    let log: readonly number[] = []
+    const handle = ({ nth }: { readonly nth: number }) => {
+      log = [...log, nth]
+      return Effect.succeed(log)
+    }
+    const server = serve(Log, Effect.as(Effect.sleep(startup), { add: handle }))
+    const sends = [0, 1, 2].map((nth) => Effect.delay(add({ nth }), 400 * nth))
+    runWith(server, () => Effect.as(Effect.all(sends, { concurrency: "unbounded" }), 0), fault ? { faults: fault } : {})
+    expect(log).toEqual([0, 1, 2])
+  })
+  return fc.assert(property, { numRuns: 20, examples: [[300, ""]] })
+})
+
 describe("the options of `serve`", () => {
   it("with `concurrency: 1`, each response leaves before the next request starts", () => {
     const Log = RpcGroup.make(
