@@ -2,9 +2,12 @@
  * Rounds, after Twins (Bano et al., 2021) and ByzzFuzz (Winter et al., 2023). In each round, a minority is unavailable. A round
  * ends at a rare event or a response to a client, and the node at which that happened usually is the next to be unavailable.
  * Clients call at each change, while the nodes still disagree about what has happened.
+ *
+ * Some runs test *crash consistency* instead (Pillai et al., 2014). A round then ends when a node crashes in the middle of an update: between
+ * two files, or right after a message. Its source would restore what it has lost, so the source is the next to be unavailable.
  */
 
-import { Kind, type Prng } from "#simulator/kernel"
+import { type Entry, hashPair, hashText, Kind, type Prng, uniformBelow } from "#simulator/kernel"
 import type { Operation, Run } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { canRestart, participantsOf, restartOf } from "./correlated.ts"
@@ -14,6 +17,40 @@ import { callSchedulerOf } from "./nemesis-calls.ts"
 
 /** The share of the event types that can end a round. */
 const endingShare = 0.4
+/** In 1 of this many runs, nodes crash in the middle of an update. */
+const midUpdatePeriod = 4
+/** The other updates of two files complete, so that the cluster makes progress. */
+const secondFileChance = 0.5
+
+/** Watches for the points in the middle of an update, and for the *source* of each server: the server whose message it has received last. */
+const crashPoints = (run: Run, prng: Prng) => {
+  const sendsPerType = prng.pick([0, 0.5, 2])
+  const sources = new Map<number, string>()
+  /** For each server, the type of its last write, which names the file, and the time of its last sync. */
+  const [lastWrites, syncTimes] = [new Map<number, string>(), new Map<number, number>()]
+  return {
+    sourceOf: (id: string) => sources.get(run.nodeInfos.findIndex((each) => each.id === id)),
+    see: ({ kind, node, peer }: Entry) => {
+      const sender = run.nodeInfos[peer]
+      if (kind === Kind.deliver && sender?.client === false && peer !== node) sources.set(node, sender.id)
+    },
+    /** The probability of a crash at the event number `count` of its type. */
+    chanceAt: ({ kind, node, at }: Entry, type: string, count: number): number => {
+      if (kind === Kind.send) return rarityOf(run, count, sendsPerType) / 4
+      if (kind === Kind.sync) syncTimes.set(node, at)
+      if (kind !== Kind.write) return 0
+      const beginsSecondFile = syncTimes.get(node) === at && lastWrites.get(node) !== type
+      lastWrites.set(node, type)
+      return beginsSecondFile ? secondFileChance : 0
+    },
+  }
+}
+
+/** Whether the events of a type can end a round, and how many have occurred. */
+interface Rule {
+  readonly ends: boolean
+  count: number
+}
 
 export const rounds = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
   const { calmAt } = run.input
@@ -30,8 +67,12 @@ export const rounds = (run: Run, prng: Prng, calls: readonly Operation[]): Nemes
   const allCall = prng.chance(0.5)
   const caller = callSchedulerOf(run, prng, calls, prng.logUniform(calmAt / 200, calmAt / 20))
   const typeOf = eventClassifier(true)
+  const midUpdate =
+    uniformBelow(hashPair(run.input.seed, hashText("mid-update")), midUpdatePeriod) === 0
+      ? crashPoints(run, prng)
+      : undefined
 
-  const rules = new Map<string, { readonly ends: boolean; count: number }>()
+  const rules = new Map<string, Rule>()
   let round = { id: "", absent: "", from: 0, until: prng.logUniform(calmAt / 100, calmAt / 8) }
   /** The node at which the round has ended. */
   let pivot: string | undefined
@@ -58,22 +99,29 @@ export const rounds = (run: Run, prng: Prng, calls: readonly Operation[]): Nemes
     return { kind: "partition", target: `${side.join("+")}|${rest.join("+")}` }
   }
 
+  const endsRound = (entry: Entry, node: string, type: string, { ends, count }: Rule): boolean => {
+    // The absent node's futile attempts do not end a round, so the majority has time to make progress.
+    const isPresent = node !== round.absent
+    // In the first round no node has fallen behind yet, so any peer would repair a crash.
+    if (midUpdate) return isPresent && round.absent !== "" && prng.chance(midUpdate.chanceAt(entry, type, count))
+    const age = entry.at - round.from
+    const isResponse = entry.kind === Kind.send && run.nodeInfos[entry.peer]?.client === true
+    const isRare = ends && isPresent && age > calmAt / 40 && prng.chance((eventsPerType / 4) * rarityOf(run, count, 4))
+    return (isResponse && age > calmAt / 12 && prng.chance(responseChance)) || isRare
+  }
+
   return {
     wakesAt: () => Math.min(round.until, caller.wakesAt()),
     isTrigger: (entry) => {
       hasReturned ||= entry.kind === Kind.return
+      midUpdate?.see(entry)
       const type = typeOf(entry)
       const node = run.nodeInfos[entry.node]
       if (type === undefined || node?.client !== false) return hasReturned
       const rule = rules.get(type) ?? { ends: prng.chance(endingShare), count: 0 }
       rules.set(type, rule)
       rule.count++
-      const age = entry.at - round.from
-      const isResponse = entry.kind === Kind.send && run.nodeInfos[entry.peer]?.client === true
-      // The absent node's futile attempts do not end a round, so the majority has time to make progress.
-      const canEnd = rule.ends && node.id !== round.absent && age > calmAt / 40
-      if (canEnd && prng.chance((eventsPerType / 4) * rarityOf(run, rule.count, 4))) pivot ??= node.id
-      if (isResponse && age > calmAt / 12 && prng.chance(responseChance)) pivot ??= node.id
+      if (endsRound(entry, node.id, type, rule)) pivot ??= node.id
       return hasReturned || pivot !== undefined
     },
     nextFaults: (id) => {
@@ -81,14 +129,21 @@ export const rounds = (run: Run, prng: Prng, calls: readonly Operation[]): Nemes
       const target = pivot ?? (run.now >= round.until ? prng.pick(present) : undefined)
       if (hasReturned || target !== undefined || run.now >= caller.wakesAt())
         caller.start(allCall && target !== undefined)
+      const isMidUpdate = midUpdate !== undefined && pivot !== undefined
       pivot = undefined
       hasReturned = false
       if (target === undefined) return []
       // The previous outage ends 1 microsecond from now, so the next one does not overlap it.
       heal(run, round.id)
       const at = run.now + 2
-      const absent = prng.chance(followChance) ? target : prng.pick(present)
+      const source = isMidUpdate ? midUpdate.sourceOf(target) : undefined
+      const absent = source ?? (prng.chance(followChance) ? target : prng.pick(present))
       round = { id, absent, from: at, until: at + prng.logUniform(longest / 3, longest) }
+      if (isMidUpdate)
+        return [
+          { id: `${id}r`, kind: "bounce", target, at },
+          { id, ...outageOf(absent), at },
+        ]
       const faults: Fault[] = []
       if (prng.chance(restartChance) && canRestart(run, target))
         faults.push(restartOf({ id: `${id}r`, target, at }, 0, prng))
