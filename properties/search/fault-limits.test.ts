@@ -12,14 +12,13 @@ import { responds, scenarioWith } from "./fault-limits.fixtures.ts"
 const staysUp = always("No node restarts.", ({ on, check }) => on(starts, ({ again }) => check(!again)))
 
 describe("the faults of a search", () => {
-  it("really last 40 s, and the recovery phase grows", () => {
+  it("really last 40 s", () => {
     const scenario = scenarioWith({ responds }, { include: ["isolate"], duration: "40 seconds" })
     const { input } = runOfBatch(scenario, { seed: 1 }, 1)
     const entries = [...run(scenario, input).trace].map(({ kind, n, at }) => ({ kind, n, at }))
     const startOf = (n: number) => entries.find((each) => each.kind === Kind.fault && each.n === n)?.at ?? 0
     const lengths = entries.filter(({ kind }) => kind === Kind.heal).map(({ n, at }) => at - startOf(n))
     expect(new Set(lengths)).toEqual(new Set([40_000_000]))
-    expect(input.until - input.calmAt).toBe(66_000_000)
   })
 
   it("crash no node without power loss, not even after the faults", () => {
@@ -53,7 +52,7 @@ describe("the faults of a search", () => {
       .join(" ")
       .replace(/\s+/g, " ")
     expect(text).toMatch(
-      /LIMITS .*outage.* left out: graceful stop, rolling restart each generated fault lasted 1 s to 3 s/,
+      /LIMITS .*outage.* left out: graceful stop, rolling restart each generated fault lasted 1 s to 3 s, unless it was the permanent loss/,
     )
     expect(text.match(/graceful stop/g)).toHaveLength(1)
   })

@@ -112,6 +112,15 @@ describe("a long outage", () => {
     info.mockRestore()
   })
 
+  it("stops a server that uses TCP, so that it refuses connections", () => {
+    const kindsOf = (usesTcp: boolean) =>
+      Array.from({ length: 12 }, (_, nth) =>
+        targetedRun(scenarioOf({ ...broadcast, usesTcp }), (drawn) => drawn, 1, nth, "outage"),
+      ).flatMap(({ input }) => input.faults.map(({ kind }) => kind))
+    expect(kindsOf(true)).toContain("stop")
+    expect(kindsOf(false)).not.toContain("stop")
+  })
+
   it("keeps to the duration and the kinds that the user has chosen", () => {
     const limits = faultLimitsOf({ include: ["isolate"], duration: { min: 500, max: 2000 } }, "test")
     const faults = runsOf(withFaultLimits(scenarioOf(swim), limits)).flatMap(({ input }) => input.faults)

@@ -133,6 +133,8 @@ export interface Invariant {
   readonly within?: number
   /** How long after the faults every call must have returned, in microseconds. Infinity allows calls to hang. @internal */
   readonly returnsWithin?: number
+  /** Whether `returnsWithin` is the default, which begins later after long faults. @internal */
+  readonly allowsBackoff?: boolean
   /** For an invariant that applies while a fault lasts: how long a fault must last to test it, in milliseconds. @internal */
   readonly lastingMillis?: (run: Required<Pick<CheckerContext, "parameters" | "design">>) => number
   /** @internal */

@@ -3,11 +3,13 @@
 import * as Result from "effect/Result"
 import type { ParameterValues } from "#simulator/kit"
 import { closestName, quote } from "#simulator/text"
+import { deadlinesBeginAt } from "../backoff.ts"
 import { checkFault, formatFault } from "../input/fault-syntax.ts"
 import { type Input, maxRunMicros } from "../input/input.ts"
 import { resolveSetup, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import { drawValues } from "../sample-arbitrary.ts"
 import { applyConstraints, parametersOf, unmetConstraints } from "./constraints.ts"
+import { minSettleMillis } from "./define.ts"
 import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
 import type { Scenario } from "./scenario.ts"
 import { defaultStormOptions, fitCalls, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
@@ -33,20 +35,31 @@ export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.f
 export const changedParametersOf = (scenario: Scenario, size: ParameterValues = {}): readonly string[] =>
   parametersOf(scenario).flatMap(({ name, value }) => ((size[name] ?? value) === value ? [] : `${name}=${size[name]}`))
 
+/** The horizon that has a whole recovery phase after the backoff, in microseconds. It is the input's own if the faults are short. */
+export const horizonAfterBackoff = (scenario: Scenario, input: Input): number => {
+  const from = deadlinesBeginAt(input)
+  if (from === input.calmAt) return input.until
+  const recovery = 1000 * Math.max(minSettleMillis(scenario), defaultStormOptions.settleMillis)
+  return Math.max(input.until, Math.min(from + recovery, maxRunMicros))
+}
+
 /**
  * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones, the recovery
  * phase lasts at least the default time plus the `recoveryMillis` of its system. After a long run, a backlog gets that time too, but
- * no longer than it took to build up.
+ * no longer than it took to build up. After long faults, these times follow the backoff.
  */
-export const horizonOf = (scenario: Scenario, { size, operations, calmAt, until }: Input): number => {
+export const horizonOf = (scenario: Scenario, input: Input): number => {
+  const { size, operations, calmAt } = input
   const calls = operations.map(({ call }) => call as { readonly _tag: string })
   const millisWith = (size: ParameterValues) =>
     scenario.system.recoveryMillis?.(resolveSetup(scenario, { size }).parameters, calls) ?? 0
   const millis = millisWith(size)
-  const needed = calmAt + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
+  const from = deadlinesBeginAt(input)
+  const needed = from + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
   const isLong = calmAt > 1000 * defaultStormOptions.settleMillis
-  const forBacklog = isLong ? calmAt + Math.min(calmAt, 1000 * Math.ceil(millis)) : 0
-  return Math.max(until, Math.min(millis > millisWith({}) ? needed : forBacklog, maxRunMicros))
+  const forBacklog = isLong ? from + Math.min(calmAt, 1000 * Math.ceil(millis)) : 0
+  const forWork = Math.min(millis > millisWith({}) ? needed : forBacklog, maxRunMicros)
+  return Math.max(horizonAfterBackoff(scenario, input), forWork)
 }
 
 /** Describes anything that the script refers to but that does not exist with these parameter values. */

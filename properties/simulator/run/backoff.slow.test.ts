@@ -1,0 +1,62 @@
+/** No default deadline accuses a correct exponential backoff, whatever has made the faults long. A loop that gives up is still accused. */
+import * as fc from "fast-check"
+import { holds } from "snowglobe"
+import { describe, expect, it } from "vitest"
+import { type AnySystem, defineScenario, run } from "#simulator/run"
+import { type Backoff, retryingClient, retryingSystems } from "./backoff.fixtures.ts"
+
+const worst: Backoff = { factor: 3, jitter: 0.5 }
+const backoffs = fc.record({ factor: fc.constantFrom(1.5, 2, 3), jitter: fc.constantFrom(0, 0.2, 0.5) })
+
+/** One order meets outages of the server that follow each other. Their lengths are in seconds. */
+const scenarioWith = (system: AnySystem, lengths: readonly number[]) => {
+  let calmAt = 500
+  const faults = lengths.map((seconds) => {
+    const at = calmAt
+    calmAt += 1000 * seconds
+    return { kind: "isolate", target: "server", at, for: calmAt - at } as const
+  })
+  const calls = [{ at: 600, client: 1, call: { _tag: "order" } }]
+  // The horizon leaves the time that a final check needs after short faults.
+  const until = calmAt + (system.finalChecks?.length ? 220_000 : 26_000)
+  return defineScenario({ system, name: `${system.name}/outages`, script: { calls, faults, calmAt, until } })
+}
+
+const verdictOf = (system: AnySystem, lengths: readonly number[], seed = 1) => {
+  const scenario = scenarioWith(system, lengths)
+  return run(scenario, scenario.script(seed), { keep: "nothing" }).verdict
+}
+
+describe.each(Object.entries(retryingSystems))("%s", (_, systemOf) => {
+  it("waits for a backoff after outages of any length", () => {
+    const lengths = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 4 })
+    const property = fc.property(backoffs, lengths, fc.nat(), (backoff, each, seed) => {
+      expect(verdictOf(systemOf(backoff), each, seed)).not.toBe("violated")
+    })
+    return fc.assert(property, { seed: 1, numRuns: 60 })
+  })
+
+  it("is violated by a loop that gives up during a long outage", () =>
+    expect(verdictOf(systemOf({ ...worst, attempts: 5 }), [100])).toBe("violated"))
+
+  it.each([
+    ["a duration", {}, { include: ["isolate"], duration: "100 seconds" }],
+    ["a long fault phase", { millis: 200_000 }, { include: ["isolate"] }],
+    ["a duration and a short recovery phase", { settleMillis: 5000 }, { include: ["isolate"], duration: 100_000 }],
+  ] as const)("accuses no backoff in a search with %s", async (_, storm, faults) => {
+    const scenario = defineScenario({ system: systemOf(worst) as AnySystem, storm: { ...storm, operations: 10 } })
+    await holds(scenario, { seed: 1, numRuns: 25, faults, unknown: "allow", shrink: 0 })
+  })
+})
+
+it("keeps a deadline that the user has set, and reports how long the call needs", async () => {
+  const system = retryingClient({ factor: 3, jitter: 0 }, { returnsWithin: 30_000 })
+  const failure = await holds(scenarioWith(system, [40]), { seed: 1, numRuns: 1, shrink: 0 }).then(
+    () => "",
+    (error: Error) => error.message.replace(/\s+/g, " "),
+  )
+  const [, seconds] = /The call returns by .* the option returnsWithin: "(\d+) seconds"/.exec(failure) ?? []
+  expect(seconds, failure).toBeDefined()
+  const patient = retryingClient({ factor: 3, jitter: 0 }, { returnsWithin: 1000 * Number(seconds) })
+  expect(verdictOf(patient, [40])).not.toBe("violated")
+})
