@@ -121,6 +121,8 @@ export const counterexamples: Counterexamples = {
       "sg1.i1Zy9nO2LDAs9yiPyldAzm3FJYklqbqZxbqJugVFqWmZFUpwa1HCzcjcyMBAwRBE6OblmIJCLd8wuaTMBBRyKIEE8oNufnmeLqp7kHxjAnIbOFflGdqam1U4GBoYaBuaG1rowDKwloOJkaW2makF9nRjjEgDoAIiHUwj0gwoTNJS85JBmSYvPy8Vlg3KdP3C3RLNIpViAQ25X5",
   },
   "promote=latest": {
+    "acknowledgements-are-true":
+      "sg1.xZRfa4MwFMW_SvB1XEg0Vu3jxtg_RgfDjbWUkqaZXatRk4jSTz-u64plvvRpL_fm4ZKE37nnLLyc3T_dziaz9_qDDN0m5F6Xba42mSoQOQijwJlGeafnz_j5MaeU-FiAuyQhIP0kJMBo_bk_tV2cCwJM1F1HKAFWG9pjfknSKJ2_ra7Nw6ELRHS3W7U3h-hRpmvH_OdXlOGHe0Ak_62oylAGWRYVflPoDVjlxlggSChbDedQLkX6L9dcNi23QmcKClWslbEYmEoYjcfpYolLUAnjvlDDqWZHizPOk9CfNPYqDhmnvLHj_hy6ko8YENM567vVorLb0h1X_k9o9UFUBd7yGwWTC2",
     "atomic-compare-and-set":
       "sg1.i1ZydPRLynKPyCiL8FRAzm2JJfm5mcm6yfm5BYlFqbqJeSm6xamQRIYZeJbmJpYKhkYmlgq6ScmmKQq6hXkVVUo6ShXGRgoVJuagQEQPMkyDMdyNU0msjlJBYlFJJsgNVnmQhGrsYGhgoG1oYGqGPUkZI5IHcjKqxZaTwLkjzUgpFgAOAiK",
     converges:
@@ -143,6 +145,8 @@ export const counterexamples: Counterexamples = {
   "recover=trust-length": {
     "acknowledged-writes-survive":
       "sg1.nZPdCoJAEIVfZdhbFWYcf7YgyBfoXqKL0tUiUdhdbR8_0hCLiOh2LoZzDt-3F1lmTy7P412PsLTtWFzb7taoslZlMH4wgen1cBmUmAO8LEgUIkKYIgJjDCkxrBIJhLQSvnAxOGJwJMGNh4LHHfnblPhHvV96T1AySY-QZmifqGJKHifyjeAQKfIk-qP0bbhhtyVEj81ngpfc8iOTVkU3KC3Wwure2KBRbW3Pk4gVQRVBlUJFKA53-CWl",
+    "acknowledgements-are-true":
+      "sg1.bZS7DoMwDEV_BXkmUggNr42doWrHigFRCyRoQp2k_H6VtipEYrFH20fn-ga1PGeX5ppOTR3t09b1k9LrjPcBHx456wiZJYfwHx_wE3nJeZT4wugpDcSgc08vAOXvYHpVLNwpuLqNYTMqEYXkeenMZtnPqIIX4iScOTYoPdDC_4zh043qFjNqC5XkfG-Vp0bY6xcSVGDJGctmVIMdv5FZkpSiRWQE7RscnWK",
     "commits-survive-any-election":
       "sg1.bZRLCoMwEECvErKsCjNJk6grl120J5AupMQPaGydaPH2RaWthcLsZ3i8Nzl_uKI_ndtazBe2r-3Wd13jKaJxmJrJRoWbI9tuSPnngh-EIjEATBoAHvJ18t2urQChlQgwicN3hYdMYqICFLEJv0U6zCTKONDahGvBm6GZUaDVSAEqVDHASP_9kct7qFZU5Io71b3nqQLYC7QAGuytn-zAU-6HkXzUWlf5equjxIKewEpz1A2xErtWVaxDya8vT5_D",
     converges:
@@ -159,10 +163,14 @@ export const counterexamples: Counterexamples = {
       "sg1.i1ZydCz2DfWM8K2Md1VAzm0gG3Ur80uLdMHai5XgtqIEm6WpgYGCYbGCsaGJgm52rkmhko5ShZlChQUo4PAGkwFRQYDkWEhKMjY01zYyMceebpBTCzhoilKT88tSi5SslEqKSotLdHNS89JLMpRqYwEeUwJ",
     "state-is-a-prefix":
       "sg1.i1ZyBIGItIxwo0AF5NxWXJJYkqqbWaybqFtQlJqWWaEEtxYl3AzNLQ0MFEwNDJR0lMAoOlZHCZ4iILFvZmFobl5ajBbX8PhLzYHElJKVkakBchyD_FCUmpxfllqkZKVUUlRaXKKbk5qXXpIBScBpRkqxAAwsB1",
+    "writes-apply-once":
+      "sg1.hVTfS8MwEP5XSl67QO7ys33aTX3VKYqKDJmlbKI0s2md-NdLutG1UvQlgdxd8t2X77snRnppbi4ei3Dpk6HbuqLAO0q5r4qS9c-OeMMMhEhkXPh-bYqEg3VfMdvbxIOOBP6mK3bD_b7iY2R_9P5f9mrGTipUkBmENvTCxIMIHaJSdnR-MiggoDaqDbPdum5eY495lH70wCmYotPCusEdMAeVWaPkuPLgHjkHk6FA0YZUorNODysPqGLYCTMuh6Pn-mAKoDMph-DnCNJYJaYh98FUKmEzMYKMxqIxug3T9huaTk34Kw7fTbeHar0LW9-wXIvuz-qy8J9lzXLW1G1o-HtZbZrtcd7siOiZ6Pyb6K4mojei-wci-iAKt0SLK6LmhWhxTYuzJVv9AAQwos",
   },
   "rejoin=resume": {
     "acknowledged-writes-survive":
       "sg1.hZRPS8QwEMW_Sug1BmYmzT9Pxb158CyIhyUblrraZhuzC356SbZoA4KXnB6TNy-_l5fu6-kRHsSZds-Jbdu296dpvr6HwzEcRJ2QRMrLZbyE7sdAkyBZB8CoHChLejNmk2JJsAmr7CLm6yRaX5utZPEY98vnWC64n3AlECUCUE7coLPa5XS3ERH3WJGV3BP3crAKrCnqnoxyulXLG90DkrF9GcWlsyjhn5mojdYAOXEFShls5cj9WhZeGzQQWsLqwQJZ3ef0N-9byuUvx-WTO65vuYS3eZxqfCl_hFuDI7CILBKLksW-e_0GBreW",
+    "acknowledgements-are-true":
+      "sg1.i1YqsSiwMA-tTHYPMVFAzm2Jydl5-eU5qSnpqbmgINdNLErVLSkqTVWCW48SfkbmJgYGCoZgolhJRynfqKCsAsTAE1Jgt0AyHTi7mRoYaFsYGGBPE8aosZ8DMg7sy6LUrPzMPHAgFZfmpkLSdppxnlGmkVIsAA0OU3",
     "commits-survive-any-election":
       "sg1.dZTLCsIwEEV_JXRbA9NR8xCEoouCS1eCiFQJJWLT0rTF_r0kKVJfm9lkFpcz5-YYSX44bzNtL1VBpm27VmWpW0tt1_S6VzQ3A1X3gDR6JXhDiJIBkLkbyLggKBh4iEPG95sdVSNM_Ivub-rEpfZ9M7hO4JFCvLCzOm9a7SKsTBIkjb25qWASpehszACmW-N7MDtFzmDJMKz9FvFDvy_T3DdUjLkbdau08ceyXalCxyyQGkiN0ekJ27vf",
     converges:
