@@ -4,7 +4,7 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "outbox=enqueue-then-write": {
     "row-and-event-agree":
-      "sg1.bZNNCsIwEIWvMsy6gSRiFz2AC38OICLSJGMjYlLa1Ijg3WUiaBcuZjXM4_HNewe8bZf1xq5V3kWYt22IWbTBCbpTSKLtBmIJ68le45S-2HSttIIyUoKSulDb98_VKXdnvmB0c1alnlihI8uNHrFBnJn9sx79pUe2jRUaDWYBzsDoYw9ZQdacm19GWCpOycQHNkihPF8kT0F8MLyObw-NlV",
+      "sg1.bZMxC8IwEIX_ynFzA03EDp3FRZeOIiJNczYiJqVJjQr-d7kI2sHhpuMej-_e2-N1u6w27co8XAPzto0-idYZQTdyUbT9SCzRWeoufopfbKqSSkKesgRZqkxtNzzXx9Sf-ILRzVnlemKBhjpudMAacWb2zzrY84BsGwvUCvQCjIZg_QBJQlKcm19GWMpPUfs71kguP19ES058MLwObw14Pn",
   },
   "outbox=write-then-enqueue": {
     "orders-settle":
