@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { runOfBatch, shake } from "#search"
 import { formatPass } from "#search/report"
 import { breaks, holds } from "#search/testing"
-import { Kind } from "#simulator/kernel"
+import { Kind, reasonCode } from "#simulator/kernel"
 import { always, type FaultOptions, starts } from "#simulator/kit"
 import { run } from "#simulator/run"
 import { runCliInline, runCliInlineJson } from "../cli/run-cli.ts"
@@ -26,6 +26,16 @@ describe("the faults of a search", () => {
     for (let nth = 1; nth < 20; nth++) {
       const { trace } = run(scenario, runOfBatch(scenario, { seed: 1 }, nth).input)
       expect([...trace].filter(({ kind }) => kind === Kind.crash)).toEqual([])
+    }
+  })
+
+  it("lose no message without message loss, whatever the strategy", () => {
+    const scenario = scenarioWith({ responds }, { exclude: ["message-loss", "node"] })
+    for (let nth = 1; nth < 25; nth++) {
+      const { trace, input } = run(scenario, runOfBatch(scenario, { seed: 1 }, nth).input)
+      // A node outside the quorum may be shut down when the faults stop.
+      const drops = trace.filter(({ kind, at }) => kind === Kind.drop && at < input.calmAt)
+      expect(drops.filter(({ detail }) => detail !== reasonCode("answer too late"))).toEqual([])
     }
   })
 
