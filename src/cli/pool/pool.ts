@@ -15,7 +15,6 @@ import {
   recoversLater,
   runOfBatch,
   type ShakeResult,
-  type ShrinkStep,
   type SweepAggregator,
   type SweepTally,
   toShakeResult,
@@ -150,9 +149,6 @@ export interface Progress {
 /** The defaults of a search. A typical run takes a few milliseconds, and the longest take a few seconds. */
 export const searchDefaults = { runs: 1000, jobs: Math.min(availableParallelism(), maxJobs), watchdogMillis: 60_000 }
 
-/** A violation before it is shrunk. It has no `replay` command if its input is too long for a token. */
-export type EarlyViolation = ViolationFinding & ShrinkStep & { readonly replay: string | undefined }
-
 export interface PoolShakeOptions {
   readonly batch: BatchRequest
   /** The files of `--load`. */
@@ -169,7 +165,10 @@ export interface PoolShakeOptions {
   /** The time limit for shrinking, in real milliseconds. */
   readonly shrinkMillis?: number
   readonly onWait?: (wait: Wait) => void
-  readonly onViolation?: (found: EarlyViolation) => void
+  /** Called as soon as the runs have ended, before a violation is run again. */
+  readonly onViolation?: (found: ViolationFinding) => void
+  /** Called when shrinking starts. A run has no `replay` command if its input is too long for a token. */
+  readonly onShrink?: (run: number, replay: string | undefined) => void
   /** How long a run may take before its process is killed, in real milliseconds. */
   readonly watchdogMillis: number
   readonly onProgress: (progress: Progress) => void
@@ -263,11 +262,13 @@ class ShakeScheduler implements Scheduler {
    * system is checked for state that leaks between runs. The test suite checks the built-in systems for that.
    */
   startNextPhase(running: readonly Task[]): boolean {
-    const { sum, isShard, load, shrinkMillis } = this.#options
+    const { sum, isShard, load, shrinkMillis, viewer, onViolation } = this.#options
     if (this.#followUps !== undefined) return false
     if (running.some((task) => task._tag === "sweep" && task.from < sum.last)) return false
     const { findings } = sum.swept
-    const pending = isShard || shrinkMillis === 0 ? [] : toShrink(findings)
+    const violations = isShard ? [] : toShrink(findings)
+    if (viewer === undefined) for (const found of violations) onViolation?.(found)
+    const pending = shrinkMillis === 0 ? [] : violations
     this.#followUps = pending.map((found) => ({ _tag: "shrink", found }))
     if (this.#canShare) this.#vacancies = Array.from({ length: maxHelpers }, () => pending).flat()
     if (this.#followUps.length > 0) Deferred.doneUnsafe(this.shrinking, Effect.void)
@@ -296,7 +297,7 @@ class ShakeScheduler implements Scheduler {
   }
 
   #onEvent(task: Task, event: WorkerEvent): void {
-    const { viewer, onViolation, onWait, onSources } = this.#options
+    const { viewer, onShrink, onWait, onSources } = this.#options
     if ("sources" in event) {
       onSources?.(event.sources)
       return
@@ -308,8 +309,7 @@ class ShakeScheduler implements Scheduler {
     }
     if (task._tag !== "shrink" || !("step" in event)) return
     const accepted = this.#accepted.get(task.found.run) ?? []
-    if (accepted.length === 0 && viewer === undefined)
-      onViolation?.({ ...task.found, ...event.step, replay: event.replay })
+    if (accepted.length === 0 && viewer === undefined) onShrink?.(task.found.run, event.replay)
     this.#smallest = event.step.input
     this.#accepted.set(task.found.run, [...accepted, event.step.input])
   }
