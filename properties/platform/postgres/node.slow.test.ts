@@ -171,7 +171,9 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
     ["defaults", undefined],
   ])("warns if a request may read the real clock: %s", async (probe, literal) => {
     const { warnings } = await simulate(probing([probe]))
-    expect(warnings).toEqual(literal === undefined ? [] : [expect.stringContaining(`the string ${literal}.`)])
+    expect(warnings).toEqual(
+      literal === undefined ? [] : [expect.stringContaining(`may read the real clock for the string ${literal}.`)],
+    )
   })
 
   it("names the likely cause of a run that does not repeat", async () => {
