@@ -93,9 +93,9 @@ describe("the search", () => {
 })
 
 describe("the pass of a service", () => {
-  it("gives the longest outage of any run, and ignores a link that only stalls", async () => {
-    expect(await limitsAfter(service({ app: idle }), "crash:app@1s+3s,clog:c1->app@5s+20s", "isolate:app@1s+7s")).toBe(
-      "At most 2 calls ran at once. The longest outage lasted 7 s.",
+  it("gives the longest outage of any run, which may be a stall of a link", async () => {
+    expect(await limitsAfter(service({ app: idle }), "crash:app@1s+3s,clog:c1->app@0+20s", "isolate:app@1s+7s")).toBe(
+      "At most 2 calls ran at once. The longest outage lasted 20 s.",
     )
   })
 
