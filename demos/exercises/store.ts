@@ -9,7 +9,7 @@ import type { Network } from "snowglobe/protocol"
 /** The values of one atomic write, as JSON. */
 const Transaction = Schema.Struct({ values: Schema.Record(Schema.String, Schema.String) })
 
-export const Transactions = Storage.journal("/write", Transaction)
+export const Transactions = Storage.journal("/store.log", Transaction)
 
 const show = ({ values }: typeof Transaction.Type) =>
   Object.entries(values)
