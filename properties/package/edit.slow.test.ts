@@ -58,6 +58,14 @@ const plantBug = () =>
 const snowglobe = (command: string) =>
   spawnSync(process.execPath, [bin, ...command.split(" ")], { cwd: clone, encoding: "utf8" })
 
+it("the library refuses to load after an edit, and loads again once the edit is undone", () => {
+  const load = () => spawnSync(process.execPath, [join(clone, "dist/index.js")], { encoding: "utf8" })
+  const undo = plantBug()
+  expect(load()).toMatchObject({ status: 3, stderr: expect.stringContaining("run npm run prepare") })
+  undo()
+  expect(load()).toMatchObject({ status: 0, stderr: "" })
+})
+
 describe("an edit takes effect", () => {
   const correct = "queue/duplicate-delivery --design dedupe=with-effect"
 

@@ -1,13 +1,14 @@
 /** Compiles the command if the sources have changed since the last build. */
 import { spawnSync } from "node:child_process"
+import { createHash } from "node:crypto"
 import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 
 export const root = fileURLToPath(new URL("../..", import.meta.url))
 export const built = join(root, "dist")
-/** The file in a build that records which sources it was built from. */
-export const stamp = "sources"
+/** The files in a build that record what `sources` and `contents` returned for it. */
+export const [stamp, contentStamp] = ["sources", "contents"]
 
 /**
  * Lists the files in a folder recursively. Every command runs this, and Node's `recursive` option is slower.
@@ -23,23 +24,32 @@ const fingerprintOf = (name) => {
   return `${name} ${size} ${mtimeMs}`
 }
 
-/** A fingerprint of the sources and the dependencies: each file's name, size and modification time. */
-export const sources = () =>
-  [...filesIn("src"), "package-lock.json", "node_modules/effect/package.json", "node_modules/fast-check/package.json"]
-    .map(fingerprintOf)
-    .join("\n")
+const dependencies = ["package-lock.json", "node_modules/effect/package.json", "node_modules/fast-check/package.json"]
+const inputs = () => [...filesIn("src"), ...dependencies]
 
-/** What `sources` returned for the last build, if there is one. */
-const builtSources = () => {
-  const file = join(built, stamp)
+/** A fingerprint of the sources and the dependencies: each file's name, size and modification time. */
+export const sources = () => inputs().map(fingerprintOf).join("\n")
+
+/** A hash of the names and the contents of the same files. */
+export const contents = () =>
+  inputs()
+    .reduce((hash, name) => hash.update(`${name}\0`).update(readFileSync(root + name)), createHash("sha256"))
+    .digest("hex")
+
+/** A stamp of the last build, if there is one. */
+const readStamp = (name) => {
+  const file = join(built, name)
   return existsSync(file) ? readFileSync(file, "utf8") : undefined
 }
 
-export const isBuiltOf = (wanted) => builtSources() === wanted
+export const isBuiltOf = (wanted) => readStamp(stamp) === wanted
+
+/** Undoing an edit or copying a clone changes only the times of files. Those are still compared first, because reading all files is slower. */
+export const isUpToDate = () => isBuiltOf(sources()) || readStamp(contentStamp) === contents()
 
 /** The files in `src` that are new or have changed since the last build. */
 export const changedFiles = () => {
-  const unchanged = new Set(builtSources()?.split("\n"))
+  const unchanged = new Set(readStamp(stamp)?.split("\n"))
   return filesIn("src").filter((name) => !unchanged.has(fingerprintOf(name)))
 }
 
@@ -54,11 +64,10 @@ export const isWritable = () => {
 
 /** Builds if needed. If compiling fails, exits this process after the compiler has printed its errors. */
 export const build = () => {
-  if (isBuiltOf(sources())) return
+  if (isUpToDate()) return
   if (!isWritable()) {
-    // Copying a clone, as into a container image, changes the times of its files.
     const exists = existsSync(join(built, stamp))
-    const problem = exists ? "the build may be out of date" : "the command is not built"
+    const problem = exists ? "the build is out of date" : "the command is not built"
     console.error(`snowglobe: ${problem}, and you cannot write to ${root}; its owner must run npm install there`)
     return exists ? undefined : process.exit(3)
   }

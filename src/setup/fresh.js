@@ -3,10 +3,10 @@ const { existsSync } = globalThis.process?.getBuiltinModule?.("node:fs") ?? {}
 const builder = "../src/setup/build.js"
 
 if (existsSync?.(`${import.meta.dirname}/${builder}`)) {
-  const { isBuiltOf, isWritable, root, sources } = process
-    .getBuiltinModule("node:module")
-    .createRequire(import.meta.url)(builder)
-  if (!isBuiltOf(sources()) && isWritable()) {
+  const { isUpToDate, isWritable, root } = process.getBuiltinModule("node:module").createRequire(import.meta.url)(
+    builder,
+  )
+  if (!isUpToDate() && isWritable()) {
     const line = `snowglobe: src has changed since the last build; run npm run prepare in ${root}`
     // Vitest reports an exit as a crash of its worker.
     if (globalThis.__vitest_worker__) throw Object.assign(new Error(line), { stack: line })
