@@ -1,8 +1,10 @@
 /** Crash-point testing: run a scenario once, then rerun it with a crash right after each of its events. */
+
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { drawValues, type Input, type RunResult, run, type Scenario } from "#simulator/run"
 import type { Entry } from "#simulator/world"
+import { runValid } from "../support/run-valid.ts"
 import { violated } from "./play.ts"
 
 /** A time just after an event, and the node that crashes then. */
@@ -38,7 +40,11 @@ export const crashedAt = (scenario: Scenario, baseline: Input, points: readonly 
     at,
     for: down,
   }))
-  return run(scenario, { ...baseline, faults: [...baseline.faults, ...faults] }, { keep: "nothing", digest: false })
+  return runValid(
+    scenario,
+    { ...baseline, faults: [...baseline.faults, ...faults] },
+    { keep: "nothing", digest: false },
+  )
 }
 
 /** Evenly spaced calls; times in milliseconds. */

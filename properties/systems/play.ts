@@ -1,9 +1,11 @@
 /** Helpers that run scenarios in the tests of systems. */
+
 import { afterAll, beforeAll, expect, it } from "vitest"
 import type { System } from "#simulator/kit"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { scenarios } from "#systems"
+import { runValid } from "../support/run-valid.ts"
 
 /** Returns functions that look up and run a system's scenarios by the part of their name after the slash. */
 export const playing = (system: string) => {
@@ -13,7 +15,7 @@ export const playing = (system: string) => {
     return found
   }
   const play = (name: string, more: Partial<Input> = {}, scenario = named(name)): RunResult =>
-    run(scenario, { ...scenario.script(1), ...more }, { keep: "nothing", digest: false })
+    runValid(scenario, { ...scenario.script(1), ...more }, { keep: "nothing", digest: false })
   return { named, play }
 }
 

@@ -1,7 +1,9 @@
 /** The invariants that show whether a system has come back after its faults. */
+
 import { describe, expect, it } from "vitest"
-import { addFaults, type Input, type RunResult, resizeInput, run, type Scenario } from "#simulator/run"
+import { addFaults, type Input, type RunResult, resizeInput, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
+import { runValid } from "../support/run-valid.ts"
 import { search, searchFor } from "../tools/flaws/mutant.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"
 import { faults, violated } from "./play.ts"
@@ -9,7 +11,7 @@ import { faults, violated } from "./play.ts"
 /** Runs the calls of a scenario's script under other faults. */
 const under = (name: string, text: string, more: Partial<Input> = {}): RunResult => {
   const scenario = scenarios.find((each) => each.name === name) as Scenario
-  return run(
+  return runValid(
     scenario,
     addFaults({ ...resizeInput(scenario, scenario.script(1), more.size ?? {}), ...more, faults: [] }, faults(text)),
     { keep: "nothing" },

@@ -1,4 +1,5 @@
 /** Tests how a card is computed, on a small store: its cause, its fix, and when the written card applies. */
+
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -12,7 +13,6 @@ import {
   type Input,
   mark,
   prose,
-  run,
   type Scenario,
   type ScriptCall,
   sequence,
@@ -21,6 +21,7 @@ import {
 import { finish } from "#simulator/util"
 import { read } from "../../../src/search/report/card/rerunner.ts"
 import { writtenCard } from "../../../src/search/report/card/written-card.ts"
+import { runValid } from "../../support/run-valid.ts"
 
 const Store = RpcGroup.make(
   Rpc.make("write", { payload: { value: Schema.Int } }),
@@ -114,7 +115,7 @@ const scenarioWith = (design: object, faults?: string, more: object = {}, calls 
   })
 
 const resultOf = (scenario: Scenario, changes: Partial<Input> = {}) =>
-  run(scenario, { ...scenario.script(1), ...changes })
+  runValid(scenario, { ...scenario.script(1), ...changes })
 const cardFor = (scenario: Scenario, changes?: Partial<Input>): Card =>
   cardOf(resultOf(scenario, changes)) ?? expect.fail("There is no card.")
 const textOf = ({ problem, fix }: Card, label: string) =>

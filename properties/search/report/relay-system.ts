@@ -2,14 +2,16 @@
  * A test system whose nodes relay letters to `n2`. A lost letter leaves no entry in the causal past of the sender or
  * the receiver.
  */
+
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import type { Finding } from "#search/report"
 import type { Completion, Invariant, ViolationDetails } from "#simulator/consistency"
 import { Kind } from "#simulator/kernel"
 import { defineSystem, Refused } from "#simulator/kit"
-import { defineScenario, type Input, parseFaults, run, type Scenario } from "#simulator/run"
+import { defineScenario, type Input, parseFaults, type Scenario } from "#simulator/run"
 import { Network } from "#simulator/world"
+import { runValid } from "../../support/run-valid.ts"
 
 /**
  * A liveness property: every letter reaches `n2`. If `proves` is set, its checker supplies evidence for a violation.
@@ -109,7 +111,7 @@ const runWith = (
   if (faults._tag === "Failure") throw new Error(faults.failure)
   const operations = calls.map(([at, call], nth) => ({ id: `o${nth + 1}`, client: "c1", at: at * 1000, call }))
   const input: Input = { ...scenario.script(1), operations, faults: faults.success }
-  return { scenario, input, result: run(scenario, input), invariant: scenario.about[0] ?? "" }
+  return { scenario, input, result: runValid(scenario, input), invariant: scenario.about[0] ?? "" }
 }
 
 /** One letter is posted at 200 ms and relayed once, under the given faults. */

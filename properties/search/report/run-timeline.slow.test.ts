@@ -1,4 +1,5 @@
 /** Tests the text of a run: its timeline, verdicts and metrics, and the command that replays it. */
+
 import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
 import { formatRun } from "#search/report"
@@ -14,6 +15,7 @@ import {
 } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { scenarios } from "#systems"
+import { runValid } from "../../support/run-valid.ts"
 
 const named = (name: string): Scenario => {
   const found = scenarios.find((scenario) => scenario.name === `replication/${name}`)
@@ -31,7 +33,8 @@ const invariant = named("lost-write")
 const ownWrite = named("read-your-writes")
 const failover = named("failover")
 
-const runWith = (scenario: Scenario, more: Partial<Input> = {}) => run(scenario, { ...scenario.script(1), ...more })
+const runWith = (scenario: Scenario, more: Partial<Input> = {}) =>
+  runValid(scenario, { ...scenario.script(1), ...more })
 
 const lost = runWith(invariant, { faults: faults("crash:n1@3s") })
 const stale = runWith(ownWrite)

@@ -2,7 +2,8 @@
 
 import type * as Schema from "effect/Schema"
 import type { System } from "#simulator/kit"
-import { type Input, parseFaults, type RunResult, run, scenarioOf } from "#simulator/run"
+import { type Input, parseFaults, type RunResult, scenarioOf } from "#simulator/run"
+import { runValid } from "../../support/run-valid.ts"
 
 export interface Script {
   /** The calls, each with its time in milliseconds and its client (default: c1). */
@@ -33,7 +34,7 @@ export const runScript = (
     until: (calmAt + settles) * 1000,
   }
   if (faults !== undefined && parsed._tag === "Failure") throw new Error(parsed.failure)
-  return run(scenario, input)
+  return runValid(scenario, input)
 }
 
 /** The outcome of each operation, by id. */

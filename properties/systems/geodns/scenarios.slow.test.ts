@@ -1,4 +1,5 @@
 /** The GeoDNS scenarios: each shows what it claims, and its metrics respond to its parameters. */
+
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import {
@@ -12,6 +13,7 @@ import {
 } from "#simulator/run"
 import { scenarios } from "#systems"
 import { geodns } from "#systems/geodns"
+import { runValid } from "../../support/run-valid.ts"
 import { withoutStacks } from "../play.ts"
 
 withoutStacks()
@@ -23,7 +25,7 @@ const scenarioNamed = (name: string): Scenario => {
 }
 
 const runScript = (name: string, more: Partial<Input> = {}, seed = 1): RunResult =>
-  run(scenarioNamed(name), { ...scenarioNamed(name).script(seed), ...more }, { keep: "nothing", digest: false })
+  runValid(scenarioNamed(name), { ...scenarioNamed(name).script(seed), ...more }, { keep: "nothing", digest: false })
 
 const metric = (result: RunResult, name: string): number => {
   const found = result.metrics.find((each) => each.name === name)

@@ -1,14 +1,16 @@
 /** The queue scenarios: each shows what it claims, and its metrics respond to its parameters. */
+
 import { describe, expect, it } from "vitest"
 import { type Input, type RunResult, run } from "#simulator/run"
 import { queue } from "#systems/queue"
+import { runValid } from "../../support/run-valid.ts"
 import { faults, figure, playing, withoutStacks } from "../play.ts"
 
 const { named } = playing("queue")
 withoutStacks()
 
 const runScript = (name: string, more: Partial<Input> = {}, seed = 1): RunResult =>
-  run(named(name), { ...named(name).script(seed), ...more }, { keep: "nothing", digest: false })
+  runValid(named(name), { ...named(name).script(seed), ...more }, { keep: "nothing", digest: false })
 
 /** Evenly spaced calls of one client; times in milliseconds. */
 const calls = (call: Input["operations"][number]["call"], millis: number, times: number, from = 500, client = "c1") =>

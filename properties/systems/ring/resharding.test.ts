@@ -1,16 +1,18 @@
 /** Properties that hold during a reshard, and that its final state does not reveal. */
+
 import { describe, expect, it } from "vitest"
 import { type Events, facts, listen, requests } from "#simulator/kit"
-import { type Input, run } from "#simulator/run"
+import type { Input } from "#simulator/run"
 import { Adopted, Moved, Served } from "../../../src/systems/ring/algorithm/facts.ts"
 import { placementOf } from "../../../src/systems/ring/algorithm/host.ts"
 import { ShardRpcs } from "../../../src/systems/ring/algorithm/messages.ts"
+import { runValid } from "../../support/run-valid.ts"
 import { faults, named, violated } from "./play.ts"
 
 const join = named("join-under-load")
 
 const observe = (more: Partial<Input>) => {
-  const result = run(join, { ...join.script(1), ...more }, { keep: "everything" })
+  const result = runValid(join, { ...join.script(1), ...more }, { keep: "everything" })
   /** All events of a stream, each with its node and its time in milliseconds. */
   const all = <A>(events: Events<A>) => {
     const seen: { readonly value: A; readonly node: string; readonly time: number }[] = []

@@ -1,6 +1,8 @@
 /** Fixtures for scenarios.test.ts and scenarios.slow.test.ts. */
-import { type Input, type RunResult, run, type Scenario } from "#simulator/run"
+
+import type { Input, RunResult, Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
+import { runValid } from "../../support/run-valid.ts"
 
 export const named = (name: string): Scenario => {
   const found = scenarios.find((scenario) => scenario.name === `replication/${name}`)
@@ -9,7 +11,7 @@ export const named = (name: string): Scenario => {
 }
 
 export const runWith = (name: string, more: Partial<Input> = {}, seed = 1): RunResult =>
-  run(named(name), { ...named(name).script(seed), ...more }, { keep: "nothing", digest: false })
+  runValid(named(name), { ...named(name).script(seed), ...more }, { keep: "nothing", digest: false })
 
 export const metricOf = (result: RunResult, name: string): number => {
   const found = result.metrics.find((each) => each.name === name)
