@@ -206,7 +206,7 @@ describe("with a screen reader", () => {
     expect(terminal.output()).toMatch(/With fix a, the invariant holds in the \d+ runs that checked it\./)
     // The screen wraps this line, but the output has it whole, so that it can be copied.
     expect(terminal.output()).toContain(
-      "To share: npx snowglobe lesson sloppy-quorums --answers bb --faults isolate:n3@2400ms+950ms,isolate:n4@2400ms+950ms --repair a",
+      "To share:\r\nnpx snowglobe lesson sloppy-quorums --answers bb --faults isolate:n3@2400ms+950ms,isolate:n4@2400ms+950ms --repair a",
     )
   })
 })

@@ -23,8 +23,9 @@ export const printPrebuilt = async (args: readonly string[]): Promise<boolean> =
     return `${formatOverview(listing, groups, listingWidth()).join("\n")}\n`
   }
   const helpText = async () => {
-    const { launcher } = await import("#simulator/text")
-    return (stdout.isTTY && stdout.hasColors() ? colouredHelp : help).replaceAll("npx snowglobe", launcher)
+    const { launcher, wrapOutput } = await import("#simulator/text")
+    const text = (stdout.isTTY && stdout.hasColors() ? colouredHelp : help).replaceAll("npx snowglobe", launcher)
+    return stdout.columns ? wrapOutput(text, stdout.columns) : text
   }
   const read = async () => {
     if (only === "list") return list()

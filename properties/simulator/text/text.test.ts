@@ -1,7 +1,7 @@
 /** Tests of formatting numbers, and of wrapping text. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { formatInteger, formatMillis, formatSeconds, plural, widthOf, wrapHard } from "#simulator/text"
+import { formatInteger, formatMillis, formatSeconds, plural, widthOf, wrapHard, wrapOutput } from "#simulator/text"
 
 describe("formatting", () => {
   it.each([
@@ -59,4 +59,15 @@ describe("wrapping", () => {
       }),
     )
   })
+})
+
+it.each([
+  ["one two three four five six", "one two three four\nfive six"],
+  ["  ?  one two three four five", "  ?  one two three\n     four five"],
+  ["\u001b[1mone two three four\u001b[0m five", "\u001b[1mone two three four\u001b[0m\nfive"],
+  ["To share: npx snowglobe lesson quorums --answers b", "To share:\nnpx snowglobe lesson quorums --answers b"],
+  ["replay  pnpm snowglobe run a --seed 1", "replay  pnpm snowglobe run a --seed 1"],
+  ["try snowglobe list queue, or not", "try\nsnowglobe list queue,\nor not"],
+])("wrapOutput wraps %j at spaces, and keeps a command whole", (text, wrapped) => {
+  expect(wrapOutput(text, 20)).toBe(wrapped)
 })

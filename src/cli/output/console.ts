@@ -1,7 +1,7 @@
 /** Everything that a command prints passes through here, so control characters from outside never reach the terminal. */
 import * as Console from "effect/Console"
 import { asciiOnly } from "#simulator/run"
-import { escapeControls } from "#simulator/text"
+import { escapeControls, wrapOutput } from "#simulator/text"
 
 /** Text with our own escape sequences, such as colours. Whatever it quotes must already be free of control characters. */
 export class Styled {
@@ -25,12 +25,21 @@ export const inCharset = (text: string): string => (isAscii ? asciiOnly([text]).
 const toSafeText = (values: unknown): string =>
   inCharset(values instanceof Styled ? values.text : escapeControls(String(values)))
 
-/** A console that escapes control characters in everything except `Styled` text. */
-export const escapingConsole = (console: Console.Console): Console.Console => ({
+/** A terminal would break a long line inside a word. A file or a pipe has no width, and JSON must stay valid. */
+const fitted = (text: string, { columns }: NodeJS.WriteStream): string => {
+  if (!columns || /^(\{"|\[\{)/.test(text)) return text
+  return wrapOutput(text, columns)
+}
+
+/** A console that wraps lines to the terminal, after `toText` has converted each value. */
+export const wrappingConsole = (console: Console.Console, toText: (value: unknown) => string): Console.Console => ({
   ...console,
-  log: (...values) => console.log(...values.map(toSafeText)),
-  error: (...values) => console.error(...values.map(toSafeText)),
+  log: (...values) => console.log(...values.map((value) => fitted(toText(value), process.stdout))),
+  error: (...values) => console.error(...values.map((value) => fitted(toText(value), process.stderr))),
 })
+
+/** A console that also escapes control characters in everything except `Styled` text. */
+export const escapingConsole = (console: Console.Console): Console.Console => wrappingConsole(console, toSafeText)
 
 /** Prints lines of which some are styled. */
 export const printLines = (lines: readonly (string | Styled)[]) =>

@@ -19,7 +19,7 @@ import * as Layer from "effect/Layer"
 import { formatModuleState } from "#search"
 import { DefinitionError } from "#simulator/kit"
 import { type RunResult, versions } from "#simulator/run"
-import { escapingConsole, setAscii } from "../output/console.ts"
+import { escapingConsole, setAscii, wrappingConsole } from "../output/console.ts"
 import { exitCodeOf, internalErrorCode } from "../output/json.ts"
 import { formatCliError, joinNegatives, note, printError, type UsageError } from "../usage.ts"
 
@@ -50,14 +50,18 @@ export const exitWithVerdict = Effect.fnUntraced(function* (result: RunResult) {
 /** The exit code for invalid input. */
 const usageCode = 3
 
-/** Prints help to the unfiltered console. Help is trusted text, and escaping would break its colours. */
+/** Prints help without escaping, which would break its colours. Help is trusted text. */
 const presenter = (terminal: Console.Console, commands: readonly string[]): CliOutput.Presenter => ({
   present: (event) =>
     event._tag === "InvalidInvocation"
       ? printError(
           `${event.errors[0] === undefined ? "invalid command" : formatCliError(event.errors[0], commands)} (try --help)`,
         )
-      : Effect.provideService(CliOutput.defaultPresenter.present(event), Console.Console, terminal),
+      : Effect.provideService(
+          CliOutput.defaultPresenter.present(event),
+          Console.Console,
+          wrappingConsole(terminal, String),
+        ),
 })
 
 /** `NodeServices` of @effect/platform-node is the same layer, but that package would install undici and redis in the user's project. */

@@ -2,7 +2,7 @@
 export { escapeControls, printable, quote } from "./controls.ts"
 export { firstFew, formatTag, listed, plural } from "./english.ts"
 export { launcher } from "./launcher.ts"
-export { beside, fillLines, wrap, wrapHard } from "./layout.ts"
+export { beside, fillLines, wrap, wrapHard, wrapOutput } from "./layout.ts"
 export { formatInteger, formatMillis, formatSeconds } from "./numbers.ts"
 export { closestName, formatUnknownName } from "./suggestions.ts"
 export { cellsOf, cut, padEnd, widthOf, writeCells } from "./width.ts"

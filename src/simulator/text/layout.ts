@@ -1,13 +1,13 @@
 /** Text layout: word wrap and headings. */
-import { cellsOf, cut, padEnd, widthOf } from "./width.ts"
+import { cellsOf, cut, padEnd, styledWidthOf, widthOf } from "./width.ts"
 
 /** Joins items with a separator into lines of at most `width` columns. An item that is longer than a line stays whole. */
-export const fillLines = (items: readonly string[], separator: string, width: number): string[] => {
+export const fillLines = (items: readonly string[], separator: string, width: number, measure = widthOf): string[] => {
   const lines: string[] = []
   for (const item of items) {
     const line = lines.at(-1)
     const longer = `${line}${separator}${item}`
-    if (line !== undefined && widthOf(longer) <= width) lines[lines.length - 1] = longer
+    if (line !== undefined && measure(longer) <= width) lines[lines.length - 1] = longer
     else lines.push(item)
   }
   return lines
@@ -22,6 +22,21 @@ export const wrapHard = (text: string, width: number): readonly string[] => {
     widthOf(word) <= width ? word : fillLines(cellsOf(word).filter(Boolean), "", width)
   return fillLines(text.match(/\S+|(?<= ) /gu)?.flatMap((word) => piecesOf(word.trim())) ?? [], " ", width)
 }
+
+/** A command of Snowglobe up to the punctuation at which its sentence continues, a word, or the empty word between two spaces. */
+const commandOrWord = /[^ ]*(?:npx |pnpm )?snowglobe [a-z-].*?(?:[;,.](?= )|$)|[^ ]+|(?<= )(?= )/g
+
+const wrapLine = (line: string, width: number): string => {
+  if (styledWidthOf(line) <= width) return line
+  const starts = [...line.matchAll(/ {2,}/g)].map((gap) => line.slice(0, gap.index + gap[0].length))
+  const heading = starts.findLast((each) => styledWidthOf(each) <= width / 2) ?? ""
+  const left = styledWidthOf(heading)
+  const words = line.slice(heading.length).match(commandOrWord) ?? []
+  return heading + fillLines(words, " ", width - left, styledWidthOf).join(`\n${" ".repeat(left)}`)
+}
+
+/** Wraps finished output at spaces. Text after an indentation or a gap keeps its column, and a command stays whole, so that it can be copied. */
+export const wrapOutput = (text: string, width: number): string => text.replace(/.+/g, (line) => wrapLine(line, width))
 
 /** Wraps text beside a heading that is `left` columns wide. An optional limit truncates the number of lines. */
 export const beside = (heading: string, text: string, width: number, left: number, max?: number): string[] => {

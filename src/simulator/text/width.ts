@@ -13,6 +13,9 @@ const ascii = /^[ -~]*$/
 /** The number of columns that a line takes. */
 export const widthOf = (line: string): number => (ascii.test(line) ? line.length : stringWidth(printable(line)))
 
+/** Like `widthOf`, for a line with colour codes, which take no columns. */
+export const styledWidthOf = (line: string): number => stringWidth(line)
+
 /**
  * Splits a line into one string per terminal column. A wide character is followed by an empty string.
  *
