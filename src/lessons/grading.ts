@@ -172,7 +172,8 @@ export const gradeAttempt = (
       return missed(`, but these faults also do that ${challenge.control.when}`)
     // The display stops at the failure, where a measure does not have its final value yet.
     const text = lesson.rule.measure === undefined ? reading.text : `in the whole run, ${reading.text}`
-    return { ...attempt, reading: { ...reading, text }, isMet: true }
+    const why = challenge.whyMet ? `, because ${challenge.whyMet(faults)}` : ""
+    return { ...attempt, reading: { ...reading, text: text + why }, isMet: true }
   })
 }
 

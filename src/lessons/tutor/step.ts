@@ -12,6 +12,8 @@ export interface TutorLine {
   /** Whether the text follows its label directly, instead of being aligned with the other lines. */
   readonly isInline?: boolean
   readonly text: string
+  /** Replaces a command in `text` that the terminal UI would have to break, because a broken command cannot be copied. */
+  readonly ifTooWide?: string
   readonly look?: "plain" | "dim" | "strong" | "accent" | "ok" | "warn" | "bad"
 }
 

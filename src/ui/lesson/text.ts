@@ -35,8 +35,9 @@ const wrapWithUnits = (text: string, width: number): readonly string[] =>
 export const rowsOfText = (lines: readonly TutorLine[], width: number, isRoomy: boolean): readonly TextRow[] => {
   const options = isRoomy ? [] : lines.filter(isOption)
   const others = lines.filter((line) => !options.includes(line))
-  const rows = others.flatMap(({ lead, text, look = "plain", isInline }, nth): readonly TextRow[] => {
+  const rows = others.flatMap(({ lead, text, look = "plain", isInline, ifTooWide }, nth): readonly TextRow[] => {
     if (text === "") return isRoomy ? [[]] : []
+    if (ifTooWide !== undefined && columnsOf(text) > width) return rowsOfText([{ text: ifTooWide }], width, isRoomy)
     if (lead === undefined) return wrapWithUnits(text, width).map((line) => [{ text: line, look }])
     // Align the text of all prefixed lines between two gaps.
     const indent = isInline ? 0 : prefixWidth(others.slice(others.lastIndexOf(blankLine, nth) + 1))
