@@ -1,30 +1,32 @@
 /** No default deadline accuses a correct exponential backoff, whatever has made the faults long. A loop that gives up is still accused. */
 import * as fc from "fast-check"
-import { holds } from "snowglobe"
+import { holds, simulate } from "snowglobe"
 import { describe, expect, it } from "vitest"
-import { type AnySystem, defineScenario, run } from "#simulator/run"
-import { type Backoff, retryingClient, retryingSystems } from "./backoff.fixtures.ts"
+import { type AnySystem, addFaults, defineScenario, run, scenarioOf } from "#simulator/run"
+import type { Fault } from "#simulator/world"
+import { type Backoff, retryingClient, retryingOutbox, retryingSystems } from "./backoff.fixtures.ts"
 
 const worst: Backoff = { factor: 3, jitter: 0.5 }
 const backoffs = fc.record({ factor: fc.constantFrom(1.5, 2, 3), jitter: fc.constantFrom(0, 0.2, 0.5) })
 
 /** One order meets outages of the server that follow each other. Their lengths are in seconds. */
-const scenarioWith = (system: AnySystem, lengths: readonly number[]) => {
+const outagesOf = (lengths: readonly number[]) => {
   let calmAt = 500
   const faults = lengths.map((seconds) => {
     const at = calmAt
     calmAt += 1000 * seconds
     return { kind: "isolate", target: "server", at, for: calmAt - at } as const
   })
-  const calls = [{ at: 600, client: 1, call: { _tag: "order" } }]
-  // The horizon leaves the time that a final check needs after short faults.
-  const until = calmAt + (system.finalChecks?.length ? 220_000 : 26_000)
-  return defineScenario({ system, name: `${system.name}/outages`, script: { calls, faults, calmAt, until } })
+  return { calls: [{ at: 600, client: 1, call: { _tag: "order" } as const }], faults, calmAt }
 }
 
+/** Adds the outages to the default script, as `--faults` does. */
 const verdictOf = (system: AnySystem, lengths: readonly number[], seed = 1) => {
-  const scenario = scenarioWith(system, lengths)
-  return run(scenario, scenario.script(seed), { keep: "nothing" }).verdict
+  const scenario = scenarioOf(system)
+  const faults = outagesOf(lengths).faults.map(
+    (fault, nth): Fault => ({ ...fault, id: `f${nth}`, at: 1000 * fault.at, for: 1000 * fault.for }),
+  )
+  return run(scenario, addFaults(scenario.script(seed), faults), { keep: "nothing" }).verdict
 }
 
 describe.each(Object.entries(retryingSystems))("%s", (_, systemOf) => {
@@ -51,12 +53,23 @@ describe.each(Object.entries(retryingSystems))("%s", (_, systemOf) => {
 
 it("keeps a deadline that the user has set, and reports how long the call needs", async () => {
   const system = retryingClient({ factor: 3, jitter: 0 }, { returnsWithin: 30_000 })
-  const failure = await holds(scenarioWith(system, [40]), { seed: 1, numRuns: 1, shrink: 0 }).then(
+  const outage = outagesOf([40])
+  const scenario = defineScenario({ system, script: { ...outage, until: outage.calmAt + 26_000 } })
+  const failure = await holds(scenario, { seed: 1, numRuns: 1, shrink: 0 }).then(
     () => "",
     (error: Error) => error.message.replace(/\s+/g, " "),
   )
   const [, seconds] = /The call returns by .* the option returnsWithin: "(\d+) seconds"/.exec(failure) ?? []
   expect(seconds, failure).toBeDefined()
   const patient = retryingClient({ factor: 3, jitter: 0 }, { returnsWithin: 1000 * Number(seconds) })
-  expect(verdictOf(patient, [40])).not.toBe("violated")
+  const again = defineScenario({ system: patient, script: { ...outage, until: outage.calmAt + 26_000 } })
+  expect(run(again, again.script(1))).toMatchObject({ outcome: "done", unreturned: 0 })
+})
+
+it("`simulate` waits for a backoff, and a script keeps the end that it sets", () => {
+  const system = retryingOutbox({ factor: 3, jitter: 0 }, "liveness")
+  const { calmAt, ...input } = outagesOf([40])
+  expect(simulate(system, input).verdict).toBe("holds")
+  const scenario = defineScenario({ system, script: { ...input, calmAt, until: calmAt + 26_000 } })
+  expect(run(scenario, scenario.script(1))).toMatchObject({ verdict: "violated", virtualMicros: 66_500_000 })
 })

@@ -35,9 +35,17 @@ export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.f
 export const changedParametersOf = (scenario: Scenario, size: ParameterValues = {}): readonly string[] =>
   parametersOf(scenario).flatMap(({ name, value }) => ((size[name] ?? value) === value ? [] : `${name}=${size[name]}`))
 
+/** The time from which the horizon counts, in microseconds. The end that a written script has set already suits that script's faults. */
+const horizonBeginsAt = (scenario: Scenario, input: Input): number => {
+  const from = deadlinesBeginAt(input)
+  if (from === input.calmAt || scenario.hasDefaultScript) return from
+  const script = scenario.script(input.seed)
+  return input.until === script.until && from <= deadlinesBeginAt(script) ? input.calmAt : from
+}
+
 /** The horizon that has a whole recovery phase after the backoff, in microseconds. It is the input's own if the faults are short. */
 export const horizonAfterBackoff = (scenario: Scenario, input: Input): number => {
-  const from = deadlinesBeginAt(input)
+  const from = horizonBeginsAt(scenario, input)
   if (from === input.calmAt) return input.until
   const recovery = 1000 * Math.max(minSettleMillis(scenario), defaultStormOptions.settleMillis)
   return Math.max(input.until, Math.min(from + recovery, maxRunMicros))
@@ -54,7 +62,7 @@ export const horizonOf = (scenario: Scenario, input: Input): number => {
   const millisWith = (size: ParameterValues) =>
     scenario.system.recoveryMillis?.(resolveSetup(scenario, { size }).parameters, calls) ?? 0
   const millis = millisWith(size)
-  const from = deadlinesBeginAt(input)
+  const from = horizonBeginsAt(scenario, input)
   const needed = from + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
   const isLong = calmAt > 1000 * defaultStormOptions.settleMillis
   const forBacklog = isLong ? from + Math.min(calmAt, 1000 * Math.ceil(millis)) : 0
