@@ -1,10 +1,10 @@
 /** Written by `npm run generate -- first-violations`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
 export const firstViolations: Readonly<Record<string, readonly number[]>> = {
   "ack=local": [52, 63],
-  "ack=memory": [45, 63],
+  "ack=memory": [48, 63],
   "read=primary": [935],
   "read=any": [
-    6, 9, 8, 6, 4, 3, 1, 1, 2, 3, 4, 4, 7, 4, 7, 8, 4, 7, 3, 4, 4, 8, 7, 5, 7, 13, 14, 1, 8, 9, 4, 4, 9, 1, 6, 7, 6, 7,
+    6, 9, 9, 6, 4, 3, 1, 1, 2, 3, 4, 4, 7, 4, 7, 8, 4, 7, 3, 4, 4, 8, 7, 5, 7, 13, 14, 1, 8, 9, 4, 4, 9, 1, 6, 7, 6, 7,
     2, 4, 7, 4, 4, 7, 2, 6,
   ],
   "read=sticky": [
@@ -19,6 +19,6 @@ export const firstViolations: Readonly<Record<string, readonly number[]>> = {
     4, 4, 4, 3, 8, 4, 3, 8, 4, 7, 8, 1, 1, 4, 6, 1, 4, 3, 4, 3, 3, 1, 3, 1, 4, 1, 1, 3, 1, 4, 1, 3, 3, 3, 1, 1, 3, 4, 3,
     3, 1, 4, 1, 3,
   ],
-  "recover=trust-length": [121, 370, 1003, 278],
-  "backlog=unbounded": [1877],
+  "recover=trust-length": [121, 370, 1003, 342],
+  "backlog=unbounded": [2261],
 }

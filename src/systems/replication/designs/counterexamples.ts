@@ -182,7 +182,7 @@ export const counterexamples: Counterexamples = {
     "reads-return-written-values":
       "sg1.i1by8q8qMnYtSTbyTlZAzm0gG4t1i1JLSovydEEmlKTm6ZYl5pSmFivBHYASgkbmRgYGCoYgQjffPLlCQTe5tLJEQdeosKgAHJaOjqEWPtkeVb4unmVI4YockLjCCz0sdPPLIa5KxRYqJrg8bwjyPCRv5hk6GBoYaBsWY0-BaOkOlrJAxU46mIYmOpBNRalZ-Zl5YJcVl-amQjJXgYFSLAANXuk",
     "responses-are-final":
-      "sg1.dZTBCsIwEER_JezVBlbTsO1NKIJ3j9JDC2up2KRkif6-xIq0VS97nZ3HzJxhaNtjV90PJxY1b1tgGb0TFt0E1pfeNTf4CC_ImTynQhXpWERVGoIMvFHeJniJ3BxVcqL9w-klsz--V2DrDKZmue3eIuZkomyoJLI7ivI7S6sEfYUlLUn3Vg189b17fSlx4KkmI2qE-gkn2cl",
+      "sg1.dZRBDoIwEEWv0sxWmlRLM7BzwcI7GBaQVIKRTtOxwXB6UzEGUE_w57_8N2cY2vbUVdTwYxRL24JlT44tyyZYeeldc4NP8IqcvE-TJ1HkWAijlCg1QgakBZlEL6FbskpVJI1OrqH9Kb4hW2cwq-X2R6NUjjryDktEc8DIv8e0mdDXWtIr6d6pwV6pd68rOQ529sQrqaB-AgvlKK",
   },
   "retries=forgotten": {
     "atomic-compare-and-set":
