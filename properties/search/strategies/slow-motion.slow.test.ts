@@ -36,9 +36,9 @@ describe("slow motion", () => {
 })
 
 it.each([
-  ["keeps-dead-predecessor", chord, 1],
-  ["promotes-joiner", chain, 1],
-  ["epoch-first", zab, 1],
+  ["keeps-dead-predecessor", chord, 21],
+  ["promotes-joiner", chain, 222],
+  ["epoch-first", zab, 49],
 ] as const)("a default search finds the bug %s, and accuses no correct design", (bug, system, knownRun) => {
   const scenario = scenarioOf(system)
   expect(findingWithin(scenario, { seed: 1, design: { bug } }, { numRuns: 1000, knownRun })?._tag).toBe("violation")
