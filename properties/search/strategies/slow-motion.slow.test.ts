@@ -1,7 +1,7 @@
 /** A default search runs at the speed of a system's timers, and crashes a node in the middle of an update. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { inputOfBatch, sweep } from "#search"
+import { runOfBatch, sweep } from "#search"
 import { faultLimitsOf, type Scenario, scenarioOf, withFaultLimits } from "#simulator/run"
 import { scenarios } from "#systems"
 import { scheduleOf } from "../../../src/search/schedule.ts"
@@ -29,8 +29,8 @@ describe("slow motion", () => {
 
   it("keeps to the duration that the user has chosen", () => {
     const scenario = withFaultLimits(scenarioOf(chord), faultLimitsOf({ duration: { max: 3000 } }, "test"))
-    const inputs = Array.from({ length: 30 }, (_, nth) => inputOfBatch(scenario, { seed: 1 }, nth + 1))
-    const slowed = inputs.filter(({ calmAt }) => calmAt >= 16_000_000).flatMap(({ faults }) => faults)
+    const runs = Array.from({ length: 30 }, (_, nth) => runOfBatch(scenario, { seed: 1 }, nth + 1))
+    const slowed = runs.filter(({ how }) => how.endsWith("in slow motion")).flatMap(({ input }) => input.faults)
     expect(Math.max(...slowed.map((fault) => fault.for ?? 0))).toBe(3_000_000)
   })
 })
