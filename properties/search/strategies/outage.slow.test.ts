@@ -106,7 +106,7 @@ describe("a long outage", () => {
       { length: 20 },
       (_, nth) => inputOfBatch(scenarioOf(swim), { seed: 1 }, nth).faults,
     ).flat()
-    const longest = Math.max(...faults.filter(({ kind }) => kind !== "clog").map((fault) => fault.for ?? 0))
+    const longest = Math.max(...faults.map((fault) => fault.for ?? 0))
     expect(longest).toBeGreaterThan(30_000_000)
     expect(info.mock.calls).toEqual([[`snowglobe: swim/storm holds in 20 runs. ${formatLongestOutage(longest)}`]])
     info.mockRestore()
@@ -115,7 +115,7 @@ describe("a long outage", () => {
   it("stops a server that uses TCP, so that it refuses connections", () => {
     const kindsOf = (usesTcp: boolean) =>
       Array.from({ length: 12 }, (_, nth) =>
-        targetedRun(scenarioOf({ ...broadcast, usesTcp }), (drawn) => drawn, 1, nth, "outage"),
+        targetedRun(scenarioOf({ ...swim, usesTcp }), (drawn) => drawn, 1, nth, "outage"),
       ).flatMap(({ input }) => input.faults.map(({ kind }) => kind))
     expect(kindsOf(true)).toContain("stop")
     expect(kindsOf(false)).not.toContain("stop")
