@@ -16,15 +16,23 @@ const longestLevelOf = (corners: readonly Point[]): Omit<Rect, "height"> => {
   return longest
 }
 
-/** Draws a line through corners. It gets its label if that fits, and covers no text. */
-export const drawPartition = (sheet: MarkSheet, corners: readonly Point[]): void => {
-  sheet.marks.push({ kind: "wire", path: cellsAlong(corners), colour: "bad", isDashed: true })
+const drawLine = (sheet: MarkSheet, corners: readonly Point[]): void =>
+  void sheet.marks.push({ kind: "wire", path: cellsAlong(corners), colour: "bad", isDashed: true })
+
+/** A line gets its label if that fits, and covers no text. */
+const drawLabel = (sheet: MarkSheet, corners: readonly Point[]): void => {
   const { x, y, width } = longestLevelOf(corners)
   const left = x + Math.min(maxLabelIndent, Math.floor((width - label.length) / 2))
   const coversText = sheet.marks.some(
     (mark) => mark.kind === "text" && mark.y === y && mark.x < left + label.length && mark.x + mark.width > left,
   )
   if (left > x && !coversText) sheet.write(left, y, [[label, "bad", "chip"]])
+}
+
+/** Draws a line through corners, with its label. */
+export const drawPartition = (sheet: MarkSheet, corners: readonly Point[]): void => {
+  drawLine(sheet, corners)
+  drawLabel(sheet, corners)
 }
 
 /** A column as it was drawn. */
@@ -67,5 +75,8 @@ export const drawPartitions = (
   columns: readonly DrawnColumn[],
   gutter: number,
 ): void => {
-  for (const line of lines) drawPartition(sheet, cornersOf(line, columns, gutter))
+  const all = lines.map((line) => cornersOf(line, columns, gutter))
+  // Two lines can share a row, so the labels come last.
+  for (const corners of all) drawLine(sheet, corners)
+  for (const corners of all) drawLabel(sheet, corners)
 }
