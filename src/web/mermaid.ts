@@ -17,8 +17,9 @@ export const toMermaid = (sequence: SequenceView, notes: readonly string[]): str
     return `Note over ${row.from === undefined ? everyActor : `p${row.from}`}: ${text}`
   }
   const lines = [
-    ...actors.map(({ name, role }, nth) => {
-      const heading = role === "" || role === name ? name : `${name} (${role})`
+    ...actors.map(({ name, role, region = "" }, nth) => {
+      const details = [role, region].filter((each) => each !== "" && each !== name)
+      const heading = details.length === 0 ? name : `${name} (${details.join(", ")})`
       return `participant p${nth} as ${escapeMermaid(heading)}`
     }),
     ...rowsOf(sequence).map(lineOf),

@@ -5,6 +5,7 @@ import {
   addedInvariantsOf,
   applyConstraints,
   type CardLine,
+  endedWithoutVerdict,
   type Input,
   type RunResult,
   resizeInput,
@@ -23,9 +24,10 @@ import { type Rerunner, violationsOf } from "./rerunner.ts"
  * - `lucky`: nothing is violated in this run, but the design is declared to violate the invariant in others.
  * - `flawed`: nothing is violated in this run, but the design is declared to violate another invariant.
  * - `trades`: the invariant holds, and another one is violated.
- * - `unchecked`: nothing is violated, but the invariant gets no verdict.
+ * - `avoids`: like `passes`, but the situation that the invariant checks no longer arises.
+ * - `unchecked`: nothing is violated, but the invariant gets no verdict for another reason.
  */
-type Outcome = "passes" | "lucky" | "flawed" | "trades" | "unchecked" | "fails"
+type Outcome = "passes" | "avoids" | "lucky" | "flawed" | "trades" | "unchecked" | "fails"
 
 export interface Attempt {
   /** Design values or parameters, by name. */
@@ -101,8 +103,11 @@ const isKnownToViolate = (scenario: Scenario, input: Input, invariant: string): 
 const outcomeOf = (result: RunResult, invariant: string, ifItHolds: Outcome): Outcome => {
   const violations = violationsOf(result)
   if (violations.length > 0) return violations.includes(invariant) ? "fails" : "trades"
-  const holds = result.invariants.some(({ name, verdict }) => name === invariant && verdict === "holds")
-  return holds ? ifItHolds : "unchecked"
+  const own = result.invariants.find(({ name }) => name === invariant)
+  if (own?.verdict === "holds") return ifItHolds
+  const isIdle = own?.exercised === 0 && own.undecided === undefined && !endedWithoutVerdict(result)
+  const { unspecified } = declarationOf(result.scenario.system, resolveSetup(result.scenario, result.input).design)
+  return ifItHolds === "passes" && isIdle && !(invariant in unspecified) ? "avoids" : "unchecked"
 }
 
 /**
@@ -130,8 +135,8 @@ const attemptOf = (change: Design, attempts: readonly Attempt[]): Attempt | unde
   attempts.find((each) => spellDesign(each.change) === spellDesign(change))
 
 /**
- * Tries the preferred change, and then the changes towards the default design. Another value becomes the fix only if runs have refuted
- * all of those. `runCandidate` runs a change that may become the fix, so that the caller can keep its trace.
+ * Tries the preferred change, the nearest correct value of each flaw, the changes towards the default design, and then all other values.
+ * `runCandidate` runs a change that may become the fix, so that the caller can keep its trace.
  */
 export function* findFix(
   rerunner: Rerunner,
@@ -142,8 +147,11 @@ export function* findFix(
 ): Interruptible<FixSearch> {
   const { scenario } = rerunner
   const preferred = prefer === undefined ? {} : parseDesign(prefer)
-  const otherValues = otherValuesOf(scenario, input)
-  const candidates = distinct([preferred, ...resetsOf(scenario, input), ...otherValues])
+  const nearest = choicesOf(scenario, input).map(({ name, value, values }): Design => {
+    const correct = values[value]?.nearestCorrect
+    return correct === undefined ? {} : { [name]: correct }
+  })
+  const candidates = distinct([preferred, ...nearest, ...resetsOf(scenario, input), ...otherValuesOf(scenario, input)])
   const maxEvents = rerunner.events + alternativeEvents
   const others: Attempt[] = []
   const check = (changed: Input) => rerunner.checked(changed)
@@ -170,10 +178,9 @@ export function* findFix(
   }
 
   for (const [nth, change] of candidates.entries()) {
-    if (otherValues.includes(change) && unrefutedReset(scenario, input, invariant, others)) break
     const tried = yield* attempt(change, runCandidate)
     if (tried === undefined) break
-    if (tried.outcome === "passes")
+    if (tried.outcome === "passes" || tried.outcome === "avoids")
       return { fix: change, others: yield* alternativesTo(change, candidates.slice(nth + 1)) }
     others.push(tried)
   }
@@ -251,6 +258,7 @@ export const describeMissingFix = (
 
 const wording: Readonly<Record<Outcome, readonly [mark: CardLine["mark"], one: string, several: string]>> = {
   passes: ["passes", "also fixes it", "also fix it"],
+  avoids: ["passes", "also avoids it", "also avoid it"],
   lucky: ["partly", "passes only by luck", "pass only by luck"],
   flawed: ["partly", "fixes it, but can violate", "fix it, but can violate"],
   trades: ["partly", "fixes it, but violates", "fix it, but violate"],
