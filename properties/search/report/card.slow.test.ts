@@ -172,7 +172,6 @@ describe("the fix", () => {
     expect(card.fix?.lines.map(({ mark, text }) => [mark, text])).toEqual([
       [undefined, "The value is on disk."],
       ["passes", "storage=mirror also fixes it."],
-      ["partly", "storage=cheap passes only by luck."],
       ["fails", "storage=cache does not fix it."],
     ])
   })

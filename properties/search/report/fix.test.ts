@@ -9,6 +9,7 @@ import { defineScenario, run } from "#simulator/run"
 const Calls = RpcGroup.make(Rpc.make("get", { success: Schema.String }))
 const words = successes(Calls).map(({ response }) => response)
 const flawed = { description: "It is flawed.", breaks: ["right"] }
+const unspecified = { description: "A.", unspecified: { right: "It makes no promise." } }
 
 /** The server responds with its design value, of which the first is the default. The run has `word=wrong`. */
 const fixOf = (values: Designs[string]["values"], alone = false) => {
@@ -33,12 +34,21 @@ const fixOf = (values: Designs[string]["values"], alone = false) => {
   const scenario = defineScenario({ system, design: { word: "wrong" }, script })
   const result = run(scenario, scenario.script(1))
   const lines = formatReport(reportOf({ ...result, result, invariant: "right" }, { alone }), { width: 200 })
-  return lines.find((line) => line.startsWith(" FIX"))?.replace(/ FIX +/, "")
+  return lines
+    .filter((line) => /^ (FIX|NOTE)/.test(line))
+    .join("")
+    .replace(/ FIX +/, "")
+    .replace(/ +/g, " ")
 }
 
 it.each([
   [{ good: "A.", fine: "B.", wrong: flawed }, /^word=good: A\.$/],
-  [{ silent: "A.", fine: "B.", wrong: flawed }, /^word=silent \(unconfirmed\): A\. .* no verdict\.$/],
+  [
+    { silent: "A.", fine: "B.", wrong: flawed },
+    /^word=silent: A\. NOTE The run then has no case for this invariant to check\.$/,
+  ],
+  [{ silent: unspecified, fine: "B.", wrong: flawed }, /^word=fine: B\.$/],
+  [{ silent: unspecified, wrong: flawed }, /^word=silent \(unconfirmed\): A\. .* no verdict\.$/],
   [{ "also-wrong": "A.", wrong: flawed }, /^No fix .* \(word=also-wrong\) fails on this input too\.$/],
   [{ "also-wrong": "A.", fine: "B.", wrong: flawed }, /^word=fine: B\.$/],
   [{ rude: "A.", wrong: flawed }, /^No fix .* \(word=rude\) violates polite on this input\.$/],

@@ -210,7 +210,8 @@ describe("a report", () => {
       expect(diagram.rows).toContainEqual(expect.objectContaining({ at, rank: 0 }))
       for (const view of [...card.problem.views, ...(card.fix?.views ?? [])]) {
         if (view.kind !== "sequence") return expect.fail("The default view is a sequence diagram.")
-        expect([view.rows.length <= 24, view.actors.length <= 6]).toEqual([true, true])
+        // The side with the fix has one more row, for its verdict.
+        expect([view.rows.length <= 25, view.actors.length <= 6]).toEqual([true, true])
       }
       expect(card.problem.views).toMatchObject([
         { rows: expect.arrayContaining([expect.objectContaining({ at: at / 1e6 })]) },

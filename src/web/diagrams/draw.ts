@@ -6,7 +6,7 @@ import { sumAll } from "effect/Number"
 import type { CardView, ChartView, LanesView } from "#simulator/run"
 import { listed, plural } from "#simulator/text"
 import { clamp } from "#simulator/util"
-import { formatTick, isMessage, rowsOf } from "#ui/diagrams"
+import { formatTick, isMessage, rowsOf, signOf } from "#ui/diagrams"
 import { escapeXml } from "../svg/xml.ts"
 import { chartGutter, drawChart } from "./chart.ts"
 import { Drawing, fontSize, markup } from "./drawing.ts"
@@ -82,6 +82,7 @@ export const describeView = (view: CardView): string => {
     case "sequence": {
       const nameOf = (actor: number) => view.actors[actor]?.name
       const rows = rowsOf(view).map((row) => {
+        if (row.from === undefined && signOf(row.tone) !== "") return row.label
         if (!isMessage(row)) return `${row.from === undefined ? "Fault" : nameOf(row.from)}: ${row.label}`
         return `${nameOf(row.from)} to ${nameOf(row.to)}: ${row.label}${row.isLost === true ? " (lost)" : ""}`
       })

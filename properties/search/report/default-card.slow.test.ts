@@ -1,0 +1,119 @@
+/** A computed card explains itself: it names the roles, the faults and the wrong decision, and is true of its run. */
+import { describe, expect, it } from "vitest"
+import { cardOf } from "#search/report"
+import { parseDesign } from "#simulator/kit"
+import { type Card, type CardSide, describeFault, type RunResult, run, toSeconds } from "#simulator/run"
+import { scenarioNamed } from "#systems"
+import { rowsOf } from "#ui/diagrams"
+import { failingScripts, findingOfScript, isPattern, search } from "../../tools/report-cases.ts"
+import { cardFrameOf } from "../../ui/diagrams/card-frame.ts"
+
+const cardOfRun = (result: RunResult, invariant: string): Card =>
+  cardOf(result, { invariant, isDefault: true }) ?? expect.fail("There is no card.")
+
+const diagramOf = (side: CardSide | undefined) => {
+  const [view] = side?.views ?? []
+  return view?.kind === "sequence" ? view : expect.fail("The side has no sequence diagram.")
+}
+
+const stepsOf = ({ problem }: Card) => problem.lines.filter(({ step }) => step !== undefined)
+
+/** The card of the shrunk counterexample that a search of random runs finds. */
+const found = (system: string, design: string) => {
+  const scenario = scenarioNamed(`${system}/storm`)
+  const { input, invariant } = search(scenario, parseDesign(design), 1) ?? expect.fail("No run fails.")
+  const result = run(scenario, input)
+  return { result, invariant, card: cardOfRun(result, invariant) }
+}
+
+const expectTrueCard = (result: RunResult, invariant: string, card: Card): void => {
+  const { at } = result.invariants.find(({ name }) => name === invariant)?.violation ?? expect.fail()
+  const [problem, fix] = [diagramOf(card.problem), diagramOf(card.fix)]
+  expect(card.decidedAt, "the time of the violation").toBe(toSeconds(at))
+  expect(problem.rows.at(-1)).toMatchObject({ label: `${invariant} is violated`, at: card.decidedAt })
+  expect(fix.rows.at(-1)?.label).toMatch(new RegExp(`^(${invariant} holds|no invariant is violated)$`))
+  expect(problem.rows.flatMap(({ step }) => step ?? []).sort()).toEqual(stepsOf(card).map(({ step }) => step))
+
+  const headingsOf = ({ actors }: typeof problem) => actors.map(({ name, role, region }) => [name, role, region])
+  expect(headingsOf(fix)).toEqual(headingsOf(problem))
+  for (const { name, role } of problem.actors)
+    expect(`${role} ${name}`).toContain(result.world.nodes.find(({ id }) => id === name)?.role)
+
+  // A fault is drawn at its own time on both sides, also if it began before their first rows.
+  for (const { label, at } of [problem, fix].flatMap(rowsOf)) {
+    const faults = result.input.faults.filter((fault) => describeFault(fault) === label)
+    if (faults.length > 0) expect(faults.map((fault) => toSeconds(fault.at))).toContain(at)
+  }
+}
+
+/** Even the small screen has every sentence, and a row for the verdict. */
+const expectLegible = (card: Card): void => {
+  for (const [columns, rows] of [
+    [80, 24],
+    [120, 40],
+  ] as const) {
+    const { text, omitted } = cardFrameOf(card, columns, rows)
+    expect(omitted.filter((each) => card.problem.lines.some((line) => line.text === each))).toEqual([])
+    expect(text).toMatch(/✗ [\w-]+ is violated/)
+  }
+}
+
+it.each(failingScripts.filter((each) => !isPattern(each)))(
+  "the computed card of $name is true and legible",
+  (scenario) => {
+    const { result, invariant } = findingOfScript(scenario)
+    const card = cardOfRun(result, invariant)
+    if (card.fix === undefined) return expect(card.problem.lines.map(({ label }) => label)).toContain("Fix")
+    expectTrueCard(result, invariant, card)
+    expectLegible(card)
+  },
+)
+
+describe("the card of a shrunk counterexample", () => {
+  it("has the fault, the wrong decision and the loss as steps, and names the regions", () => {
+    const scenario = scenarioNamed("cluster/first-minute")
+    const { input, invariant } = search(scenario, {}, 1) ?? expect.fail("No run fails.")
+    const card = cardOfRun(run(scenario, input), invariant)
+    expect(stepsOf(card).map(({ text }) => text)).toEqual([
+      "s1a commits without waiting for any replica.",
+      "c6 gets a confirmation of o1.",
+      "An outage crashes all nodes in us-east.",
+      "s1c becomes primary without o1, so o1 is lost.",
+    ])
+    expect(cardFrameOf(card, 120, 40).text).toMatch(/gateway +shard.*\n.* g3 +s1a.*\n.* eu-west +us-east/)
+  })
+
+  it("has the deadline of its own run, and the fault that began long before it", () => {
+    const { result, invariant, card } = found("cluster", "settle=auto")
+    expect(result.trace.length).toBeGreaterThan(20_000)
+    expectTrueCard(result, invariant, card)
+    expect(stepsOf(card).map(({ text }) => text)).toContain("p3 crashes.")
+  })
+
+  it.each([
+    ["replication", "read=wall-clock-lease", "read=lease"],
+    ["ring", "fanout=memory-cursor", "fanout=push"],
+    ["replication", "ack=local", "ack=quorum"],
+  ])("of %s %s names the nearest fix, %s", (system, design, fix) => {
+    expect(found(system, design).card.fix?.setting).toBe(fix)
+  })
+
+  it("shows the run with the fix, also if that no longer exercises the invariant", () => {
+    const { card } = found("ring", "gather=silent")
+    expect(card.fix).toMatchObject({ setting: "gather=deadline", heading: "The same input violates nothing" })
+    expect(diagramOf(card.fix).rows.at(-1)?.label).toBe("no invariant is violated")
+  })
+
+  it("shows the run with the fix until the second delivery, which the fix handles", () => {
+    const { card } = found("queue", "dedupe=none")
+    const again = stepsOf(card).at(-2)?.at ?? expect.fail()
+    expect(diagramOf(card.fix).rows.at(-1)?.at).toBeGreaterThanOrEqual(again)
+  })
+
+  it("does not mark a flawed call that causes only a violation of its own, at another node", () => {
+    const { card } = found("cluster", "dedupe=memory")
+    const [blamed] = /p\d/.exec(stepsOf(card).at(-1)?.text ?? "") ?? expect.fail()
+    const { rows, actors } = diagramOf(card.problem)
+    for (const { label, from = -1 } of rows) if (label.startsWith("⚑")) expect(actors[from]?.name).toBe(blamed)
+  })
+})
