@@ -5,19 +5,19 @@ import { runCliInline } from "../../cli/run-cli.ts"
 it.for([
   {
     shows: "both deliveries of an order that counts twice",
-    text: /(to itself: event 1 for c1.*){2}/,
+    text: /(to itself: event 1: \S+ of c1.*){2}/,
     token:
       "sg1.VZPBCsIwEER_ZcjZQncjKp7sH_SsiCRBitAmodP6_ZKIopc9DTPs8OZiuq5L-3Pf34T4XVtdEZuQ1rg0KYZiEMaVy33-dqa7rbaopzUbk-RQRH_NVBtTMj_QZDkVcaQgUhFpMQgGxWAxCSbFZEFxoHhQAqgOVA9qAK0DrQdtgBd4hbfIgqzIFaCxpNbn38lHk2Lj5vnxLNRfXwPbkT",
   },
   {
     shows: "both events with the same position",
-    text: /appends event 1 for c3.*appends event 1 for c4/,
+    text: /appends event 1: \S+ of c3.*appends event 1: \S+ of c4/,
     token:
       "sg1.TZPBCsIwDIZf5adnC00yFLztHdxl4mEtcyp2G8umePDdpVVklxxCSMLH_x1NWZa3qj7Yuiqwti1bpHZqm3CxyYuXfVzbZ-JxX3Rupz853u6cQy4OpGZjBsFQpElBKNac8lKzeu3XOG3M17pFbRZPnEvJUEKvjF4FHaFjdIJIiIwoUGqg5KEUoNxA2UM5QKWBiodKgCd4hheMhJEx5pDd0-kMKAwxXmezN345n5On5n36AABdK9",
   },
   {
     shows: "the RPO, and the failover that exceeds it",
-    text: /the RPO is 200 ms.*us-west takes over without #1/,
+    text: /the last 200 ms of orders \(the RPO\).*us-west takes over without order #1/,
     token:
       "sg1.ZZPBDoIwEER_ZdOrNGnBoPEk_-DFGA5FVyRi23SLhMSPN4WiGE-zO3N7u3NiRVGYzTE_WKzhp22GCImTVwPvG39rNPc35M4GJJHjzE5muRCw3goRuBFLWCVFDpWUAeIfraqbHnK5lgmzyvkm3GTXEQ_1e3XEeyS_wm7UvRSCJSymEFOIKWj1QEL3RCcXcwoOybSjO09fLwPrTBWySdOoGWjs-WDcPYDgStfYIkFr9MVolohPnRQN-jzV6Zqy8g0Tovu",
   },

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import type { Host } from "../algorithm/config.ts"
 import { EventStore } from "../algorithm/event-store.ts"
-import type { ViewRecord } from "../algorithm/messages.ts"
+import type { Append, ViewRecord } from "../algorithm/messages.ts"
 import type { Event } from "../algorithm/payments.ts"
 import { Projector } from "../algorithm/projector.ts"
 import type { Consumer, Subscription } from "../algorithm/subscription.ts"
@@ -17,6 +17,16 @@ export class RecordingStore extends EventStore {
     this.isReplaying = false
     const restored = this.events.map((event) => ({ _tag: "EventAppended", event }) as const)
     this.host.record({ _tag: "Reloaded", part: "store", restored })
+  }
+
+  override tryAppend(append: Append) {
+    if (this.isReplaying) return super.tryAppend(append)
+    const { stream, request, expected, body } = append
+    const { duplicateOf, version } = this.load(stream, request)
+    const result = super.tryAppend(append)
+    if (duplicateOf > 0) this.host.record({ _tag: "Deduplicated", request, body, position: duplicateOf })
+    if (typeof result !== "number") this.host.record({ _tag: "Rejected", request, expected, version })
+    return result
   }
 
   override addToLog(event: Event): void {
@@ -42,5 +52,9 @@ export class RecordingProjector extends Projector {
     const append = (record: ViewRecord) => Effect.map(host.journal.append(record), () => recordRows(record))
     super({ ...host, journal: { restored: host.journal.restored, append } }, subscribe)
     this.name = view
+  }
+
+  onDuplicate(event: Event): void {
+    this.host.record({ _tag: "DuplicateDropped", event })
   }
 }

@@ -5,7 +5,9 @@ import { Calls, isBegin, StoreJournal } from "../algorithm/messages.ts"
 import type { Event } from "../algorithm/payments.ts"
 import { type Command, streamOf } from "./clients.ts"
 
-const at = (position: number | undefined): string => (position === undefined ? "nowhere" : `at position ${position}`)
+const formatEvent = (position: number | undefined): string =>
+  position === undefined ? "no event" : `event ${position}`
+const euros = (cents: number): string => `${cents / 100} EUR`
 
 const eventTags = { add: "added", settle: "settled", rename: "named", label: "labelled", withdraw: "withdrawn" }
 
@@ -29,14 +31,13 @@ export const log = {
         const { position } = known
         const event = events.get(id)
         check(event?.position === position, () => {
-          const [was, is] = [at(position), at(event?.position)]
+          const [required, seen] = [formatEvent(position), formatEvent(event?.position)]
+          const response = position === undefined ? "rejected" : `acknowledged as ${required}`
           return {
-            because: `${id} was ${position === undefined ? "rejected" : "acknowledged"}, and its event is ${is}`,
-            required: `${id} ${was}`,
-            seen: `${id} ${is}`,
+            because: `command ${id} was ${response}, but the log has ${seen} for it`,
             steps: [
-              [known.at, position === undefined ? `${id} is rejected` : `${id} is acknowledged ${was}`],
-              [now, `its event is ${is}`],
+              [known.at, `${known.at.node}'s command ${id} is ${response}`],
+              [now, `the store's log now has ${seen} for command ${id}`],
             ],
           }
         })
@@ -54,16 +55,7 @@ export const log = {
         const before = events.get(request)
         events.set(request, { position, at: now })
         if (before === undefined || before.position === position) compare(request, now)
-        else
-          check(false, () => ({
-            because: `${request} has an event at position ${before.position}, and another at ${position}`,
-            required: `one event of ${request}`,
-            seen: "two",
-            steps: [
-              [before.at, `${request} has an event`],
-              [now, "it has another"],
-            ],
-          }))
+        else check(false, () => `command ${request} has two events, ${before.position} and ${position}`, before.at)
       })
       on(restarts, (part, now) => {
         if (part === "store") for (const id of responses.keys()) compare(id, now)
@@ -90,29 +82,30 @@ export const log = {
   "no-lost-update": always(
     "The total in each event includes every earlier addition to the same payment, and no item that was removed.",
     ({ on, check }) => {
-      const totals = new Map<string, { readonly total: number; readonly at: EventOrigin; readonly request: string }>()
+      const totals = new Map<string, { readonly total: number; readonly at: EventOrigin }>()
       const amounts = new Map<string, number>()
       on(restarts, (part) => void (part === "store" && totals.clear()))
       on(withReplays(EventAppended), ({ event }, now) => {
-        const { stream, request, body } = event
+        const { stream, position, body } = event
         const before = totals.get(stream)
         // The amounts in version 1 of an event are whole euros.
         const unit = body._tag === "added" && body.version === 1 ? 100 : 1
         if (body._tag === "added") amounts.set(body.item, body.amount * unit)
         if (body._tag === "voided")
-          totals.set(stream, { total: (before?.total ?? 0) - (amounts.get(body.item) ?? 0), at: now, request })
+          totals.set(stream, { total: (before?.total ?? 0) - (amounts.get(body.item) ?? 0), at: now })
         if (body._tag !== "added" && body._tag !== "settled") return
         const total = (before?.total ?? 0) + (body._tag === "added" ? body.amount * unit : 0)
-        const stated = body.total * unit
-        totals.set(stream, { total, at: now, request })
+        const [stated, earlier] = [body.total * unit, before?.total ?? 0]
+        totals.set(stream, { total, at: now })
         if (before === undefined && stated === total) return
         check(stated === total, () => ({
-          because: `${request}${before ? ` did not see “${before.request}”: it` : ""} gives ${stream} a total of ${stated} cents, but the correct total is ${total}`,
-          required: `${total} cents`,
-          seen: `${stated} cents`,
+          because: `the total of ${stream} must be ${euros(total)}, but event ${position} sets it to ${euros(stated)}`,
           steps: [
-            [before?.at, `${stream} has the event of “${before?.request}”`],
-            [now, `${request} is appended next, based on the earlier state`],
+            [before?.at, `an event brings the total of ${stream} to ${euros(earlier)}`],
+            [
+              now,
+              `event ${position} ${body._tag === "added" ? `adds ${euros(total - earlier)}` : "settles the payment"}, but is based on an earlier total`,
+            ],
           ],
         }))
       })

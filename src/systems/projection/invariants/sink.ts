@@ -49,7 +49,7 @@ export const sinkIsAPrefix = always(
       const revenues = log[rows - 1]?.revenues ?? {}
       for (const user of Object.keys({ ...revenues, ...sums })) {
         const [required, seen] = [revenues[user] ?? 0, sums[user] ?? 0]
-        check(seen === required, () => explainSum(user, required, seen))
+        check(seen === required, () => `a report has ${seen} cents for ${user}, but the log gives ${required}`)
       }
     })
 
@@ -121,19 +121,15 @@ const observeStores = (on: Watch["on"]) => {
 
 const formatSale = ({ cents, user }: Pick<Logged, "cents" | "user">): string => `${cents} cents of ${user || "no user"}`
 
-const explainOrder = (log: readonly Logged[], row: number, position: number, at: EventOrigin): Explanation => ({
-  because: `the analytical store copies event ${position} of the log, although event ${row} is next`,
-  required: `event ${row}, ${log[row - 1]?.event.request ?? "which does not exist yet"}`,
-  seen: `event ${position}, ${log[position - 1]?.event.request ?? "which does not exist"}`,
-  steps: [
-    [log[row - 1]?.at, `event ${row} is committed`],
-    [log[position - 1]?.at, `event ${position} is committed`],
-    [at, `event ${position} is stored where event ${row} belongs`],
-  ],
-})
-
-const explainSum = (user: string, required: number, seen: number): Explanation => ({
-  because: `a report says that ${user} has spent ${seen}, but the correct sum is ${required}`,
-  required: `${required}`,
-  seen: `${seen}`,
-})
+const explainOrder = (log: readonly Logged[], row: number, position: number, at: EventOrigin): Explanation => {
+  const stamp = ({ event }: Logged) => `event ${event.position}, with the timestamp ${event.at}`
+  const [previous, commits] = [log[row - 2], [log[row - 1], log[position - 1]].filter((each) => each !== undefined)]
+  const after = previous === undefined || previous.event.body._tag === "skipped" ? "" : `after ${stamp(previous)}, `
+  return {
+    because: `${at.node} must copy events in commit order, but copies event ${position} where event ${row} belongs`,
+    steps: [
+      ...commits.map((each) => [each.at, `the log gets ${stamp(each)}`] as const),
+      [at, `${after}${at.node} copies event ${position} and not event ${row}`],
+    ],
+  }
+}

@@ -3,6 +3,7 @@ import { calls, facts, requests, responses, sentRequests } from "#simulator/kit"
 import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence } from "#simulator/run"
 import {
   Captured,
+  DuplicateDropped,
   EventAppended,
   EventApplied,
   EventWithheld,
@@ -65,13 +66,13 @@ export const countsTwice: CardSpec = {
         .filter((applied) => applied.position === position)
         .map(totalOf)
         .map((total) => (total < totalOf(repeated) ? `total = ${total}` : mark(`total = ${total}`, "bad", 3))),
+      facts(DuplicateDropped).map(({ event }, { node }) =>
+        node === "p1" && event.position === position ? mark(`already has ${position}: dropped`, "ok") : undefined,
+      ),
     )
-    // The view records nothing when it drops an event.
-    const at = Math.max(run.last(copies).at, ...diagram.rows.map((row) => row.at))
-    const dropped = { at, from: 1, label: `already has ${position}: dropped`, tone: "ok" } as const
     const excess = run.events(repeats).map(({ at }, nth) => ({ at, value: nth + 1 }))
     return [
-      run.uses("order=on-arrival") ? diagram : { ...diagram, rows: [...diagram.rows, dropped] },
+      diagram,
       chart(
         { title: "events that the view has added twice", to: 2.5, bands: run.bands("network duplicates") },
         { label: "counted twice", tone: "bad", level: excess },
