@@ -54,6 +54,9 @@ export const Edit = Schema.TaggedStruct("Edit", {
 })
 export type Edit = typeof Edit.Type
 
+/** Under last-write-wins, a region has given a change this timestamp. */
+export const Stamped = Schema.TaggedStruct("Stamped", { op: Schema.String, millis: Schema.Int })
+
 /** A region has all changes up to this version vector on its disk. */
 export const Persisted = Schema.TaggedStruct("Persisted", { versions: VersionVector })
 

@@ -1,5 +1,4 @@
 /** The invariants of the documents: acknowledged changes survive, reads are recent enough, and the regions converge. */
-import { operationName } from "#simulator/consistency"
 import {
   always,
   calls,
@@ -15,16 +14,17 @@ import {
   stored,
   successes,
   timeSinceFault,
+  type ViolationStep,
   type Watch,
 } from "#simulator/kit"
 import { Applied, Reset } from "#systems/replication"
 import { parametersOf } from "../algorithm/config.ts"
-import { Edit, OrdersRestored, Persisted, Updated } from "../algorithm/facts.ts"
+import { Edit, OrdersRestored, Persisted, Stamped, Updated } from "../algorithm/facts.ts"
 import { regionsAmong } from "../algorithm/geography.ts"
 import { type DocumentKind, DocumentRpcs, type DocumentValue, Site, type VersionVector } from "../algorithm/messages.ts"
 import { emptyValue, kindOf, slots } from "../extensions/crdts.ts"
 import { DocumentsFile } from "../extensions/documents.ts"
-import { changeName, documentName } from "../view/labels.ts"
+import { changeName, documentName, formatDocument } from "../view/labels.ts"
 
 // The history as the regions record it
 
@@ -35,22 +35,30 @@ export const visibleIn = ({ ops }: DocumentValue): ReadonlySet<string> => new Se
 export class Lineage {
   readonly #changes = new Map<string, Edit>()
   readonly #successors = new Map<string, string[]>()
+  /** Where each change was first made, and its timestamp under last-write-wins. */
+  readonly #origins = new Map<string, { readonly op: string; readonly millis?: number; readonly at: EventOrigin }>()
 
   constructor(on: Watch["on"]) {
+    on(facts(Stamped, Edit), (fact, at) => void entryOf(this.#origins, fact.op, { ...fact, at }))
     on(facts(Edit), (change) => {
       // A region records its changes again when it replays its journal.
       if (this.#changes.has(change.op)) return
       this.#changes.set(change.op, change)
-      for (const before of change.replaces) {
-        const successors = this.#successors.get(before)
-        if (successors === undefined) this.#successors.set(before, [change.op])
-        else successors.push(change.op)
-      }
+      for (const before of change.replaces) entryOf(this.#successors, before, []).push(change.op)
     })
   }
 
   of(op: string): Edit | undefined {
     return this.#changes.get(op)
+  }
+
+  stampOf(op: string): number {
+    return this.#origins.get(op)?.millis ?? 0
+  }
+
+  stepOf(op: string): ViolationStep {
+    const { at, millis } = this.#origins.get(op) ?? {}
+    return [at, `${at?.node} makes ${changeName(op)}${millis === undefined ? "" : `, with the timestamp ${millis}`}`]
   }
 
   /** The changes that have replaced any of `ops`. */
@@ -115,8 +123,7 @@ export class SentChanges {
   >()
 
   add(change: SentChange): void {
-    const slot = this.#slots.get(change.slot) ?? { all: [] as SentChange[], inDoubt: new Set<SentChange>() }
-    this.#slots.set(change.slot, slot)
+    const slot = entryOf(this.#slots, change.slot, { all: [], inDoubt: new Set<SentChange>() })
     this.byId.set(change.op, change)
     slot.all.push(change)
     if (change.undo) slot.inDoubt.add(change)
@@ -159,8 +166,7 @@ const onReads = (on: Watch["on"], handle: (read: Read) => void): void => {
     if (change !== undefined && !change.knownAt.has(region)) change.knownAt.set(region, entry)
   }
   on(calls(Site, "change"), ({ id, call: { what, nth, slot, undo } }, called) => {
-    const changes = documents.get(`${what}/${nth}`) ?? new SentChanges()
-    documents.set(`${what}/${nth}`, changes)
+    const changes = entryOf(documents, `${what}/${nth}`, new SentChanges())
     changes.add({ op: id, slot: slots[what][slot] ?? "", undo, called, knownAt: new Map() })
   })
   on(returns(Site, "change"), ({ id, call: { what, nth }, outcome }, at) => {
@@ -290,15 +296,15 @@ export const documentInvariants = {
       const lineage = new Lineage(on)
       const held = new Map<string, VersionVector>()
       on(stored(DocumentsFile), ({ value }, { node }) => void held.set(node, value.known))
-      on(changes, ({ id }, { node }) => {
+      on(changes, ({ id }, at) => {
         const made = lineage.of(id)
         const holders = [...held].flatMap(([name, versions]) =>
           made && (versions[made.region] ?? 0) >= made.seq ? name : [],
         )
-        check(
-          holders.length > 1,
-          () => `${node} gets an ack for ${changeName(id)}, but only ${holders[0] ?? "no region"} has it on disk`,
-        )
+        check(holders.length > 1, () => ({
+          because: `an acknowledged change must be on disk in 2 regions, but only ${holders[0] ?? "its client"} has ${changeName(id)}`,
+          steps: [lineage.stepOf(id), [at, `${at.node} gets an ack for ${changeName(id)}`]],
+        }))
       })
     },
   ),
@@ -313,9 +319,7 @@ export const documentInvariants = {
       const covered = new Map<string, { versions: VersionVector; readonly likes: Map<string, number> }>()
       on(starts, (_, { node }) => void covered.set(node, { versions: {}, likes: new Map() }))
       on(facts(Edit), (edit) => {
-        const edits = made.get(edit.region) ?? []
-        made.set(edit.region, edits)
-        edits[edit.seq - 1] = edit
+        entryOf(made, edit.region, [])[edit.seq - 1] = edit
       })
       on(facts(Persisted), ({ versions }, { node }) => {
         const known = covered.get(node)
@@ -342,11 +346,14 @@ export const documentInvariants = {
       const lineage = new Lineage(on)
       const values = documentValues(on)
       const acked = new Map<string, { readonly key: string; readonly at: EventOrigin }>()
-      const sent: { readonly op: string; readonly key: string; readonly undo: boolean }[] = []
-      on(
-        calls(Site, "change"),
-        ({ id, call: { what, nth, undo } }) => void sent.push({ op: id, key: `${what}/${nth}`, undo }),
-      )
+      const sent: { readonly op: string; readonly key: string; readonly slot: number; readonly undo: boolean }[] = []
+      on(calls(Site, "change"), ({ id, call }) => void sent.push({ ...call, op: id, key: `${call.what}/${call.nth}` }))
+      /** The other change with the latest timestamp that writes to the same register. A profile has one for each field. */
+      const rivalOf = (op: string, key: string): string => {
+        const { slot } = sent.find((each) => each.op === op) ?? {}
+        const rivals = sent.filter((each) => each.key === key && (kindOf(key) !== "profile" || each.slot === slot))
+        return rivals.reduce((a, { op: b }) => (b !== op && lineage.stampOf(b) > lineage.stampOf(a) ? b : a), "")
+      }
       on(changes, ({ id, call: { what, nth } }, at) => void acked.set(id, { key: `${what}/${nth}`, at }))
 
       /** The lowest and highest valid value of a counter of likes. An unacknowledged like may count if a region has applied it. */
@@ -366,21 +373,18 @@ export const documentInvariants = {
               const visible = visibleByKey.get(key) ?? visibleIn(document)
               visibleByKey.set(key, visible)
               if (lineage.survives(op, visible)) continue
-              const because = `${changeName(op)} was acknowledged, but ${documentName(key)} in ${region} has neither it nor a change whose author had seen it`
-              return { because, steps: [[at, `${at.node} gets an ack for ${changeName(op)}`]] }
+              const because = `${region} has ${formatDocument(key, document)}, without the acknowledged ${changeName(op)}`
+              const ack = [at, `${at.node} gets an ack for ${changeName(op)}`] as const
+              return { because, steps: [lineage.stepOf(op), ack, lineage.stepOf(rivalOf(op, key))] }
             }
             if (counted.has(key)) continue
             counted.add(key)
             const [min, max] = boundsOf(key)
             if (document.count >= min && document.count <= max) continue
             const expected = min === max ? `${min}` : `${min} to ${max}`
-            return {
-              because: `${region} counts ${document.count} ${documentName(key)}, and ${expected} were acknowledged`,
-              steps: [...acked]
-                .filter(([, each]) => each.key === key)
-                .slice(-3)
-                .map(([op, { at }]) => [at, `${at.node} gets an ack for ${changeName(op)}`]),
-            }
+            const likes = [...acked.keys()].filter((each) => acked.get(each)?.key === key)
+            const because = `${region} has ${formatDocument(key, document)}, but the acknowledged changes require ${expected}`
+            return { because, steps: likes.slice(-3).map((like) => lineage.stepOf(like)) }
           }
         }
         return undefined
@@ -400,12 +404,8 @@ export const documentInvariants = {
         known.get(node)?.ops.add(op)
         if (change !== undefined && change.replaces.length > 0) known.get(node)?.latest.set(change.key, op)
       }
-      const made = new Map<string, EventOrigin>()
       on(starts, (_, { node }) => void known.set(node, { ops: new Set(), latest: new Map() }))
-      on(facts(Edit), ({ op }, at) => {
-        observe(at.node, op)
-        if (!made.has(op)) made.set(op, at)
-      })
+      on(facts(Edit), ({ op }, { node }) => observe(node, op))
       on(facts(Updated), ({ key, value }, at) => {
         const { node } = at
         const observed = known.get(node)
@@ -415,14 +415,12 @@ export const documentInvariants = {
         for (const op of [...lineage.successorsOf(visible), observed.latest.get(key) ?? ""]) {
           const change = lineage.of(op)
           if (change?.key !== key || !observed.ops.has(op)) continue
-          const before = change.replaces.find((replaced) => visible.has(replaced))
-          const [older, newer] = [changeName(before ?? ""), changeName(op)]
-          check(before === undefined, () => ({
-            because: `${node} had replaced ${older} by ${newer}, and shows ${older} again in ${documentName(key)}`,
+          const before = change.replaces.filter((replaced) => visible.has(replaced)).slice(0, 1)
+          check(before.length === 0, () => ({
+            because: `${changeName(op)} must replace the earlier ${before.map(changeName)}, but ${node} shows the earlier one`,
             steps: [
-              [made.get(before ?? ""), `${made.get(before ?? "")?.node} makes ${older}`],
-              [made.get(op), `${made.get(op)?.node} replaces it by ${newer}`],
-              [at, `${node} shows ${older} again, and ${newer} is lost`],
+              ...[...before, op].map((one) => lineage.stepOf(one)),
+              [at, `${node} has ${formatDocument(key, value)}`],
             ],
           }))
         }
@@ -461,11 +459,11 @@ export const documentInvariants = {
           if (lineage.survives(op, new Set())) ops?.delete(op)
           const name = changeName(op)
           check(lineage.survives(op, visible), () => ({
-            because: `${made.region} acknowledged ${name} to ${node}, but ${region} shows ${documentName(key)} without it (${operationName(id)})`,
+            because: `${node} must see its own acknowledged ${name}, but ${region} returns ${documentName(key)} without it`,
             steps: [
               [made.at, `${node} gets an ack for ${name} from ${made.region}`],
               [readCalls.get(id), `${node} reads ${documentName(key)}`],
-              [at, `${region} shows ${documentName(key)} without ${name}`],
+              [at, `${node} gets ${formatDocument(key, value)} from ${region}`],
             ],
           }))
         }
@@ -525,17 +523,19 @@ export const documentInvariants = {
         const [first = "", ...others] = regionsAmong(core)
         const keys = new Set([...values.values()].flatMap((documents) => [...documents.keys()]))
         for (const other of others) {
-          const explain = (key: string, difference: string): Explanation => ({
-            because: `${first} and ${other} have different ${difference}`,
-            steps: [first, other].map((region) => [
-              changedAt.get(`${region} ${key}`),
-              `${region} updates its copy for the last time`,
+          const explain = (key: string, format: (region: string) => string): Explanation => ({
+            because: `the regions still disagree: ${first} has ${format(first)}, but ${other} has ${format(other)}`,
+            steps: [first, other].map((one) => [
+              changedAt.get(`${one} ${key}`),
+              `${one} has ${format(one)} from now on`,
             ]),
           })
-          if (orders.get(first)?.join() !== orders.get(other)?.join()) return explain("orders", "orders")
+          if (orders.get(first)?.join() !== orders.get(other)?.join())
+            return explain("orders", (region) => `the orders [${orders.get(region)?.join(", ")}]`)
           for (const key of keys) {
             const [one, two] = [first, other].map((region) => JSON.stringify(values.get(region)?.get(key)))
-            if (one !== two) return explain(key, `values of ${documentName(key)}`)
+            if (one !== two)
+              return explain(key, (region) => formatDocument(key, values.get(region)?.get(key) ?? emptyValue))
           }
         }
         return undefined
