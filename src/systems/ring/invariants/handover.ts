@@ -16,7 +16,7 @@ const watchPlacement = ({ on }: Watch): OwnerIn => {
 }
 
 /** Calls `verify` for each stored key that a shard takes over, when the first node of that shard opens the new map. */
-const onCutover = (
+export const onCutover = (
   watch: Watch,
   verify: (key: string, donor: string, epoch: number, at: EventOrigin) => void,
 ): void => {
