@@ -1,6 +1,6 @@
 /** The state of each broker, reconstructed from its facts. accounting.ts has the rules. */
 import { entryOf, facts, merge, starts, type Watch } from "#simulator/kit"
-import { formatState, type MessageState, messageStates, type QueueRestored, TopicReset } from "../algorithm/messages.ts"
+import { type MessageState, type QueueRestored, TopicReset } from "../algorithm/messages.ts"
 
 export const isFinal = (state: MessageState): boolean => state === "done" || state === "dead" || state === "dropped"
 
@@ -30,12 +30,6 @@ class Ledger {
     return this.#counts.get(state) ?? 0
   }
 }
-
-/** Formats the `counts` of a `StateChanged`. */
-export const formatCounts = (counts: readonly number[]): string =>
-  messageStates
-    .map((state, nth) => `${counts[nth]} ${state === "dead" ? "dead-lettered" : formatState(state)}`)
-    .join(", ")
 
 /** The messages that one broker has enqueued, and its ledger for each group. */
 export class Ledgers {
