@@ -123,9 +123,7 @@ describe("available", () => {
       }),
     })
     expect(await resultOf("none", promising)).toBe("holds")
-    expect(await resultOf("fails", promising)).toContain(
-      "healthy nodes could serve the “read” call of c2, but it fails",
-    )
+    expect(await resultOf("fails", promising)).toContain("the “read” call must succeed in time, but it fails")
   })
 
   it("excuses the calls that may fail", async () => {
