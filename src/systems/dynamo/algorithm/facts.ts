@@ -8,6 +8,8 @@ export const Writing = Schema.TaggedStruct("Writing", {
   value: Schema.NullOr(Schema.Int),
   replaces: Schema.Array(Schema.Int),
 })
+/** Under last-write-wins, a coordinator has given a write its wall-clock time, in milliseconds. */
+export const Stamped = Schema.TaggedStruct("Stamped", { value: Schema.NullOr(Schema.Int), time: Schema.Number })
 /** A node's failure detector has changed its opinion of a member. After a start, it considers all members alive. */
 export const Detected = Schema.TaggedStruct("Detected", { member: Schema.String, status: Status })
 /** Anti-entropy has changed the siblings of a key, with a row from the node `from`. */

@@ -4,15 +4,17 @@ import {
   entryOf,
   facts,
   keptState,
+  listed,
   merge,
   stored,
   successes,
   type TraceObserver,
   wipes,
 } from "#simulator/kit"
+import { epochMillis } from "#simulator/world"
 import { positionOf, ring, ringSize } from "#systems/ring/algorithm/placement"
 import { nodeNames, type Parameters, vnodes } from "../algorithm/config.ts"
-import { Writing } from "../algorithm/facts.ts"
+import { Stamped, Writing } from "../algorithm/facts.ts"
 import { Calls, HintsFile, RowsFile } from "../algorithm/messages.ts"
 import { emptyRow, type Row } from "../algorithm/versions.ts"
 
@@ -25,6 +27,8 @@ export interface Write {
   readonly replaces: readonly Write[]
   readonly replacedBy: Write[]
   acknowledged?: EventOrigin
+  /** Only last-write-wins has timestamps. */
+  timestamp?: number
   /** The first acknowledged write that replaces this one, directly or through other writes. */
   obsoletedBy?: Write
 }
@@ -32,8 +36,10 @@ export interface Write {
 export const formatValues = (key: string, values: readonly number[]): string =>
   values.length === 0 ? `no ${key}` : `${key} = ${values.join(" and ")}`
 
-export const formatWrite = ({ key, value }: Pick<Write, "key" | "value">): string =>
-  value === null ? `the delete of ${key}` : `${key} = ${value}`
+export const formatTimestamp = (time: number): string => `timestamp ${Math.round(time - epochMillis)} ms`
+
+export const formatWrite = ({ key, value, timestamp }: Pick<Write, "key" | "value" | "timestamp">): string =>
+  `${value === null ? `the delete of ${key}` : `${key} = ${value}`}${timestamp === undefined ? "" : ` (${formatTimestamp(timestamp)})`}`
 
 /** The history of all writes. Create it before other subscriptions, so that it sees each event first. */
 export class Writes {
@@ -54,6 +60,10 @@ export class Writes {
       if (value !== null) this.byValue.set(value, write)
       byClient.set(sent.node, write)
     })
+    on(facts(Stamped), ({ value, time }, { operation }) => {
+      for (const write of byClient.values())
+        if (write.value === value && (value !== null || write.sent.operation === operation)) write.timestamp = time
+    })
     on(successes(Calls, "put", "delete"), (_, at) => {
       const write = byClient.get(at.node) as Write
       write.acknowledged = at
@@ -64,6 +74,13 @@ export class Writes {
 
   current(key: string): readonly Write[] {
     return [...this.#current].filter((write) => write.key === key)
+  }
+
+  /** Formats the values that a read has returned or a node has stored. */
+  format(key: string, values: readonly number[]): string {
+    return (
+      listed(values.map((value) => formatWrite({ ...this.byValue.get(value), key, value }))) || `no value of ${key}`
+    )
   }
 
   #obsolete(writes: readonly Write[], by: Write): void {
@@ -77,7 +94,7 @@ export class Writes {
 }
 
 /** The values of a key in one place on a disk: the node's own row, or a hint for `owner`. */
-interface Copy {
+export interface Copy {
   readonly key: string
   readonly owner: string
   readonly row: Row

@@ -1,47 +1,49 @@
 /** Short labels for the calls, messages and facts of the store, for traces and reports. */
 import * as Schema from "effect/Schema"
-import { isStateFact, type Labels, labelFor, labels } from "#simulator/kit"
-import { Detected, Repaired, Writing } from "../algorithm/facts.ts"
+import { isStateFact, type Labels, labelFor, labels, plural } from "#simulator/kit"
+import { Detected, Repaired, Stamped, Writing } from "../algorithm/facts.ts"
 import { Calls, Differences, Gossip, Hashes, Hint, NodeRpcs } from "../algorithm/messages.ts"
 import { Row, valuesOf } from "../algorithm/versions.ts"
-import { formatValues } from "../invariants/observations.ts"
+import { formatTimestamp, formatValues, formatWrite } from "../invariants/observations.ts"
 
-const formatSiblings = (values: readonly number[]): string => values.join(" and ") || "no value"
+const formatSiblings = (values: readonly number[]): string =>
+  values.length === 0 ? "no value" : `value${values.length > 1 ? "s" : ""} ${values.join(" and ")}`
 
 const formatRow = (key: string, row: Row): string => {
   if (row.siblings.length > 0) return formatValues(key, valuesOf(row))
   return Object.keys(row.vector).length === 0 ? `an empty row for ${key}` : `a tombstone for ${key}`
 }
 
-const formatCount = (count: number, one: string, several: string): string => `${count} ${count === 1 ? one : several}`
+const formatHashes = ({ length }: readonly number[]): string => `${length} Merkle ${length === 1 ? "hash" : "hashes"}`
+
+const formatHint = ({ owner, key, row }: Hint): string => `a hint for ${owner}: ${formatRow(key, row)}`
 
 const formatRumours = ({ rumours }: Gossip): string =>
   rumours.map(({ member, status }) => (status === "alive" ? "" : `, ${member} is ${status}`)).join("")
 
-const horizonLabel: Labels = (fact) => {
-  if (!isStateFact(fact) || fact.name !== "horizon") return undefined
-  const counters = fact.things.flatMap(([, vector]) => Object.entries(Object(vector)))
-  const writes = counters.map(([node, counter]) => `write ${counter} of ${node}`).join(", ")
-  if (writes === "") return "an empty horizon"
-  return `${fact.durable === "found" ? "it " : ""}has seen everything up to ${writes} (its horizon)`
+const [isRow, isHint] = [Schema.is(Row), Schema.is(Hint)]
+
+const formatStored = (name: string, key: unknown, value: unknown): string | undefined => {
+  if (name === "horizon") return "its horizon (the writes that it has seen)"
+  if (isHint(value)) return formatHint(value)
+  return isRow(value) ? formatRow(`${key}`, value) : undefined
 }
 
-const isRow = Schema.is(Row)
-
-/** A node removes a row by storing null in its place. */
-const rowsLabel: Labels = (fact) => {
-  if (!isStateFact(fact) || fact.name !== "rows") return undefined
-  const { things, durable } = fact
-  if (durable === "found")
-    return things.flatMap(([key, row]) => (isRow(row) ? formatRow(`${key}`, row) : [])).join(", ") || "no rows"
-  return things
-    .map(([key, row]) => (isRow(row) ? `stores ${formatRow(`${key}`, row)}` : `removes the row of ${key}`))
-    .join(", ")
+/** A node removes a tombstone by storing null in its place. */
+const stateLabel: Labels = (fact) => {
+  if (!isStateFact(fact) || !["rows", "hints", "horizon", "synced"].includes(fact.name)) return undefined
+  const { name, things, durable } = fact
+  const parts = things.flatMap(([key, value]) => {
+    if (name === "synced") return `has caught up with ${key}`
+    const stored = formatStored(name, key, value)
+    if (durable === "found") return stored ?? []
+    return stored === undefined ? `removes the tombstone of ${key}` : `stores ${stored}`
+  })
+  return parts.join(", ") || `no ${name}`
 }
 
 export const allLabels: readonly Labels[] = [
-  horizonLabel,
-  rowsLabel,
+  stateLabel,
   labels(
     Calls,
     { get: ({ key }) => `get ${key}`, put: ({ key }) => `put ${key}`, delete: ({ key }) => `delete ${key}` },
@@ -52,20 +54,22 @@ export const allLabels: readonly Labels[] = [
     write: ({ key, value }) => (value === null ? `delete ${key}` : `write ${key} = ${value}`),
     fetch: ({ key }) => `fetch ${key}`,
     store: ({ key, row }) => `store ${formatRow(key, row)}`,
-    hint: ({ owner, key, row }) => `hint for ${owner}: ${formatRow(key, row)}`,
-    compare: ({ positions }) => `compare ${formatCount(positions.length, "hash", "hashes")}`,
-    pull: ({ hashes }) => `compare ${formatCount(Object.keys(hashes).length, "key", "keys")}`,
+    hint: (hint) => `store ${formatHint(hint)}`,
+    compare: ({ positions }) => `compare ${formatHashes(positions)}`,
+    pull: ({ hashes }) => `compare ${plural(Object.keys(hashes).length, "key")}`,
     ping: (gossip) => `ping${formatRumours(gossip)}`,
     probe: ({ target }) => `please ping ${target}`,
   }),
   labelFor(Row, (row) => formatSiblings(valuesOf(row))),
   labelFor(Hint, ({ row }) => formatSiblings(valuesOf(row))),
   labelFor(Gossip, (gossip) => `ack${formatRumours(gossip)}`),
-  labelFor(Hashes, ({ hashes }) => formatCount(hashes.length, "hash", "hashes")),
-  labelFor(Differences, ({ rows }) => formatCount(Object.keys(rows).length, "row", "rows")),
-  labelFor(Writing, ({ key, replaces }) =>
-    replaces.length === 0 ? `has found no value of ${key} to replace` : `will replace ${formatValues(key, replaces)}`,
-  ),
+  labelFor(Hashes, ({ hashes }) => formatHashes(hashes)),
+  labelFor(Differences, ({ rows }) => {
+    const [first, ...more] = Object.entries(rows)
+    return first && more.length === 0 ? formatRow(...first) : plural(Object.keys(rows).length, "row")
+  }),
+  labelFor(Writing, (write) => `sends ${formatWrite(write)} (read: ${formatSiblings(write.replaces)})`),
+  labelFor(Stamped, ({ time }) => `gives the write the ${formatTimestamp(time)}`),
   labelFor(Detected, ({ member, status }) => `considers ${member} ${status}`),
   labelFor(Repaired, ({ key, from }) => `repairs ${key} from ${from}`),
 ]
