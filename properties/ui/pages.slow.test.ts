@@ -32,7 +32,7 @@ describe("enter", () => {
     const about = pageText(press(turnTo(scenes["just broken"](), "invariants"), "enter"))
     expect(about).toMatch(/^An acknowledged write is in the log/)
     expect(about).toMatch(
-      / \d\.\d+ {2}✔ first checked \(\d+× so far\)\n +\d\.\d+ {2}✗ violated\n +c1 got an acknowledgement/,
+      / \d\.\d+ {2}✔ first checked \(\d+× so far\)\n +\d\.\d+ {2}✗ violated\n +write \S+ was acknowledged/,
     )
     expect(about).toContain("failure report\n✗ acknowledged-writes-survive")
     expect(about).toMatch(/ WHAT +1 c1 /)

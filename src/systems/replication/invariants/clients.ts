@@ -4,6 +4,7 @@ import {
   always,
   available,
   calls,
+  deliveries,
   type EventOrigin,
   type Explanation,
   facts,
@@ -20,7 +21,7 @@ import {
 } from "#simulator/kit"
 import { snapshotParameter, timing } from "../algorithm/config.ts"
 import { Appended, Applied, lastRecovered, Recovered, Reset, SnapshotInstalled, Truncated } from "../algorithm/facts.ts"
-import { AllCalls, Calls, isReply, keyName } from "../algorithm/messages.ts"
+import { AllCalls, Calls, isReply, isRequest, keyName } from "../algorithm/messages.ts"
 import { expired, timedOut } from "../client.ts"
 import { duringFaults } from "./during-faults.ts"
 import { explainedEntries } from "./observed-logs.ts"
@@ -28,7 +29,7 @@ import { explainedEntries } from "./observed-logs.ts"
 const positionOf = (version: LogPosition | undefined) => version && ([version.epoch, version.lsn] as const)
 
 const accesses = successes(Calls).map(({ call, response: answer }) => ({
-  key: keyName(call.key),
+  key: `key ${keyName(call.key)}`,
   wrote: positionOf(answer.wrote),
   read: positionOf(answer.saw),
 }))
@@ -44,11 +45,14 @@ const servingNode = ({ on }: Watch) => {
   on(facts(Appended, SnapshotInstalled), ({ lsn }, { node }) => void lengths.set(node, lsn))
   on(facts(Truncated), ({ lsn }, { node }) => void lengths.set(node, Math.min(lengths.get(node) ?? 0, lsn)))
   on(facts(Recovered), (fact, { node }) => void lengths.set(node, lastRecovered(fact)))
+  // The step is at the arrival of the request, because the node may apply more entries while its response is in transit.
+  const arrivals = new Map<string, EventOrigin>()
+  on(deliveries, ({ from, message }, at) => void (isRequest(message) && arrivals.set(`${from} ${at.node}`, at)))
   on(sends, ({ to, message }, at) => {
     if (!isReply(message) || message._tag !== "Value") return
     const [length, lsn] = [lengths.get(at.node) ?? 0, applied.get(at.node) ?? 0]
-    const has = `it has ${plural(length, "entry")}${length > lsn ? ` and has applied ${lsn}` : ""}`
-    lastServed.set(to, [at, `${at.node} serves the read while ${has}`])
+    const has = `it has ${length > lsn ? `applied only ${lsn} of its ` : ""}${plural(length, "entry")}`
+    lastServed.set(to, [arrivals.get(`${to} ${at.node}`) ?? at, `${at.node} serves the read while ${has}`])
   })
   return (client: string) => lastServed.get(client)
 }

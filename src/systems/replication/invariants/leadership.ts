@@ -8,6 +8,7 @@ import {
   exits,
   facts,
   faults,
+  listed,
   sends,
   type Watch,
 } from "#simulator/kit"
@@ -15,7 +16,6 @@ import { faultShape } from "#simulator/world"
 import { maxDrift, membersIn, parameters as ranges, timing } from "../algorithm/config.ts"
 import { Appended, Elected, Followed } from "../algorithm/facts.ts"
 import { epochOf, isPeerMessage } from "../algorithm/messages.ts"
-import { formatNames } from "./consensus.ts"
 import { ObservedLogs } from "./observed-logs.ts"
 import { observeQuorums, observeVoters, type Quorum, supportersOf } from "./quorums.ts"
 
@@ -32,35 +32,50 @@ export const majoritiesOverlap = always(
     /** When each node last appended a configuration. */
     const changed = new Map<string, EventOrigin>()
 
-    const candidateOf = (node: string) => {
+    const candidateOf = (node: string): Candidate => {
       const quorum = quorumOf(node)
-      const members = quorum.members === undefined ? "all nodes" : formatNames(quorum.members)
-      const needs = `${node} needs ${quorum.majority} votes of ${members}`
-      return { node, needs, majority: quorum.majority, supporters: quorum.among(supportersOf(node, voters, logs)) }
+      return { node, quorum, supporters: quorum.among(supportersOf(node, voters, logs)), changed: changed.get(node) }
     }
-    const checkCandidates = (): void => {
-      const electable = [...voters].map(candidateOf).filter(({ supporters, majority }) => supporters.length >= majority)
+    const checkCandidates = (at: EventOrigin): void => {
+      const electable = [...voters].map(candidateOf).filter(({ supporters, quorum }) => quorum.isMetBy(supporters))
       for (const [nth, one] of electable.entries()) {
         // Each has enough supporters, so they can be shared out exactly if there are enough for both together.
-        const rival = electable
-          .slice(nth + 1)
-          .find((other) => new Set([...one.supporters, ...other.supporters]).size >= one.majority + other.majority)
-        check(rival === undefined, () => ({
-          because: `${one.needs}, ${rival?.needs}, and both could get them without a common voter`,
-          reason: "",
-          steps: [one, rival].map((each) => [changed.get(each?.node ?? ""), `${each?.needs} from now on`]),
-        }))
+        const isRival = ({ supporters, quorum }: Candidate) =>
+          new Set([...one.supporters, ...supporters]).size >= one.quorum.majority + quorum.majority
+        const rival = electable.slice(nth + 1).find(isRival)
+        check(rival === undefined, () => explainRivals(one, rival ?? one, at))
       }
     }
 
-    on(facts(Elected), checkCandidates)
+    on(facts(Elected), (_, at) => checkCandidates(at))
     on(facts(Appended), ({ request }, at) => {
       if (membersIn(request) === undefined) return
       changed.set(at.node, at)
-      checkCandidates()
+      checkCandidates(at)
     })
   },
 )
+
+interface Candidate {
+  readonly node: string
+  readonly quorum: Quorum
+  readonly supporters: readonly string[]
+  readonly changed: EventOrigin | undefined
+}
+
+const explainRivals = (one: Candidate, other: Candidate, at: EventOrigin): Explanation => {
+  const isShared = (voter: string) => Number(other.supporters.includes(voter))
+  const first = one.supporters.toSorted((a, b) => isShared(a) - isShared(b)).slice(0, one.quorum.majority)
+  const second = other.supporters.filter((voter) => !first.includes(voter)).slice(0, other.quorum.majority)
+  return {
+    because: `majorities must overlap, but ${listed(first.sort())} could elect ${one.node}, while ${listed(second.sort())} elect ${other.node}`,
+    reason: "",
+    steps: [one, other].map(({ node, changed = at, quorum: { members, size, majority } }) => [
+      changed,
+      `${node} counts ${members ? listed(members) : `all ${size} nodes`} as members, so it needs ${majority} votes`,
+    ]),
+  }
+}
 
 /**
  * An election begins with the first pre-vote request for it, or else with the first message of its epoch. It is needless
@@ -173,14 +188,14 @@ const explainDisruption = (
   received: number,
   at: EventOrigin,
 ): Explanation => {
-  const [candidate, inContact] = [disruption.at.node, formatNames(disruption.inContact.toSorted())]
+  const [candidate, inContact] = [disruption.at.node, listed(disruption.inContact.toSorted())]
   return {
-    because: `${candidate} deposed ${at.node}, the primary of epoch ${epoch}, although ${inContact} were in contact`,
+    because: `a primary that has the support of ${inContact} must keep its role, but ${candidate} deposes ${at.node}`,
     reason: "",
     steps: [
       [elected, `${at.node} becomes primary of epoch ${epoch}`],
-      [disruption.at, `${candidate} enters epoch ${disruption.epoch}, while ${inContact} are in contact`],
-      [at, `${at.node} receives epoch ${received} from ${from}, and must step down`],
+      [disruption.at, `${candidate} starts epoch ${disruption.epoch}, although ${inContact} still support ${at.node}`],
+      [at, `${at.node} sees the later epoch ${received} in a message from ${from}, which forces it to step down`],
     ],
   }
 }
@@ -223,10 +238,10 @@ export const isolatedPrimaryStepsDown = always(
       else if (!overdue.has(node)) overdue.set(node, time)
       if (silence < election) return
       check(time - (overdue.get(node) ?? time) < 2 * timing.heartbeat, () => ({
-        because: `${node} still acts as primary of epoch ${epoch}, although no majority has replied for ${Math.round(silence)} ms`,
+        because: `a primary must step down after about ${Math.round(timeout)} ms without a majority, but ${node} keeps its role`,
         steps: [
           [lastQuorum, `${node} has the support of a majority for the last time`],
-          [at, `${node} still sends heartbeats, ${Math.round(silence)} ms later`],
+          [at, `${node} still sends heartbeats of epoch ${epoch}, after ${Math.round(silence)} ms without a majority`],
         ],
       }))
     })

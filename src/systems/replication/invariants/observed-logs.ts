@@ -9,6 +9,7 @@
  */
 import type { LogPosition } from "#simulator/consistency"
 import { facts, type Watch } from "#simulator/kit"
+import { membersIn } from "../algorithm/config.ts"
 import {
   Appended,
   type EntryId,
@@ -30,6 +31,13 @@ export const explainedEntries = 1000
 
 /** An entry with its position, such as an acknowledged write. */
 export type Placed = LogPosition & EntryId
+
+export const formatWrite = (request: string): string =>
+  membersIn(request) === undefined ? `write ${request}` : "the change of members"
+
+/** Unlike `formatEntry`, it names epoch 1 too, for a sentence that contrasts epochs. */
+export const formatPlaced = ({ request, epoch, lsn }: Placed): string =>
+  `${request === "" ? "a no-op" : formatWrite(request)} as entry ${lsn} of epoch ${epoch}`
 
 /** The start of the log, as the first node to compact it had it. */
 class Summary {

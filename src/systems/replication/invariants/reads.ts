@@ -4,7 +4,6 @@ import { Kind, MessageKind } from "#simulator/world"
 import { maxDrift, membersIn, parameters as ranges } from "../algorithm/config.ts"
 import { Appended, Elected } from "../algorithm/facts.ts"
 import { isPeerMessage, isReply, isRequest } from "../algorithm/messages.ts"
-import { formatNames } from "./consensus.ts"
 import { explainedEntries } from "./observed-logs.ts"
 import { observeLostDisks, observeQuorums, type Quorum } from "./quorums.ts"
 import { votes } from "./votes.ts"
@@ -79,11 +78,11 @@ export const readsHaveAQuorum = always(
   ({ on, check, parameters }) => {
     const quorumOf = observeQuorums(on, parameters.nodes ?? 1)
     /** For each primary, when the latest round began that each replica has acknowledged. */
-    const primaries = new Map<string, { readonly epoch: number; readonly followers: Map<string, EventOrigin> }>()
+    const primaries = new Map<string, { epoch: number; at: EventOrigin; followers: Map<string, EventOrigin> }>()
     /** The reads by the index of their delivery, which is the cause of the response. */
     const pending = new Map<number, PendingRead>()
 
-    on(facts(Elected), ({ epoch }, { node }) => void primaries.set(node, { epoch, followers: new Map() }))
+    on(facts(Elected), ({ epoch }, at) => void primaries.set(at.node, { epoch, at, followers: new Map() }))
     onSupport(on, ({ epoch, since, at: { node } }) => {
       const primary = primaries.get(since.node)
       if (primary?.epoch === epoch && since.entry > (primary.followers.get(node)?.entry ?? -1))
@@ -106,19 +105,27 @@ export const readsHaveAQuorum = always(
       const { arrived, isLeased, quorums } = read
       const covers = ({ entry, time }: EventOrigin) =>
         entry > arrived.entry || (isLeased && arrived.time - time < shortestPromise(parameters) + rounding)
-      const followers = [...(primaries.get(node)?.followers ?? [])].filter(([, since]) => covers(since))
-      const supporters = [node, ...followers.map(([follower]) => follower)]
-      check(
-        quorums.some((quorum) => quorum.isMetBy(supporters)),
-        () => ({
-          because: `${node} serves a read with the support of only ${formatNames(supporters)}, so another primary may exist`,
+      const rounds = [...(primaries.get(node)?.followers ?? [])]
+      const isConfirmed = (counts: (round: EventOrigin) => boolean) => {
+        const supporters = [node, ...rounds.flatMap(([follower, since]) => (counts(since) ? follower : []))]
+        return quorums.some((quorum) => quorum.isMetBy(supporters))
+      }
+      check(isConfirmed(covers), () => {
+        const latestFirst = rounds.map(([, since]) => since).sort((a, b) => b.entry - a.entry)
+        const last = latestFirst.find((round) => isConfirmed(({ entry }) => entry >= round.entry))
+        const age = last === undefined ? "" : ` ${Math.round(arrived.time - last.time)} ms after that heartbeat`
+        const rival = [...primaries.values()].find(({ epoch }) => epoch > (primaries.get(node)?.epoch ?? 0))
+        const lease = isLeased ? ` or a lease of at most ${Math.round(shortestPromise(parameters))} ms` : ""
+        return {
+          because: `a read needs a new confirmation by a majority${lease}, but ${node} serves it without one`,
           reason: "",
           steps: [
-            [arrived, `${node} receives a read`],
-            [at, `${node} serves the read without a majority`],
+            [last, `${node} sends the last heartbeat that a majority acknowledges`],
+            [rival?.at, `${rival?.at.node} becomes primary of the later epoch ${rival?.epoch}`],
+            [arrived, `${node} receives a read${age}, and serves it as the primary`],
           ],
-        }),
-      )
+        }
+      })
     })
   },
 )

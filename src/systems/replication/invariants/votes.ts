@@ -6,13 +6,13 @@ import {
   type Explanation,
   entryOf,
   facts,
+  listed,
   sends,
   type ViolationStep,
   type Watch,
 } from "#simulator/kit"
 import { Elected, Rebuilt, Recovered } from "../algorithm/facts.ts"
 import { isPeerMessage } from "../algorithm/messages.ts"
-import { formatNames } from "./consensus.ts"
 import { logChanges, ObservedLogs } from "./observed-logs.ts"
 import { isAtLeast, observeLostDisks, observeQuorums, type Quorum } from "./quorums.ts"
 
@@ -149,7 +149,7 @@ const observeLosses = (on: Watch["on"], lostDisks: ReadonlyMap<string, EventOrig
 
 const stepOf = ({ epoch, candidate, at }: Vote): ViolationStep => [
   at,
-  `${at.node} votes for ${candidate} in epoch ${epoch}`,
+  `${at.node} votes for ${candidate === at.node ? "itself" : candidate} in epoch ${epoch}`,
 ]
 
 const explainEarlyVote = (vote: Vote, lostAt: EventOrigin | undefined): Explanation => ({
@@ -158,12 +158,12 @@ const explainEarlyVote = (vote: Vote, lostAt: EventOrigin | undefined): Explanat
 })
 
 const explainSecondVote = (first: Vote, second: Vote): Explanation => ({
-  because: `${first.at.node} votes for both ${first.candidate} and ${second.candidate} in epoch ${first.epoch}`,
+  because: `a node has one vote per epoch, but ${first.at.node} votes for both ${first.candidate} and ${second.candidate} in epoch ${first.epoch}`,
   steps: [stepOf(first), stepOf(second)],
 })
 
 const explainMinority = ({ epoch, at: began }: Campaign, voters: readonly string[], at: EventOrigin): Explanation => ({
-  because: `${at.node} becomes the primary of epoch ${epoch}, in which it has the votes of only ${formatNames(voters)}`,
+  because: `${at.node} becomes the primary of epoch ${epoch}, in which it has the votes of only ${listed(voters)}`,
   reason: "a primary lacks a majority of the votes",
   steps: [
     [began, `${at.node} requests votes in epoch ${epoch}`],
@@ -179,7 +179,7 @@ const explainLostVote = (
 ): Explanation => ({
   because:
     `${at.node} is rebuilt in epoch ${current}, but it ${vote ? "has" : "may have"} voted for ${began.node} ` +
-    `in epoch ${epoch}, and ${formatNames(voters)} can still elect ${began.node}`,
+    `in epoch ${epoch}, and ${listed(voters)} can still elect ${began.node}`,
   reason: "a forgotten vote can count",
   steps: [
     [began, `${began.node} requests votes in epoch ${epoch}`],
