@@ -20,7 +20,17 @@ import {
   type Watch,
 } from "#simulator/kit"
 import { snapshotParameter, timing } from "../algorithm/config.ts"
-import { Appended, Applied, lastRecovered, Recovered, Reset, SnapshotInstalled, Truncated } from "../algorithm/facts.ts"
+import {
+  Appended,
+  Applied,
+  Elected,
+  Followed,
+  lastRecovered,
+  Recovered,
+  Reset,
+  SnapshotInstalled,
+  Truncated,
+} from "../algorithm/facts.ts"
 import { AllCalls, Calls, isReply, isRequest, keyName } from "../algorithm/messages.ts"
 import { expired, timedOut } from "../client.ts"
 import { duringFaults } from "./during-faults.ts"
@@ -45,6 +55,14 @@ const servingNode = ({ on }: Watch) => {
   on(facts(Appended, SnapshotInstalled), ({ lsn }, { node }) => void lengths.set(node, lsn))
   on(facts(Truncated), ({ lsn }, { node }) => void lengths.set(node, Math.min(lengths.get(node) ?? 0, lsn)))
   on(facts(Recovered), (fact, { node }) => void lengths.set(node, lastRecovered(fact)))
+  /** The nodes that have followed no other node since their election, with its epoch. */
+  const elected = new Map<string, number>()
+  let latestEpoch = 0
+  on(facts(Elected), ({ epoch }, { node }) => {
+    elected.set(node, epoch)
+    latestEpoch = Math.max(latestEpoch, epoch)
+  })
+  on(facts(Followed, SnapshotInstalled), (_, { node }) => void elected.delete(node))
   // The step is at the arrival of the request, because the node may apply more entries while its response is in transit.
   const arrivals = new Map<string, EventOrigin>()
   on(deliveries, ({ from, message }, at) => void (isRequest(message) && arrivals.set(`${from} ${at.node}`, at)))
@@ -52,7 +70,10 @@ const servingNode = ({ on }: Watch) => {
     if (!isReply(message) || message._tag !== "Value") return
     const [length, lsn] = [lengths.get(at.node) ?? 0, applied.get(at.node) ?? 0]
     const has = `it has ${length > lsn ? `applied only ${lsn} of its ` : ""}${plural(length, "entry")}`
-    lastServed.set(to, [arrivals.get(`${to} ${at.node}`) ?? at, `${at.node} serves the read while ${has}`])
+    const epoch = elected.get(at.node) ?? latestEpoch
+    const deposed =
+      epoch < latestEpoch ? `, none from epoch ${latestEpoch}: it is the deposed primary of epoch ${epoch}` : ""
+    lastServed.set(to, [arrivals.get(`${to} ${at.node}`) ?? at, `${at.node} serves the read while ${has}${deposed}`])
   })
   return (client: string) => lastServed.get(client)
 }
