@@ -39,6 +39,6 @@ export const cluesOf = (context: ClueContext): readonly Clue[] => {
     ...deadConnections,
     ...leftoverFiles(context),
   ]
-  // A dead connection already explains why a node has stalled.
-  return deadConnections.length > 0 ? clues : [...clues, ...stalls(context)]
+  // A dead connection already explains why a node has stalled, and so does a checker with several steps.
+  return deadConnections.length > 0 || context.violated.violation.steps?.[1] ? clues : [...clues, ...stalls(context)]
 }

@@ -276,7 +276,10 @@ export const triedLines = (attempts: readonly Attempt[], fix: Design = {}): read
       const more = rest.length === 1 ? rest[0] : `${rest.length} other settings`
       const alone = Object.keys(fix).length > 1 ? " alone" : ""
       const violated = [...new Set(alike.map((each) => each.violated))]
-      const what = outcome === "trades" || outcome === "flawed" ? ` ${violated.join(" or ")}` : ""
+      const what =
+        outcome === "trades" || outcome === "flawed"
+          ? ` ${violated.map((name) => (name?.includes("-") ? name : `“${name}”`)).join(" or ")}`
+          : ""
       const subject = rest.length === 0 ? `${first}${alone} ${one}` : `${first} and ${more}${alone} ${several}`
       return { mark, text: `${subject}${what}.` }
     })
