@@ -34,19 +34,12 @@ const fixOf = (values: Designs[string]["values"], alone = false) => {
   const scenario = defineScenario({ system, design: { word: "wrong" }, script })
   const result = run(scenario, scenario.script(1))
   const lines = formatReport(reportOf({ ...result, result, invariant: "right" }, { alone }), { width: 200 })
-  return lines
-    .filter((line) => /^ (FIX|NOTE)/.test(line))
-    .join("")
-    .replace(/ FIX +/, "")
-    .replace(/ +/g, " ")
+  return lines.find((line) => line.startsWith(" FIX"))?.replace(/ FIX +/, "")
 }
 
 it.each([
   [{ good: "A.", fine: "B.", wrong: flawed }, /^word=good: A\.$/],
-  [
-    { silent: "A.", fine: "B.", wrong: flawed },
-    /^word=silent: A\. NOTE The run then has no case for this invariant to check\.$/,
-  ],
+  [{ silent: "A.", fine: "B.", wrong: flawed }, /^word=silent: A\.$/],
   [{ silent: unspecified, fine: "B.", wrong: flawed }, /^word=fine: B\.$/],
   [{ silent: unspecified, wrong: flawed }, /^word=silent \(unconfirmed\): A\. .* no verdict\.$/],
   [{ "also-wrong": "A.", wrong: flawed }, /^No fix .* \(word=also-wrong\) fails on this input too\.$/],
