@@ -58,7 +58,7 @@ describe("the trace of an order", () => {
     const after = traced.steps
       .filter(({ entry }) => entry.at > (traced.response?.at ?? 0))
       .map(({ entry }) => format(entry))
-    const stages = ["reserve o3", "charge o3", "ship o3", "notify o3", "o3 is done"]
+    const stages = ["reserve o3", "charge o3", "ship o3", "notify o3", "ack o3"]
     expect(after.filter((words) => stages.includes(words))).toEqual(stages)
   })
 

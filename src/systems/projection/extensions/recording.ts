@@ -25,7 +25,7 @@ export class RecordingStore extends EventStore {
     const { duplicateOf, version } = this.load(stream, request)
     const result = super.tryAppend(append)
     if (duplicateOf > 0) this.host.record({ _tag: "Deduplicated", request, body, position: duplicateOf })
-    if (typeof result !== "number") this.host.record({ _tag: "Rejected", request, expected, version })
+    if (typeof result !== "number") this.host.record({ _tag: "Conflicted", request, expected, version })
     return result
   }
 
