@@ -115,7 +115,7 @@ export const readsHaveAQuorum = always(
         const last = latestFirst.find((round) => isConfirmed(({ entry }) => entry >= round.entry))
         const age = last === undefined ? "" : ` ${Math.round(arrived.time - last.time)} ms after that heartbeat`
         const rival = [...primaries.values()].find(({ epoch }) => epoch > (primaries.get(node)?.epoch ?? 0))
-        const lease = isLeased ? ` or a lease of at most ${Math.round(shortestPromise(parameters))} ms` : ""
+        const lease = isLeased ? ` or a lease under ${Math.round(shortestPromise(parameters))} ms old` : ""
         return {
           because: `a read needs a new confirmation by a majority${lease}, but ${node} serves it without one`,
           reason: "",

@@ -5,6 +5,7 @@ import {
   type EventOrigin,
   type Explanation,
   entryOf,
+  exits,
   facts,
   listed,
   sends,
@@ -34,7 +35,9 @@ export const votesAreBinding = always(
     const quorumOf = observeQuorums(on, nodes)
     const lostDisks = observeLostDisks(on)
     const { logs, losses } = observeLosses(on, lostDisks)
-    const ballots = new Ballots()
+    const [ballots, stops] = [new Ballots(), [] as EventOrigin[]]
+    on(exits, (_, at) => void stops.push(at))
+    const stopSince = (at: EventOrigin) => stops.findLast(({ node, entry }) => node === at.node && entry > at.entry)
 
     // 1. A node votes only with an intact disk, and for one candidate in each epoch.
     on(votes, ({ epoch, candidate, end }, at) => {
@@ -42,7 +45,7 @@ export const votesAreBinding = always(
       const vote = { epoch, candidate, at }
       const first = ballots.cast(vote)
       check(!lostDisks.has(at.node), () => explainEarlyVote(vote, lostDisks.get(at.node)))
-      check(first.candidate === candidate, () => explainSecondVote(first, vote))
+      check(first.candidate === candidate, () => explainSecondVote(first, vote, stopSince(first.at)))
     })
 
     // 2. A primary has a majority of the votes of its own epoch, whether or not a rival wins that epoch too.
@@ -157,9 +160,9 @@ const explainEarlyVote = (vote: Vote, lostAt: EventOrigin | undefined): Explanat
   steps: [[lostAt, `${vote.at.node} loses its data`], stepOf(vote)],
 })
 
-const explainSecondVote = (first: Vote, second: Vote): Explanation => ({
+const explainSecondVote = (first: Vote, second: Vote, stop: EventOrigin | undefined): Explanation => ({
   because: `a node has one vote per epoch, but ${first.at.node} votes for both ${first.candidate} and ${second.candidate} in epoch ${first.epoch}`,
-  steps: [stepOf(first), stepOf(second)],
+  steps: [stepOf(first), [stop, `${first.at.node} restarts, and forgets its vote`], stepOf(second)],
 })
 
 const explainMinority = ({ epoch, at: began }: Campaign, voters: readonly string[], at: EventOrigin): Explanation => ({
