@@ -123,7 +123,7 @@ describe("available", () => {
       }),
     })
     expect(await resultOf("none", promising)).toBe("holds")
-    expect(await resultOf("fails", promising)).toContain("'s call must succeed in time, but it fails")
+    expect(await resultOf("fails", promising)).toContain("the “read” call must succeed in time, but it fails")
   })
 
   it("excuses the calls that may fail", async () => {
