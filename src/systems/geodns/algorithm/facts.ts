@@ -57,6 +57,9 @@ export type Edit = typeof Edit.Type
 /** Under last-write-wins, a region has given a change this timestamp. */
 export const Stamped = Schema.TaggedStruct("Stamped", { op: Schema.String, millis: Schema.Int })
 
+/** A region forwards a change to the home region of its document. */
+export const Forwarded = Schema.TaggedStruct("Forwarded", { op: Schema.String, home: Schema.String })
+
 /** A region has all changes up to this version vector on its disk. */
 export const Persisted = Schema.TaggedStruct("Persisted", { versions: VersionVector })
 
