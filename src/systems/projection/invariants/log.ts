@@ -104,7 +104,7 @@ export const log = {
             [before?.at, `an event brings the total of ${stream} to ${euros(earlier)}`],
             [
               now,
-              `event ${position} ${body._tag === "added" ? `adds ${euros(total - earlier)}` : "settles the payment"}, but is based on an earlier total`,
+              `event ${position} ${body._tag === "added" ? `adds ${euros(total - earlier)}` : "settles the payment"}, but is based on the earlier total of ${euros(stated - total + earlier)}`,
             ],
           ],
         }))
