@@ -80,6 +80,8 @@ describe("the card of a shrunk counterexample", () => {
       "An outage crashes all nodes in us-east.",
       "s1c becomes primary without o1, so o1 is lost.",
     ])
+    const decision = { label: "waits for a majority, and commits nothing yet", tone: "ok", at: stepsOf(card)[0]?.at }
+    expect(diagramOf(card.fix).rows).toContainEqual(expect.objectContaining(decision))
     expect(cardFrameOf(card, 120, 40).text).toMatch(/gateway +shard.*\n.* g3 +s1a.*\n.* eu-west +us-east/)
   })
 
@@ -93,6 +95,7 @@ describe("the card of a shrunk counterexample", () => {
   it.each([
     ["replication", "read=wall-clock-lease", "read=lease"],
     ["ring", "fanout=memory-cursor", "fanout=push"],
+    ["geodns", "address=static-anycast", "address=anycast"],
     ["replication", "ack=local", "ack=quorum"],
   ])("of %s %s names the nearest fix, %s", (system, design, fix) => {
     expect(found(system, design).card.fix?.setting).toBe(fix)
