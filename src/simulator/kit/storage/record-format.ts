@@ -38,7 +38,7 @@ const headerBytes = 13
 const sectorBytes = 512
 
 /** The placeholder for a field whose bytes are lost. */
-export const unreadable = "\ufffd"
+const unreadable = "\ufffd"
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
