@@ -76,6 +76,7 @@ describe("the card of a shrunk counterexample", () => {
     const card = cardOfRun(run(scenario, input), invariant)
     expect(stepsOf(card).map(({ text }) => text)).toEqual([
       "s1a commits without waiting for any replica.",
+      "The primary s1a stores o1.",
       "c6 gets a confirmation of o1.",
       "An outage crashes all nodes in us-east.",
       "s1c becomes primary without o1, so o1 is lost.",
