@@ -20,22 +20,13 @@ import {
   type Watch,
 } from "#simulator/kit"
 import { snapshotParameter, timing } from "../algorithm/config.ts"
-import {
-  Appended,
-  Applied,
-  Elected,
-  Followed,
-  lastRecovered,
-  Recovered,
-  Reset,
-  SnapshotInstalled,
-  Truncated,
-} from "../algorithm/facts.ts"
+import { Applied, Elected, Followed, Reset, SnapshotInstalled } from "../algorithm/facts.ts"
 import { AllCalls, Calls, isReply, isRequest, keyName } from "../algorithm/messages.ts"
 import { expired, timedOut } from "../client.ts"
 import { duringFaults } from "./during-faults.ts"
-import { explainedEntries } from "./observed-logs.ts"
+import { explainedEntries, formatPlaced, logChanges, ObservedLogs } from "./observed-logs.ts"
 
+type Position = readonly [epoch: number, lsn: number]
 const positionOf = (version: LogPosition | undefined) => version && ([version.epoch, version.lsn] as const)
 
 const accesses = successes(Calls).map(({ call, response: answer }) => ({
@@ -44,17 +35,15 @@ const accesses = successes(Calls).map(({ call, response: answer }) => ({
   read: positionOf(answer.saw),
 }))
 
-/** Explains a stale read: which node served it, and how many entries that node had stored and applied. */
-const servingNode = ({ on }: Watch) => {
-  const lengths = new Map<string, number>()
+/** Explains a stale response: which node served it, and what that node had in place of the `expected` entry. */
+export const servingNode = ({ on }: Pick<Watch, "on">) => {
+  const logs = new ObservedLogs()
   const applied = new Map<string, number>()
-  const lastServed = new Map<string, ViolationStep>()
+  const lastServed = new Map<string, (expected: Position, call: string) => ViolationStep>()
   on(starts, (_, { node }) => void applied.set(node, 0))
   on(facts(Applied), ({ lsn }, { node }) => void applied.set(node, Math.max(applied.get(node) ?? 0, lsn)))
   on(facts(Reset), ({ lsn }, { node }) => void applied.set(node, lsn))
-  on(facts(Appended, SnapshotInstalled), ({ lsn }, { node }) => void lengths.set(node, lsn))
-  on(facts(Truncated), ({ lsn }, { node }) => void lengths.set(node, Math.min(lengths.get(node) ?? 0, lsn)))
-  on(facts(Recovered), (fact, { node }) => void lengths.set(node, lastRecovered(fact)))
+  on(logChanges, (fact, { node }) => logs.update(node, fact))
   /** The nodes that have followed no other node since their election, with its epoch. */
   const elected = new Map<string, number>()
   let latestEpoch = 0
@@ -68,17 +57,23 @@ const servingNode = ({ on }: Watch) => {
   on(deliveries, ({ from, message }, at) => void (isRequest(message) && arrivals.set(`${from} ${at.node}`, at)))
   on(sends, ({ to, message }, at) => {
     if (!isReply(message) || message._tag !== "Value") return
-    const [length, lsn] = [lengths.get(at.node) ?? 0, applied.get(at.node) ?? 0]
-    const has = `it has ${length > lsn ? `applied only ${lsn} of its ` : ""}${plural(length, "entry")}`
-    const epoch = elected.get(at.node) ?? latestEpoch
-    const deposed =
-      epoch < latestEpoch ? `, none from epoch ${latestEpoch}: it is the deposed primary of epoch ${epoch}` : ""
-    lastServed.set(to, [arrivals.get(`${to} ${at.node}`) ?? at, `${at.node} serves the read while ${has}${deposed}`])
+    const [log, lsn, latest] = [logs.of(at.node), applied.get(at.node) ?? 0, latestEpoch]
+    const [{ length }, epoch] = [log, elected.get(at.node) ?? latest]
+    const arrival = arrivals.get(`${to} ${at.node}`) ?? at
+    lastServed.set(to, ([wanted, index], call) => {
+      const entry = index <= length ? log.entry(index) : undefined
+      const has =
+        entry !== undefined && entry.epoch !== wanted
+          ? `${formatPlaced({ ...entry, lsn: index })}, not the entry ${index} of epoch ${wanted}`
+          : `${length > lsn ? `applied only ${lsn} of its ` : ""}${plural(length, "entry")}`
+      const deposed = epoch < latest ? `. It is the deposed primary of epoch ${epoch}, and misses epoch ${latest}` : ""
+      return [arrival, `${at.node} serves the ${call} while it has ${has}${deposed}`]
+    })
   })
-  return (client: string) => lastServed.get(client)
+  return (client: string, expected: Position, call = "read") => lastServed.get(client)?.(expected, call)
 }
 
-const explanations: SessionGuaranteeOptions<readonly [epoch: number, lsn: number]> = {
+const explanations: SessionGuaranteeOptions<Position> = {
   format: ([epoch, lsn]) => (lsn === 0 ? "no value" : formatEntry({ epoch, lsn })),
   servedBy: servingNode,
 }
@@ -176,7 +171,7 @@ export const readsReturnWrittenValues = always(
     const checkRejection = (write: Write, at: EventOrigin): void => {
       write.rejected = at
       const { placed } = write
-      if (placed) check(false, () => `${placed.what}, but then the write is rejected`, placed.at ?? at)
+      if (placed) check(false, () => explainRead(write, placed.what, placed.at ?? at))
     }
 
     // 4. A read returns the initial null, or a write of its key that was not rejected.
@@ -207,16 +202,18 @@ export const readsReturnWrittenValues = always(
 )
 
 const explainConflict = (earlier: Placement, later: Placement, isSameWrite: boolean): Explanation => ({
-  because: `${earlier.what}, but then ${later.what}`,
+  because: isSameWrite
+    ? "a write must keep its position in the log, but two responses report different ones"
+    : `an entry that a client has seen must never change, but two different writes are entry ${later.version.lsn}`,
   reason: isSameWrite ? "one write has two positions" : "two writes have one position",
   steps: [earlier, later].map(({ at, what }) => [at, what]),
 })
 
 const explainRead = ({ id, key, called, rejected }: Write, what: string, at: EventOrigin): Explanation => ({
-  because: `${what}, but ${rejected ? "that write was rejected" : `that value was written to ${keyName(key)}`}`,
+  because: `${what}, but ${rejected ? "a rejected write must have no effect" : `that value was written to ${keyName(key)}`}`,
   steps: [
     [called, `${called?.node} writes ${keyName(key)} = ${id}`],
-    [rejected, "the write is rejected"],
+    [rejected, `${rejected?.node}'s write ${id} is reported as failed`],
     [at, what],
   ],
 })

@@ -57,7 +57,7 @@ export const finalResponsesAreFinal = always(
       if (request !== undefined) request.applied ??= at
       const late = forbidden.size === 0 ? undefined : forbidden.get(formatEntry(fact))
       check(late === undefined, () => ({
-        because: `${at.node} applies a copy of ${id} after its client has received a final response`,
+        because: `request ${id} must have no effect after its final response, but ${at.node} applies a copy of it later`,
         steps: [
           [late?.response, `${late?.response?.node} receives the final response to ${id}`],
           [late?.appended, `${late?.appended?.node} appends a late copy of ${id}`],
