@@ -1,11 +1,12 @@
 /** Invariants of the shards' state while a key moves. They fail when a rule of resharding is broken, before a client reads the key. */
 import { isBefore } from "#simulator/consistency"
-import { always, type EventOrigin, facts, latest, type Watch } from "#simulator/kit"
+import { always, type EventOrigin, facts, latest, requests, type ViolationStep, type Watch } from "#simulator/kit"
 import { shardOf } from "../algorithm/config.ts"
 import { Adopted, Published, Served, Stored } from "../algorithm/facts.ts"
-import { type Layout, unwritten, type Version } from "../algorithm/messages.ts"
+import { type Layout, ShardRpcs, unwritten, type Version } from "../algorithm/messages.ts"
+import { formatRow, withUserNames } from "../view/labels.ts"
 import { requiredOwner } from "./layouts.ts"
-import { formatVersion, learn, type Newest, storedRows } from "./observations.ts"
+import { formatVersion, learn, type Newest, type StoredRow, storedRows } from "./observations.ts"
 
 type OwnerIn = (layout: Layout, key: string) => string
 
@@ -30,6 +31,20 @@ export const onCutover = (
     for (const key of keys)
       if (owner(after, key) === shard && owner(before, key) !== shard) verify(key, owner(before, key), epoch, at)
   })
+}
+
+/** Returns the step, if any, at which an `old` version of a key reached a new shard, in the epoch of a `newer` one or later. */
+export const watchCopies = ({ on, parameters }: Omit<Watch, "check">) => {
+  const copies = new Map<string, StoredRow & { readonly epoch: number }>()
+  on(requests(ShardRpcs, "handOver"), ({ request: { epoch, rows } }, at) => {
+    for (const { key, row } of rows) copies.set(`${key} ${formatVersion(row.version)}`, { ...row, epoch, at })
+  })
+  return (key: string, old: Version, newer: Version): readonly ViolationStep[] => {
+    const copy = copies.get(`${key} ${formatVersion(old)}`)
+    if (copy === undefined || copy.epoch < newer.epoch) return []
+    const row = withUserNames(formatRow(key, copy.content), parameters)
+    return [[copy.at, `the next owner ${copy.at.node} receives a copy with the older value: ${row}`]]
+  }
 }
 
 export const oneOwnerAtATime = always(
@@ -104,7 +119,7 @@ export const putsApplyOnce = always(
       texts.set(`${key} ${formatVersion(version)}`, content.text)
       const first = acknowledged.get(content.text) ?? { version, at }
       check(!isBefore(first.version, version), () => ({
-        because: `${at.node} applies ${content.text} again, as ${formatVersion(version)} of ${key}`,
+        because: `put ${content.text} must apply once, but ${at.node} applies it again, as ${formatVersion(version)} of ${key}`,
         steps: [[first.at, `${first.at.node} acknowledges ${content.text} as ${formatVersion(first.version)}`]],
       }))
     })
