@@ -239,7 +239,7 @@ describe("the written card", () => {
 
   it("keeps no fix or price under faults that its fix does not survive", () => {
     const card = under("wipe:server@500+100")
-    expect([card.hook, textOf(card, "Price")]).toEqual(["reads-see-writes is violated", undefined])
+    expect([card.hook, textOf(card, "Price")]).toEqual(["a counterexample to reads-see-writes", undefined])
   })
 
   it("says that the price is the script's if its sentences do not fit the other faults", () => {

@@ -175,7 +175,7 @@ describe("a report", () => {
     const headingsOf = (lines: readonly string[]) => lines.flatMap((line) => /^ ([A-Z]+) /.exec(line)?.[1] ?? [])
     expect(headingsOf(formatReport(report)).join(" ")).toMatch(/^WHAT WHY FIX (PARAMS )?FOUND FAULTS( ALSO)?$/)
     expect(headingsOf(verbose(report))).toEqual(expect.arrayContaining(["RERUN", "TRIED", "WORKLOAD", "RULE"]))
-    expect(section(verbose(report), "TRIED")).toMatch(/ack=all fixes it, but can violate [a-z-]+\./)
+    expect(section(verbose(report), "TRIED")).toMatch(/ack=all fixes it, but can violate “available”\./)
   })
 
   it("names the other violated invariants in one line", () => {
