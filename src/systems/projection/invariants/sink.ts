@@ -79,7 +79,7 @@ export const sinkCatchesUp = eventually(
       if (sink === 0 || stored.size >= log.head) return undefined
       let missing = 1
       while (stored.has(missing)) missing++
-      return { because: `the analytical store has ${stored.size} of ${log.head} events`, steps: [log.stepOf(missing)] }
+      return { because: `the analytical store never copies event ${missing}`, steps: [log.stepOf(missing)] }
     }
   },
 )
@@ -125,6 +125,8 @@ const explainOrder = (log: readonly Logged[], row: number, position: number, at:
   const stamp = ({ event }: Logged) => `event ${event.position}, with the timestamp ${event.at}`
   const [previous, commits] = [log[row - 2], [log[row - 1], log[position - 1]].filter((each) => each !== undefined)]
   const after = previous === undefined || previous.event.body._tag === "skipped" ? "" : `after ${stamp(previous)}, `
+  if (position === row)
+    return { because: `${at.node} must match the log, but its event ${row} is not the log's event ${row}` }
   return {
     because: `${at.node} must copy events in commit order, but copies event ${position} where event ${row} belongs`,
     steps: [
