@@ -37,8 +37,12 @@ export class Lineage {
   readonly #successors = new Map<string, string[]>()
   /** Where each change was first made, and its timestamp under last-write-wins. */
   readonly #origins = new Map<string, { readonly op: string; readonly millis?: number; readonly at: EventOrigin }>()
+  /** The current copy of each document. The keys are the region, and then the document. */
+  readonly copies = new Map<string, Map<string, { readonly value: DocumentValue; readonly at: EventOrigin }>>()
 
   constructor(on: Watch["on"]) {
+    on(starts, (_, { node }) => void this.copies.set(node, new Map()))
+    on(facts(Updated), ({ key, value }, at) => void this.copies.get(at.node)?.set(key, { value, at }))
     on(facts(Stamped, Edit), (fact, at) => void entryOf(this.#origins, fact.op, { ...fact, at }))
     on(facts(Edit), (change) => {
       // A region records its changes again when it replays its journal.
@@ -61,6 +65,19 @@ export class Lineage {
     return [at, `${at?.node} makes ${changeName(op)}${millis === undefined ? "" : `, with the timestamp ${millis}`}`]
   }
 
+  valueIn(region: string, key: string): DocumentValue {
+    return this.copies.get(region)?.get(key)?.value ?? emptyValue
+  }
+
+  /** The step in which a region last wrote a document. If change `op` has a timestamp, that write may have discarded it. */
+  lastWrite(region: string, key: string, op: string): ViolationStep {
+    const verb = this.stampOf(op) > 0 ? "keeps only the value with the latest timestamp:" : "now has"
+    return [
+      this.copies.get(region)?.get(key)?.at,
+      `${region} ${verb} ${formatDocument(key, this.valueIn(region, key))}`,
+    ]
+  }
+
   /** The changes that have replaced any of `ops`. */
   successorsOf(ops: Iterable<string>): readonly string[] {
     return [...ops].flatMap((op) => this.#successors.get(op) ?? [])
@@ -75,14 +92,6 @@ export class Lineage {
       (next) => this.#changes.get(next)?.undo === true || this.survives(next, visible),
     )
   }
-}
-
-/** Tracks the current value of each document in each region. The keys are the node, and then the document. */
-const documentValues = (on: Watch["on"]): ReadonlyMap<string, ReadonlyMap<string, DocumentValue>> => {
-  const values = new Map<string, Map<string, DocumentValue>>()
-  on(starts, (_, { node }) => void values.set(node, new Map()))
-  on(facts(Updated), ({ key, value }, { node }) => void values.get(node)?.set(key, value))
-  return values
 }
 
 // The history as the clients observe it. This part uses only calls and responses, and none of the merge functions.
@@ -221,7 +230,7 @@ export const unwritten = ({ kind, value, changes }: Read): string | undefined =>
 
 /** Explains which of the `required` changes a read has missed. Returns undefined if the read reflects all of them. */
 export const missed = (read: Read, required: (change: SentChange) => boolean): Explanation | undefined => {
-  const { key, kind, region, value, called, returned, changes } = read
+  const { key, kind, region, value, returned, changes } = read
   const reads = `${returned.node} reads ${documentName(key)} from ${region}`
   if (kind === "likes") {
     const [min, max] = rangeOfLikes(changes, required)
@@ -248,11 +257,12 @@ export const missed = (read: Read, required: (change: SentChange) => boolean): E
     const name = changeName(change.op)
     const wrong = old === undefined ? `without ${name}` : `with ${changeName(old.op)}, which ${name} replaced`
     return {
-      because: `${reads} and gets it ${wrong}`,
+      because: `${returned.node} must see ${name}, but ${region} returns ${documentName(key)} ${wrong}`,
       steps: [
-        [change.ack?.at, `${change.called.node} gets an ack for ${name} from ${change.ack?.region}`],
-        [called, `${called.node} reads ${documentName(key)}`],
-        [returned, `${region} shows ${documentName(key)} ${wrong}`],
+        change.ack === undefined
+          ? [change.called, `${change.called.node} sends ${name}, which ${region} then shows to a reader`]
+          : [change.ack.at, `${change.called.node} gets an ack for ${name} from ${change.ack.region}`],
+        [returned, `${returned.node} gets ${formatDocument(key, value)} from ${region}`],
       ],
     }
   }
@@ -312,7 +322,6 @@ export const documentInvariants = {
     "If a region's version vector covers a change, its document includes that change, or a later change that replaced it.",
     ({ on, check }) => {
       const lineage = new Lineage(on)
-      const values = documentValues(on)
       /** The changes of each region, in order. */
       const made = new Map<string, Edit[]>()
       /** The vector of each region, and for each counter the sum of the likes that the vector covers. */
@@ -329,7 +338,7 @@ export const documentInvariants = {
         for (const { key, undo } of added)
           if (kindOf(key) === "likes") known.likes.set(key, (known.likes.get(key) ?? 0) + (undo ? -1 : 1))
         for (const { key, op, region, seq } of added) {
-          const value = values.get(node)?.get(key) ?? emptyValue
+          const value = lineage.valueIn(node, key)
           const likes = known.likes.get(key)
           check(likes === undefined ? lineage.survives(op, visibleIn(value)) : value.count === likes, () => ({
             because: `the version vector of ${node} covers ${changeName(op)} (number ${seq} of ${region}), but its copy of ${documentName(key)} does not match`,
@@ -344,7 +353,6 @@ export const documentInvariants = {
     changes,
     ({ on, core }) => {
       const lineage = new Lineage(on)
-      const values = documentValues(on)
       const acked = new Map<string, { readonly key: string; readonly at: EventOrigin }>()
       const sent: { readonly op: string; readonly key: string; readonly slot: number; readonly undo: boolean }[] = []
       on(calls(Site, "change"), ({ id, call }) => void sent.push({ ...call, op: id, key: `${call.what}/${call.nth}` }))
@@ -368,23 +376,30 @@ export const documentInvariants = {
           // A long run has thousands of changes for each document.
           const visibleByKey = new Map<string, ReadonlySet<string>>()
           for (const [op, { key, at }] of acked) {
-            const document = values.get(region)?.get(key) ?? emptyValue
+            const document = lineage.valueIn(region, key)
             if (kindOf(key) !== "likes") {
               const visible = visibleByKey.get(key) ?? visibleIn(document)
               visibleByKey.set(key, visible)
               if (lineage.survives(op, visible)) continue
               const because = `${region} has ${formatDocument(key, document)}, without the acknowledged ${changeName(op)}`
               const ack = [at, `${at.node} gets an ack for ${changeName(op)}`] as const
-              return { because, steps: [lineage.stepOf(op), ack, lineage.stepOf(rivalOf(op, key))] }
+              const [rival, origin] = [rivalOf(op, key), lineage.of(op)?.region ?? region]
+              const loss = rival === "" ? [ack] : [lineage.stepOf(rival), lineage.lastWrite(origin, key, op)]
+              return { because, steps: [lineage.stepOf(op), ...loss] }
             }
             if (counted.has(key)) continue
             counted.add(key)
             const [min, max] = boundsOf(key)
             if (document.count >= min && document.count <= max) continue
             const expected = min === max ? `${min}` : `${min} to ${max}`
-            const likes = [...acked.keys()].filter((each) => acked.get(each)?.key === key)
+            const likes = [...acked.keys()].filter((each) => acked.get(each)?.key === key).slice(-3)
+            const [oldest = op] = likes.toSorted((a, b) => lineage.stampOf(a) - lineage.stampOf(b))
+            const loser = (lineage.stampOf(oldest) > 0 && lineage.of(oldest)?.region) || region
             const because = `${region} has ${formatDocument(key, document)}, but the acknowledged changes require ${expected}`
-            return { because, steps: likes.slice(-3).map((like) => lineage.stepOf(like)) }
+            return {
+              because,
+              steps: [...likes.map((like) => lineage.stepOf(like)), lineage.lastWrite(loser, key, oldest)],
+            }
           }
         }
         return undefined
@@ -441,9 +456,7 @@ export const documentInvariants = {
         open.set(place, (open.get(place) ?? new Set<string>()).add(id))
         own.set(at.node, (own.get(at.node) ?? new Map()).set(id, { region, at }))
       })
-      const readCalls = new Map<string, EventOrigin>()
-      on(calls(Site, "look"), ({ id }, at) => void readCalls.set(id, at))
-      on(returns(Site, "look"), ({ id, call: { what, nth }, outcome }, at) => {
+      on(returns(Site, "look"), ({ call: { what, nth }, outcome }, at) => {
         const { node } = at
         // A refusal does not break the session's guarantee.
         if (outcome._tag === "refused") check(true)
@@ -462,7 +475,7 @@ export const documentInvariants = {
             because: `${node} must see its own acknowledged ${name}, but ${region} returns ${documentName(key)} without it`,
             steps: [
               [made.at, `${node} gets an ack for ${name} from ${made.region}`],
-              [readCalls.get(id), `${node} reads ${documentName(key)}`],
+              lineage.lastWrite(region, key, op),
               [at, `${node} gets ${formatDocument(key, value)} from ${region}`],
             ],
           }))
@@ -509,7 +522,7 @@ export const documentInvariants = {
     "After faults stop, the remaining regions have the same orders and the same documents.",
     facts(Updated, Applied),
     ({ on, core }) => {
-      const values = documentValues(on)
+      const lineage = new Lineage(on)
       const orders = new Map<string, string[]>()
       on(merge(starts, facts(Reset)), (_, { node }) => void orders.set(node, []))
       on(facts(OrdersRestored), (fact, { node }) => void orders.set(node, [...fact.orders]))
@@ -521,7 +534,7 @@ export const documentInvariants = {
       on(facts(Applied), ({ request }, at) => void (request !== "" && changedAt.set(`${at.node} orders`, at)))
       return () => {
         const [first = "", ...others] = regionsAmong(core)
-        const keys = new Set([...values.values()].flatMap((documents) => [...documents.keys()]))
+        const keys = new Set([...lineage.copies.values()].flatMap((documents) => [...documents.keys()]))
         for (const other of others) {
           const explain = (key: string, format: (region: string) => string): Explanation => ({
             because: `the regions still disagree: ${first} has ${format(first)}, but ${other} has ${format(other)}`,
@@ -533,9 +546,10 @@ export const documentInvariants = {
           if (orders.get(first)?.join() !== orders.get(other)?.join())
             return explain("orders", (region) => `the orders [${orders.get(region)?.join(", ")}]`)
           for (const key of keys) {
-            const [one, two] = [first, other].map((region) => JSON.stringify(values.get(region)?.get(key)))
-            if (one !== two)
-              return explain(key, (region) => formatDocument(key, values.get(region)?.get(key) ?? emptyValue))
+            const [one, two] = [first, other].map((region) =>
+              JSON.stringify(lineage.copies.get(region)?.get(key)?.value),
+            )
+            if (one !== two) return explain(key, (region) => formatDocument(key, lineage.valueIn(region, key)))
           }
         }
         return undefined
