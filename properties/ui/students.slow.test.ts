@@ -56,7 +56,7 @@ it("a grade does not repeat the answer as its measurement", () => {
 it.each([
   [3, "c", "marks the torn entry", /1 safe for now \+ 1 at risk.*n2 [^\n]*✗ torn/s],
   [8, "c", "has the ratio of the keys on the board", /52 keys.*owns 2\.2× its/s],
-  [10, "a", "names clients and a value", /c\d wrote k\d+ = \w+ .*read by c\d/],
+  [10, "a", "names a client and a value", /c\d should read k\d+ = \w+ or a newer value/],
   [15, "c wait space", "has a cross for each lost job", /lost ─+ 2 ╮\n.*│✗ ?✗ /],
   [22, "a", "ends its chart with the run", /\n +0 s .* 20 s *\n/],
 ])("lesson %i, after the keys %s, %s", (number, keys, _, expected) => {

@@ -5,7 +5,7 @@ import { runCliInline } from "../../cli/run-cli.ts"
 it.for([
   {
     shows: "both deliveries of an order that counts twice",
-    text: /(to itself: event 1: \S+ of c1.*){2}/,
+    text: /(to itself: (push )?event 1: \S+ of c1.*){2}/,
     token:
       "sg1.VZPBCsIwEER_ZcjZQncjKp7sH_SsiCRBitAmodP6_ZKIopc9DTPs8OZiuq5L-3Pf34T4XVtdEZuQ1rg0KYZiEMaVy33-dqa7rbaopzUbk-RQRH_NVBtTMj_QZDkVcaQgUhFpMQgGxWAxCSbFZEFxoHhQAqgOVA9qAK0DrQdtgBd4hbfIgqzIFaCxpNbn38lHk2Lj5vnxLNRfXwPbkT",
   },

@@ -158,11 +158,11 @@ it.each([
 
 describe("a search with ack=local", () => {
   const [storm, design] = [named("storm"), { ack: "local" }]
-  const expectLostOrder = (input: Input) => {
+  const expectLostOrder = (input: Input, simplest = input) => {
     const result = run(storm, input)
     const { because = "" } = result.invariants.find(({ name }) => name === lost)?.violation ?? {}
     expect(collect(confirmations, result).filter((id) => because.includes(id))).not.toEqual([])
-    expect(input.faults.length).toBeLessThanOrEqual(2)
+    expect(simplest.faults.length).toBeLessThanOrEqual(2)
   }
 
   it.each([1, 2, 3])("ends on a lost order under seed %i", (seed) => {
@@ -176,6 +176,8 @@ describe("a search with ack=local", () => {
     // Run 0 is the script.
     const [finding] = sweep(storm, options, 1, 200).findings
     assert(finding?._tag === "violation")
-    expectLostOrder(shrinkFound(storm, options, finding).input)
+    // Shrinking keeps the way in which the order is lost. A loss during a resharding needs more faults than the simplest one.
+    const { input, otherwise } = shrinkFound(storm, options, finding)
+    expectLostOrder(input, otherwise?.input)
   })
 })

@@ -201,7 +201,7 @@ describe("a scenario with a flawed design", () => {
   it("for transfers keeps the total with a saga, but a refund leaves an account above its limit", () => {
     const result = play("transfer", { design: { transfer: "saga" } })
     expect(violated(result)).toEqual(["transfers-are-isolated"])
-    expect(firstViolated(result)?.violation?.because).toMatch(/can take it from 170 to 220$/)
+    expect(firstViolated(result)?.violation?.because).toMatch(/can reach 220: 170 \+ 50 /)
   })
 })
 
