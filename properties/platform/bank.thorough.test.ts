@@ -15,8 +15,8 @@ it("shrinks the double charge, and reports it on one page", async () => {
   expect(message.replace(/\s+/g, " ")).toMatch(/shrunk in \d+ steps to [12] operations?, 1 fault/)
   expect(message).toMatch(/took effect; response lost.*balance - 1.*COMMIT.*POST \/transfers.*balance - 1.*COMMIT/s)
   const lines = message.split("\n")
-  // The card, which has 2 lines for the fix, ends at an empty line. The counterexample and its diagram follow.
-  expect(lines.indexOf("")).toBeLessThanOrEqual(12)
+  // The card, which has 2 lines for the fault and 2 for the fix, ends at an empty line. The counterexample and its diagram follow.
+  expect(lines.indexOf("")).toBeLessThanOrEqual(14)
   expect(lines.slice(0, 60)).toContainEqual(expect.stringMatching(/^replay {2}npx snowglobe replay sg1\./))
   expect(lines.length).toBeLessThanOrEqual(63)
 })
