@@ -60,13 +60,16 @@ export const withRaisedParameters = (reduction: Reduction, input: Input): Input 
     withMinParameters(reduction, input),
   )
 
-/** Removes a fault or an operation by raising parameters. For example, a slower disk can replace a second write. */
-export const tradeForParameters = (reduction: Reduction): void => {
+/**
+ * Removes a fault or an operation by raising parameters. For example, a slower disk can replace a second write. Single parameters are
+ * raised only in inputs of up to `maxLines` faults and operations.
+ */
+export const tradeForParameters = (reduction: Reduction, maxLines = fewLines): void => {
   const parameters = neutralParameters(reduction, reduction.smallest)
   const once = (list: "faults" | "operations"): boolean => {
     const { faults, operations } = reduction.smallest
     const choices =
-      faults.length + operations.length > fewLines
+      faults.length + operations.length > maxLines
         ? [parameters]
         : [parameters, ...parameters.map((parameter) => [parameter])]
     return reduction.smallest[list].some((_, gone) =>
