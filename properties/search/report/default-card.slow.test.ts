@@ -5,6 +5,7 @@ import { parseDesign } from "#simulator/kit"
 import { type Card, type CardSide, describeFault, type RunResult, run, toSeconds } from "#simulator/run"
 import { scenarioNamed } from "#systems"
 import { rowsOf } from "#ui/diagrams"
+import { describeFlaw } from "../../../src/search/report/analysis/slice.ts"
 import { failingScripts, findingOfScript, isPattern, search } from "../../tools/report-cases.ts"
 import { cardFrameOf } from "../../ui/diagrams/card-frame.ts"
 
@@ -100,6 +101,16 @@ describe("the card of a shrunk counterexample", () => {
     ["replication", "ack=local", "ack=quorum"],
   ])("of %s %s names the nearest fix, %s", (system, design, fix) => {
     expect(found(system, design).card.fix?.setting).toBe(fix)
+  })
+
+  it("says what an unavailable call has waited for", () => {
+    const { card } = found("replication", "ack=all")
+    expect(stepsOf(card).map(({ text }) => text)).toContainEqual(expect.stringMatching(/gets no ack from n\d/))
+  })
+
+  it("names the design value at the flawed call, if that has no words of its own", () => {
+    const call = { entry: 0, at: 0, node: 0, design: "ack=local", without: "ack=quorum", method: "committable" }
+    expect(describeFlaw(call)).toBe("follows ack=local here")
   })
 
   it("shows the run with the fix, also if that no longer exercises the invariant", () => {

@@ -67,7 +67,7 @@ export const designRows = (controller: Commands, choices = choicesOf(controller.
 /** The fix that a card has found, or else the defaults of all flawed choices. */
 const fixOf = ({ session, narrator }: Commands): { readonly fix: Design; readonly reason: string } => {
   if (narrator.card?.problem.tone === "bad" && narrator.change !== undefined)
-    return { fix: narrator.change, reason: "The same input passes with it." }
+    return { fix: narrator.change, reason: "The same input violates nothing with it." }
   const flawed = choicesOf(session).filter(({ isFlawed }) => isFlawed)
   const fix = Object.fromEntries(flawed.map((choice) => [choice.name, choice.default]))
   return { fix, reason: "Replace each flawed value with the default." }
