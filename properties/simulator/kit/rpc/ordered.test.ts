@@ -1,5 +1,6 @@
 /** Tests that ordered connections deliver in FIFO order under network faults, and that plain messages do not. */
 import { describe, expect, it } from "vitest"
+import { entryFormatter } from "#simulator/run"
 import { Kind } from "#simulator/world"
 import { runScript, type Script } from "../helpers.ts"
 import { type Received, type TimedOut, talk } from "./ordered.fixtures.ts"
@@ -25,6 +26,12 @@ describe("an ordered connection", () => {
       "302 Received 2",
       "302 Received 3",
     ])
+  })
+
+  it("does not promise in the trace to retransmit a message, because the connection may end first", () => {
+    const result = runScript(talk, { calls: [[100, counts(1)]], faults: "cut:mouth->ear@50+100,crash:mouth@120+20" })
+    const held = [...result.trace].filter(({ kind }) => kind === Kind.hold).map(entryFormatter(result))
+    expect(held).toEqual([expect.stringMatching(/, queued for retransmission$/)])
   })
 
   it("breaks on a crash, and reconnects after all pending requests have timed out", () => {
