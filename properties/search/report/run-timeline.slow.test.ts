@@ -14,7 +14,7 @@ import {
   type Scenario,
 } from "#simulator/run"
 import type { Fault } from "#simulator/world"
-import { scenarios } from "#systems"
+import { scenarioNamed, scenarios } from "#systems"
 import { runValid } from "../../support/run-valid.ts"
 
 const named = (name: string): Scenario => {
@@ -229,4 +229,10 @@ describe("the replay command", () => {
     expect(again.digest).toBe(result.digest)
     expect(again.verdict).toBe(result.verdict)
   })
+})
+
+it("separates the clients from a shortened list of servers", () => {
+  const cluster = scenarioNamed("cluster/first-minute")
+  const [header] = formatRun(runWith(cluster), { brief: true })
+  expect(header).toMatch(/ and \d+ more · \d+ clients$/)
 })

@@ -9,21 +9,21 @@ import { type Backoff, retryingClient, retryingOutbox, retryingSystems } from ".
 const worst: Backoff = { factor: 3, jitter: 0.5 }
 const backoffs = fc.record({ factor: fc.constantFrom(1.5, 2, 3), jitter: fc.constantFrom(0, 0.2, 0.5) })
 
-/** One order meets outages of the server that follow each other. Their lengths are in seconds. */
-const outagesOf = (lengths: readonly number[]) => {
+/** One order meets outages of the server that follow each other after `gap`. Their lengths and the gap are in seconds. */
+const outagesOf = (lengths: readonly number[], gap = 0) => {
   let calmAt = 500
-  const faults = lengths.map((seconds) => {
-    const at = calmAt
-    calmAt += 1000 * seconds
+  const faults = lengths.map((seconds, nth) => {
+    const at = nth === 0 ? calmAt : calmAt + 1000 * gap
+    calmAt = at + 1000 * seconds
     return { kind: "isolate", target: "server", at, for: calmAt - at } as const
   })
   return { calls: [{ at: 600, client: 1, call: { _tag: "order" } as const }], faults, calmAt }
 }
 
 /** Adds the outages to the default script, as `--faults` does. */
-const verdictOf = (system: AnySystem, lengths: readonly number[], seed = 1) => {
+const verdictOf = (system: AnySystem, lengths: readonly number[], seed = 1, gap = 0) => {
   const scenario = scenarioOf(system)
-  const faults = outagesOf(lengths).faults.map(
+  const faults = outagesOf(lengths, gap).faults.map(
     (fault, nth): Fault => ({ ...fault, id: `f${nth}`, at: 1000 * fault.at, for: 1000 * fault.for }),
   )
   return run(scenario, addFaults(scenario.script(seed), faults), { keep: "nothing" }).verdict
@@ -34,6 +34,14 @@ describe.each(Object.entries(retryingSystems))("%s", (_, systemOf) => {
     const lengths = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 4 })
     const property = fc.property(backoffs, lengths, fc.nat(), (backoff, each, seed) => {
       expect(verdictOf(systemOf(backoff), each, seed)).not.toBe("violated")
+    })
+    return fc.assert(property, { seed: 1, numRuns: 60 })
+  })
+
+  it("waits for a backoff that grows through the gaps between outages", () => {
+    const lengths = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 2, maxLength: 8 })
+    const property = fc.property(backoffs, lengths, fc.nat(), fc.nat(60), (backoff, each, seed, gap) => {
+      expect(verdictOf(systemOf(backoff), each, seed, gap)).not.toBe("violated")
     })
     return fc.assert(property, { seed: 1, numRuns: 60 })
   })

@@ -3,7 +3,6 @@
 import { DefinitionError, Is } from "#simulator/kit"
 import {
   type AnySystem,
-  backoffEndAfter,
   type CallOf,
   callsShape,
   defaultStormOptions,
@@ -112,15 +111,8 @@ export const simulate = <S extends AnySystem>(system: S, options: NoInfer<Simula
 
   const runWith = (wait: number): RunResult => {
     const calmAt = Math.ceil(lastInputAt(input)) + wait
-    const recovery = recoveryOf(draft, input)
-    const retriedAt = Math.ceil(backoffEndAfter(input.faults, 1000 * calmAt) / 1000)
-    const script = {
-      calls,
-      faults,
-      calmAt,
-      until: Math.max(calmAt + recovery, Math.min(retriedAt + recovery, endless.until)),
-    }
-    const scenario = defineScenario({ ...setup, system, name, script })
+    const script = { calls, faults, calmAt, until: calmAt + recoveryOf(draft, input) }
+    const scenario: Scenario = { ...defineScenario({ ...setup, system, name, script }), hasOpenEnd: true }
     // A token holds an unsigned seed, and `fc.integer()` also generates negative ones.
     const timed: Input = { ...scenario.script(seed >>> 0), declaredCallsOnly: true }
     refuse(validateInput(scenario, timed))

@@ -3,7 +3,7 @@
 import * as Result from "effect/Result"
 import type { ParameterValues } from "#simulator/kit"
 import { closestName, quote } from "#simulator/text"
-import { deadlinesBeginAt } from "../backoff.ts"
+import { deadlinesBeginAt, hasLongFault } from "../backoff.ts"
 import { checkFault, formatFault } from "../input/fault-syntax.ts"
 import { type Input, maxRunMicros } from "../input/input.ts"
 import { resolveSetup, targetsOf, validateDesignAndSize } from "../resolve.ts"
@@ -35,12 +35,22 @@ export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.f
 export const changedParametersOf = (scenario: Scenario, size: ParameterValues = {}): readonly string[] =>
   parametersOf(scenario).flatMap(({ name, value }) => ((size[name] ?? value) === value ? [] : `${name}=${size[name]}`))
 
-/** The time from which the horizon counts, in microseconds. The end that a written script has set already suits that script's faults. */
+/** Whether an input ends at the time that the author of the scenario's script has chosen. */
+export const hasEndOfScript = (scenario: Scenario, { seed, until }: Input): boolean =>
+  !scenario.hasDefaultScript && !scenario.hasOpenEnd && until === scenario.script(seed).until
+
+/** Whether an input has the `settleMillis` that the user has set, and only faults that fit into the scenario's own fault phase. */
+const keepsOwnRecovery = ({ storm, defaultRecovery }: Scenario, input: Input): boolean => {
+  if (storm === undefined || defaultRecovery !== undefined) return false
+  return input.until - input.calmAt === 1000 * storm.settleMillis && !hasLongFault(input, 1000 * storm.millis)
+}
+
+/** The time from which the horizon counts, in microseconds. An end that the user has set already suits the scenario's own faults. */
 const horizonBeginsAt = (scenario: Scenario, input: Input): number => {
   const from = deadlinesBeginAt(input)
-  if (from === input.calmAt || scenario.hasDefaultScript) return from
-  const script = scenario.script(input.seed)
-  return input.until === script.until && from <= deadlinesBeginAt(script) ? input.calmAt : from
+  if (from === input.calmAt || keepsOwnRecovery(scenario, input)) return input.calmAt
+  if (!hasEndOfScript(scenario, input)) return from
+  return from <= deadlinesBeginAt(scenario.script(input.seed)) ? input.calmAt : from
 }
 
 /** The horizon that has a whole recovery phase after the backoff, in microseconds. It is the input's own if the faults are short. */
@@ -52,9 +62,9 @@ export const horizonAfterBackoff = (scenario: Scenario, input: Input): number =>
 }
 
 /**
- * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones, the recovery
- * phase lasts at least the default time plus the `recoveryMillis` of its system. After a long run, a backlog gets that time too, but
- * no longer than it took to build up. After long faults, these times follow the backoff.
+ * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones or an open end,
+ * the recovery phase lasts at least the default time plus the `recoveryMillis` of its system. After a long run, a backlog gets that time
+ * too, but no longer than it took to build up. After long faults, these times follow the backoff.
  */
 export const horizonOf = (scenario: Scenario, input: Input): number => {
   const { size, operations, calmAt } = input
@@ -66,7 +76,8 @@ export const horizonOf = (scenario: Scenario, input: Input): number => {
   const needed = from + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
   const isLong = calmAt > 1000 * defaultStormOptions.settleMillis
   const forBacklog = isLong ? from + Math.min(calmAt, 1000 * Math.ceil(millis)) : 0
-  const forWork = Math.min(millis > millisWith({}) ? needed : forBacklog, maxRunMicros)
+  const needsFullTime = scenario.hasOpenEnd === true || millis > millisWith({})
+  const forWork = Math.min(needsFullTime ? needed : forBacklog, maxRunMicros)
   return Math.max(horizonAfterBackoff(scenario, input), forWork)
 }
 
