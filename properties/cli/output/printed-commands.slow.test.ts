@@ -25,7 +25,7 @@ const expectShrinks = async (shake: readonly string[], replay: readonly string[]
   const corpus = mkdtempSync(join(folder, "corpus-"))
   await runCliInline(...replay, "--save", join(corpus, "run.json"))
   const args = shake.map((word) => (word === "DIR" ? corpus : word))
-  const { code, out, err } = await runCliInline(...args, "--shrink", "0", "--jobs", "1", "--json")
+  const { code, out, err } = await runCliInline(...args, "--runs", "1", "--shrink", "0", "--jobs", "1", "--json")
   expect(code, `${shake.join(" ")}: ${err}`).toBe(1)
   expect(JSON.parse(out).report).toMatchObject({ invariant, found: { run: shake.includes("--corpus") ? -1 : 0 } })
 }
