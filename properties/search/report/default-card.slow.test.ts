@@ -6,6 +6,7 @@ import { type Card, type CardSide, describeFault, type RunResult, run, toSeconds
 import { scenarioNamed } from "#systems"
 import { rowsOf } from "#ui/diagrams"
 import { describeFlaw } from "../../../src/search/report/analysis/slice.ts"
+import type { ColourLevel } from "../../../src/ui/terminal/ansi.ts"
 import { failingScripts, findingOfScript, isPattern, search } from "../../tools/report-cases.ts"
 import { cardFrameOf } from "../../ui/diagrams/card-frame.ts"
 
@@ -130,5 +131,59 @@ describe("the card of a shrunk counterexample", () => {
     const [blamed] = /p\d/.exec(stepsOf(card).at(-1)?.text ?? "") ?? expect.fail()
     const { rows, actors } = diagramOf(card.problem)
     for (const { label, from = -1 } of rows) if (label.startsWith("⚑")) expect(actors[from]?.name).toBe(blamed)
+  })
+})
+
+describe("the words of a card", () => {
+  const labelsOf = (side: CardSide | undefined) => diagramOf(side).rows.map(({ label }) => label)
+  const lastStepOf = (card: Card) => stepsOf(card).at(-1)?.text
+
+  it("do not call an order lost that a resharding has yet to copy", () => {
+    const { card } = found("cluster", "reshard=flip-first")
+    expect(lastStepOf(card)).toMatch(
+      /to the shard (s\d), whose primary \1[a-c] has no copy, so a read would miss #1\.$/,
+    )
+  })
+
+  it.each(["gaps=timeout", "poison=skip"])("do not say that a view applies the event that %s omits", (design) => {
+    const { card } = found("projection", design)
+    const [, position] = /passes position (\d+) with no change/.exec(labelsOf(card.problem).join("\n")) ?? expect.fail()
+    const texts = [...labelsOf(card.problem), ...stepsOf(card).map(({ text }) => text)]
+    expect(texts.filter((text) => text.includes(`applies event ${position}`))).toEqual([])
+  })
+
+  it("count the requests for a page and their responses over the same users", () => {
+    const labels = labelsOf(found("geodns", "locate=resolver").card.fix)
+    const timesOf = (start: string) => labels.find((label) => label.startsWith(start))?.match(/\d+ times/)?.[0]
+    expect(timesOf("request a page")).toBe(timesOf("a page from") ?? expect.fail())
+  })
+})
+
+it.each([1, 2])("a write that the primary has not synced is lost with at most 3 faults, under seed %i", (seed) => {
+  const { input } = search(scenarioNamed("replication/storm"), { ack: "unsynced-primary" }, seed) ?? expect.fail()
+  expect(input.faults.length).toBeLessThanOrEqual(3)
+})
+
+describe("the emphasis of a card", () => {
+  /** The style in which a text begins on a large screen. */
+  const styleOf = (card: Card, text: string, level: ColourLevel) => {
+    const { canvas } = cardFrameOf(card, 160, 60, level)
+    const lines = `${canvas}`.split("\n")
+    const y = lines.findIndex((line) => line.includes(text))
+    const x = lines[y]?.indexOf(text) ?? expect.fail(`The card lacks “${text}”.`)
+    return canvas.styles[y * canvas.width + x]
+  }
+
+  it("is on its steps, and not on other events, with any number of colours", () => {
+    const { card } = found("replication", "ack=local")
+    const { rows, actors } = diagramOf(card.problem)
+    const events = rows.filter(({ from, to, tone }) => from !== undefined && to === undefined && tone === "plain")
+    const { steps = [], others = [] } = Object.groupBy(events, ({ step }) => (step === undefined ? "others" : "steps"))
+    expect(Math.min(steps.length, others.length)).toBeGreaterThan(0)
+    for (const level of ["truecolor", "16", "none"] as const) {
+      const stylesOf = (some: typeof rows) =>
+        some.map(({ from = -1, label }) => styleOf(card, `${actors[from]?.name}: ${label}`, level))
+      for (const each of stylesOf(others)) expect(stylesOf(steps), level).not.toContain(each)
+    }
   })
 })
