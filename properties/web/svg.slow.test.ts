@@ -108,7 +108,7 @@ describe("a still SVG", () => {
   it("supports light and dark themes, and has an escaped title for screen readers", () => {
     const svg = renderSvg([{ canvas: new Canvas(120, 40), millis: 0 }], "<snow & globe>")
     expect(svg).toContain('viewBox="0 0 1104 766"')
-    expect(svg).toMatch(/--ground:#fbfcfe.*@media screen and \(prefers-color-scheme:dark\).*--ground:#0b1016/)
+    expect(svg).toMatch(/--ground: #fbfcfe.*@media screen and \(prefers-color-scheme: dark\).*--ground: #0b1016/s)
     expect(svg).toContain("<title>&lt;snow &amp; globe&gt;</title>")
     expect(svg).not.toContain("<snow")
   })
@@ -174,6 +174,6 @@ describe("an animated SVG", () => {
       "film",
     )
     expect(svg).toMatch(/\.v0\{visibility:hidden;.*\.v1\{visibility:visible;/s)
-    expect(svg).toContain("@media(prefers-reduced-motion:reduce){[class]{animation:none}}")
+    expect(svg).toMatch(/@media \(prefers-reduced-motion: reduce\) \{\s+\[class\] \{\s+animation: none;\s+\}\s+\}/)
   })
 })

@@ -13,6 +13,7 @@ export { bundledFileOf } from "./page/bundle.ts"
 export { boardAt, type LessonExport } from "./page/html.ts"
 export type { SiteLinks } from "./page/layout.ts"
 export { type HtmlDocument, renderDocument } from "./page/shell.ts"
+export { readCss } from "./styles/sheets.ts"
 export { renderBoard, viewBoxOf } from "./svg/board.ts"
 export { escapeXml } from "./svg/xml.ts"
 

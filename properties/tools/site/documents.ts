@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { posix } from "node:path"
 import { Marked, Renderer } from "marked"
-import { escapeXml } from "#web"
+import { escapeXml, readCss } from "#web"
 import { articleOf } from "./article.ts"
 import { documentPath, hrefOf, inProject, linkOf, type SiteFile, scenarioPath } from "./paths.ts"
 
@@ -58,11 +58,7 @@ const markdownPage = (file: string, include: Include, scenarios: ReadonlySet<str
   return articleOf(path, { title, description: headings.slice(0, 8).join(". "), main })
 }
 
-const sourceRules = `
-article h1{font-size:1.2rem}
-pre{counter-reset:line;line-height:1.45}
-pre span::before{display:inline-block;width:4ch;margin-right:2ch;color:var(--dim);text-align:right;content:counter(line);counter-increment:line}
-`
+const sourceRules = readCss(new URL("source.css", import.meta.url))
 
 const sourcePage = (file: string): SiteFile => {
   const lines = readFileSync(inProject(file), "utf8").trimEnd().split("\n")

@@ -3,7 +3,7 @@ import * as Result from "effect/Result"
 import { type Chapter, chapters, type Lesson, LessonRunner, lessons } from "#lessons"
 import { findByName, parseTime, type Scenario } from "#simulator/run"
 import { folderOf, scenarios, topics } from "#systems"
-import { boardAt, escapeXml, exportDemo, renderBoard, renderDocument, viewBoxOf } from "#web"
+import { boardAt, escapeXml, exportDemo, readCss, renderBoard, renderDocument, viewBoxOf } from "#web"
 import { articleOf } from "./article.ts"
 import {
   documentPath,
@@ -18,22 +18,7 @@ import {
 } from "./paths.ts"
 import { teasers } from "./teasers.ts"
 
-const tileRules = `
-h1~p:not(h3+p){max-width:52rem}
-.tiles{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(290px,100%),1fr));gap:.8rem}
-.tiles>a{display:flex;flex-direction:column;gap:.3rem;padding:.7rem .9rem;border:1px solid var(--faint);border-radius:8px;color:inherit;line-height:1.35;text-decoration:none}
-.tiles>a:is(:hover,:focus-visible){border-color:var(--focus)}
-.tiles>a>b{color:var(--focus)}
-.tiles>a>span:first-of-type{flex:1;font-size:.92rem}
-.tiles svg{flex:none;width:100%;height:170px;content-visibility:auto}
-.chapter{display:grid;gap:.3rem 2rem;margin-top:1.4rem;padding-top:1.4rem;border-top:1px solid var(--faint)}
-.chapter h3{margin:0;font-size:1.15rem}
-.chapter svg{order:-1;height:auto;margin-bottom:.3rem;aspect-ratio:8/5;content-visibility:visible}
-#course>h2{margin:.6rem 0 .3rem;font-size:1.6rem}
-#course>p{max-width:52rem}
-.chapter p{margin:.4rem 0}
-@media(min-width:900px){.chapter{grid-template-columns:17rem 1fr;align-items:start}}
-`
+const tileRules = readCss(new URL("indexes.css", import.meta.url))
 
 /** A link in the form of a box. `more` is HTML. */
 const tile = (href: string, title: string, text: string, more: string): string =>

@@ -3,11 +3,12 @@ import { sumAll } from "effect/Number"
 import type { Card, CardLine, CardSide } from "#simulator/run"
 import { signOf } from "#ui/diagrams"
 import { violationOf } from "#ui/film"
-import { boardRules } from "../svg/board.ts"
-import { colours, svgRules } from "../svg/theme.ts"
+import { cssRule, mediaRule } from "../styles/rules.ts"
+import { readSheets } from "../styles/sheets.ts"
+import { colours } from "../svg/theme.ts"
 import { escapeXml } from "../svg/xml.ts"
-import { describeView, drawColumns, type Room, renderColumn, viewRules } from "./draw.ts"
-import { Drawing, labelOf, markup, pinOf, pinSize } from "./drawing.ts"
+import { describeView, drawColumns, type Room, renderColumn } from "./draw.ts"
+import { Drawing, fontSize, labelOf, markup, pinOf, pinSize } from "./drawing.ts"
 
 /** The room for one side, with its views and its text, on a screen of 1366×768 and on one of 390×844. */
 const rooms = { wide: { width: 600, height: 560 }, narrow: { width: 358, height: 620 } } satisfies Record<string, Room>
@@ -16,6 +17,15 @@ const textSize = 14
 /** The padding of a side's text, and the width of the column with "What", "Why" and so on. */
 const padding = 10
 const labelWidth = 68
+
+/** The sizes that both the layout of a drawing and the style sheets need, as CSS variables. */
+export const sizes = cssRule(":root", {
+  "--view-font-size": `${fontSize}px`,
+  "--pin-size": `${pinSize}px`,
+  "--card-font-size": `${textSize}px`,
+  "--card-padding": `${padding}px`,
+  "--card-label-width": `${labelWidth}px`,
+})
 
 const marks = { passes: ["✔", "ok"], partly: ["±", "warn"], fails: ["✗", "bad"] } as const
 
@@ -70,25 +80,6 @@ const drawViews = (sides: readonly CardSide[], { width, height }: Room) => {
 }
 
 // HTML
-
-/** The CSS of `renderCard`. The card's container decides which of the two layouts is shown. */
-export const cardRules = `
-#card{container-type:inline-size}
-.sides{display:grid;grid-template-columns:minmax(0,600px);gap:0 40px;justify-content:center}
-.side{display:grid;grid-row:span 3;grid-template:subgrid/minmax(0,1fr)}
-.side h2{display:flex;flex-wrap:wrap;justify-content:space-between;align-items:baseline;gap:0 1rem;margin:0 0 6px;padding-bottom:4px;border-bottom:1px solid var(--faint);font-size:1.05rem}
-.side code{color:var(--dim);font:400 13px ui-monospace,monospace;overflow-wrap:anywhere}
-.side .view{display:block;width:100%;height:auto}
-.side .narrow{display:none;max-width:440px}
-.side dl{display:grid;grid-template-columns:${labelWidth}px 1fr;align-content:start;gap:3px 0;margin:8px 0 12px;padding:${padding}px;border-radius:8px;background:var(--panel);font-size:${textSize}px;line-height:19px}
-.side dt{grid-column:1;color:var(--dim);font-weight:700}
-.side dd{grid-column:2;display:flex;gap:6px;margin:0;overflow-wrap:anywhere}
-.side dd b{flex:none;width:${pinSize}px;text-align:center}
-.side .step{height:${pinSize}px;border-radius:50%;background:var(--plain);color:var(--ground);font-size:13px;line-height:${pinSize}px}
-@container(min-width:760px){.sides:has(.side+.side){grid-template-columns:repeat(2,minmax(0,600px))}}
-@container(max-width:540px){.side .wide{display:none}.side .narrow{display:block}}
-@container(min-width:760px) and (max-width:1120px){.sides:has(.side+.side) .wide{display:none}.sides:has(.side+.side) .narrow{display:block}}
-`
 
 const renderLine = ({ label, step, mark, text }: CardLine): string => {
   const pin = step === undefined ? "" : `<b class="step">${step}</b>`
@@ -158,6 +149,14 @@ const drawCard = (card: Card, room: Room, across: number): Room & { readonly svg
   return { svg, width: drawing.width + 2 * margin, height: Math.ceil(y) + 2 * margin }
 }
 
+/** The CSS that replaces the wide layout by the narrow one in an upright window. */
+const uprightRules = (wide: Room, narrow: Room): string => {
+  // An embedded image keeps the proportions of the wide layout, so only a window that is more upright than that may switch.
+  const maxRatio = Math.floor(Math.min(75, (90 * wide.width) / wide.height))
+  const height = cssRule(":root", { "--upright-height": markup`${(100 * narrow.height) / narrow.width}vw` })
+  return mediaRule(`(max-aspect-ratio: ${maxRatio}/100)`, height + readSheets("card-upright.css"))
+}
+
 /**
  * A card as an SVG file without scripts, in a light and a dark theme. As an image it has the sides next to each other. A phone that
  * opens the file shows a second layout, with the sides below each other.
@@ -171,15 +170,13 @@ export const renderCardSvg = (card: Card): string => {
     ...views.map(describeView),
     ...lines.map(({ label, text }) => (label === "" ? text : `${label}: ${text}`)),
   ])
-  // An embedded image keeps the proportions of the wide layout, so only a window that is more upright than that may switch.
-  const upright = Math.floor(Math.min(75, (90 * wide.width) / wide.height))
-  const phone = markup`@media(max-aspect-ratio:${upright}/100){:root{width:100vw;height:${(100 * narrow.height) / narrow.width}vw}.wide{display:none}.narrow{display:inline}}`
+  const rules = [colours, sizes, readSheets("marks.css", "board.css", "views.css"), uprightRules(wide, narrow)]
   const layout = ({ svg, width, height }: typeof wide, attributes: string) =>
     `<svg ${attributes} viewBox="0 0 ${width} ${height}">${svg}</svg>`
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${wide.width}" height="${wide.height}" role="img">
 <title>${escapeXml(title + subtitle)}</title>
 <desc>${escapeXml([lead, answer, ...description].join(" ").trim())}</desc>
-<style>${colours}${svgRules}${boardRules}${viewRules}${phone}</style>
+<style>${escapeXml(rules.join(""))}</style>
 <rect class="on fill" width="100%" height="100%"/>
 ${layout(wide, 'class="view wide"')}
 ${layout(narrow, 'class="view narrow" display="none"')}

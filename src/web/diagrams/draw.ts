@@ -9,20 +9,11 @@ import { clamp } from "#simulator/util"
 import { formatTick, isMessage, rowsOf, signOf } from "#ui/diagrams"
 import { escapeXml } from "../svg/xml.ts"
 import { chartGutter, drawChart } from "./chart.ts"
-import { Drawing, fontSize, markup } from "./drawing.ts"
+import { Drawing, markup } from "./drawing.ts"
 import { drawLanes, lanesGutter } from "./lanes.ts"
 import { drawLogs } from "./logs.ts"
 import { drawRing } from "./ring.ts"
 import { drawSequence } from "./sequence.ts"
-
-/** The CSS that views need in addition to `colours` and `svgRules`. */
-export const viewRules = [
-  `.view{font:${fontSize}px system-ui,"Segoe UI",Roboto,Helvetica,Arial,sans-serif;overflow:visible}`,
-  ".view svg{overflow:hidden}.middle{text-anchor:middle}.end{text-anchor:end}.dashed{stroke-dasharray:5 4}",
-  ".outline{fill:var(--ground);stroke:currentColor;stroke-width:1.5px}.view .board{font:15px ui-monospace,monospace}",
-  ".on-ground,.on-band{stroke:var(--ground);stroke-width:4px;stroke-linejoin:round;paint-order:stroke}",
-  ".on-band{stroke:var(--band)}",
-].join("")
 
 /** A size in pixels. A view uses less height if it has no use for it, and more if its text needs more. */
 export interface Room {

@@ -16,11 +16,15 @@ import { type Input, parseTime, run, type Scenario, withLoadFlags } from "#simul
 import { layOutPage, type PageLayout } from "#ui/board"
 import { Film, openingOf, storyOf } from "#ui/film"
 import { headlineOf, renderCard } from "../diagrams/card.ts"
+import { readSheets } from "../styles/sheets.ts"
 import { formatReplay, type RunExport } from "../summary.ts"
 import { escapeXml } from "../svg/xml.ts"
 import { compactInput, type Demo, type EmbeddedRun, savedResultOf, toScriptJson } from "./embedded-run.ts"
-import { demoRules, type LayoutParts, layoutRules, renderLayout, type SiteLinks } from "./layout.ts"
+import { type LayoutParts, renderLayout, type SiteLinks } from "./layout.ts"
 import { renderDocument } from "./shell.ts"
+
+/** The style sheets of a page that plays a run. A later one overrides an earlier one. */
+const layoutSheets = ["screen.css", "controls.css", "menus.css", "lesson.css", "static.css"]
 
 /** The size of the board before the script has measured the screen, in cells. */
 const stillSize = [112, 24] as const
@@ -42,7 +46,7 @@ const renderPage = (parts: LayoutParts, description: string, sent: EmbeddedRun, 
   renderDocument({
     title: `${parts.headline.title}${parts.headline.subtitle} · ${parts.about}`,
     description,
-    rules: layoutRules,
+    rules: readSheets(...layoutSheets),
     main: renderLayout(parts),
     scripts: renderScripts(sent, script),
   })
@@ -179,7 +183,7 @@ export const renderDemo = ({ scenario, headline, site, ...demo }: DemoExport, sc
   const from = openingOf(scenario, input.faults).at
   const board = boardAt(scenario, input, from, stillSize)
   return {
-    rules: `${layoutRules}${demoRules}`,
+    rules: readSheets(...layoutSheets, "demo.css"),
     main: renderLayout({ about: scenario.name, site, headline, board, command: "", more: "" }),
     scripts: renderScripts(
       { input: compactInput(scenario, input), from, about: scenario.about, load: [], demo },
