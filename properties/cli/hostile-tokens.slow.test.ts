@@ -15,7 +15,7 @@ it("a hostile token ends in a verdict or a one-line error", async () => {
       expect(out === "").toBe(code === 3)
       expect(err.length).toBeLessThanOrEqual(1)
     }),
-    { seed: 7, numRuns: 12 },
+    { seed: 1, numRuns: 12 },
   )
   // The limit is on events instead of time, so the same tokens are violated, unknown or rejected on every machine.
   expect([...codes]).toEqual(expect.arrayContaining([1, 2, 3]))

@@ -79,6 +79,7 @@ describe("the command that shows a design", () => {
     ["ack", "local", "npx snowglobe shake replication/storm --design ack=local"],
     ["read", "any", "npx snowglobe run replication/staleness"],
     ["ack", "two", "npx snowglobe run replication/two-of-five"],
+    ["elect", "longest-log", "npx snowglobe run replication/longest-log"],
     ["fence", "none", "npx snowglobe shake replication/storm --design fence=none"],
   ])("for %s=%s is %s", (choice, value, command) => {
     expect(exampleOf(scenarios, replication, { [choice]: value }).command).toBe(command)

@@ -76,6 +76,7 @@ describe("a script", () => {
   it.each([
     ["staleness", seeds],
     ["split-brain", seeds],
+    ["longest-log", seeds],
     ["read-your-writes", [1, 3]],
     ["torn-tail", [1, 2]],
   ] as const)("of a flawed design violates the invariants that it tests: %s", (name, seeds) => {
@@ -90,7 +91,7 @@ describe("a script", () => {
     for (const seed of seeds) expect(runWith(name, {}, seed).verdict).toBe("holds")
   })
 
-  it.each(["lost-write", "read-your-writes", "staleness", "split-brain", "torn-tail"])(
+  it.each(["lost-write", "read-your-writes", "staleness", "split-brain", "longest-log", "torn-tail"])(
     "of a flawed design holds under the correct design: %s",
     (name) => {
       const { system, design } = named(name)

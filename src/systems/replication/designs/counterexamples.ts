@@ -108,6 +108,16 @@ export const counterexamples: Counterexamples = {
     "reads-return-written-values":
       "sg1.i1bydzbJyC71TTEtTldAzm0gG4t1i1JLSovydEEmlKTm6ZYl5pSmFivBHYASgkbmlgYGCoYgQrfAIMlSQdciN8NYQTfDJDkfHJY-manJfgauUV7hnq5I4YockMn5uQWJRam6iXkpusWpJdh8Q4kSkNdB5UEeOI2DEq-FmbmlmWlpMfZ0aIxIU6ACJx1qDdR8JSul_DzdxKKizDJYlso1UooFAA6-9t",
   },
+  "elect=longest-log": {
+    "every-successor-is-complete":
+      "sg1.lZTBasMwEER_RfjqCKRdySvl5B6bOuc0lB6CcF0Hx1Yjm9K_L1JS4hRD6UW6DE-jYWdfsmr_CG_Vx3az27N522IVvniYnKtDGM68DdwNJ9_VCbWUIFgtBMN0WGIKGJfUHl3K8QFPT8dq5-3z1lwzReZgHmL8Ix8-e37v97-__RuTIvCH89hG_-te5u4643ka_FKCEkJPIS-sIWOnsJqp8VaNqMbSAJCNag0WDN2rIbHljI0ahMEoLwok_AW_kEtppVGaogVFtACVP9D4QAm6KEBFD0aTJjOF5V7N24S3vsRl2qQ79Acf3ocxW2uRQq272o1pbfRNHUbeDc1leXjBvGQemEfmVfb6DQLEtO",
+    "monotonic-reads":
+      "sg1.nZTRCoMgFIZf5eBtBUfTjbpql4O9wegipLWgaWjgzfbu49jYGiyIiSh6lMP5_H_P7EDtcpIuHGHptps1drKm1xnl9uyd9IsaLzgiSBq4QhCIIBRCMa8RJF0MAkIOQUJQ4Hbg9gR1JpqDlnNfxYl_lLghsIXo-svUKRsbN_UEozQ8iYZJ9MsqiZYVR0xyny5OibvJK0H7QiH-Fv5S7vIjaPrtuji3w6xqVgqFKfOmGf3VTqxUGKuL8Whz07V-ygbbsUf9BAYaTL",
+    "read-your-writes":
+      "sg1.nZTPCsIwDMZfJfTaDdJ_6HaaryDeZIdR5lSkG-ukDPTdJZ3oBAdiDy0kDWl-fF_3bENrdx4P2zXM3UYd07G99mks9-zV9QObyAQiaNqEQZCIIA1CRkGqCRKCgqAhGOhXRHNCqcBqsHoRIv4x2A-JZdZlwrqqH040Xe4Ejxbg9il-bnUhELnyyeyWvDlVSIpLg_hdynMB67dE6f9q4llfJp2yXBpMmHdV54_twHKD8eUxH43rmtoP6aVt2L18AAhuhZ",
+    "reads-return-written-values":
+      "sg1.nZRNC8IwDIb_Ssi1K2T9GLKTw6tHb-JhjDKF2Y21syf_u7QTN0E9mEMLCbRvXp7kiFWMw7C_7hyspy3-6Pho_DRaHl_wxvJb3U3G4UvAm4P5RhCBjIfWBAURFJogl0SYYRAQJAQFQUdPZ0MlNOqrj_RHb7-aHurRX6Li0uYsEc6aJ9usUVtNxIRbCBYqJT4DusZSLeDFrdSm23QzfVgKTRk6Ww_u3HssNSWVqZ7G0bbGed71Ld5PDwbFhR",
+  },
   "fence=none": {
     "commits-survive-any-election":
       "sg1.i1bKTUrySHdPS4-qDFRAzm3J-bm5mSXFusWlRWWZZam6iXmVuqk5kCBVgrsAJQiNzA0NDBQMDQ0MlHSUwCg6VkcJkhXyDB3MDS0NTEuLtQ2L0SIdEakgR6el5iWDUnVefl4qJJ0WGOgaKMUCAApYc1",
