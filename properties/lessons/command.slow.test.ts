@@ -189,11 +189,13 @@ describe("with a screen reader", () => {
       expect(terminal.output()).toContain("“the write fails” is right with a strict quorum")
       terminal.press("\rb\r\r")
       await terminal.until("Type ? for a hint")
+      expect(terminal.output()).not.toContain("snowglobe run")
       terminal.press("?\rcrash:n1@2s\risolate:n3@2400+950,isolate:n4@2400+950\r")
       await terminal.until("4 REPAIR IT")
       terminal.press("\u0003")
       await terminal.until("You left lesson 12 at 4 REPAIR IT")
       expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true })
+      expect(terminal.output()).toContain("npx snowglobe lesson sloppy-quorums\r\n")
     }
     const kept = JSON.parse(readFileSync(join(folder, ".snowglobe/lessons.json"), "utf8"))
     expect(kept["sloppy-quorums"]).toMatchObject({ next: "repair it", isOver: false, answers: "bb" })

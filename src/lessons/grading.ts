@@ -1,10 +1,10 @@
 /** Grades a student's answers to questions and solutions to challenges, by measuring runs. */
 import * as Result from "effect/Result"
-import { DefinitionError } from "#simulator/kit"
-import { formatFaults, parseTime, withFaults } from "#simulator/run"
+import { assert, DefinitionError } from "#simulator/kit"
+import { formatFaults, parseTime, targetsOf, withFaults } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
-import { allKinds, type Fault, type FaultKind, faultShape } from "#simulator/world"
+import { allKinds, type Fault, type FaultFamily, type FaultKind, faultShape } from "#simulator/world"
 import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, Repair, RunSpec } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"
 import { readRule } from "./rule.ts"
@@ -76,9 +76,30 @@ export interface ChallengeAttempt {
 export const allowsFault = (challenge: Challenge | Puzzle, kind: FaultKind): boolean =>
   isPuzzle(challenge) || challenge.family === undefined || faultShape(kind).family === challenge.family
 
+/** For each family, a fault that is too early and too brief to solve a challenge. It shows the syntax of `--faults`. */
+const exampleFaults: Readonly<
+  Record<FaultFamily, (target: { readonly node: string; readonly region: string }) => string>
+> = {
+  node: ({ node }) => `crash:${node}@100ms+5ms`,
+  network: ({ node }) => `isolate:${node}@100ms+5ms`,
+  disk: ({ node }) => `stall:${node}@100ms+5ms`,
+  clock: ({ node }) => `skew:${node}=+1ms@100ms+5ms`,
+  region: ({ region }) => `sever:${region}@100ms+5ms`,
+}
+
+/** A fault that a challenge accepts, on one of its own nodes. */
+export const exampleFaultOf = (runner: LessonRunner, lesson: Lesson, { on, family = "node" }: Challenge): string => {
+  const { scenario, input } = runner.input(lesson, on)
+  const {
+    nodes: [node],
+    regions: [region],
+  } = targetsOf(scenario, input)
+  assert(node !== undefined && region !== undefined, "a system has a node, and every node is in a region")
+  return exampleFaults[family]({ node, region })
+}
+
 /** Returns an error message if a challenge does not allow these faults. */
 const validateFaults = (challenge: Challenge, faults: readonly Fault[]): string | undefined => {
-  if (faults.length === 0) return "a solution needs a fault, such as crash:n1@2s"
   const disallowed = faults.find(({ kind }) => !allowsFault(challenge, kind))
   if (disallowed === undefined) return undefined
   const kinds = allKinds.filter((kind) => allowsFault(challenge, kind))
@@ -97,6 +118,8 @@ export const withStudentFaults = (
   if (isPuzzle(challenge)) return Result.fail("this challenge takes letters, not faults")
   return Result.flatMap(withFaults(scenario, input, solution), (withAdded) => {
     const faults = withAdded.faults.slice(input.faults.length)
+    if (faults.length === 0)
+      return Result.fail(`a solution needs a fault, such as ${exampleFaultOf(runner, lesson, challenge)}`)
     const error = validateFaults(challenge, faults)
     return error === undefined ? Result.succeed({ scenario, input: withAdded, faults }) : Result.fail(error)
   })

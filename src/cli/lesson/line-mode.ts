@@ -12,6 +12,7 @@ import * as RcRef from "effect/RcRef"
 import * as Result from "effect/Result"
 import * as Terminal from "effect/Terminal"
 import {
+  exampleFaultOf,
   formatAttempt,
   formatChallenge,
   formatGradedAnswer,
@@ -37,6 +38,7 @@ import {
   Tutor,
   wrapLessonText,
 } from "#lessons"
+import { withLoadFlags } from "#simulator/run"
 import { quote } from "#simulator/text"
 import { findLesson } from "./answers.ts"
 
@@ -86,7 +88,7 @@ const choose = Effect.fnUntraced(function* ({ prompt, print }: LineIo, options: 
 const runChallenge = Effect.fnUntraced(function* ({ prompt, print }: LineIo, runner: LessonRunner, lesson: Lesson) {
   const { challenge } = lesson
   const { hints } = challenge
-  const [what, like] = isPuzzle(challenge) ? ["letters", "abc"] : ["faults", "crash:n1@2s"]
+  const [what, like] = isPuzzle(challenge) ? ["letters", "abc"] : ["faults", exampleFaultOf(runner, lesson, challenge)]
   yield* print([
     ...formatChallenge(runner, lesson),
     `Type ${what}, such as ${like}. Type ? for a hint, or press Enter to continue.`,
@@ -114,6 +116,8 @@ export interface LineModeOptions {
   readonly print: PrintLines
   readonly runner: LessonRunner
   readonly lessons: readonly Lesson[]
+  /** The files of `--load`, which every printed command needs. */
+  readonly load: readonly string[]
   readonly notesOf: (lesson: Lesson) => LessonProgress
   readonly keep: (lesson: Lesson, notes: LessonProgress) => void
 }
@@ -148,17 +152,18 @@ const noDisplay: RunDisplay = {
 /** Runs a lesson from its saved progress. `Tutor` orders the steps and saves the progress; this function prints and prompts. */
 const runLesson = Effect.fnUntraced(function* (
   io: LineIo,
-  { runner, lessons, notesOf, keep }: LineModeOptions,
+  { runner, lessons, load, notesOf, keep }: LineModeOptions,
   lesson: Lesson,
 ) {
   const number = lessons.indexOf(lesson) + 1
+  const share = (notes: LessonProgress) => withLoadFlags(submissionCommand(lesson, notes), load)
   const tutor = new Tutor({
     lesson,
     runner,
     display: noDisplay,
     notes: notesOf(lesson),
     keep: (notes) => keep(lesson, notes),
-    share: (notes) => submissionCommand(lesson, notes),
+    share,
   })
   const clock = yield* Clock.Clock
   let frameAt = clock.currentTimeMillisUnsafe()
@@ -200,13 +205,13 @@ const runLesson = Effect.fnUntraced(function* (
       yield* io.print(formatRepairs(lesson))
       const repair = yield* choose(io, lesson.repairs)
       yield* io.print([...formatStepHeading("verify"), ...formatRepairResults(runner, lesson)])
-      for (const lines of formatSearch(runner, lesson, repair)) yield* io.print(lines)
+      for (const lines of formatSearch(runner, lesson, load, repair)) yield* io.print(lines)
       yield* waitForEnter
       tutor.finishStep(repair === undefined ? {} : { repair })
     }
   }
   yield* io.print([...formatStepHeading("summary"), ...formatSummary(lesson)])
-  yield* io.print(["", `To share: ${submissionCommand(lesson, notesOf(lesson))}`])
+  yield* io.print(["", `To share: ${share(notesOf(lesson))}`])
 })
 
 /** Teaches the given lesson, or one from the menu. If the learner quits, it prints how to resume. */
@@ -215,13 +220,11 @@ export const teachInLineMode = Effect.fnUntraced(function* (options: LineModeOpt
   const io = { prompt: yield* makeLineReader(ascii), print }
   const lesson = named ?? (yield* Effect.catchTag(pickLesson(io, options), "QuitError", () => Effect.undefined))
   if (lesson === undefined) return
-  const { lessons, notesOf } = options
+  const { lessons, load, notesOf } = options
   yield* Effect.catchTag(runLesson(io, options, lesson), "QuitError", () => {
     const { next = "predict" } = notesOf(lesson)
     const number = lessons.indexOf(lesson) + 1
-    return print([
-      "",
-      `You left lesson ${number} at ${formatStepName(next)}. Run snowglobe lesson ${lesson.name} to continue.`,
-    ])
+    const command = withLoadFlags(submissionCommand(lesson, {}), load)
+    return print(["", `You left lesson ${number} at ${formatStepName(next)}.`, `To continue: ${command}`])
   })
 })

@@ -90,7 +90,7 @@ export const renderLessonPage = (
     lesson: `<p>${escapeXml(intro)}</p>${questions.map(renderQuestion).join("")}`,
     board: boardAt(scenario, input, at, stillSize),
     command: withLoadFlags(submissionCommand(lesson, {}), load),
-    more: details("Full lesson text, with answers", [...formatLesson(runner, number, lesson)].flat()),
+    more: details("Full lesson text, with answers", [...formatLesson(runner, number, lesson, load)].flat()),
   }
   const sent = {
     input: compactInput(scenario, input),
