@@ -76,6 +76,13 @@ export interface ChallengeAttempt {
 export const allowsFault = (challenge: Challenge | Puzzle, kind: FaultKind): boolean =>
   isPuzzle(challenge) || challenge.family === undefined || faultShape(kind).family === challenge.family
 
+/** The sentence with which a front end refuses a kind of fault. It is undefined if the challenge allows that kind. */
+export const whyForbidden = (challenge: Challenge | Puzzle, kind: FaultKind): string | undefined => {
+  if (isPuzzle(challenge) || allowsFault(challenge, kind)) return undefined
+  const { label, family } = faultShape(kind)
+  return `This challenge allows only ${challenge.family} faults, and “${label}” is a ${family} fault.`
+}
+
 /** For each family, a fault that is too early and too brief to solve a challenge. It shows the syntax of `--faults`. */
 const exampleFaults: Readonly<
   Record<FaultFamily, (target: { readonly node: string; readonly region: string }) => string>

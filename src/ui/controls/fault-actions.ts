@@ -2,6 +2,7 @@
 
 import { type Fault, type FaultKind, faultShape } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
+import { interceptingKind } from "../session/actions.ts"
 import type { FaultRequest } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
 import { deliveryMenu, faultRows } from "./fault-menus.ts"
@@ -51,8 +52,10 @@ export class FaultActions {
   }
 
   inject(request: FaultRequest): void {
-    const { session } = this.#controller
-    if (session.at < session.run.input.calmAt) this.#controller.change(() => session.inject(request))
+    const { session, options } = this.#controller
+    const refusal = options.whyForbidden?.(request.kind)
+    if (refusal !== undefined) this.#controller.notify(refusal)
+    else if (session.at < session.run.input.calmAt) this.#controller.change(() => session.inject(request))
     else this.#controller.notify("The recovery phase has no faults. Press ← to go back, or r to restart.")
   }
 
@@ -66,6 +69,11 @@ export class FaultActions {
 
   /** Holds every message on a link until the user decides what happens to it. */
   intercept(from: string, to: string): void {
+    const refusal = this.#controller.options.whyForbidden?.(interceptingKind)
+    if (refusal !== undefined) {
+      this.#controller.notify(refusal)
+      return
+    }
     this.#controller.change((session) => session.intercept(from, to))
     this.#controller.player.resume()
   }

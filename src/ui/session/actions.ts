@@ -65,6 +65,9 @@ export interface PendingMessage {
   readonly target: string
 }
 
+/** The kind of fault that holds the messages of an intercepted link. */
+export const interceptingKind = "clog"
+
 /**
  * Lets the user decide what happens to each message on a link. A `clog` fault holds the messages, and each decision is a single-message
  * fault, so the run can be replayed from its input.
@@ -97,7 +100,7 @@ export class Intercept {
 
   /** Returns the clog fault while it is active. */
   clog({ activeFaults }: ClusterView): Fault | undefined {
-    return activeFaults.findLast(({ fault }) => fault.kind === "clog" && fault.target === this.target)?.fault
+    return activeFaults.findLast(({ fault }) => fault.kind === interceptingKind && fault.target === this.target)?.fault
   }
 
   /** Returns the oldest held message. */

@@ -19,6 +19,7 @@ import {
   Tutor,
   type TutorLine,
   watchSeconds,
+  whyForbidden,
 } from "#lessons"
 import { withLoadFlags } from "#simulator/run"
 import { leadMicros } from "#ui/film"
@@ -105,6 +106,8 @@ export class LessonPanel {
     document.body.dataset.step = step
     const tool = tools.find(({ kind }) => allowsFault(lesson.challenge, kind)) ?? tools[0]
     elementOf(HTMLSelectElement, "tool").value = tool.kind
+    // The summary is no challenge, so it allows every fault.
+    this.#viewer.whyForbidden = (kind) => (step === "summary" ? undefined : whyForbidden(lesson.challenge, kind))
     if (step !== "summary") return
     const explain = () => runner.summaryInSteps(lesson)
     this.#viewer.show(
