@@ -63,6 +63,15 @@ export class Story {
     return hasDesign(this.#session, this.fix)
   }
 
+  /** What the card calls a design, if it is the story's flaw or its fix. A parameter counts only if the user has changed it. */
+  nameOf(design: Design): string | undefined {
+    const { scenario, comparedChoices } = this.#session
+    const choices = [...Object.keys(scenario.system.designs), ...comparedChoices]
+    const isSameAs = (other: Design) => choices.every((choice) => design[choice] === other[choice])
+    if (isSameAs(this.#original)) return this.names.flaw
+    return isSameAs({ ...this.#original, ...this.fix }) ? this.names.fix : undefined
+  }
+
   get hasShownLoss(): boolean {
     return this.#loss !== undefined
   }

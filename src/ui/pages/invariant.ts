@@ -54,7 +54,7 @@ const reportLines = (session: Session, name: string): readonly string[] =>
 
 export const invariantPage = (session: Session, status: InvariantStatus): DetailPage => {
   const { name, description, kind, state } = status
-  const designRuns = labelRuns(session.designRuns, session.scenario)
+  const designRuns = labelRuns(session)
   const conditions = session.designRuns.map(
     (designRun, nth) => `  ${designRuns[nth]?.label}  ${formatVerdict(designRun, name)}`,
   )

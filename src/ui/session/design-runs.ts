@@ -45,19 +45,27 @@ const defaultDesign = (scenario: Scenario): Design => ({
   ...Object.fromEntries(Object.entries(scenario.system.designs).map(([choice, { default: value }]) => [choice, value])),
 })
 
-/** Returns the choices that distinguish the designs. A single design is compared with the defaults. */
-const distinguishingChoices = memoized(
-  ({ designs, scenario }: { readonly designs: readonly Design[]; readonly scenario: Scenario }) =>
-    differingChoices(designs.length > 1 ? designs : [defaultDesign(scenario), ...designs]),
+/** Returns the choices in which a design differs from the defaults. */
+const changedChoices = memoized(({ design, scenario }: { readonly design: Design; readonly scenario: Scenario }) =>
+  differingChoices([defaultDesign(scenario), design]),
 )
 
-/** Labels each run with the choices that distinguish it. The last run is the current one. */
-export const labelRuns = (designRuns: readonly DesignRun[], scenario: Scenario): readonly DesignRunLabel[] => {
-  const choices = distinguishingChoices({ designs: designRuns.map(({ design }) => design), scenario })
-  return designRuns.map(({ design, verdict, violatedAt }, nth) => ({
-    label: choices.map((choice) => `${choice}=${design[choice]}`).join(" ") || "default design",
-    verdict,
-    violatedAt,
-    current: nth === designRuns.length - 1,
-  }))
+/** The runs of a session, of which the last is the current one. */
+export interface ComparedRuns {
+  readonly scenario: Scenario
+  readonly designRuns: readonly DesignRun[]
+  /** The choices in which the user has last compared designs. They outlast the other runs, so that a design keeps its label. */
+  readonly comparedChoices: readonly string[]
 }
+
+/** Labels each run with its values of the compared choices. A design that was never compared is labelled with its changes to the defaults. */
+export const labelRuns = ({ scenario, designRuns, comparedChoices }: ComparedRuns): readonly DesignRunLabel[] =>
+  designRuns.map(({ design, verdict, violatedAt }, nth) => {
+    const choices = comparedChoices.length > 0 ? comparedChoices : changedChoices({ design, scenario })
+    return {
+      label: choices.map((choice) => `${choice}=${design[choice]}`).join(" ") || "default design",
+      verdict,
+      violatedAt,
+      current: nth === designRuns.length - 1,
+    }
+  })
