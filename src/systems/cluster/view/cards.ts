@@ -150,7 +150,8 @@ export const lostOrder: CardSpec = {
       times: { 1: faultOf(run).from, 2: violation === undefined ? election.at : violation.at / 1_000_000 },
       why: `The log entry was only in the lost region, and the customer does not retry.${onPage}`,
       fix: "Confirm an order only when a quorum (2 of 3 regions) has it. Until then, the customer retries.",
-      price: prose`The median order takes ${latenciesOf(fix).median} ms instead of ${latenciesOf(run).median} ms.`,
+      // The board compares only the orders before the fault, so its medians differ.
+      price: prose`Over the whole run, the median order takes ${latenciesOf(fix).median} ms instead of ${latenciesOf(run).median} ms.`,
     }
   },
   read: `${kleppmann}, chapter 5`,
