@@ -15,6 +15,8 @@ import type { Beat, Conclusion, Loss, Risk } from "./tour-beat.ts"
 /** An outage is watched for at least and at most this many microseconds, which is enough for an election. */
 const watched = { least: 1_500_000, most: 5_000_000 }
 
+const stalled = "no new order has been confirmed since the fault"
+
 const free: Beat = { _tag: "free", steps: [] }
 
 /** The milestones of an order's usual way, each of which belongs to a column of the board. */
@@ -172,7 +174,15 @@ export class Story {
     const text = canLose
       ? `No order is lost yet, because no other region has taken over from ${region}.`
       : `No order is lost, because every confirmed order has a copy outside ${region}.`
-    return { _tag: "miss", risk, journey, steps, region, conclusion: { text, colour: "accent" } }
+    const conclusion: Conclusion = this.#isStalledSince(fault.at)
+      ? { text: `${text} But ${stalled}.`, colour: "warn" }
+      : { text, colour: "accent" }
+    return { _tag: "miss", risk, journey, steps, region, conclusion }
+  }
+
+  /** A design that confirms nothing also loses nothing, so a conclusion must not stop at the loss. `at` is in microseconds. */
+  #isStalledSince(at: number): boolean {
+    return this.#session.view.board.tracker?.isStalledSince(at / 1000) === true
   }
 
   /** What has happened to an order since the user's latest fault. A counterexample has no such fault, so everything counts. */
@@ -206,12 +216,14 @@ export class Story {
     const lastFaultAt = run.input.faults.at(-1)?.at ?? 0
     const endsAt = lastFaultAt + (journey?.isOver ? watched.least : watched.most)
     const hasEnded = at >= endsAt || isAtEnd(this.#session)
-    const conclusion = hasEnded ? this.#concludeFix(loss, journey) : undefined
+    const conclusion = hasEnded ? this.#concludeFix(loss, journey, lastFaultAt) : undefined
     return { _tag: "fix", loss, journey, steps: troublesOf(journey), conclusion }
   }
 
   /** The user may replay with any design, and some of them keep the order only by failing in another way. */
-  #concludeFix(loss: Loss, journey: NamedJourney | undefined): Conclusion {
+  #concludeFix(loss: Loss, journey: NamedJourney | undefined, faultAt: number): Conclusion {
+    if (this.#isStalledSince(faultAt))
+      return { text: `No order is lost with this design, but ${stalled}.`, colour: "warn" }
     const { violations, at } = this.#session
     const violation = violations.find((each) => each.at <= at)
     if (violation !== undefined)

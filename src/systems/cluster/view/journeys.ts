@@ -242,6 +242,13 @@ export const observeJourneys = (watch: BoardWatch, orders: Orders): Tracker => {
           ? []
           : { id, region: regionOf(holder), isConfirmed: status === "confirmed", isSent: has(id, "sent") }
       }),
+    isStalledSince: (millis) => {
+      const recent = [...journeys.values()]
+      const isNew = (journey: Progress) => timeOf(journey, "placed") >= millis
+      return (
+        recent.some(({ id }) => !confirmed.has(id)) && !recent.some((each) => isNew(each) && confirmed.has(each.id))
+      )
+    },
     lost: () => [...lost.keys()].filter((id) => confirmed.has(id)),
   }
 }
