@@ -31,9 +31,9 @@ const fold = (scenario: Scenario, input: Input, tag = /^$/, inspect = (_: readon
 const countOf = ({ model }: RunBoard, label: RegExp): number =>
   model.tally.terms.reduce((sum, term) => sum + (label.test(String(term.label)) ? term.count : 0), 0)
 
-/** The texts of the board at 80×24, in the order in which they are drawn. */
-const textOf = (board: RunBoard): string =>
-  layOut(board, 80, 21, { caption: { text: "" } })
+/** The texts of the board in 80 columns, in the order in which they are drawn. The default is its height in a terminal of 24 rows. */
+const textOf = (board: RunBoard, height = 21): string =>
+  layOut(board, 80, height, { caption: { text: "" } })
     .marks.flatMap((mark) => (mark.kind === "text" ? mark.text : []))
     .join(" ")
 
@@ -138,6 +138,53 @@ describe("the copies of an order", () => {
         },
       ),
       { numRuns: runs(6), endOnFailure: true, examples: [["power", "us-east", 150]] },
+    ))
+})
+
+describe("the legend", () => {
+  const scenario = named("shard-joins")
+
+  /** Checks every order in the shards against its entry in the legend. Returns the forms that it has seen, such as `[oN]`. */
+  const checkLegend = (board: RunBoard, run: Run): readonly string[] => {
+    const { columns, legend = [] } = board.model
+    const confirmed = collect(successes(Calls, "order"), run.result()).map(({ id }) => id)
+    const copies = (columns[2]?.boxes ?? [])
+      .flatMap(({ rows = [] }) => rows)
+      .flatMap(({ cells = [] }) => cells.filter(({ isMissing }) => !isMissing))
+    const entries = legend.map(([text]) => [text].flat()[0]).join("")
+    return copies.map(({ glyph }) => {
+      const [id = ""] = /o\d+/.exec(glyph) ?? []
+      const form = glyph.replace(id, "oN")
+      const regionCount = copies.filter((each) => each.glyph === glyph).length
+      const where = `${glyph} at ${run.now} µs`
+      expect(entries, where).toContain(`${form} `)
+      expect(confirmed.includes(id), where).toBe(form !== "(oN)")
+      if (form === "[oN]") expect(regionCount, where).toBe(1)
+      if (form === "oN") expect(regionCount, where).toBeGreaterThan(1)
+      if (form === "✗oN") expect(board.tracker?.lost(), where).toContain(id)
+      if (form === "~oN") expect(textOf(board, 26), where).toContain("~oN moving")
+      return form
+    })
+  }
+
+  it("is true of every order while a shard joins", () =>
+    fc.assert(
+      fc.property(fc.noShrink(fc.nat()), fc.constantFrom("local", "quorum"), (seed, ack) => {
+        const input = { ...scenario.script(seed), design: { ack }, calmAt: 4_500_000 }
+        const forms = new Set<string>()
+        watch(scenario, input, 37, (board, run) => {
+          for (const form of checkLegend(board, run)) forms.add(form)
+        })
+        expect([...forms]).toEqual(expect.arrayContaining(["oN", "(oN)", "~oN"]))
+      }),
+      {
+        numRuns: runs(3),
+        endOnFailure: true,
+        examples: [
+          [1, "local"],
+          [1, "quorum"],
+        ],
+      },
     ))
 })
 
