@@ -188,6 +188,23 @@ describe("the legend", () => {
     ))
 })
 
+it("does not call an order lost while its old shard still has it", () => {
+  const scenario = named("shard-joins")
+  const input = { ...scenario.script(1), design: { ack: "quorum", reshard: "flip-first" }, calmAt: 4_500_000 }
+  const captions = new Set<string>()
+  const misplaced: number[] = []
+  watch(scenario, input, 3, (board, run) => {
+    for (const { text } of board.captions) captions.add(text)
+    misplaced.push(countOf(board, /wrong shard/))
+    expect([countOf(board, /lost|no disk/), board.tracker?.lost()], `at ${run.now} µs`).toEqual([0, []])
+    expect(JSON.stringify(board.model.columns[2]), `at ${run.now} µs`).not.toContain("✗")
+  })
+  expect([Math.max(...misplaced) > 0, misplaced.at(-1)]).toEqual([true, 0])
+  expect([...captions]).toContainEqual(
+    expect.stringMatching(/^A read would miss the confirmed order o\d+: a resharding/),
+  )
+})
+
 describe("the board", () => {
   const at = (name: string, seconds: number, spelled?: string) => {
     const script = named(name).script(1)
