@@ -7,7 +7,7 @@ import { type SequenceRow, type SequenceView, type Tone, toSeconds } from "#simu
 import { targetsOneMessage } from "#simulator/world"
 import { withoutId } from "./default-steps.ts"
 import type { Traced } from "./rerunner.ts"
-import type { CardRow, Side } from "./side.ts"
+import type { CardRow, SideRows } from "./side.ts"
 
 type Actors = SequenceView["actors"]
 
@@ -49,7 +49,7 @@ const labelOf = (run: Traced, row: CardRow): string =>
   row.more === undefined ? textOf(run, row) : `${textOf(run, row)} (${row.more + 1} times)`
 
 /** The headings of the lanes. They have a role only if the name does not say it, as `prober1` does, and a region only if regions matter. */
-const actorsOf = (run: Traced, lanes: Side["lanes"]): Actors => {
+const actorsOf = (run: Traced, lanes: SideRows["lanes"]): Actors => {
   const { world, scenario } = run.result
   const nodes = world.nodes.filter(({ id }) => lanes.has(id))
   const roles = Object.fromEntries(nodes.map(({ id, role }) => [id, id.startsWith(role) ? "" : role]))
@@ -81,7 +81,7 @@ const bandsOf = (run: Traced, rows: readonly SequenceRow[]): SequenceView["bands
   return run.bands().filter(({ from, to }, nth) => from <= last && to >= first && !isOfMessage[nth])
 }
 
-export const diagramOf = (run: Traced, cardRows: Side["rows"], lanes: Side["lanes"]): SequenceView => {
+export const diagramOf = (run: Traced, cardRows: SideRows["rows"], lanes: SideRows["lanes"]): SequenceView => {
   const actors = actorsOf(run, lanes)
   const rows = inOrder(cardRows).map((row) => sequenceRowOf(run, row, actors))
   return { kind: "sequence", actors, origin: 0, usesNames: true, rows, bands: bandsOf(run, rows) }

@@ -7,7 +7,16 @@ import type { ReportRow } from "../analysis/diagram-rows.ts"
 import { describeFlaw } from "../analysis/slice.ts"
 import type { Analysis } from "./analysis.ts"
 import type { DefaultStep } from "./default-steps.ts"
-import { type CardRow, candidateRows, maxLanes, namedNodes, nodesOf, rowOfStep, type Side, selectRows } from "./side.ts"
+import {
+  type CardRow,
+  candidateRows,
+  maxLanes,
+  namedNodes,
+  nodesOf,
+  rowOfStep,
+  type SideRows,
+  selectRows,
+} from "./side.ts"
 
 /** The other lanes are left for the nodes of the rows. */
 const maxNamedLanes = maxLanes / 2
@@ -40,7 +49,7 @@ const withWords = (row: CardRow, { slice: { flaw } }: Analysis): CardRow => {
   return row
 }
 
-export const failingSide = (analysis: Analysis, steps: readonly DefaultStep[]): Side => {
+export const failingSide = (analysis: Analysis, steps: readonly DefaultStep[]): SideRows => {
   const { problem, violated, slice, subjects } = analysis
   const candidates = candidateRows(problem, violated, slice, subjects)
   const verdict = candidates.at(-1)

@@ -21,7 +21,7 @@ import { Slice } from "../analysis/slice.ts"
 import type { Analysis } from "./analysis.ts"
 import { type DefaultStep, entriesOf } from "./default-steps.ts"
 import type { Traced } from "./rerunner.ts"
-import { type CardRow, candidateRows, maxRows, namedNodes, rowOfStep, type Side, selectRows } from "./side.ts"
+import { type CardRow, candidateRows, maxRows, namedNodes, rowOfStep, type SideRows, selectRows } from "./side.ts"
 
 /** Only this many events of each run are compared, because that formats them. */
 const maxActions = 5000
@@ -196,8 +196,8 @@ export const passingSide = (
   analysis: Analysis,
   fixed: Traced,
   steps: readonly DefaultStep[],
-  lanes: Side["lanes"],
-): Side => {
+  lanes: SideRows["lanes"],
+): SideRows => {
   const { violated, subjects } = analysis
 
   // Find the key events.

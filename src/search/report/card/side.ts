@@ -23,7 +23,7 @@ const maxRank = 3
 /** A row, with the number of the step that it shows, and a tone that replaces that of its kind. */
 export type CardRow = ReportRow & { readonly step?: number; readonly tone?: Tone }
 
-export interface Side {
+export interface SideRows {
   readonly rows: readonly CardRow[]
   /** The ids of the nodes that get a lane. */
   readonly lanes: ReadonlySet<string>
@@ -95,7 +95,7 @@ export const selectRows = (
   candidates: readonly CardRow[],
   required: readonly CardRow[],
   givenLanes: Iterable<string>,
-): Side => {
+): SideRows => {
   const priorityOf = (row: CardRow) => (required.includes(row) ? -1 : row.rank)
   const all = [...new Set([...candidates, ...required])]
   const byPriority = all.sort((a, b) => priorityOf(a) - priorityOf(b) || b.entry - a.entry)
