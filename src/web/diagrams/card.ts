@@ -6,7 +6,7 @@ import { violationOf } from "#ui/film"
 import { cssRule, mediaRule } from "../styles/rules.ts"
 import { readSheets } from "../styles/sheets.ts"
 import { colours } from "../svg/theme.ts"
-import { escapeXml } from "../svg/xml.ts"
+import { escapeXml, styleElement } from "../svg/xml.ts"
 import { describeView, drawColumns, type Room, renderColumn } from "./draw.ts"
 import { Drawing, fontSize, labelOf, markup, pinOf, pinSize } from "./drawing.ts"
 
@@ -176,7 +176,7 @@ export const renderCardSvg = (card: Card): string => {
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${wide.width}" height="${wide.height}" role="img">
 <title>${escapeXml(title + subtitle)}</title>
 <desc>${escapeXml([lead, answer, ...description].join(" ").trim())}</desc>
-<style>${escapeXml(rules.join(""))}</style>
+${styleElement(rules.join(""))}
 <rect class="on fill" width="100%" height="100%"/>
 ${layout(wide, 'class="view wide"')}
 ${layout(narrow, 'class="view narrow" display="none"')}
