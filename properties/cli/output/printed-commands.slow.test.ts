@@ -47,7 +47,7 @@ const runCommandsOf = async (report: string): Promise<readonly string[]> => {
   return commands.map(([name = ""]) => name)
 }
 
-const limited = ["--load", join(import.meta.dirname, "printed-commands.fixtures.ts")]
+const limited = ["--load", join(import.meta.dirname, "../../support/fixtures/forgetful.ts")]
 
 it.each([
   ["a script", "run replication/split-brain", true],

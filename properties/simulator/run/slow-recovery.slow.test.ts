@@ -7,7 +7,7 @@ import { inputOfBatch } from "#search"
 import { type AnySystem, defineScenario, faultLimitsOf, type Input, run, withFaultLimits } from "#simulator/run"
 import { endOf, faultShape } from "#simulator/world"
 import { runCliInline, runCliInlineJson } from "../../cli/run-cli.ts"
-import { blocking, checked, evicting } from "./slow-recovery.fixtures.ts"
+import { blocking, checked, evicting } from "../../support/fixtures/slow-recovery.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -119,7 +119,7 @@ describe("a pass after long faults", () => {
     expect(output).toMatch(/holds in 15 runs\.(?!.*recovery)/)
   })
 
-  const load = ["--load", join(import.meta.dirname, "slow-recovery.fixtures.ts")]
+  const load = ["--load", join(import.meta.dirname, "../../support/fixtures/slow-recovery.ts")]
   it.each([
     [["run", "evicting/storm", "--faults", "isolate:server@1s+40s"]],
     [["shake", "evicting/storm", "--runs", "15", "--jobs", "1", "--include", "isolate", "--fault-duration", "40s"]],
