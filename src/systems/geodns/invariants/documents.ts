@@ -444,7 +444,7 @@ export const documentInvariants = {
     },
   ),
   "sessions-see-their-own-changes": always(
-    "In any region, a user's read includes all of that user's acknowledged changes, or is rejected.",
+    "In any region, a user's read includes all of that user's acknowledged changes, or is rejected. A removal affects only the values that its region had seen.",
     ({ on, check }) => {
       const lineage = new Lineage(on)
       /** The acknowledged changes of each client, with the regions that made them. */
