@@ -45,7 +45,6 @@ export const backup = defineSystem({
       description: "What does the archive contain?",
       values: {
         "base-and-wal": "The archive holds base backups and the write-ahead log, for point-in-time recovery.",
-        // The primary's data loss goes undetected, and a backup of the standby may still contain the lost changes.
         dump: {
           description: "The archive holds only periodic base backups.",
           breaks: ["losses-stay-within-the-rpo"],
