@@ -1,5 +1,10 @@
 /** The load balancers: failure detection time, slow start, and where carts are stored. */
 import { describe, expect, it } from "vitest"
+import { facts, returns } from "#simulator/kit"
+import { collect, defineScenario, every, run } from "#simulator/run"
+import { balancer } from "#systems/patterns/balancer"
+import { Sent } from "../../../../src/systems/patterns/balancer/load-balancer.ts"
+import { Site } from "../../../../src/systems/patterns/balancer/servers.ts"
 import { faults, figure, playing, violated, withoutStacks } from "../../play.ts"
 
 const { named: scenario, play } = playing("balancer")
@@ -52,6 +57,33 @@ describe("a dead server", () => {
     const result = play("storm", { faults: faults("crash:sessions@1s+2s,crash:db@4s+2s") })
     expect(figure(result, "unknown")).toBeGreaterThan(0)
     expect(figure(result, timeouts)).toBe(0)
+  })
+})
+
+describe("under a steady load", () => {
+  /** Each of 20 browsers makes 5 calls per second for 12 s. */
+  const runWithLoad = (_tag: "page" | "order", text: string) => {
+    const calls = Array.from({ length: 20 }, (_, nth) =>
+      every(200, 60, (at) => ({ at, client: nth + 1, call: { _tag } }), 100 + 10 * nth),
+    )
+    const script = { calls, faults: text, sorted: true, calmAt: 13_000, until: 20_000 }
+    const steadyLoad = defineScenario({ system: balancer, parameters: { clients: 20 }, script })
+    return run(steadyLoad, steadyLoad.script(1), { digest: false })
+  }
+
+  it.for(["server1", "server4", "server2 and server3"])("the others share the requests of %s equally", (names) => {
+    const down = names.split(" and ")
+    const result = runWithLoad("page", down.map((server) => `crash:${server}@0+13s`).join())
+    const sent = facts(Sent).filter(({ purpose }, { time }) => purpose === "first" && time > 2000)
+    const shares = [...Map.groupBy(collect(sent, result), ({ server }) => server).values()].map(({ length }) => length)
+    expect(shares).toHaveLength(4 - down.length)
+    expect(Math.max(...shares) - Math.min(...shares)).toBeLessThanOrEqual(1)
+  })
+
+  const slowServers = [1, 2, 3, 4].map((nth) => `slow-cpu:server${nth}=100x@1s+9s`).join()
+  it.for(["stall:db@1s+9s", "pause:db@1s+9s", slowServers])("all orders succeed soon after %s", (text) => {
+    const later = returns(Site).map(({ outcome }, { time }) => (time > 11_200 ? outcome._tag : undefined))
+    expect(new Set(collect(later, runWithLoad("order", text)))).toEqual(new Set(["ok"]))
   })
 })
 

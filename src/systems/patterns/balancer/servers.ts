@@ -3,8 +3,9 @@ import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { client, intBelow, memory, serve, table, Unknown } from "#simulator/kit"
-import { Processor } from "#simulator/world"
+import * as Semaphore from "effect/Semaphore"
+import { client, intBelow, memory, monotonicClock, serve, table, Unknown } from "#simulator/kit"
+import { CallTimeout, Processor } from "#simulator/world"
 
 const user = intBelow("users")
 const Items = Schema.Array(Schema.String)
@@ -44,6 +45,24 @@ const coldRequests = 100
 /** Shorter than the balancer's timeout, so that a server can report a failed store in time. */
 const storeOptions = { timeout: 80 }
 
+/** How long a request may wait for a worker, in milliseconds. The rest of the balancer's timeout of 200 ms is for the work. */
+const workerTimeout = 150
+
+/**
+ * Returns a function that runs a task on one of `size` workers, but drops it without a response if it has waited for `millis` ms.
+ * Otherwise new requests would wait behind those whose callers have timed out, and an overload would outlast its cause.
+ */
+const workerPool = Effect.fnUntraced(function* (node: string, size: number, millis: number) {
+  const now = yield* monotonicClock
+  const pool = yield* Semaphore.make(size)
+  return Effect.fnUntraced(function* <A, E, R>(task: Effect.Effect<A, E, R>) {
+    const deadline = now() + millis
+    const unlessExpired = (): Effect.Effect<A, E | CallTimeout, R> =>
+      now() < deadline ? task : Effect.fail(new CallTimeout({ to: node, millis }))
+    return yield* pool.withPermit(Effect.suspend(unlessExpired))
+  })
+})
+
 const withItem = (items: readonly string[], item: string) => (items.includes(item) ? items : [...items, item])
 
 /**
@@ -71,6 +90,7 @@ const localCarts = Effect.map(LocalCarts, (carts) => ({
 
 /** The configuration of a node. The first value of each design choice is the default. */
 interface Config {
+  readonly id: string
   readonly bootstrap: boolean
   readonly design: {
     readonly cart: "versioned" | "last-write-wins" | "sticky" | "local"
@@ -79,26 +99,28 @@ interface Config {
 }
 
 /** A web server is warm at the start of a run, and cold after a restart. */
-export const webServer = ({ design, bootstrap }: Config) =>
+export const webServer = ({ id, design, bootstrap }: Config) =>
   serve(
     Site,
     Effect.gen(function* () {
       const { speed } = yield* Processor
       const db = client(Database, "db", storeOptions)
       const carts = yield* design.cart === "sticky" || design.cart === "local" ? localCarts : storedCarts
+      const withWorker = yield* workerPool(id, workers, workerTimeout)
       let coldLeft = bootstrap ? 0 : coldRequests
       const work = Effect.suspend(() => Effect.sleep((coldLeft-- > 0 ? coldMillis : warmMillis) / speed()))
       /** Returns an error when a store times out, so that the balancer does not consider this server dead. */
       const respond = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
-        Effect.mapError(Effect.andThen(work, effect), () => new Unknown({ reason: "a store does not respond" }))
+        withWorker(
+          Effect.mapError(Effect.andThen(work, effect), () => new Unknown({ reason: "a store does not respond" })),
+        )
       return {
-        page: () => work,
+        page: () => withWorker(work),
         order: () => respond(db.order()),
         add: ({ user }, { id }) => respond(carts.add(user, id)),
         cart: ({ user }) => respond(carts.items(user)),
       }
     }),
-    { concurrency: workers },
   )
 
 /** The session store accepts a cart only if its version follows the stored one (compare-and-set). */
@@ -119,11 +141,13 @@ export const sessionStore = ({ design }: Config) =>
   )
 
 /** A failover can deliver an order twice. The operation's id is the idempotency key that identifies the duplicate. */
-export const database = ({ design }: Config) =>
+export const database = (config: Config) =>
   serve(
     Database,
-    Effect.map(Orders, (orders) => ({
-      order: (_, { id }) =>
-        Effect.asVoid(orders.update(id, (times = 0) => (design.orders === "plain" ? times + 1 : 1))),
-    })),
+    Effect.gen(function* () {
+      const orders = yield* Orders
+      const withWorker = yield* workerPool(config.id, 1, storeOptions.timeout)
+      const execute = (times = 0) => (config.design.orders === "plain" ? times + 1 : 1)
+      return { order: (_, { id }) => Effect.asVoid(withWorker(orders.update(id, execute))) }
+    }),
   )
