@@ -4,9 +4,9 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "contract=with-release": {
     "machines-reach-desired-state":
-      "sg1.VZM9CwIxDIb_Sul8hfPjTs_N0U0QJ3GIvVdauA9I4iT-d2mhh2Z6liQvT8jNHlPRpW1PV_P7bSP5ECeIY5AProdERu9EKc96DoAu8vZdJ2a168TUtrJzUvcviDGAJDdSHOQM9pjUHpocJ_WwDxBl0pnL7iXEusCmwLZAU6A1PSk9SGDywc1LwGKrunpbP0_K5DW5iBpcSfO5fwEnOV0",
+      "sg1.VZM_CwIxDMW_Sul8hVPxT29zEyd3cci1kRZ6LSRxcPC7Sws9NFOWlzx-ebnrcy2f39dLUb_ftoALMSMbQnDBeORI6A0LtFnPhCgrvJO1rDZHy2rUgy4V3T8gwoTATQgx8Q3JYRY97ZudqiEXkIVACvXdq4ltb3bKg8AMjKpdVb0YiWtwut2WGI8LZK8nOw56LkX0dGg8XMlC4KQyiRJMd_V5fAEby54",
     "users-get-a-good-release":
-      "sg1.VZPBCsIwDIZfpfS8wqauWm8evQniSTzELm6D2kIST-K7SycdM6fvkvDnC7nqQy44W3u8qOW3vRiJTY9iwPQpdYYwIHCe8wiIMovbOceq2TpWta50ytr-5SwaYQx8QvIYRe_bKUruIT8gC4EkUk_wwxixKbAqsC6wKdAWsKoDgTswqunYv_C6qqu39ikKgZfsYZRhXuNz-wI5zdJ",
+      "sg1.VZO7DsIwDEV_JfJMpBbEI93YEBM7YnAT01ZqYyk2AwP_jtLSqni6g21dH9t3OOcI8X29sFl_20soiW1ILdqGOdhEPaHkPs-eSBdwJ-fElEcnpoANcMb2D2dViF0vN0qeokK1H63kmuRbEk2onMyAvu0ilbPYzmJnAirWKGTGjU4O89H8EqZrCTRgDFC5YgM1s0J1GFl4jprQa-bRabuM83l8AQENfT",
   },
   "deploy=all-at-once": {
     "no-flapping":
