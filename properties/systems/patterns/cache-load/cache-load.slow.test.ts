@@ -1,6 +1,6 @@
 /** The slow counterpart of cache-load.test.ts. */
 import { describe, expect, it } from "vitest"
-import { figure, playing, violated, withoutStacks } from "../../play.ts"
+import { faults, figure, playing, violated, withoutStacks } from "../../play.ts"
 
 const { play } = playing("cache-load")
 withoutStacks()
@@ -13,6 +13,12 @@ describe("a cache that restarts empty", () => {
     expect(figure(down, "hits until 12 s")).toBeLessThan(40)
     expect(figure(down, "hits from 75 s on")).toBe(0)
   })
+})
+
+it("a cache that restores a snapshot measures its age by the wall clock, which a reboot does not reset", () => {
+  const anHourLater = faults("skew:cache1=+3600s@9999+5s,bounce:cache1@10s")
+  const result = play("cold-restart", { design: { restart: "warm" }, faults: anHourLater, calmAt: 16_000_000 })
+  expect(figure(result, "hits until 12 s")).toBeLessThan(50)
 })
 
 describe("the loss of 1 of 10 caches", () => {

@@ -2,6 +2,7 @@
  * A cache tier under load: a web server that uses cache-aside with single flight, the cache nodes, and a database that can
  * serve only 30 % of the requests. To keep runs fast, one message carries all requests of a 50 ms batch.
  */
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Rpc from "effect/rpc/Rpc"
@@ -276,7 +277,7 @@ export const webServer = ({ nodes, parameters, design }: Config) =>
     }),
   )
 
-/** The periodic snapshot of a cache: its entries and their expiry times. */
+/** The periodic snapshot of a cache: its entries, and their expiry times by the wall clock. */
 const Snapshot = durable(
   "/held",
   Schema.Array(Schema.Tuple([Schema.Int, Schema.Struct({ value: Schema.Int, until: Schema.Finite })])),
@@ -307,11 +308,17 @@ export const cacheNode = ({ id, bootstrap, nodes, parameters, design }: Config) 
         const key = popularKey(random)
         if (isOwned[key] && get(key, bootedAt - ago) === null) add(key, databaseValue(key), bootedAt - ago)
       }
+      // A reboot resets the monotonic clock, so its times mean nothing on disk. The snapshot has times of the wall clock instead.
+      const wallClockOffset = Effect.map(Clock.currentTimeMillis, (wall) => wall - now())
       const snapshots = Effect.gen(function* () {
         const saved = yield* Snapshot
-        for (const [key, entry] of saved.value) if (!entries.has(key)) entries.set(key, entry)
+        const offsetAtStart = yield* wallClockOffset
+        for (const [key, { value, until }] of saved.value)
+          if (!entries.has(key)) entries.set(key, { value, until: until - offsetAtStart })
         for (;;) {
-          yield* saved.set([...entries].filter(([, { until }]) => until > now()))
+          const offset = yield* wallClockOffset
+          const live = [...entries].filter(([, { until }]) => until > now())
+          yield* saved.set(live.map(([key, { value, until }]) => [key, { value, until: until + offset }]))
           yield* Effect.sleep(snapshotInterval)
         }
       })
