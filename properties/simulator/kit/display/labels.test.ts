@@ -10,3 +10,13 @@ it.each([
   const format = formatterOf(() => undefined)
   expect(format({ _tag: "~holds", name: "log", of: "entries", things, durable: "found" })).toBe(label)
 })
+
+it.each(["", " ", "\n"])(
+  "the blank string %j is visible as a message, a response, a field and stored state",
+  (blank) => {
+    const format = formatterOf(() => undefined)
+    const stored = { _tag: "~holds", name: "data", of: "rows", things: [["x", blank]] }
+    for (const value of [blank, { _tag: "ok", value: blank }, { _tag: "put", value: blank }, stored])
+      expect(format(value)).toContain(JSON.stringify(blank))
+  },
+)
