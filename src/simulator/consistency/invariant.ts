@@ -34,6 +34,8 @@ export interface ViolationDetails {
   readonly seen?: string
   /** The steps that led to the violation, in order. */
   readonly steps?: readonly EvidenceStep[]
+  /** Whether the steps prove the violation only together, so that a report omits none of them. @internal */
+  readonly needsAllSteps?: true
   /** The trace entry at which the invariant became false, if the checker detected that only later. */
   readonly since?: number
   /** For a missed deadline: the trace entry at which the wait began. The entry that revealed the violation is unrelated to it. */
