@@ -1,0 +1,57 @@
+/** Shrinking leaves two calls equal only if the violation needs that. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import * as fc from "fast-check"
+import { always, client, defineScenario, defineSystem, Events, serve, shrink } from "snowglobe"
+import { expect, it } from "vitest"
+
+const Item = Schema.Struct({ key: Schema.Int, value: Schema.Int })
+type Item = typeof Item.Type
+const Store = RpcGroup.make(Rpc.make("put", { payload: { item: Item } }))
+
+/** Shrinks a script that puts the items. `reasonIn` gives the reason why the items so far are a violation, if they are. */
+const shrunkItems = (items: readonly Item[], reasonIn: (items: readonly Item[]) => string | false) => {
+  const rule = always("The items are harmless.", ({ on, check }) => {
+    const seen: Item[] = []
+    on(Events.calls(Store), ({ call }) => {
+      seen.push(call.item)
+      const reason = reasonIn(seen)
+      check(reason === false, () => `${reason}`)
+    })
+  })
+  const system = defineSystem({
+    name: "store",
+    description: "A server accepts items.",
+    nodes: { server: serve(Store, { put: () => Effect.void }) },
+    clients: 1,
+    calls: Store,
+    client: client(Store, "server"),
+    invariants: { rule },
+  })
+  const calls = items.map((item, nth) => ({ at: 100 * nth, client: 1, call: { _tag: "put", item } as const }))
+  const scenario = defineScenario({ system, script: { calls, calmAt: 1000, until: 2000 } })
+  return shrink(scenario, scenario.script(1), "rule").input.operations.map(({ call }): Item => Object(call).item)
+}
+
+const ofKey0 = (values: readonly number[]): readonly Item[] => values.map((value) => ({ key: 0, value }))
+
+it("gives the writes of one key the smallest values that differ", () =>
+  fc.assert(
+    fc.property(fc.uniqueArray(fc.integer({ min: 3, max: 999 }), { minLength: 3, maxLength: 5 }), (values) => {
+      const items = shrunkItems(ofKey0(values), (seen) => seen.length === 3 && "there are three")
+      expect(items.toSorted((a, b) => a.value - b.value)).toEqual(ofKey0([0, 1, 2]))
+    }),
+    { numRuns: 3 },
+  ))
+
+it("keeps calls equal if the violation needs that", () => {
+  const repeats = ([first, second]: readonly Item[]) => first?.value === second?.value && "a value repeats"
+  expect(shrunkItems(ofKey0([0, 0, 7]), repeats)).toEqual(ofKey0([0, 0]))
+})
+
+it("keeps the reason of the violation", () => {
+  const reasonIn = ([first, second]: readonly Item[]) =>
+    second !== undefined && (second.value === 1 || first?.value === 1 ? "one" : "other")
+  const items = shrunkItems(ofKey0([50, 60]), reasonIn)
+  expect(reasonIn(items)).toBe("other")
+})

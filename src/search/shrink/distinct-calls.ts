@@ -1,0 +1,71 @@
+/**
+ * The last step of shrinking. The passes give every call its simplest value, so two writes often end up with the same one, and a reader
+ * cannot see which of them a read has returned. This step makes such calls differ again.
+ *
+ * A pass that refused to make calls equal could get stuck at more calls or faults. This step changes only values, so it cannot.
+ */
+import * as Predicate from "effect/Predicate"
+import type * as fc from "fast-check"
+import { type Input, type Operation, resolveSetup } from "#simulator/run"
+import { deepEqual } from "#simulator/util"
+import { removeUnneeded } from "./delta-debugging.ts"
+import type { Reduction } from "./shrink-state.ts"
+
+type Call = Operation["call"]
+
+/** More operations than this are a load, in which a reader follows no single value. */
+const maxOperations = 12
+
+/** The copies of a value in which one field, at any depth, is replaced by that of `other`. */
+const withOneFieldOf = (value: unknown, other: unknown): readonly unknown[] => {
+  if (deepEqual(value, other)) return []
+  if (!Predicate.isObject(value) || !Predicate.isObject(other)) return [other]
+  if (value._tag !== other._tag) return []
+  return Object.keys(value).flatMap((name) =>
+    withOneFieldOf(value[name], other[name]).map((field) => ({ ...value, [name]: field })),
+  )
+}
+
+/** Shrinks a value for as long as it stays allowed. That needs no run. */
+const simplest = (arbitrary: fc.Arbitrary<unknown>, value: unknown, isAllowed: (each: unknown) => boolean): unknown => {
+  for (const { value: simpler } of arbitrary.shrink(value, undefined))
+    if (isAllowed(simpler)) return simplest(arbitrary, simpler, isAllowed)
+  return value
+}
+
+/** Simple calls that differ from `call` in one field, and equal no call of the smallest input. They derive from the `originals`. */
+const alternativesTo = (reduction: Reduction, call: Call, originals: readonly Call[]): readonly Call[] => {
+  const { system, parameters } = resolveSetup(reduction.scenario, reduction.smallest)
+  const arbitrary: fc.Arbitrary<unknown> = system.calls(parameters)
+  const isAlternative = (other: unknown) =>
+    withOneFieldOf(call, other).length === 1 &&
+    arbitrary.canShrinkWithoutContext(other) &&
+    !reduction.smallest.operations.some((each) => deepEqual(each.call, other))
+  const alternatives = originals
+    .flatMap((original) => withOneFieldOf(call, original))
+    .filter(isAlternative)
+    .map((each) => simplest(arbitrary, each, isAlternative) as Call)
+  return [...new Map(alternatives.map((each) => [JSON.stringify(each), each])).values()]
+}
+
+/** Changes each call that equals an earlier one, if the violation and its reason remain. `original` is the input before shrinking. */
+export const distinguishCalls = (reduction: Reduction, original: Input): void => {
+  const before = reduction.smallest
+  if (before.operations.length > maxOperations) return
+  reduction.keepReason()
+  for (const [nth, operation] of before.operations.entries()) {
+    const { operations } = reduction.smallest
+    const twin = operations.slice(0, nth).find(({ call }) => deepEqual(call, operation.call))
+    if (twin === undefined) continue
+    const originals = original.operations
+      .filter(({ id }) => id === operation.id || id === twin.id)
+      .map(({ call }) => call)
+    for (const call of alternativesTo(reduction, operation.call, originals)) {
+      const changed = { ...reduction.smallest, operations: operations.with(nth, { ...operation, call }) }
+      if (reduction.isStopped || reduction.restartFrom(changed)) break
+    }
+  }
+  // An operation or a fault may have been needed only because two values were equal.
+  if (reduction.smallest === before) return
+  for (const list of ["faults", "operations"] as const) removeUnneeded(reduction, list, "whatever it takes")
+}
