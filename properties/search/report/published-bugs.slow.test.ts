@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest"
 import { formatReport, reportOf } from "#search/report"
 import { readSaved, run, scenarioOf, violatedIn } from "#simulator/run"
 import * as systems from "../../../demos/published-bugs/index.ts"
+import { maxLinesOf } from "./line-width.ts"
 
 const bugs = Object.values(systems).flatMap((system) =>
   Object.entries(system.designs.bug?.values ?? {}).flatMap(([bug, { breaks }]) =>
@@ -74,7 +75,7 @@ describe.each(bugs)("the counterexample for $bug", ({ bug, invariant, scenario }
       const report = reportOf({ scenario, input, result: run(scenario, input), invariant })
       expect(report.flaw).toMatchObject({ design: `bug=${bug}`, method: flawedMethods[bug] })
       const lines = formatReport(report)
-      expect(lines.length).toBeLessThanOrEqual(60)
+      expect(lines.length).toBeLessThanOrEqual(maxLinesOf(report))
       let rest = lines.slice(lines.findIndex((line) => line.includes("t (ms)")))
       for (const row of decisiveRows[bug] ?? []) {
         const nth = rest.findIndex((line) => row.test(line))

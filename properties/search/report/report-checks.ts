@@ -7,7 +7,7 @@ import { type RunResult, resolveSetup } from "#simulator/run"
 import { faultShape } from "#simulator/world"
 import { isDownAt, viewLines } from "#ui/diagrams"
 import { isPattern } from "../../tools/report-cases.ts"
-import { effectiveWidth } from "./line-width.ts"
+import { effectiveWidth, maxLinesOf } from "./line-width.ts"
 
 /** The default format of a record that has no label, or JSON. */
 export const rawRecord = /\{ [^ ]*: |\{"|\{\}/
@@ -92,12 +92,14 @@ const expectOwnViews = (report: Report): void => {
   }
 }
 
-/** Asserts that a report fits on one page, and that what it says and draws about faults, time and the fix is true of its run. */
+/** Asserts that a report keeps to its size, and that what it says and draws about faults, time and the fix is true of its run. */
 export const expectTrueReport = (result: RunResult, report: Report): void => {
   const { scenario, input } = result
   const [withViews, withSlice] = [formatReport(report, { drawViews: viewLines }), formatReport(report)]
+  // The views of a written card replace the diagram, so they always fit on a page.
+  if (report.card.answer !== "") expect(withViews.length).toBeLessThanOrEqual(60)
   for (const lines of [withViews, withSlice]) {
-    expect(lines.length).toBeLessThanOrEqual(60)
+    expect(lines.length).toBeLessThanOrEqual(maxLinesOf(report))
     expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
   }
   expectCrashesAreListed(result, report)

@@ -1,7 +1,7 @@
 /** Reports of generated runs are true of those runs, and every event of the main systems has a readable label. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { formatReport, formatRun, reportOf } from "#search/report"
+import { formatReport, formatRun, type Report, reportOf } from "#search/report"
 import type { Invariant } from "#simulator/consistency"
 import { parseDesign } from "#simulator/kit"
 import { allFaultsOf, drawValues, entryFormatter, run, targetsOf, withOnlyFaults } from "#simulator/run"
@@ -102,9 +102,21 @@ describe("a node that stays down after the faults", () => {
 it("a verbose report draws the steps that the default one omits", () => {
   const report = reportOf(smallestOf("ack=local"))
   const { rows, allRows } = report.diagram
-  expect(formatReport(report).join("\n")).toMatch(/\d+ related events omitted/)
+  expect(formatReport(report).join("\n")).toMatch(/\d+ related events omitted, see --verbose/)
   expect(formatReport(report, { verbose: true }).join("\n")).not.toMatch(/omitted|, and \d+ more/)
   expect(allRows.length).toBeGreaterThan(Math.max(rows.length, report.diagram.past))
+})
+
+it("a report points to --verbose only if that has more rows, and its note is never cut", () => {
+  const report = reportOf(smallestOf("ack=local"), { alone: true })
+  const noteOf = (changed: Partial<Report>) =>
+    formatReport({ ...report, ...changed }).find((line) => line.includes(" omitted"))
+  const rows = report.diagram.rows.slice(-5)
+  expect(noteOf({ diagram: { ...report.diagram, rows, allRows: rows } })).not.toContain("--verbose")
+  for (let length = 1; length < 30; length++)
+    expect(noteOf({ cast: [...report.cast, "x".repeat(length)] })).toMatch(
+      /--verbose; no events shown for (x+|1 node)\)$/,
+    )
 })
 
 it("a card's diagram dots the lifeline of a node while it is down", () => {

@@ -1,13 +1,13 @@
-/** The report of every scenario fits on one page. */
+/** The report of every scenario fits on one page, unless its run is drawn completely. */
 import { describe, expect, it } from "vitest"
 import { formatReport, formatRun, reportOf } from "#search/report"
 import { firstViolated, run } from "#simulator/run"
 import { scenarios } from "#systems"
-import { effectiveWidth } from "../../search/report/line-width.ts"
+import { effectiveWidth, maxLinesOf } from "../../search/report/line-width.ts"
 
 describe("thoroughly", () => {
   it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
-    "the report of %s fits on one page",
+    "the report of %s keeps to its size",
     (_, scenario) => {
       const input = scenario.script(1)
       const result = run(scenario, input)
@@ -16,7 +16,7 @@ describe("thoroughly", () => {
       if (broken === undefined) return
       const report = reportOf({ scenario, input, result, invariant: broken.name })
       const page = formatReport(report)
-      expect(page.length).toBeLessThanOrEqual(60)
+      expect(page.length).toBeLessThanOrEqual(maxLinesOf(report))
       expect(effectiveWidth(page)).toBeLessThanOrEqual(80)
     },
   )
