@@ -3,7 +3,8 @@
 import * as Result from "effect/Result"
 import type { ParameterValues } from "#simulator/kit"
 import { closestName, quote } from "#simulator/text"
-import { deadlinesBeginAt, hasLongFault } from "../backoff.ts"
+import { deepEqual } from "#simulator/util"
+import { deadlinesBeginAt, hasLongFault, hasShortRecovery } from "../backoff.ts"
 import { checkFault, formatFault } from "../input/fault-syntax.ts"
 import { type Input, maxRunMicros } from "../input/input.ts"
 import { resolveSetup, targetsOf, validateDesignAndSize } from "../resolve.ts"
@@ -38,6 +39,15 @@ export const changedParametersOf = (scenario: Scenario, size: ParameterValues = 
 /** Whether an input ends at the time that the author of the scenario's script has chosen. */
 export const hasEndOfScript = (scenario: Scenario, { seed, until }: Input): boolean =>
   !scenario.hasDefaultScript && !scenario.hasOpenEnd && until === scenario.script(seed).until
+
+/** Whether a script has made the recovery phase shorter than the default. A generated run has at least its scenario's `settleMillis`. */
+export const isShortenedByScript = (scenario: Scenario, input: Input): boolean => {
+  if (!hasShortRecovery(input)) return false
+  const { settleMillis } = scenario.storm ?? defaultStormOptions
+  if (input.until - input.calmAt < 1000 * settleMillis) return true
+  // A generated run may have the same end as the script.
+  return hasEndOfScript(scenario, input) && deepEqual(input.operations, scenario.script(input.seed).operations)
+}
 
 /** Whether an input has the `settleMillis` that the user has set, and only faults that fit into the scenario's own fault phase. */
 const keepsOwnRecovery = ({ storm, defaultRecovery }: Scenario, input: Input): boolean => {
