@@ -114,6 +114,15 @@ describe("a pass after long faults", () => {
     expect(await outputOf(blocking(eviction, { returnsWithin: 30_000 }), options)).toContain("FOUND")
   })
 
+  it("states a slow recovery after an outage that the search has tried and discarded", async () => {
+    const isSlow = (output: string) => /The longest recovery took \d+ s/.test(output)
+    for (const seed of [1, 2]) {
+      const options = { seed, numRuns: 40 }
+      const isFound = (await outputOf(evicting(slow, { recoversWithin: 60_000 }), options)).includes("FOUND")
+      expect([isFound, isSlow(await outputOf(evicting(slow), options))]).toEqual([true, true])
+    }
+  })
+
   it("does not state a recovery that the user has allowed", async () => {
     const output = await outputOf(evicting(slow, { recoversWithin: 200_000 }), { numRuns: 15, faults })
     expect(output).toMatch(/holds in 15 runs\.(?!.*recovery)/)
