@@ -47,6 +47,8 @@ const Setup = Schema.Struct({
       }),
     ),
   }),
+  /** Set if the scenario has its own end, which the input's long faults do not move. */
+  keepsOwnEnd: Schema.optionalKey(Schema.Literal(true)),
 })
 
 /**

@@ -5,14 +5,14 @@ import type { ParameterValues } from "#simulator/kit"
 import { closestName, quote } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
 import { deadlinesBeginAt, hasLongFault, hasShortRecovery } from "../backoff.ts"
+import { callWaitMillisOf } from "../clients.ts"
 import { checkFault, formatFault } from "../input/fault-syntax.ts"
 import { type Input, maxRunMicros } from "../input/input.ts"
 import { resolveSetup, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import { drawValues } from "../sample-arbitrary.ts"
 import { applyConstraints, parametersOf, unmetConstraints } from "./constraints.ts"
-import { minSettleMillis } from "./define.ts"
 import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
-import type { Scenario } from "./scenario.ts"
+import type { Scenario, ScenarioSetup } from "./scenario.ts"
 import { defaultStormOptions, fitCalls, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
 
 /**
@@ -35,6 +35,20 @@ export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.f
 /** The parameters of an input that differ from the scenario's own values, each as `name=value`. */
 export const changedParametersOf = (scenario: Scenario, size: ParameterValues = {}): readonly string[] =>
   parametersOf(scenario).flatMap(({ name, value }) => ((size[name] ?? value) === value ? [] : `${name}=${size[name]}`))
+
+/** How long the recovery phase continues after the longest deadline, in milliseconds. */
+const afterDeadline = 1000
+
+/** The recovery phase that outlasts every `within` and all retries of the final checks, in milliseconds. It is 0 if there are none. */
+export const minSettleMillis = ({ system: { invariants, finalChecks = [] } }: ScenarioSetup): number => {
+  const deadlines = [
+    ...invariants.flatMap(({ within }) => (within === undefined ? [] : within / 1000)),
+    ...(finalChecks.length === 0
+      ? []
+      : [finalChecks.reduce((sum, { maxMillis }) => sum + maxMillis, callWaitMillisOf(invariants))]),
+  ]
+  return Math.max(0, ...deadlines.map((millis) => Math.ceil(millis) + afterDeadline))
+}
 
 /** Whether an input ends at the time that the author of the scenario's script has chosen. */
 export const hasEndOfScript = (scenario: Scenario, { seed, until }: Input): boolean =>
@@ -62,6 +76,10 @@ const horizonBeginsAt = (scenario: Scenario, input: Input): number => {
   if (!hasEndOfScript(scenario, input)) return from
   return from <= deadlinesBeginAt(scenario.script(input.seed)) ? input.calmAt : from
 }
+
+/** Whether the faults of an input would postpone a default horizon, but the scenario's author has set its end. */
+export const keepsOwnEnd = (scenario: Scenario, input: Input): boolean =>
+  horizonBeginsAt(scenario, input) < deadlinesBeginAt(input)
 
 /** The horizon that has a whole recovery phase after the backoff, in microseconds. It is the input's own if the faults are short. */
 export const horizonAfterBackoff = (scenario: Scenario, input: Input): number => {
