@@ -1,0 +1,71 @@
+/** A run does not end before a Node program that has restarted has done the work of its start. */
+import { readFile } from "node:fs/promises"
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { outsidePromises } from "#simulator/kernel"
+import { always } from "#simulator/kit"
+import { addFaults, run } from "#simulator/run"
+import { sleep } from "../network/simulate.ts"
+import { db, echo, open, query, type Spec, scenarioWith } from "./lifecycle.fixtures.ts"
+
+const invariants: Spec["invariants"] = ({ facts }) => ({
+  once: always("The mail is sent once.", ({ on, check }) => {
+    let count = 0
+    on(facts("sent"), () => check(++count === 1, "the mail is sent twice"))
+  }),
+})
+
+/** The last fault ends at `endMillis`, and the recovery phase begins no earlier than 2 s. */
+const runWithRestart = (mailer: Spec["nodes"][string], kind: "crash" | "kill" | "stop", endMillis: number) => {
+  const scenario = scenarioWith({ db, mailer }, { invariants })
+  const fault = { id: "f1", kind, target: "mailer", at: 1000 * endMillis - 100_000, for: 100_000 }
+  const input = addFaults({ ...scenario.script(1), operations: [] }, [fault])
+  return outsidePromises(() => run(scenario, input))
+}
+
+/** Sends its mail at every start, after some other work, and then stays up. */
+const mailerAfter =
+  (work: () => Promise<unknown>) =>
+  async ({ record }: { readonly record: (name: string, value: string) => void }) => {
+    setInterval(() => {}, 1000)
+    await work()
+    record("sent", "mail")
+  }
+
+const queryFor = async (millis: number) => {
+  const socket = open("db").on("error", () => {})
+  for (const end = Date.now() + millis; Date.now() < end; ) await query(socket)
+  socket.destroy()
+}
+
+const works: Readonly<Record<string, (millis: number) => Promise<unknown>>> = {
+  "a worker reads a file": () => readFile("/tmp/sent").catch(() => {}),
+  "a worker sleeps": (millis) => sleep(millis),
+  "a worker queries a database for over 1 s": (millis) => sleep(10).then(() => queryFor(1000 + millis / 10)),
+  "a server listens and then sleeps": (millis) => {
+    echo()
+    return sleep(millis)
+  },
+}
+
+it.each(Object.entries(works))("sees what follows when %s", (_, work) => {
+  const kinds = fc.constantFrom("crash", "kill", "stop")
+  const ends = fc.oneof(fc.constant(2000), fc.integer({ min: 1500, max: 3000 }))
+  const property = fc.asyncProperty(kinds, ends, fc.nat(950), async (kind, end, millis) => {
+    const mailer = mailerAfter(() => work(millis))
+    expect((await runWithRestart(mailer, kind, end)).verdict).toBe("violated")
+  })
+  return fc.assert(property, { seed: 1, numRuns: 8 })
+})
+
+it("waits for the option `ready` of a program that has never been ready", async () => {
+  const program = mailerAfter(() => sleep(3000))
+  const result = await runWithRestart({ program, ready: "4 seconds" }, "crash", 2000)
+  expect(result).toMatchObject({ verdict: "holds", virtualMicros: 6_000_000 })
+})
+
+it("does not wait for the routine restarts of a job that finishes", async () => {
+  const job = () => sleep(250).then(() => process.exit(0))
+  const { outcome, virtualMicros } = await runWithRestart(job, "crash", 2700)
+  expect([outcome, virtualMicros < 5_000_000]).toEqual(["done", true])
+})
