@@ -19,6 +19,11 @@ const verdictWith = (...faults: readonly ScriptFault[]) => {
 it("accuses the failover of a region that only one prober cannot reach", () =>
   expect(verdictWith({ kind: "crash", target: "us-west", at: 2200, for: 100 })).toBe("violated"))
 
+it.each(["crash", "pause", "isolate"] as const)("accuses it even after the fault %s of the other probers", (kind) => {
+  const faults = ["prober2", "prober3"].map((target) => ({ kind, target, at: 2200, for: 2000 }))
+  expect(verdictWith(...faults)).toBe("violated")
+})
+
 it("does not accuse the failover of a region that has gone down since the latest probes", () => {
   const outage = fc.record({
     kind: fc.constantFrom("crash", "pause", "isolate"),
