@@ -7,7 +7,7 @@ import { inputOfBatch } from "#search"
 import { type AnySystem, defineScenario, faultLimitsOf, type Input, run, withFaultLimits } from "#simulator/run"
 import { endOf, faultShape } from "#simulator/world"
 import { runCliInline, runCliInlineJson } from "../../cli/run-cli.ts"
-import { blocking, checked, evicting } from "../../support/fixtures/slow-recovery.ts"
+import { blocking, checked, evicting, prompt } from "../../support/fixtures/slow-recovery.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -103,14 +103,29 @@ describe("a pass after long faults", () => {
   })
 
   it("names an option that makes the same search fail", async () => {
-    expect(await outputOf(evicting(slow), { numRuns: 15, faults })).toContain("option recoversWithin.")
+    expect(await outputOf(evicting(slow), { numRuns: 15, faults })).toContain("option recoversWithin of")
     expect(await outputOf(evicting(slow, { recoversWithin: 26_000 }), { numRuns: 15, faults })).toContain("FOUND")
+  })
+
+  it("has advice for a final check that makes the same search fail", async () => {
+    const options = { numRuns: 15, faults }
+    expect(await outputOf(checked(slow), options)).toContain("less, let the final check fail with a sentence")
+    expect(await outputOf(checked(slow, "the server is still evicted"), options)).toContain("FOUND")
+  })
+
+  it("does not take the `after` of `progresses` for a slow recovery", () => {
+    const property = fc.property(fc.nat(120_000), fc.integer({ min: 5000, max: 60_000 }), (after, outage) => {
+      const faults = [{ kind: "isolate", target: "server", at: 2000, for: outage }] as const
+      const { verdict, limits } = simulate(prompt(after), { calls: [], faults })
+      expect([verdict, limits.longestRecovery]).toEqual(["holds", undefined])
+    })
+    return fc.assert(property, { seed: 1, numRuns: 15 })
   })
 
   it("states a slow call that only the search's own long outages have caused, and honours `returnsWithin` there", async () => {
     const eviction = { expiry: 100_000, penalty: 200_000 }
     const options = { numRuns: 100, faults: { include: ["isolate"] } } as const
-    expect(await outputOf(blocking(eviction), options)).toContain("or returnsWithin for a call.")
+    expect(await outputOf(blocking(eviction), options)).toContain("less, set the option returnsWithin of available.")
     expect(await outputOf(blocking(eviction, { returnsWithin: 30_000 }), options)).toContain("FOUND")
   })
 

@@ -42,7 +42,9 @@ export class SlowRecovery {
     this.#retriedChecks = clients.retriedChecks.length
     if (!this.#isRecoveryPhaseOver(input) || !this.#mayWaitForBackoff(input)) return
 
-    const waiting = this.#waitingWithoutDeadline()
+    const waiting = this.#waitingWithoutDeadline().filter((name) =>
+      this.#isRecoveryPhaseOver(input, this.#delayOf(name)),
+    )
     const hasBecomeTrue = this.#overdue.some((name) => !waiting.includes(name))
     this.#overdue = waiting
     if (hasBecomeTrue || hasRetrySucceeded) this.#recoveredAt = now
@@ -78,12 +80,22 @@ export class SlowRecovery {
     return Math.max(0, ...late.map(({ to }) => to - faultsEnd))
   }
 
-  /** Whether the scenario's own recovery phase has passed. */
-  #isRecoveryPhaseOver(input: Input): boolean {
+  /**
+   * How long an invariant waits even in a prompt system, in microseconds: the delay of its final check, such as the `after` of
+   * `progresses`, or that of an earlier check, because they run in order.
+   */
+  #delayOf(name: string): number {
+    const { finalChecks = [] } = this.#subject.setup.system
+    const upToOwn = finalChecks.slice(0, finalChecks.findIndex(({ invariant }) => invariant === name) + 1)
+    return 1000 * Math.max(0, ...upToOwn.map(({ delayMillis }) => delayMillis))
+  }
+
+  /** Whether the scenario's own recovery phase has passed, if it begins `delay` microseconds after the faults. */
+  #isRecoveryPhaseOver(input: Input, delay = 0): boolean {
     const { scenario, world } = this.#subject
     const { settleMillis } = scenario.storm ?? defaultStormOptions
     const phase = 1000 * (scenario.defaultRecovery?.afterChecks ?? settleMillis)
-    const beyondPhase = world.simulation.now - input.calmAt - phase
+    const beyondPhase = world.simulation.now - input.calmAt - delay - phase
     // Most runs end within the phase, and never compute their backlog.
     return beyondPhase >= 0 && beyondPhase >= this.#backlogOf(input)
   }
