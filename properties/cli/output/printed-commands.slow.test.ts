@@ -7,6 +7,7 @@ import { defineScenario, holds, simulate } from "snowglobe"
 import { replication } from "snowglobe/systems/replication"
 import { ring } from "snowglobe/systems/ring"
 import { afterAll, assert, expect, it } from "vitest"
+import { busy, unlisted } from "../../support/fixtures/forgetful.ts"
 import { runCliInline } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-commands-"))
@@ -91,4 +92,12 @@ it("a failure of `holds` in a scenario that only its test knows has working comm
   const scenario = defineScenario({ system: replication, name: "replication/own", design: { ack: "local" } })
   const failure = await holds(scenario, { seed: 1, shrink: 0 }).catch((error: Error) => error.message)
   expect(await runCommandsOf(`${failure}`)).toContain("replay")
+})
+
+it.each([
+  ["exports", busy, true],
+  ["does not export", unlisted(), false],
+])("a failure of `holds` in a scenario that its module %s has working commands", async (_, scenario, canShrink) => {
+  const failure = await holds(scenario, { seed: 1, shrink: 0 }).catch((error: Error) => error.message)
+  expect((await runCommandsOf(`${failure}`)).includes("shake")).toBe(canShrink)
 })
