@@ -2,7 +2,7 @@
 
 import { client, defineSystem, facts, gauge, labelFor, labels, maximum, plural } from "#simulator/kit"
 import { counterexamples } from "./counterexamples.ts"
-import { baseBackups, commits, invariants, outages, primaryLog } from "./invariants.ts"
+import { baseBackups, commits, invariants, maxBackupHours, outages, primaryLog } from "./invariants.ts"
 import {
   Archive,
   archiveServer,
@@ -37,7 +37,11 @@ export const backup = defineSystem({
   description:
     "A database archives base backups and its write-ahead log, for point-in-time recovery after a disk is lost.",
   parameters: {
-    hours: { description: "Duration of a base backup, in hours (1 hour is simulated as 1 s)", min: 1, max: 26 },
+    hours: {
+      description: "Duration of a base backup, in hours (1 hour is simulated as 1 s)",
+      min: 1,
+      max: maxBackupHours,
+    },
     days: { description: "Interval between base backups, in days", min: 1, max: 7, default: 7 },
   },
   designs: {
