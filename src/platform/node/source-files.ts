@@ -1,6 +1,5 @@
 /** How the files of a program on the host are named and classified. The compiler's thread imports this file, so it imports only Node. */
 import { existsSync, readFileSync } from "node:fs"
-import { createRequire } from "node:module"
 import { dirname, extname, isAbsolute, join, posix, relative, sep } from "node:path"
 import { compileFunction } from "node:vm"
 
@@ -30,24 +29,6 @@ export const packageRoot = (folder: string): string => nearest(folder, "package.
 export const tsconfigOf = (file: string): string | undefined => {
   const folder = nearest(dirname(file), "tsconfig.json")
   return folder && join(folder, "tsconfig.json")
-}
-
-/** The value of a compiler option in a tsconfig.json, or in the files that it extends. */
-export const compilerOption = (tsconfig: string, name: string): unknown => {
-  // The file may have comments and trailing commas.
-  const { compilerOptions, extends: bases = [] } = compileFunction(`return (${readFileSync(tsconfig, "utf8")}\n)`)()
-  const inherited = (base: string) => {
-    const find = (suffix: string) => attempt(() => createRequire(tsconfig).resolve(base + suffix))
-    const file = ["", "/tsconfig.json"].map(find).find((each) => each?.endsWith(".json"))
-    return file && compilerOption(file, name)
-  }
-  return (
-    compilerOptions?.[name] ??
-    [bases]
-      .flat()
-      .map(inherited)
-      .findLast((value) => value !== undefined)
-  )
 }
 
 /** The path under which a program sees a file. The project is at `/app`, because its real path would make traces depend on the host. */
