@@ -54,14 +54,16 @@ const changedChoices = memoized(({ design, scenario }: { readonly design: Design
 export interface ComparedRuns {
   readonly scenario: Scenario
   readonly designRuns: readonly DesignRun[]
-  /** The choices in which the user has last compared designs. They outlast the other runs, so that a design keeps its label. */
+  /** The choices in which the user has last compared designs. They outlast the other runs, so that a label keeps them. */
   readonly comparedChoices: readonly string[]
 }
 
-/** Labels each run with its values of the compared choices. A design that was never compared is labelled with its changes to the defaults. */
+/** Labels each run with its values of the compared choices. The label of a single run also has all its changes to the defaults. */
 export const labelRuns = ({ scenario, designRuns, comparedChoices }: ComparedRuns): readonly DesignRunLabel[] =>
   designRuns.map(({ design, verdict, violatedAt }, nth) => {
-    const choices = comparedChoices.length > 0 ? comparedChoices : changedChoices({ design, scenario })
+    const isCompared = designRuns.length > 1 && comparedChoices.length > 0
+    const changed = isCompared ? [] : changedChoices({ design, scenario })
+    const choices = Object.keys(design).filter((choice) => comparedChoices.includes(choice) || changed.includes(choice))
     return {
       label: choices.map((choice) => `${choice}=${design[choice]}`).join(" ") || "default design",
       verdict,
