@@ -63,3 +63,20 @@ it.each([
   const { name } = lessons[number - 1] ?? expect.fail()
   expect(resume(name, { next: "repair it" }).user.does(`${keys} wait`).screen).toMatch(expected)
 })
+
+describe("a challenge", () => {
+  const challengeOf = (number: number) => resume(lessons[number - 1]?.name ?? expect.fail(), { next: "break it" }).user
+
+  it("is won without its remaining pauses", () => {
+    expect(challengeOf(4).does("c space wait").screen).toContain("✔ reached")
+  })
+
+  it("lets the student heal only their own faults, because the script's are graded too", () => {
+    const user = challengeOf(6)
+    expect(user.does("h").screen).toContain("You can heal only your own faults")
+    const partitioned = user.does("c h").navigator.top
+    if (partitioned?._tag !== "lesson") return expect.fail()
+    const { activeFaults } = partitioned.model.scene().scene.view
+    expect(activeFaults.map(({ fault }) => fault.kind)).toEqual(["partition"])
+  })
+})

@@ -13,11 +13,21 @@ const keepsDown = ({ kind, target }: Fault, node: string): boolean => {
   return process === "ended" && targetKind === "node" && target === node
 }
 
+/** Why the user cannot end a fault that is active. */
+export const scriptedFaultNotice = "You can heal only your own faults, and not those of the challenge."
+
 export class FaultActions {
   readonly #controller: Commands
 
   constructor(controller: Commands) {
     this.#controller = controller
+  }
+
+  /** The active faults that the user may end. A challenge is graded with all faults of its script, so the run must keep those. */
+  get healable(): readonly Fault[] {
+    const { session, options } = this.#controller
+    const fixed = options.isLesson === true ? session.originalFaults : []
+    return session.view.activeFaults.map(({ fault }) => fault).filter(({ id }) => fixed.every((each) => each.id !== id))
   }
 
   /** Toggles a fault of default strength on the selected node or region. */
@@ -43,10 +53,12 @@ export class FaultActions {
   /** Heals the faults that keep a node down, or says why it cannot restart. */
   #restart(node: string): void {
     const { view, run, at } = this.#controller.session
-    const causes = view.activeFaults.filter(({ fault }) => keepsDown(fault, node))
+    const causes = this.healable.filter((fault) => keepsDown(fault, node))
+    const hasFixedCause = view.activeFaults.some(({ fault }) => keepsDown(fault, node))
     const state = run.world.directory.node(node)
     const isShutDown = state?.gone === true && state.bootedAt <= at
-    if (causes.length > 0) this.heal(causes.map(({ fault }) => fault.id))
+    if (causes.length > 0) this.heal(causes.map(({ id }) => id))
+    else if (hasFixedCause) this.#controller.notify(scriptedFaultNotice)
     else if (isShutDown) this.#controller.notify(`${node} is shut down for the rest of the run.`)
     else this.#controller.notify(`${node} is down because of another fault. Press h to heal all faults.`)
   }
@@ -64,7 +76,7 @@ export class FaultActions {
   }
 
   healAll(): void {
-    this.heal(this.#controller.session.view.activeFaults.map(({ fault }) => fault.id))
+    this.heal(this.healable.map(({ id }) => id))
   }
 
   /** Holds every message on a link until the user decides what happens to it. */
