@@ -58,7 +58,7 @@ export const longestLog: CardSpec = {
       ],
       times: { 1: lastAlone.at, 2: at, 3: problem.first(facts(Truncated)).at },
       why: `${before.node} loses its last replica, and steps down. n1 then returns with a log that is longer, but ends in an older epoch and lacks ${missed}.`,
-      fix: `A voter compares the epochs of the last entries, and the lengths only if those are equal. n1 gets no vote, and ${stagesOf(fix).after.node} is elected.`,
+      fix: `A voter compares the epochs of the last entries, and the lengths only if those are equal. n1 cannot win, and ${stagesOf(fix).after.node} is elected.`,
       price: "n1 deletes its 3 writes, none of which was acknowledged.",
     }
   },
