@@ -50,6 +50,13 @@ describe("list SYSTEM", () => {
     expect(page).toContain("nodes (3 to 5, default 3)")
   })
 
+  it("leaves the further violations of a design, and the invariants that do not apply, to explain", async () => {
+    const page = flat((await runCli("list", "ring")).out)
+    expect(page).not.toMatch(/Can also break|does not apply/)
+    expect(page).toMatch(/✗ doubling [^✔✗]* Can break/)
+    expect((await runCli("explain", "ring", "check=cached")).out).toContain("CAN ALSO BREAK")
+  })
+
   it("restricts --json to that system", async () => {
     const { json } = await runCliJson("list", "list")
     expect(json).toMatchObject({
