@@ -1,4 +1,7 @@
-/** What happens to each recent order, step by step. The board's timeline and the captions of the first minute both read it here. */
+/**
+ * What happens to each recent order, step by step. The board's timeline and the captions of the first minute both read it here.
+ * This file decides when an order passes a milestone, and milestones.ts has the words.
+ */
 import { isManual } from "#simulator/consistency"
 import {
   type BoardWatch,
@@ -8,8 +11,6 @@ import {
   faults,
   type Journey,
   type Leg,
-  type Milestone,
-  plural,
   requests,
   returns,
   sends,
@@ -24,6 +25,7 @@ import { cityNameAt, gateways, regionOf, timing, views } from "../algorithm/conf
 import { Calls, GatewayRpcs, Resolved } from "../algorithm/messages.ts"
 import { savedPages, storeChanges } from "../invariants/ledger.ts"
 import { orderOfEntry } from "./copies.ts"
+import { captionOf, type MilestoneName, type OrderMilestone, type PageResult } from "./milestones.ts"
 import type { Orders } from "./orders.ts"
 
 /** The step of an order's path that a message between two nodes is, if it is one. */
@@ -45,7 +47,7 @@ export const legOf = (message: { readonly _tag?: string }, from: string): Leg | 
 interface Progress extends Journey {
   readonly customer: string
   /** The names of its milestones. Each occurs once. */
-  readonly passed: readonly string[]
+  readonly passed: readonly MilestoneName[]
   /** The region that has gone down or was cut off while the order was not safe yet. */
   readonly lostRegion?: string
 }
@@ -57,193 +59,252 @@ const following = { linger: 200, most: 3000 }
 /** After a loss, the journey waits this many milliseconds for the customer's next page. */
 const pageWait = 4000 + timing.call
 
-export const observeJourneys = (watch: BoardWatch, orders: Orders): Tracker => {
-  const { on, keep, cluster, design } = watch
-  const { store, copies, confirmed, lost, isAway, isIn } = orders
-  const journeys = keep(new Map<string, Progress>())
-  const state = keep({ followed: "" })
-  /** By customer: the start of its latest page, and the region that DNS has last given it. */
-  const [lookedAt, routes] = [keep(new Map<string, number>()), keep(new Map<string, string>())]
-  const cityOf = (customer: string) => cityNameAt(cluster.nodes("client").indexOf(customer))
-  const has = (id: string, name: string) => journeys.get(id)?.passed.includes(name) === true
-  const timeOf = ({ passed, milestones }: Progress, name: string) => milestones[passed.indexOf(name)]?.at ?? Number.NaN
-  const open = () => [...journeys.values()].filter(({ isOver }) => !isOver)
+/** When a journey has passed a milestone. It is NaN if it has not, so every comparison with it is false. */
+const timeOf = ({ passed, milestones }: Progress, name: MilestoneName): number =>
+  milestones[passed.indexOf(name)]?.at ?? Number.NaN
 
-  /** Adds a milestone to a journey that does not have it yet. */
-  const pass = (id: string, name: string, milestone: Partial<Milestone>, change: Partial<Progress> = {}) => {
-    const journey = journeys.get(id)
-    if (journey === undefined || journey.passed.includes(name)) return
-    const milestones = [...journey.milestones, { at: cluster.now, colour: "strong", ...milestone } as const]
-    journeys.set(id, Object.freeze({ ...journey, ...change, milestones, passed: [...journey.passed, name] }))
+/** The journeys of the recent and of the lost orders, and the one that the board follows. */
+class Journeys {
+  readonly watch: BoardWatch
+  readonly orders: Orders
+  readonly #byId: Map<string, Progress>
+  readonly #state: { followed: string }
+
+  constructor(watch: BoardWatch, orders: Orders) {
+    this.watch = watch
+    this.orders = orders
+    this.#byId = watch.keep(new Map())
+    this.#state = watch.keep({ followed: "" })
   }
 
-  // The path of every order
+  /** The journey of an order, by default of the one that the board follows. */
+  get(id = this.#state.followed): Progress | undefined {
+    return this.#byId.get(id)
+  }
 
-  on(calls(Calls, "order"), ({ id }, { node: customer, time }) => {
-    const { milestones = [], isOver = true, status } = journeys.get(state.followed) ?? {}
+  get all(): readonly Progress[] {
+    return [...this.#byId.values()]
+  }
+
+  get open(): readonly Progress[] {
+    return this.all.filter(({ isOver }) => !isOver)
+  }
+
+  hasPassed(id: string, name: MilestoneName): boolean {
+    return this.get(id)?.passed.includes(name) === true
+  }
+
+  cityOf(customer: string): string {
+    return cityNameAt(this.watch.cluster.nodes("client").indexOf(customer))
+  }
+
+  /** Starts the journey of a new order, and forgets the oldest ones. */
+  begin(id: string, customer: string, time: number): void {
+    if (isManual(id) || this.#mayMoveOn(time)) this.#state.followed = id
+    this.#byId.set(id, { id, customer, status: "pending", isOver: false, milestones: [], passed: [] })
+    this.pass(id, { _tag: "placed", city: this.cityOf(customer) })
+    const forgettable = [...this.#byId.keys()].filter(
+      (each) => !this.orders.lost.has(each) && each !== this.#state.followed,
+    )
+    for (const each of forgettable.slice(0, -maxJourneys)) this.#byId.delete(each)
+  }
+
+  /** Whether the board has followed its order for long enough. */
+  #mayMoveOn(time: number): boolean {
+    const { milestones = [], isOver = true, status } = this.get() ?? {}
     const [first = 0, last = 0] = [milestones[0]?.at, milestones.at(-1)?.at]
-    const isStale = status === "lost" ? time > last + following.most : time > first + following.most
-    if (isManual(id) || isStale || (isOver && status !== "lost" && time >= last + following.linger)) state.followed = id
-    journeys.set(id, { id, customer, status: "pending", isOver: false, milestones: [], passed: [] })
-    pass(id, "placed", { label: `placed in ${cityOf(customer)}`, colour: "plain", drop: 2 })
-    const old = [...journeys.keys()].filter((each) => !lost.has(each) && each !== state.followed).slice(0, -maxJourneys)
-    for (const each of old) journeys.delete(each)
-  })
+    if (status === "lost") return time > last + following.most
+    return time > first + following.most || (isOver && time >= last + following.linger)
+  }
+
+  /** Adds a milestone to a journey that does not have it yet, and then also makes the `change`. */
+  pass(id: string, milestone: OrderMilestone, change: Partial<Progress> = {}): void {
+    const journey = this.get(id)
+    if (journey === undefined || journey.passed.includes(milestone._tag)) return
+    const shown = { at: this.watch.cluster.now, colour: "strong", ...captionOf(id, milestone) } as const
+    const [milestones, passed] = [
+      [...journey.milestones, shown],
+      [...journey.passed, milestone._tag],
+    ]
+    this.#byId.set(id, Object.freeze({ ...journey, ...change, milestones, passed }))
+  }
+
+  /** Ends the journey of a confirmed order once every view has it that is not away. */
+  noteShown(id: string): void {
+    const { isIn, isAway } = this.orders
+    const waiting = views.filter((view) => !isIn(view, id))
+    if (this.get(id)?.status !== "confirmed" || waiting.length === views.length || !waiting.every(isAway)) return
+    this.pass(id, { _tag: "shown", views: views.length - waiting.length }, { isOver: true })
+  }
+
+  /** Reopens the journey of each confirmed order that is now lost. The board follows the first of them. */
+  noteLosses(): void {
+    const { lost, confirmed } = this.orders
+    for (const [id, why] of lost) {
+      if (!confirmed.has(id) || !this.#byId.has(id) || this.hasPassed(id, "lost")) continue
+      this.pass(id, { _tag: "lost", why }, { status: "lost", isOver: false })
+      if (this.get()?.status !== "lost") this.#state.followed = id
+    }
+  }
+}
+
+// The path of every order
+
+/** The customer places an order, GeoDNS picks its region, and the gateway picks its shard. */
+const observeRouting = (journeys: Journeys): void => {
+  const { on } = journeys.watch
+  on(calls(Calls, "order"), ({ id }, { node, time }) => journeys.begin(id, node, time))
   on(requests(GatewayRpcs, "place"), ({ request: { id, customer } }, { node }) => {
-    const sentence = `A customer in ${cityOf(customer)} places the order ${id}. GeoDNS picks the region ${regionOf(node)}.`
-    if (!has(id, "retried")) pass(id, "routed", { sentence, column: 0 })
+    if (journeys.hasPassed(id, "retried")) return
+    journeys.pass(id, { _tag: "routed", city: journeys.cityOf(customer), region: regionOf(node) })
   })
-  on(requests(Ring.ShardRpcs, "update"), ({ request: { key: id } }, { node }) => {
-    const sentence = `The gateway hashes ${id}, and the hash ring picks its shard, ${Ring.shardOf(node)}.`
-    pass(id, "sharded", { sentence, column: 1 })
-  })
+  on(requests(Ring.ShardRpcs, "update"), ({ request: { key: id } }, { node }) =>
+    journeys.pass(id, { _tag: "sharded", shard: Ring.shardOf(node) }),
+  )
+}
+
+/** The shard stores the order in one region, and copies it to a second. */
+const observeReplication = (journeys: Journeys): void => {
+  const { on, design } = journeys.watch
+  const { copies, store } = journeys.orders
+  const confirmsFirst = design.ack === "local"
   on(facts(Synced), (_, { node }) => {
-    for (const { id } of open().filter((each) => !has(each.id, "copied"))) {
-      const [holders, shard, region] = [copies.holdersOf(id), store.ownerOf(id), regionOf(node)]
+    for (const { id, passed } of journeys.open) {
+      const holders = passed.includes("copied") ? [] : copies.holdersOf(id)
       if (!holders.includes(node)) continue
-      if (holders.length === 1) {
-        const waits = { sentence: `Only ${region} has ${id} so far, so its shard does not confirm it yet.` }
-        pass(id, "stored", {
-          label: `stored in ${region}`,
-          colour: "plain",
-          drop: 3,
-          ...(design.ack !== "local" && waits),
-        })
-        continue
-      }
-      const steps = design.ack === "local" ? "confirms it, and then copies it" : "and copies it"
-      const sentence = `The primary of ${shard} logs ${id}, ${steps} to the other regions.`
-      const afterFault = { sentence: `2 regions now have ${id}.` }
-      pass(id, "copied", {
-        label: "in 2 regions",
-        colour: "ok",
-        ...(has(id, "fault") ? afterFault : { sentence, column: 2 }),
-      })
+      const isAfterFault = passed.includes("fault")
+      if (holders.length === 1) journeys.pass(id, { _tag: "stored", region: regionOf(node), confirmsFirst })
+      else journeys.pass(id, { _tag: "copied", shard: store.ownerOf(id), confirmsFirst, isAfterFault })
     }
   })
   on(sends, ({ message }, { node }) => {
     const leg = legOf(Object(message), node)
-    if (leg?.step === 2) for (const id of leg.of) pass(id, "sent", {})
+    if (leg?.step === 2) for (const id of leg.of) journeys.pass(id, { _tag: "sent" })
   })
-  on(returns(Calls, "order"), ({ id, outcome }, { time }) => {
+}
+
+/** The customer gets a confirmation, or gives up. */
+const observeConfirmation = (journeys: Journeys): void =>
+  journeys.watch.on(returns(Calls, "order"), ({ id, outcome }, { time }) => {
     const journey = journeys.get(id)
     if (journey === undefined) return
-    const millis = time - timeOf(journey, "placed")
     if (outcome._tag !== "ok") {
-      const sentence = `The customer gets no confirmation of ${id}, and gives up after ${(millis / 1000).toFixed(1)} s.`
-      return pass(
+      journeys.pass(
         id,
-        "failed",
-        { label: "✗ not confirmed", colour: "warn", sentence },
+        { _tag: "failed", waited: time - timeOf(journey, "placed") },
         { status: "failed", isOver: true },
       )
+      return
     }
-    const { length } = copies.holdersOf(id)
-    const sentence = `The customer reads "${id} is confirmed". The order is on disk in ${plural(length, "region")}.`
-    pass(
-      id,
-      "confirmed",
-      { label: "✔ confirmed", colour: length > 1 ? "ok" : "warn", sentence },
-      { status: "confirmed" },
-    )
-    noteLosses()
-    noteShown(id)
+    const regions = journeys.orders.copies.holdersOf(id).length
+    journeys.pass(id, { _tag: "confirmed", regions }, { status: "confirmed" })
+    // The order may have been lost or shown while its confirmation was in transit.
+    journeys.noteLosses()
+    journeys.noteShown(id)
   })
+
+/** The queue delivers the order, and the views show it. */
+const observeDelivery = (journeys: Journeys): void => {
+  const { on } = journeys.watch
   on(deliveries, ({ from, message }) => {
-    const { step, of: [id = ""] = [] } = legOf(Object(message), from) ?? {}
-    const sentence = `The queue delivers ${id} to every region, at least once.`
-    if (step === 4) pass(id, "delivered", { label: "delivered", colour: "plain", drop: 4, sentence, column: 3 })
+    const leg = legOf(Object(message), from)
+    if (leg?.step === 4) for (const id of leg.of) journeys.pass(id, { _tag: "delivered" })
   })
-  const noteShown = (id: string) => {
-    const waiting = views.filter((view) => !isIn(view, id))
-    if (journeys.get(id)?.status !== "confirmed" || waiting.length === views.length || !waiting.every(isAway)) return
-    const label = `in ${plural(views.length - waiting.length, "view")}`
-    const sentence = `In each region, a projection adds ${id} to a view, the page "my orders".`
-    pass(id, "shown", { label, colour: "ok", drop: 1, sentence, column: 4 }, { isOver: true })
-  }
-  on(savedPages, ({ added }) => noteShown(added))
+  on(savedPages, ({ added }) => journeys.noteShown(added))
+}
 
-  // What a fault does to an order that is not safe yet
+// What a fault does to an order that is not safe yet
 
+const observeFaults = (journeys: Journeys): void => {
+  const { on, cluster } = journeys.watch
   on(faults, (fault) => {
     const { targetKind, process } = faultShape(fault.kind)
     const isRegional = targetKind === "region" && isOutage(fault)
-    const label = isRegional ? `${fault.target} ${process === "ended" ? "goes down" : "is cut off"}` : "a fault"
-    const sentence = isRegional ? `The region ${label}.` : `A fault begins before the order is safe.`
-    for (const { id, status } of open())
-      if (status === "pending" || !has(id, "copied"))
-        pass(
-          id,
-          "fault",
-          { label, colour: "warn", sentence },
-          { usualMillis: cluster.latency, ...(isRegional && { lostRegion: fault.target }) },
-        )
+    const outage = isRegional ? { region: fault.target, isDown: process === "ended" } : undefined
+    const change = { usualMillis: cluster.latency, ...(outage && { lostRegion: outage.region }) }
+    for (const { id, status, passed } of journeys.open)
+      if (status === "pending" || !passed.includes("copied")) journeys.pass(id, { _tag: "fault", outage }, change)
   })
-  on(facts(Resolved), ({ region }, { node }) => {
-    const before = routes.get(node)
-    if (region === "" || region === before) return
-    routes.set(node, region)
-    const sentence = `GeoDNS now sends a customer in ${cityOf(node)} to ${region} instead of ${before}.`
-    for (const { id, lostRegion } of open()) if (before && lostRegion === before) pass(id, "moved", { sentence })
+}
+
+/** GeoDNS moves the customers, the customer retries, and another region takes over the shard. */
+const observeFailover = (journeys: Journeys): void => {
+  const { on, keep } = journeys.watch
+  /** The region that DNS has last given each customer. */
+  const routes = keep(new Map<string, string>())
+  on(facts(Resolved), ({ region: to }, { node }) => {
+    const from = routes.get(node)
+    if (to === "" || to === from) return
+    routes.set(node, to)
+    if (from === undefined) return
+    for (const { id, lostRegion } of journeys.open)
+      if (lostRegion === from) journeys.pass(id, { _tag: "moved", city: journeys.cityOf(node), from, to })
   })
   on(sentRequests(GatewayRpcs, "place"), ({ request: { id } }) => {
-    const sentence = `The customer has no confirmation of ${id}, and retries it.`
-    if (has(id, "fault") && has(id, "requested"))
-      pass(id, "retried", { label: "retried", colour: "plain", drop: 1, sentence })
-    pass(id, "requested", {})
+    if (journeys.hasPassed(id, "fault") && journeys.hasPassed(id, "requested")) journeys.pass(id, { _tag: "retried" })
+    journeys.pass(id, { _tag: "requested" })
   })
   on(facts(Elected), (_, { node }) => {
     const [shard, region] = [Ring.shardOf(node), regionOf(node)]
-    const milestone = { label: `${region} takes over`, drop: 1, sentence: `${region} takes over the shard ${shard}.` }
-    for (const { id } of open()) if (has(id, "fault") && store.ownerOf(id) === shard) pass(id, "elected", milestone)
+    for (const { id, passed } of journeys.open)
+      if (passed.includes("fault") && journeys.orders.store.ownerOf(id) === shard)
+        journeys.pass(id, { _tag: "elected", region, shard })
   })
-  const noteLosses = () => {
-    for (const [id, why] of lost) {
-      if (!confirmed.has(id) || !journeys.has(id) || has(id, "lost")) continue
-      pass(id, "lost", { label: "✗ lost", colour: "bad", sentence: why }, { status: "lost", isOver: false })
-      if (journeys.get(state.followed)?.status !== "lost") state.followed = id
-    }
-  }
-  on(storeChanges, noteLosses)
+}
+
+/** `listed` are the orders on the page. A page that has failed has no list. */
+const pageResultOf = (id: string, listed: readonly string[] | undefined): PageResult => {
+  if (listed === undefined) return "fails"
+  return listed.includes(id) ? "lists the order" : "lacks the order"
+}
+
+/** A confirmed order is lost, and its customer then opens the page "my orders". */
+const observeLosses = (journeys: Journeys): void => {
+  const { on, keep } = journeys.watch
+  /** When each customer has last opened the page. */
+  const lookedAt = keep(new Map<string, number>())
+  const lostOf = (node: string) =>
+    journeys.open.filter(({ customer, status }) => customer === node && status === "lost")
+  on(storeChanges, () => journeys.noteLosses())
   on(calls(Calls, "look"), (_, { node, time }) => {
     lookedAt.set(node, time)
-    for (const { id, customer, status } of open())
-      if (customer === node && status === "lost")
-        pass(id, "looked", { sentence: `The customer who has placed ${id} opens the page "my orders".` })
+    for (const { id } of lostOf(node)) journeys.pass(id, { _tag: "looked" })
   })
   on(returns(Calls, "look"), ({ outcome }, { node, time }) => {
     const since = lookedAt.get(node) ?? time
-    for (const journey of open()) {
-      const { id, customer, status } = journey
-      if (customer !== node || status !== "lost" || since < timeOf(journey, "confirmed")) continue
-      const waited = ((time - since) / 1000).toFixed(1)
-      const [label, result] =
-        outcome._tag !== "ok"
-          ? ["✗ page fails", `waits ${waited} s for ${id}, and then fails`]
-          : ["page loads", outcome.value.orders.includes(id) ? `still lists ${id}` : `loads without ${id}`]
-      pass(
-        id,
-        "page",
-        { label, colour: "bad", sentence: `The customer's page "my orders" ${result}.` },
-        { isOver: true },
-      )
+    const listed = outcome._tag === "ok" ? outcome.value.orders : undefined
+    for (const journey of lostOf(node)) {
+      if (since < timeOf(journey, "confirmed")) continue
+      const result = pageResultOf(journey.id, listed)
+      journeys.pass(journey.id, { _tag: "page", result, waited: time - since }, { isOver: true })
     }
   })
+}
+
+export const observeJourneys = (watch: BoardWatch, orders: Orders): Tracker => {
+  const { copies, confirmed, lost } = orders
+  const journeys = new Journeys(watch, orders)
+  observeRouting(journeys)
+  observeReplication(journeys)
+  observeConfirmation(journeys)
+  observeDelivery(journeys)
+  observeFaults(journeys)
+  observeFailover(journeys)
+  observeLosses(journeys)
 
   return {
-    journeyOf: (id = state.followed) => {
+    journeyOf: (id) => {
       const journey = journeys.get(id)
-      return journey && cluster.now > timeOf(journey, "lost") + pageWait ? { ...journey, isOver: true } : journey
+      return journey && watch.cluster.now > timeOf(journey, "lost") + pageWait ? { ...journey, isOver: true } : journey
     },
     onlyCopies: () =>
-      open().flatMap(({ id, status }) => {
-        const [holder, ...others] = status === "lost" || has(id, "copied") ? [] : copies.holdersOf(id)
-        return holder === undefined || others.length > 0
-          ? []
-          : { id, region: regionOf(holder), isConfirmed: status === "confirmed", isSent: has(id, "sent") }
+      journeys.open.flatMap(({ id, status, passed }) => {
+        const [holder, ...others] = status === "lost" || passed.includes("copied") ? [] : copies.holdersOf(id)
+        if (holder === undefined || others.length > 0) return []
+        return { id, region: regionOf(holder), isConfirmed: status === "confirmed", isSent: passed.includes("sent") }
       }),
     isStalledSince: (millis) => {
-      const recent = [...journeys.values()]
+      const recent = journeys.all
       const isNew = (journey: Progress) => timeOf(journey, "placed") >= millis
       return (
         recent.some(({ id }) => !confirmed.has(id)) && !recent.some((each) => isNew(each) && confirmed.has(each.id))
