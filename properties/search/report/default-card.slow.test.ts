@@ -7,6 +7,7 @@ import { scenarioNamed } from "#systems"
 import { rowsOf } from "#ui/diagrams"
 import { describeFlaw } from "../../../src/search/report/analysis/slice.ts"
 import type { ColourLevel } from "../../../src/ui/terminal/ansi.ts"
+import { faults } from "../../systems/play.ts"
 import { failingScripts, findingOfScript, isPattern, search } from "../../tools/report-cases.ts"
 import { cardFrameOf } from "../../ui/diagrams/card-frame.ts"
 
@@ -102,6 +103,18 @@ describe("the card of a shrunk counterexample", () => {
     ["replication", "ack=local", "ack=quorum"],
   ])("of %s %s names the nearest fix, %s", (system, design, fix) => {
     expect(found(system, design).card.fix?.setting).toBe(fix)
+  })
+
+  it("puts a row that counts repeats at the first of them, on both sides", () => {
+    const scenario = scenarioNamed("geodns/storm")
+    const outage = { seed: 131169735, operations: [], faults: faults("crash:us-east@100"), calmAt: 2_100_000 }
+    const result = run(scenario, { ...scenario.script(1), ...outage, design: { cache: "ignore-ttl" }, size: {} })
+    const { problem, fix, decidedAt = 0 } = cardOfRun(result, "users-reach-a-live-region")
+    const timeOf = (side: CardSide | undefined, label: RegExp) =>
+      diagramOf(side).rows.find((row) => label.test(row.label))?.at
+    // The user sends a request about every 70 ms, until the deadline.
+    expect(timeOf(problem, /^no response from us-east \(\d\d times\)$/)).toBeLessThan(decidedAt / 2)
+    expect(timeOf(fix, /^ok \(\d\d times\)$/)).toBeLessThan(decidedAt / 2)
   })
 
   it("says what an unavailable call has waited for", () => {

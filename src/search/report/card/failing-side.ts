@@ -51,7 +51,7 @@ const withWords = (row: CardRow, { slice: { flaw } }: Analysis): CardRow => {
 
 export const failingSide = (analysis: Analysis, steps: readonly DefaultStep[]): SideRows => {
   const { problem, violated, slice, subjects } = analysis
-  const candidates = candidateRows(problem, violated, slice, subjects)
+  const candidates = candidateRows(problem, violated, slice, subjects, steps)
   const verdict = candidates.at(-1)
   const stepRows = steps.map((step) => rowOfStep(problem, slice, candidates, step))
 

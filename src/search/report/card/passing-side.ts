@@ -181,8 +181,10 @@ const withoutRepeats = (rows: readonly ReportRow[]): readonly ReportRow[] => [
 
 /** The mechanism gets a ✔. The other key events get the rank -1, so that a small screen drops them last, and does not dim them. */
 const withMark = (row: CardRow, mechanism: readonly number[], keyEvents: readonly number[]): CardRow => {
-  if (mechanism.includes(row.entry)) return { ...row, tone: "ok" }
-  return keyEvents.includes(row.entry) ? { ...row, rank: -1 } : row
+  const isAmong = (entries: readonly number[]) =>
+    entries.some((entry) => entry === row.entry || entry === row.selectedFor)
+  if (isAmong(mechanism)) return { ...row, tone: "ok" }
+  return isAmong(keyEvents) ? { ...row, rank: -1 } : row
 }
 
 /** With the fix, the run may no longer exercise the invariant, which then does not hold. */

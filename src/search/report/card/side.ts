@@ -7,9 +7,10 @@
 import { Kind } from "#simulator/kernel"
 import { describeFault, type Tone } from "#simulator/run"
 import { nameOfFault } from "#simulator/world"
-import { type ReportRow, rowOf, rowsOf } from "../analysis/diagram-rows.ts"
+import { countingOnce, type ReportRow, rowOf, rowsOfSteps } from "../analysis/diagram-rows.ts"
 import type { ViolatedInvariant } from "../analysis/happened-before.ts"
 import { nodesNamedIn } from "../analysis/nodes.ts"
+import { type RankedStep, selectSteps } from "../analysis/row-selection.ts"
 import type { Slice } from "../analysis/slice.ts"
 import type { Analysis } from "./analysis.ts"
 import type { DefaultStep } from "./default-steps.ts"
@@ -21,7 +22,12 @@ export const maxLanes = 6
 const maxRank = 3
 
 /** A row, with the number of the step that it shows, and a tone that replaces that of its kind. */
-export type CardRow = ReportRow & { readonly step?: number; readonly tone?: Tone }
+export type CardRow = ReportRow & {
+  readonly step?: number
+  readonly tone?: Tone
+  /** The entry for which the row was selected, if the row is at an earlier repeat of it. */
+  readonly selectedFor?: number
+}
 
 export interface SideRows {
   readonly rows: readonly CardRow[]
@@ -48,13 +54,57 @@ const withFaultAcrossLanes = ({ result }: Traced, row: ReportRow): ReportRow => 
   return { ...row, node: "", text: row.text.replace(nameOfFault(value.kind), describeFault(value)) }
 }
 
+/**
+ * Moves a step to the first of its repeats. At a later time, "ok (19 times)" would suggest that the first success came only then.
+ * A step that `keepsTime` stays, and leaves only the earlier repeats to a row at the first.
+ */
+const atFirstRepeat = (step: RankedStep, keepsTime: boolean): readonly RankedStep[] => {
+  const { entry, rank, repeats = [] } = step
+  const [first, ...earlier] = repeats.filter(({ index }) => index < entry.index).sort((a, b) => a.index - b.index)
+  if (first === undefined) return [step]
+  const later = repeats.filter(({ index }) => index > entry.index)
+  if (!keepsTime) return [{ entry: first, rank, repeats: [...earlier, entry, ...later] }]
+  return [
+    { entry: first, rank, repeats: earlier },
+    { entry, rank, repeats: later },
+  ]
+}
+
+/** The entry whose row shows a step: its own, or the delivery or the drop of the message that it sends. */
+const drawnEntryOf = (slice: Slice, { entry, kind }: Pick<DefaultStep, "entry" | "kind">): number =>
+  kind === "event" ? slice.steps.drawnAt(entry) : entry
+
+/** The rows of the nearest steps of a slice. A row that counts repeats has the time of the first, and a `numbered` step has its own. */
+const nearestRows = (
+  { result }: Traced,
+  violated: ViolatedInvariant,
+  slice: Slice,
+  numbered: readonly DefaultStep[],
+): readonly CardRow[] => {
+  const numberedEntries = new Set(numbered.map((step) => drawnEntryOf(slice, step)))
+  const nearest = countingOnce(selectSteps(result, slice, violated.violation.at, { rows: maxRows, lanes: maxLanes }))
+  const selectedFor = new Map<number, number>()
+  const steps = nearest.flatMap((step) => {
+    const { index } = step.entry
+    const keepsTime = numberedEntries.has(index)
+    const moved = atFirstRepeat(step, keepsTime)
+    if (!keepsTime) for (const { entry } of moved) if (entry.index !== index) selectedFor.set(entry.index, index)
+    return moved
+  })
+  return rowsOfSteps(result, violated, slice, steps).map((row) => {
+    const entry = selectedFor.get(row.entry)
+    return entry === undefined ? row : { ...row, selectedFor: entry }
+  })
+}
+
 /** The rows of a slice from which a side can select, in the order of time. The last one is the verdict. */
 export const candidateRows = (
   run: Traced,
   violated: ViolatedInvariant,
   slice: Slice,
   subjects: Analysis["subjects"],
-): readonly ReportRow[] => {
+  numbered: readonly DefaultStep[] = [],
+): readonly CardRow[] => {
   const isOfSubject = ({ entry }: ReportRow) => subjects.some(({ id }) => id === run.operationAt(entry))
   const isRoutine = ({ drawn, entry }: ReportRow) => drawn === "did" && slice.isRoutine?.(run.result.trace.entry(entry))
   const rankOf = (row: ReportRow): number => {
@@ -63,7 +113,7 @@ export const candidateRows = (
     // A routine event has a row only as a turning point, and must not take the lane of another.
     return isRoutine(row) ? maxRank + 1 : row.rank
   }
-  return rowsOf(run.result, violated, slice, { rows: maxRows, lanes: maxLanes })
+  return nearestRows(run, violated, slice, numbered)
     .filter((row) => row.drawn !== "leaves")
     .filter((row) => row.rank <= maxRank || isOfSubject(row))
     .map((row) => ({ ...withFaultAcrossLanes(run, row), rank: rankOf(row) }))
@@ -76,15 +126,16 @@ const showsKind = ({ drawn }: ReportRow, kind: DefaultStep["kind"]): boolean => 
   return drawn !== "flaw" && drawn !== "broken"
 }
 
-/** The row of a step: that of its entry, or of the delivery or the drop of the message that it sends. It is a new row if no candidate shows it. */
+/** The row of a step. It is a new row if no candidate shows it. */
 export const rowOfStep = (
   { result }: Traced,
   slice: Slice,
-  candidates: readonly ReportRow[],
+  candidates: readonly CardRow[],
   step: Pick<DefaultStep, "entry" | "kind">,
 ): ReportRow => {
-  const entry = result.trace.entry(step.kind === "event" ? slice.steps.drawnAt(step.entry) : step.entry)
-  const candidate = candidates.find((row) => row.entry === entry.index && showsKind(row, step.kind))
+  const entry = result.trace.entry(drawnEntryOf(slice, step))
+  const isOfEntry = (row: CardRow) => row.entry === entry.index || row.selectedFor === entry.index
+  const candidate = candidates.find((row) => isOfEntry(row) && showsKind(row, step.kind))
   if (candidate !== undefined) return candidate
   const row = rowOf(result, slice, { entry, rank: 0 })
   return entry.kind === Kind.fault ? { ...row, node: "", text: describeFault(entry.value) } : row
