@@ -2,7 +2,7 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
-import { always, client, defineSystem, Events, eventually, holds, Invariant, serve } from "snowglobe"
+import { always, atEnd, client, defineSystem, Events, eventually, holds, Invariant, serve } from "snowglobe"
 import { expect, it } from "vitest"
 import { shrink } from "#search"
 import type { InvariantSpec } from "#simulator/kit"
@@ -85,4 +85,28 @@ it("is shrunk to an input that shows it when all invariants are checked", async 
   const { input } = shrink(scenario, scenario.script(1), "available")
   expect(verdictOf(run(scenario, input), "available")).toBe("violated")
   await expect(holds(scenario, { seed: 1, numRuns: 5, invariant: "available" })).rejects.toThrow("does not return")
+})
+
+it("is shrunk to an input that shows what the call violates when it returns late, when all invariants are checked", () => {
+  const lateGate = defineSystem({
+    name: "late-gate",
+    description: "A gate opens after 20 s.",
+    nodes: { gate: serve(Gate, Effect.succeed({ enter: () => Effect.succeed(true) })) },
+    calls: Gate,
+    client: { enter: () => Effect.delay(client(Gate, "gate").enter(), "20 seconds") },
+    invariants: {
+      neverTrue,
+      staysEmpty: always("No call gets in.", ({ on, check }) => on(Events.returns(Gate), () => check(false))),
+      available: Invariant.available("Every call returns.", Gate),
+    },
+  })
+  const scenario = defineScenario({ system: lateGate, storm: { settleMillis: 5000 } })
+  const { input } = shrink(scenario, scenario.script(1), "staysEmpty")
+  expect(verdictOf(run(scenario, input), "staysEmpty")).toBe("violated")
+})
+
+it("gives a final check no more time than `settleMillis`, although it is in progress like a call", () => {
+  const opens = atEnd(Gate, "The gate opens.", (gate) => Effect.asVoid(gate.enter()))
+  const scenario = defineScenario({ system: closedGate({ opens }), storm: { settleMillis: 5000 } })
+  expect(run(scenario, { ...scenario.script(1), operations: [] }).virtualMicros).toBe(7_000_000)
 })
