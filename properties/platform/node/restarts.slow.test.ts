@@ -69,3 +69,17 @@ it("does not wait for the routine restarts of a job that finishes", async () => 
   const { outcome, virtualMicros } = await runWithRestart(job, "crash", 2700)
   expect([outcome, virtualMicros < 5_000_000]).toEqual(["done", true])
 })
+
+it("waits for a worker that has exited with code 0 because a fault closed its connection", async () => {
+  const mailer = mailerAfter(async () => {
+    await sleep(50)
+    open("db")
+      .on("error", () => {})
+      .on("close", () => process.exit(0))
+    await sleep(200)
+  })
+  const scenario = scenarioWith({ db, mailer }, { invariants })
+  const fault = { id: "f1", kind: "kill", target: "db", at: 1_500_000, for: 100_000 } as const
+  const input = addFaults({ ...scenario.script(1), operations: [] }, [fault])
+  expect((await outsidePromises(() => run(scenario, input))).verdict).toBe("violated")
+})
