@@ -143,6 +143,7 @@ describe("the loader", () => {
       ["plain.ts", files["tsconfig.json"]],
       ["compiled.mjs", files["tsconfig.json"]],
       ["decorated.ts", `{ "extends": "./on.json", ${options(false)} }`],
+      ["decorated.ts", `{ "extends": "not-installed", ${options(false)} }`],
     ])("runs a file that the option does not affect: %s", async (main, tsconfig) => {
       expect(await responseOf(systemIn(project({ ...files, "tsconfig.json": tsconfig }), main))).toBe(1)
     })

@@ -10,7 +10,7 @@ import { dirname, extname } from "node:path"
 import { type MessagePort, workerData } from "node:worker_threads"
 import { type BuildFailure, build, type Loader, type PluginBuild, type ResolveResult, stop, transform } from "esbuild"
 import { parseTsconfig } from "get-tsconfig"
-import { assignmentsIn, dynamicImport, isInPackage, tsconfigOf } from "./source-files.ts"
+import { assignmentsIn, attempt, dynamicImport, isInPackage, tsconfigOf } from "./source-files.ts"
 
 /** An `import` or `export … from` statement. */
 export interface Import {
@@ -93,7 +93,9 @@ const firstPass = async (file: string, source: string, format: "esm" | "cjs", is
   const code = outputFiles[0]?.text ?? ""
   // The metadata has the types of a class, which esbuild does not know. Without it, NestJS starts and then fails every call.
   const hasDecorators = loader !== "js" && /^var __decorateClass = /m.test(code)
-  if (tsconfig && hasDecorators && parseTsconfig(tsconfig).compilerOptions?.emitDecoratorMetadata === true)
+  // The parser throws if a base of the file is not installed, but esbuild compiles the program without it.
+  const settings = tsconfig && hasDecorators ? attempt(() => parseTsconfig(tsconfig)) : undefined
+  if (settings?.compilerOptions?.emitDecoratorMetadata === true)
     throw new Error(
       "compile the program with tsc and give the path of its JavaScript, because only tsc implements emitDecoratorMetadata for the decorators",
     )
