@@ -110,7 +110,7 @@ export const anyEnd = fc.constantFrom("stop" as const, ...modes)
 
 type Step =
   | { readonly do: "append"; readonly lengths: readonly number[] }
-  | { readonly do: "sync" | "fill" | "free" }
+  | { readonly do: "sync" | "fill" | "free" | "misdirect" }
   | { readonly do: "truncate"; readonly by: number }
   | { readonly do: "end"; readonly mode: PowerLoss | "stop"; readonly salt: number; readonly fuse: number }
 
@@ -142,11 +142,17 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 export const script = fc.array(step, { maxLength: 30, size: "max" })
 
+/** A script in which the disk also misdirects writes. */
+export const scriptWithMisdirects = fc.array(
+  fc.oneof({ weight: 8, arbitrary: step }, fc.constant<Step>({ do: "misdirect" })),
+  { maxLength: 30, size: "max" },
+)
+
 const same = (a: LogEntry | undefined, b: LogEntry | undefined): boolean => JSON.stringify(a) === JSON.stringify(b)
 
 /**
  * Runs a script and returns the first violation. A recovered log must be a prefix of the appended entries with all
- * synced ones.
+ * synced ones. After a misdirected write, recovery may report damage instead.
  */
 export const findViolation = (
   steps: readonly Step[],
@@ -158,6 +164,7 @@ export const findViolation = (
   /** The log must be a prefix of `appended` with at least `minLength` entries. */
   let appended: LogEntry[] = []
   let minLength = 0
+  let isMisdirected = false
   let end: { readonly mode: PowerLoss | "stop"; readonly salt: number } = { mode: "lost", salt: 0 }
   let opened = machine.get(machine.open(recover))
 
@@ -165,12 +172,13 @@ export const findViolation = (
     machine.restart(end.mode, end.salt)
     opened = machine.get(machine.open(recover))
     const { entries: found, tail } = opened.recovered
-    if (tail === "damaged") return `a power loss (${end.mode}) is taken for damage`
-    if (found.length < minLength) return `of ${minLength} synced entries ${found.length} are left`
+    if (tail === "damaged" && !isMisdirected) return `a power loss (${end.mode}) is taken for damage`
+    if (tail !== "damaged" && found.length < minLength) return `of ${minLength} synced entries ${found.length} are left`
     if (found.some((entry, i) => !same(entry, appended[i]))) return "an entry was never appended, or is out of place"
     if (opened.wal.last() !== found.length) return "the log numbers on from elsewhere"
     appended = [...found]
-    minLength = found.length
+    // Recovery does not sync a damaged log.
+    minLength = tail === "damaged" ? Math.min(minLength, found.length) : found.length
     return undefined
   }
 
@@ -202,6 +210,10 @@ export const findViolation = (
         end = step
         if (step.fuse < 0) result = "dead"
         else machine.fuse = step.fuse
+        break
+      case "misdirect":
+        machine.disk.misdirecting = true
+        isMisdirected = true
         break
       default:
         machine.disk.full = step.do === "fill"
