@@ -19,7 +19,7 @@ import {
   type ViolationStep,
   type Watch,
 } from "#simulator/kit"
-import { snapshotParameter, timing } from "../algorithm/config.ts"
+import { readDeadline, snapshotParameter } from "../algorithm/config.ts"
 import { Applied, Elected, Followed, Reset, SnapshotInstalled } from "../algorithm/facts.ts"
 import { AllCalls, Calls, isReply, isRequest, keyName } from "../algorithm/messages.ts"
 import { expired, timedOut } from "../client.ts"
@@ -143,7 +143,7 @@ class Writes {
  */
 export const readsReturnWrittenValues = always(
   "A read returns a value that was written to its key and not rejected, with the log position of that write.",
-  ({ on, check }) => {
+  ({ on, check, parameters: { nodes = 1 } }) => {
     const writes = new Writes()
     on(
       calls(Calls, "write", "read-own-write", "compare-and-set"),
@@ -194,7 +194,7 @@ export const readsReturnWrittenValues = always(
       const { wrote, saw } = outcome.value
       if (own !== undefined && !isMismatch) checkAcknowledgement(own, wrote, at)
       // A write stays acknowledged if the read that follows it times out.
-      const hasTimedOut = own !== undefined && at.time - (own.called?.time ?? 0) >= timing.readDeadline - 1
+      const hasTimedOut = own !== undefined && at.time - (own.called?.time ?? 0) >= readDeadline(nodes) - 1
       const mustRead = call._tag === "read" || isMismatch || (call._tag === "read-own-write" && !hasTimedOut)
       if (mustRead || saw !== undefined) checkRead(call.key, saw, at)
     })
