@@ -1,8 +1,9 @@
 /** Runs that expose a former bug of the correct design. Each needs a load, a name or a timing that a storm does not generate. */
 import { expect, it } from "vitest"
-import { returns, successes } from "#simulator/kit"
+import { facts, returns, successes } from "#simulator/kit"
 import { collect, defineScenario, every, type RunResult, run } from "#simulator/run"
 import { ring } from "#systems/ring"
+import { Published } from "../../../src/systems/ring/algorithm/facts.ts"
 import { Store } from "../../../src/systems/ring/calls.ts"
 import { violated } from "./play.ts"
 
@@ -70,5 +71,27 @@ it("an audit may starve while transfers never pause", () => {
   })
   const result = run(scenario, scenario.script(1), { digest: false, metrics: false })
   expect(outcomesIn(result, "audit")).toMatchObject([{ outcome: "unknown" }])
+  expect(violated(result)).toEqual([])
+})
+
+it.for([
+  { delay: 65, replicas: 1 },
+  { delay: 110, replicas: 1 },
+  { delay: 65, replicas: 3 },
+])("a resharding ends on links of $delay ms, with $replicas replicas", ({ delay, replicas }) => {
+  const puts = every(20, 8, (at, key) => call(at, 2, "put", { key }), 500)
+  const scenario = defineScenario({
+    system: ring,
+    parameters: { replicas },
+    script: {
+      calls: [puts, call(1500, 1, "resize", { shards: 4 })],
+      faults: `latency:*->*=${delay}ms@1400+20s`,
+      calmAt: 21_400,
+      until: 25_000,
+    },
+  })
+  const result = run(scenario, scenario.script(1), { digest: false, metrics: false })
+  const steps = facts(Published).map(({ step }, { time }) => ({ step, time }))
+  expect(collect(steps, result).find(({ step }) => step === "dropping")?.time).toBeLessThan(20_000)
   expect(violated(result)).toEqual([])
 })
