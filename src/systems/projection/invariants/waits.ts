@@ -1,0 +1,99 @@
+/** The time that a correct node needs for a backlog. It is measured on the disks and links, so a node cannot excuse itself. */
+import { calls, entryOf, facts, requests, sentRequests, traceEntries, type Watch } from "#simulator/kit"
+import { Kind } from "#simulator/world"
+import { timing } from "../algorithm/config.ts"
+import { EventAppended, EventApplied, restarts, withReplays } from "../algorithm/facts.ts"
+import { Calls, Store } from "../algorithm/messages.ts"
+
+/**
+ * Besides CPU time, an event costs one durable write, and the first event of a batch costs a round trip to the store. Returns a
+ * function that gives these milliseconds for the event that a node has just applied. Further writes and requests do not count.
+ */
+export const observeWaits = (on: Watch["on"]): ((node: string) => number) => {
+  const nodes = new Map<string, { wroteAt: number; disk: number; fetchedAt: number; network: number }>()
+  const waitsOf = (node: string) => entryOf(nodes, node, { wroteAt: 0, disk: 0, fetchedAt: 0, network: 0 })
+  on(traceEntries(Kind.write, Kind.sync), ({ kind }, { node, time }) => {
+    const waits = waitsOf(node)
+    if (kind === Kind.write) waits.wroteAt = time
+    else waits.disk = time - waits.wroteAt
+  })
+  on(sentRequests(Store, "fetch"), (_, { node, time }) => {
+    waitsOf(node).fetchedAt = time
+  })
+  // The round trip is twice the request's way, so that a slow response of the store excuses nothing.
+  on(requests(Store, "fetch"), ({ from }, { time }) => {
+    const waits = waitsOf(from)
+    waits.network = 2 * (time - waits.fetchedAt)
+  })
+  return (node) => {
+    const waits = waitsOf(node)
+    const millis = waits.disk + waits.network
+    waits.disk = 0
+    waits.network = 0
+    return millis
+  }
+}
+
+/** Returns a function that gives the position of the last event in the log. */
+const observeHead = (on: Watch["on"]): (() => number) => {
+  let head = 0
+  on(withReplays(EventAppended), ({ event }) => {
+    head = Math.max(head, event.position)
+  })
+  return () => head
+}
+
+/** The queries whose view has spent most of the client's deadline on events from before the call. */
+export const observeQueriesBehindBacklog = ({
+  on,
+  parameters: { views = 0, work = 0 },
+}: Pick<Watch, "on" | "parameters">): ReadonlySet<string> => {
+  const [head, takeWait] = [observeHead(on), observeWaits(on)]
+  /** The latest query of each client. */
+  const latest = new Map<
+    string,
+    { readonly id: string; readonly view: string; readonly head: number; waited: number }
+  >()
+  const delayed = new Set<string>()
+  on(calls(Calls, "show"), ({ id, call }, { node }) => {
+    latest.set(node, { id, view: `p${(call.view % views) + 1}`, head: head(), waited: 0 })
+  })
+  on(facts(EventApplied), ({ view, position }, { node }) => {
+    const millis = work * views + takeWait(node)
+    for (const query of latest.values()) {
+      if (query.view !== view || query.head < position) continue
+      query.waited += millis
+      if (query.waited > timing.deadline / 2) delayed.add(query.id)
+    }
+  })
+  return delayed
+}
+
+/**
+ * Returns a function that gives the milliseconds that the catalogue has had to wait so far. It applies each event of the
+ * log with one durable write, and each removal costs a round trip and a durable write on the store.
+ */
+export const observeCatalogueWaits = (on: Watch["on"]): (() => number) => {
+  const [catalogue, store] = ["products", "store"]
+  const [head, takeWait] = [observeHead(on), observeWaits(on)]
+  let [total, applied, sentAt, roundTrip] = [0, 0, 0, 0]
+  on(restarts, (part) => {
+    if (part === "catalogue") applied = 0
+  })
+  on(traceEntries(Kind.sync), (_, { node }) => {
+    if (node !== catalogue || applied >= head()) return
+    applied++
+    total += takeWait(catalogue)
+  })
+  on(sentRequests(Store, "append"), (_, { node, time }) => {
+    if (node === catalogue) sentAt = time
+  })
+  on(requests(Store, "append"), ({ from }, { time }) => {
+    if (from === catalogue) roundTrip = 2 * (time - sentAt)
+  })
+  // The store may have to finish the write of another request first.
+  on(facts(EventAppended), ({ event }) => {
+    if (event.body._tag === "voided") total += roundTrip + 2 * takeWait(store)
+  })
+  return () => total
+}
