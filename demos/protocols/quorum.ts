@@ -41,7 +41,7 @@ export const quorum = defineSystem({
   quorum: "replica",
   clients: 4,
   calls: Register,
-  client: ({ id, nodes, design }) => {
+  client: ({ nodes, design }) => {
     const replicas = nodes.replica.map((node) => client(Replica, node, { deadline: "2 seconds" }))
     const newest = Effect.map(
       Effect.suspend(() => majority(replicas.map(({ get }) => get()))),
@@ -54,7 +54,8 @@ export const quorum = defineSystem({
         if (design.read === "write-back") yield* put(row)
         return row.value
       }),
-      write: Effect.fn(function* ({ value }) {
+      // The writer is the operation, and not the client: a write that has timed out may have left the same version on a minority.
+      write: Effect.fn(function* ({ value }, id) {
         const { version } = yield* newest
         yield* put({ version: version + 1, writer: id, value })
       }),

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { shake } from "#search"
 import { breaks, holds, matrix } from "#search/testing"
 import { Kind } from "#simulator/kernel"
-import { drawValues, run, scenarioOf } from "#simulator/run"
+import { defineScenario, drawValues, run, scenarioOf } from "#simulator/run"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { busy } from "../../../demos/protocols/busy.ts"
 import { cacheAside } from "../../../demos/protocols/cache-aside.ts"
@@ -43,6 +43,25 @@ describe("a user-defined system", () => {
     ).rejects.toThrow("register/storm: expected a violation, but linearizable holds in 20 runs")
     // @ts-expect-error: an unknown design value is an error at compile time and at run time.
     await expect(holds(oneNode, { design: { write: "nowhere" } })).rejects.toThrow(/nowhere.*in-memory/)
+  })
+})
+
+describe("the quorum register", () => {
+  it("orders two writes of one client, although the first reaches only one replica and times out", () => {
+    const calls = [
+      { at: 100, client: 1, call: { _tag: "write", value: 1 } },
+      { at: 3000, client: 1, call: { _tag: "write", value: 2 } },
+      ...[4000, 5000].map((at) => ({ at, client: 2, call: { _tag: "read" } })),
+    ]
+    const faults = [
+      // The first write reads from a majority, and then reaches only replica1. The second write misses that replica.
+      "latency:replica2->c1=50ms@50+100,latency:replica3->c1=50ms@50+100",
+      "cut:c1->replica2@130+2500,cut:c1->replica3@130+2500,cut:c1->replica1@2900+900",
+      // The first read gets a response from replica1 before any other, and the second read gets none from it.
+      "cut:c2->replica3@3900+500,latency:replica2->c2=20ms@3900+500,cut:c2->replica1@4900+500",
+    ].join()
+    const scenario = defineScenario({ system: quorum, script: { calls, faults, calmAt: 7000, until: 9000 } })
+    expect(run(scenario, scenario.script(1)).verdict).toBe("holds")
   })
 })
 
