@@ -4,18 +4,18 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "method=dump": {
     "latest-backup-is-restorable":
-      "sg1.i1ZyBIEop8jyrGwFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAArFnk",
+      "sg1.i1ZyBIFQ5zSDpHIFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAALhbG",
   },
   "overlap=start": {
     "latest-backup-is-restorable":
-      "sg1.VZM9D4IwEIb_SnOzJFgrfkwOLk4OJsbEOBylpEQs5FpK8NebA2LCcsPdcvfc8z6hf5yv0t397dKLRdpGqZIc9btrk8onZBjVHL6p_Ye3VvKgUqEyrts0hRU0m8x-d4xvQSoQOl8aAl6DQ4OkbRXNSaq9Yjtaqj5Ig_ABXZEPYp4Lr60putoQa2KbjiZNChx_z9c20VCNLRzBB6QwOV5KGbWG1w8099a",
+      "sg1.VZNNC8IwDIb_SsnZwax1fpwUvIs3QUSyrqNjcytpV5m_XrINYZcckkvy5Hkf8LlfrrIpz6_hJhZpG6VKctR175LKJ2QY1Ry-qf2Ht1byoFKhMq7bNIUVdJvMfneMb0EqELa-NAS8BocGSdsqmpNUe8V2OKreSIPwAdsiH8Q8F15bU_SNIdbEdj1NmhQ4_p6v7aKhBh0cwQekMDleShm1hucPg2KZ",
   },
   "target=byte": {
     "restores-match-transfers":
-      "sg1.VZNNC8IwDIb_SsnVCQ066DzpRRDEj7OItFvWTTc30k7Yv5fWD_SSQw55kyfvewJ7vayPu8YcpBK_aWMKZMhNW-3zaupZ311J7CABo_Pb0H_JIaaplAKzUOdKCczmqCI9Kg3vt5smUAwIf5l9JsLfmVEUEqi6gd3KdrBAFTaOIey5bjWPS5RygrNMppDAuyec1_fCjEJzXtUPEi6vqBga4mCrOC1-oNDRK0HTa7bkYQFm9PRKRIl9Zwc4PwEyBTj",
+      "sg1.VZPLCsJADEV_ZcjWChNsoe1KUQRBUNciJW3Th6-WzFTo38uMD3STRRa5ycm9R6jP2fqwXFG2D9Vv2oQdGTbTG9mimVqhu6lYDASQU3EZ-i85xCjSWmHiahjHCpMQY0-Pq1x2283VUXQIf5l9JsLfmV4UAmi6Qcyi7iDF2G3sQ9hLeyMZ56j1BGeJjiCAd08ZS_cyHxVJ0bQPVqZouByuLM5Wfpr_QEneK07TktRsIYV8tPxKRIV9Vw9wegIxeY-",
   },
   "verify=none": {
     "losses-stay-within-the-rpo":
-      "sg1.VZPBCoMwDIZfpeQ6C9Wh4k7uMcbYIWqkZVuVtDp62LuPbDIwhxwCgeTj-69wliJErC9ql7YpBAo6REz65aJ1XkdLmmdB0mF_X-Y_u6aqjFF1Ib00BjKIQm_PKDL6MBKDHCBxQe6tW6ktmtKY7Bu1md0TObV1XhpzyANksI1UiOiHLqltS4Xe0rA8iEUbOy38U2BAceEo36_EbkxwAj95gvftAwVX4R",
+      "sg1.VZPBCsIwDIZfpeTqCtlkG_M0wQfwLiLd2tGidiPtJj347hIdwnLIIRBIPr7_Akcufb6dchSbtI0hmCBDVEm-XLTOy2iNpImRdKq_z9OfXVNViKIuuJeIkEFkeltGkZQPgyHgAzguinrrFtMWTYmYfaM2kXsqSm2dl4i7PEAG60iEqLzukli3ROit0fPDEGtjx5l-CmjFLuz5-8WQGxIcwI_ewPv6AQhIZJ",
   },
 }

@@ -16,8 +16,8 @@ export const counterexamples: Counterexamples = {
   },
   "saga=fire-and-forget": {
     "orders-settle":
-      "sg1.VZM5DkIhFEW38nJrSAAb-R0rsLExxoLpgzERA5hfuXcDhcNbwM27wznDjDtKczoY-qVtUtR4i71P3HyO_lae_ROY2muhSSmhSYChjGr_U5kSYAjRD3YbFvhsa4oYP4DBSXKK3I6Co5bLgzZJmxo7-PY8fDSbLBas1xq5vQe-lppix-vyBgnnST",
+      "sg1.VZNJDgIhEEWvUvlrSGjcSO-8gnFnXDA1dExEAdMr726KhUMd4Kf-8M448J2Odn0U-qVtUNRki70P3HyO_lqe_ROY3htlSGtlSEGgcLX_qQwJCITomd2GGT7bmiL4Bwi4iZwmt6PgqOVyp22iTfMOvj2zj2aTxYxlrVHaW5BLqSl2vC5vzmfR",
     "statements-are-accurate":
-      "sg1.XZPNCsIwEIRfZZlzA0laqPbmU0jxlL-2IhpJUvP6sj3U4p53Zz-GmRsuPOOnXtuOjm3LxZTwZLOFSUEY59ZkNhm3BPeIa9mt030vJalMSko6dxINoqKsT7z8b9XWTjTwwXGhMwbgwLq_BXOigVVkNdmWvKW8xDdVRVVzVn5Z4PtsZoMB051hX15MMc2BVb4JRsq",
+      "sg1.XZPNCsIwEIRfZZlzAkkUanvrI3jVU_6aimgkSenry_ZQi3venf0YZu4Yea7jrTeJjm2rzbb4YrOlLVFa75diNxk_R__MS9utM12nFOlKWinqzwoCWVM1F17-t2prJwRC9FzoigE4sO5vwZwQcJqcIXei4KjO-UOrptVwVn5Z4Ptqk8WA6cGw7yCnXFJklS81ylp",
   },
 }
