@@ -1,6 +1,10 @@
 /** The invariants allow a correct system the time that conflicts, a backlog and removals take, on any disk and network. */
-import { describe, expect, it } from "vitest"
+import * as Effect from "effect/Effect"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { Unknown } from "#simulator/kit"
 import { defineScenario, every, run, type Script, type ScriptCall } from "#simulator/run"
+import { CommandHandler } from "../../../src/systems/projection/algorithm/command-handler.ts"
+import { Catalogue } from "../../../src/systems/projection/extensions/catalogue.ts"
 import { projection } from "../../../src/systems/projection/index.ts"
 import { violated } from "../play.ts"
 
@@ -73,5 +77,31 @@ describe.for([
 
   it("may delay the last of 200 removals", () => {
     expect(violatedIn(withCatalogue, { calls: [additions(() => 0, 200), withdraw], calmAt })).toEqual([])
+  })
+})
+
+describe("these allowances do not excuse", () => {
+  it("a command that gives up after its first conflict", () => {
+    const bug = vi.spyOn(CommandHandler.prototype, "send").mockImplementation(function* (this: CommandHandler, append) {
+      const giveUp = () => Effect.fail(new Unknown({ reason: "conflict" }))
+      return yield* Effect.catchTag(this.store.append(append), "Conflict", giveUp) as Effect.Effect<number>
+    })
+    onTestFinished(() => bug.mockRestore())
+    expect(violatedIn({}, { calls: [add(1000, 1, 0), add(1000, 2, 0)], calmAt: 5000 })).toEqual(["available"])
+  })
+
+  it.for([
+    { when: "beside other events", at: 1000, delay: 1300, more: every(10, 300, (at) => add(at, 2, 1, 1), 900) },
+    { when: "after a restart", at: 20_100, delay: 5000, more: add(20_020, 2, 1, 1), faults: "crash:products@20s+100" },
+  ])("a catalogue that begins its removal late, $when", ({ at, delay, more, faults = "" }) => {
+    const { awaitDangling } = Catalogue.prototype
+    const bug = vi.spyOn(Catalogue.prototype, "awaitDangling").mockImplementation(function* (this: Catalogue) {
+      yield* awaitDangling.call(this)
+      yield* Effect.sleep(delay)
+    })
+    onTestFinished(() => bug.mockRestore())
+    const calls = [add(300, 1, 0), { at, client: 1, call: { _tag: "withdraw", product: 0 } }, more]
+    const script = { calls, faults, calmAt: at + 8000 }
+    expect(violatedIn({ parameters: { catalogue: 1 } }, script)).toEqual(["references-dangle-briefly"])
   })
 })

@@ -1,8 +1,8 @@
 /** The time that a correct node needs for a backlog. It is measured on the disks and links, so a node cannot excuse itself. */
-import { calls, entryOf, facts, requests, sentRequests, traceEntries, type Watch } from "#simulator/kit"
+import { calls, entryOf, facts, requests, sentRequests, starts, traceEntries, type Watch, wipes } from "#simulator/kit"
 import { Kind } from "#simulator/world"
 import { timing } from "../algorithm/config.ts"
-import { EventAppended, EventApplied, restarts, withReplays } from "../algorithm/facts.ts"
+import { EventAppended, EventApplied, withReplays } from "../algorithm/facts.ts"
 import { Calls, Store } from "../algorithm/messages.ts"
 
 /**
@@ -12,6 +12,10 @@ import { Calls, Store } from "../algorithm/messages.ts"
 export const observeWaits = (on: Watch["on"]): ((node: string) => number) => {
   const nodes = new Map<string, { wroteAt: number; disk: number; fetchedAt: number; network: number }>()
   const waitsOf = (node: string) => entryOf(nodes, node, { wroteAt: 0, disk: 0, fetchedAt: 0, network: 0 })
+  // A node that starts syncs its files without a write.
+  on(starts, (_, { node, time }) => {
+    waitsOf(node).wroteAt = time
+  })
   on(traceEntries(Kind.write, Kind.sync), ({ kind }, { node, time }) => {
     const waits = waitsOf(node)
     if (kind === Kind.write) waits.wroteAt = time
@@ -34,21 +38,16 @@ export const observeWaits = (on: Watch["on"]): ((node: string) => number) => {
   }
 }
 
-/** Returns a function that gives the position of the last event in the log. */
-const observeHead = (on: Watch["on"]): (() => number) => {
-  let head = 0
-  on(withReplays(EventAppended), ({ event }) => {
-    head = Math.max(head, event.position)
-  })
-  return () => head
-}
-
 /** The queries whose view has spent most of the client's deadline on events from before the call. */
 export const observeQueriesBehindBacklog = ({
   on,
   parameters: { views = 0, work = 0 },
 }: Pick<Watch, "on" | "parameters">): ReadonlySet<string> => {
-  const [head, takeWait] = [observeHead(on), observeWaits(on)]
+  const takeWait = observeWaits(on)
+  let head = 0
+  on(withReplays(EventAppended), ({ event }) => {
+    head = Math.max(head, event.position)
+  })
   /** The latest query of each client. */
   const latest = new Map<
     string,
@@ -56,7 +55,7 @@ export const observeQueriesBehindBacklog = ({
   >()
   const delayed = new Set<string>()
   on(calls(Calls, "show"), ({ id, call }, { node }) => {
-    latest.set(node, { id, view: `p${(call.view % views) + 1}`, head: head(), waited: 0 })
+    latest.set(node, { id, view: `p${(call.view % views) + 1}`, head, waited: 0 })
   })
   on(facts(EventApplied), ({ view, position }, { node }) => {
     const millis = work * views + takeWait(node)
@@ -70,20 +69,20 @@ export const observeQueriesBehindBacklog = ({
 }
 
 /**
- * Returns a function that gives the milliseconds that the catalogue has had to wait so far. It applies each event of the
- * log with one durable write, and each removal costs a round trip and a durable write on the store.
+ * Calls `onWait` for each wait that can delay a removal. The catalogue applies the event at a `position` with one durable
+ * write. A removal has no position, and costs a round trip and a durable write on the store.
  */
-export const observeCatalogueWaits = (on: Watch["on"]): (() => number) => {
+export const observeCatalogueWaits = (on: Watch["on"], onWait: (millis: number, position?: number) => void): void => {
   const [catalogue, store] = ["products", "store"]
-  const [head, takeWait] = [observeHead(on), observeWaits(on)]
-  let [total, applied, sentAt, roundTrip] = [0, 0, 0, 0]
-  on(restarts, (part) => {
-    if (part === "catalogue") applied = 0
+  const takeWait = observeWaits(on)
+  let [applied, sentAt, roundTrip] = [0, 0, 0]
+  on(wipes, (_, { node }) => {
+    if (node === catalogue) applied = 0
   })
-  on(traceEntries(Kind.sync), (_, { node }) => {
-    if (node !== catalogue || applied >= head()) return
-    applied++
-    total += takeWait(catalogue)
+  on(traceEntries(Kind.write, Kind.sync), ({ kind }, { node }) => {
+    if (node !== catalogue) return
+    if (kind === Kind.write) applied++
+    else onWait(takeWait(catalogue), applied)
   })
   on(sentRequests(Store, "append"), (_, { node, time }) => {
     if (node === catalogue) sentAt = time
@@ -93,7 +92,6 @@ export const observeCatalogueWaits = (on: Watch["on"]): (() => number) => {
   })
   // The store may have to finish the write of another request first.
   on(facts(EventAppended), ({ event }) => {
-    if (event.body._tag === "voided") total += roundTrip + 2 * takeWait(store)
+    if (event.body._tag === "voided") onWait(roundTrip + 2 * takeWait(store))
   })
-  return () => total
 }
