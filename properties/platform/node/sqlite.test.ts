@@ -114,6 +114,32 @@ describe("node:sqlite", () => {
     ])
   })
 
+  it("reports a misdirected header as damage, although its length reaches past the end of the file", async () => {
+    const { results } = await onServer(() => {
+      connect("long.db").exec(`CREATE TABLE a (n); INSERT INTO a VALUES ('${"x".repeat(900)}')`)
+      connect("a.db").exec("CREATE TABLE a (n); INSERT INTO a VALUES (1)")
+      const [long, bytes] = [readFileSync("long.db"), readFileSync("a.db")]
+      const second = long.indexOf(Buffer.of(0x5a, 0xa5)) + 1
+      long.copy(bytes, 0, second, second + 13)
+      writeFileSync("a.db", bytes)
+      return attempt(() => connect("a.db").exec("SELECT * FROM a"))
+    })
+    expect(results).toEqual(["database disk image is malformed"])
+  })
+
+  it("continues a file that an older copy has replaced while it was open", async () => {
+    const { results } = await onServer(() => {
+      const db = connect("a.db")
+      db.exec("CREATE TABLE a (n); INSERT INTO a VALUES (1)")
+      const older = readFileSync("a.db")
+      db.exec("INSERT INTO a VALUES (2)")
+      writeFileSync("a.db", older)
+      db.exec("INSERT INTO a VALUES (3)")
+      return connect("a.db").prepare("SELECT group_concat(n) AS n FROM a").get()?.n
+    })
+    expect(results).toEqual(["1,3"])
+  })
+
   it.each(["ATTACH 'b.db' AS b", "VACUUM INTO 'b.db'", "CREATE TEMP TABLE a (n)"])("refuses %s", async (sql) => {
     const { defect } = await onServer(() => connect("a.db").exec(`SELECT 1; ${sql}`))
     expect(defect).toMatch(/ of SQLite.*sqlite\.test\.ts:\d+/s)
