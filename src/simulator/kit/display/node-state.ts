@@ -4,9 +4,10 @@
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import { Facts } from "#simulator/world"
+import { Facts, Network } from "#simulator/world"
 import type { Events } from "../invariants/event-streams.ts"
 import { snapshotOf } from "../rpc/plain-data.ts"
+import { withOrigin } from "../shared-names.ts"
 
 /** The displayed value of an item, optionally marked as in progress (`held`) or `wrong`. */
 type ItemValue = string | number | { readonly value: string | number; readonly is: "held" | "wrong" }
@@ -93,13 +94,16 @@ const stateTag = "~holds"
 
 export const isStateFact = (fact: unknown): fact is StateFact => (fact as StateFact | null)?._tag === stateTag
 
-/** Reports a change to this node's state. */
-export type EmitState = (fact: Omit<StateFact, "_tag">) => void
+/** Reports a change to this node's state. A `declaration` tells apart the state of one node that has the same name. */
+export type EmitState = (fact: Omit<StateFact, "_tag">, declaration?: object) => void
 
 /** Provides the function that reports state changes. Outside a simulation, that function does nothing. */
 export const stateEmitter: Effect.Effect<EmitState> = Effect.withFiber((fiber) => {
   const facts = Context.getOrUndefined(fiber.context, Facts)
-  return Effect.succeed((fact) => facts?.record({ _tag: stateTag, ...fact }))
+  const network = Context.getOrUndefined(fiber.context, Network)
+  return Effect.succeed((fact, declaration) =>
+    facts?.record(withOrigin(network, { _tag: stateTag, ...fact }, declaration)),
+  )
 })
 
 /** Reports externally stored state to views, for example from a database adapter. An undefined row is a deletion. */

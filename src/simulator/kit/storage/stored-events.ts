@@ -13,6 +13,7 @@ import { DefinitionError } from "../define/errors.ts"
 import { isStateFact, nameOf } from "../display/node-state.ts"
 import { type Events, events } from "../invariants/event-streams.ts"
 import { type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
+import { belongsTo, noteUse } from "../shared-names.ts"
 
 /** An Effect that opens a node's file. It also identifies the file to `stored`. */
 export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope> {
@@ -45,13 +46,14 @@ export const storage = <Opened, Key, Value>(
   schema: Schema.Codec<Value, unknown>,
   open: (wire: WireCodec) => Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope>,
 ): Storage<Opened, Key, Value> => {
-  const wire = wireCodecOf(schema, `what is written to ${path}`)
+  const file = { path, wire: wireCodecOf(schema, `what is written to ${path}`) }
   return Object.assign(
     Effect.withFiber(({ context }) => {
       claim(path, context)
-      return open(wire)
+      noteUse(Context.getOrUndefined(context, Network), file)
+      return open(file.wire)
     }),
-    { file: { path, wire } },
+    { file },
   )
 }
 
@@ -68,18 +70,23 @@ export interface StoredValue<Key, Value> {
  * Emits each value of a `Storage.durable`, `Storage.journal` or `Storage.table` when it becomes durable, and again when
  * it is recovered at startup. A truncation of a journal emits nothing, and later entries reuse the positions.
  *
+ * It has the files of the nodes that have opened this declaration, so share it between the nodes and the invariants. Until a node has
+ * opened it, the stream has the values that fit its Schema, in all files with its path.
+ *
  * @example
  * const Accounts = Storage.table("/accounts", Schema.Int)
  * const balances = Events.stored(Accounts).map(({ value }) => value)
  */
 export const stored = Is.guard("stored", { storage: Is.having("a Storage.durable, journal or table", "file") })(
-  <Key, Value>({ file: { path, wire } }: Storage<unknown, Key, Value>): Events<StoredValue<Key, Value>> => {
+  <Key, Value>({ file }: Storage<unknown, Key, Value>): Events<StoredValue<Key, Value>> => {
+    const { path, wire } = file
     const name = nameOf(path)
     return events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
       if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined || fact.durable === "deleted") return
       const restored = fact.durable === "found"
+      const isOwn = belongsTo(fact, file, cursor.at.node)
       for (const [key, value] of fact.things)
-        emit({ key: key as Key, value: wire.read(value) as Value, restored }, cursor)
+        if (isOwn ?? wire.accepts(value)) emit({ key: key as Key, value: wire.read(value) as Value, restored }, cursor)
     })
   },
 )

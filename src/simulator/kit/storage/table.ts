@@ -1,12 +1,14 @@
 /** Key-value tables, on disk or in memory. */
 
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
-import { Is, Kind } from "#simulator/world"
+import { Is, Kind, Network } from "#simulator/world"
 import { type EmitState, isStateFact, nameOf, stateEmitter } from "../display/node-state.ts"
 import { type Events, events } from "../invariants/event-streams.ts"
-import { snapshotOf } from "../rpc/plain-data.ts"
+import { type Snapshot, snapshotOf } from "../rpc/plain-data.ts"
+import { belongsTo, noteUse } from "../shared-names.ts"
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored-events.ts"
 
@@ -95,27 +97,40 @@ export const memory = Is.guard("memory", { name: Is.string, "shown?": Is.callbac
   <Key extends string | number, Row, Shown = unknown>(
     name: string,
     shown: (row: Row) => Shown = (row) => row as unknown as Shown,
-  ): MemoryTable<Key, Row, Shown> =>
-    Object.assign(
-      Effect.map(stateEmitter, (emit) => new Rows<Key, Row>(emit, name, shown)),
-      { shows: { name } },
-    ),
+  ): MemoryTable<Key, Row, Shown> => {
+    const shows = { name }
+    const create = Effect.withFiber(({ context }) => {
+      noteUse(Context.getOrUndefined(context, Network), shows)
+      return Effect.map(stateEmitter, (emit) => new Rows<Key, Row>(emit, shows, shown))
+    })
+    return Object.assign(create, { shows })
+  },
 )
 
 /**
  * Emits each `set` and `delete` of a `Storage.memory` table, with an undefined value for a deleted row. It cannot see a row that
  * changes in place, so `set` that row again. A crash clears the table without emitting events.
+ * Until a node has created this table, the stream has the changes of all tables with its name.
+ *
+ * A value is a copy for display. A `Set` is an array, a `Map` an object, and a `Date` or a `bigint` a string. An `Error` is its name.
+ * A function is null, and so is anything that is nested more than 4 levels deep. Let `shown` return plain data with what an invariant needs.
+ *
+ * @example
+ * const Leases = Storage.memory("leases", ({ expires }: { expires: Date }) => expires.getTime())
+ * const expiries = Events.memoryChanges(Leases).map(({ value }) => value)
  */
 export const memoryChanges = Is.guard("memoryChanges", { table: Is.having("a Storage.memory", "shows") })(
   <Key extends string | number, Shown>({
-    shows: { name },
+    shows,
   }: Pick<MemoryTable<Key, unknown, Shown>, "shows">): Events<{
     readonly key: Key
-    readonly value: Shown | undefined
+    readonly value: Snapshot<Shown> | undefined
   }> =>
     events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
-      if (!isStateFact(fact) || fact.name !== name || fact.of !== "rows" || fact.durable !== undefined) return
-      for (const [key, value] of fact.things) emit({ key: key as Key, value: value as Shown | undefined }, cursor)
+      if (!isStateFact(fact) || fact.name !== shows.name || fact.of !== "rows" || fact.durable !== undefined) return
+      if (belongsTo(fact, shows, cursor.at.node) === false) return
+      for (const [key, value] of fact.things)
+        emit({ key: key as Key, value: value as Snapshot<Shown> | undefined }, cursor)
     }),
 )
 
@@ -123,10 +138,10 @@ class Rows<Key extends string | number, Row> extends Map<Key, Row> {
   readonly #emit: (key: Key, value: unknown) => void
   readonly #shown: (row: Row) => unknown
 
-  constructor(emit: EmitState, name: string, shown: (row: Row) => unknown) {
+  constructor(emit: EmitState, shows: { readonly name: string }, shown: (row: Row) => unknown) {
     super()
     this.#shown = shown
-    this.#emit = (key, value) => emit({ name, of: "rows", things: [[key, value]] })
+    this.#emit = (key, value) => emit({ name: shows.name, of: "rows", things: [[key, value]] }, shows)
   }
 
   override set(key: Key, row: Row): this {
