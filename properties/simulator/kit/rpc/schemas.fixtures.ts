@@ -3,7 +3,7 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
-import { Events, simulate } from "snowglobe"
+import { Events, holds, Invariant, simulate } from "snowglobe"
 import { expect } from "vitest"
 import { client, defineSystem, durable, facts, journal, record, requests, serve, stored, table } from "#simulator/kit"
 import { decodeToken, encodeToken, run, scenarioOf } from "#simulator/run"
@@ -134,7 +134,7 @@ const contentOf = (value: unknown): string => {
 }
 
 /** A client sends a value to a server, which records it, stores it and returns it. `see` gets what the server holds. */
-const relayOf = (schema: AnySchema, see: (place: string, value: unknown) => void) => {
+const relayOf = (schema: AnySchema, see: (place: string, value: unknown) => void, more: object = {}) => {
   const Relay = RpcGroup.make(Rpc.make("put", { payload: { value: schema }, success: schema }))
   const Received = Schema.TaggedStruct("Received", { value: schema })
   const [Cell, Rows, Log] = [
@@ -162,6 +162,7 @@ const relayOf = (schema: AnySchema, see: (place: string, value: unknown) => void
     calls: Relay,
     client: client(Relay, "server"),
     invariants: {},
+    ...more,
   })
   const streams: Readonly<Record<string, Events.Events<{ readonly value: unknown }>>> = {
     call: Events.calls(Relay).map(({ call }) => call),
@@ -203,4 +204,16 @@ export const expectGeneratedCallsToSucceed = ({ schema }: { readonly schema: Any
   const result = run(scenario, scenario.script(1))
   expect(defectOf(result)).toBeUndefined()
   expect(result.calls.succeeded).toBe(result.input.operations.length)
+}
+
+/** The report of a violation can draw the value. */
+export const expectToBeDrawn = async ({ schema, value }: { readonly schema: AnySchema; readonly value: unknown }) => {
+  const responses = Events.successes(RpcGroup.make(Rpc.make("put", { success: schema })))
+  const { system } = relayOf(schema, () => {}, {
+    arbitraries: { put: () => fc.constant({ value }) },
+    invariants: { silent: Invariant.never("No call succeeds.", responses, () => "a call succeeds") },
+  })
+  const report = await holds(system, { seed: 1, numRuns: 1, shrink: 0 }).then(String, String)
+  expect(report).toContain("t (ms)")
+  expect(report).not.toContain("[object Object]")
 }

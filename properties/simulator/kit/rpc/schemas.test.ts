@@ -2,10 +2,10 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { expectGeneratedCallsToSucceed, expectToArrive, typedValues } from "./schemas.fixtures.ts"
+import { expectGeneratedCallsToSucceed, expectToArrive, expectToBeDrawn, typedValues } from "./schemas.fixtures.ts"
 
 it("a value of a generated Schema arrives equal, also after a crash", () =>
-  fc.assert(fc.property(typedValues, expectToArrive), { seed: 1, numRuns: 40 }))
+  fc.assert(fc.property(typedValues, expectToArrive), { numRuns: 40 }))
 
 it.each([
   ["a record of numbers", Schema.Record(Schema.String, Schema.Int), '{ "__proto__": 1 }'],
@@ -27,3 +27,6 @@ it("an empty object without a prototype is plain data", () => {
   const mixed = { schema: Schema.Any, value: [value, new Date(0)] }
   expect(() => expectToArrive(mixed)).toThrow("at value.1, not a Date")
 })
+
+it("a report draws a record whose key `_tag` has no string", () =>
+  expectToBeDrawn({ schema: Schema.Json, value: { _tag: { n: 1 } } }))
