@@ -1,0 +1,57 @@
+/** The payload of a call works in a search, or the definition is refused. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import * as fc from "fast-check"
+import { client, defineScenario, defineSystem, Events, Invariant, serve } from "snowglobe"
+import { expect, it } from "vitest"
+import { runValid } from "../../../support/run-valid.ts"
+
+const systemWith = (payload: Schema.Top, more: object = {}) => {
+  const Api = RpcGroup.make(Rpc.make("ping"), Rpc.make("send", { payload: payload as Schema.Codec<object> }))
+  const system = defineSystem({
+    name: "payloads",
+    description: "A test.",
+    nodes: { server: serve(Api, { ping: () => Effect.void, send: () => Effect.void }) },
+    calls: Api,
+    client: client(Api, "server"),
+    invariants: { available: Invariant.available("Calls succeed.", Api) },
+    ...more,
+  })
+  return { system, successes: Events.successes(Api) }
+}
+
+const fields = { cents: Schema.Int }
+class Deposit extends Schema.Class<Deposit>("Deposit")(fields) {}
+class Send extends Schema.TaggedClass<Send>()("send", fields) {}
+
+it.each([
+  ["a string", Schema.String],
+  ["an array", Schema.Array(Schema.Int)],
+  ["JSON", Schema.Json],
+  ["a struct or null", Schema.NullOr(Schema.Struct(fields))],
+  ["a tagged struct", Schema.TaggedStruct("Deposit", fields)],
+  ["an Option", Schema.Option(Schema.Int)],
+])("%s is refused", (_, payload) =>
+  expect(() => systemWith(payload)).toThrow(/^payloads: the payload of calls.send must be a struct without a _tag; /),
+)
+
+const arbitraries = { send: () => fc.record({ cents: fc.nat() }) }
+
+it.each<readonly [string, Schema.Top, object?]>([
+  ["a class", Deposit],
+  ["a record", Schema.Record(Schema.String, Schema.Int)],
+  ["a union of structs", Schema.Union([Schema.Struct(fields), Schema.Struct({ name: Schema.String })])],
+  ["a suspended struct", Schema.suspend(() => Schema.Struct(fields))],
+  ["a struct whose tag is the name of the call", Schema.TaggedStruct("send", fields)],
+  ["a class whose tag is the name of the call", Send],
+  ["JSON with an arbitrary", Schema.Json, { arbitraries }],
+  ["an unknown value with an arbitrary", Schema.Unknown, { arbitraries }],
+  ["an array of weight 0", Schema.Array(Schema.Int), { weights: { send: 0 } }],
+  ["an array whose weight is computed as 0", Schema.Array(Schema.Int), { weights: () => ({ send: 0 }) }],
+])("%s works", (...[, payload, more]) => {
+  const { system, successes } = systemWith(payload, more)
+  const scenario = defineScenario({ system })
+  const result = runValid(scenario, scenario.script(1))
+  expect(result.verdict).toBe("holds")
+  expect(Events.collect(successes, result)).toHaveLength(result.input.operations.length)
+})
