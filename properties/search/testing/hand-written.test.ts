@@ -7,6 +7,7 @@ import { systems } from "snowglobe/systems"
 import { expect, it } from "vitest"
 import { portableCommand } from "#search"
 import { faultsOverBudget, resolveSetup } from "#simulator/run"
+import { allKinds } from "#simulator/world"
 import { replication } from "#systems/replication"
 import { runCliInline, runCliInlineJson } from "../../cli/run-cli.ts"
 import { exported, greeter } from "../../support/fixtures/created.ts"
@@ -33,6 +34,15 @@ it.for(systems)("a schedule of faults is valid for $name, which tolerates it", (
 
 it("refuses constraints that no fault meets", () =>
   expect(() => anyFault(replication, { targets: ["n1", "n9"], until: 10 })).toThrow("no fault that matches n9"))
+
+it.for(allKinds)("generates the kind %s, or says that the system does not tolerate it", (kind) => {
+  const system = defineSystem({ name: "one", description: "A test.", nodes: { n1: Effect.void }, invariants: {} })
+  try {
+    anyFault(system, { kinds: ["crash", kind], until: 1000 })
+  } catch (error) {
+    expect(`${error}`).toContain(`it tolerates no fault that matches ${kind}; change kinds or targets`)
+  }
+})
 
 it("a failed property shrinks its faults, and prints the command for the shrunk run", async () => {
   const schedule = faultSchedule(replication, { kinds: ["pause", "crash"], until: 1000 })
