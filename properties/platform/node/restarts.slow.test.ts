@@ -1,4 +1,5 @@
 /** A run does not end before a Node program that has restarted has done the work of its start. */
+import { existsSync, writeFileSync } from "node:fs"
 import { readFile } from "node:fs/promises"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
@@ -82,4 +83,55 @@ it("waits for a worker that has exited with code 0 because a fault closed its co
   const fault = { id: "f1", kind: "kill", target: "db", at: 1_500_000, for: 100_000 } as const
   const input = addFaults({ ...scenario.script(1), operations: [] }, [fault])
   expect((await outsidePromises(() => run(scenario, input))).verdict).toBe("violated")
+})
+
+const reportToMissingAgent = () => open("localhost", 8125).on("error", () => {})
+
+it.each([
+  ["has a connection refused at every start", 0, reportToMissingAgent],
+  ["always exits with code 3", 3, () => {}],
+])("does not wait for the routine restarts of a job that %s", (_, code, start) => {
+  const kinds = fc.constantFrom("crash", "kill", "stop")
+  const ends = fc.integer({ min: 1500, max: 4000 })
+  const property = fc.asyncProperty(kinds, ends, fc.integer({ min: 200, max: 950 }), async (kind, end, millis) => {
+    const job = () => {
+      start()
+      return sleep(millis).then(() => process.exit(code))
+    }
+    const { outcome, virtualMicros } = await runWithRestart(job, kind, end)
+    expect([outcome, virtualMicros < 15_000_000]).toEqual(["done", true])
+  })
+  return fc.assert(property, { seed: 1, numRuns: 8 })
+})
+
+/** Whether the node has started before. */
+const isRestart = (): boolean => {
+  const hasStarted = existsSync("/started")
+  writeFileSync("/started", "")
+  return hasStarted
+}
+
+it.each([0, 1])("waits for a worker that exits with code %i until a slow database listens again", async (code) => {
+  const slowDb = () => sleep(isRestart() ? 8000 : 0).then(db)
+  const mailer = mailerAfter(async () => {
+    await sleep(20)
+    const socket = open("db").on("error", () => {})
+    await query(socket.on("close", () => process.exit(code)))
+    await sleep(400)
+  })
+  const scenario = scenarioWith({ db: slowDb, mailer }, { invariants })
+  const fault = { id: "f1", kind: "kill", target: "db", at: 1_900_000, for: 100_000 } as const
+  const input = addFaults({ ...scenario.script(1), operations: [] }, [fault])
+  const { invariants: verdicts } = await outsidePromises(() => run(scenario, input))
+  expect(verdicts).toContainEqual(expect.objectContaining({ name: "once", verdict: "violated" }))
+})
+
+it("waits for a worker that exits with a new error until the lock of its killed process expires", async () => {
+  const mailer = mailerAfter(async () => {
+    const isLocked = isRestart() && Date.now() < Number(await readFile("/lock", "utf8"))
+    await sleep(200)
+    if (isLocked) process.exit(1)
+    writeFileSync("/lock", `${Date.now() + 15_000}`)
+  })
+  expect((await runWithRestart(mailer, "kill", 2000)).verdict).toBe("violated")
 })
