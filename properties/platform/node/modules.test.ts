@@ -123,27 +123,34 @@ describe("the loader", () => {
     const files = {
       "tsconfig.json": `{ // A comment.\n ${options(true)}, }`,
       "on.json": `{ ${options(true)} }`,
+      "partial.json": `{ "extends": "not-installed", ${options(true)} }`,
       "node_modules/base/tsconfig.json": `{ ${options(true)} }`,
       "decorated.ts": client("return 1", "const mark = () => {}\n@mark class Marked {}"),
       "plain.ts": client("return 1", "/** @mark */ class Plain {}"),
       "compiled.mjs": client("return 1", "var __decorateClass = () => {}"),
     }
 
-    it.each([files["tsconfig.json"], '{ "extends": "./on" }', '{ "extends": ["base"] }'])(
-      "refuses a file with decorators in one line: %j",
-      (tsconfig) => {
-        const folder = project({ ...files, "tsconfig.json": tsconfig })
-        expect(() => systemIn(folder, "decorated.ts")).toThrow(
-          /^test: client: compile the program with tsc .*decorated\.ts$/,
-        )
-      },
-    )
+    it.each([
+      files["tsconfig.json"],
+      '{ "extends": "./on" }',
+      '{ "extends": ["base"] }',
+      `{ "$schema": "https://a/*", /* A comment. */ "extends": "not-installed", ${options(true)}, // Another.\n }`,
+      '{ "extends": "./partial" }',
+      '{ "extends": ["base", "not-installed"] }',
+    ])("refuses a file with decorators in one line: %j", (tsconfig) => {
+      const folder = project({ ...files, "tsconfig.json": tsconfig })
+      expect(() => systemIn(folder, "decorated.ts")).toThrow(
+        /^test: client: compile the program with tsc .*decorated\.ts$/,
+      )
+    })
 
     it.each([
       ["plain.ts", files["tsconfig.json"]],
       ["compiled.mjs", files["tsconfig.json"]],
       ["decorated.ts", `{ "extends": "./on.json", ${options(false)} }`],
       ["decorated.ts", `{ "extends": "not-installed", ${options(false)} }`],
+      ["decorated.ts", `{ "extends": "./partial", ${options(false)} }`],
+      ["decorated.ts", `{ // ${options(true)}\n "extends": "not-installed" }`],
     ])("runs a file that the option does not affect: %s", async (main, tsconfig) => {
       expect(await responseOf(systemIn(project({ ...files, "tsconfig.json": tsconfig }), main))).toBe(1)
     })

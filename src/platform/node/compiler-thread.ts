@@ -5,11 +5,12 @@
  * An ES module takes two passes. The first removes types, and prints imports and exports in a fixed form. The second replaces each
  * imported name by a property of its module, such as `__import0.readFile`, which keeps the binding live.
  */
-import { existsSync } from "node:fs"
+import { existsSync, readFileSync } from "node:fs"
+import { createRequire } from "node:module"
 import { dirname, extname } from "node:path"
 import { type MessagePort, workerData } from "node:worker_threads"
 import { type BuildFailure, build, type Loader, type PluginBuild, type ResolveResult, stop, transform } from "esbuild"
-import { parseTsconfig } from "get-tsconfig"
+import { parseTsconfig, type TsConfigJson } from "get-tsconfig"
 import { assignmentsIn, attempt, dynamicImport, isInPackage, tsconfigOf } from "./source-files.ts"
 
 /** An `import` or `export … from` statement. */
@@ -60,6 +61,28 @@ const mainTest = /\b(?:require\.main *[=!]==? *module|module *[=!]==? *require\.
 
 const common = { sourcesContent: false, logLevel: "silent", legalComments: "none" } as const
 
+/** Parses JSON that may have comments and trailing commas. */
+const parseJsonc = (text: string): unknown => {
+  const without = (pattern: RegExp, all: string) =>
+    all.replace(new RegExp(String.raw`("(?:[^"\\]|\\.)*")|${pattern.source}`, "g"), "$1")
+  return JSON.parse(without(/,(?=\s*[}\]])/, without(/\/\/.*|\/\*[\s\S]*?\*\//, text.trim())))
+}
+
+/** The option `emitDecoratorMetadata` of a tsconfig.json, if it or one of its bases sets it. `derived` are the files that extend it. */
+const emitsMetadata = (file: string, derived: readonly string[] = []): boolean | undefined => {
+  const resolved = attempt(() => parseTsconfig(file))
+  if (resolved !== undefined) return resolved.compilerOptions?.emitDecoratorMetadata
+  // That parser throws if a base is not installed, but esbuild compiles the program with the other files.
+  const own = attempt(() => parseJsonc(readFileSync(file, "utf8"))) as TsConfigJson | undefined
+  const { resolve } = createRequire(file)
+  const inherited = [own?.extends ?? []]
+    .flat()
+    .flatMap((base) => attempt(() => resolve(`${base}/tsconfig.json`)) ?? attempt(() => resolve(base)) ?? [])
+    .filter((base) => !derived.includes(base))
+    .map((base) => emitsMetadata(base, [...derived, file]))
+  return own?.compilerOptions?.emitDecoratorMetadata ?? inherited.findLast((each) => each !== undefined)
+}
+
 const firstPass = async (file: string, source: string, format: "esm" | "cjs", isOnHost: boolean): Promise<string> => {
   const loader = loaders[extname(file)] ?? "js"
   const options = {
@@ -93,9 +116,7 @@ const firstPass = async (file: string, source: string, format: "esm" | "cjs", is
   const code = outputFiles[0]?.text ?? ""
   // The metadata has the types of a class, which esbuild does not know. Without it, NestJS starts and then fails every call.
   const hasDecorators = loader !== "js" && /^var __decorateClass = /m.test(code)
-  // The parser throws if a base of the file is not installed, but esbuild compiles the program without it.
-  const settings = tsconfig && hasDecorators ? attempt(() => parseTsconfig(tsconfig)) : undefined
-  if (settings?.compilerOptions?.emitDecoratorMetadata === true)
+  if (tsconfig && hasDecorators && emitsMetadata(tsconfig))
     throw new Error(
       "compile the program with tsc and give the path of its JavaScript, because only tsc implements emitDecoratorMetadata for the decorators",
     )
