@@ -1,7 +1,8 @@
 /** The options of `defineNodeSystem` mean what their documentation says, or are refused. */
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
-import { resolveSetup } from "#simulator/run"
+import { defineScenario, resolveSetup } from "#simulator/run"
 import { sleep } from "../network/simulate.ts"
 import { db, readyMillis, type Spec, scenarioWith } from "./lifecycle.fixtures.ts"
 import { simulate, systemOf } from "./node.fixtures.ts"
@@ -45,4 +46,33 @@ it("the parameter clients sets the number of clients, also if the user has decla
 it("clients is refused without calls", () => {
   const spec = { name: "test", description: "A test.", nodes: { db }, invariants: () => ({}) }
   expect(() => defineNodeSystem({ ...spec, clients: 3 })).toThrow("add at least one call, or set clients to 0")
+})
+
+it("an unknown field is refused with the fields of a Node system", () => {
+  const role = { program: db, environment: {} }
+  expect(() => scenarioWith({ app: role })).toThrow('"environment" in nodes.app; expected program, count, env, args,')
+  expect(() => scenarioWith({ db }, { env: {} } as never)).toThrow(/"env"; expected name, .*, faults, disk$/)
+})
+
+it("a field of `defineSystem` is passed on", () => {
+  const role = { program: db, region: () => "east" }
+  const { nodes } = resolveSetup(scenarioWith({ app: role }, { weights: { call: 2 } } as never))
+  expect(nodes).toMatchObject([{ region: "east" }])
+})
+
+it.each<readonly [unknown, string, string]>([
+  [Number.NaN, "is NaN", "use finite numbers, as in fc.double("],
+  [{ prices: [-1 / 0] }, "has -Infinity at prices.0", "use finite numbers"],
+  [{ note: undefined }, "has undefined at note", "use null"],
+  [new Date(0), "is a Date", "use a string, as in fc.date("],
+  [[7n], "has 7n at 0", "use a string, as in fc.bigInt("],
+  [new Set([1]), "is a Set", "convert it to arrays and plain objects"],
+])("an input that is no JSON value gets advice for its arbitrary: %o", (input, found, advice) => {
+  const line = `test: an input of calls.call ${found}, but it must be a JSON value; ${advice}`
+  const scenario = scenarioWith({ db }, { calls: { call: fc.constant(input as null) } })
+  expect(() => scenario.script(1)).toThrow(line)
+  const calls = [{ at: 0, client: 1, call: { _tag: "call", input } }]
+  const scripted = () =>
+    defineScenario({ system: systemOf({ db }, () => ({ call: db })), script: { calls, calmAt: 10, until: 10 } })
+  expect(() => scripted().script(1)).toThrow(line)
 })

@@ -8,6 +8,7 @@ import * as Record from "effect/Record"
 import type { DefinitionCheck, Designs, NodeContext, NodeSpec, System } from "#simulator/kit"
 import { isAddress } from "#simulator/world"
 import { isLoopback } from "../addresses.ts"
+import { expectKnownFields } from "./mistakes.ts"
 import { loopback } from "./os.ts"
 import { mainOf, type ProcessSettings, type ProgramContext, runServer, type UserProgram } from "./programs.ts"
 import type { Deployment } from "./project-files.ts"
@@ -40,6 +41,18 @@ export interface NodeRole<Context, Count> extends ProcessSettings<Context> {
   readonly crashes?: boolean
 }
 
+const roleFields = [
+  "program",
+  "count",
+  "env",
+  "args",
+  "hosts",
+  "ready",
+  "gracePeriod",
+  "restart",
+  "crashes",
+] satisfies readonly (keyof NodeRole<never, never>)[]
+
 const defaultGraceMillis = 10_000
 /** The world's grace period is this much longer, which leaves time to close the connections of a killed process. */
 const closeMillis = 10
@@ -67,6 +80,7 @@ export const programRole = (
     gracePeriod = defaultGraceMillis,
     ...options
   } = ("program" in Object(given) ? given : { program: given }) as NodeRole<ProgramContext, number | string>
+  expectKnownFields(options, "role", roleFields, `nodes.${name}`, expect)
   const mains = [program].flat().map((each) => mainOf(each, folder, `nodes.${name}`, expect))
   expect(mains.length > 0, `nodes.${name} is an empty list; add a program`)
   expect(
