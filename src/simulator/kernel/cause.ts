@@ -28,7 +28,7 @@ export class Cause {
   pendingRequests = 0
   /** The numbers of random draws and of scheduling decisions since the last wake-up. */
   draws = 0
-  steps = 0
+  #steps = 0
   /**
    * Counts the messages sent on each link since the last wake-up. The first link has its own fields, because usually there is only
    * one. Further links go into an array of (link, count) pairs.
@@ -52,6 +52,11 @@ export class Cause {
   /** The key of the next random draw. */
   next(): number {
     return hashPair(this.key, Math.imul(this.wakes, 0x10001) + this.draws++)
+  }
+
+  /** The number of the next scheduling decision. */
+  nextStep(): number {
+    return this.#steps++
   }
 
   /** The key of the next message on a link. Each link is counted separately, so messages on other links do not change it. */
@@ -84,7 +89,33 @@ export class Cause {
     this.#onLink = 0
     this.#otherLinks = undefined
     this.draws = 0
-    this.steps = 0
+    this.#steps = 0
+  }
+}
+
+/** Continues the random stream of another cause, but belongs to no operation, and counts its own pending requests. */
+class BackgroundCause extends Cause {
+  readonly #stream: Cause
+
+  constructor(stream: Cause) {
+    super(stream.key, stream.parent)
+    this.#stream = stream
+  }
+
+  override next(): number {
+    return this.#stream.next()
+  }
+
+  override nextStep(): number {
+    return this.#stream.nextStep()
+  }
+
+  override nextMessageKey(link: number): number {
+    return this.#stream.nextMessageKey(link)
+  }
+
+  override nextRound(): void {
+    this.#stream.nextRound()
   }
 }
 
@@ -115,3 +146,7 @@ export const withOwnRandom = <A, E, R>(name: string, self: Effect.Effect<A, E, R
       new Cause(hashPair(cause.key, hashText(name)), cause.parent, cause.operation),
     )
   })
+
+/** Runs an effect as background work: its requests have no operation's id, and do not count among an operation's pending requests. Its draws stay the same. */
+export const withoutOperation = <A, E, R>(self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
+  Effect.withFiber((fiber) => Effect.provideService(self, CurrentCause, new BackgroundCause(causeOf(fiber))))

@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
 import { type Outcome, ok, refused, unknown } from "#simulator/consistency"
-import { CurrentCause } from "#simulator/world"
+import { CurrentCause, withoutOperation } from "#simulator/world"
 import { formatReason } from "../display/labels.ts"
 import type { RpcCodecs } from "../rpc/codecs.ts"
 import { expectEffect, handlerOf } from "./errors.ts"
@@ -17,7 +17,7 @@ export type AnyHandlers = Readonly<Record<string, Handler>>
 
 export interface ClientSession {
   readonly wires: ReadonlyMap<string, RpcCodecs>
-  /** Builds the handlers. It runs at the first call. */
+  /** Builds the handlers. It runs at the first call, but neither it nor the fibers that it forks are part of that call. */
   readonly build: Effect.Effect<AnyHandlers, never, NodeServices>
   built: AnyHandlers | undefined
 }
@@ -40,6 +40,7 @@ export const sessionOf = (
       Effect.provideService(Scope.Scope, Scope.makeUnsafe()),
       Effect.retry(retrySchedule),
       Effect.orDie,
+      withoutOperation,
       Effect.tap((built) =>
         Effect.sync(() => {
           session.built = built
