@@ -130,4 +130,13 @@ describe("calls at deadlines", () => {
       expect.stringMatching(/^No call met these deadlines: a timer of 3600 s in server\./),
     ])
   })
+
+  it("omits the timers of `fetch`, but not those of its caller", async () => {
+    const scenario = scenarioWith({ server }, () => async () => {
+      setTimeout(() => {}, 60_000)
+      return (await fetch("http://server/")).text().then(() => "ok")
+    })
+    const { deadlines } = await outsidePromises(() => run(scenario, scenario.script(1)))
+    expect(deadlines).toEqual({ "timer in the client": { 60: 0 } })
+  })
 })

@@ -1,5 +1,6 @@
 /** The undocumented parts of Node that plain Node programs need, and the check that this version of Node has them. */
 import http from "node:http"
+import { fetchFile } from "#simulator/world"
 import { compile, type ModuleWrapper, processScope } from "./compiler.ts"
 import { connectionTracker } from "./http.ts"
 
@@ -30,6 +31,6 @@ let undici: ModuleWrapper<(typeof undiciScope)[number]> | undefined
 /** Node's own copy of undici, which implements `fetch`. It keeps connection pools in its modules, so each process evaluates it again. */
 export const undiciScript = (): NonNullable<typeof undici> => {
   // Call sites skip the files below `node_modules`.
-  undici ??= compile(undiciSource(process as Internals) ?? "", "/node_modules/undici/index.js", undiciScope)
+  undici ??= compile(undiciSource(process as Internals) ?? "", fetchFile, undiciScope)
   return undici
 }
