@@ -27,7 +27,6 @@ class Send extends Schema.TaggedClass<Send>()("send", fields) {}
 it.each([
   ["a string", Schema.String],
   ["an array", Schema.Array(Schema.Int)],
-  ["JSON", Schema.Json],
   ["a struct or null", Schema.NullOr(Schema.Struct(fields))],
   ["a tagged struct", Schema.TaggedStruct("Deposit", fields)],
   ["an Option", Schema.Option(Schema.Int)],
@@ -39,6 +38,8 @@ const arbitraries = { send: () => fc.record({ cents: fc.nat() }) }
 
 it.each<readonly [string, Schema.Top, object?]>([
   ["a class", Deposit],
+  ["JSON", Schema.Json],
+  ["an unknown value", Schema.Unknown],
   ["a record", Schema.Record(Schema.String, Schema.Int)],
   ["a union of structs", Schema.Union([Schema.Struct(fields), Schema.Struct({ name: Schema.String })])],
   ["a suspended struct", Schema.suspend(() => Schema.Struct(fields))],
@@ -48,7 +49,7 @@ it.each<readonly [string, Schema.Top, object?]>([
   ["an unknown value with an arbitrary", Schema.Unknown, { arbitraries }],
   ["an array of weight 0", Schema.Array(Schema.Int), { weights: { send: 0 } }],
   ["an array whose weight is computed as 0", Schema.Array(Schema.Int), { weights: () => ({ send: 0 }) }],
-])("%s works", (...[, payload, more]) => {
+])("%s works", (_, payload, more = {}) => {
   const { system, successes } = systemWith(payload, more)
   const scenario = defineScenario({ system })
   const result = runValid(scenario, scenario.script(1))
